@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""Mistakes in the command `clusport`."""
+"""Mistakes in the command `clusport` and the Python package."""
 
 from mistake import Mistake
 
 # The tests that should notice a mistake in a folder run first. The patterns are those of a shell.
 FIRST_TESTS = {
+    "python/": "python",
     "src/cli/": "cli cli-*",
 }
 

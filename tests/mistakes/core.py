@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Mistakes in the modules that keep the state: base, change, model, journal, feed and port."""
+"""Mistakes in the modules that keep the state: base, change, model, feed and port."""
 
 from mistake import Mistake
 
@@ -8,7 +8,6 @@ FIRST_TESTS = {
     "src/base/": "base-* rpc-account rpc-descriptors badinput-lists lib-handles",
     "src/change/": "change-* model-records lib-objects badinput-lists fuzz-change fuzz-property_list",
     "src/feed/": "feed feed-* port port-* notify-behind notify-loop lib-threads",
-    "src/journal/": "journal-* durable-* service-disk_full service-life",
     "src/model/": "model-* lib-objects lib-registry lib-controls service-objects service-registry",
     "src/port/": "port port-* notify-*",
 }
@@ -54,38 +53,6 @@ MISTAKES = [
             "the end of one program leaves the user's others without events"),
     Mistake("src/feed/writer.c", "    signal_all_wake_words(w, feed_bits_of_kind(CHANGE_QUORUM_STATE));\n", "",
             "programs learn of lost quorum only with the next event"),
-    Mistake("src/journal/commit.c", "s->last - s->first >= o->keep_changes", "s->last - s->first > o->keep_changes",
-            "the journal keeps one change more than --keep-changes says"),
-    Mistake("src/journal/commit.c", " || result == SQLITE_IOERR_WRITE", "",
-            "the service ends when a write fails, although it could go on"),
-    Mistake("src/journal/commit.c",
-            "    else if (!sqlite3_get_autocommit(j->db))\n        journal_run(j, STATEMENT_ROLLBACK);\n", "",
-            "after one refused commit all others fail too"),
-    Mistake("src/journal/commit.c", "span->first < span->last && journal_exceeds_limits", "exceeds_limits",
-            "a change that is larger than --keep-bytes is lost at once"),
-    Mistake("src/journal/commit.c", "        span->bytes -= (uint64_t)sqlite3_column_int64(sizes, 0);\n", "",
-            "after a while the journal keeps only its last change"),
-    Mistake("src/journal/export.c", "            part->size = end;\n            c->has_row = true;\n",
-            "            part->size = end;\n", "a node that catches up lacks one change of each part"),
-    Mistake("src/journal/export.c", "    buffer_clear(&c->before);\n    for (;; c->has_row = false) {",
-            "    for (;; c->has_row = false) {", "a node that catches up cannot read the second part"),
-    Mistake("src/journal/journal.c", "return size < 0 || fdatasync(fd) < 0 ? -errno : 0;", "return size < 0 ? -errno : 0;",
-            "changes that the last start read are gone after a power cut"),
-    Mistake("src/journal/journal.c", "if (r == 0 && known != 0)", "if (r == 0 && known == 0)",
-            "a copied journal votes as if it were the original"),
-    Mistake("src/journal/journal.c", "if (r < 0) {", "if (r < 0 && r != -ENOSPC) {", "a journal opens though the disk is full"),
-    Mistake("src/journal/read.c", "        expected = change_peek_revision(record) + 1;\n", "",
-            "a gap in a damaged journal is not noticed"),
-    Mistake("src/journal/read.c", "if (count > 0 && (used >= max_bytes", "if ((used >= max_bytes",
-            "a port that is behind never gets past a large change"),
-    Mistake("src/journal/read.c", "        out->size = start;\n        return r;\n", "        return r;\n",
-            "a reader of a damaged journal gets changes twice"),
-    Mistake("src/journal/room.c", "    j->room = JOURNAL_DISK_IS_FULL;\n    j->full_bytes = j->span.bytes;\n",
-            "    j->room = JOURNAL_DISK_IS_FULL;\n", "a restart on a full disk drops the history of changes"),
-    Mistake("src/journal/spare.c", "MAX(st.st_size - PIECE, 0)", "0", "the room for a full disk is given up at once"),
-    Mistake("src/journal/spare.c", "if (ioctl(parent, BTRFS_IOC_SUBVOL_CREATE, &subvolume) == 0)",
-            "if (ioctl(parent, BTRFS_IOC_SUBVOL_CREATE, &subvolume) != 0)",
-            "a folder counts as made when no subvolume could be"),
     Mistake("src/model/cluster.c",
             "emit_text_property(m, CHANGE_NETINTERFACE_COMMON_PROPERTY, &i->o, \"Node\", \"\", n->o.name);",
             "emit_text_property(m, CHANGE_NETINTERFACE_COMMON_PROPERTY, &i->o, \"Node\", n->o.name, \"\");",

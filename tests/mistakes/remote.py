@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: MIT
+"""Mistakes in the parts for other machines: clusport-remote and Kerberos."""
+
+from mistake import Mistake
+
+# The tests that should notice a mistake in a folder run first. The patterns are those of a shell.
+FIRST_TESTS = {
+    "adapter/kerberos/": "remote-library-*",
+    "src/kerberos/": "remote-*",
+    "src/remote/": "remote-*",
+}
+
+MISTAKES = [
+    Mistake("src/kerberos/seal.c", "GSS_S_COMPLETE ||\n        !was_encrypted)", "GSS_S_COMPLETE)",
+            "a call that is signed but not encrypted is accepted"),
+]
