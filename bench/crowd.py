@@ -16,6 +16,7 @@ import time
 
 SOURCE = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 LIBC = ctypes.CDLL(None)
+SIDES = ["clusport", "etcd", "nats"]
 SETTLE = 1  # seconds after an event; in them the servers finish what belongs to it
 SAMPLE = 100  # programs whose memory and CPU time are read
 
@@ -114,6 +115,7 @@ def main() -> None:
     parser.add_argument("build")
     parser.add_argument("--programs", type=int, default=10000)
     parser.add_argument("--rounds", type=int, default=15)
+    parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES)
     arguments = parser.parse_args()
     build = os.path.abspath(arguments.build)
     for program in "etcd", "nats-server", "openssl", f"{build}/bench/crowd":
@@ -130,8 +132,11 @@ def main() -> None:
                    check=True, capture_output=True)
     print(f"| {arguments.programs} programs | the last has the event, ms | CPU of the servers per event, ms | "
           "CPU of a program per event, us | KiB per program in the servers | KiB in a program | all logins, s |\n" + "| --- " * 7 + "|")
-    ours, etcd, nats = (measure(side, build, folder, arguments.programs, arguments.rounds) for side in ("clusport", "etcd", "nats"))
-    print(f"\netcd takes {etcd / ours:.2f} times as long as ClusPort, and NATS {nats / ours:.2f} times; the target is more than 1 for both.")
+    times = {side: measure(side, build, folder, arguments.programs, arguments.rounds) for side in arguments.sides}
+    print()
+    for side in times:
+        if side != "clusport" and "clusport" in times:
+            print(f"{side} takes {times[side] / times['clusport']:.2f} times as long as ClusPort; the target is more than 1.")
 
 
 if __name__ == "__main__":
