@@ -110,7 +110,6 @@ static void answer_pacemaker(struct adapter_request *r, int code)
 static void plan_and_advance(struct adapter_request *r)
 {
     const unsigned stage = r->plan.stage;
-    adapter_update_state(r->adapter); /* patches may have come while a tool ran */
     plan_fini(&r->plan);
     r->plan = (struct plan){.adapter = r->adapter, .in = r->in, .stage = stage};
     cib_edit_begin(&r->plan.edit, r->adapter->tree);
@@ -194,6 +193,7 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer context)
     g_spawn_close_pid(pid);
     text[MAX(size, 0)] = '\0';
     if (status == 0) {
+        adapter_update_state(r->adapter); /* patches may have come while the tool ran */
         r->has_changed = true;
         if (r->plan.evicts)
             keep_warnings(r, text);
