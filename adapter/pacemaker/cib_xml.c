@@ -180,6 +180,17 @@ xmlNode *cib_next(const xmlNode *e, const char *name)
     return find_from(e->next, name);
 }
 
+const xmlNode *cib_find_primitive(const xmlNode *parent, const char *id)
+{
+    const xmlNode *found = NULL;
+    CIB_FOREACH (n, parent, NULL) {
+        found = found                                            ? found
+                : cib_is(n, "primitive") && cib_has(n, "id", id) ? n
+                                                                 : cib_find_primitive(n, id);
+    }
+    return found;
+}
+
 bool cib_true(const char *s, bool otherwise)
 {
     static const char *const words[] = {"true", "on", "yes", "y", "1"};

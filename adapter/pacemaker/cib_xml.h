@@ -43,6 +43,8 @@ bool cib_is(const xmlNode *n, const char *name);
 /* These iterate over child elements. A parent of NULL has none, and a name of NULL matches all. */
 xmlNode *cib_first(const xmlNode *parent, const char *name);
 xmlNode *cib_next(const xmlNode *n, const char *name);
+/* Returns the <primitive> with this id at any depth below `parent`, or NULL. */
+const xmlNode *cib_find_primitive(const xmlNode *parent, const char *id);
 
 #define CIB_FOREACH(child, parent, name)                                                           \
     for (xmlNode *child = cib_first(parent, name); child; child = cib_next(child, name))

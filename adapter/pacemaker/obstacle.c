@@ -613,17 +613,6 @@ char *obstacle_explain(const struct cluster_state *state, const xmlNode *cib,
     return explain_absence_of(&s);
 }
 
-static const xmlNode *find_primitive(const xmlNode *parent, const char *id)
-{
-    const xmlNode *found = NULL;
-    CIB_FOREACH (n, parent, NULL) {
-        found = found                                            ? found
-                : cib_is(n, "primitive") && cib_has(n, "id", id) ? n
-                                                                 : find_primitive(n, id);
-    }
-    return found;
-}
-
 static bool is_stopped_by_role(const xmlNode *n)
 {
     bool found = false;
@@ -636,7 +625,7 @@ char *obstacle_explain_instance(const struct cluster_state *state, const xmlNode
                                 const struct cib_group *group, const char *id,
                                 const struct cib_node *node)
 {
-    const xmlNode *xml = find_primitive(group->xml, id);
+    const xmlNode *xml = cib_find_primitive(group->xml, id);
     const char *limit = find_current_option(group->xml, "meta_attributes", "clone-max");
     /* The state has only the active instances. */
     const struct cib_resource r = {.id = id,

@@ -309,6 +309,9 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     if (!node || group == b->state->group_count)
         return;
     g_autofree char *id = g_strndup(name, (gsize)(at - name));
+    const xmlNode *clone = b->state->groups[group].xml;
+    if (!(cib_is(clone, "clone") || cib_is(clone, "master")) || !cib_find_primitive(clone, id))
+        return; /* the resource was deleted */
     json_t *j = json_must(json_copy(e->last));
     if (strcmp(json_field_text(j, "state"), "Offline") != 0 && node->online &&
         !report_is_lost(b, node) && !has_history(b->cib, node, id) && report_hold(b, e, PROBE_MS)) {
