@@ -167,8 +167,7 @@ void plan_move(struct plan *p)
     if (!o || p->edit.code)
         return;
     const struct cib_group *g = o->group;
-    const xmlNode *n = cib_resource_xml(&p->edit, g->id);
-    if (!cib_is(n, "primitive") && !cib_is(n, "group")) {
+    if (!plan_is_resource(plan_xml(p, o))) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s runs on several nodes; 'pcs resource move %s --promoted' moves the "
                         "promoted instance, 'pcs resource ban' another one",
