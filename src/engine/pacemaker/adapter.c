@@ -126,8 +126,10 @@ int adapter_send(struct adapter_process *a, const struct buffer *line)
 {
     if (!a->pid)
         return -ENOTCONN;
-    if (buffer_append(&a->out, line->data, line->size) < 0)
+    if (buffer_append(&a->out, line->data, line->size) < 0) {
+        a->out.failed = false; /* the waiting lines are intact, and later ones may fit */
         return -ENOMEM;
+    }
     flush_to_adapter(a);
     return 0;
 }
