@@ -43,7 +43,7 @@ enum change_reason mirror_reason(const json_t *report)
 
 static uint32_t mirror_command(const struct mirror *c, const struct model_command *in)
 {
-    uint32_t code = model_apply(c->m, in);
+    uint32_t code = properties_apply_reported(c->m, in);
     if (code && code != ERR_RESOURCE_PROPERTIES_STORED)
         log_warning("not_shown what=%s id=%s name=%s error=%s", command_name(in->kind),
                     log_quote(in->new_id ? in->new_id : in->object_id), log_quote(in->name),

@@ -124,6 +124,14 @@ static const json_t *find_declaration(const json_t *definition, const char *fiel
     return NULL;
 }
 
+uint32_t properties_apply_reported(struct model *m, const struct model_command *in)
+{
+    const uint32_t code = model_apply(m, in);
+    if (code == ERR_NOT_ENOUGH_MEMORY)
+        model_fail(m);
+    return code;
+}
+
 const char *properties_type_name(struct model *m, const json_t *resource)
 {
     const char *name = text_in(resource, "type");
@@ -141,7 +149,7 @@ const char *properties_type_name(struct model *m, const json_t *resource)
         .kind = COMMAND_DEFINE_TYPE, .data = text, .size = text ? strlen(text) : 0};
     if (!text)
         model_fail(m);
-    return text && model_apply(m, &in) == ERR_SUCCESS ? agent : NULL;
+    return text && properties_apply_reported(m, &in) == ERR_SUCCESS ? agent : NULL;
 }
 
 /* ---- from a report ---- */
@@ -249,11 +257,11 @@ static void apply_wanted_properties(struct model *m, const struct object *o, enu
     if (w->error < 0 || property_list_encode(&w->values, &list) == -ENOMEM)
         model_fail(m);
     else if (w->values.count > 0)
-        model_apply(m, &(struct model_command){.kind = kind,
-                                               .object_type = o->type,
-                                               .object_id = o->id,
-                                               .data = list.data,
-                                               .size = list.size});
+        properties_apply_reported(m, &(struct model_command){.kind = kind,
+                                                             .object_type = o->type,
+                                                             .object_id = o->id,
+                                                             .data = list.data,
+                                                             .size = list.size});
     property_table_fini(&w->values);
 }
 

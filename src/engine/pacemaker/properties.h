@@ -15,6 +15,10 @@ bool properties_are_model_only(enum object_type type);
 /* Checks that a list of private properties for such an object has none of "Pacemaker.*". Returns a Win32 code. */
 uint32_t properties_check_model_only(const void *list, size_t size);
 
+/* Applies a command that follows from a report, and returns its code. Without memory the whole transaction fails, because the
+ * adapter does not repeat a report. */
+uint32_t properties_apply_reported(struct model *m, const struct model_command *in);
+
 /* Returns the type name of a reported resource, and defines a type for its agent if there is none. Returns NULL on failure. */
 const char *properties_type_name(struct model *m, const json_t *resource);
 /* Sets the properties of o to those of the report. */
