@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker/adapter.h"
+#include "libraries.h"
 
-#include <arpa/inet.h>
+#include <fcntl.h>
 #include <glib-unix.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,25 +9,22 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <corosync/cfg.h>
-#include <corosync/cmap.h>
-#include <corosync/quorum.h>
 #include <crm/common/xml.h>
 #include <crm/lrmd.h>
 #include <crm/stonith-ng.h>
 
-#include "pacemaker/report_config.h"
+#include "pacemaker/adapter.h"
 
 /* Linked with the whole adapter, this replaces its connections to Pacemaker and Corosync, and its clock. stage.py plays the
  * other side: each call of the adapter is a line of JSON on $TEST_CALLS, which stage.py answers, and each line on $TEST_EVENTS
- * is an event for the adapter. When the adapter has handled an event completely, it sends the call "idle". */
+ * is an event for the adapter. When the adapter has handled an event completely, it sends the call "idle". An argument with
+ * which the real library would not do what the adapter needs ends the program. */
 
 #define EPOCH_SECONDS 1700000000
 
 static FILE *calls, *events;
 
-/* Sends a call, which json_pack() makes of the arguments. The answer is valid until the next call. */
-static const json_t *call(const char *format, ...)
+const json_t *call_stage(const char *format, ...)
 {
     static json_t *answer;
     va_list args;
@@ -37,20 +34,8 @@ static const json_t *call(const char *format, ...)
     g_autofree char *text = json_dumps(line, JSON_COMPACT);
     dprintf(fileno(calls), "%s\n", text);
     json_decref(answer);
-    return answer = json_must(json_loadf(calls, JSON_DISABLE_EOF_CHECK, NULL));
-}
-
-static const json_t *result_of(const json_t *answer)
-{
+    answer = json_must(json_loadf(calls, JSON_DISABLE_EOF_CHECK, NULL));
     return json_array_get(answer, 0);
-}
-
-#define CALL(...) result_of(call(__VA_ARGS__))
-#define CALL_INT(...) ((int)json_integer_value(CALL(__VA_ARGS__)))
-
-static int int_field(const json_t *o, const char *name)
-{
-    return (int)json_integer_value(json_object_get(o, name));
 }
 
 static char *text_field(const json_t *o, const char *name)
@@ -121,9 +106,15 @@ struct child {
     gpointer data;
 };
 
+static void deliver_to_cib(const char *kind, const json_t *e);
+
+/* A patch may arrive in the same turn of the loop, so that no report lies between the two. */
 static gboolean announce_exit(gpointer child)
 {
     g_autofree struct child *c = child;
+    json_auto_t *patch = json_incref((json_t *)call_stage("[s]", "program_ends"));
+    if (json_is_object(patch))
+        deliver_to_cib("patch", patch);
     c->function(c->pid, c->status, c->data);
     return G_SOURCE_REMOVE;
 }
@@ -136,6 +127,22 @@ guint g_child_watch_add(GPid pid, GChildWatchFunc function, gpointer data)
     if (waitpid(pid, &c->status, 0) < 0)
         abort();
     return g_idle_add(announce_exit, c);
+}
+
+/* Replaces the standard output by a full pipe, as if the service did not read; or restores it. */
+static void set_output_blocked(bool is_blocked)
+{
+    static int output, ends[2];
+    if (is_blocked) {
+        output = dup(STDOUT_FILENO);
+        if (pipe2(ends, O_NONBLOCK) < 0)
+            abort();
+        while (write(ends[1], (char[4096]){0}, 4096) > 0)
+            ;
+    }
+    const int next = is_blocked ? ends[1] : output;
+    if (dup2(next, STDOUT_FILENO) < 0 || close(next) < 0 || (!is_blocked && close(ends[0]) < 0))
+        abort();
 }
 
 /* ---- the CIB ---- */
@@ -156,7 +163,8 @@ static xmlDoc *parse_xml(const char *text)
 
 static int cib_signon(cib_t *cib, const char *name, enum cib_conn_type type)
 {
-    (void)cib, (void)type;
+    (void)cib;
+    PRE(type == cib_command);
     return CALL_INT("[s, s]", "cib_connect", name);
 }
 
@@ -175,17 +183,19 @@ static int cib_set_lost(cib_t *cib, void (*lost)(gpointer data))
 
 static int cib_subscribe(cib_t *cib, const char *event, void (*patch)(const char *, xmlNode *))
 {
-    (void)cib, (void)event;
+    (void)cib;
+    PRE(strcmp(event, "cib_diff_notify") == 0);
     cib_client.patch = patch;
-    return 0;
+    return CALL_INT("[s]", "cib_subscribe");
 }
 
 static int cib_read(cib_t *cib, const char *section, xmlNode **ret, int options)
 {
-    (void)cib, (void)section;
+    PRE(!section);
     if (!(options & cib_sync_call))
         return CALL_INT("[s]", "cib_query");
-    xmlDoc *doc = parse_xml(json_string_value(CALL("[s]", "cib_query_now")));
+    xmlDoc *doc =
+        parse_xml(json_string_value(call_stage("[s, i]", "cib_query_now", cib->call_timeout)));
     if (!doc)
         return -ETIME;
     *ret = copy_xml(xmlDocGetRootElement(doc));
@@ -214,7 +224,8 @@ static gboolean cib_await(cib_t *cib, int number, int timeout, gboolean only_suc
                           const char *name,
                           void (*function)(xmlNode *, int, int, xmlNode *, void *))
 {
-    (void)cib, (void)timeout, (void)only_success, (void)name;
+    (void)cib, (void)name;
+    PRE(!only_success && timeout >= 10 && timeout <= 60);
     cib_client.results[number % 16].function = function;
     cib_client.results[number % 16].data = data;
     return TRUE;
@@ -279,8 +290,9 @@ static int fencer_subscribe(stonith_t *api, const char *event,
 {
     const bool is_fence = strcmp(event, "st_notify_fence") == 0;
     (void)api;
+    PRE(is_fence || strcmp(event, "st_notify_disconnect") == 0);
     if (is_fence && !fencer_event)
-        call("[s]", "fencer_subscribe");
+        call_stage("[s]", "fencer_subscribe");
     *(is_fence ? &fencer_event : &fencer_lost) = function;
     return 0;
 }
@@ -295,22 +307,25 @@ static int fencer_unsubscribe(stonith_t *api, const char *event)
 static int fencer_history(stonith_t *api, int options, const char *node, stonith_history_t **ret,
                           int timeout)
 {
-    const char *state = json_string_value(CALL("[s, s]", "fencer_history", node));
-    (void)api, (void)options, (void)timeout;
-    if (!state)
-        return -ETIME;
-    *ret = calloc(1, sizeof(**ret));
-    (*ret)->state = strcmp(state, "done") == 0     ? st_done
-                    : strcmp(state, "failed") == 0 ? st_failed
-                                                   : st_exec;
-    return 0;
+    const json_t *states = call_stage("[s, s]", "fencer_history", node);
+    (void)api;
+    PRE(options == st_opt_sync_call && timeout >= 1 && timeout <= 10);
+    for (size_t i = 0; i < json_array_size(states); i++, ret = &(*ret)->next) {
+        const char *state = json_string_value(json_array_get(states, i));
+        *ret = calloc(1, sizeof(**ret));
+        (*ret)->state = strcmp(state, "done") == 0     ? st_done
+                        : strcmp(state, "failed") == 0 ? st_failed
+                                                       : st_exec;
+    }
+    return json_is_array(states) ? 0 : -ETIME;
 }
 
 static int fencer_metadata(stonith_t *api, int options, const char *agent, const char *space,
                            char **ret, int timeout)
 {
-    const char *text = json_string_value(CALL("[s, s]", "fencer_metadata", agent));
-    (void)api, (void)options, (void)space, (void)timeout;
+    const char *text = json_string_value(call_stage("[s, s]", "fencer_metadata", agent));
+    (void)api, (void)space;
+    PRE(options == st_opt_sync_call && timeout >= 2 && timeout <= 10);
     *ret = text ? strdup(text) : NULL;
     return text ? 0 : -ENOENT;
 }
@@ -318,8 +333,9 @@ static int fencer_metadata(stonith_t *api, int options, const char *agent, const
 static int fencer_fence(stonith_t *api, int options, const char *node, const char *action,
                         int timeout, int tolerance)
 {
-    (void)api, (void)options, (void)timeout, (void)tolerance;
-    return CALL_INT("[s, s, s]", "fencer_fence", node, action);
+    (void)api;
+    PRE(options == st_opt_none && tolerance == 0);
+    return CALL_INT("[s, s, s, i]", "fencer_fence", node, action, timeout);
 }
 
 stonith_t *stonith_api_new(void)
@@ -375,8 +391,9 @@ static void executor_subscribe(lrmd_t *api, lrmd_event_callback function)
 static int executor_list(lrmd_t *api, const char *id, int timeout, enum lrmd_call_options options,
                          GList **ret)
 {
-    const json_t *all = CALL("[s, s]", "executor_list", id);
-    (void)api, (void)timeout, (void)options;
+    const json_t *all = call_stage("[s, s]", "executor_list", id);
+    (void)api;
+    PRE(options == lrmd_opt_none && timeout >= 500 && timeout <= 5000);
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *each = json_array_get(all, i);
         lrmd_op_info_t *operation = g_new0(lrmd_op_info_t, 1);
@@ -391,7 +408,8 @@ static int executor_exec(lrmd_t *api, const char *id, const char *action, const 
                          guint interval, int timeout, int delay, enum lrmd_call_options options,
                          lrmd_key_value_t *parameters)
 {
-    (void)api, (void)timeout, (void)options, (void)parameters;
+    (void)api;
+    PRE(options == lrmd_opt_notify_changes_only && timeout >= 1000 && !parameters);
     return CALL_INT("[s, s, s, s, i, i]", "executor_run", id, action, key, (int)interval, delay);
 }
 
@@ -420,239 +438,16 @@ void lrmd_api_delete(lrmd_t *api)
 
 static void deliver_to_executor(const char *kind, const json_t *e)
 {
-    executor_event(&(lrmd_event_data_t){
-        .type = strcmp(kind, "lost") == 0 ? lrmd_event_disconnect : lrmd_event_exec_complete,
-        .rsc_id = text_field(e, "resource"),
-        .call_id = int_field(e, "call"),
-        .interval_ms = (guint)int_field(e, "interval"),
-        .op_status = int_field(e, "status"),
-        .rc = int_field(e, "code"),
-        .exec_time = (unsigned)int_field(e, "took")});
-}
-
-/* ---- Corosync ---- */
-
-enum { CONFIG = 1, STATISTICS, QUORUM, HANDLE_COUNT };
-
-static struct {
-    int pipes[HANDLE_COUNT][2]; /* a byte announces `event` to a handle */
-    json_t *event;
-    quorum_model_v1_data_t model;
-    void *context;
-    struct track {
-        cmap_handle_t map; /* 0 if the track was deleted */
-        char key[64];
-        int32_t types;
-        cmap_notify_fn_t function;
-        void *data;
-    } tracks[256];
-    size_t track_count;
-} corosync;
-
-static cs_error_t open_handle(uint64_t *ret, int handle)
-{
-    if (CALL_INT("[s, i]", "corosync_connect", handle) < 0)
-        return CS_ERR_LIBRARY;
-    *ret = (uint64_t)handle;
-    return CS_OK;
-}
-
-static cs_error_t close_handle(uint64_t handle)
-{
-    for (size_t i = 0; i < corosync.track_count; i++)
-        if (corosync.tracks[i].map == handle)
-            corosync.tracks[i].map = 0;
-    return CALL_INT("[s, i]", "corosync_disconnect", (int)handle) < 0 ? CS_ERR_LIBRARY : CS_OK;
-}
-
-/* Takes the announcement of an event. Returns false if the event is the loss of Corosync. */
-static bool take_event(uint64_t handle)
-{
-    return read(corosync.pipes[handle][0], &(char){0}, 1) == 1 &&
-           strcmp(json_field_text(corosync.event, "kind"), "lost") != 0;
-}
-
-cs_error_t cmap_initialize(cmap_handle_t *ret)
-{
-    return open_handle(ret, CONFIG);
-}
-
-cs_error_t cmap_initialize_map(cmap_handle_t *ret, cmap_map_t map)
-{
-    (void)map;
-    return open_handle(ret, STATISTICS);
-}
-
-cs_error_t cmap_finalize(cmap_handle_t map)
-{
-    return close_handle(map);
-}
-
-cs_error_t cmap_fd_get(cmap_handle_t map, int *ret)
-{
-    *ret = corosync.pipes[map][0];
-    return CS_OK;
-}
-
-cs_error_t cmap_get_string(cmap_handle_t map, const char *key, char **ret)
-{
-    const char *text = json_string_value(CALL("[s, i, s]", "corosync_get", (int)map, key));
-    return text && (*ret = strdup(text)) ? CS_OK : CS_ERR_NOT_EXIST;
-}
-
-cs_error_t cmap_get_uint32(cmap_handle_t map, const char *key, uint32_t *ret)
-{
-    const json_t *value = CALL("[s, i, s]", "corosync_get", (int)map, key);
-    if (!json_is_integer(value))
-        return CS_ERR_NOT_EXIST;
-    *ret = (uint32_t)json_integer_value(value);
-    return CS_OK;
-}
-
-cs_error_t cmap_get_uint8(cmap_handle_t map, const char *key, uint8_t *ret)
-{
-    uint32_t value = *ret;
-    const cs_error_t error = cmap_get_uint32(map, key, &value);
-    *ret = (uint8_t)value;
-    return error;
-}
-
-cs_error_t cmap_iter_init(cmap_handle_t map, const char *prefix, cmap_iter_handle_t *ret)
-{
-    *ret = 1;
-    call("[s, i, s]", "corosync_list", (int)map, prefix);
-    return CS_OK;
-}
-
-cs_error_t cmap_iter_next(cmap_handle_t map, cmap_iter_handle_t i, char key[], size_t *size,
-                          cmap_value_types_t *type)
-{
-    const char *next = json_string_value(CALL("[s]", "corosync_next"));
-    (void)map, (void)i, (void)size, (void)type;
-    return next && g_strlcpy(key, next, CMAP_KEYNAME_MAXLEN) ? CS_OK : CS_ERR_NO_SECTIONS;
-}
-
-cs_error_t cmap_iter_finalize(cmap_handle_t map, cmap_iter_handle_t i)
-{
-    (void)map, (void)i;
-    return CS_OK;
-}
-
-cs_error_t cmap_track_add(cmap_handle_t map, const char *key, int32_t types,
-                          cmap_notify_fn_t function, void *data, cmap_track_handle_t *ret)
-{
-    if (corosync.track_count == ARRAY_SIZE(corosync.tracks))
-        abort();
-    struct track *t = &corosync.tracks[ *ret = corosync.track_count++];
-    *t = (struct track){.map = map, .types = types, .function = function, .data = data};
-    g_strlcpy(t->key, key, sizeof(t->key));
-    return CS_OK;
-}
-
-cs_error_t cmap_track_delete(cmap_handle_t map, cmap_track_handle_t track)
-{
-    (void)map;
-    corosync.tracks[track].map = 0;
-    return CS_OK;
-}
-
-cs_error_t cmap_dispatch(cmap_handle_t map, cs_dispatch_flags_t flags)
-{
-    const char *key = json_field_text(corosync.event, "key");
-    const char *kind = json_field_text(corosync.event, "kind");
-    const int32_t type = strcmp(kind, "add") == 0      ? CMAP_TRACK_ADD
-                         : strcmp(kind, "delete") == 0 ? CMAP_TRACK_DELETE
-                                                       : CMAP_TRACK_MODIFY;
-    const struct cmap_notify_value none = {0};
-    (void)flags;
-    if (!take_event(map))
-        return CS_ERR_LIBRARY;
-    for (size_t i = 0, count = corosync.track_count; i < count; i++) {
-        const struct track *t = &corosync.tracks[i];
-        if (t->map == map && (t->types & type) &&
-            (t->types & CMAP_TRACK_PREFIX ? g_str_has_prefix(key, t->key) : !strcmp(key, t->key)))
-            t->function(map, i, type, key, none, none, t->data);
-    }
-    return CS_OK;
-}
-
-cs_error_t quorum_model_initialize(quorum_handle_t *ret, quorum_model_t model,
-                                   quorum_model_data_t *data, uint32_t *type, void *context)
-{
-    (void)model, (void)type;
-    corosync.model = *(quorum_model_v1_data_t *)data;
-    corosync.context = context;
-    return open_handle(ret, QUORUM);
-}
-
-cs_error_t quorum_finalize(quorum_handle_t handle)
-{
-    return close_handle(handle);
-}
-
-cs_error_t quorum_fd_get(quorum_handle_t handle, int *ret)
-{
-    return cmap_fd_get(handle, ret);
-}
-
-cs_error_t quorum_trackstart(quorum_handle_t handle, unsigned flags)
-{
-    (void)handle, (void)flags;
-    call("[s]", "corosync_follow");
-    return CS_OK;
-}
-
-cs_error_t quorum_context_get(quorum_handle_t handle, const void **ret)
-{
-    (void)handle;
-    *ret = corosync.context;
-    return CS_OK;
-}
-
-cs_error_t quorum_dispatch(quorum_handle_t handle, cs_dispatch_flags_t flags)
-{
-    const json_t *ids = json_object_get(corosync.event, "members");
-    const struct quorum_ring_id ring = {0};
-    uint32_t members[8], count = (uint32_t)json_array_size(ids);
-    (void)flags;
-    if (!take_event(handle))
-        return CS_ERR_LIBRARY;
-    for (uint32_t i = 0; i < count; i++)
-        members[i] = (uint32_t)json_integer_value(json_array_get(ids, i));
-    if (ids)
-        corosync.model.nodelist_notify_fn(handle, ring, count, members, 0, NULL, 0, NULL);
-    else
-        corosync.model.quorum_notify_fn(handle, (uint32_t)int_field(corosync.event, "quorate"),
-                                        ring, 0, NULL);
-    return CS_OK;
-}
-
-cs_error_t corosync_cfg_initialize(corosync_cfg_handle_t *ret,
-                                   const corosync_cfg_callbacks_t *callbacks)
-{
-    (void)callbacks;
-    *ret = 1;
-    return CS_OK;
-}
-
-cs_error_t corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg, unsigned node, size_t room,
-                                       int *ret_count, corosync_cfg_node_address_t *ret)
-{
-    const json_t *all = CALL("[s, i]", "corosync_addresses", (int)node);
-    (void)cfg;
-    *ret_count = (int)MIN(json_array_size(all), room);
-    for (int i = 0; i < *ret_count; i++) {
-        struct sockaddr_in address = {.sin_family = AF_INET};
-        inet_pton(AF_INET, json_string_value(json_array_get(all, (size_t)i)), &address.sin_addr);
-        memcpy(ret[i].address, &address, sizeof(address));
-    }
-    return CS_OK;
-}
-
-cs_error_t corosync_cfg_finalize(corosync_cfg_handle_t cfg)
-{
-    (void)cfg;
-    return CS_OK;
+    executor_event(&(lrmd_event_data_t){.type = strcmp(kind, "lost") == 0 ? lrmd_event_disconnect
+                                                : strcmp(kind, "result") == 0
+                                                    ? lrmd_event_exec_complete
+                                                    : lrmd_event_register,
+                                        .rsc_id = text_field(e, "resource"),
+                                        .call_id = int_field(e, "call"),
+                                        .interval_ms = (guint)int_field(e, "interval"),
+                                        .op_status = int_field(e, "status"),
+                                        .rc = int_field(e, "code"),
+                                        .exec_time = (unsigned)int_field(e, "took")});
 }
 
 /* ---- events ---- */
@@ -660,7 +455,7 @@ cs_error_t corosync_cfg_finalize(corosync_cfg_handle_t cfg)
 static gboolean say_idle(gpointer unused)
 {
     (void)unused;
-    call("[s]", "idle");
+    call_stage("[s]", "idle");
     return G_SOURCE_REMOVE;
 }
 
@@ -678,12 +473,10 @@ static gboolean deliver_event(int fd, GIOCondition condition, gpointer unused)
         deliver_to_fencer(kind, e);
     if (strcmp(to, "executor") == 0)
         deliver_to_executor(kind, e);
-    if (strcmp(to, "corosync") == 0) {
-        json_decref(corosync.event);
-        corosync.event = json_incref(e);
-        if (write(corosync.pipes[int_field(e, "handle")][1], "", 1) != 1)
-            abort();
-    }
+    if (strcmp(to, "corosync") == 0)
+        deliver_to_corosync(e);
+    if (strcmp(to, "output") == 0)
+        set_output_blocked(strcmp(kind, "blocked") == 0);
     /* With "is_burst" the next event arrives before the adapter is idle. */
     if (json_is_true(json_object_get(e, "is_burst"))) {
         say_idle(NULL);
@@ -697,9 +490,6 @@ __attribute__((constructor)) static void connect_to_stage(void)
 {
     calls = fdopen(atoi(getenv("TEST_CALLS")), "r");
     events = fdopen(atoi(getenv("TEST_EVENTS")), "r");
-    for (int i = CONFIG; i < HANDLE_COUNT; i++)
-        if (pipe(corosync.pipes[i]) < 0)
-            abort();
     g_unix_fd_add(fileno(events), G_IO_IN, deliver_event, NULL);
     g_idle_add_full(G_PRIORITY_LOW + 1, say_idle, NULL, NULL);
 }

@@ -46,7 +46,7 @@ if has_adapter
       dependencies: [report_dep, model_fixture]),
     suite: 'unit', timeout: 60)
   if dependency('libquorum').version().version_compare('>=3.1')
-    staged_adapter = executable('test_pacemaker_adapter', 'libraries.c',
+    staged_adapter = executable('test_pacemaker_adapter', 'libraries.c', 'libraries_corosync.c',
       objects: pacemaker_adapter.extract_all_objects(recursive: false), dependencies: translation_dep)
     test('pacemaker-transcripts', files('test_transcripts'), args: staged_adapter, suite: 'plain', timeout: 120)
   else

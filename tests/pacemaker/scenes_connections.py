@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: MIT
 """Scenes for the adapter's connections: to the CIB, Corosync, the fencer, the executor and the service."""
 
+import os
+import subprocess
+
 from sketch import RUNS, STOPPED, parent, primitive
-from stage import CONFIG, QUORUM, STATISTICS
+from stage import ADDRESSES, CONFIG, QUORUM, STATISTICS
 
 APP = primitive("app", parameters="port=80")
 FAILED = "probe=7 start=0 monitor=7"
@@ -51,13 +54,59 @@ def start(s):
 start.options = {"is_up": False}
 
 
+def late(s):
+    """Each part of the cluster may be missing or refuse a call. The adapter tries again."""
+    for option in "--help", "--protocol=3":
+        usage = subprocess.run([s.process.args[0], option], stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                               env=os.environ | {"TEST_CALLS": "0", "TEST_EVENTS": "0"})
+        s.step(f"{option} gives the status {usage.returncode} and '{usage.stdout.splitlines()[0]}'")
+    s.change("Pacemaker starts", resources=APP, history={"app@1": RUNS}, cluster="cluster-name=old", top={"have-quorum": "0"})
+    s.is_up["cib"] = True
+    for name, code in ("cib_subscribe", -22), ("cib_query", -107), ("cib_query", 0):
+        s.step(f"{name} returns {code}")
+        s.call_codes[name] = code
+        s.wait(250)
+    s.wait(250)
+    s.tell("check", resource="app")
+    s.tell("mark", node="node2", mark=1)
+    s.step("Corosync starts, without a name for the cluster; this node is the last in its list")
+    del s.maps[CONFIG]["totem.cluster_name"]
+    s.maps[CONFIG] |= {"nodelist.local_node_pos": None, "nodelist.node.0.nodeid": 3, "nodelist.node.2.nodeid": None,
+                       "nodelist.node.0.name": "node3", "nodelist.node.2.name": "node1"}
+    for is_up, keys in (True, {}), (True, {"nodelist.local_node_pos": 2}), (STATISTICS, {"nodelist.node.2.nodeid": 1}), (CONFIG, {}), (True, {}):
+        s.is_up["corosync"] = is_up
+        s.maps[CONFIG] |= keys
+        s.wait(250)
+    s.step("the fencer and the executor start")
+    s.is_up |= {"fencer": True, "executor": True}
+    s.tell("check", resource="app")
+    s.wait(1000)
+    s.wait(500)
+    s.tell("check", resource="app")
+    for name, code in ("executor_run", -107), ("executor_run", 0):
+        s.call_codes[name] = code
+        s.tell("check", resource="app")
+    s.shows_states = False
+    for code in -13, 0:
+        s.step(f"libcib returns {code} at once")
+        s.call_codes["cib_modify"] = code
+        s.ask("rename", object="app", name="x")
+    s.ask("rename", object="app", name="x")
+
+
+late.options = {"is_up": False}
+
+
 def protocol_1(s):
     """A service that gives no option gets its properties in "meta", and sends meta attributes itself."""
+    s.tell("report")
+    s.ask("cleanup", object="app")
+    s.release()
     s.change("a resource is created", resources=primitive("app", "clusapi-type=Service clusapi-Description=shop"))
     s.ask("set", object="app", meta={"clusapi-RestartThreshold": "1", "migration-threshold": "2"}, operations={"start": 5000})
 
 
-protocol_1.options = {"arguments": ()}
+protocol_1.options = {"arguments": (), "query_code": "hold"}
 
 
 def patches(s):
@@ -85,6 +134,22 @@ def patches(s):
     s.change("the administrator changes the configuration", is_burst=True, attributes={3: "by=admin"})
     s.change("and Pacemaker responds", client="crmd", history={"db@2": RUNS})
     s.change("the CIB loses quorum, which Corosync still has", edit=lambda cib: cib.set("have-quorum", "0"))
+    s.change("a patch is lost", is_sent=False, client="pcs", attributes={3: "by=pcs"})
+    s.change("the author of the lost one is in the CIB", transient={2: "load=9"})
+    s.change("only admin_epoch grows", resources=APP + primitive("db", "clusapi-name=Data"), top={"admin_epoch": "1"})
+
+    s.load("A slow service", resources=APP + primitive("db"), history={"app@2": STOPPED, "db@2": STOPPED})
+    s.step("the service stops reading")
+    s.send("output", "blocked")
+    s.change("this report waits", history={"app@2": "probe=7 start=p"})
+    s.change("no other is made meanwhile", history={"app@2": RUNS, "db@2": "probe=7 start=p"})
+    s.change("however much changes", history={"db@2": RUNS})
+    s.step("the service reads again")
+    s.send("output", "free")
+    s.step("the answer follows the report, also if Pacemaker sends both at once")
+    s.is_hasty = True
+    s.ask("rename", object="db", name="data")
+    s.is_hasty = False
 
     s.load("Lines", resources=APP)
     s.shows_states = False
@@ -93,10 +158,12 @@ def patches(s):
     text = line % (0, s.ids["app"], "one") + line % (0, s.ids["app"], "two")
     for part in text[:20], text[20:-5], text[-5:]:
         s.write_line(part)
-    for line in "no JSON", '{"command": "online"}', '{"command": "mark"}', '{"command": "fence"}', '{"command": "check"}':
-        s.step(line)
-        s.write_line(line + "\n")
+    for wrong in "no JSON", '{"command": "online"}', '{"command": "mark"}', '{"command": "fence"}', '{"command": "check"}':
+        s.step(wrong)
+        s.write_line(wrong + "\n")
     s.ask("dance")
+    s.step("a request is longer than one read")
+    s.write_line(" " * 100000 + line % (s.request_number, s.ids["app"], "three"))
     s.change("a request arrives directly after a patch", is_burst=True, cluster="maintenance-mode=true")
     s.ask("offline", objects=["app"])
 
@@ -115,6 +182,12 @@ def corosync(s):
     s.set_key(CONFIG, "nodelist.node.1.ring1_addr", "10.1.0.2")
     s.addresses = ["192.0.2.77", "127.0.0.9"]
     s.set_key(CONFIG, "nodelist.node.0.ring2_addr", "own.example.org")
+    s.addresses = ["10.1.7.9", "fd00:1:2:3::9", "127.0.0.1"]
+    s.set_key(CONFIG, "nodelist.node.0.ring7_addr", "127.0.0.1")
+    s.is_up["corosync"] = ADDRESSES
+    s.set_key(CONFIG, "nodelist.node.0.ring7_addr", None)
+    s.is_up["corosync"] = True
+    s.addresses = ["192.0.2.77", "127.0.0.9"]
     s.set_key(CONFIG, "nodelist.node.1.name", None)
     s.set_key(CONFIG, "nodelist.node.2.nodeid", None)
     s.set_key(CONFIG, "nodelist.node.2.nodeid", 3)
@@ -134,6 +207,10 @@ def corosync(s):
         s.wait(250)
         s.maps[CONFIG] = {key: value for key, value in s.maps[CONFIG].items() if "ring1" not in key and "ring2" not in key}
     s.set_key(STATISTICS, link % (2, 0), 0)
+    s.step("the statistics end first")
+    s.send("corosync", "lost", handle=STATISTICS)
+    s.wait(249)
+    s.wait(1)
 
     s.load("A node that returns has its old history", resources=APP, history={"app@2": RUNS, "app@3": STOPPED})
     for how, parts in ("changes", {"history": {"app@2": "probe=0"}}), ("is created", {"history": {"app@2": RUNS}}):
@@ -173,9 +250,9 @@ def fencer(s):
     s.load("Proofs", resources=power + primitive("plain", agent="stonith:fence_plain") + APP)
     s.shows_states = False
     s.tell("fence", node="node3")
-    for state in "running", None, "failed":
+    for state in ["running"], None, ["done", "running", "done"], ["done", "failed"]:
         s.fencings["node3"] = state
-        s.step(f"the last fencing of node3 is: {state}")
+        s.step(f"the fencings of node3 are: {state}")
         s.tell("mark", node="node3", mark=1)
         s.wait(500)
     s.tell("mark", node="9", mark=2)
@@ -218,6 +295,29 @@ def fencer(s):
         s.fence("node3")
         s.fence("node3", by="a human")
 
+    s.load("Several nodes", resources=power)
+    s.membership(1)
+    s.step("a mark replaces one that has not taken effect")
+    s.write_line("".join('{"command": "mark", "node": "2", "mark": %d}\n' % mark for mark in (6, 7)))
+    s.fence("node2")
+    s.wait(500)
+    s.tell("mark", node="node3", mark=8)
+    s.wait(500)
+    s.tell("fence", node="node2")
+    s.fencings["node2"] = ["running"]
+    s.wait(10000)
+    s.step("that fencing fails, and the fencer refuses the next")
+    s.fencings["node2"], s.call_codes["fencer_fence"] = ["failed"], -19
+    s.wait(500)
+    s.wait(9500)
+    s.wait(500)
+    s.fence("node2")
+    s.step("without the CIB the devices are unknown")
+    s.lose("cib")
+    s.fence("node3")
+    s.wait(250)
+    s.fence("node3")
+
 
 def monitors(s):
     """The service asks for the monitors of the resources on this node."""
@@ -253,6 +353,19 @@ def monitors(s):
         s.monitors = answers
         s.tell("check", resource="app")
 
+    s.load("Two resources", resources=APP + primitive("db"), history={"app@1": RUNS, "db@1": "probe=7 start=0 monitor=0,interval=7000"})
+    s.monitors = [["monitor/7000"]] * 2
+    s.tell("check", resource="db")
+    s.send("executor", "other", resource="db", call=s.executor_call)
+    s.execute("app", 0)
+    s.execute("db", 0, interval=7000)
+    s.change("its interval changes", history={"db@1": "probe=7 start=0 monitor=0,interval=10000,transition=9"})
+    s.tell("check", resource="db")
+    s.change("it begins to stop, and the check comes at once", is_burst=True, history={"db@1": RUNS + " stop=p"})
+    s.tell("check", resource="db")
+    s.execute("db", 0)
+    s.change("the history of the node is erased", edit=lambda cib: erase_history(cib, 1))
+
     s.load("Postponed checks", resources=APP, history={"app@1": RUNS})
     s.change("maintenance begins", cluster="maintenance-mode=true")
     s.tell("check", resource="app")
@@ -284,4 +397,4 @@ def monitors(s):
     s.wait(1000)
 
 
-SCENES = [start, protocol_1, patches, corosync, fencer, monitors]
+SCENES = [start, late, protocol_1, patches, corosync, fencer, monitors]

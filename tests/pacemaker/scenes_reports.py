@@ -291,6 +291,58 @@ def courses(s):
     s.change("the clone is stopped", resources=parent("clone", "all", "target-role=Stopped clone-max=1", APP))
 
 
+def updates(s):
+    """Most patches concern one resource or node, and only that is read again. The reports must not show the difference."""
+    standby = operations("db", dict(name="monitor", interval="10s", on_fail="standby"))
+    s.load("One resource", history={f"{name}@{node}": RUNS if node == 2 else STOPPED for name in ("web", "app", "db", "ip") for node in (2, 3)},
+           resources=anchor("web") + member("web", "app", "failure-timeout=60") + member("web", "db", "", standby) + member("web", "ip"),
+           constraints=xml("rsc_order", "any", resource_set("s1", "db", "ip", require_all="false"), resource_set("s2", "app")))
+    s.change("it fails", history={"app@2": FAILED})
+    s.wait(59749)
+    s.wait(2)
+    s.change("a failure is counted", transient={2: "fail-count-app=0"})
+    s.change("its time is noted", transient={2: f"last-failure-app={NOW + 60}"})
+    s.change("the count grows", transient={2: "fail-count-app=1"})
+    s.change("the time changes", transient={2: f"last-failure-app={NOW}"})
+    s.change("the anchor stops", history={"web@2": RUNS + " stop=0"})
+    s.change("it starts on another node", history={"web@3": RUNS})
+    s.change("two change at once", history={"app@2": RUNS + " stop=0", "ip@2": RUNS + " stop=p"})
+    s.change("a resource is found on a second node", history={"db@3": "probe=0"})
+    s.change("it stops there", history={"db@3": "probe=0 stop=0"})
+    s.change("its failure puts the node into standby", history={"db@2": FAILED})
+    s.change("the failure is cleaned up", history={"db@2": RUNS})
+    s.change("a history is erased", history={"ip@2": ""})
+    s.change("and written again", history={"ip@2": RUNS})
+
+    s.load("Attributes of a node", cluster=FENCING, history={"app@2": RUNS}, resources=APP, transient={2: "load=1"})
+    for name in "maintenance", "shutdown", "terminate":
+        for value in "1", "0":
+            s.change(f"{name}={value}", transient={2: f"{name}={value}"})
+    s.change("the quorum is lost", top={"have-quorum": "0"}, history={"app@2": RUNS + " stop=0"})
+
+    guest = {"vm@2": RUNS, "guest@2": RUNS, "app@guest": RUNS, "far@3": RUNS, "db@far": RUNS, "left@2": RUNS}
+    s.load("Resources on which others depend", history=guest,
+           resources=primitive("vm", "remote-node=guest") + primitive("far", agent="ocf:pacemaker:remote") + APP + DB)
+    for place in "left@2", "vm@2", "far@3":
+        s.change(place + " stops", history={place: RUNS + " stop=0"})
+
+    names = ["x" * 255, "x" * 256, "x" * 257]
+    s.load("Long ids", resources="".join(primitive(name, f"clusapi-name=r{len(name)}") for name in names),
+           history={name + "@2": STOPPED for name in names})
+    s.shows_states = False
+    for name in names:
+        s.change("", history={name + "@2": RUNS})
+        s.step(" ".join(s.known[f"r{len(each)}"]["state"] for each in names))
+    s.shows_states = True
+
+    copies = [primitive("app"), primitive("db")]
+    s.load("What is deleted is gone", history={f"{name}@2": RUNS for name in ("app", "db", "web")},
+           resources=parent("master", "all", "", parent("group", "g", "", *copies)) + anchor("web") + member("web", "copy", "clusapi-name=backup@node2"))
+    s.change("an instance stops", history={"db@2": RUNS + " stop=0"})
+    s.change("it is deleted, and a resource that only has the name of an instance",
+             resources=parent("master", "all", "", parent("group", "g", "", copies[0])) + anchor("web"))
+
+
 def reasons(s):
     """Why the resource "app" does not run. Unless a case says otherwise, node1 and node3 are off."""
     def check(title, **parts):
@@ -373,4 +425,4 @@ def reasons(s):
         check(meta, resources=primitive("app", meta), transient={2: "standby=on"})
 
 
-SCENES = [histories, clusters, settings, courses, reasons]
+SCENES = [histories, clusters, settings, courses, updates, reasons]

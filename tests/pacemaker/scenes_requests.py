@@ -35,7 +35,7 @@ def configuration(s):
     s.ask("create-group", id=GUID + "01", name="db", common={"GroupType": "102"})
     s.ask("create-resource", id=GUID + "02", name="1st disk ä", group="group:db", agent="ocf:heartbeat:Filesystem", type="Disk",
           parameters={"device": "/dev/sdb"}, operations={"start": 1500, "monitor-interval": 0, "monitor": 3000})
-    s.ask("create-resource", id=GUID + "03", name="Z_a-z.0", group="group:native", agent="systemd:nginx")
+    s.ask("create-resource", id=GUID + "03", name="Z_a-z.0 A9@[`{", group="group:native", agent="systemd:nginx")
     for number in 4, 5:
         s.ask("create-group", id=f"{GUID}0{number}", name="site")
     s.step("another node takes the id first")
@@ -48,11 +48,15 @@ def configuration(s):
 
     night = options("instance_attributes", "night", "a=night", xml("rule", "dark", xml("date_expression", "d", operation="lt", end="2000-01-01")))
     load_web(s, "Settings", NATIVE + CLONE + primitive("ruled", "", night, xml("instance_attributes", id_ref="night")) + primitive(
-        "twice", "", operations("twice", dict(name="monitor", interval="1s"), dict(name="monitor", interval="2s"))),
+        "twice", "", operations("twice", dict(name="monitor", interval="1s"), dict(name="monitor", interval="2s"))) + primitive(
+        "split", "", options("instance_attributes", "more", "b=2"), xml("instance_attributes", "it's", xml("nvpair", "d4", name="d", value="4")),
+        options("meta_attributes", "clusapi-hold-split", "critical=false"), parameters="a=1"),
         history=running(copy=1, left=1))
     s.ask("set", object="ruled", parameters={"a": "day", "b": "1", "absent": None})
     s.ask("set", object="ruled", parameters={"a": None, "b": "2"})
     s.ask("set", object="ruled", parameters={"b": 2})
+    s.ask("set", object="split", parameters={"a": "3", "b": "4", "c": "5"}, meta={"critical": "true"})
+    s.ask("set", object="split", parameters={"d": None})
     s.ask("set", object="disk", operations={"monitor-interval": 1000, "monitor": 4294967295, "stop": 0})
     s.ask("set", object="disk", operations={"monitor-interval": 0})
     for wrong in {"start": -1}, {"start": "1"}, {"start": 4294967296}, {"reload": 1}:
@@ -96,6 +100,7 @@ def configuration(s):
     load_web(s, "Destruction", NATIVE + anchor("db") + member("db", "data"))
     s.ask("destroy", group="group:native", objects=[])
     s.ask("destroy", group="group:web", objects=["disk", "site"])
+    s.ask("cancel", group="group:web")
     s.change("one resource stops, the other is stopping", history={"site@2": RUNS + " stop=0", "disk@2": RUNS + " stop=p"})
     s.change("it has stopped", history={"disk@2": RUNS + " stop=0"})
 
@@ -232,6 +237,26 @@ def switching(s):
     s.wait(3000)
     s.ask("online", objects=["app"])
 
+    s.load("Two resources with failures on several nodes", resources=app + NATIVE, transient=counts,
+           history={f"{name}@{node}": FAILED + " stop=0" for name in ("app", "first") for node in (1, 2)})
+    s.wait(3000)
+    s.ask("online", objects=["app", "first"])
+    s.change("one is switched off", resources=primitive("app", "target-role=Stopped") + NATIVE)
+    s.ask("online", objects=["app"])
+
+    s.load("A cleanup waits only for its own resource", resources=app + NATIVE,
+           history={"app@2": FAILED, "first@3": "start=1 stop=0 start=p", "second@3": STOPPED})
+    s.ask("cleanup", object="group:native")
+    s.ask("cleanup", object="app")
+    s.step("Pacemaker ends")
+    s.lose("cib")
+    s.wait(250)
+
+    inner = parent("clone", "copies", "target-role=Stopped", parent("group", "both", "target-role=Stopped", primitive("copy", "target-role=Stopped")))
+    s.load("Nested roles", resources=inner + xml("bundle", "box", xml("podman"), xml("network", ip_range_start="10.0.0.1"), app))
+    s.ask("online", objects=[], groups=["group:copies"])
+    s.ask("offline", objects=["box-0"])
+
     s.load("Restarts", resources=app, history=running(app=2))
     s.ask("restart", objects=["app"])
     s.change("it is stopping", history={"app@2": RUNS + " stop=p"})
@@ -357,6 +382,24 @@ def moves(s):
     s.ask("move", group="group:web", node="node3")
     s.wait(10000)
 
+    load_web(s, "A failure in the second of the request counts")
+    s.ask("move", group="group:web", node="node3")
+    s.change("the anchor fails there", history={"web@3": f"start=1,ago={-(s.elapsed_ms // 1000)} stop=0"})
+    s.wait(10000)
+
+    def leave_one_node(cib):
+        cib.find("configuration/nodes")[:] = cib.findall("configuration/nodes/node[@id='2']")
+    s.load("The only other node is inside a bundle", resources=WEB + xml("bundle", "box", xml("podman"), primitive("app")), edit=leave_one_node,
+           history=on[2] | {"box-podman-0@2": RUNS, "box-0@2": RUNS, "app@box-0": RUNS})
+    s.ask("move", group="group:web", node="")
+    s.ask("pause", node="node2", drain=True)
+
+    load_web(s, "Abandoned moves are removed one at a time", edit=lambda cib: cib.find("configuration/nodes")[2].set("uname", "node3.example.org"))
+    s.refusals = ["hold"]
+    s.change("node3 is off", nodes={3: "off"}, constraints=location("clusapi-move-node3.a", "web", "node1") + location("clusapi-move-node3.b", "web", "node1"))
+    s.change("something else changes", transient={1: "load=1"})
+    s.release()
+
     s.load("Other groups", resources=CLONE + NATIVE + primitive("idle"), history=running(copy=1, first=2) | {"second@2": FAILED})
     for group in "group:copies", "group:idle", "group:native":
         s.ask("move", group=group, node="node3")
@@ -373,6 +416,13 @@ def nodes(s):
     s.refusals = [-13]
     s.change("and comes to this node", history=moved(2, 1, "app"))
     s.change("something else changes", transient={1: "load=1"})
+    s.refusals = ["hold"]
+    s.change("another group comes to this node", history=running(idle=1),
+             edit=lambda cib: cib.find(".//*[@id='clusapi-closed-node3-groups']").remove(cib.find(".//resource_ref[@id='idle']")))
+    s.change("it is taken out again before Pacemaker answers",
+             edit=lambda cib: cib.find(".//*[@id='clusapi-closed-node3-groups']").remove(cib.find(".//resource_ref[@id='idle']")))
+    s.release()
+    s.change("something else changes", transient={1: "load=2"})
     s.ask("pause", node="node1", drain=False)
     s.ask("resume", node="node3")
     s.ask("resume", node="node3")
@@ -437,4 +487,51 @@ def nodes(s):
     s.ask("evict", node="node1")
 
 
-SCENES = [configuration, dependencies, switching, moves, nodes]
+def interruptions(s):
+    """A patch ends the state just before a program ends or a timer fires. The request continues with the new state."""
+    there = running(web=3, disk=3, site=3)
+    renamed = [{"attributes": {1: f"rack={number}"}} for number in range(3)]
+    load_web(s, "Forecasts", primitive("other"), history=running(other=3))
+    s.foresee(there, there)
+    s.meanwhile = renamed[:2]
+    s.ask("move", group="group:web", node="node3")
+    s.change("a patch comes as the move is given up", ms=10000, **renamed[2])
+    s.wait(10000)
+    s.foresee(running(other=1))
+    s.meanwhile = [{"resources": WEB, "history": {"other@3": ""}}]
+    s.ask("move", group="group:other", node="node1")
+
+    load_web(s, "Forecasts that fail")
+    s.foresee(running(web=2))
+    s.tools_end_with(1)
+    s.ask("move", group="group:web", node="node3")
+    s.tools_end_with(0)
+    (s.folder / "forecast.0").write_text("<status")
+    s.ask("move", group="group:web", node="node1")
+    (s.folder / "crm_simulate").unlink()
+    s.ask("move", group="group:web", node="node3")
+    s.ask("cancel", group="group:web")
+
+    s.load("Cleanups", resources=NATIVE, history={"first@2": "start=1 stop=0", "second@2": "start=1 stop=0"})
+    s.wait(3000)
+    s.meanwhile = [renamed[0], {"history": running(first=2, second=2), **renamed[1]}]
+    s.ask("online", objects=["first", "second"], groups=["group:native"])
+
+
+def strangers(s):
+    """Each request may name an object that was deleted a moment ago, or that has no element of its own."""
+    fields = {"create-resource": ["group"], "delete": ["object"], "destroy": ["group"], "rename": ["object"], "move": ["group", "node"],
+              "cancel": ["group"], "fail": ["object"], "depend": ["object", "on"], "undepend": ["object", "on"], "depend-only": ["object"],
+              "change-group": ["object", "group"], "prefer": ["object"], "allow": ["object", "node"], "exclude": ["object", "node"],
+              "hold": ["group"], "pause": ["node", "to"], "resume": ["node"], "evict": ["node"], "cleanup": ["object"]}
+    usual = {"object": "disk", "on": "site", "group": "group:web", "node": "node1", "to": "node3"}
+    orphans = {"object": "left", "on": "left", "group": "group:left"}
+    load_web(s, "Refusals", history=running(left=1))
+    for command, names in fields.items():
+        for name in names:
+            orphan = "group:left" if command == "prefer" else None if command in ("fail", "cleanup") else orphans.get(name)
+            for wrong in filter(None, ("gone", orphan)):
+                s.ask(command, **{each: wrong if each == name else usual[each] for each in names}, name="x")
+
+
+SCENES = [configuration, dependencies, switching, moves, nodes, interruptions, strangers]

@@ -11,7 +11,7 @@ import xml.etree.ElementTree as ET
 
 import sketch
 
-CONFIG, STATISTICS, QUORUM = 1, 2, 3
+CONFIG, STATISTICS, QUORUM, ADDRESSES = 1, 2, 3, 5
 ENXIO, ENOTCONN = -6, -107
 ERRORS = {int(number): name for name, number in re.findall(
     r"^\w+\((\w+),\s*(\d+)", open(os.path.dirname(__file__) + "/../../src/base/error_codes.def", encoding="utf-8").read(), re.M)}
@@ -30,8 +30,9 @@ fi
 set -- "$5" forecast.*
 [ -e "$2" ] || exit 1
 { tr -d '\n' | sed 's/<status.*//'; cat "$2"; echo '</cib>'; } >"$1"
-echo "crm_simulate, with $(grep -o 'clusapi-move[^"]*' "$1" || echo no move)" >>runs
+echo "crm_simulate, with $(grep -o 'clusapi-move[^"]*' "$1" | tail -n 1 | grep . || echo no move)" >>runs
 rm "$2"
+exit "$(cat status)"
 """
 
 
@@ -114,7 +115,7 @@ def flatten(value, prefix=""):
 class Stage:
     """One adapter on node1. Methods that begin with `on_` answer its calls."""
 
-    def __init__(self, program, folder, arguments=("--protocol=2",), is_up=True):
+    def __init__(self, program, folder, arguments=("--protocol=2",), is_up=True, query_code=0):
         self.lines = []  # the transcript
         self.is_quiet = False
         self.shows_states = True
@@ -131,8 +132,12 @@ class Stage:
         self.executor_call = 100
         self.last_patch = None
         self.refusals = []  # Pacemaker's codes for the next writes; a function runs before the write; "hold" delays its answer
+        self.call_codes = {}  # name of a call → the error with which it returns the next time
+        self.is_hasty = False  # the answer to a write comes in the same turn of the loop as its patch
+        self.meanwhile = []  # changes that arrive in the same turn as the ends of the next programs
+        self.elapsed_ms = 0
         self.held = []
-        self.query_code = 0
+        self.query_code = query_code
         self.fencings, self.agents, self.monitors = {}, {}, []
         self.listed = iter(())
         for name in "crm_resource", "pcs", "crm_simulate":
@@ -146,7 +151,7 @@ class Stage:
                 [program, *arguments], stdin=subprocess.PIPE, stdout=output, stderr=log, bufsize=0,
                 pass_fds=(their_calls.fileno(), their_events.fileno()),
                 env=os.environ | {"TEST_CALLS": str(their_calls.fileno()), "TEST_EVENTS": str(their_events.fileno()),
-                                  "PATH": str(folder), "TZ": "UTC", "G_DEBUG": "fatal-criticals"})
+                                  "PATH": str(folder), "TZ": "UTC", "G_DEBUG": "fatal-criticals", "G_SLICE": "always-malloc"})
         their_calls.close()
         their_events.close()
         calls.settimeout(30)
@@ -154,12 +159,18 @@ class Stage:
         self.output, self.runs, self.log = (open(folder / name, encoding="utf-8") for name in ("output", "runs", "log"))
         self.serve()
         self.settle()
+        self.descriptors = self.count_descriptors()
+
+    def count_descriptors(self):
+        return len(os.listdir(f"/proc/{self.process.pid}/fd"))
 
     def close(self):
         self.is_quiet = True
+        assert self.count_descriptors() == self.descriptors, "the adapter has left a descriptor open"
         self.process.stdin.close()
         self.serve(may_end=True)
         assert self.process.wait(30) == 0, "the adapter failed at its end: " + self.log.read()
+        assert not self.connected - {"fencer", "fencer events", "executor"}, self.connected
 
     # ---- the transcript ----
 
@@ -225,7 +236,8 @@ class Stage:
         for line in self.calls:
             name, *arguments = json.loads(line)
             self.collect()
-            self.calls.write(json.dumps([None if name == "idle" else getattr(self, "on_" + name)(*arguments)]))
+            result = None if name == "idle" else self.call_codes.pop(name) if name in self.call_codes else getattr(self, "on_" + name)(*arguments)
+            self.calls.write(json.dumps([result]))
             self.calls.flush()
             if name == "idle":
                 return
@@ -233,6 +245,7 @@ class Stage:
 
     def settle(self):
         while self.queue:
+            self.elapsed_ms += self.queue[0].get("ms", 0)
             self.events.sendall(json.dumps(self.queue.pop(0)).encode())
             self.serve()
 
@@ -276,10 +289,21 @@ class Stage:
             sketch.change(cib, history=history)
             (self.folder / f"forecast.{number}").write_text(text_of(cib.find("status")))
 
+    def on_program_ends(self):
+        if not self.meanwhile:
+            return None
+        self.note("gets a patch as the program ends")
+        new = copy.deepcopy(self.cib)
+        sketch.change(new, **self.meanwhile.pop(0))
+        self.commit(new, "cibadmin", is_sent=False)
+        return self.last_patch
+
     # ---- the CIB ----
 
     def commit(self, new, client, code=0, is_sent=True, is_burst=False):
-        if text_of(new.find("configuration")) != text_of(self.cib.find("configuration")):
+        if new.get("admin_epoch") != self.cib.get("admin_epoch"):
+            new.set("num_updates", "0")
+        elif text_of(new.find("configuration")) != text_of(self.cib.find("configuration")):
             new.attrib.update({"epoch": str(int(new.get("epoch")) + 1), "num_updates": "0", "update-client": client})
         else:
             new.set("num_updates", str(int(new.get("num_updates")) + 1))
@@ -291,13 +315,14 @@ class Stage:
         if code == 0:
             self.cib = new
 
-    def change(self, title, client="cibadmin", code=0, is_sent=True, is_burst=False, **parts):
-        """Changes the CIB as sketch.change() does."""
+    def change(self, title, client="cibadmin", code=0, is_sent=True, is_burst=False, ms=0, **parts):
+        """Changes the CIB as sketch.change() does. The timers of the next `ms` fire between the patch and its report."""
         new = copy.deepcopy(self.cib)
         sketch.change(new, **parts)
         if title:
             self.step(title)
         self.commit(new, client, code, is_sent, is_burst)
+        self.last_patch["ms"] = ms
         self.settle()
 
     def load(self, title, is_shown=False, **parts):
@@ -327,8 +352,11 @@ class Stage:
         assert name == "clusport"
         return self.connect("cib", "cib")
 
+    def on_cib_subscribe(self):
+        return 0
+
     def on_cib_disconnect(self):
-        if "cib" in self.connected and self.query_code == 0:
+        if "cib" in self.connected and self.is_up["cib"] is False:
             self.queue.append({"to": "cib", "kind": "lost"})
         self.connected.discard("cib")
 
@@ -348,8 +376,8 @@ class Stage:
         code = 0 if is_held else self.query_code
         return self.reply(code, None if code else text_of(self.cib), is_held)
 
-    def on_cib_query_now(self):
-        self.note("reads the whole CIB")
+    def on_cib_query_now(self, seconds):
+        self.note(f"reads the whole CIB, for at most {seconds} s")
         return text_of(self.cib) if self.is_up["cib"] else None
 
     def write(self, edit):
@@ -368,7 +396,7 @@ class Stage:
                 place = f"{parent.get('id')}: " if operation != "modify" and parent.get("id") else ""
                 place = f"{element.get('id')}: " if element.tag == "nvpair" else place
                 self.note(f"  {dict(create='+', delete='-', modify='~')[operation]} {place}{describe(shown)}")
-            self.commit(new, "clusport")
+            self.commit(new, "clusport", is_burst=self.is_hasty)
         return self.reply(code, is_held=refusal == "hold")
 
     def on_cib_modify(self, section, xml, is_xpath, can_create):
@@ -428,7 +456,8 @@ class Stage:
         return next(self.listed, None)
 
     def on_corosync_addresses(self, node):
-        return self.addresses if node == 1 else []
+        local = self.maps[CONFIG]["nodelist.local_node_pos"]
+        return self.addresses if node == self.maps[CONFIG][f"nodelist.node.{local}.nodeid"] else []
 
     # ---- the fencer ----
 
@@ -448,14 +477,14 @@ class Stage:
         self.connected -= {"fencer", "fencer events"}
 
     def on_fencer_history(self, node):
-        return self.fencings.get(node, "done")
+        return self.fencings.get(node, [])
 
     def on_fencer_metadata(self, agent):
         self.note("reads the metadata of " + agent)
         return self.agents.get(agent) and f"<resource-agent><actions>{self.agents[agent]}</actions></resource-agent>"
 
-    def on_fencer_fence(self, node, action):
-        self.note(f"asks for the {action} of {node}")
+    def on_fencer_fence(self, node, action, seconds):
+        self.note(f"asks for the {action} of {node} within {seconds} s")
         return 0
 
     # ---- the executor ----

@@ -48,6 +48,13 @@ static const struct {
     {"operation='gt' start='2026-W52-3 06:00'", "2026-12-23 05:00:00", false,
      "2026-12-23 06:00:01"},
     {"operation='gt' start='2020-W01-1'", "2019-12-29 00:00:00", false, "2019-12-30 00:00:01"},
+    {"operation='lt' start='2027-01-01' end='2026-12-24'", "2026-12-23 06:00:00", true,
+     "2026-12-24 00:00:00"},
+    {"operation='gt' start='2026-01-01' end='2026-02-01'", "2026-12-23 06:00:00", true, ""},
+    {"start='2026-01-01' end='later'", "2026-12-23 06:00:00", false, ""},
+    {"operation='in_range'", "2026-12-23 06:00:00", false, ""},
+    {"operation='gt' start='2021-W01-7'", "2021-01-01 00:00:00", false, "2021-01-10 00:00:01"},
+    {"operation='gt' start='20261223'", "2026-12-22 00:00:00", false, "2026-12-23 00:00:01"},
     {"operation='gt' start='soon'", "2026-12-23 06:00:00", false, ""},
     {"start='soon' end='2026-12-23T07:00:00Z'", "2026-12-23 06:00:00", false, ""},
 };
@@ -70,6 +77,15 @@ static const struct {
     {"weekyears='2026'", "2027-01-03 12:00:00", true, "2027-01-04 00:00:00"},
     {"weekyears='2027-'", "2027-01-03 12:00:00", false, "2027-01-04 00:00:00"},
     {"years='2027'", "2026-12-23 09:06:00", false, "2027-01-01 00:00:00"},
+    {"years='2026'", "2026-06-23 09:06:00", true, "2027-01-01 00:00:00"},
+    {"months='7-8'", "2026-06-23 09:06:00", false, "2026-07-01 00:00:00"},
+    {"monthdays='25'", "2026-12-23 09:06:00", false, "2026-12-25 00:00:00"},
+    {"yeardays='358'", "2026-12-23 09:06:00", false, "2026-12-24 00:00:00"},
+    {"weekdays='7'", "2026-12-23 09:06:00", false, "2026-12-27 00:00:00"},
+    {"hours='10'", "2026-12-23 09:06:07", false, "2026-12-23 10:00:00"},
+    {"seconds='9-20'", "2026-12-23 09:06:08", false, "2026-12-23 09:06:09"},
+    {"seconds='0-59'", "2026-12-23 09:06:00", true, "2026-12-23 09:07:40"}, /* the search ends */
+    {"hours='x'", "2026-12-23 00:06:00", false, NULL},
     {"hours='x'", "2026-12-23 09:06:00", false, NULL},
     {"", "2026-12-23 09:06:00", true, ""},
 };
@@ -114,6 +130,85 @@ static void a_duration_ends(void **state)
         "%s2026-03-01T00:00:00+01:00'><duration months='1' hours='2'/></date_expression></rule>",
         begin);
     check(zone, "2026-03-31 23:59:00", true, "2026-04-01 01:00:01");
+    _cleanup_free_ char *all = text_format(
+        "%s2026-01-01T00:00:00Z'><duration years='2' months='1' weeks='2' days='3' hours='4' "
+        "minutes='5' seconds='6'/></date_expression></rule>",
+        begin);
+    check(all, "2026-01-01 00:00:00", true, "2028-02-18 04:05:07");
+    _cleanup_free_ char *with_end = text_format(
+        "%s2026-01-01Z' end='2026-01-02Z'><duration days='5'/></date_expression></rule>", begin);
+    check(with_end, "2026-01-01 00:00:00", true, "2026-01-02 00:00:01");
+    setenv("TZ", "CET-1", 1);
+    tzset();
+    _cleanup_free_ char *local = text_format(
+        "%s2026-03-01 00:00:00'><duration months='1'/></date_expression></rule>", begin);
+    check(local, "2026-03-30 00:00:00", true, "2026-03-31 23:00:01");
+    setenv("TZ", "UTC0", 1);
+    tzset();
+}
+
+static void values_are_read_as_pacemaker_reads_them(void **state)
+{
+    static const struct {
+        const char *text;
+        int64_t ms;
+    } durations[] = {{"7", 7000},
+                     {"7s", 7000},
+                     {"7 SEC", 7000},
+                     {"7ms", 7},
+                     {"7msec", 7},
+                     {"7000us", 7},
+                     {"7000usec", 7},
+                     {"7m", 420000},
+                     {"7min", 420000},
+                     {"7h", 25200000},
+                     {"7hr", 25200000},
+                     {"s", 0},
+                     {"1e20", 1000000000000000},
+                     {"PT7X", 0},
+                     {"P1DT7", 0},
+                     {NULL, 0}};
+    static const struct {
+        const char *text;
+        int64_t number;
+    } numbers[] = {{"infinity", 1000000},
+                   {"+INFINITY", 1000000},
+                   {"-INFINITY", -1000000},
+                   {"-010", -10},
+                   {"", 5},
+                   {"99999999999999999999", 5},
+                   {"4294967296", 4294967296},
+                   {NULL, 5}};
+    static const char *const yes[] = {"TRUE", "on", "Yes", "y", "1"}, *const no[] = {"false", "0",
+                                                                                     "off", "2",
+                                                                                     ""};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(durations); i++)
+        assert_int_equal(cib_duration_ms(durations[i].text), durations[i].ms);
+    for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+        assert_int_equal(cib_number(numbers[i].text, 5), numbers[i].number);
+    for (size_t i = 0; i < ARRAY_SIZE(yes); i++)
+        assert_true(cib_true(yes[i], false) && !cib_true(no[i], true));
+}
+
+/* The table of a large cluster needs more than one block of the arena. */
+static void a_table_keeps_the_first_value_of_each_key(void **state)
+{
+    static char owners[2], values[3000];
+    struct cib_arena *memory = NULL;
+    struct cib_table t = {.memory = &memory};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(values); i++) {
+        const char *key = cib_format(&memory, "key%zu", i / 2);
+        assert_int_equal(cib_put(&t, &owners[i % 2], key, &values[i]), 0);
+        assert_int_equal(cib_put(&t, &owners[i % 2], key, owners), 0);
+        assert_null(cib_get(&t, NULL, key));
+    }
+    assert_int_equal(t.count, ARRAY_SIZE(values));
+    for (size_t i = 0; i < ARRAY_SIZE(values); i++)
+        assert_ptr_equal(cib_get(&t, &owners[i % 2], cib_format(&memory, "key%zu", i / 2)),
+                         &values[i]);
+    cib_arena_destroy(memory);
 }
 
 static void a_ban_is_for_its_node_and_time(void **state)
@@ -139,6 +234,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_date_holds_until_it_changes),
         cmocka_unit_test(a_duration_ends),
+        cmocka_unit_test(values_are_read_as_pacemaker_reads_them),
+        cmocka_unit_test(a_table_keeps_the_first_value_of_each_key),
         cmocka_unit_test(a_ban_is_for_its_node_and_time),
     };
     setenv("TZ", "UTC0", 1);

@@ -55,6 +55,13 @@ static void what_runs_with_a_recurring_monitor_is_found(void **state)
            "web each 9000 ms by monitor7, started by 'start5' from 1600000000 to 1600000003; ");
     expect(STARTED OP("monitor", 9000, 7, 190, 0),
            "web each 9000 ms by monitor7, started by 'start5' from 1600000000 to 1600000003; ");
+    expect(
+        OP("migrate_from", 0, 5, 0, 0) OP("demote", 0, 6, 0, 0) OP("monitor", 9000, 7, 191, 0)
+            OP("notify", 0, -1, 193, -1),
+        "web each 9000 ms by monitor7, started by 'migrate_from5' from 1600000000 to 1600000003; ");
+    expect("<lrm_rsc_op operation='start' call-id='5' transition-key='k'/>" OP("monitor", 9000, 7,
+                                                                               0, 0),
+           "web each 9000 ms by monitor7, started by 'k' from 0 to 0; ");
     /* It ran before Pacemaker looked, so the history has no start. */
     expect(OP("monitor", 0, 1, 0, 0) OP("monitor", 10000, 2, 0, 0),
            "web each 10000 ms by monitor2, started by '' from 0 to 0; ");
@@ -79,6 +86,13 @@ static void what_does_not_run_is_not_found(void **state)
     expect(OP("monitor", 10000, 6, 0, 0) OP("stop", 0, -1, 193, -1), ""); /* it is being stopped */
     expect(OP("monitor", 10000, 6, 0, 0) OP("start", 0, 9, 0, 0), ""); /* of its last stay there */
     expect(OP("monitor", 10000, 6, 0, 0) OP("promote", 0, 9, 0, 0), "");
+    expect(OP("monitor", 10000, 6, 0, 0) OP("demote", 0, 9, 0, 0), "");
+    expect(OP("monitor", 10000, 6, 0, 0) OP("migrate_from", 0, 9, 0, 0), "");
+    expect(OP("stop", 0, 9, 0, 0) OP("start", 0, 5, 0, 0) OP("monitor", 10000, 6, 0, 0), "");
+    expect(STARTED OP("monitor", 0, 6, 0, 0) OP("reload", 10000, 7, 0, 0), "");
+    expect(STARTED
+           "<lrm_rsc_op operation='monitor' interval='1' call-id='6' rc-code='0' op-status='0'/>",
+           "");
     /* Started again after that. */
     expect(OP("stop", 0, 7, 0, 0) OP("start", 0, 8, 0, 0) OP("monitor", 10000, 9, 0, 0),
            "web each 10000 ms by monitor9, started by 'start8' from 1600000000 to 1600000003; ");
