@@ -39,6 +39,7 @@ static void load(struct cluster *c)
     xmlChar *text;
     int size;
     forget(c);
+    g_clear_pointer(&c->next_output, g_free);
     xmlDoc *doc = xmlReadFile(c->cib, NULL, XML_PARSE_NOBLANKS);
     assert_non_null(doc);
     c->adapter.tree = xmlDocGetRootElement(doc);
@@ -47,7 +48,8 @@ static void load(struct cluster *c)
     xmlFree(text);
 }
 
-void cluster_run(struct cluster *c, const char *const argv[])
+/* Returns the program's output. */
+static char *run_program(const char *const argv[])
 {
     gchar *out = NULL, *errors = NULL;
     gint status;
@@ -55,21 +57,30 @@ void cluster_run(struct cluster *c, const char *const argv[])
                              &errors, &status, NULL));
     if (status != 0)
         fail_msg("%s failed: %s%s", argv[0], out, errors);
-    g_free(c->output);
-    c->output = out;
     g_free(errors);
+    return out;
+}
+
+void cluster_run(struct cluster *c, const char *const argv[])
+{
+    g_free(run_program(argv));
     load(c);
 }
 
+/* Writes `next_cib`, unless that is done for this CIB already. */
 static void simulate(struct cluster *c)
 {
-    cluster_run(c, (const char *[]){"crm_simulate", "--xml-file", c->cib, "--simulate",
-                                    "--save-output", c->next_cib, NULL});
+    if (!c->next_output)
+        c->next_output =
+            run_program((const char *[]){"crm_simulate", "--xml-file", c->cib, "--simulate",
+                                         "--save-output", c->next_cib, NULL});
 }
 
 void cluster_work(struct cluster *c)
 {
     simulate(c);
+    g_free(c->output);
+    c->output = TAKE_PTR(c->next_output);
     assert_int_equal(rename(c->next_cib, c->cib), 0);
     load(c);
 }
@@ -209,12 +220,18 @@ void report_answer(struct adapter *a, int64_t request, uint32_t code, const char
 
 /* ---- for tests ---- */
 
-void cluster_start(struct cluster *c, const char *resources)
+static void create_folder(struct cluster *c)
 {
     *c = (struct cluster){.folder = "/tmp/clusport-cib-XXXXXX"};
     assert_non_null(mkdtemp(c->folder));
     snprintf(c->cib, sizeof(c->cib), "%s/cib.xml", c->folder);
     snprintf(c->next_cib, sizeof(c->next_cib), "%s/next.xml", c->folder);
+    setenv("CIB_file", c->cib, 1);
+}
+
+void cluster_start(struct cluster *c, const char *resources)
+{
+    create_folder(c);
     FILE *f = fopen(c->cib, "we");
     assert_non_null(f);
     fprintf(f, "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with='pacemaker-3.5' "
@@ -232,15 +249,29 @@ void cluster_start(struct cluster *c, const char *resources)
                 i, i, i);
     fprintf(f, "</status></cib>");
     assert_int_equal(fclose(f), 0);
-    setenv("CIB_file", c->cib, 1);
     crm_log_init("test", LOG_CRIT, FALSE, FALSE, 0, NULL, TRUE); /* it loads the schemas, too */
     cluster_work(c);
+}
+
+void cluster_start_like(struct cluster *c, void (*prepare)(struct cluster *c), char **cib)
+{
+    if (!*cib) {
+        prepare(c);
+        assert_true(g_file_get_contents(c->cib, cib, NULL, NULL));
+        return;
+    }
+    create_folder(c);
+    FILE *f = fopen(c->cib, "we");
+    assert_true(f && fputs(*cib, f) >= 0 && fclose(f) == 0);
+    load(c);
 }
 
 void cluster_stop(struct cluster *c)
 {
     forget(c);
     unlink(c->cib);
+    unlink(c->next_cib);
+    g_free(c->next_output);
     assert_int_equal(rmdir(c->folder), 0);
     free(c->reason);
     g_free(c->output);
@@ -296,8 +327,8 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
         return c->code;
     /* A group is deleted while its anchor runs, which is right only when the cluster has stopped that. */
     simulate(c);
-    cluster_run(c, (const char *[]){"crm_verify", "--verbose", "--xml-file", c->next_cib, NULL});
-    unlink(c->next_cib);
+    g_free(
+        run_program((const char *[]){"crm_verify", "--verbose", "--xml-file", c->next_cib, NULL}));
     return c->code;
 }
 

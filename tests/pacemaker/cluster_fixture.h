@@ -10,9 +10,10 @@
 struct cluster {
     struct adapter adapter;
     char folder[64], cib[96], next_cib[96];
-    uint32_t code; /* of the last answer */
-    char *reason;  /* or "" */
-    char *output;  /* of the last program: what crm_simulate did, in order */
+    uint32_t code;     /* of the last answer */
+    char *reason;      /* or "" */
+    char *output;      /* what Pacemaker did in the last cluster_work(), in order */
+    char *next_output; /* the same for `next_cib`; NULL unless that file follows from `cib` */
     bool has_answer;
     unsigned writes;
     int failure; /* Pacemaker's code for a write that it refuses; 0: it takes all */
@@ -24,6 +25,8 @@ struct cluster {
 };
 
 void cluster_start(struct cluster *c, const char *resources);
+/* Starts with the CIB that prepare() leaves. The first call keeps it in *cib, and later ones save the time to make it. */
+void cluster_start_like(struct cluster *c, void (*prepare)(struct cluster *c), char **cib);
 void cluster_stop(struct cluster *c);
 
 /* Sends a request in which ' stands for ". Until it is answered, the cluster works. Returns the code;

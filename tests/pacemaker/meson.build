@@ -37,10 +37,10 @@ if has_adapter
   requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c', '../../adapter/pacemaker/request.c',
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
-  test('pacemaker-requests', executable('test_pacemaker_requests', 'test_requests.c', dependencies: requests_dep),
-    suite: 'unit', timeout: 300, priority: 1)
-  test('pacemaker-obstacle', executable('test_pacemaker_obstacle', 'test_obstacle.c', dependencies: requests_dep),
-    suite: 'unit', timeout: 300)
+  foreach name : ['requests', 'moves', 'obstacle']
+    test('pacemaker-' + name, executable('test_pacemaker_' + name, 'test_' + name + '.c', dependencies: requests_dep),
+      suite: 'unit', timeout: 300)
+  endforeach
   test('pacemaker-properties',
     executable('test_pacemaker_properties', 'test_properties.c',
       dependencies: [report_dep, model_fixture]),
