@@ -1,145 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "adapter_fixture.h"
 
-#include <cmocka.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
-#include <sys/stat.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include "base/error.h"
-#include "base/macro.h"
-#include "base/text.h"
-#include "engine_fixture.h"
-#include "support/service.h"
+#include <time.h>
 
 /* The Pacemaker engine with an adapter that the test plays. Several nodes share one model: one leads, the others follow. */
-
-#define WHOLE                                                                                      \
-    "{\"report\": \"state\", \"whole\": true, \"cluster\": \"prod\", \"cluster_id\": \"c-1\", "    \
-    "\"quorate\": true, \"nodes\": [{\"id\": \"1\", \"name\": \"node1\", \"state\": \"Up\"}], "    \
-    "\"groups\": [{\"id\": \"web\", \"name\": \"web\", \"state\": \"Offline\"}]}\n"
-#define PART                                                                                       \
-    "{\"report\": \"state\", \"groups\": [{\"id\": \"db\", \"name\": \"db\", \"state\": "          \
-    "\"Offline\"}]}\n"
-
-static int reports, commands; /* of the adapter */
-static FILE *command_lines;
-static unsigned ready_count, answer_count, quorum_count;
-static uint32_t answer_code;
-static bool is_available, is_quorate;
-static struct {
-    uint32_t node;
-    bool is_fenced;
-    unsigned count;
-} fenced;
-
-static void on_ready(void *context)
-{
-    (void)context;
-    ready_count++;
-}
-
-static void on_answer(void *context, uint64_t request, uint32_t code, const char *reason)
-{
-    (void)context, (void)request, (void)reason;
-    answer_code = code;
-    answer_count++;
-}
-
-static void on_quorum(void *context, bool quorate)
-{
-    (void)context;
-    is_quorate = quorate;
-    quorum_count++;
-}
-
-static void on_available(void *context, bool available)
-{
-    (void)context;
-    is_available = available;
-}
-
-static void on_fenced(void *context, uint32_t node, bool is_fenced)
-{
-    (void)context;
-    fenced.node = node;
-    fenced.is_fenced = is_fenced;
-    fenced.count++;
-}
-
-static bool has_reached(struct engine_fixture *f, const void *counter)
-{
-    const unsigned *const *c = counter;
-    (void)f;
-    return *c[0] >= *c[1];
-}
-
-static void await_count(struct engine_fixture *f, const unsigned *counter, unsigned value)
-{
-    run_until(f, has_reached, (const unsigned *[]){counter, &value});
-}
-
-/* In `lines`, ' stands for ". */
-static void report(const char *lines)
-{
-    _cleanup_free_ char *text = strdup(lines);
-    for (char *at = text; (at = strchr(at, '\''));)
-        *at = '"';
-    assert_int_equal(write(reports, text, strlen(text)), (ssize_t)strlen(text));
-}
-
-/* All reports up to now have been handled: the engine says quorum even if it follows. */
-static void report_and_wait(struct engine_fixture *f, const char *line)
-{
-    report(line);
-    report("{\"report\": \"quorum\", \"quorate\": true}\n");
-    unsigned before = quorum_count;
-    await_count(f, &quorum_count, before + (strstr(line, "quorate") ? 2 : 1));
-}
-
-static void expect_command(const char *expected)
-{
-    char line[256];
-    assert_non_null(fgets(line, sizeof(line), command_lines));
-    line[strcspn(line, "\n")] = '\0';
-    for (char *at = line; strchr(expected, '\'') && (at = strchr(at, '"'));)
-        *at = '\'';
-    assert_string_equal(line, expected);
-}
-
-/* Checks that the engine has sent nothing, by making it send a mark. */
-static void expect_no_command(struct engine_fixture *f)
-{
-    char line[256];
-    f->engine->methods->watch_node(f->engine, 99);
-    assert_non_null(fgets(line, sizeof(line), command_lines));
-    if (!strstr(line, "\"node\":\"99\""))
-        fail_msg("the engine sent %s", line);
-}
-
-static void start(struct engine_fixture *f, bool follows)
-{
-    f->options.follows = follows;
-    if (!f->options.adapter)
-        f->options.adapter = source_path("tests/engine/adapter");
-    f->options.host.ready = on_ready;
-    f->options.host.answer = on_answer;
-    f->options.host.quorum = on_quorum;
-    f->options.host.available = on_available;
-    f->options.host.fenced = on_fenced;
-    assert_int_equal(engine_pacemaker_create(&f->engine), 0);
-    assert_int_equal(f->engine->methods->start(f->engine, &f->options), 0);
-}
 
 static void one_that_follows_writes_nothing(void **state)
 {
@@ -184,6 +50,9 @@ static void one_that_begins_to_lead_asks_for_everything(void **state)
     expect_command("{\"command\":\"report\"}");
     report(WHOLE);
     await_count(f, &ready_count, 2);
+    report_and_wait(
+        f, "{'report':'state','groups':[{'id':'web','name':'web','state':'Pending'}]}\n" SITE);
+    assert_int_equal(model_group(f->model, "web")->o.state, GROUP_PENDING); /* as Pacemaker says */
     assert_non_null(model_group(f->model, "web"));
     assert_null(model_group(f->model, "db"));
 }
@@ -251,6 +120,18 @@ static void only_the_latest_watch_counts(void **state)
     await_count(f, &fenced.count, 1);
     assert_int_equal(fenced.node, 2);
     assert_true(fenced.is_fenced);
+
+    /* The node has joined again, and its next loss needs a fencing and a proof of its own. */
+    f->engine->methods->watch_node(f->engine, 2);
+    expect_command("{'command':'mark','node':'2','mark':3}");
+    f->engine->methods->fence_node(f->engine, 2);
+    expect_command("{'command':'fence','node':'2'}");
+    report_and_wait(f, "{'report':'fencing','mark':2,'fenced':true}\n");
+    assert_int_equal(fenced.count, 1);
+    report_and_wait(f,
+                    "{'report':'fencing','mark':3,'fenced':true}\n{'report':'fencing','mark':3}\n");
+    assert_int_equal(fenced.count, 3);
+    assert_false(fenced.is_fenced);
 }
 
 /* Its successor missed what happened in between. */
@@ -271,33 +152,6 @@ static void an_adapter_that_ends_takes_the_proof_along(void **state)
     report(WHOLE);
     await_count(f, &quorum_count, 2);
     expect_command("{\"command\":\"mark\",\"node\":\"2\",\"mark\":1}");
-}
-
-#define ASK(f, ...) ask_engine(f, (struct model_command){__VA_ARGS__})
-#define ANSWER(request, code) "{'report':'answer','request':" #request ",'code':" #code "}\n"
-#define ORDER(orders) "{'command':'start-order','orders':[" orders "],'request':0}"
-#define DB_THEN_WEB ORDER("{'first':['db'],'then':['web']}")
-#define SITE                                                                                       \
-    "{'report':'state','resources':[{'id':'site','name':'site','group':'web','agent':'a:b:c',"     \
-    "'state':'Offline'}]}\n"
-
-static void start_leading(struct engine_fixture *f)
-{
-    start(f, false);
-    report_and_wait(f, WHOLE PART SITE);
-    assert_int_equal(ready_count, 1);
-    assert_string_equal(model_cluster(f->model)->o.name, "prod");
-    assert_string_equal(model_cluster(f->model)->o.id, "c-1");
-}
-
-static void expect_answers(struct engine_fixture *f, const char *lines, unsigned count,
-                           uint32_t code)
-{
-    answer_count = 0;
-    report_and_wait(f, lines);
-    assert_int_equal(answer_count, count);
-    if (count > 0)
-        assert_int_equal(answer_code, code);
 }
 
 static void the_start_order_is_written_after_each_change(void **state)
@@ -365,6 +219,98 @@ static void the_start_order_is_written_after_each_change(void **state)
     expect_command(DB_THEN_WEB);
 }
 
+static uint32_t ask_as(struct engine_fixture *f, uint64_t number, struct model_command in)
+{
+    in.actor = (struct change_actor){.node = "node1", .program = "shop", .reason = REASON_REQUEST};
+    return f->engine->methods->request(f->engine, number, &in);
+}
+
+static void expect_answer(struct engine_fixture *f, const char *line, uint64_t number,
+                          uint32_t code, const char *reason)
+{
+    expect_answers(f, line, 1, code);
+    assert_int_equal(answer_number, number);
+    assert_string_equal(answer_reason, reason);
+}
+
+static void each_answer_finds_its_request(void **state)
+{
+    const struct model_command delete = {.kind = COMMAND_DELETE_GROUP, .object_id = "db"};
+    struct engine_fixture *f = *state;
+    start_leading(f);
+    assert_int_equal(ask_as(f, 5, delete), ENGINE_ANSWERS_LATER);
+    assert_int_equal(ask_as(f, UINT64_C(1) << 40, delete), ENGINE_ANSWERS_LATER);
+    assert_int_equal(ask_as(f, 7,
+                            (struct model_command){.kind = COMMAND_ADD_START_ORDER,
+                                                   .object_id = "web",
+                                                   .parent_id = "db"}),
+                     ENGINE_ANSWERS_LATER);
+    assert_int_equal(ask_as(f, 8, delete), ENGINE_ANSWERS_LATER);
+    expect_answer(f, "{'report':'answer','request':0,'code':5,'reason':'no order'}\n", 7,
+                  ERR_ACCESS_DENIED, "no order");
+    expect_answer(f, "{'report':'answer','request':1099511627776,'code':5,'reason':'no'}\n",
+                  UINT64_C(1) << 40, ERR_ACCESS_DENIED, "no");
+    expect_answer(f, ANSWER(5, 997), 5, ERR_IO_PENDING, "");
+    assert_int_equal(ASK(f, .kind = COMMAND_CREATE_RESOURCE, .new_id = "n", .name = "new",
+                         .parent_id = "db", .type_name = "ocf:clusport:none"),
+                     ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
+    report("exit\n");
+    await_count(f, &answer_count, 2);
+    assert_int_equal(answer_number, 8);
+    /* No adapter runs now. The order is in the model all the same. */
+    assert_int_equal(ask_as(f, 9, delete), ERR_CLUSTER_NODE_NOT_READY);
+    assert_int_equal(
+        ASK(f, .kind = COMMAND_REMOVE_START_ORDER, .object_id = "web", .parent_id = "db"),
+        ERR_CLUSTER_NODE_NOT_READY);
+    report_and_wait(f, WHOLE PART);
+    expect_answers(f, ANSWER(9, 0) ANSWER(1, 0) ANSWER(0, 0), 0, 0);
+    assert_int_equal(ASK(f, .kind = COMMAND_ADD_START_ORDER, .object_id = "web", .parent_id = "db"),
+                     ENGINE_ANSWERS_LATER);
+    expect_answer(f, ANSWER(0, 0), 1, ERR_SUCCESS, "");
+}
+
+/* Commands for group sets change the start order. The others need no Pacemaker at all. */
+static void some_commands_are_the_models(void **state)
+{
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    assert_int_equal(property_list_encode(&(struct property_table){0}, &list), 0);
+    const struct model_command of_order[] = {
+        {.kind = COMMAND_CREATE_GROUP_SET, .new_id = "s", .name = "set"},
+        {.kind = COMMAND_JOIN_GROUP_SET, .object_id = "db", .parent_id = "s"},
+        {.kind = COMMAND_SET_GROUP_SET, .object_id = "s", .data = list.data, .size = list.size},
+        {.kind = COMMAND_DELETE_GROUP_SET, .object_id = "s"},
+        {.kind = COMMAND_SET_START_ORDER, .object_id = "web", .data = "[db]", .size = 4}};
+    const struct model_command of_model[] = {
+        {.kind = COMMAND_RENAME_NETWORK, .object_id = "l", .name = "heartbeat"},
+        {.kind = COMMAND_CLAIM_READER, .name = "reader", .object_id = "1/2/3"},
+        {.kind = COMMAND_SAVE_READER, .name = "reader", .object_id = "1/2/3", .revision = 1},
+        {.kind = COMMAND_END_READER, .object_id = "1/2/3"},
+        {.kind = COMMAND_DESCRIBE_NODE, .object_id = "1", .data = list.data, .size = list.size}};
+    struct engine_fixture *f = *state;
+    start_leading(f);
+    for (size_t i = 0; i < ARRAY_SIZE(of_order); i++) {
+        assert_int_equal(ask_engine(f, of_order[i]), ENGINE_ANSWERS_LATER);
+        expect_command(i + 1 < ARRAY_SIZE(of_order) ? ORDER("") : DB_THEN_WEB);
+        expect_answers(f, ANSWER(0, 0), 1, ERR_SUCCESS);
+    }
+    report_and_wait(f, "{'report':'state','networks':[{'id':'l','name':'link','state':'Up'}]}\n{'"
+                       "report':'unavailable'}\n");
+    for (size_t i = 0; i < ARRAY_SIZE(of_model); i++)
+        assert_int_equal(ask_engine(f, of_model[i]), ERR_SUCCESS);
+    expect_no_command(f);
+}
+
+static void a_cluster_without_a_name_gets_the_configured_one(void **state)
+{
+    struct engine_fixture *f = *state;
+    start(f, false);
+    report_and_wait(f, "{'report':'state','whole':true}\n{'report':'unavailable'}\n");
+    assert_int_equal(quorum_count, 1); /* that state says nothing of the quorum */
+    assert_string_equal(model_cluster(f->model)->o.name, "testcluster");
+    assert_int_equal(strlen(model_cluster(f->model)->o.id), 36);
+    assert_true(model_cluster(f->model)->is_mirror);
+}
+
 static void nothing_is_asked_of_a_pacemaker_that_does_not_answer(void **state)
 {
     struct engine_fixture *f = *state;
@@ -421,6 +367,23 @@ static void events_name_the_author_of_a_change(void **state)
     assert_non_null(model_resource_type(f->model, "Own"));
     assert_string_equal(last_change(f).actor.node, "node1");
     assert_int_equal(last_change(f).actor.reason, REASON_ENGINE);
+    assert_string_equal(last_change(f).actor.program, "clusportd");
+    assert_int_equal(last_change(f).actor.pid, getpid());
+    assert_int_equal(last_change(f).actor.uid, getuid());
+    struct timespec times[2];
+    clock_gettime(CLOCK_REALTIME, &times[0]);
+    assert_int_equal(
+        ask_as(f, 1, (struct model_command){.kind = COMMAND_CREATE_KEY, .object_id = "A"}), 0);
+    clock_gettime(CLOCK_REALTIME, &times[1]);
+    assert_in_range(last_change(f).time_ns,
+                    times[0].tv_sec * INT64_C(1000000000) + times[0].tv_nsec,
+                    times[1].tv_sec * INT64_C(1000000000) + times[1].tv_nsec);
+    assert_string_equal(last_change(f).actor.program, "shop");
+    assert_int_equal(ask_as(f, 1,
+                            (struct model_command){
+                                .kind = COMMAND_CREATE_GROUP_SET, .new_id = "s", .name = "set"}),
+                     ENGINE_ANSWERS_LATER);
+    assert_string_equal(last_change(f).actor.program, "shop");
     report_and_wait(f,
                     "{'report':'state','reason':'admin','actor':{'node':'node2','program':'pcs'},"
                     "'gone':['db']}\n");
@@ -494,86 +457,6 @@ static void a_new_adapter_is_asked_for_the_same_fencings(void **state)
     expect_no_command(f);
 }
 
-/* The model would lack what the line said, and the next adapter reports everything. */
-static void an_adapter_that_is_not_understood_is_replaced(void **state)
-{
-    struct engine_fixture *f = *state;
-    start_leading(f);
-    assert_int_equal(ASK(f, .kind = COMMAND_DELETE_GROUP, .object_id = "db"), ENGINE_ANSWERS_LATER);
-    report("{'report':'state','gone':[\n");
-    await_count(f, &answer_count, 1);
-    assert_int_equal(answer_code, ERR_RPC_S_CALL_FAILED);
-    report_and_wait(f, WHOLE);
-    assert_null(model_group(f->model, "db"));
-
-    /* The numbers of an ended adapter's descriptors belong to others by now. */
-    assert_int_equal(ASK(f, .kind = COMMAND_RENAME_GROUP, .object_id = "web", .name = "shop"),
-                     ENGINE_ANSWERS_LATER);
-    report("exit\n");
-    await_count(f, &answer_count, 2);
-    int others[8];
-    for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-        others[i] = dup(STDERR_FILENO);
-    f->engine->methods->stop(f->engine);
-    for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-        assert_int_equal(close(others[i]), 0);
-}
-
-/* During an upgrade the program may be missing for a moment. */
-static void a_missing_adapter_is_tried_again(void **state)
-{
-    struct engine_fixture *f = *state;
-    _cleanup_free_ char *path = text_format("%s/adapter", f->folder);
-    assert_int_equal(symlink(source_path("tests/engine/adapter"), path), 0);
-    f->options.adapter = path;
-    start_leading(f);
-    assert_int_equal(ASK(f, .kind = COMMAND_DELETE_GROUP, .object_id = "db"), ENGINE_ANSWERS_LATER);
-    assert_int_equal(unlink(path), 0);
-    report("exit\n");
-    await_count(f, &answer_count, 1);
-    assert_int_equal(sd_event_run(f->loop, UINT64_MAX), 1); /* the first attempt */
-    assert_int_equal(symlink(source_path("tests/engine/adapter"), path), 0);
-    report_and_wait(f, WHOLE);
-    assert_null(model_group(f->model, "db"));
-}
-
-static void a_long_report_arrives_in_parts(void **state)
-{
-    struct engine_fixture *f = *state;
-    _cleanup_free_ char *line = text_format("{'report':'state',%70000s'gone':['db']}\n", "");
-    start_leading(f);
-    report(line);
-    while (model_group(f->model, "db"))
-        assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
-    report_and_wait(f, PART);
-    assert_non_null(model_group(f->model, "db"));
-}
-
-/* The adapter is another process, so the loop gets no event when it has passed a command on. */
-static void await_command(struct engine_fixture *f)
-{
-    while (poll(&(struct pollfd){.fd = commands, .events = POLLIN}, 1, 0) == 0)
-        assert_true(sd_event_run(f->loop, 1000) >= 0);
-}
-
-static void requests_wait_while_the_adapter_is_slow(void **state)
-{
-    enum { COUNT = 4000 }; /* more than the socket and the pipe hold */
-    struct engine_fixture *f = *state;
-    struct model_command in = {.kind = COMMAND_RENAME_GROUP, .object_id = "db"};
-    char name[200] = "", part[4096];
-    start_leading(f);
-    in.name = memset(name, 'x', sizeof(name) - 1);
-    for (uint64_t i = 1; i <= COUNT; i++)
-        assert_int_equal(f->engine->methods->request(f->engine, i, &in), ENGINE_ANSWERS_LATER);
-    for (unsigned lines = 0; lines < COUNT;) {
-        await_command(f);
-        for (ssize_t n = read(commands, part, sizeof(part)); n > 0; n--)
-            lines += part[n - 1] == '\n';
-    }
-    expect_no_command(f);
-}
-
 static void expect_watch(const struct engine_fixture *f, const char *resource, pid_t pid)
 {
     _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, resource);
@@ -641,6 +524,22 @@ static void the_death_of_a_process_asks_for_its_monitor(void **state)
     assert_int_equal(waitpid(pid, NULL, 0), pid);
 }
 
+static void types_with_unreadable_names_are_skipped(void **state)
+{
+    static const char *const names[] = {"", "a\\u001f", "a\\u007f", "Käse mit ~"};
+    struct engine_fixture *f = *state;
+    start_leading(f);
+    const size_t before = map_count(model_objects(f->model, OBJECT_RESOURCE_TYPE));
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        _cleanup_free_ char *text = text_format(
+            "{\"name\":\"%s\",\"agent\":\"systemd:a\",\"mistakes\":[\"forged\"]}", names[i]);
+        write_type(f, "a.json", text);
+        f->engine->methods->reload(f->engine);
+        assert_int_equal(map_count(model_objects(f->model, OBJECT_RESOURCE_TYPE)) - before, i == 3);
+    }
+    assert_null(strstr(model_resource_type(f->model, names[3])->definition, "forged"));
+}
+
 static void the_engine_does_not_start_in_the_wrong_place(void **state)
 {
     struct engine_fixture *f = *state;
@@ -655,48 +554,6 @@ static void the_engine_does_not_start_in_the_wrong_place(void **state)
     other->methods->free(other);
 }
 
-static int make_pipe(const struct engine_fixture *f, const char *name, const char *variable)
-{
-    char path[96];
-    snprintf(path, sizeof(path), "%s/%s", f->folder, name);
-    if (mkfifo(path, 0600) < 0 || setenv(variable, path, 1) < 0)
-        return -1;
-    return open(path, O_RDWR | O_CLOEXEC);
-}
-
-static int count_descriptors(void)
-{
-    int count = 0;
-    for (int fd = 0; fd < 256; fd++)
-        count += fcntl(fd, F_GETFD) >= 0;
-    return count;
-}
-
-static int descriptors_before;
-
-static int setup(void **state)
-{
-    descriptors_before = count_descriptors();
-    ready_count = answer_count = quorum_count = fenced.count = 0;
-    if (engine_setup(state) < 0)
-        return -1;
-    reports = make_pipe(*state, "reports", "TEST_REPORTS");
-    commands = make_pipe(*state, "commands", "TEST_COMMANDS");
-    command_lines = commands < 0 ? NULL : fdopen(commands, "r");
-    return reports >= 0 && command_lines ? 0 : -1;
-}
-
-static int teardown(void **state)
-{
-    int r = engine_teardown(state);
-    close(reports);
-    fclose(command_lines);
-    assert_int_equal(count_descriptors(), descriptors_before);
-    return r;
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -708,13 +565,13 @@ int main(void)
         TEST(an_adapter_that_ends_takes_the_proof_along),
         TEST(the_start_order_is_written_after_each_change),
         TEST(nothing_is_asked_of_a_pacemaker_that_does_not_answer),
+        TEST(each_answer_finds_its_request),
+        TEST(some_commands_are_the_models),
+        TEST(a_cluster_without_a_name_gets_the_configured_one),
+        TEST(types_with_unreadable_names_are_skipped),
         TEST(events_name_the_author_of_a_change),
         TEST(a_request_lets_a_group_fail_over_again),
         TEST(a_new_adapter_is_asked_for_the_same_fencings),
-        TEST(an_adapter_that_is_not_understood_is_replaced),
-        TEST(a_long_report_arrives_in_parts),
-        TEST(a_missing_adapter_is_tried_again),
-        TEST(requests_wait_while_the_adapter_is_slow),
         TEST(the_death_of_a_process_asks_for_its_monitor),
         TEST(the_engine_does_not_start_in_the_wrong_place),
     };

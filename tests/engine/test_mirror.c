@@ -1,63 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <jansson.h>
-#include <string.h>
+#include "mirror_fixture.h"
 
-#include "engine/pacemaker/mirror.h"
-#include "engine/pacemaker/request.h"
-#include "model/fixture.h"
-
-/* Reports of the Pacemaker adapter as changes, and requests as lines for it. */
-
-static void start(struct fixture *f)
-{
-    struct model_command form = {
-        .kind = COMMAND_FORM_CLUSTER, .new_id = "c-1", .name = "prod", .number = 1};
-    fixture_init(f);
-    follow(f);
-    model_report_group_states(f->m);
-    assert_int_equal(fixture_step(f, &form), 0);
-    forget_log(f);
-}
-
-/* In JSON with ' for ". */
-static json_t *parse(const char *text)
-{
-    char *copy = strdup(text);
-    for (char *c = copy; *c; c++)
-        *c = *c == '\'' ? '"' : *c;
-    json_error_t error;
-    json_t *j = json_loads(copy, 0, &error);
-    if (!j)
-        fail_msg("%s in %s", error.text, copy);
-    free(copy);
-    return j;
-}
-
-static void show(struct fixture *f, const char *report)
-{
-    json_t *j = parse(report);
-    fixture_begin(f, mirror_reason(j));
-    mirror_apply(f->m, j);
-    fixture_end(f, 0);
-    follow_now(f);
-    json_decref(j);
-}
-
-#define NODES "'nodes':[{'id':'1','name':'n1','state':'Up'},{'id':'2','name':'n2','state':'Up'}]"
-#define GROUP(state, owner)                                                                        \
-    "'groups':[{'id':'g','name':'web','state':'" state "','owner':'" owner "','wanted':true}]"
-#define DISK(state, node)                                                                          \
-    "{'id':'d','name':'disk','group':'g','agent':'ocf:heartbeat:Filesystem','state':'" state       \
-    "','node':'" node "','parameters':{'device':'/dev/sdb'}}"
-#define SITE(state, node)                                                                          \
-    "{'id':'s','name':'site','group':'g','agent':'ocf:heartbeat:nginx','state':'" state            \
-    "','node':'" node "','depends':['d']}"
-
-static void show_cluster(struct fixture *f)
-{
-    show(f, "{'whole':true," NODES "," GROUP("Online", "1") ",'resources':[" DISK(
-                "Online", "1") "," SITE("Online", "1") "]}");
-}
+/* Tests how reports of the Pacemaker adapter become changes of the model. */
 
 static void a_whole_report_makes_everything(void **state)
 {
@@ -197,26 +141,6 @@ static void what_should_run_says_why_it_does_not(void **state)
     fixture_fini(&f);
 }
 
-static uint32_t encode(struct fixture *f, const struct model_command *in, const char *expected)
-{
-    _cleanup_(buffer_fini) struct buffer line = {0};
-    _cleanup_(buffer_fini) struct buffer next = {0};
-    uint32_t code = request_encode(f->m, 17, in, &line, &next);
-    if (!expected) {
-        assert_int_equal(line.size, 0);
-        return code;
-    }
-    assert_int_equal(line.data[line.size - 1], '\n');
-    line.data[line.size - 1] = '\0';
-    json_t *is = json_loads((char *)line.data, 0, NULL), *wanted = parse(expected);
-    json_object_set_new(wanted, "request", json_integer(17));
-    if (!json_equal(is, wanted))
-        fail_msg("%s", (char *)line.data);
-    json_decref(is);
-    json_decref(wanted);
-    return code;
-}
-
 static uint32_t drain_property(const struct fixture *f, const char *name)
 {
     struct property_table t = {0};
@@ -321,114 +245,6 @@ static void odd_reports_do_no_harm(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(reports); i++)
         show(&f, reports[i]);
     expect_nothing(&f);
-    fixture_fini(&f);
-}
-
-/* ---- requests ---- */
-
-static void requests_become_lines(void **state)
-{
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show_cluster(&f);
-#define COMMAND(...) &(struct model_command){__VA_ARGS__}
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_OFFLINE_RESOURCE, .object_id = "d"),
-                            "{'command':'offline','objects':['d','s']}"),
-                     0);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_ONLINE_RESOURCE, .object_id = "s"),
-                            "{'command':'online','objects':['s','d']}"),
-                     0);
-    assert_int_equal(encode(&f,
-                            COMMAND(.kind = COMMAND_MOVE_GROUP, .object_id = "g", .parent_id = "2"),
-                            "{'command':'move','group':'g','node':'2'}"),
-                     0);
-    assert_int_equal(
-        encode(&f, COMMAND(.kind = COMMAND_MOVE_GROUP, .object_id = "g", .parent_id = "1"), NULL),
-        0);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_DELETE_RESOURCE, .object_id = "s"), NULL),
-                     ERR_RESOURCE_ONLINE);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_SET_CLUSTER_NAME, .name = "k"), NULL),
-                     ERR_CALL_NOT_IMPLEMENTED);
-    assert_int_equal(
-        encode(&f,
-               COMMAND(.kind = COMMAND_REMOVE_POSSIBLE_OWNER, .object_id = "s", .parent_id = "2"),
-               "{'command':'exclude','object':'s','node':'2'}"),
-        0);
-    assert_int_equal(
-        encode(&f, COMMAND(.kind = COMMAND_ADD_POSSIBLE_OWNER, .object_id = "s", .parent_id = "2"),
-               NULL),
-        ERR_OBJECT_IN_LIST);
-    assert_int_equal(
-        encode(&f, COMMAND(.kind = COMMAND_PAUSE_NODE, .object_id = "1", .number = NODE_DRAIN_NONE),
-               "{'command':'pause','node':'1','drain':false}"),
-        0);
-    assert_int_equal(encode(&f,
-                            COMMAND(.kind = COMMAND_PAUSE_NODE, .object_id = "1", .parent_id = "2",
-                                    .number = NODE_DRAIN_ALL),
-                            "{'command':'pause','node':'1','drain':true,'to':'2'}"),
-                     0);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_EVICT_NODE, .object_id = "2"),
-                            "{'command':'evict','node':'2'}"),
-                     0);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_EVICT_NODE, .object_id = "9"), NULL),
-                     ERR_CLUSTER_NODE_NOT_FOUND);
-    assert_int_equal(encode(&f,
-                            COMMAND(.kind = COMMAND_SET_MAINTENANCE, .object_id = "s",
-                                    .data = "\1\0\0", .size = 4),
-                            "{'command':'set','object':'s','maintenance':true}"),
-                     0);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_RESTART_RESOURCE, .object_id = "s"),
-                            "{'command':'restart','objects':['s']}"),
-                     0);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_DESTROY_GROUP, .object_id = "g"),
-                            "{'command':'destroy','objects':['d','s'],'group':'g'}"),
-                     0);
-    /* Only what is online is started again. */
-    static const struct {
-        const char *report;
-        uint32_t code;
-    } others[] = {{"{" GROUP("Offline", "1") ",'resources':[" SITE("Offline", "") "]}", 0},
-                  {"{" GROUP("Failed", "1") ",'resources':[" SITE("Failed", "") "]}", 0},
-                  {"{" GROUP("Pending", "1") ",'resources':[" SITE("OnlinePending", "1") "]}",
-                   ERR_IO_PENDING}};
-    for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
-        show(&f, others[i].report);
-        assert_int_equal(
-            encode(&f, COMMAND(.kind = COMMAND_RESTART_RESOURCE, .object_id = "s"), NULL),
-            others[i].code);
-    }
-    fixture_fini(&f);
-}
-
-/* The line for all of it; and to start a group starts what comes before it. */
-static void groups_start_in_order(void **state)
-{
-    (void)state;
-    struct fixture f;
-    _cleanup_(buffer_fini) struct buffer line = {0};
-    start(&f);
-    show(&f, "{" NODES ",'groups':[{'id':'a','name':'db','owner':'1'},{'id':'b','name':'web'},"
-             "{'id':'c','name':'shop'}],'resources':[{'id':'d','name':'data','group':'a','agent':"
-             "'ocf:heartbeat:Dummy','state':'Offline'}]}");
-    const struct model_command steps[] = {
-        {.kind = COMMAND_CREATE_GROUP_SET, .new_id = "s", .name = "pages"},
-        {.kind = COMMAND_JOIN_GROUP_SET, .object_id = "b", .parent_id = "s"},
-        {.kind = COMMAND_JOIN_GROUP_SET, .object_id = "c", .parent_id = "s"},
-        {.kind = COMMAND_CREATE_GROUP_SET, .new_id = "t", .name = "data"},
-        {.kind = COMMAND_JOIN_GROUP_SET, .object_id = "a", .parent_id = "t"},
-        {.kind = COMMAND_ADD_START_ORDER, .object_id = "s", .parent_id = "t"},
-    };
-    for (size_t i = 0; i < ARRAY_SIZE(steps); i++)
-        assert_int_equal(fixture_step(&f, &steps[i]), 0);
-    assert_int_equal(request_start_order(f.m, 0, &line), 0);
-    buffer_append(&line, "", 1);
-    assert_string_equal((char *)line.data,
-                        "{\"command\":\"start-order\",\"orders\":[{\"first\":[\"a\"],"
-                        "\"then\":[\"b\",\"c\"]}],\"request\":0}\n");
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_ONLINE_GROUP, .object_id = "b"),
-                            "{'command':'online','objects':['d'],'groups':['b','a']}"),
-                     0);
     fixture_fini(&f);
 }
 
@@ -577,107 +393,6 @@ static void properties_are_translated_both_ways(void **state)
                             COMMAND(.kind = COMMAND_SET_MAINTENANCE, .object_id = "d",
                                     .data = "\0\0\0", .size = 4),
                             "{'command':'set','object':'d','maintenance':false}"),
-                     0);
-    fixture_fini(&f);
-}
-
-#define ON(id, name, group, state, more)                                                           \
-    "{'id':'" id "','name':'" name "','group':'" group "','agent':'a:b:c','state':'" state         \
-    "'" more "}"
-#define FOR(command_kind, id, other)                                                               \
-    {                                                                                              \
-        .kind = COMMAND_##command_kind, .object_id = id, .parent_id = other                        \
-    }
-
-/* Each command with its line or its error. "web" runs on n1, "db" is on the paused n3, and n4 is down. */
-static void every_command_has_its_line(void **state)
-{
-    static const struct {
-        struct model_command in;
-        const char *line;
-        uint32_t code;
-    } cases[] = {
-        {{.kind = COMMAND_CREATE_GROUP, .new_id = "n", .name = "new"},
-         "{'command':'create-group','id':'n','name':'new'}"},
-        {FOR(DELETE_GROUP, "empty", NULL), "{'command':'delete','object':'e'}"},
-        {FOR(DELETE_RESOURCE, "idle", NULL), "{'command':'delete','object':'i'}"},
-        {FOR(DESTROY_GROUP, "x", NULL), NULL, ERR_GROUP_NOT_FOUND},
-        {{.kind = COMMAND_RENAME_RESOURCE, .object_id = "s", .name = "page"},
-         "{'command':'rename','object':'s','name':'page'}"},
-        {FOR(ONLINE_RESOURCE, "x", NULL), NULL, ERR_RESOURCE_NOT_FOUND},
-        {FOR(ONLINE_RESOURCE, "t", NULL), NULL, ERR_SHARING_PAUSED},
-        {FOR(OFFLINE_RESOURCE, "t", NULL), "{'command':'offline','objects':['t']}"},
-        {FOR(OFFLINE_RESOURCE, "d", NULL), "{'command':'offline','objects':['d','s','u']}"},
-        {FOR(ONLINE_GROUP, "x", NULL), NULL, ERR_GROUP_NOT_FOUND},
-        {FOR(ONLINE_GROUP, "e", NULL), "{'command':'online','objects':[],'groups':['e']}"},
-        {FOR(ONLINE_GROUP, "h", ""), NULL, ERR_SHARING_PAUSED},
-        {FOR(ONLINE_GROUP, "h", "2"), "{'command':'move','group':'h','node':'2'}"},
-        {FOR(ONLINE_GROUP, "g", "1"),
-         "{'command':'online','objects':['d','s','u','i','f'],'groups':['g']}"},
-        {FOR(OFFLINE_GROUP, "h", NULL), "{'command':'offline','objects':['t'],'groups':['h']}"},
-        {FOR(MOVE_GROUP, "g", NULL), "{'command':'move','group':'g','node':''}"},
-        {FOR(MOVE_GROUP, "e", NULL), "{'command':'move','group':'e','node':''}"},
-        {FOR(MOVE_GROUP, "g", "3"), NULL, ERR_SHARING_PAUSED},
-        {FOR(MOVE_GROUP, "g", "4"), NULL, ERR_HOST_NODE_NOT_AVAILABLE},
-        {FOR(MOVE_GROUP, "g", "9"), NULL, ERR_CLUSTER_NODE_NOT_FOUND},
-        {FOR(CANCEL_MOVE, "g", NULL), "{'command':'cancel','group':'g'}"},
-        {FOR(FAIL_RESOURCE, "s", NULL), "{'command':'fail','object':'s'}"},
-        {FOR(FAIL_RESOURCE, "i", NULL), NULL, ERR_INVALID_STATE},
-        {FOR(FAIL_RESOURCE, "f", NULL), NULL, ERR_INVALID_STATE},
-        {FOR(FAIL_RESOURCE, "x", NULL), NULL, ERR_RESOURCE_NOT_FOUND},
-        {FOR(RESTART_RESOURCE, "x", NULL), NULL, ERR_RESOURCE_NOT_FOUND},
-        {FOR(ADD_POSSIBLE_OWNER, "i", "2"), "{'command':'allow','object':'i','node':'2'}"},
-        {FOR(ADD_DEPENDENCY, "i", "d"), "{'command':'depend','object':'i','on':'d'}"},
-        {FOR(REMOVE_DEPENDENCY, "s", "d"), "{'command':'undepend','object':'s','on':'d'}"},
-        {{.kind = COMMAND_SET_DEPENDENCIES,
-          .object_id = "i",
-          .data = "([disk] or [site]) and [user]",
-          .size = 29},
-         "{'command':'depend-only','object':'i','on':[['d','s'],'u']}"},
-        {{.kind = COMMAND_SET_DEPENDENCIES,
-          .object_id = "i",
-          .data = "[user] and ([disk] or [site] or [bad])",
-          .size = 38},
-         "{'command':'depend-only','object':'i','on':['u',['d','s','f']]}"},
-        {{.kind = COMMAND_PAUSE_NODE, .object_id = "1", .parent_id = "4", .number = NODE_DRAIN_ALL},
-         NULL,
-         ERR_HOST_NODE_NOT_AVAILABLE},
-        {FOR(RESUME_NODE, "n3", NULL), "{'command':'resume','node':'3'}"},
-    };
-    struct fixture f;
-    (void)state;
-    start(&f);
-    show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Up'}]}");
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_EVICT_NODE, .object_id = "1"), NULL),
-                     ERR_CANT_EVICT_ACTIVE_NODE);
-    show(&f, "{'nodes':[{'id':'2','name':'n2','state':'Up'},{'id':'3','name':'n3','state':'Paused'}"
-             ",{'id':'4','name':'n4','state':'Down'}],'groups':[{'id':'h','name':'db','owner':'3','"
-             "state':'Offline'},{'id':'e','name':'empty','state':'Offline'}]}");
-    static const char *const resources[] = {ON("d", "disk", "g", "Online", ""),
-                                            ON("s", "site", "g", "Online", ",'depends':['d']"),
-                                            ON("u", "user", "g", "Online", ",'depends':['s','d']"),
-                                            ON("i", "idle", "g", "Offline", ",'excluded':['2']"),
-                                            ON("f", "bad", "g", "Failed", ""),
-                                            ON("t", "table", "h", "Offline", "")};
-    _cleanup_(buffer_fini) struct buffer report = {0};
-    buffer_printf(&report,
-                  "{'groups':[{'id':'g','name':'web','owner':'1','state':'Failed'}],'resources':[");
-    for (size_t i = 0; i < ARRAY_SIZE(resources); i++)
-        buffer_printf(&report, "%s%s", resources[i], i + 1 < ARRAY_SIZE(resources) ? "," : "]}");
-    assert_int_equal(buffer_append(&report, "", 1), 0);
-    show(&f, (char *)report.data);
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-        if (encode(&f, &cases[i].in, cases[i].line) != cases[i].code)
-            fail_msg("case %zu has another error", i);
-
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    assert_int_equal(property_set_multi(&t, PREFERRED_OWNERS, "2\0001", 4), 0);
-    assert_int_equal(property_list_encode(&t, &list), 0);
-    assert_int_equal(encode(&f,
-                            COMMAND(.kind = COMMAND_SET_LIST, .object_type = OBJECT_GROUP,
-                                    .object_id = "g", .data = list.data, .size = list.size),
-                            "{'command':'prefer','object':'g','nodes':['2','1']}"),
                      0);
     fixture_fini(&f);
 }
@@ -831,54 +546,130 @@ static void details_of_resources_follow_the_reports(void **state)
     fixture_fini(&f);
 }
 
-/* Checks the lines that the engine sends after a report; "" means none. */
-static void expect_hold(struct fixture *f, const char *report, const char *expected)
+/* Programs see an object before the events that name it, and its last state before it is deleted. */
+static void objects_come_and_go_in_order(void **state)
 {
-    _cleanup_(buffer_fini) struct buffer lines = {0};
-    json_t *j = parse(report);
-    show(f, report);
-    assert_int_equal(request_hold(f->m, 17, j, &lines), 0);
-    json_decref(j);
-    assert_int_equal(buffer_append(&lines, "", 1), 0);
-    assert_string_equal((char *)lines.data, expected);
+    struct fixture f;
+    (void)state;
+    start(&f);
+    show(
+        &f,
+        "{'whole':true,'reason':'admin'," NODES
+        ",'networks':[{'id':'l','name':'link','state':'Up'}],'interfaces':[{'id':'i','name':'n2 - "
+        "link','network':'l','node':'2','address':'10.0.0.2','state':'Unreachable'}],'groups':[{'"
+        "id':'g','name':'web','state':'Online',"
+        "'owner':'2','wanted':true,'preferred':['2']}],'resources':[" ON(
+            "s", "site", "g", "Online",
+            ",'wanted':true,'node':'2','depends':['d'],'excluded':['1']") "," ON("d", "disk", "g",
+                                                                                 "Online",
+                                                                                 ",'node':'2'") "]"
+                                                                                                "}");
+    EXPECT(&f, "node.added n1 ->Up admin", "node.added n2 ->Up admin",
+           "network.added link ->Up admin", "netinterface.added n2 - link ->Unreachable admin",
+           "group.added web ->9999 admin", "resource-type.added a:b:c ->- admin",
+           "resource.added site ->Offline admin", "group.resource-gained web ->'s' admin",
+           "resource.added disk ->Offline admin", "group.resource-gained web ->'d' admin",
+           "resource.dependencies site ''>'([disk])' admin", "resource.dependents disk >s admin",
+           "group.preferred-owners web ->2 admin", "resource.possible-owners site 1,2>2 admin",
+           "resource.state site Offline>Online admin", "resource.state disk Offline>Online admin",
+           "group.state web Offline>Online admin");
+    show(&f, "{'whole':true,'reason':'admin','nodes':[{'id':'1','name':'n1','state':'Up'}]}");
+    EXPECT(&f, "resource.dependencies site '([disk])'>'' admin",
+           "resource.dependents disk s> admin", "resource.state site Online>Offline admin",
+           "resource.deleted site Offline>- admin", "group.resource-lost web ->'s' admin",
+           "resource.state disk Online>Offline admin", "resource.deleted disk Offline>- admin",
+           "group.resource-lost web ->'d' admin", "group.deleted web Online>- admin",
+           "netinterface.deleted n2 - link Unreachable>- admin", "network.deleted link Up>- admin",
+           "node.deleted n2 Up>- admin");
+    fixture_fini(&f);
 }
 
-#define HELD(owner, failed, held)                                                                  \
-    "{'groups':[{'id':'g','name':'web','state':'Offline','owner':'" owner "','failed':{" failed    \
-    "},'common':{'FailoverThreshold':'1'}" held "}]}"
-#define HOLD(node) "{\"command\":\"hold\",\"group\":\"g\",\"node\":\"" node "\",\"request\":17}\n"
-
-static void a_group_fails_over_only_so_often(void **state)
+static void all_states_are_understood(void **state)
 {
-    (void)state;
+    static const struct {
+        enum object_type type;
+        const char *list, *id, *more, *names[6];
+    } kinds[] = {
+        {OBJECT_NODE, "nodes", "1", "", {"Joining", "Paused", "Down", "Up"}},
+        {OBJECT_NETWORK, "networks", "l", "", {"Down", "Up"}},
+        {OBJECT_NETWORK_INTERFACE,
+         "interfaces",
+         "i",
+         ",'network':'l','node':'1'",
+         {"Unreachable", "Up"}},
+        {OBJECT_GROUP,
+         "groups",
+         "g",
+         ",'owner':'1'",
+         {"Online", "Pending", "PartialOnline", "Failed", "Offline"}},
+        {OBJECT_RESOURCE,
+         "resources",
+         "r",
+         ",'group':'g','agent':'a:b:c'",
+         {"OnlinePending", "Online", "OfflinePending", "Failed", "Offline"}},
+    };
     struct fixture f;
+    (void)state;
+    start(&f);
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+        for (const char *const *name = kinds[i].names; *name; name++) {
+            _cleanup_free_ char *report =
+                text_format("{'%s':[{'id':'%s','name':'the name','state':'%s','detail':'%s'%s}]}",
+                            kinds[i].list, kinds[i].id, *name, *name, kinds[i].more);
+            json_auto_t *json = parse(report);
+            /* fixture_end() would refuse a group whose state does not follow from its resources. */
+            fixture_begin(&f, REASON_ENGINE);
+            mirror_apply(f.m, json);
+            assert_int_equal(model_end(f.m), 0);
+            model_output_fini(&f.out);
+            const struct object *o = map_get(model_objects(f.m, kinds[i].type), kinds[i].id);
+            assert_string_equal(o->name, "the name");
+            assert_string_equal(object_state_name(o->type, o->state), *name);
+            if (o->type != OBJECT_NETWORK && o->type != OBJECT_NETWORK_INTERFACE)
+                assert_string_equal(o->detail, *name);
+        }
+    fixture_fini(&f);
+}
+
+/* Each report has all fields, so a field that is absent is false. */
+static void marks_of_a_resource_come_and_go(void **state)
+{
+    struct fixture f;
+    (void)state;
     start(&f);
     show(&f, "{" NODES "}");
-    expect_hold(&f, HELD("1", "", ""), "");
-    expect_hold(&f, HELD("2", "", ""), ""); /* a program moved it */
-    show(&f, "{'nodes':[{'id':'2','name':'n2','state':'Down'}]}");
-    expect_hold(&f, HELD("1", "'2':true", ""), ""); /* its node was lost */
-    show(&f, "{" NODES "}");
-    expect_hold(&f, HELD("2", "", ""), "");
-    expect_hold(&f, HELD("1", "'2':true", ""), HOLD("1"));
-    const struct group *g = model_group(f.m, "web");
-    assert_int_equal(model_failovers(f.m, g, model_time(f.m)).left, 0);
-    fixture_reload(&f);
-    g = model_group(f.m, "web");
-    assert_int_equal(g->failover_count, 1);
-    expect_hold(&f, HELD("1", "'1':true,'2':true", ",'held':'1'"), "");
-    /* A program brings the group online. Once its failures are cleaned up, new ones may move it again. */
-    fixture_begin(&f, REASON_REQUEST);
-    model_forget_failovers(f.m, g);
-    fixture_end(&f, 0);
-    expect_hold(&f, HELD("1", "'1':true", ",'held':'1'"), "");
-    expect_hold(&f, HELD("1", "", ",'held':'1'"), HOLD(""));
-    expect_hold(&f, HELD("2", "'1':true", ""), HOLD("2"));
-    /* Its node was lost, and where it came to it cannot run. */
-    expect_hold(&f, HELD("2", "'2':true", ",'held':'1'"), HOLD(""));
-    f.now_ns += 6 * 3600 * 1000000000ll;
-    expect_hold(&f, HELD("2", "", ",'held':'2'"), HOLD(""));
-    assert_int_equal(model_failovers(f.m, g, model_time(f.m)).left, 1);
+    show_alone(&f, "x", "Online",
+               "'degraded':true,'maintenance':true,'instance':true,'promoted':true,'node':'2'");
+    const struct resource *r = model_resource(f.m, "x");
+    assert_true(r->degraded && r->in_maintenance && r->is_instance && r->is_promoted);
+    assert_true(has_logged(
+        &f, "Offline>Online engine\nresource.role x")); /* it runs before it is promoted */
+    show_alone(&f, "x", "Online", "'node':'1'");
+    assert_false(r->degraded || r->in_maintenance || r->is_instance || r->is_promoted);
+    show_alone(&f, "x", "Failed", "'restarts':true,'failure':'bad','failure_time':1700000000");
+    assert_int_equal(r->failure_time_ns, 1700000000 * INT64_C(1000000000));
+    show_alone(&f, "x", "Failed", "'restarts':false");
+    assert_false(r->restarts);
+    show_alone(&f, "x", "Online", "'node':'1'");
+    show_alone(&f, "x", "Failed", "'node':'1'");
+    EXPECT(&f, "resource.state x Online>Failed failure", "group.state own Online>Failed failure");
+    fixture_fini(&f);
+}
+
+#define IDLE(id, name, more) ON(id, name, "g", "Offline", more)
+
+static void resources_swap_names_and_providers(void **state)
+{
+    struct fixture f;
+    (void)state;
+    start(&f);
+    show(&f, "{" NODES "," GROUP("Offline", "1") ",'resources':[" IDLE("a", "one", "") "," IDLE(
+                 "b", "two", "") "," IDLE("c", "three", "") "," IDLE("d", "four", "") "]}");
+    show(&f, "{'resources':[" IDLE("a", "two", "") "," IDLE("b", "one", "") "," IDLE(
+                 "e", "ONE", ",'depends':[['gone','a','b'],'a',['c','d']]") "]}");
+    _cleanup_free_ char *text = dependency_expression(model_resource(f.m, "e"));
+    assert_string_equal(text, "([two] or [one]) and ([three] or [four])");
+    assert_string_equal(model_resource(f.m, "e")->o.name, "ONE (e)");
     fixture_fini(&f);
 }
 
@@ -894,16 +685,16 @@ int main(void)
         cmocka_unit_test(what_is_gone_goes),
         cmocka_unit_test(objects_change_names_groups_and_agents),
         cmocka_unit_test(odd_reports_do_no_harm),
-        cmocka_unit_test(requests_become_lines),
-        cmocka_unit_test(groups_start_in_order),
         cmocka_unit_test(owners_and_choices),
         cmocka_unit_test(what_is_ours_stays),
         cmocka_unit_test(properties_are_translated_both_ways),
-        cmocka_unit_test(every_command_has_its_line),
         cmocka_unit_test(the_wanted_state_follows_the_reports),
         cmocka_unit_test(the_cluster_and_its_networks_are_shown),
         cmocka_unit_test(details_of_resources_follow_the_reports),
-        cmocka_unit_test(a_group_fails_over_only_so_often),
+        cmocka_unit_test(objects_come_and_go_in_order),
+        cmocka_unit_test(all_states_are_understood),
+        cmocka_unit_test(marks_of_a_resource_come_and_go),
+        cmocka_unit_test(resources_swap_names_and_providers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

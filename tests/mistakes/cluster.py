@@ -6,8 +6,8 @@ from mistake import Mistake
 # The tests that should notice a mistake in a folder run first. The patterns are those of a shell.
 FIRST_TESTS = {
     "adapter/pacemaker/": "pacemaker-*",
-    "src/engine/pacemaker/": "engine-mirror engine-following engine-pacemaker pacemaker-properties",
-    "src/engine/": "engine-pacemaker engine-mirror pacemaker-requests",
+    "src/engine/pacemaker/": "engine-mirror engine-commands engine-following engine-adapter engine-pacemaker pacemaker-properties",
+    "src/engine/": "engine-following engine-adapter engine-pacemaker engine-embedded",
 }
 
 MISTAKES = [
