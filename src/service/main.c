@@ -380,12 +380,22 @@ static bool set_aside(const char *state_dir, int64_t now, const char *ending,
     return false;
 }
 
+/* Returns the current time, or the next second that is in the name of no journal that was set aside earlier. */
+static int64_t unused_time(const char *state_dir)
+{
+    for (int64_t now = time(NULL);; now++) {
+        _cleanup_free_ char *path = text_format("%s/set-aside-%" PRId64 ".db", state_dir, now);
+        if (!path || access(path, F_OK) < 0)
+            return now;
+    }
+}
+
 /* Sets the journal aside. A restored journal replaces it in one step, because a service that finds none starts an empty
  * cluster. */
 static void replace_journal(const struct service *s)
 {
     const char *folder = s->options->state_dir;
-    const int64_t now = time(NULL);
+    const int64_t now = unused_time(folder);
     bool done = set_aside(folder, now, "-wal", rename) && set_aside(folder, now, "-shm", rename) &&
                 set_aside(folder, now, "", s->has_restored_journal ? link : rename);
     if (!s->has_restored_journal) {
