@@ -320,8 +320,12 @@ uint32_t set_disk_by_signature(struct control *c)
     const struct resource *r = container_of(c->object, struct resource, o);
     _cleanup_(property_table_fini) struct property_table asked = {0};
     if (!text_equal(r->resource_type->o.name, "Physical Disk") ||
-        rpc_association_minor(c->request->client->association) < 1 ||
-        property_list_decode(c->input->data, c->input->size, &asked) < 0 ||
+        rpc_association_minor(c->request->client->association) < 1)
+        return ERR_SUCCESS;
+    const int decoded = property_list_decode(c->input->data, c->input->size, &asked);
+    if (decoded == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (decoded < 0 ||
         !(has_property_value(&asked, "Signature") || has_property_value(&asked, "DiskSignature") ||
           has_property_value(&asked, "DiskIdGuid")) ||
         has_property_value(&asked, "Device") || has_property_value(&r->o.private_, "Device"))

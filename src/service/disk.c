@@ -568,6 +568,15 @@ const char *path_within(const char *path, const char *directory)
     return *path ? path : ".";
 }
 
+/* Reads the question's input, which must be an absolute path. */
+static uint32_t read_asked_path(const struct node_question *q, char **ret)
+{
+    const int r = utf16_to_utf8(q->input, q->input_size / 2, ret);
+    if (r == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return r < 0 || **ret != '/' ? ERR_BAD_PATHNAME : ERR_SUCCESS;
+}
+
 /* The kernel resolves the path, and lets neither ".." nor links leave the file system. */
 uint32_t disk_has_path(const struct node_question *q, struct buffer *answer)
 {
@@ -578,8 +587,9 @@ uint32_t disk_has_path(const struct node_question *q, struct buffer *answer)
     _cleanup_free_ char *path = NULL;
     uint64_t id;
     (void)answer;
-    if (utf16_to_utf8(q->input, q->input_size / 2, &path) < 0)
-        return ERR_BAD_PATHNAME;
+    const int r = utf16_to_utf8(q->input, q->input_size / 2, &path);
+    if (r < 0)
+        return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_BAD_PATHNAME;
     uint32_t code = open_disk(q, &disk, &id);
     if (code)
         return code;
@@ -600,13 +610,6 @@ uint32_t disk_has_path(const struct node_question *q, struct buffer *answer)
     default:
         return error_from_errno(errno);
     }
-}
-
-/* Reads the question's input, which must be an absolute path. */
-static uint32_t read_asked_path(const struct node_question *q, char **ret)
-{
-    return utf16_to_utf8(q->input, q->input_size / 2, ret) < 0 || **ret != '/' ? ERR_BAD_PATHNAME
-                                                                               : ERR_SUCCESS;
 }
 
 static uint32_t stat_asked_path(const struct node_question *q, struct stat *ret)

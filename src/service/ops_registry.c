@@ -328,7 +328,10 @@ OPERATION(ExecuteBatch)
     command->data = a->batch.data;
     command->size = a->batch.size;
     r->finish = finish_registry_batch;
-    if (registry_batch_decode(a->batch.data, a->batch.size, &b) < 0 || b.count > REGISTRY_BATCH_MAX)
+    const int decoded = registry_batch_decode(a->batch.data, a->batch.size, &b);
+    if (decoded == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (decoded < 0 || b.count > REGISTRY_BATCH_MAX)
         return ERR_SUCCESS; /* the model says what is wrong */
     return set_in_batch(r, command->object_id, &b, command);
 }
