@@ -404,7 +404,7 @@ uint32_t disk_number(const struct node_question *q, struct buffer *answer)
 /* Answers with a text for each directory where the file system is mounted. */
 uint32_t disk_mount_points(const struct node_question *q, struct buffer *answer)
 {
-    _cleanup_(mounted_disk_fini) struct mounted_disk m;
+    _cleanup_(mounted_disk_fini) struct mounted_disk m = {.fd = -1};
     uint32_t number;
     size_t capacity = 0;
     char *line = NULL;
