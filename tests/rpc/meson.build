@@ -13,3 +13,10 @@ foreach name : ['rpc', 'wire', 'descriptors']
       dependencies: [rpc_server_dep, cmocka_dep], include_directories: include_directories('..')),
     suite: ['unit', 'threads'], timeout: 60)
 endforeach
+
+foreach name : ['forms', 'server']
+  test('rpc-' + name,
+    executable('test_' + name, 'test_' + name + '.c', dependencies: [rpc_server_dep, no_memory_dep, cmocka_dep],
+      include_directories: include_directories('..')),
+    suite: 'unit', timeout: 30)
+endforeach

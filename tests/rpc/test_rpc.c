@@ -304,7 +304,7 @@ static void test_too_many_connections(void **state)
     echo_server_stop(&small);
 }
 
-/* A process of that user that takes as many of `count` connections as it gets, and keeps them. */
+/* Starts a process of that user, which keeps up to `count` connections. Returns how many it has got. */
 static int take_connections(pid_t *child, uid_t uid, const char *path, int count)
 {
     struct rpc_client *client;
@@ -335,7 +335,7 @@ static void let_go(pid_t child)
     assert_int_equal(waitpid(child, NULL, 0), child);
 }
 
-/* Of 32 connections a process gets 8, a user 16, and all users but root 28. Root gets the rest. */
+/* The server gives a process 8 of its 32 connections, a user 16, and all users but root 28. Root gets the rest. */
 static void test_connections_are_shared_out(void **state)
 {
     struct echo_server small = {0};
@@ -612,7 +612,7 @@ static void test_no_descriptor_to_accept(void **state)
     close(waiting);
 }
 
-/* Refusing one takes a descriptor that is kept for it, and no other. */
+/* The server refuses a client with its spare descriptor, and needs no other. */
 static void test_refusals_end_no_other_connection(void **state)
 {
     enum { LIMIT = 64, MORE = 20 };
