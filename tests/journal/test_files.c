@@ -13,6 +13,7 @@
 
 #include <cmocka.h>
 
+#include "../base/count.h"
 #include "base/disk.h"
 #include "base/macro.h"
 #include "fixture.h"
@@ -26,6 +27,20 @@ bool disk_writes_in_place(const char *path)
 {
     (void)path;
     return !is_copy_on_write;
+}
+
+static unsigned slept_ms;
+static int reader_to_end = -1; /* socket of a process that ends while the journal sleeps */
+
+int __wrap_nanosleep(const struct timespec *time, struct timespec *rest);
+int __wrap_nanosleep(const struct timespec *time, struct timespec *rest)
+{
+    (void)rest;
+    slept_ms += (unsigned)(time->tv_nsec / 1000000);
+    if (reader_to_end < 0)
+        return 0;
+    cleanup_close(&reader_to_end);
+    return waitid(P_ALL, 0, &(siginfo_t){0}, WEXITED | WNOWAIT);
 }
 
 /* Returns the journal's path with an ending. It is valid until the next call. */
@@ -127,10 +142,11 @@ static void test_no_link_is_followed_and_no_file_inherited(void **state)
 
 static void test_results_of_sqlite_become_error_numbers(void **state)
 {
-    static const int cases[][2] = {{SQLITE_READONLY, EACCES}, {SQLITE_BUSY, EBUSY},
-                                   {SQLITE_LOCKED, EBUSY},    {SQLITE_TOOBIG, EMSGSIZE},
-                                   {SQLITE_MISUSE, EIO},      {SQLITE_IOERR_NOMEM, ENOMEM},
-                                   {SQLITE_IOERR_READ, EIO},  {SQLITE_CORRUPT, EBADMSG}};
+    static const int cases[][2] = {
+        {SQLITE_READONLY, EACCES}, {SQLITE_BUSY, EBUSY},     {SQLITE_LOCKED, EBUSY},
+        {SQLITE_TOOBIG, EMSGSIZE}, {SQLITE_MISUSE, EIO},     {SQLITE_IOERR_NOMEM, ENOMEM},
+        {SQLITE_IOERR_READ, EIO},  {SQLITE_NOMEM, ENOMEM},   {SQLITE_PERM, EACCES},
+        {SQLITE_AUTH, EACCES},     {SQLITE_SCHEMA, EBADMSG}, {SQLITE_CORRUPT, EBADMSG}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_int_equal(journal_errno(NULL, cases[i][0]), -cases[i][1]);
@@ -206,6 +222,39 @@ static void test_another_process_reads_beside_the_writer(void **state)
     assert_int_equal(journal_find_reader(beside(s, ".none")), 0);
 }
 
+/* On a copy-on-write disk a reader without a writer has an index of its own, which a writer would make wrong. */
+static void test_a_writer_waits_for_a_reader_that_is_alone(void **state)
+{
+    const struct scratch *s = *state;
+    int peers[2], status = -1;
+    char byte = 0;
+    is_copy_on_write = true;
+    struct journal *j = open_journal(s->path, NULL);
+    assert_int_equal(commit_changes(j, 2, 10), 0);
+    journal_close(j);
+    assert_return_code(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, peers), errno);
+    const pid_t child = fork();
+    if (child == 0)
+        _exit(close(peers[0]) || read_in_other_process(s->path, peers[1]));
+    close(peers[1]);
+    assert_int_equal(write(peers[0], &byte, 1), 1);
+    assert_int_equal(read(peers[0], &byte, 1), 1);
+    assert_int_equal(byte, 2);
+
+    const size_t descriptors = count_descriptors();
+    assert_int_equal(journal_open(s->path, &(struct journal_options){0}, &j, NULL), -EBUSY);
+    assert_true(slept_ms >= 5000);
+    assert_int_equal(count_descriptors(), descriptors);
+    reader_to_end = peers[0];
+    j = open_journal(s->path, NULL);
+    assert_int_equal(reader_to_end, -1);
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_int_equal(status, 0);
+    journal_close(j);
+    assert_int_equal(count_descriptors(), descriptors - 1);
+    is_copy_on_write = false;
+}
+
 static void test_a_journal_without_one_of_its_tables_is_refused(void **state)
 {
     const struct scratch *s = *state;
@@ -230,6 +279,8 @@ int main(void)
                                         scratch_setup, scratch_teardown),
         cmocka_unit_test_setup_teardown(test_another_process_reads_beside_the_writer, scratch_setup,
                                         scratch_teardown),
+        cmocka_unit_test_setup_teardown(test_a_writer_waits_for_a_reader_that_is_alone,
+                                        scratch_setup, scratch_teardown),
         cmocka_unit_test_setup_teardown(test_a_journal_without_one_of_its_tables_is_refused,
                                         scratch_setup, scratch_teardown),
     };

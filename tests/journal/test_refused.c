@@ -22,6 +22,7 @@
  * journal call these two instead of libc's. */
 
 static unsigned writes_left; /* then the disk is full */
+static unsigned fail_after;
 static bool last_write_is_torn, sync_fails;
 static size_t written, synced;
 
@@ -29,7 +30,7 @@ __attribute__((visibility("default"))) ssize_t pwrite64(int fd, const void *data
                                                         off64_t at)
 {
     if (writes_left == 0) {
-        errno = ENOSPC;
+        errno = fail_after % 2 ? EDQUOT : ENOSPC; /* an exceeded quota counts as a full disk */
         return -1;
     }
     if (--writes_left == 0 && last_write_is_torn)
@@ -69,8 +70,6 @@ static int in_a_killed_process(int (*act)(const char *path), const char *path)
 }
 
 enum { REFUSED, KEPT, WRONG };
-
-static unsigned fail_after;
 
 static int commit_on_a_full_disk(const char *path)
 {
