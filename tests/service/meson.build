@@ -25,7 +25,7 @@ test('service-old_library',
   suite: 'unit', timeout: 30)
 
 player_args = []
-foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettime', 'time', 'geteuid', 'guid_make', 'log_write', 'shutdown_ask',
+foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettime', 'time', 'strerror', 'gethostname', 'geteuid', 'guid_make', 'log_write', 'shutdown_ask',
                     'shutdown_hold', 'rpc_server_create', 'worker_submit', 'worker_abandon', 'ndr_encode', 'malloc', 'calloc',
                     'realloc', 'reallocarray', 'strdup', 'strndup', 'rpc_arena_alloc', 'rpc_arena_text']
   player_args += '-Wl,--wrap=' + function
@@ -33,7 +33,13 @@ endforeach
 service_player = executable('service_player', 'player/calls.c', 'player/memory.c', 'player/player.c', 'player/stand_ins.c', 'player/texts.c',
   objects: clusportd.extract_all_objects(recursive: false), link_args: player_args,
   include_directories: include_dir, dependencies: [service_needs, sqlite_dep])
-foreach name : ['objects', 'controls', 'registry', 'ports', 'pipeline']
+foreach name : ['objects', 'controls', 'registry', 'ports', 'pipeline', 'start']
   test('service-scenes-' + name, files('test_scenes.py'), args: [service_player, files('scenes' / name + '.txt')],
     suite: 'unit', timeout: 120)
 endforeach
+
+test('service-devices',
+  executable('test_devices', 'test_devices.c',
+    objects: clusportd.extract_objects('disk.c', 'disk_signature.c', 'hardware.c'),
+    include_directories: include_dir, dependencies: [change_dep, base_dep, cmocka_dep]),
+  suite: 'unit', timeout: 30)

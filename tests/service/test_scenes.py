@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "scenes")
-OPTIONS = ["--state", "state", "--socket", "socket", "--cluster-name", "scene", "--node-name", "n1", "--feed-size", "64K",
+OPTIONS = ["--state", "state", "--socket", "socket", "--cluster-name", "scene", "--feed-size", "64K",
            "--read-group", "root", "--admin-group", "daemon", "--ocf-path", os.path.join(FOLDER, "../../agent/ocf")]
 
 USUAL_START = """engine: end_reader object=n1 new=n1/0000000000000abc

@@ -206,7 +206,7 @@ static void say_ports(const struct rpc_bytes *b)
             " kinds=%d",
             l.program, l.pid, l.uid, l.port.id, l.port.version, l.port.registrations,
             l.port.waiting, l.port.created_ns, l.port.revision, l.port.delivered, l.port.lost,
-            __builtin_popcountll(l.port.kinds[0]) + __builtin_popcountll(l.port.kinds[1]));
+            __builtin_popcountll(l.port.kinds[0]));
 }
 
 static void say_two(const struct rpc_bytes *first, const struct rpc_bytes *second)

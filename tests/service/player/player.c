@@ -3,6 +3,7 @@
 #include "player.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <sqlite3.h>
 #include <stdarg.h>
@@ -88,6 +89,22 @@ WRAP(time);
 time_t __wrap_time(time_t *ret)
 {
     return ret ? __real_time(ret) : BEGIN_S + seconds;
+}
+
+WRAP(gethostname);
+int __wrap_gethostname(char *name, size_t size)
+{
+    snprintf(name, size, "n1.example.org");
+    return 0;
+}
+
+/* C libraries have different texts. */
+WRAP(strerror);
+char *__wrap_strerror(int error)
+{
+    static char text[20];
+    snprintf(text, sizeof(text), "errno %d", error);
+    return text;
 }
 
 WRAP(geteuid);
@@ -317,6 +334,20 @@ static void play_machine(char **words)
     on_machine_state(service, number_of(words[0]));
 }
 
+static void play_options(char **words)
+{
+    const struct pipeline_options *o = &service->pipeline->options;
+    const char *const texts[] = {
+        o->engine.cluster_name, o->engine.node_name, o->engine.state_dir,
+        o->engine.types_path,   o->engine.ocf_path,  o->engine.adapter,
+        o->engine.networks,     o->group_module,     service->options->remote_user};
+    (void)words;
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+        say("%s ", texts[i] ? texts[i] : "-");
+    say("\nkeeps %" PRIu64 " changes and %" PRIu64 " bytes; the feed has %u\n", o->keep_changes,
+        o->keep_bytes, o->feed_size);
+}
+
 static void play_sql(char **words)
 {
     sqlite3 *db = NULL;
@@ -350,6 +381,7 @@ static void play_step(char **words)
         {"timer", play_timer},
         {"signal", play_signal},
         {"sql", play_sql},
+        {"options", play_options},
         {"shell", play_shell},
         {"machine", play_machine, true},
         {"engine", play_engine, true},
