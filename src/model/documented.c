@@ -38,17 +38,18 @@ static int find_range(const struct object *o, const char *name)
     return -ENOENT;
 }
 
-/* Returns a text for people if a common property is outside its range. */
-static char *complain_of_range(const struct object *o, const struct property *p)
+/* Returns whether a common property is outside its range. Then *ret has a text for people, or NULL if out of memory. */
+static bool complain_of_range(const struct object *o, const struct property *p, char **ret)
 {
     int r = find_range(o, p->name);
     if (r < 0 || p->format != PROPERTY_DWORD ||
         (p->number >= ranges[r].min && p->number <= ranges[r].max) ||
         (p->number == 0 && ranges[r].takes_zero) ||
         p->number == schema_find(o->type, p->name)->number)
-        return NULL;
-    return text_format("%s takes %" PRIu64 " to %" PRIu64, ranges[r].name, ranges[r].min,
+        return false;
+    *ret = text_format("%s takes %" PRIu64 " to %" PRIu64, ranges[r].name, ranges[r].min,
                        ranges[r].max);
+    return true;
 }
 
 /* ---- addresses ---- */
@@ -94,33 +95,22 @@ static bool is_address(const char *text)
     return inet_pton(AF_INET, address, &parsed) == 1 || inet_pton(AF_INET6, address, &parsed) == 1;
 }
 
-/* Returns a text for people if a private property does not have the content that its type demands. */
-static char *complain_of_content(const struct object *o, const struct property *p)
+/* Returns whether a private property lacks the content that its type demands. Sets *ret as complain_of_range() does. */
+static bool complain_of_content(const struct object *o, const struct property *p, char **ret)
 {
     const struct property *content =
         o->type == OBJECT_RESOURCE
             ? property_find(&((const struct resource *)o)->resource_type->content, p->name)
             : NULL;
     if (!content || p->format != PROPERTY_SZ || p->size <= 1)
-        return NULL;
-    if (content->number == CONTENT_ADDRESS)
-        return is_address(p->data) ? NULL
-                                   : text_format("'%s' is not an IP address", (char *)p->data);
-    return is_netmask(p->data)
-               ? NULL
-               : text_format("'%s' is not a netmask; it must be like 24 or 255.255.255.0",
-                             (char *)p->data);
-}
-
-/* Returns whether the property has the value already: a program that reads a list, changes one property and sets the list
- * must succeed. */
-static bool is_unchanged(const struct model *m, const struct object *o, enum property_scope scope,
-                         const struct property *p)
-{
-    _cleanup_(property_table_fini) struct property_table all = {0};
-    const struct property *now =
-        model_properties(m, o, scope, &all) < 0 ? NULL : property_find(&all, p->name);
-    return now && property_equal(now, p);
+        return false;
+    const bool needs_address = content->number == CONTENT_ADDRESS;
+    if (needs_address ? is_address(p->data) : is_netmask(p->data))
+        return false;
+    *ret = text_format("'%s' is not %s", (char *)p->data,
+                       needs_address ? "an IP address"
+                                     : "a netmask; it must be like 24 or 255.255.255.0");
+    return true;
 }
 
 uint32_t model_check_documented(const struct model *m, const struct object *o,
@@ -128,13 +118,21 @@ uint32_t model_check_documented(const struct model *m, const struct object *o,
                                 char **ret_reason)
 {
     _cleanup_(property_table_fini) struct property_table asked = {0};
-    if (property_list_decode(list, size, &asked) < 0)
-        return ERR_SUCCESS;
+    const int r = property_list_decode(list, size, &asked);
+    if (r < 0) /* the command itself refuses a malformed list */
+        return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
     for (size_t i = 0; i < asked.count; i++) {
         const struct property *p = &asked.items[i];
-        _cleanup_free_ char *complaint =
-            scope == PROPERTIES_COMMON ? complain_of_range(o, p) : complain_of_content(o, p);
-        if (!complaint || is_unchanged(m, o, scope, p))
+        _cleanup_(property_table_fini) struct property_table all = {0};
+        _cleanup_free_ char *complaint = NULL;
+        if (!(scope == PROPERTIES_COMMON ? complain_of_range : complain_of_content)(o, p,
+                                                                                    &complaint))
+            continue;
+        if (model_properties(m, o, scope, &all) < 0)
+            return ERR_NOT_ENOUGH_MEMORY;
+        /* A program that reads a list, changes one property and sets the list must succeed. */
+        const struct property *now = property_find(&all, p->name);
+        if (now && property_equal(now, p))
             continue;
         *ret_reason = TAKE_PTR(complaint);
         return ERR_INVALID_PARAMETER;

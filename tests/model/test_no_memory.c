@@ -175,8 +175,27 @@ static void test_each_allocation_may_fail(void **state)
     }
 }
 
+static void test_an_undocumented_value_never_passes(void **state)
+{
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    const struct fixture *f = *state;
+
+    assert_int_equal(property_list_encode_one("Priority", PROPERTY_DWORD, "\0\x10\0", 4, &list), 0);
+    for (unsigned n = 1; n == 1 || allocation_has_failed(); n++) {
+        _cleanup_free_ char *reason = NULL;
+        fail_allocation(n);
+        const uint32_t code = model_check_documented(
+            f->m, &model_group(f->m, "web")->o, PROPERTIES_COMMON, list.data, list.size, &reason);
+        assert_true(code == ERR_INVALID_PARAMETER ||
+                    (code == ERR_NOT_ENOUGH_MEMORY && allocation_has_failed()));
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_each_allocation_may_fail)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_allocation_may_fail),
+        STRICT_TEST(test_an_undocumented_value_never_passes),
+    };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
