@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <pthread.h>
+#include <sched.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -94,18 +95,20 @@ static void a_call_waits(void **state)
 struct readers {
     HNODE node;
     atomic_bool ended;
-    atomic_uint answers;
+    atomic_uint count, answers[4]; /* number of threads, and the answers of each */
 };
 
 static void *read_on(void *context)
 {
     struct readers *r = context;
+    atomic_uint *answers = &r->answers[atomic_fetch_add(&r->count, 1)];
+    DWORD error = ERROR_SUCCESS;
     while (!atomic_load(&r->ended)) {
         if (GetClusterNodeState(r->node) == ClusterNodeStateUnknown)
-            return (void *)(uintptr_t)GetLastError();
-        atomic_fetch_add(&r->answers, 1);
+            error = GetLastError();
+        atomic_fetch_add(answers, 1);
     }
-    return NULL;
+    return (void *)(uintptr_t)error;
 }
 
 /* No reader learns that the service was killed under it again and again. */
@@ -117,9 +120,11 @@ static void threads_read_through_kills(void **state)
     for (int i = 0; i < 4; i++)
         assert_int_equal(pthread_create(&threads[i], NULL, read_on, &r), 0);
     for (int round = 0; round < 4; round++) {
-        unsigned before = atomic_load(&r.answers);
-        while (atomic_load(&r.answers) < before + 20)
-            ;
+        /* Each thread gets an answer of this service, because a call gives up if three services die under it. */
+        for (int i = 0; i < 4; i++)
+            for (unsigned before = atomic_load(&r.answers[i]);
+                 atomic_load(&r.answers[i]) < before + 2;)
+                sched_yield();
         service_restart(service);
     }
     atomic_store(&r.ended, true);
