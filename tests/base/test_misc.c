@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -16,6 +17,7 @@
 
 #include "base/base64.h"
 #include "base/buffer.h"
+#include "base/child.h"
 #include "base/descriptors.h"
 #include "base/disk.h"
 #include "base/error.h"
@@ -23,6 +25,7 @@
 #include "base/json_write.h"
 #include "base/log.h"
 #include "base/own_fd.h"
+#include "base/signals.h"
 #include "base/text.h"
 
 #define WINERROR "/usr/share/mingw-w64/include/winerror.h"
@@ -66,6 +69,7 @@ static void test_descriptor_limit_is_raised_but_not_for_children(void **state)
     own.rlim_cur = 64;
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &own), 0);
     descriptors_raise();
+    descriptors_raise(); /* must not take the raised limit for the original one */
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &now), 0);
     assert_true(now.rlim_cur == own.rlim_max);
 
@@ -155,6 +159,13 @@ static void test_ids_are_random_version_4(void **state)
         for (int k = 0; k < i; k++)
             assert_string_not_equal(ids[k], ids[i]);
     }
+    for (int k = 0; k < 36; k++) /* each random digit has its own bits */
+        for (int other = 0; other < k && ids[0][k] != '-'; other++) {
+            int same = 0;
+            for (int i = 0; i < 100; i++)
+                same += ids[i][k] == ids[i][other];
+            assert_true(same < 100);
+        }
 }
 
 static void test_base64(void **state)
@@ -436,6 +447,156 @@ static void test_disks_that_write_in_place(void **state)
     assert_false(disk_writes_in_place("/proc/none"));
 }
 
+static void test_an_error_of_a_request_that_has_begun_leaves_its_outcome_open(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
+        const uint32_t code = codes[i].number;
+        const bool says_nothing_happened = code == ERR_NOT_ENOUGH_MEMORY ||
+                                           code == ERR_TOO_MANY_OPEN_FILES ||
+                                           code == ERR_RPC_S_SERVER_UNAVAILABLE;
+        assert_int_equal(error_once_begun(code),
+                         says_nothing_happened ? ERR_RPC_S_CALL_FAILED : code);
+    }
+}
+
+static void test_base64_has_the_usual_digits(void **state)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    _cleanup_free_ uint8_t *data = NULL;
+    size_t size = 0;
+
+    (void)state;
+    assert_int_equal(base64_decode(digits, &data, &size), 0);
+    for (size_t i = 0; i < 64; i++)
+        assert_int_equal((data[i * 6 / 8] << 8 | data[i * 6 / 8 + 1]) >> (10 - i * 6 % 8) & 63, i);
+}
+
+static void test_a_buffer_drops_its_beginning(void **state)
+{
+    _cleanup_(buffer_fini) struct buffer b = {0};
+
+    (void)state;
+    buffer_append(&b, "abcdef", 6);
+    buffer_drop(&b, 2);
+    assert_memory_equal(b.data, "cdef", 4);
+    buffer_drop(&b, 3);
+    assert_true(b.size == 1 && b.data[0] == 'f');
+}
+
+static void test_each_signal_has_its_name(void **state)
+{
+    static const char *const names[] = {
+        "HUP",  "sigint", "SIGQUIT", "ill",  "TRAP",   "ABRT", "BUS",   "FPE",  "KILL", "USR1",
+        "SEGV", "USR2",   "PIPE",    "ALRM", "TERM",   "CHLD", "CONT",  "STOP", "TSTP", "TTIN",
+        "TTOU", "URG",    "XCPU",    "XFSZ", "VTALRM", "PROF", "WINCH", "POLL", "PWR",  "SYS"};
+    static const int numbers[] = {
+        SIGHUP,  SIGINT,  SIGQUIT, SIGILL,  SIGTRAP,   SIGABRT, SIGBUS,   SIGFPE,  SIGKILL, SIGUSR1,
+        SIGSEGV, SIGUSR2, SIGPIPE, SIGALRM, SIGTERM,   SIGCHLD, SIGCONT,  SIGSTOP, SIGTSTP, SIGTTIN,
+        SIGTTOU, SIGURG,  SIGXCPU, SIGXFSZ, SIGVTALRM, SIGPROF, SIGWINCH, SIGPOLL, SIGPWR,  SIGSYS};
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+        assert_int_equal(signal_from_name(names[i]), numbers[i]);
+    assert_int_equal(signal_from_name("SIG") | signal_from_name("") | signal_from_name("TERMS") |
+                         signal_from_name("SIXHUP"),
+                     0);
+}
+
+static pid_t spawn_shell(const char *script, int output, bool is_detached)
+{
+    const struct child_program program = {.path = "/bin/sh",
+                                          .argv = (char *[]){"sh", "-c", (char *)script, NULL},
+                                          .envp = (char *[]){"WORD=given", NULL},
+                                          .standard = {-1, output, -1},
+                                          .is_detached = is_detached};
+    pid_t pid = 0;
+
+    assert_int_equal(child_spawn(&program, &pid), 0);
+    return pid;
+}
+
+static void expect_end(pid_t pid, int how, int status)
+{
+    siginfo_t info = {0};
+
+    child_reap(pid, &info);
+    assert_true(info.si_pid == pid && info.si_code == how && info.si_status == status);
+    assert_int_equal(waitpid(pid, NULL, WNOHANG), -1);
+}
+
+static void test_a_child_inherits_only_what_it_is_given(void **state)
+{
+    sigset_t blocked, before;
+    int ends[2];
+
+    (void)state;
+    assert_return_code(chdir("/dev") | pipe(ends), errno);
+    _cleanup_free_ char *script = text_format(
+        "echo $WORD $(pwd); for n in 0 2; do [ /proc/$$/fd/$n -ef /dev/null ] || exit; done;"
+        "for n in 3 %d; do [ -e /proc/$$/fd/$n ] && exit; done; kill -USR1 $$",
+        ends[1]);
+    sigemptyset(&blocked);
+    sigaddset(&blocked, SIGUSR1);
+    sigprocmask(SIG_BLOCK, &blocked, &before);
+    signal(SIGUSR1, SIG_IGN);
+    for (int is_detached = 0; is_detached <= 1; is_detached++) {
+        char said[32] = "";
+        const pid_t pid = spawn_shell(script, ends[1], is_detached);
+        assert_int_equal(getsid(pid), is_detached ? pid : getsid(0));
+        expect_end(pid, CLD_KILLED, SIGUSR1);
+        assert_true(read(ends[0], said, sizeof(said) - 1) > 0);
+        assert_string_equal(said, is_detached ? "given /\n" : "given /dev\n");
+    }
+    signal(SIGUSR1, SIG_DFL);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    close(ends[0]);
+    close(ends[1]);
+    const struct child_program missing = {.path = "/proc/none",
+                                          .argv = (char *[]){"none", NULL},
+                                          .envp = (char *[]){NULL},
+                                          .standard = {-1, -1, -1}};
+    assert_int_equal(child_spawn(&missing, &(pid_t){0}), -ENOENT);
+}
+
+static bool await_zombie(pid_t pid)
+{
+    return waitid(P_PID, (id_t)pid, &(siginfo_t){0}, WEXITED | WNOWAIT) == 0;
+}
+
+static pid_t make_unknown_zombie(void)
+{
+    const pid_t pid = fork();
+
+    if (pid == 0)
+        _exit(0);
+    assert_true(await_zombie(pid));
+    return pid;
+}
+
+/* The last test, because from now on the process reaps all its children. */
+static void test_only_orphans_are_reaped_unasked(void **state)
+{
+    pid_t pids[20];
+    int is_reaper = 0;
+    const pid_t first = make_unknown_zombie(), second = make_unknown_zombie();
+
+    (void)state;
+    child_reap_orphans();
+    assert_true(await_zombie(first));
+    child_adopt_orphans();
+    assert_true(prctl(PR_GET_CHILD_SUBREAPER, &is_reaper, 0, 0, 0) == 0 && is_reaper);
+    child_reap_orphans();
+    assert_false(await_zombie(first) || await_zombie(second));
+    for (size_t i = 0; i < ARRAY_SIZE(pids); i++)
+        assert_true(await_zombie(pids[i] = spawn_shell("exit 7", -1, false)));
+    const pid_t behind = make_unknown_zombie();
+    child_reap_orphans();
+    for (size_t i = 0; i < ARRAY_SIZE(pids); i++)
+        expect_end(pids[i], CLD_EXITED, 7);
+    assert_false(await_zombie(behind));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -456,6 +617,12 @@ int main(void)
         cmocka_unit_test(test_the_log_keeps_errno),
         cmocka_unit_test(test_only_an_own_descriptor_is_used),
         cmocka_unit_test(test_disks_that_write_in_place),
+        cmocka_unit_test(test_an_error_of_a_request_that_has_begun_leaves_its_outcome_open),
+        cmocka_unit_test(test_base64_has_the_usual_digits),
+        cmocka_unit_test(test_a_buffer_drops_its_beginning),
+        cmocka_unit_test(test_each_signal_has_its_name),
+        cmocka_unit_test(test_a_child_inherits_only_what_it_is_given),
+        cmocka_unit_test(test_only_orphans_are_reaped_unasked),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -228,6 +228,16 @@ static void test_only_letters_of_ascii_are_folded(void **state)
         assert_int_equal(text_fold_codepoint(c), c >= 'a' && c <= 'z' ? c - 32 : c);
 }
 
+static void test_a_time_is_shown_in_utc(void **state)
+{
+    char text[32];
+
+    (void)state;
+    setenv("TZ", "AAA-5", 1);
+    text_time(1700000000999999999, text);
+    assert_string_equal(text, "2023-11-14 22:13:20 UTC");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -244,6 +254,7 @@ int main(void)
         cmocka_unit_test(test_a_sequence_must_end_within_the_size),
         cmocka_unit_test(test_malformed_bytes_are_compared_and_counted),
         cmocka_unit_test(test_only_letters_of_ascii_are_folded),
+        cmocka_unit_test(test_a_time_is_shown_in_utc),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

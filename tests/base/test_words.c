@@ -34,6 +34,7 @@ static void test_lines(void **state)
     expect("a\\ b 'c\\d' \"e\\f \\\" \\$\" g\\", 0, "a b|c\\d|e\\f \" $|g\\|");
     expect("$(reboot) `x` *", 0, "$(reboot)|`x`|*|");
     expect("'a\\\\b' 'c\\'", 0, "a\\\\b|c\\|");
+    expect("\"\\\\ \\`\"\nx", 0, "\\ `|x|");
     expect("'open", -EINVAL, NULL);
     expect("a \"b\\\"", -EINVAL, NULL);
 }
@@ -80,12 +81,23 @@ static void test_slips_between_words(void **state)
     assert_int_equal(text_slips(longest + 1, longest), LONGEST_SLIPS);
 }
 
+static void test_each_special_character_is_quoted(void **state)
+{
+    (void)state;
+    for (const char *c = "\t\"\\"; *c; c++) {
+        _cleanup_(buffer_fini) struct buffer line = {0};
+        assert_int_equal(words_append(&line, (char[]){*c, 0}), 0);
+        assert_int_equal(line.size, 3);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_slips_between_words),
         cmocka_unit_test(test_lines),
         cmocka_unit_test(test_what_is_joined_is_split),
+        cmocka_unit_test(test_each_special_character_is_quoted),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

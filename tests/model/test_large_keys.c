@@ -133,11 +133,43 @@ static void test_one_row_becomes_many(void **state)
     fixture_fini(&f);
 }
 
+static void test_rows_are_joined_after_deletions_and_in_a_cluster(void **state)
+{
+    struct fixture f;
+    struct expected e = {0};
+
+    (void)state;
+    fixture_start(&f);
+    f.quiet = true;
+    assert_int_equal(request(&f, COMMAND_CREATE_KEY, "Large"), 0);
+    const size_t rows = map_count(f.rows);
+    for (unsigned i = 0; i < 20 * 128; i++) { /* one value of each part stays */
+        set(&f, &e, i % 128 ? 1000 : i / 128, i);
+        if (i % 128)
+            unset(&f, &e, e.count - 1);
+    }
+    assert_in_range(map_count(f.rows), rows, rows + 4);
+    for (unsigned i = 20; i < 300; i++)
+        set(&f, &e, i, i);
+    assert_true(map_count(f.rows) >= rows + 2);
+
+    char *row = map_remove(f.rows, "1 c0");
+    assert_int_equal(map_put(f.rows, "1 c0", text_format("{\"mirror\":true,%s", row + 1)), 0);
+    free(row);
+    fixture_reload(&f);
+    unset(&f, &e, 0);
+    assert_int_equal(map_count(f.rows), rows);
+    fixture_reload(&f);
+    check(&f, &e);
+    fixture_fini(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_values_come_and_go),
         cmocka_unit_test(test_one_row_becomes_many),
+        cmocka_unit_test(test_rows_are_joined_after_deletions_and_in_a_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

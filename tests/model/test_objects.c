@@ -129,6 +129,7 @@ static void a_tree_has_a_depth_that_can_be_walked(void **state)
     struct fixture f;
     fixture_start(&f);
     assert_int_equal(create_group(&f, "G"), 0);
+    f.quiet = true;
     char names[240][8];
     uint32_t code = 0;
     int made = 0;

@@ -239,12 +239,119 @@ static void secrets_are_blank(void **state)
                         "Password:3=\npin_password:2=0\nold_password:5=\nModel:3=M1\n");
 }
 
+static void test_each_type_has_its_events_its_code_and_its_key(void **state)
+{
+    static const struct {
+        enum object_type type;
+        const char *id, *key;
+        uint32_t missing;
+    } cases[] = {
+        {OBJECT_CLUSTER, "c0", NULL, 0},
+        {OBJECT_GROUP, "g-1", "Groups\\g-1", ERR_GROUP_NOT_FOUND},
+        {OBJECT_RESOURCE, "r-2", "Resources\\r-2", ERR_RESOURCE_NOT_FOUND},
+        {OBJECT_RESOURCE_TYPE, "Dummy", "ResourceTypes\\Dummy",
+         ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND},
+        {OBJECT_NETWORK_INTERFACE, "lan-i", "NetworkInterfaces\\lan-i",
+         ERR_CLUSTER_NETINTERFACE_NOT_FOUND},
+        {OBJECT_NETWORK, "lan", "Networks\\lan", ERR_CLUSTER_NETWORK_NOT_FOUND},
+        {OBJECT_NODE, "1", "Nodes\\1", ERR_CLUSTER_NODE_NOT_FOUND},
+    };
+    const struct property p = TEXT_PROPERTY("Description", "x");
+    struct fixture *f = *state;
+
+    add_network(f, "lan", "192.0.2.0/24", "");
+    for (size_t i = 0; i < 2 * ARRAY_SIZE(cases); i++) {
+        struct model_command in = {.kind = i % 2 ? COMMAND_SET_PRIVATE_PROPERTIES
+                                                 : COMMAND_SET_COMMON_PROPERTIES,
+                                   .object_type = cases[i / 2].type,
+                                   .object_id = cases[i / 2].id};
+        _cleanup_free_ char *kind = text_format("%s.%s-property", object_type_name(in.object_type),
+                                                i % 2 ? "private" : "common");
+        assert_int_equal(step_with_list(f, in, &p, 1), 0);
+        assert_string_equal(change_kind_info(last_change(f, 0).kind)->json, kind);
+        assert_string_equal(last_change(f, 0).object_id, in.object_id);
+        if (cases[i / 2].key)
+            assert_ptr_equal(model_key_place(f->m, cases[i / 2].key).object,
+                             model_object(f->m, in.object_type, in.object_id));
+        in.object_id = "none";
+        assert_int_equal(step_with_list(f, in, &p, 1), cases[i / 2].missing);
+    }
+}
+
+static void test_each_format_is_stored(void **state)
+{
+    static const struct property all[] = {
+        {.name = "a", .format = PROPERTY_WORD, .number = UINT16_MAX},
+        {.name = "b", .format = PROPERTY_DWORD, .number = UINT32_MAX},
+        {.name = "c", .format = PROPERTY_LONG, .number = -2ULL},
+        {.name = "d", .format = PROPERTY_ULARGE_INTEGER, .number = UINT64_MAX},
+        {.name = "e", .format = PROPERTY_LARGE_INTEGER, .number = -3ULL},
+        {.name = "f", .format = PROPERTY_FILETIME, .number = 1ULL << 60},
+        {.name = "g", .format = PROPERTY_SZ, .data = "", .size = 1},
+        {.name = "h", .format = PROPERTY_EXPAND_SZ, .data = "%A%", .size = 4},
+        {.name = "i", .format = PROPERTY_MULTI_SZ, .data = "a\0bc", .size = 5},
+        {.name = "j", .format = PROPERTY_MULTI_SZ, .data = ""},
+        {.name = "k", .format = PROPERTY_BINARY, .data = "\0\xff", .size = 2},
+        {.name = "l", .format = PROPERTY_SECURITY_DESCRIPTOR, .data = "\1\0", .size = 2},
+    };
+    const struct model_command in = {.kind = COMMAND_SET_PRIVATE_PROPERTIES,
+                                     .object_type = OBJECT_CLUSTER};
+    struct fixture *f = *state;
+
+    assert_int_equal(step_with_list(f, in, all, ARRAY_SIZE(all)), 0);
+    fixture_reload(f);
+    const struct property_table *loaded = &model_cluster(f->m)->o.private_;
+    assert_int_equal(loaded->count, ARRAY_SIZE(all));
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++)
+        if (!property_equal(&loaded->items[i], &all[i]))
+            fail_msg("%s", all[i].name);
+    SET(f, 0, SET_PRIVATE_PROPERTIES, CLUSTER, NULL, {.name = "h", .format = PROPERTY_EXPAND_SZ});
+    assert_null(property_find(loaded, "h"));
+}
+
+static void test_a_list_is_filled_to_the_last_byte(void **state)
+{
+    static char data[1u << 20];
+    struct fixture *f = *state;
+    const struct object *o = &model_group(f->m, "web")->o;
+
+    for (size_t more = 0; more <= 1; more++) {
+        _cleanup_(buffer_fini) struct buffer list = {0};
+        /* 32 bytes are the count, the name, the head of the value and two end marks. */
+        assert_int_equal(
+            property_list_encode_one("a", PROPERTY_BINARY, data, sizeof(data) - 32 + more, &list),
+            0);
+        assert_int_equal(
+            model_validate_properties(f->m, o, PROPERTIES_PRIVATE, list.data, list.size),
+            more ? ERR_NOT_ENOUGH_QUOTA : 0);
+        STEP(f, more ? ERR_NOT_ENOUGH_QUOTA : ERR_INVALID_PARAMETER, SET_LIST,
+             .object_type = OBJECT_GROUP, .object_id = "web", .data = list.data, .size = list.size);
+    }
+    assert_int_equal(model_validate_properties(f->m, o, PROPERTIES_PRIVATE, data, 3),
+                     ERR_INSUFFICIENT_BUFFER);
+}
+
+static void test_the_key_of_a_group_lists_its_resources(void **state)
+{
+    struct fixture *f = *state;
+    _cleanup_(property_table_fini) struct property_table t = {0};
+
+    assert_int_equal(model_key_properties(f->m, &model_group(f->m, "web")->o, &t), 0);
+    assert_true(property_equal(
+        property_find(&t, "Contains"),
+        &(struct property){.format = PROPERTY_MULTI_SZ, .data = "r-2\0r-3\0r-4", .size = 12}));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(read_only_properties),
         cmocka_unit_test(a_resource_that_waits_says_for_what),
         cmocka_unit_test(secrets_are_blank),
+        STRICT_TEST(test_each_type_has_its_events_its_code_and_its_key),
+        STRICT_TEST(test_each_format_is_stored),
+        STRICT_TEST(test_a_list_is_filled_to_the_last_byte),
+        STRICT_TEST(test_the_key_of_a_group_lists_its_resources),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -388,6 +388,123 @@ static void test_a_failure_of_the_engine_ends_the_transaction(void **state)
     assert_int_equal(model_end(f->m), -ENOMEM);
 }
 
+static void test_a_pause_outlasts_the_service(void **state)
+{
+    struct fixture *f = *state;
+
+    STEP_TWICE(f, PAUSE_NODE, .object_id = "1");
+    STEP_TWICE(f, NODE_STOPPED, .object_id = "1");
+    STEP(f, ERR_CLUSTER_NODE_DOWN, PAUSE_NODE, .object_id = "1");
+    STEP(f, ERR_CLUSTER_NODE_DOWN, RESUME_NODE, .object_id = "1");
+    STEP(f, 0, NODE_STARTED, .object_id = "1", .name = "n1");
+    STEP(f, 0, RESUME_NODE, .object_id = "1");
+    STEP(f, 0, NODE_STOPPED, .object_id = "1");
+    STEP(f, 0, NODE_STARTED, .object_id = "1", .name = "n1");
+    EXPECT(f, "node.state n1 Up>Paused request", "node.state n1 Paused>Down engine",
+           "node.state n1 Down>Paused engine", "node.state n1 Paused>Up request",
+           "node.state n1 Up>Down engine", "node.state n1 Down>Up engine");
+    STEP(f, ERR_OBJECT_ALREADY_EXISTS, NODE_STARTED, .object_id = "2", .name = "N1");
+    STEP(f, ERR_OBJECT_ALREADY_EXISTS, NODE_SEEN, .object_id = "2", .name = "N1");
+}
+
+static void test_a_drain_lasts_while_a_group_runs(void **state)
+{
+    static const struct {
+        enum resource_state state;
+        const char *status;
+    } cases[] = {{RESOURCE_ONLINE, "1"},
+                 {RESOURCE_OFFLINE_PENDING, "1"},
+                 {RESOURCE_FAILED, "3"},
+                 {RESOURCE_OFFLINE, "2"}};
+    struct fixture *f = *state;
+    const struct node *n = model_node(f->m, "n1");
+
+    assert_int_equal(create_group(f, "later"), 0);
+    record_state(f, "a", RESOURCE_FAILED);
+    assert_string_equal(read_only(f, n, "NodeDrainStatus"), "0");
+    STEP(f, 0, NODE_SEEN, .object_id = "1", .name = "n1", .parent_id = "", .number = NODE_PAUSED);
+    assert_string_equal(read_only(f, n, "NodeDrainTarget"), "4294967295");
+    STEP_TWICE(f, NODE_SEEN, .object_id = "1", .name = "n1", .parent_id = "12",
+               .number = NODE_PAUSED);
+    assert_string_equal(read_only(f, n, "NodeDrainTarget"), "12");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        record_state(f, "a", cases[i].state);
+        assert_string_equal(read_only(f, n, "NodeDrainStatus"), cases[i].status);
+    }
+}
+
+static void test_reasons_are_properties_of_their_objects(void **state)
+{
+    struct fixture *f = *state;
+    const struct group *g = model_group(f->m, "web");
+
+    RECORD_TWICE(f, model_record_warning(f->m, "no fencing"));
+    assert_string_equal(read_only(f, model_cluster(f->m), "StatusDescription"), "no fencing");
+    RECORD_TWICE(f, model_record_warning(f->m, ""));
+    RECORD_TWICE(f, model_record_group_state(f->m, g, GROUP_OFFLINE, "banned", REASON_ADMIN));
+    assert_string_equal(read_only(f, g, "StatusDescription"), "banned");
+    STEP_TWICE(f, NODE_SEEN, .object_id = "1", .name = "n1", .detail = "slow");
+    assert_string_equal(read_only(f, model_node(f->m, "1"), "StatusDescription"), "slow");
+    RECORD(f, model_record_role(f->m, model_resource(f->m, "a"), true, REASON_FAILOVER));
+    EXPECT(f, "cluster.common-property lab StatusDescription=>StatusDescription=no fencing engine",
+           "cluster.common-property lab StatusDescription=no fencing>StatusDescription= engine",
+           "group.common-property web StatusDescription=>StatusDescription=banned engine",
+           "node.common-property n1 StatusDescription=>StatusDescription=slow engine",
+           "resource.role a 'Unpromoted'>'Promoted' failover");
+}
+
+static void test_a_node_that_is_gone_runs_nothing(void **state)
+{
+    struct fixture *f = *state;
+    const struct resource *a = model_resource(f->m, "a"), *b = model_resource(f->m, "b");
+
+    STEP(f, 0, NODE_SEEN, .object_id = "2", .name = "n2");
+    STEP(f, 0, NODE_SEEN, .object_id = "3", .name = "n3");
+    expect_failovers(f, 0, 2, 6 * HOUR); /* one to each other node */
+    RECORD(f, model_record_node(f->m, a, model_node(f->m, "2")));
+    RECORD(f, model_record_node(f->m, b, model_node(f->m, "3")));
+    STEP(f, 0, NODE_GONE, .object_id = "2");
+    assert_ptr_equal(resource_node(a), model_node(f->m, "1"));
+    assert_ptr_equal(resource_node(b), model_node(f->m, "3"));
+    RECORD(f, model_record_instance(f->m, a, true));
+    assert_null(resource_node(a));
+    STEP(f, 0, NODE_GONE, .object_id = "1"); /* it has two groups */
+    assert_true(!a->group->owner && !model_group(f->m, "Cluster Group")->owner);
+}
+
+static void test_an_interface_changes_its_network_and_device(void **state)
+{
+    struct fixture *f = *state;
+
+    STEP(f, 0, NETWORK_SEEN, .new_id = "N", .name = "lan");
+    STEP(f, 0, NETWORK_SEEN, .new_id = "M", .name = "wan");
+    STEP(f, 0, NETINTERFACE_SEEN, .new_id = "I", .name = "i", .parent_id = "N",
+         .type_name = "eth0");
+    STEP(f, 0, NETINTERFACE_SEEN, .new_id = "J", .name = "j", .parent_id = "M");
+    forget_log(f);
+    STEP_TWICE(f, NETINTERFACE_SEEN, .object_id = "I", .parent_id = "M");
+    STEP_TWICE(f, NETINTERFACE_SEEN, .object_id = "I", .type_name = "eth1");
+    STEP(f, ERR_OBJECT_ALREADY_EXISTS, RENAME_NETWORK, .object_id = "N", .name = "WAN");
+    STEP(f, 0, NETWORK_GONE, .object_id = "N");
+    STEP(f, 0, NETWORK_GONE, .object_id = "M");
+    EXPECT(
+        f, "netinterface.common-property i Network=lan>Network=wan engine",
+        "netinterface.common-property i Adapter=eth0>Adapter=eth1 engine",
+        "network.deleted lan Unavailable>- engine", "netinterface.deleted j Unavailable>- engine",
+        "netinterface.deleted i Unavailable>- engine", "network.deleted wan Unavailable>- engine");
+}
+
+static void test_a_restart_counts_with_its_period(void **state)
+{
+    struct fixture *f = *state;
+    const struct resource *a = model_resource(f->m, "a");
+
+    RECORD_TWICE(f, model_record_restarts(f->m, a, 1, 5));
+    RECORD_TWICE(f, model_record_restarts(f->m, a, 2, 5));
+    RECORD_TWICE(f, model_record_restarts(f->m, a, 2, 6));
+    assert_true(a->restart_count == 2 && a->restart_period_ms == 6);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -406,6 +523,12 @@ int main(void)
         STRICT_TEST(test_an_interface_belongs_to_the_node_that_reports_it),
         STRICT_TEST(test_a_cluster_is_formed),
         STRICT_TEST(test_a_failure_of_the_engine_ends_the_transaction),
+        STRICT_TEST(test_a_pause_outlasts_the_service),
+        STRICT_TEST(test_a_drain_lasts_while_a_group_runs),
+        STRICT_TEST(test_reasons_are_properties_of_their_objects),
+        STRICT_TEST(test_a_node_that_is_gone_runs_nothing),
+        STRICT_TEST(test_an_interface_changes_its_network_and_device),
+        STRICT_TEST(test_a_restart_counts_with_its_period),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -431,6 +431,10 @@ static void test_documented_values(void **state)
         assert_int_equal(!*complaint(f, a, (struct property)TEXT_PROPERTY("M", texts[i].text)),
                          texts[i].is_mask);
     }
+    assert_string_equal(complaint(f, a, (struct property)TEXT_PROPERTY("A", "x")),
+                        "'x' is not an IP address");
+    assert_string_equal(complaint(f, a, (struct property)TEXT_PROPERTY("M", "x")),
+                        "'x' is not a netmask; it must be like 24 or 255.255.255.0");
     assert_string_equal(complaint(f, g, (struct property)DWORD_PROPERTY("Priority", 3001)),
                         "Priority takes 0 to 3000");
     assert_string_equal(complaint(f, a, (struct property)DEFAULT_PROPERTY("Priority")), "");
@@ -516,6 +520,176 @@ static void test_defaults_and_limits_of_all_numbers(void **state)
     fclose(file);
 }
 
+static void test_only_a_resource_that_is_down_can_lack_a_provider(void **state)
+{
+    static const struct {
+        const char *text;
+        bool is_enough; /* while only "a" is online */
+    } cases[] = {
+        {"[a]", true},
+        {"[b]", false},
+        {"[a] and [b]", false},
+        {"[b] and [a]", false},
+        {"[b] or [a]", true},
+        {"[a] or [b] or [c]", true},
+        {"[b] or [c]", false},
+        {"([b] or [c]) and [a]", false},
+        {"[a] and ([b] or [c])", false},
+        {"", true},
+    };
+    static const enum resource_state states[] = {RESOURCE_ONLINE, RESOURCE_ONLINE_PENDING,
+                                                 RESOURCE_FAILED};
+    struct fixture *f = *state;
+
+    f->is_strict = false;
+    assert_int_equal(create_resource(f, "web", "top"), 0);
+    record_state(f, "a", RESOURCE_ONLINE);
+    record_state(f, "c", RESOURCE_ONLINE_PENDING);
+    for (size_t k = 0; k < ARRAY_SIZE(states); k++) {
+        const uint32_t refusal = states[k] == RESOURCE_FAILED ? 0 : ERR_RESOURCE_ONLINE;
+        record_state(f, "top", states[k]);
+        for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+            DEPEND(f, cases[i].is_enough ? 0 : refusal, "top", cases[i].text);
+        STEP(f, 0, ADD_DEPENDENCY, .object_id = "top", .parent_id = "a");
+        STEP(f, refusal, ADD_DEPENDENCY, .object_id = "top", .parent_id = "c");
+        STEP(f, refusal, DELETE_RESOURCE, .object_id = "top");
+    }
+}
+
+static void test_names_in_expressions(void **state)
+{
+    char longest[1 + 3 * 256 + 2] = "[";
+    struct fixture *f = *state;
+
+    assert_int_equal(create_resource(f, "web", "x] or [y"), 0);
+    DEPEND(f, 0, "a", "[x] or [y] or [r-3]");
+    expect_dependencies(f, "a", "([x] or [y] or [b])");
+    DEPEND(f, ERR_DEPENDENCY_ALREADY_EXISTS, "a", "[b] or [r-3]");
+    DEPEND(f, ERR_RESOURCE_NOT_FOUND, "a", "[]");
+    DEPEND(f, ERR_RESOURCE_NOT_FOUND, "a", "[none] and [b]");
+    DEPEND(f, ERR_INVALID_PARAMETER, "a", "[b] and [c");
+    for (size_t i = 0; i < 256; i++)
+        memcpy(longest + 1 + 3 * i, "\xe2\x82\xac", 4);
+    STEP(f, 0, RENAME_RESOURCE, .object_id = "c", .name = longest + 1);
+    longest[1 + 3 * 256] = ']';
+    DEPEND(f, 0, "a", longest);
+}
+
+static void test_only_providers_that_come_or_go_have_an_event(void **state)
+{
+    struct fixture *f = *state;
+    const struct resource *a = model_resource(f->m, "a"), *b = model_resource(f->m, "b");
+    _cleanup_(dependencies_fini) struct dependencies d = {0};
+
+    DEPEND(f, 0, "a", "[b]");
+    forget_log(f);
+    DEPEND(f, 0, "a", "[c]");
+    DEPEND(f, 0, "a", "([c])");
+    DEPEND(f, 0, "a", "[c] and [b]");
+    DEPEND(f, 0, "a", "[c] or [b]");
+    RECORD(f, model_record_independence(f->m, a, model_resource(f->m, "c")));
+    assert_int_equal(expression_parse(f->m, "[a] or [c]", 10, &d), 0);
+    RECORD(f, model_record_dependencies(f->m, b, &d)); /* "a" would close a circle */
+    EXPECT(f, "resource.dependencies a '([b])'>'([c])' request",
+           "resource.dependents b r-2> request", "resource.dependents c >r-2 request",
+           "resource.dependencies a '([c])'>'([c] and [b])' request",
+           "resource.dependents b >r-2 request",
+           "resource.dependencies a '([c] and [b])'>'([c] or [b])' request",
+           "resource.dependencies a '([c] or [b])'>'([b])' engine",
+           "resource.dependents c r-2> engine", "resource.dependencies b ''>'([c])' engine",
+           "resource.dependents c >r-3 engine");
+    STEP(f, ERR_DEPENDENCY_NOT_ALLOWED, SET_QUORUM_RESOURCE, .object_id = "b");
+    RECORD(f, model_record_group(f->m, a, a->group));
+    assert_int_equal(f->stored, 0);
+}
+
+static void test_each_missing_object_has_its_code(void **state)
+{
+    static const struct {
+        enum command_kind kind;
+        const char *object, *parent;
+        uint32_t code;
+    } cases[] = {
+        {COMMAND_SET_QUORUM_RESOURCE, "x", NULL, ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_DELETE_GROUP, "x", NULL, ERR_GROUP_NOT_FOUND},
+        {COMMAND_DELETE_RESOURCE, "x", NULL, ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_RENAME_RESOURCE, "x", NULL, ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_ADD_DEPENDENCY, "x", "a", ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_REMOVE_DEPENDENCY, "x", "a", ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_REMOVE_DEPENDENCY, "a", "x", ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_SET_DEPENDENCIES, "x", NULL, ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_CHANGE_RESOURCE_GROUP, "x", "web", ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_CHANGE_RESOURCE_GROUP, "a", "x", ERR_GROUP_NOT_FOUND},
+        {COMMAND_DELETE_GROUP_SET, "x", NULL, ERR_GROUPSET_NOT_FOUND},
+        {COMMAND_JOIN_GROUP_SET, "x", NULL, ERR_GROUP_NOT_FOUND},
+        {COMMAND_JOIN_GROUP_SET, "web", "x", ERR_GROUPSET_NOT_FOUND},
+        {COMMAND_JOIN_GROUP_SET, "web", "", ERR_GROUPSET_NOT_FOUND},
+        {COMMAND_ADD_START_ORDER, "x", "web", ERR_GROUPSET_NOT_FOUND},
+        {COMMAND_ADD_START_ORDER, "web", "x", ERR_GROUPSET_NOT_FOUND},
+        {COMMAND_SET_START_ORDER, "x", NULL, ERR_GROUPSET_NOT_FOUND},
+        {COMMAND_PAUSE_NODE, "x", NULL, ERR_CLUSTER_NODE_NOT_FOUND},
+        {COMMAND_RESUME_NODE, "x", NULL, ERR_CLUSTER_NODE_NOT_FOUND},
+        {COMMAND_NODE_STOPPED, "x", NULL, ERR_CLUSTER_NODE_NOT_FOUND},
+        {COMMAND_NODE_GONE, "x", NULL, ERR_CLUSTER_NODE_NOT_FOUND},
+        {COMMAND_NETWORK_GONE, "x", NULL, ERR_CLUSTER_NETWORK_NOT_FOUND},
+        {COMMAND_SET_KEY_SECURITY, "x", NULL, ERR_FILE_NOT_FOUND},
+    };
+
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+        if (request2(*state, cases[i].kind, cases[i].object, cases[i].parent) != cases[i].code)
+            fail_msg("case %zu", i);
+}
+
+static void test_rules_of_the_start_order(void **state)
+{
+    struct fixture *f = *state;
+    _cleanup_(property_table_fini) struct property_table t = {0};
+
+    ORDER(f, 0, "web", "Cluster Group");
+    assert_true(model_has_start_order(f->m));
+    STEP(f, 0, REMOVE_START_ORDER, .object_id = "web", .parent_id = "Cluster Group");
+    expect_earlier_groups(f, "web", "");
+    create_sets(f, 3);
+    assert_int_equal(group_set_properties(model_group_set(f->m, "s1"), &t), 0);
+    assert_true(t.count == 4 && property_find(&t, "StartupCount")->number == UINT32_MAX &&
+                property_find(&t, "StartupDelay")->number == 20 &&
+                property_find(&t, "StartupSetting")->number == 1);
+    ORDER(f, ERR_INVALID_PARAMETER, "S1", "web");
+    ORDER(f, ERR_CIRCULAR_DEPENDENCY, "g1", "S1");
+    JOIN(f, ERR_OBJECT_IN_LIST, "g1", "S1");
+    STEP(f, ERR_INVALID_NAME, CREATE_GROUP_SET, .new_id = "#4", .name = "");
+    STEP(f, 0, CREATE_GROUP_SET, .new_id = "#4", .name = "empty");
+    ORDER(f, ERR_CIRCULAR_DEPENDENCY, "empty", "#4");
+    STEP(f, ERR_CIRCULAR_DEPENDENCY, SET_START_ORDER, .object_id = "empty",
+         DATA("[S1] and [empty]"));
+    STEP(f, 0, SET_START_ORDER, .object_id = "S2", DATA("[S3] and [empty]"));
+    STEP(f, 0, SET_START_ORDER, .object_id = "web", DATA("[g1] and [S2]"));
+    STEP(f, ERR_INVALID_PARAMETER, SET_START_ORDER, .object_id = "web", DATA("[g1] and"));
+    STEP(f, ERR_CIRCULAR_DEPENDENCY, SET_START_ORDER, .object_id = "g3", DATA("[web]"));
+    expect_earlier_groups(f, "web", "g1 g2 g3 ");
+    STEP(f, 0, DELETE_GROUP, .object_id = "g1");
+    JOIN(f, 0, "g3", "");
+    expect_earlier_groups(f, "web", "g2 ");
+}
+
+static void test_a_resource_changes_only_to_a_group_on_its_node(void **state)
+{
+    struct fixture *f = *state;
+
+    STEP(f, 0, NODE_SEEN, .object_id = "2", .name = "n2");
+    STEP(f, 0, CREATE_GROUP, .new_id = "g", .name = "there", .actor.node = "n2");
+    STEP(f, ERR_HOST_NODE_NOT_GROUP_OWNER, CHANGE_RESOURCE_GROUP, .object_id = "a",
+         .parent_id = "there");
+    record_state(f, "a", RESOURCE_ONLINE_PENDING);
+    STEP(f, ERR_INVALID_STATE, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "1");
+    STEP(f, 0, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "2");
+    STEP(f, ERR_CLUSTER_NODE_NOT_FOUND, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "2");
+    RECORD(f, model_record_excluded(f->m, model_resource(f->m, "a"), "2", 2));
+    assert_int_equal(f->stored, 0);
+    RECORD(f, model_record_excluded(f->m, model_resource(f->m, "b"), "", 0));
+    assert_int_equal(f->stored, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -537,6 +711,12 @@ int main(void)
         STRICT_TEST(test_documented_values),
         STRICT_TEST(test_readers_end_and_are_forgotten),
         STRICT_TEST(test_defaults_and_limits_of_all_numbers),
+        STRICT_TEST(test_only_a_resource_that_is_down_can_lack_a_provider),
+        STRICT_TEST(test_names_in_expressions),
+        STRICT_TEST(test_only_providers_that_come_or_go_have_an_event),
+        STRICT_TEST(test_each_missing_object_has_its_code),
+        STRICT_TEST(test_rules_of_the_start_order),
+        STRICT_TEST(test_a_resource_changes_only_to_a_group_on_its_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -22,6 +22,11 @@ static void test_only_the_secret_is_hidden(void **state)
         {"a", "pin=a, pin 'a' and \"a\"; area=all", "pin=*, pin '*' and \"*\"; area=all"},
         {"1", "start gave exit code 1", "start gave exit code 1"},
         {"is", "this is what 'is' is", "this is what '**' is"},
+        {"ab", "`ab` x=abc x=ab1 x=ab;", "`**` x=abc x=ab1 x=**;"},
+        {"abc", "abc x=abc", "abc x=***"},
+        {"four\tfive\rnine\nzero=last", "zero, last, nine, five, four.",
+         "***, ***, ***, ***, ***."},
+        {"abcde", "abcd", "***"},
         {"", "nothing", "nothing"},
     };
     (void)state;
@@ -57,11 +62,28 @@ static void test_which_properties_are_secret(void **state)
     }
 }
 
+static void test_each_word_for_a_secret(void **state)
+{
+    static const char *const secret[] = {
+        "aPasswordB",   "a_passwd_b",    "aPassPhrase2", "PassCode2", "credentials", "api_keys",
+        "Private Keys", "access-key-id", "db_pass",      "P.W.D",     "AuthToken"};
+    static const char *const plain[] = {"passw0rd", "passive", "secre", "key",
+                                        "tokens",   "private", NULL};
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(secret); i++)
+        if (!name_is_secret(secret[i]))
+            fail_msg("%s", secret[i]);
+    for (size_t i = 0; i < ARRAY_SIZE(plain); i++)
+        assert_false(name_is_secret(plain[i]));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_the_secret_is_hidden),
         cmocka_unit_test(test_which_properties_are_secret),
+        cmocka_unit_test(test_each_word_for_a_secret),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

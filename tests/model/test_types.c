@@ -154,6 +154,60 @@ static void test_a_snapshot_has_all_objects_in_their_order(void **state)
     }
 }
 
+/* The numbers are those of CLUSTER_RESOURCE_CLASS, CLUS_CHARACTERISTICS and CLUSTER_PROPERTY_FORMAT. */
+static void test_each_word_of_a_definition_has_its_number(void **state)
+{
+    static const struct {
+        const char *class, *characteristic, *format;
+        uint32_t numbers[3];
+    } cases[] = {
+        {"unknown", "quorum", "sz", {0, 1, 3}},
+        {"storage", "delete-requires-all-nodes", "dword", {1, 2, 2}},
+        {"network", "local-quorum", "multi-sz", {2, 4, 5}},
+        {"user", "requires-state-change-reason", "binary", {32768, 0x10, 1}},
+        {"user", "broadcast-delete", "expand-sz", {32768, 0x20, 4}},
+        {"user", "single-cluster-instance", "long", {32768, 0x40, 7}},
+        {"user", "single-group-instance','quorum", "ularge", {32768, 0x81, 6}},
+    };
+    struct fixture *f = *state;
+    const struct resource_type *t = model_resource_type(f->m, "Dummy");
+
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        _cleanup_free_ char *members =
+            text_format(",'class':'%s','subclass':9,'characteristics':['%s'],'properties':[{'name':"
+                        "'p','format':'%s'}]",
+                        cases[i].class, cases[i].characteristic, cases[i].format);
+        assert_int_equal(define(f, members), 0);
+        const uint32_t numbers[] = {t->class_, t->characteristics, t->schema.items[0].format};
+        assert_memory_equal(numbers, cases[i].numbers, sizeof(numbers));
+    }
+    for (size_t i = 0; i < 2; i++) {
+        const struct object *o = i ? &t->o : &model_resource(f->m, "a")->o;
+        assert_string_equal(property_text(f, o, PROPERTIES_COMMON_READ_ONLY, "Class"), "32768");
+        assert_string_equal(property_text(f, o, PROPERTIES_COMMON_READ_ONLY, "Subclass"), "9");
+        assert_string_equal(property_text(f, o, PROPERTIES_COMMON_READ_ONLY, "Characteristics"),
+                            "129");
+    }
+}
+
+static void test_a_property_is_as_secret_as_its_parameter(void **state)
+{
+    static const char members[] =
+        ",'secrets':['pin'],'properties':[{'name':'Door','format':'sz','parameter':'pin'},"
+        "{'name':'Open','format':'sz','parameter':'other'}]";
+    struct fixture *f = *state;
+    _cleanup_free_ char *again = text_format("%s,'subclass':1", members);
+
+    assert_int_equal(define(f, members), 0);
+    fixture_reload(f);
+    assert_true(model_is_secret(&model_resource(f->m, "a")->o, "door"));
+    assert_false(model_is_secret(&model_resource(f->m, "a")->o, "Open"));
+    assert_int_equal(define(f, again), 0);
+    assert_false(model_has_new_secrets(f->m));
+    assert_int_equal(define(f, ",'secrets':['new']") | define(f, ""), 0);
+    assert_true(model_has_new_secrets(f->m));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -162,6 +216,8 @@ int main(void)
         STRICT_TEST(test_parts_of_secrets_from_four_letters_on),
         STRICT_TEST(test_values_that_become_secret_leave_the_history),
         STRICT_TEST(test_a_snapshot_has_all_objects_in_their_order),
+        STRICT_TEST(test_each_word_of_a_definition_has_its_number),
+        STRICT_TEST(test_a_property_is_as_secret_as_its_parameter),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
