@@ -8,6 +8,11 @@ foreach width : [['32', []], ['16', ['-fshort-wchar']]]
     suite: 'unit', timeout: 30)
 endforeach
 
+test('lib-addresses', executable('test_addresses', 'test_addresses.c', '../../src/lib/addresses.c', '../../src/lib/remote_cluster.c',
+  '../../src/windows/error.c', '../../src/windows/memory.c', '../../src/windows/wide.c', c_args: '-DCLUSAPI_NO_WCHAR_CHECK',
+  link_args: ['-Wl,--wrap=getaddrinfo', '-Wl,--wrap=rpc_client_call', '-Wl,--wrap=slow_job_run'],
+  include_directories: clusapi_include, dependencies: [rpc_dep, base_dep, cmocka_dep]), suite: 'unit', timeout: 30)
+
 # Against a real service, by a program of either width, linked as any other is. 'threads' runs only in the plain
 # build: AddressSanitizer does not know that a cancelled thread has left its functions.
 foreach width : [['', clusapi_dep], ['-w16', clusapi_w16_dep]]
@@ -31,6 +36,7 @@ foreach width : [['', clusapi_dep], ['-w16', clusapi_w16_dep]]
       include_directories: include_directories('..'),
       dependencies: [width[1], support_dep, cmocka_dep, threads_dep])
     library_tests += {'lib-' + name + width[0]: program}
-    test('lib-' + name + width[0], program, suite: width[0] == '' ? suites : ['w16'], timeout: 120)
+    test('lib-' + name + width[0], program, suite: width[0] == '' ? suites : ['w16'], timeout: 120,
+      env: {'GLIBC_TUNABLES': 'glibc.malloc.tcache_count=0'}) # then mallinfo2() is exact
   endforeach
 endforeach

@@ -18,7 +18,16 @@ int start_service(void **state)
 
 int stop_service(void **state)
 {
+    ((struct test_cluster *)*state)->cluster = cluster; /* a test may have opened it again */
     return cluster_teardown(state);
+}
+
+int stop_service_in_use(void **state)
+{
+    CloseCluster(cluster);
+    service_stop(service);
+    free(*state);
+    return 0;
 }
 
 void check_text(text_fn get, void *context, LPCWSTR expected)

@@ -17,7 +17,8 @@ extern struct test_service *service;
 extern HCLUSTER cluster;
 
 int start_service(void **state);
-int stop_service(void **state);
+int stop_service(void **state); /* fails if a port or another cluster handle is still open */
+int stop_service_in_use(void **state);
 
 /* Compares WCHARs of this program's width. */
 #define assert_wide_equal(a, b) assert_int_equal(lstrcmpW((a), (b)), 0)

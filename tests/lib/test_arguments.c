@@ -348,6 +348,193 @@ static void test_a_batch_notification_names_the_key_of_each_value(void **state)
     ClusterRegCloseKey(root);
 }
 
+typedef DWORD(WINAPI *control_function)(void *, HNODE, DWORD, LPVOID, DWORD, LPVOID, DWORD,
+                                        LPDWORD);
+
+static void test_each_kind_answers_through_a_host_node_and_names_its_close(void **state)
+{
+    HGROUP group;
+    HRESOURCE resource = make_resource(L"hosted", DUMMY, &group);
+    HNODE host = OpenClusterNode(cluster, NULL);
+    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, 0, 0);
+    const struct {
+        void *function, *object;
+        DWORD code;
+        LPCWSTR name;
+    } kinds[] = {
+        {(void *)ClusterNodeControl, OpenClusterNode(cluster, NULL), CLUSCTL_NODE_GET_NAME,
+         L"node1"},
+        {(void *)ClusterGroupControl, OpenClusterGroup(cluster, L"hosted"), CLUSCTL_GROUP_GET_NAME,
+         L"hosted"},
+        {(void *)ClusterResourceControl, OpenClusterResource(cluster, L"hosted"),
+         CLUSCTL_RESOURCE_GET_NAME, L"hosted"},
+        {(void *)ClusterNetworkControl, OpenClusterNetwork(cluster, L"Cluster Network 1"),
+         CLUSCTL_NETWORK_GET_NAME, L"Cluster Network 1"},
+        {(void *)ClusterNetInterfaceControl, OpenClusterNetInterface(cluster, L"node1 - lo"),
+         CLUSCTL_NETINTERFACE_GET_NAME, L"node1 - lo"},
+    };
+    CLUS_RESOURCE_CLASS_INFO class;
+    DWORD size = 0;
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+        assert_int_equal(((control_function)kinds[i].function)(kinds[i].object, host, kinds[i].code,
+                                                               NULL, 0, text, sizeof(text), NULL),
+                         ERROR_SUCCESS);
+        assert_wide_equal(text, kinds[i].name);
+        assert_int_equal(
+            RegisterClusterNotify(port, CLUSTER_CHANGE_HANDLE_CLOSE, kinds[i].object, 1),
+            ERROR_SUCCESS);
+        assert_true(CloseHandle(kinds[i].object));
+        assert_int_equal(
+            GetClusterNotify(port, &(DWORD_PTR){0}, &(DWORD){0}, text, &(DWORD){64}, INFINITE),
+            ERROR_SUCCESS);
+        assert_wide_equal(text, kinds[i].name);
+    }
+    EXPECT_ALL(ERROR_SUCCESS,
+               ClusterControl(cluster, host, CLUSCTL_CLUSTER_GET_GUM_LOCK_OWNER, NULL, 0, text,
+                              sizeof(text), NULL),
+               ClusterResourceTypeControl(cluster, L"Physical Disk", host,
+                                          CLUSCTL_RESOURCE_TYPE_GET_CLASS_INFO, NULL, 0, &class,
+                                          sizeof(class), NULL));
+    assert_int_equal(class.rc, CLUS_RESCLASS_STORAGE);
+    ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_GET_CLASS_INFO, NULL, 0, NULL, 0,
+                           &size);
+    assert_int_equal(size, sizeof(class));
+    assert_true(CloseClusterNotifyPort(port) && CloseClusterNode(host));
+    delete_resource(resource, group);
+}
+
+static void test_a_new_type_has_what_the_program_gave(void **state)
+{
+    BYTE list[4096];
+    DWORD size = 0;
+
+    (void)state;
+    assert_int_equal(CreateClusterResourceType(cluster, L"Made", L"Shown", DUMMY, 700, 900),
+                     ERROR_SUCCESS);
+    assert_int_equal(ClusterResourceTypeControl(cluster, L"Made", NULL,
+                                                CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL,
+                                                0, list, sizeof(list), &size),
+                     ERROR_SUCCESS);
+    assert_memory_equal(find_value(list, size, L"LooksAlivePollInterval"), &(DWORD){700}, 4);
+    assert_memory_equal(find_value(list, size, L"IsAlivePollInterval"), &(DWORD){900}, 4);
+    assert_int_equal(ClusterResourceTypeControl(cluster, L"Made", NULL,
+                                                CLUSCTL_RESOURCE_TYPE_GET_RO_COMMON_PROPERTIES,
+                                                NULL, 0, list, sizeof(list), &size),
+                     ERROR_SUCCESS);
+    assert_wide_equal(find_value(list, size, L"Name"), L"Shown");
+    assert_int_equal(DeleteClusterResourceType(cluster, L"Made"), ERROR_SUCCESS);
+}
+
+static void test_a_handle_keeps_its_object_and_its_access(void **state)
+{
+    HGROUP group;
+    HRESOURCE resource = make_resource(L"first", DUMMY, &group),
+              provider = CreateClusterResource(group, L"provider", DUMMY, 0);
+    HGROUPSET set = CreateClusterGroupSet(cluster, L"set");
+    HCLUSTER reading = OpenClusterEx(NULL, GENERIC_READ, NULL);
+    HNODE own = OpenClusterNodeEx(cluster, NULL, GENERIC_READ, NULL);
+    HGROUP guarded = OpenClusterGroupEx(cluster, L"first", GENERIC_READ, NULL);
+
+    (void)state;
+    EXPECT_ALL(ERROR_ACCESS_DENIED, PauseClusterNode(own),
+               ERROR_OF(CreateClusterGroupSet(reading, L"x")),
+               AddClusterGroupToGroupSetDependency(guarded, set),
+               ClusterRemoveGroupFromGroupSet(guarded), SetGroupDependencyExpression(guarded, L""),
+               ClusportClaimReader(reading, L"r", 0, &(ULONGLONG){0}));
+    assert_int_equal(AddClusterResourceDependency(resource, provider), ERROR_SUCCESS);
+    assert_int_equal(SetClusterResourceName(resource, L"second") | DeleteClusterGroupSet(set),
+                     ERROR_SUCCESS);
+    assert_true(CloseClusterGroupSet(CreateClusterGroupSet(cluster, L"set")));
+    assert_int_equal(DeleteClusterGroupSet(set), ERROR_GROUPSET_NOT_FOUND);
+    assert_int_equal(ClusportForceDeleteResource(resource), ERROR_SUCCESS);
+    assert_int_not_equal(ERROR_OF(GetClusterResourceKey(resource, KEY_READ)), ERROR_FILE_NOT_FOUND);
+    assert_true(CloseCluster(reading));
+    delete_resource(provider, group);
+}
+
+static void test_a_refusal_has_its_reason_until_the_next_call(void **state)
+{
+    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key;
+    HNETWORK network = OpenClusterNetwork(cluster, L"Cluster Network 1");
+
+    (void)state;
+    assert_int_equal(ClusterRegCreateKey(root, L"full\\sub", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
+                     ERROR_SUCCESS);
+    assert_int_equal(ClusterRegDeleteKey(root, L"full"), ERROR_ACCESS_DENIED);
+    assert_non_null(strstr(ClusportGetReason(), "subkeys"));
+    assert_int_equal(GetClusterNetworkState(network), ClusterNetworkUp);
+    assert_string_equal(ClusportGetReason(), "");
+    assert_int_equal(ClusterRegDeleteKey(root, L"none"), ERROR_FILE_NOT_FOUND);
+}
+
+static void test_a_batch_has_each_command_that_the_api_knows(void **state)
+{
+    static BYTE largest[(1u << 19) * sizeof(WCHAR)];
+    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS);
+    HREGBATCH batch;
+    INT failed = 7;
+
+    (void)state;
+    assert_int_equal(ClusterRegCreateBatch(root, &batch), ERROR_SUCCESS);
+    for (int command = 0; command <= CLUSREG_LAST_COMMAND; command++) {
+        const bool is_known =
+            (command >= CLUSREG_SET_VALUE && command <= CLUSREG_DELETE_VALUE) ||
+            (command >= CLUSREG_CONDITION_EXISTS && command <= CLUSREG_CONDITION_KEY_NOT_EXISTS);
+        assert_int_equal(
+            ClusterRegBatchAddCommand(batch, (CLUSTER_REG_COMMAND)command, L"v", 0, NULL, 0),
+            is_known ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
+    }
+    assert_int_equal(
+        ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_SZ, largest, sizeof(largest)),
+        ERROR_SUCCESS);
+    assert_int_equal(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_SZ, largest, 2),
+                     sizeof(WCHAR) == 2 ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
+    assert_int_equal(ClusterRegCloseBatch(batch, FALSE, &failed), ERROR_SUCCESS);
+    assert_int_equal(failed, -1);
+    ClusterRegCloseKey(root);
+}
+
+static void test_a_batch_notification_selects_its_key_again_after_a_deletion(void **state)
+{
+    static const struct {
+        CLUSTER_REG_COMMAND command;
+        LPCWSTR name;
+    } steps[] = {{CLUSREG_CREATE_KEY, L"kept"}, {CLUSREG_SET_VALUE, L"a"},
+                 {CLUSREG_DELETE_KEY, L"old"},  {CLUSREG_CREATE_KEY, L"kept"},
+                 {CLUSREG_SET_VALUE, L"b"},     {CLUSREG_CREATE_KEY, L""},
+                 {CLUSREG_SET_VALUE, L"c"}};
+    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key, old;
+    HREGBATCHNOTIFICATION notification;
+    CLUSTER_BATCH_COMMAND command;
+    HREGBATCHPORT port;
+    HREGBATCH batch;
+
+    (void)state;
+    assert_int_equal(ClusterRegCreateKey(root, L"x\\yy", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
+                     ERROR_SUCCESS);
+    assert_int_equal(ClusterRegCreateKey(key, L"old", 0, KEY_ALL_ACCESS, NULL, &old, NULL),
+                     ERROR_SUCCESS);
+    EXPECT_ALL(ERROR_SUCCESS, (DWORD)ClusterRegCreateBatchNotifyPort(key, &port),
+               (DWORD)ClusterRegCreateBatch(key, &batch));
+    for (size_t i = 0; i < ARRAY_SIZE(steps); i++)
+        assert_int_equal(ClusterRegBatchAddCommand(batch, steps[i].command, steps[i].name, REG_SZ,
+                                                   L"text", sizeof(L"text")),
+                         ERROR_SUCCESS);
+    assert_int_equal(ClusterRegCloseBatch(batch, TRUE, NULL), ERROR_SUCCESS);
+    assert_int_equal(ClusterRegGetBatchNotification(port, &notification), ERROR_SUCCESS);
+    for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
+        assert_int_equal(ClusterRegBatchReadCommand(notification, &command), ERROR_SUCCESS);
+        assert_int_equal(command.Command, steps[i].command);
+        assert_wide_equal(command.wzName, steps[i].name);
+        assert_int_equal(command.cbData,
+                         steps[i].command == CLUSREG_SET_VALUE ? sizeof(L"text") : 0);
+    }
+    EXPECT_ALL(ERROR_SUCCESS, (DWORD)ClusterRegBatchCloseNotification(notification),
+               (DWORD)ClusterRegCloseBatchNotifyPort(port));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -363,6 +550,12 @@ int main(void)
         cmocka_unit_test(test_a_short_name_buffer_still_gets_the_size_of_the_data),
         cmocka_unit_test(test_each_name_of_the_machine_opens_its_cluster),
         cmocka_unit_test(test_a_batch_notification_names_the_key_of_each_value),
+        cmocka_unit_test(test_each_kind_answers_through_a_host_node_and_names_its_close),
+        cmocka_unit_test(test_a_new_type_has_what_the_program_gave),
+        cmocka_unit_test(test_a_handle_keeps_its_object_and_its_access),
+        cmocka_unit_test(test_a_refusal_has_its_reason_until_the_next_call),
+        cmocka_unit_test(test_a_batch_has_each_command_that_the_api_knows),
+        cmocka_unit_test(test_a_batch_notification_selects_its_key_again_after_a_deletion),
     };
     return cmocka_run_group_tests(tests, start_service, stop_service);
 }

@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* Which cluster handles share a connection, and which socket of several a handle uses. */
+/* Which cluster handles share a connection, which socket of several a handle uses, and what closed handles leave. */
 #include "lib/support.h"
 
+#include <dlfcn.h>
 #include <errno.h>
 #include <grp.h>
+#include <malloc.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include <clusport.h>
+#include <windows.h>
 
 #include "../base/count.h"
 #include "base/macro.h"
@@ -116,6 +121,186 @@ static void test_each_further_group_counts(void **state)
     assert_true(CloseCluster(first));
 }
 
+/* ---- what closed handles leave ---- */
+
+extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak)); /* of a sanitizer */
+size_t __sanitizer_get_current_allocated_bytes(void) __attribute__((weak));
+
+static _Thread_local int
+    contexts; /* the context handles that this thread has opened, less those that it has closed */
+
+/* Counts the requests of MS-CMRP that open and close a context handle, by their operation numbers. */
+__attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msghdr *m, int flags)
+{
+    static const BYTE opens[] = {0, 8, 9, 28, 29, 30, 41, 42, 66, 81, 92, 117, 129},
+                      closes[] = {1, 11, 37, 44, 67, 82, 93};
+    __typeof__(sendmsg) *real = __interceptor_sendmsg
+                                    ? __interceptor_sendmsg
+                                    : (__typeof__(sendmsg) *)dlsym(RTLD_NEXT, "sendmsg");
+    const BYTE *pdu = m->msg_iov[0].iov_base;
+
+    if (m->msg_iov[0].iov_len >= 24 && pdu[2] == 0 &&
+        pdu[20] == 0) /* a request of the first interface */
+        contexts +=
+            !!memchr(opens, pdu[22], sizeof(opens)) - !!memchr(closes, pdu[22], sizeof(closes));
+    return real(fd, m, flags);
+}
+
+#define SUCCEEDS(call) assert_int_equal(call, ERROR_SUCCESS)
+
+static void use_objects(HCLUSTER c)
+{
+    HGROUP group = CreateClusterGroup(c, L"brief");
+    HRESOURCE resource = CreateClusterResource(group, L"brief", DUMMY, 0);
+    HCLUSENUM names = ClusterOpenEnum(c, CLUSTER_ENUM_NODE);
+    HCLUSENUMEX items = ClusterOpenEnumEx(c, CLUSTER_ENUM_NODE, NULL);
+    CLUSPORT_PORT *ports;
+
+    assert_non_null(
+        OpenClusterNodeEx(c, NULL, GENERIC_READ, NULL)); /* CloseCluster() closes these */
+    assert_non_null(OpenClusterNetwork(c, L"Cluster Network 1"));
+    assert_non_null(OpenClusterNetInterface(c, L"node1 - lo"));
+    assert_non_null(GetClusterGroupKey(group, KEY_READ));
+    assert_true(CloseHandle(GetClusterFromGroup(group)));
+    assert_int_equal(ClusterGetEnumCount(names), 1);
+    SUCCEEDS(ClusterEnum(names, 0, NULL, NULL, NULL));
+    assert_int_equal(ClusterEnumEx(items, 0, NULL, &(DWORD){0}), ERROR_MORE_DATA);
+    SUCCEEDS(ClusterCloseEnum(names));
+    assert_true(CloseHandle(items));
+    SUCCEEDS(ClusportListPorts(c, &ports, &(DWORD){0}));
+    ClusportFreePorts(ports);
+    SUCCEEDS(ClusportDescribeWatch(resource, NULL, NULL));
+    SUCCEEDS(ClusportForceDeleteResource(resource));
+    SUCCEEDS(DeleteClusterGroup(group));
+}
+
+static void use_batches(HCLUSTER c)
+{
+    static DWORD number;
+    HKEY root = GetClusterKey(c, KEY_ALL_ACCESS), key;
+    HREGBATCH batch;
+    HREGBATCHPORT port;
+    HREGBATCHNOTIFICATION notification;
+    HREGREADBATCH reads;
+    HREGREADBATCHREPLY reply;
+
+    number++;
+    SUCCEEDS(ClusterRegCreateKey(root, L"used", 0, KEY_ALL_ACCESS, NULL, &key, NULL));
+    SUCCEEDS(ClusterRegOpenKey(root, L"used", KEY_ALL_ACCESS, &key));
+    SUCCEEDS(ClusterRegCreateBatchNotifyPort(root, &port));
+    SUCCEEDS(ClusterRegCreateBatch(key, &batch));
+    SUCCEEDS(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_DWORD, &number, 4));
+    SUCCEEDS(ClusterRegCloseBatch(batch, TRUE, NULL));
+    SUCCEEDS(ClusterRegGetBatchNotification(port, &notification));
+    SUCCEEDS(ClusterRegBatchReadCommand(notification, &(CLUSTER_BATCH_COMMAND){0}));
+    SUCCEEDS(ClusterRegBatchCloseNotification(notification));
+    SUCCEEDS(ClusterRegCloseBatchNotifyPort(port));
+    SUCCEEDS(ClusterRegCreateReadBatch(root, &reads));
+    SUCCEEDS(ClusterRegReadBatchAddCommand(reads, L"other", L"v"));
+    SUCCEEDS(ClusterRegReadBatchAddCommand(reads, L"used", L"v"));
+    SUCCEEDS(ClusterRegCloseReadBatch(reads, &reply));
+    SUCCEEDS(ClusterRegReadBatchReplyNextCommand(reply, &(CLUSTER_READ_BATCH_COMMAND){0}));
+    SUCCEEDS(ClusterRegCloseReadBatchReply(reply));
+}
+
+static void use_ports(HCLUSTER c)
+{
+    NOTIFY_FILTER_AND_TYPE filter = {CLUSTER_OBJECT_TYPE_GROUP,
+                                     CLUSTER_CHANGE_GROUP_HANDLE_CLOSE_V2};
+    HGROUP group = OpenClusterGroup(c, L"Cluster Group");
+    const CLUSPORT_FILTER of_group = {.cbSize = sizeof(of_group), .hObject = group};
+    const CLUSPORT_OPTIONS snapshot = {.cbSize = sizeof(snapshot), .fSnapshot = TRUE};
+    HCHANGE v1 = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, c, CLUSTER_CHANGE_GROUP_STATE, 1),
+            v2 = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, c, &filter, 1, 2), own, refused;
+    CLUSPORT_NOTIFICATION *n;
+    HANDLE event;
+    DWORD_PTR key;
+
+    SUCCEEDS(RegisterClusterNotify(v1, CLUSTER_CHANGE_HANDLE_CLOSE, group, 3));
+    SUCCEEDS(RegisterClusterNotifyV2(v2, filter, group, 4));
+    assert_int_equal(RegisterClusterNotify(v2, 1, group, 5), ERROR_INVALID_HANDLE);
+    assert_int_equal(RegisterClusterNotify(v1, 1, v2, 5), ERROR_INVALID_HANDLE);
+    assert_int_equal(ClusportCreatePort(cluster, &of_group, 1, NULL, &refused),
+                     ERROR_INVALID_HANDLE);
+    assert_null(CreateClusterNotifyPort(INVALID_HANDLE_VALUE, (HCLUSTER)group, 1, 0));
+    SUCCEEDS(ClusportCreatePort(c, &of_group, 1, &snapshot, &own));
+    SUCCEEDS(GetNotifyEventHandle(v1, &event));
+    SUCCEEDS(ClusportGetFd(v2, &(int){0}));
+    assert_true(CloseClusterGroup(group));
+    assert_int_equal(WaitForSingleObject(event, INFINITE), WAIT_OBJECT_0);
+    assert_int_equal(WaitForSingleObject(v1, 0), WAIT_FAILED);
+    SUCCEEDS(GetClusterNotify(v1, &key, &(DWORD){0}, NULL, NULL, 0));
+    SUCCEEDS(GetClusterNotifyV2(v2, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
+                                NULL, NULL, 0));
+    SUCCEEDS(ClusportGetNotification(own, 0, &n));
+    ClusportFreeNotification(n);
+    assert_int_equal(ClusportGetPosition(own, NULL), ERROR_INVALID_PARAMETER);
+    assert_true(CloseClusterNotifyPort(v1) && CloseHandle(v2) && CloseClusterNotifyPort(own));
+}
+
+static DWORD WINAPI set_event(LPVOID event)
+{
+    return (DWORD)SetEvent(event);
+}
+
+static void use_threads(void)
+{
+    HANDLE event = CreateEventW(NULL, TRUE, FALSE, NULL);
+    const HANDLE both[] = {event, CreateThread(NULL, 0, set_event, event, 0, NULL)};
+
+    assert_int_equal(WaitForMultipleObjects(2, both, TRUE, INFINITE), WAIT_OBJECT_0);
+    assert_true(ResetEvent(event) && GetExitCodeThread(both[1], &(DWORD){0}));
+    assert_true(CloseHandle(both[1]) && CloseHandle(event));
+}
+
+static void use_all_kinds_of_handles(void)
+{
+    HCLUSTER c = OpenCluster(NULL);
+
+    use_threads();
+    use_objects(c);
+    use_batches(c);
+    use_ports(c);
+    assert_true(CloseCluster(c));
+}
+
+static void test_closed_handles_leave_no_context_in_the_service(void **state)
+{
+    (void)state;
+    contexts = 0;
+    HNODE node = OpenClusterNode(cluster, L"node1");
+    assert_int_equal(contexts, 1);
+    assert_true(CloseClusterNode(node));
+    use_all_kinds_of_handles();
+    assert_int_equal(contexts, 0);
+}
+
+static size_t bytes_in_use(void)
+{
+    return __sanitizer_get_current_allocated_bytes ? __sanitizer_get_current_allocated_bytes()
+                                                   : mallinfo2().uordblks;
+}
+
+/* LeakSanitizer misses what the library's own lists still point to. Caches and threads that end late make the heap grow
+ * in some rounds, but only a leak does that in each. */
+static void test_closed_handles_leave_no_memory(void **state)
+{
+    (void)state;
+    for (int round = 0; round < 40; round++) {
+        const size_t bytes = bytes_in_use();
+        setenv("CLUSPORT_CALL_TIMEOUT", "1000", 1); /* so each round has a connection of its own */
+        HCLUSTER c = OpenCluster(NULL);
+        unsetenv("CLUSPORT_CALL_TIMEOUT");
+        assert_true(
+            CloseClusterNotifyPort(CreateClusterNotifyPort(INVALID_HANDLE_VALUE, c, 1, 0)) &&
+            CloseCluster(c));
+        use_all_kinds_of_handles();
+        if (bytes_in_use() == bytes)
+            return;
+    }
+    fail_msg("each round takes memory");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -124,6 +309,8 @@ int main(void)
         cmocka_unit_test(test_a_renamed_cluster_needs_a_new_connection),
         cmocka_unit_test(test_a_handle_finds_its_history_among_several_sockets),
         cmocka_unit_test(test_each_further_group_counts),
+        cmocka_unit_test(test_closed_handles_leave_no_context_in_the_service),
+        cmocka_unit_test(test_closed_handles_leave_no_memory),
     };
     return cmocka_run_group_tests(tests, start_service, stop_service);
 }

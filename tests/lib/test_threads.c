@@ -211,5 +211,6 @@ int main(void)
         cmocka_unit_test(a_cancelled_thread_hangs_nobody),
         cmocka_unit_test(a_cancelled_wait_ends_with_the_port),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    /* A cancelled thread leaves its handles open. */
+    return cmocka_run_group_tests(tests, start_service, stop_service_in_use);
 }

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "base/text.h"
 #include "change/property_list.h"
 #include "clusapi.h"
 #include "lib/control_translate.h"
@@ -235,6 +236,111 @@ static void test_the_ends_of_the_surrogates(void **state)
     assert_int_equal(*(const WCHAR *)(const void *)out.data, sizeof(WCHAR) == 4 ? 0xfffd : 0xd800);
 }
 
+static void test_each_code_with_text_has_its_shape(void **state)
+{
+    static const struct {
+        enum shape in, out;
+        uint32_t codes[24];
+    } shapes[] = {
+        {SHAPE_BYTES,
+         SHAPE_TEXT,
+         {CLCTL_GET_NAME, CLCTL_GET_NODE, CLCTL_GET_NETWORK, CLCTL_GET_FQDN,
+          CLCTL_GET_CLUSTER_SERVICE_ACCOUNT_NAME, CLCTL_ENUM_COMMON_PROPERTIES,
+          CLCTL_ENUM_PRIVATE_PROPERTIES, CLCTL_GET_REGISTRY_CHECKPOINTS,
+          CLCTL_GET_CRYPTO_CHECKPOINTS, CLCTL_GET_LOADBAL_PROCESS_LIST, CLCTL_GET_NETWORK_NAME,
+          CLCTL_GET_DNS_NAME, CLCTL_GROUPSET_GET_GROUPS, CLCTL_GROUPSET_GET_PROVIDER_GROUPS,
+          CLCTL_GROUPSET_GET_PROVIDER_GROUPSETS, CLCTL_GROUP_GET_PROVIDER_GROUPS,
+          CLCTL_GROUP_GET_PROVIDER_GROUPSETS, CLCTL_STORAGE_GET_MOUNTPOINTS}},
+        {SHAPE_TEXT,
+         SHAPE_BYTES,
+         {CLCTL_ADD_REGISTRY_CHECKPOINT, CLCTL_ADD_REGISTRY_CHECKPOINT_64BIT,
+          CLCTL_ADD_REGISTRY_CHECKPOINT_32BIT, CLCTL_DELETE_REGISTRY_CHECKPOINT,
+          CLCTL_ADD_CRYPTO_CHECKPOINT, CLCTL_DELETE_CRYPTO_CHECKPOINT, CLCTL_RESOURCE_UPGRADE_DLL,
+          CLCTL_STORAGE_IS_PATH_VALID, CLCTL_STORAGE_IS_CSV_FILE, CLCTL_GET_SHARED_VOLUME_ID,
+          CLCTL_STORAGE_GET_DISKID, CLCTL_CHECK_VOTER_EVICT, CLCTL_CHECK_VOTER_DOWN,
+          CLCTL_VALIDATE_PATH, CLCTL_VALIDATE_NETNAME, CLCTL_VALIDATE_DIRECTORY}},
+        {SHAPE_TEXT, SHAPE_TEXT, {CLCTL_STORAGE_GET_RESOURCEID}},
+        {SHAPE_BYTES,
+         SHAPE_PROPERTIES,
+         {CLCTL_GET_COMMON_PROPERTIES, CLCTL_GET_COMMON_PROPERTY_FMTS,
+          CLCTL_GET_COMMON_RESOURCE_PROPERTY_FMTS, CLCTL_GET_RO_PRIVATE_PROPERTIES,
+          CLCTL_GET_PRIVATE_PROPERTIES, CLCTL_GET_PRIVATE_PROPERTY_FMTS,
+          CLCTL_GET_PRIVATE_RESOURCE_PROPERTY_FMTS}},
+        {SHAPE_PROPERTIES,
+         SHAPE_BYTES,
+         {CLCTL_SET_COMMON_PROPERTIES, CLCTL_VALIDATE_COMMON_PROPERTIES,
+          CLCTL_VALIDATE_PRIVATE_PROPERTIES}},
+        {SHAPE_BYTES,
+         SHAPE_VALUES,
+         {CLCTL_STORAGE_GET_DISK_INFO, CLCTL_STORAGE_GET_AVAILABLE_DISKS,
+          CLCTL_STORAGE_GET_ALL_AVAILABLE_DISKS, CLCTL_STORAGE_GET_DISK_INFO_EX,
+          CLCTL_STORAGE_GET_AVAILABLE_DISKS_EX, CLCTL_STORAGE_GET_DISK_INFO_EX2}},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(shapes); i++)
+        for (const uint32_t *code = shapes[i].codes; *code; code++)
+            if (control_in_shape(*code | 1u << 24) != shapes[i].in ||
+                control_out_shape(*code | 7u << 24) != shapes[i].out)
+                fail_msg("code %#x", *code);
+    assert_int_equal(registry_shape(REG_EXPAND_SZ), SHAPE_TEXT);
+}
+
+static void append_array(struct buffer *wire, const char *text, size_t units)
+{
+    const size_t end = wire->size + 2 * units;
+
+    utf16_append(wire, text, true);
+    buffer_append_zero(wire, end - wire->size);
+}
+
+static void test_each_field_of_a_partition(void **state)
+{
+    static const DWORD syntaxes[] = {CLUSPROP_SYNTAX_PARTITION_INFO,
+                                     CLUSPROP_SYNTAX_PARTITION_INFO_EX,
+                                     CLUSPROP_SYNTAX_PARTITION_INFO_EX2};
+    static const size_t sizes[] = {sizeof(CLUS_PARTITION_INFO), sizeof(CLUS_PARTITION_INFO_EX),
+                                   sizeof(CLUS_PARTITION_INFO_EX) +
+                                       sizeof(CLUS_PARTITION_INFO_EX2)};
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(syntaxes); i++) {
+        _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
+        CLUSPROP_PARTITION_INFO_EX2 p = {0};
+        uint32_t size;
+
+        buffer_append(&wire, (DWORD[]){syntaxes[i], 0, 1}, 12);
+        append_array(&wire, "\xf0\x9f\x98\x80", MAX_PATH);
+        append_array(&wire, "label", MAX_PATH);
+        buffer_append(&wire, (DWORD[]){2, 3, 4}, 12);
+        append_array(&wire, "xfs", 32);
+        buffer_append(&wire, (DWORD[14]){5, 0, 6, 0, 7, 8, [10] = 9},
+                      i == 0   ? 0
+                      : i == 1 ? 40
+                               : 56);
+        if (i == 2) {
+            append_array(&wire, "name", MAX_PATH);
+            buffer_append_u32(&wire, 10);
+        }
+        buffer_put_u32(&wire, 4, (uint32_t)wire.size - 8);
+        buffer_append_u32(&wire, CLUSPROP_SYNTAX_ENDMARK);
+        assert_int_equal(translate_from_wire(SHAPE_VALUES, wire.data, wire.size, &api), 0);
+        const uint8_t *at = api.data;
+        entry(&at, syntaxes[i], &size);
+        assert_int_equal(size, sizes[i]);
+        memcpy(&p, api.data, sizeof(CLUSPROP_VALUE) + size);
+        assert_true(p.dwFlags == 1 && p.dwSerialNumber == 2 && p.rgdwMaximumComponentLength == 3 &&
+                    p.dwFileSystemFlags == 4);
+        assert_memory_equal(p.szDeviceName, L"\U0001f600", sizeof(L"\U0001f600"));
+        assert_memory_equal(p.szVolumeLabel, L"label", sizeof(L"label"));
+        assert_memory_equal(p.szFileSystem, L"xfs", sizeof(L"xfs"));
+        assert_true(i == 0 || (p.TotalSizeInBytes.QuadPart == 5 &&
+                               p.FreeSizeInBytes.QuadPart == 6 && p.PartitionNumber == 8));
+        assert_true(i < 2 || (p.GptPartitionId.Data1 == 9 && p.szPartitionName[1] == 'a' &&
+                              p.EncryptionFlags == 10));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -248,6 +354,8 @@ int main(void)
         cmocka_unit_test(bad_texts),
         cmocka_unit_test(cut_lists),
 #endif
+        cmocka_unit_test(test_each_code_with_text_has_its_shape),
+        cmocka_unit_test(test_each_field_of_a_partition),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -18,6 +18,7 @@
 
 /* The function that this test wraps is a sanitizer's, if the program has one, or libc's. */
 extern __typeof__(pthread_create) __interceptor_pthread_create __attribute__((weak));
+extern __typeof__(connect) __interceptor_connect __attribute__((weak));
 extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak));
 extern __typeof__(recvmsg) __interceptor_recvmsg __attribute__((weak));
 extern __typeof__(pthread_cond_wait) __interceptor_pthread_cond_wait __attribute__((weak));
@@ -63,6 +64,15 @@ int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*
 
     *late = (struct late){start, argument};
     return BEHIND(pthread_create)(thread, attributes, start_late, late);
+}
+
+static _Thread_local unsigned connects; /* number of this thread's attempts to connect */
+
+INSTEAD_OF_LIBC
+int connect(int fd, const struct sockaddr *address, socklen_t size)
+{
+    connects++;
+    return BEHIND(connect)(fd, address, size);
 }
 
 /* ---- something happens before a request, or before this thread waits for another ---- */
@@ -222,8 +232,10 @@ static void test_closed_without_service(void **state)
     service_restart(c->service);
     rename_by_another("Group", "Before");
     service_kill(c->service);
+    connects = 0;
     assert_true(CloseClusterGroup(group));
-    expect_nothing(port); /* it is not known yet what comes before */
+    assert_in_range(connects, 1, 2); /* a close does not wait for a service */
+    expect_nothing(port);            /* it is not known yet what comes before */
     service_again(c->service);
     rename_by_another("Before", "After");
     set_gate(false);

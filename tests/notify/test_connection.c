@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include <clusport.h>
+
 #include "notify/loop.h"
 
 /* CLUSTER_RECONNECT and CLUSTER_STATE: what the way to the cluster's service does. */
@@ -44,7 +46,12 @@ static void test_cluster_lost(void **state)
     watch_too(own, STATE, c->cluster, 3);
     service_kill(c->service);
     expect_event(asks, STATE, 1, L"testcluster");
-    expect_event(own, STATE, 3, L"testcluster");
+    CLUSPORT_NOTIFICATION *n = NULL;
+    assert_int_equal(ClusportGetNotification(own, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
+    assert_string_equal(n->pszKind, "port.cluster-lost");
+    assert_true(n->dwFlag == STATE && n->dwKey == 3 && lstrcmpW(n->pszName, L"testcluster") == 0 &&
+                !n->pszObject[0]);
+    ClusportFreeNotification(n);
     expect_nothing(asks);
     expect_nothing(does_not);
     assert_int_equal(GetClusterGroupState(group, NULL, NULL), ClusterGroupStateUnknown);

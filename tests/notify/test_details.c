@@ -327,6 +327,54 @@ static int start_with_short_history(void **state)
     return 0;
 }
 
+static void test_patterns_and_several_filters(void **state)
+{
+    static const char *const wrong[] = {"",  "group", "group.add", "group.added,", "group.addedx",
+                                        "x*"};
+    struct test_cluster *c = *state;
+    CLUSPORT_FILTER filters[] = {
+        {sizeof(*filters), .pszKinds = "node.*,group.add*", .dwKey = 1},
+        {sizeof(*filters), .pszKinds = "group.deleted,group.added", .dwKey = 2}};
+    CLUSPORT_OPTIONS old = {.cbSize = offsetof(CLUSPORT_OPTIONS, pszHistory),
+                            .fSince = TRUE,
+                            .ullSince = info_of(c->cluster).ullLastRevision,
+                            .pszHistory = "behind the struct"};
+    HCHANGE port = NULL;
+
+    remove_group(make_group(c, L"g"));
+    assert_int_equal(ClusportCreatePort(c->cluster, filters, 2, &old, &port), ERROR_SUCCESS);
+    assert_int_equal(next_of_kind(port, "group.added")->dwKey, 1);
+    assert_int_equal(next_of_kind(port, "group.added")->dwKey, 2);
+    assert_int_equal(next_of_kind(port, "group.deleted")->dwKey, 2);
+    assert_true(CloseClusterNotifyPort(port));
+    old.ullSince = UINT64_MAX;
+    assert_int_equal(ClusportCreatePort(c->cluster, filters, 2, &old, &port),
+                     ERROR_INVALID_PARAMETER);
+    old.ullSince = info_of(c->cluster).ullLastRevision + 1;
+    assert_int_equal(ClusportCreatePort(c->cluster, filters, 2, &old, &port),
+                     ERROR_INVALID_PARAMETER);
+    old = (CLUSPORT_OPTIONS){.cbSize = sizeof(old) - 1};
+    assert_int_equal(ClusportCreatePort(c->cluster, filters, 2, &old, &port),
+                     ERROR_INVALID_PARAMETER);
+    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
+        filters[0].pszKinds = wrong[i];
+        assert_int_equal(ClusportCreatePort(c->cluster, filters, 2, NULL, &port),
+                         ERROR_INVALID_PARAMETER);
+    }
+
+    HGROUP deleted = make_group(c, L"deleted"), other = make_group(c, L"other");
+    port = watch(c, 0, 0);
+    HCHANGE of_one = open_port(c->cluster, "*", other, (CLUSPORT_OPTIONS){0});
+    assert_int_equal(DeleteClusterGroup(deleted) | DeleteClusterGroup(other), ERROR_SUCCESS);
+    assert_int_equal(lstrcmpW(next_of_kind(of_one, "group.deleted")->pszName, L"other"), 0);
+    watch_too(port, 0, deleted, 4);
+    watch_too(port, CLUSTER_CHANGE_HANDLE_CLOSE, deleted, 3);
+    assert_int_equal(first_listed_port(c->cluster).dwRegistrations, 1);
+    assert_true(CloseClusterGroup(deleted));
+    expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 3, L"");
+    assert_true(CloseClusterNotifyPort(port) && CloseClusterNotifyPort(of_one));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -348,6 +396,8 @@ int main(void)
                                         start_with_short_history, cluster_teardown),
         cmocka_unit_test_setup_teardown(test_a_restart_concerns_only_the_ports_of_that_cluster,
                                         start_with_short_history, cluster_teardown),
+        cmocka_unit_test_setup_teardown(test_patterns_and_several_filters, start_with_short_history,
+                                        cluster_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -16,7 +16,7 @@
  * is written to the history. */
 
 static int reports; /* of the adapter: see pacemaker_node */
-static char folder[] = "/tmp/clusport-quorum-XXXXXX", pipe_path[64];
+static char folder[] = "/tmp/clusport-quorum-XXXXXX", pipe_path[64], requests_path[64];
 
 static void report(const char *line)
 {
@@ -157,12 +157,14 @@ static void a_restart_keeps_nothing_wrong(void **state)
 
 static int setup(void **state)
 {
-    static char variable[96];
-    static const char *const variables[] = {variable, NULL};
+    static char variable[96], second[96];
+    static const char *const variables[] = {variable, second, NULL};
     if (!mkdtemp(folder))
         return -1;
     snprintf(pipe_path, sizeof(pipe_path), "%s/reports", folder);
     snprintf(variable, sizeof(variable), "TEST_REPORTS=%s", pipe_path);
+    snprintf(requests_path, sizeof(requests_path), "%s/requests", folder);
+    snprintf(second, sizeof(second), "TEST_REQUESTS=%s", requests_path);
     if (mkfifo(pipe_path, 0600) < 0)
         return -1;
     reports = open(pipe_path, O_RDWR | O_CLOEXEC);
@@ -180,7 +182,71 @@ static int teardown(void **state)
     cluster_stop(*state);
     close(reports);
     unlink(pipe_path);
+    unlink(requests_path);
     return rmdir(folder);
+}
+
+/* ---- calls that need a second node ---- */
+
+/* Checks that Pacemaker got a request with this text, or got none. */
+static void expect_request(const char *part, bool has_come)
+{
+    char all[4096] = "";
+    FILE *file = fopen(requests_path, "a+e");
+
+    assert_true(fread(all, 1, sizeof(all) - 1, file) < sizeof(all) - 1);
+    fclose(file);
+    if ((strstr(all, part) != NULL) != has_come)
+        fail_msg("%s %s in: %s", part, has_come ? "is not" : "is", all);
+}
+
+static void expect_cluster_state(LPCWSTR node, DWORD expected)
+{
+    DWORD state = 99;
+
+    assert_int_equal(GetNodeClusterState(node, &state), ERROR_SUCCESS);
+    assert_int_equal(state, expected);
+}
+
+static void test_calls_about_other_nodes(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE port = own_port(c, "group.added");
+    HRESULT cleanup = -1;
+
+    report(
+        "{\"report\": \"state\", \"nodes\": [{\"id\": \"21\", \"name\": \"up\", \"state\": \"Up\"},"
+        "{\"id\": \"22\", \"name\": \"paused\", \"state\": \"Paused\"}, {\"id\": \"23\", \"name\": "
+        "\"down\", \"state\": \"Down\"}],"
+        "\"groups\": [{\"id\": \"web\", \"name\": \"web\", \"state\": \"Offline\", \"owner\": "
+        "\"1\", \"kind\": \"clusport\"}]}\n");
+    expect_own(port, "group.added");
+    assert_true(CloseClusterNotifyPort(port));
+    expect_cluster_state(L"up", ClusterStateRunning);
+    expect_cluster_state(L"paused", ClusterStateRunning);
+    expect_cluster_state(L"down", ClusterStateNotRunning);
+
+    HNODE own = OpenClusterNode(c->cluster, L"node1"), up = OpenClusterNodeById(c->cluster, 21),
+          down = OpenClusterNode(c->cluster, L"down");
+    HGROUP group = OpenClusterGroup(c->cluster, L"web");
+    OnlineClusterGroup(group, own);
+    expect_request("\"move\"", false);
+    OnlineClusterGroup(group, up);
+    expect_request("\"group\":\"web\",\"node\":\"21\"", true);
+
+    assert_int_equal(PauseClusterNodeEx(up, FALSE, 0, NULL), ERROR_SUCCESS);
+    expect_request("\"drain\":true", false);
+    PauseClusterNodeEx(up, TRUE, 0, NULL);
+    expect_request("\"drain\":true", true);
+    PauseClusterNodeEx(up, TRUE, 0, own);
+    expect_request("\"to\":\"1\"", true);
+
+    assert_int_equal(EvictClusterNodeEx(NULL, 0, &cleanup), ERROR_INVALID_HANDLE);
+    assert_true(cleanup == -1);
+    const DWORD error = EvictClusterNodeEx(down, 0, &cleanup);
+    assert_int_equal((DWORD)cleanup, error ? 0x80070000 | ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP : 0);
+    expect_request("\"evict\"", true);
+    assert_int_equal(EvictClusterNode(down), ERROR_SUCCESS);
 }
 
 int main(void)
@@ -190,6 +256,7 @@ int main(void)
         cmocka_unit_test(what_is_over_is_not_delivered),
         cmocka_unit_test(the_loss_of_a_voter_is_foretold),
         cmocka_unit_test(a_restart_keeps_nothing_wrong),
+        cmocka_unit_test(test_calls_about_other_nodes),
     };
     return cmocka_run_group_tests_name("quorum", tests, setup, teardown);
 }

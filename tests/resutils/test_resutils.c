@@ -637,6 +637,35 @@ static void test_no_handle_stays_open(void **state)
     ClusterRegCloseKey(key);
 }
 
+static void test_a_search_by_class_goes_deeper_only_on_request(void **state)
+{
+    CLUS_RESOURCE_CLASS_INFO network = {0};
+    HRESOURCE top = CreateClusterResource(group, L"above", DUMMY, 0);
+
+    (void)state;
+    network.rc = CLUS_RESCLASS_NETWORK;
+    assert_int_equal(AddClusterResourceDependency(top, database), ERROR_SUCCESS);
+    assert_fails(ResUtilGetResourceDependencyByClass(cluster, top, &network, FALSE),
+                 ERROR_RESOURCE_NOT_FOUND);
+    assert_fails(ResUtilGetResourceDependencyByName(cluster, top, L"IP Address", FALSE),
+                 ERROR_RESOURCE_NOT_FOUND);
+    assert_fails(ResUtilGetResourceNameDependency(L"above", L"IP Address"),
+                 ERROR_RESOURCE_NOT_FOUND);
+    const HRESOURCE found[] = {
+        ResUtilGetResourceDependencyByClass(cluster, top, &network, TRUE),
+        ResUtilGetResourceDependencyByName(cluster, top, L"IP Address", TRUE),
+        ResUtilGetResourceDependency(database, L"IP Address"),
+        ResUtilGetResourceNameDependency(L"database", L"IP Address")};
+    for (size_t i = 0; i < sizeof(found) / sizeof(*found); i++) {
+        assert_wide_equal(name_of(found[i]), L"address");
+        assert_int_equal(SetClusterResourceName(found[i], L"address"),
+                         ERROR_SUCCESS); /* the handle may change it */
+        assert_true(CloseClusterResource(found[i]));
+    }
+    assert_int_equal(DeleteClusterResource(top), ERROR_SUCCESS);
+    CloseClusterResource(top);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -655,6 +684,8 @@ int main(void)
         cmocka_unit_test(test_classes_and_wrong_arguments),
         cmocka_unit_test(test_a_resource_that_is_deleted_meanwhile_is_skipped),
         cmocka_unit_test(test_no_handle_stays_open),
+        cmocka_unit_test(test_a_search_by_class_goes_deeper_only_on_request),
     };
-    return cmocka_run_group_tests(tests, make_resources, stop_service);
+    /* The library keeps a cluster handle of its own. */
+    return cmocka_run_group_tests(tests, make_resources, stop_service_in_use);
 }

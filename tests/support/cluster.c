@@ -3,6 +3,9 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 
 struct test_cluster *cluster_start(const char *const extra_args[])
 {
@@ -18,9 +21,24 @@ struct test_cluster *cluster_start(const char *const extra_args[])
     return c;
 }
 
+void expect_no_connection(const struct test_service *s)
+{
+    for (int fd = 0; fd < 1024; fd++) {
+        struct sockaddr_un peer = {0};
+        if (getpeername(fd, (struct sockaddr *)&peer, &(socklen_t){sizeof(peer) - 1}) == 0 &&
+            peer.sun_family == AF_UNIX && strcmp(peer.sun_path, service_socket(s)) == 0) {
+            fputs("ERROR: the connection outlives the cluster handle: the test has left a handle "
+                  "open, or the library a reference\n",
+                  stderr);
+            abort();
+        }
+    }
+}
+
 void cluster_stop(struct test_cluster *c)
 {
     CloseCluster(c->cluster);
+    expect_no_connection(c->service);
     service_stop(c->service);
     free(c);
 }
