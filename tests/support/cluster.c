@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 struct test_cluster *cluster_start(const char *const extra_args[])
 {
@@ -21,6 +22,12 @@ struct test_cluster *cluster_start(const char *const extra_args[])
     return c;
 }
 
+static void fail_at_exit(void)
+{
+    fflush(NULL);
+    _exit(1);
+}
+
 void expect_no_connection(const struct test_service *s)
 {
     for (int fd = 0; fd < 1024; fd++) {
@@ -30,7 +37,8 @@ void expect_no_connection(const struct test_service *s)
             fputs("ERROR: the connection outlives the cluster handle: the test has left a handle "
                   "open, or the library a reference\n",
                   stderr);
-            abort();
+            atexit(fail_at_exit);
+            return;
         }
     }
 }
