@@ -13,6 +13,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, run
+from helpers import await_port
 
 
 class CommandLine(CommandTest):
@@ -572,8 +573,7 @@ class CommandLine(CommandTest):
                                     "resource/" + name, "--count", "3", "--timeout", "60s"],
                                    stdout=subprocess.PIPE, text=True)
         self.done("wait", "--for", "exists", "resource", name)
-        while not any(p["pid"] == watcher.pid for p in self.json("ports")["ports"]):
-            pass
+        await_port(watcher)
         self.done("resource", "online", name, "--wait", "--timeout", "30s")
         self.service.end(signal.SIGKILL)
         self.service.start()
@@ -605,8 +605,7 @@ class CommandLine(CommandTest):
         name = self.dummy("passing")
         for called in name, name.upper(), self.json("resource", "show", name)["id"]:
             waiter = subprocess.Popen([CLUSPORT, "wait", "--for", "state=onlinepending", "resource", called, "--timeout", "30s"])
-            while not any(p["pid"] == waiter.pid for p in self.json("ports")["ports"]):
-                pass
+            await_port(waiter)
             waiter.send_signal(signal.SIGSTOP)
             self.done("resource", "online", name, "--wait")
             waiter.send_signal(signal.SIGCONT)
@@ -655,8 +654,7 @@ class CommandLine(CommandTest):
         program = os.path.join(self.service.folder, "e\x1b[7mvil")
         os.symlink(CLUSPORT, program)
         watcher = subprocess.Popen([program, "watch", "--filter", "node.state"], stdout=subprocess.DEVNULL)
-        while not any(p["pid"] == watcher.pid for p in self.json("ports")["ports"]):
-            pass
+        await_port(watcher)
         outputs = {
             "show": self.done("resource", "show", name),
             "json": self.done("resource", "show", name, "--format", "json"),

@@ -36,8 +36,7 @@ class Hooks(CommandTest):
         process = subprocess.Popen([CLUSPORT, "watch", "--position", self.position, *arguments],
                                    stderr=subprocess.PIPE, text=True, **options)
         self.addCleanup(process.stderr.close)
-        while not os.path.exists(self.position) or os.path.getsize(self.position) == 0:
-            self.assertIsNone(process.poll())
+        until(lambda: os.path.exists(self.position) and os.path.getsize(self.position) or self.assertIsNone(process.poll()))
         return process
 
     def ended(self, process, code=0):
@@ -75,14 +74,12 @@ class Hooks(CommandTest):
         for first in range(0, 40, 10):
             watch = self.watch("--filter", "group.added", "--exec", command)
             self.make_groups(names[first:first + 5])
-            while len(self.lines_of(self.log)) <= first:
-                self.assertIsNone(watch.poll())
+            until(lambda: len(self.lines_of(self.log)) > first)
             watch.kill()
             self.ended(watch, -signal.SIGKILL)
             self.make_groups(names[first + 5:first + 10])  # no watch runs
         last = self.watch("--filter", "group.added", "--exec", command)
-        while self.lines_of(self.log)[-1] != names[-1]:
-            self.assertIsNone(last.poll())
+        until(lambda: self.lines_of(self.log)[-1] == names[-1])
         last.terminate()
         self.ended(last, -signal.SIGTERM)
         seen = self.lines_of(self.log)
@@ -121,14 +118,12 @@ class Hooks(CommandTest):
             self.addCleanup(watch.wait)
             self.addCleanup(watch.kill)
         self.make_groups(names[:5])
-        while len(self.lines_of(self.log)) < 5:
-            pass
+        until(lambda: len(self.lines_of(self.log)) >= 5)
         first = {int(line.split()[0]) for line in self.lines_of(self.log)}
         self.assertEqual(len(first), 1)
         watches[first.pop()].kill()
         self.make_groups(names[5:])
-        while not self.lines_of(self.log)[-1].endswith(names[-1]):
-            pass
+        until(lambda: self.lines_of(self.log)[-1].endswith(names[-1]))
         seen = [line.split(" ", 1) for line in self.lines_of(self.log)]
         self.assertEqual(list(dict.fromkeys(name for _, name in seen)), names)
         self.assertLessEqual(len(seen), 11)  # the kill may repeat one

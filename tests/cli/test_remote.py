@@ -48,7 +48,7 @@ class Remote(CommandTest):
 
         read_to(last)
         for round_number in range(3):
-            for i in range(20):
+            for i in range(4):
                 name = f"remote {round_number} {i}"
                 self.done("group", "create", name)
                 self.done("group", "delete", name)

@@ -11,6 +11,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import CLUSPORT, CommandTest, Service, run
+from helpers import until
 
 PIN = "4711-0815"
 MARKS = {  # each with the message that it causes
@@ -101,8 +102,7 @@ class TypeFiles(CommandTest):
         self.assertIn(PIN, self.events())
         self.write("web.json", web('"secret": "on"'))
         self.service.process.send_signal(signal.SIGHUP)
-        while "Door: (secret)" not in self.events():  # the test's time limit ends it
-            pass
+        until(lambda: "Door: (secret)" in self.events())
         self.assertNotIn(PIN, self.events())
 
     def test_a_setting_can_count_at_once(self):
@@ -116,8 +116,7 @@ class TypeFiles(CommandTest):
             self.done("resource", "online", name, "--wait")
             said = self.done("resource", "set", name, f"Door={places[1]}-{name}")
             self.assertEqual("at its next start" in said, name == "later")
-        while not os.path.exists(places[1] + "-now"):  # its agent looks there, finds nothing, and starts it again
-            pass
+        until(lambda: os.path.exists(places[1] + "-now"))  # its agent looks there, finds nothing, and starts it again
         self.assertFalse(os.path.exists(places[1] + "-later"))
         self.done("group", "offline", "g", "--wait", "--timeout", "30s")
 

@@ -207,7 +207,7 @@ class Python(CommandTest):
         with open(os.path.join(SOURCE, "docs/PYTHON.md"), encoding="utf-8") as page:
             watch, *others = re.findall(r"```python\n(.*?)```", page.read(), re.S)
         watcher = self.start(watch)
-        until = f"until {sys.argv[1]}/src/cli/clusport ports | grep -q python; do :; done"
+        until = f"until {sys.argv[1]}/src/cli/clusport ports | grep -q python; do sleep 0.05; done"
         subprocess.run(["sh", "-c", until], timeout=LIMIT, check=True)
         self.resources.append("page")
         outputs = []
