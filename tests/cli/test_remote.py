@@ -114,7 +114,7 @@ class Remote(CommandTest):
             subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", f"{folder}/{key}"], check=True)
         files = {
             "server": f"HostKey {folder}/host\nAuthorizedKeysFile {folder}/user.pub\nStrictModes no\nUsePAM no\n"
-                      "PermitRootLogin yes\n",
+                      f"PermitRootLogin yes\nSetEnv HOME={folder}\n",  # the user's .bashrc may take long
             "serve": f"#!/bin/sh\necho $$ >{folder}/pid\nexec setsid /usr/sbin/sshd -i -f {folder}/server\n",
             "client": f"ProxyCommand {folder}/serve\nIdentityFile {folder}/user\nStrictHostKeyChecking no\n"
                       f"UserKnownHostsFile {folder}/known\n{configuration}",
