@@ -538,7 +538,7 @@ class Node(_Object):
     def pause(self, drain: bool = False) -> None:
         """Keeps new groups off the node. Its own groups stay, or move to other nodes with `drain`."""
         with self._opened() as handle:
-            _check(lib.PauseClusterNodeEx(handle, drain, 0, None), f"cannot pause node '{self.name}'")
+            _check(lib.PauseClusterNodeEx(handle, drain, 0, None), f"cannot pause node '{self.name}'", _api.ERROR_IO_PENDING)
 
     def resume(self) -> None:
         """Ends pause()."""
