@@ -26,12 +26,11 @@ test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root
 test('cli-growth', files('test_growth.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],
   env: ['CLUSPORT_UNCHECKED=1'], suite: ['plain', 'long'], timeout: 180)
 
-test('cli-times',
-  executable('test_cli_times', 'test_times.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep]),
-  suite: 'unit')
-test('cli-alert',
-  executable('test_cli_alert', 'test_alert.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep]),
-  suite: 'unit')
+foreach name : ['alert', 'times', 'values']
+  test('cli-' + name,
+    executable('test_cli_' + name, 'test_' + name + '.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep]),
+    suite: 'unit')
+endforeach
 
 if is_variable('clusport_remote') and is_variable('kerberos_module')
   # The history checker takes each handle for one of the cluster at CLUSPORT_SOCKET, and this test has another cluster there.

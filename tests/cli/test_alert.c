@@ -78,6 +78,27 @@ static void each_operation_has_one_alert(void **state)
          "7,"
          "'old':'Online','new':'Offline'}",
          "db stop node1 0 0"},
+        {STATE("Offline", "Offline", ""), ""},
+        {STATE("Failed", "Failed", ""), ""},
+        {STATE("Online", "Failed", ""), "db monitor node1 1 4"},
+        {STATE("OfflinePending", "Failed", ""), "db stop node1 1 4"},
+        /* It ran before the watch began. */
+        {STATE("OnlinePending", "Online", ",'detail':'promoted by hand'"), ""},
+        {STATE("Online", "Failed", ",'actor':{'reason':'failover'}"), "db monitor node1 1 4"},
+        {STATE("Failed", "Online", ",'detail':'start on node2 timed out'"), "db start node1 0 0"},
+        {"{'kind':'resource.state','id':'2','name':'a@b','owner':'node2','old':'Offline','new':"
+         "'Online'}",
+         "a@b start node2 0 0"},
+        {"{'kind':'resource.state','id':'3','name':'a@b@node2','owner':'node2','old':'Offline','"
+         "new':"
+         "'Online'}",
+         "a@b start node2 0 0"},
+        {"{'kind':'group.state','id':'4','name':'g','old':'Offline','new':'Online'}", ""},
+        {"{'kind':'network.state','name':'node1','old':'Up','new':'Down'}", ""},
+        {"{'kind':'node.state','name':'node1','old':'Up','new':'Paused'}", ""},
+        {ROLE("Promoted", "Unpromoted"), "db demote node1 0 0"},
+        {"{'kind':'node.state','name':'node1','old':'Up','new':'Down'}", "- - node1 - -"},
+        {ROLE("Promoted", "Unpromoted"), ""},
     };
     struct alert a = {0};
     (void)state;
@@ -95,6 +116,13 @@ static void failures_have_their_exit_code_and_node(void **state)
         {"start on node2 timed out", "db start node2 1 2"},
         {"Online gave exit code 5: no such program", "db start node1 5 4"},
         {"", "db start node1 1 4"},
+        {"stop on node2 failed", "db stop node2 1 4"},
+        {"demote on node2 failed", "db demote node2 1 4"},
+        {"asyncmon on node2 failed", "db monitor node2 1 4"},
+        {"migrate_to on node2 timed out", "db migrate_to node2 1 2"},
+        {"migrate_from on node2 failed", "db migrate_from node2 1 4"},
+        {"stop on node2 is pending", "db start node1 1 4"},
+        {"stop on node2 failed; monitor on node3 timed out", "db stop node2 1 4"},
     };
     struct alert a = {0};
     char event[512];
@@ -108,11 +136,28 @@ static void failures_have_their_exit_code_and_node(void **state)
     alert_fini(&a);
 }
 
+static void times_are_local(void **state)
+{
+    struct alert a = {0};
+    (void)state;
+    setenv("TZ", "Europe/Berlin", 1);
+    tzset();
+    unsetenv("CRM_alert_timestamp_epoch");
+    alert_of(&a, "{'kind':'node.state','name':'n','new':'Up','time':null}");
+    assert_string_equal(variable("CRM_alert_timestamp_epoch"), "-");
+    alert_of(&a,
+             "{'kind':'node.state','name':'n','new':'Up','time':'2026-12-23T14:00:01.123456789Z'}");
+    assert_string_equal(variable("CRM_alert_timestamp_epoch"), "1798034401");
+    assert_string_equal(variable("CRM_alert_timestamp"), "15:00:01.123456");
+    alert_fini(&a);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_operation_has_one_alert),
         cmocka_unit_test(failures_have_their_exit_code_and_node),
+        cmocka_unit_test(times_are_local),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

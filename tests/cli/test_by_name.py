@@ -88,6 +88,16 @@ class ByName(CommandTest):
             self.assertIn(f"--cluster and {other} cannot be combined", self.refused(2, *SHOP, other, "x", "status"))
         self.assertIn("Usage: clusport status", self.done("--cluster", "group", "status", "--help"))
 
+    def test_the_usual_state_belongs_to_the_usual_socket(self):
+        """Empty file systems hide this machine's own /run and /var/lib from the commands."""
+        if os.path.abspath(BUILD).startswith(("/run/", "/var/lib/")):
+            self.skipTest("the build folder would be hidden too")
+        script = f"""mount -t tmpfs none /run; mount -t tmpfs none /var/lib; clusport status 2>&1 | wc -l; ln -s {self.local.state} /var/lib/clusport
+                     for options in '' '--socket /run/other' '--cluster node4'; do echo "$(clusport $options status | head -c 13)"; done"""
+        result = subprocess.run(["unshare", "--mount", "sh", "-ec", script], capture_output=True, text=True, timeout=LIMIT,
+                                env=dict(os.environ, CLUSPORT_SOCKET=""))
+        self.assertEqual(result.stdout.splitlines(), ["1", "cluster local", "", ""], result.stderr)
+
     def test_errors_say_what_is_missing(self):
         def refusal(*arguments, code=1, **environment):
             result = run(*arguments, env={**os.environ, **environment})

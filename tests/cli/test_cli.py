@@ -13,7 +13,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, run
-from helpers import await_port
+from helpers import await_port, spawn
 
 
 class CommandLine(CommandTest):
@@ -322,6 +322,7 @@ class CommandLine(CommandTest):
         self.done("resource", "online", "stuck", "--wait")
         self.refused(3, "resource", "offline", "stuck", "--wait")
         self.assertIn("'stuck' may still run", self.refused(1, "resource", "delete", "stuck"))
+        self.assertIn("resource 'stuck' failed", self.refused(3, "group", "delete", self.group, "--recursive"))
         self.done("resource", "delete", "stuck", "--force")
         self.refused(1, "resource", "show", "stuck")
 
@@ -756,12 +757,20 @@ class CommandLine(CommandTest):
         self.assertIn("next start at", error)
         # A plain wait continues: an administrator may repair the resource.
         self.refused(124, "wait", "--for", "state=online", "resource", "refuses", "--timeout", "10ms")
-        error = self.refused(124, "wait", "--for", "state=online", "resource", "above", "--timeout", "3s")
-        self.assertIn("still waiting: resource 'above' is Offline: waits until 'refuses' is online", error)
+        long_wait = spawn(self, "wait", "--for", "state=online", "resource", "above", "--timeout", "8500ms")
+        nowhere = self.service.folder + "/nowhere"
+        for_service = spawn(self, "--socket", nowhere, "wait", "--for", "service", "--timeout", "8s")
+        open(nowhere + ".other", "x").close()
+        self.assertEqual(long_wait.stderr.readline(), "clusport: still waiting: resource 'above' is Offline: waits until 'refuses' is online\n")
         # The wait continues for a restart, even if that is an hour away.
         self.done("resource", "set", "refuses", "--common", "RestartThreshold=9", "RestartDelay=3600000")
         error = self.refused(124, "resource", "online", "refuses", "--wait", "--timeout", "3s")
         self.assertIn("still waiting: resource 'refuses' failed: ", error)
+        # A wait repeats no report, and takes little CPU time.
+        self.assertNotIn("still waiting: resource 'above' is Offline", long_wait.stderr.read())
+        self.assertRegex(for_service.stderr.read(), f"^clusport: still waiting for a service at {nowhere}\nclusport: the service does not answer\n$")
+        for waiter in long_wait, for_service:
+            self.assertLess(sum(os.wait4(waiter.pid, 0)[2][:2]), 1.5)
 
     def test_output_that_is_lost_is_an_error(self):
         for arguments in ["status"], ["group", "list"], ["--format", "json", "status"]:

@@ -14,7 +14,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import CLUSPORT, LIMIT, CommandTest, run
-from helpers import outcome, until
+from helpers import outcome, spawn, until
 
 ALERTS = "/usr/share/pacemaker/alerts"
 
@@ -85,6 +85,10 @@ class Hooks(CommandTest):
         seen = self.lines_of(self.log)
         self.assertEqual(list(dict.fromkeys(seen)), names)
         self.assertLessEqual(len(seen), 44)  # a kill may repeat the one that was under way
+        for hook in ("--exec", ":"), ("--pipe", "read line; echo"):  # no descriptor stays open
+            many = subprocess.run(["prlimit", "--nofile=32", CLUSPORT, "watch", "--since", "0", "--count", "32", "--limit", "20s", *hook],
+                                  capture_output=True, text=True, timeout=LIMIT)
+            self.assertEqual((many.returncode, many.stderr), (0, ""))
 
     def test_one_process_reads_all(self):
         program = os.path.join(self.folder.name, "reader")
@@ -185,8 +189,14 @@ class Hooks(CommandTest):
 
     def test_a_hook_that_does_not_end_is_ended(self):
         one = "watch", "--since", "0", "--count", "1", "--limit", "500ms"
+        piped = spawn(self, *one[:5], "--pipe", "read line; echo; exec sleep 600")
         self.assertIn("ended with signal 15 at", outcome(*one, "--exec", "sleep 600 & exec sleep 600")[2])
         self.assertIn("ended with signal 9 at", outcome(*one, "--exec", "trap '' TERM; sleep 600")[2])
+        self.assertEqual((piped.communicate(timeout=LIMIT), piped.returncode), (("", ""), 0))  # sleep would keep stderr open
+        slow = "trap 'sleep 0.1; exit 5' TERM; sleep 600 & wait"
+        self.assertRegex(outcome(*one, "--exec", slow)[2], "ended with (exit code 5|signal 15) at")  # a busy machine has no trap yet
+        self.assertEqual(outcome(*one[:5], "--exec", "kill -USR1 $$")[0], 0)
+        self.assertEqual(outcome(*one[:5], "--exec", "cd /proc/$$/fd; echo *"), (0, "0 1 2 3\n", ""))  # 3 is the folder itself
 
     def test_a_pipe_gets_long_events_and_the_end(self):
         since = str(self.json("status")["revision"])
@@ -207,6 +217,29 @@ class Hooks(CommandTest):
         watch.terminate()
         self.assertEqual(self.ended(watch, -signal.SIGTERM), "")
         self.assertIn("cannot open '/nonexistent/position'", self.refused(1, "watch", "--position", "/nonexistent/position"))
+
+    def test_a_position_comes_before_since(self):
+        since = self.json("status")["revision"]
+        self.make_groups(["first", "second", "third"])
+        watch = "watch", "--position", self.position, "--since", str(since), "--filter", "group.added", "--count", "1"
+        events = self.lines(*watch) + self.lines(*watch)
+        self.assertEqual([event["name"] for event in events], ["first", "second"])
+        self.assertRegex(self.lines_of(self.position)[0], f"^{events[1]['revision']:<20} [0-9a-f]{{16}} {{15}}$")
+        for form in "text", "json":
+            with open("/dev/full", "w", encoding="ascii") as full:
+                self.assertEqual(spawn(self, *watch, "--format", form, stdout=full).wait(LIMIT), 1)
+        self.assertEqual(self.lines(*watch)[0]["name"], "third")
+
+    def test_a_reader_begins_now_and_outlasts_the_service(self):
+        once = "watch", "--once-per-cluster", "outlasts", "--filter", "group.added", "--exec", 'echo "$CLUSPORT_NAME"'
+        self.assertEqual(outcome(*once, "--timeout", "0"), (124, "", ""))
+        watch = spawn(self, *once)
+        for name in "before", "after":
+            self.make_groups([name])
+            until(lambda: watch.stdout.readline() == name + "\n")  # the end of the service may repeat an event
+            self.service.end(signal.SIGKILL)
+            self.service.start()
+        self.assertIn("cannot claim the name", self.refused(1, *once[:2], "", *once[3:]))
 
     def test_a_position_has_one_user_and_one_cluster(self):
         watch = self.watch("--exec", "true")

@@ -5,10 +5,12 @@
 import ctypes
 import json
 import os
+import re
 import shlex
 import shutil
 import signal
 import struct
+import subprocess
 import sys
 import time
 import unittest
@@ -56,6 +58,27 @@ cluster unset | cluster: PROPERTY is missing
 cluster set Color=red | cluster: there is no property 'Color'; all properties except WatchResources need --common
 cluster set WatchResources=none WatchResourcesToo=x | cluster: there is no property 'WatchResourcesToo'
 cluster unset Color | cluster: there is no property 'Color'
+cluster set WatchResources=ON | cluster: WatchResources takes names
+cluster set WatchResources=all | cluster: WatchResources takes names
+cluster set WatchResources=false | cluster: WatchResources takes names
+cluster unset --common a --b=1 | cluster: '--b=1' is not understood
+cluster set --common a | cluster: a property is NAME=VALUE, not 'a'
+group set g =1 | group: a property is NAME=VALUE, not '=1'
+group set g Priority=1 Description=x priority=2 | group: 'priority' is given twice
+resource set r fak=1 | resource: ocf:heartbeat:Dummy has no property 'fak'; it has state, fake. Common
+resource set r fake=1 restartdelay=1 | resource: all types have 'restartdelay'
+node pause node1 --drain --timeout x | node: --timeout: 'x' is not
+backup a --force | backup: --force needs --restore
+status --formats | status: '--formats' is not understood
+status --format | status: --format needs a value
+group -- | group: there is no '--'
+wait --for exists groups g | wait: the kind of object must be
+watch --count x | watch: --count must be
+watch --limit 2147483648ms | watch: --limit must be
+watch --object group --object groups/g | watch: --object is TYPE or TYPE/NAME, like resource/disk, not 'groups/g'
+watch --filter group.added --filter group.adde | watch: there is no kind 'group.adde'; --kinds lists them; did you mean 'group.added'?
+watch --filter nothing,group.added | watch: there is no kind
+watch --filter 'groupx*' | watch: there is no kind
 cluster set WatchResources=off | cluster: WatchResources takes names of resources and groups, or none
 cluster set "WatchResources='a" | cluster: WatchResources: a closing quote is missing
 cluster set --common AddEvictDelay=soon | cluster: 'soon' does not fit 'AddEvictDelay'
@@ -98,6 +121,12 @@ online | the kind of object is missing; for example: clusport resource online$
 stop web | the kind of object is missing; for example: clusport resource stop web$
 show group | the command comes before its action: clusport group show$
 show group web | the command comes before its action: clusport group show web$
+offline | the kind of object is missing
+start | the kind of object is missing
+restart | the kind of object is missing
+delete | the kind of object is missing
+move | the kind of object is missing
+frobnicate group | there is no command 'frobnicate'$
 """
 
 # In each command the name "none" does not exist, and g and r do.
@@ -198,6 +227,11 @@ class Messages(CommandTest):
         self.assertNotIn("says more", self.done("help", "version"))
         self.assertEqual(self.done("--version"), self.do("-- version"))
         self.assertEqual(self.do("--format=json group list"), self.do("--format text group list --format json"))
+        for option in "--socket", "--format", "--state", "--host":
+            self.assertEqual(self.done(option, "node", "group", "--help"), of_group)
+        self.assertTrue(self.refused(1, "group", "show", "--", "--format=json").startswith("clusport: "))
+        self.assertTrue(self.refused(1, "--format", "text", "group", "show", "x", "--format", "json").startswith("{"))
+        self.assertTrue(self.refused(2, "--format", "JSON", "--socket").startswith("{"))
 
     def test_missing_objects(self):
         before = self.json("status")["revision"]
@@ -206,6 +240,10 @@ class Messages(CommandTest):
             self.assertEqual((code, errors.count("\n"), "" if "export" in line else text), (1, 1, ""), (line, errors))
             self.assertIn("'none'", json.loads(errors)["error"], line)
         self.assertEqual(self.json("status")["revision"], before)
+        for line, meant in {"group show gg": "g", "node show nod1": "node1", "type show ocf:pacemaker:Dumy": "ocf:pacemaker:Dummy",
+                            "type show Formts": "Formats", "type show lsb:Dummy": "ocf:heartbeat:Dummy"}.items():
+            self.assertIn(f"; did you mean '{meant}'?", self.refused(1, *line.split()))
+        self.assertNotIn("did you mean", self.refused(1, "resource", "set", "r", "--common", "restartaction=9"))
 
     def test_no_service(self):
         for line in "ports", "export", "backup /x", "recover", "watch", "wait --for exists group g", "node list", "status":
@@ -269,6 +307,11 @@ class Messages(CommandTest):
         node, cluster = self.json("node", "show", "node1"), self.json("cluster", "show")
         self.assertEqual((node["id"], node["common"]["NodeName"], node["common"]["Description"]), ("1", "node1", ""))
         self.assertEqual((cluster["name"], cluster["properties"]), ("testcluster", {}))
+        self.assertLessEqual({"AddEvictDelay", "ClusterFunctionalLevel"}, set(cluster["common"]))
+        self.assertEqual({key: value for key, value in self.json("status", "node1").items() if key not in ("revision", "groups", "resources")},
+                         {"version": 1, "cluster": "testcluster", "warning": "", "stale": False, "quorate": True, "maintenance": False,
+                          "nodes": [{"name": "node1", "id": "1", "state": "Up", "detail": ""}], "networks": [], "interfaces": [],
+                          "journals": {"nodes": [], "leader": "", "away": ""}, "watch_resources": ""})
         self.assertEqual(self.do("status").split("\n", 1)[1], "\nNODE   STATE\nnode1  Up\n\nGROUP          STATE    OWNER\n"
                          "Cluster Group  Offline  node1\ng              Offline  node1\n\nRESOURCE  STATE    TYPE                 GROUP\n"
                          "r         Offline  ocf:heartbeat:Dummy  g\ns         Offline  ocf:heartbeat:Dummy  g\n")
@@ -329,12 +372,15 @@ class Messages(CommandTest):
         cluster, key = ctypes.c_void_p(library.OpenCluster(None)), ctypes.c_void_p()
         self.addCleanup(library.CloseCluster, cluster)
         self.assertEqual(library.ClusterRegOpenKey(ctypes.c_void_p(library.GetClusterKey(cluster, 0xF003F)), "k", 0xF003F, ctypes.byref(key)), 0)
-        for name, kind, data in ("bytes", 3, struct.pack("BB", 1, 255)), ("list", 7, "a\0b c\0\0".encode("utf-32-le")):
+        for name, kind, data in ("bytes", 3, struct.pack("BB", 1, 255)), ("list", 7, "a\0b c\0\0".encode("utf-32-le")), ("none", 0, b"\2"):
             self.assertEqual(library.ClusterRegSetValue(key, name, kind, data, len(data)), 0)
         self.assertEqual(sorted(line.split(None, 2) for line in self.do("registry list k").splitlines()[1:]),
-                         [["big", "qword", "1"], ["bytes", "binary", "01ff"], ["list", "multi-sz", "a, b c"], ["path", "expand-sz", "%HOME%"],
-                          ["sub", "key", "-"], ["top", "dword", "4294967295"]])
+                         [["big", "qword", "1"], ["bytes", "binary", "01ff"], ["list", "multi-sz", "a, b c"], ["none", "other", "02"],
+                          ["path", "expand-sz", "%HOME%"], ["sub", "key", "-"], ["top", "dword", "4294967295"]])
         self.assertEqual(self.json("registry", "get", "k", "top"), {"name": "top", "type": "dword", "value": 4294967295})
+        entries = {entry.pop("name"): entry for entry in self.json("registry", "list", "k")["entries"]}
+        self.assertEqual((entries["sub"], entries["big"]), ({"kind": "key", "type": "key", "value": None},
+                                                            {"kind": "value", "type": "qword", "value": 1, "value_digits": "1"}))
         events = self.lines("watch", "--since", since, "--filter", "registry.value", "--count", "5")
         self.assertEqual([event["new"] for event in events], ["%HOME%", 4294967295, 1, "01ff", ["a", "b c"]])
         self.assertRegex(self.do("watch --since 0 --filter registry.value --count 1"), r" \\ClusterInstanceID ")
@@ -356,6 +402,14 @@ class Messages(CommandTest):
         port = until(lambda: next((p for p in self.json("ports")["ports"] if p["kinds"] == "group.added" and p["waiting"]), None))
         self.assertEqual([port[key] for key in ("pid", "program", "uid", "version", "delivered", "lost")],
                          [watch.pid, "clusport", os.getuid(), 3, 1, 0])
+        self.assertEqual([port["registrations"], port["position"] + port["lag"]], [1, self.json("status")["revision"]])
+        watch.send_signal(signal.SIGSTOP)
+        os.waitpid(watch.pid, os.WUNTRACED)
+        self.do(*(f"group create {name}" for name in "ijk"))
+        port = next(p for p in self.json("ports")["ports"] if p["kinds"] == "group.added")
+        self.assertTrue(3 <= port["lag"] < port["position"], port)
+        self.assertRegex(self.do("ports"), r"^PID +PROGRAM +VERSION +WAITING +POSITION +LAG +DELIVERED +LOST +KINDS\n(.*\n)?"
+                         rf"{watch.pid} +clusport +3 +1 +{port['position']} +{port['lag']} +1 +0 +group.added\n")
         self.assertEqual(outcome("ports")[2], "")
 
     def test_a_watch_reports_an_outage_and_lost_changes(self):
@@ -373,6 +427,9 @@ class Messages(CommandTest):
             lost = self.lines("watch", "--since", since, "--count", "1")[0]["lost"]
             self.assertEqual((lost["first"], lost["count"]), (1, lost["last"]))
         self.assertRegex(self.do("watch --since 0 --count 1"), r" (\d+) changes could not be kept: 1 to \1\n")
+        self.assertEqual(self.lines("watch", "--since", "0", "--count", "1", "--object", "node")[0]["kind"], "port.lost")
+        self.assertNotIn("could not be kept", self.do("top -1"))
+        self.assert_since_now_skips_earlier_events()
 
     def create_slow(self):
         """Creates the resource "slow". Its start ends when the returned function is called."""
@@ -421,7 +478,7 @@ class Messages(CommandTest):
             self.assertEqual((waiter.communicate(timeout=LIMIT), waiter.returncode),
                              (("", "clusport: wait: group 'h' does not exist\n") if code else ("h exists\n", ""), code))
 
-    def test_events_since_a_time_begin_there(self):
+    def assert_since_now_skips_earlier_events(self):
         last = self.lines("watch", "--since", str(self.json("status")["revision"] - 1), "--count", "1")[0]["time"][:19]
         since = until(lambda: (now := time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())) > last and now) + "Z"
         self.assertEqual(outcome("watch", "--since", since, "--timeout", "0")[:2], (124, ""))
@@ -439,6 +496,85 @@ class Messages(CommandTest):
         added = self.lines("watch", "--since", since, "--count", "1", "--filter", "group.added")[0]
         self.assertEqual((added["new"], added["owner"], "group" in added, added["initial"]), (None, "node1", False, False))
         self.do("group offline g --wait")
+
+    def test_what_is_stored_is_what_was_given(self):
+        self.do("resource create f --group g --type formats pin=1", "resource set f --unchecked Long=" + "x" * 5000)
+        self.assertEqual(outcome("resource", "set", "f", "Signed=-2147483648", "Count=60", "List=", "PendingTimeout=60", "--unchecked"),
+                         (0, "f set\n", ""))
+        self.assertEqual(outcome("resource", "set", "f", "--secret", "Pin", "--secret", "Path", input="\n2"), (0, "f set\n", ""))
+        self.assertIn("--secret NAME takes", outcome("resource", "set", "f", "--secret", "Pin=1", input="2\n")[2])
+        shown = self.json("resource", "show", "f")["properties"]
+        self.assertEqual([shown[key] for key in ("Signed", "Count", "List", "Path", "Long")], [-2147483648, 60, [], "2", "x" * 5000])
+        self.assertEqual(outcome("resource", "set", "f", "--common", "Description=5", "RestartPeriod=5", "RestartAction=9")[2].count("\n"), 1)
+        self.assertIn("RestartPeriod=5 is 5 ms", outcome("resource", "set", "f", "--common", "Description=5", "RestartPeriod=5")[2])
+        self.do("resource unset f Count Signed", "cluster set WatchResources=", "resource create on --group g " + DUMMY, "cluster set WatchResources=on")
+        shown = self.json("resource", "show", "f")["properties"]
+        self.assertEqual((shown["Count"], shown["Signed"], self.json("cluster", "show")["properties"]), (0, 0, {"WatchResources": "on"}))
+        self.assertIn("needs Pin=VALUE", self.refused(2, *"resource create x --group g --type Formats Count=1".split()))
+        self.assertIn("cannot set value", self.refused(1, "registry", "set", "k", "n" * 16384, "1"))
+        self.assertIn("cannot create key", self.refused(1, "registry", "create", "k" * 300))
+        self.assertEqual(self.refused(1, "registry", "set", "k" * 300, "v", "1").count("cannot "), 1)
+        self.assertIn("cannot create resource 'R'", self.refused(1, "resource", "create", "R", "--group", "g", *DUMMY.split()))
+
+    def test_an_export_as_a_whole(self):
+        self.do("group create -h1", "group depend g 'Cluster Group'", "resource rename r -r",
+                "resource create f --group=-h1 --type Formats --unchecked Short=1", "resource create s --group g --type Formats Pin=1")
+        words = ["a\tb", "c\nd", 'e"', "f\\", "g'", "h"]
+        self.done("resource", "set", "s", "List=" + shlex.join(words), "Path=\x85'")
+        code, script, _ = outcome("export")
+        script = script.split("set -e\n")[1]
+        commands = [re.sub(r" '\w+=.*", " ...", line) for line in script.replace("c\nd", "").splitlines()]
+        self.assertEqual((code, commands), (0, [
+            "clusport group create 'g'", "clusport group set 'g' ...",
+            "clusport resource create --group='g' --type='ocf:heartbeat:Dummy' -- '-r'", "clusport resource set --common -- '-r' ...",
+            "clusport resource create 's' --group 'g' --type 'Formats' ...", "clusport resource set 's' --common ...",
+            "clusport group create -- '-h1'", "clusport group set -- '-h1' ...",
+            "clusport resource create --group='-h1' --type='Formats' --unchecked -- 'f' ...", "clusport resource set 'f' --common ...",
+            "clusport group depend 'g' 'Cluster Group'"]))
+        self.assertNotRegex(script, "'(DefaultOwner|Type|Description)=")
+        shell = subprocess.run(["sh"], input="clusport() { printf '%s\\0' \"$@\"; }\n" + script, capture_output=True, text=True, timeout=LIMIT)
+        given = dict(word.split("=", 1) for word in shell.stdout.split("\0") if word.startswith(("List=", "Path=\x85")))
+        self.assertEqual((shlex.split(given["List"]), given["Path"]), (words, "\x85'"))
+        code, script, _ = outcome("export", "none", "Cluster Group")
+        self.assertEqual((code, script.count("group create 'Cluster Group'")), (1, 1))
+
+    def test_a_backup_is_restored(self):
+        folder = os.path.join(self.service.folder, "backup")
+        os.mkdir(folder, 0o700)
+        os.symlink("backup", folder + "-link")
+        self.assertEqual(self.done("backup", folder + "-link"), f"{folder}/clusport.db saved\n")
+        self.assertIn(f"-m 700 {folder}/none'", outcome("backup", "none", cwd=folder)[2])
+        self.assertNotIn("install -d", self.refused(1, "backup", "--restore", folder + "/none"))
+        self.do("group create later", "resource online r --wait")
+        self.assertEqual(outcome("backup", "--restore", folder)[:2], (0, f"{folder}/clusport.db restored; the service starts again\n"))
+        self.assertEqual([row["name"] for row in self.json("group", "list")["groups"]], ["Cluster Group", "g"])
+
+    def test_lines_of_a_watch(self):
+        since = self.json("status")["revision"]
+        self.do("registry create k", "group create h", "registry set k v 1", "group create i", "resource online r --wait")
+        watch = f"watch --since {since} --count 2 "
+        self.assertRegex(self.do(watch + "--object registry --object group/none --limit 2147483647ms"),
+                         rf"^\d\d:\d\d:\d\d {since + 1:6}  registry.name {{14}}k {{20}}k \(request by clusport\)\n"
+                         r".* registry.value {13}k\\v {18}1 \(request by clusport\)\n$")
+        self.assertEqual([line.split()[3] for line in self.do(watch + "--object group/i --object group/h").splitlines()], ["h", "i"])
+        self.assertNotIn("clusportd", self.do("watch --since 0 --count 3"))
+        self.assertEqual(outcome(*(watch + "--object resource-type/r --object registry/ --timeout 0").split())[:2], (124, ""))
+        self.assertEqual(self.do("watch --initial --count 1 --object resource --filter 'resource.s*'"),
+                         f"       - {self.json('status')['revision']:6}  resource                   r                    Online\n")
+        self.assertIn({"kind": "resource.role", "object": "resource", "v1": None}, self.json("watch", "--kinds")["kinds"])
+
+    def test_a_wait_takes_no_other_object_for_its_own(self):
+        self.do(f"resource create s --group g {DUMMY}", "group create h", f"resource create t --group h {DUMMY}")
+        waiters = [spawn(self, "wait", "--for", *what.split()) for what in ("online resource s", "deleted group h", "paused node node1")]
+        for waiter in waiters:
+            await_port(waiter)
+        self.do("resource online r --wait", "resource set s fake=1", "group set h Priority=1000", "resource delete s")
+        self.assertEqual((waiters[0].wait(LIMIT), [waiter.poll() for waiter in waiters[1:]]), (3, [None, None]))
+        self.do("group delete h --recursive", "node pause node1")
+        self.assertEqual([waiter.communicate(timeout=LIMIT)[0] for waiter in waiters[1:]], ["h deleted\n", "node1 paused\n"])
+        self.assertEqual(self.do("wait --for deleted node none"), "none deleted\n")
+        self.assertEqual(outcome("wait", "--for", "deleted", "resource", "r", "--timeout", "0"),
+                         (124, "", "clusport: wait: resource 'r': not deleted in time\n"))
 
     def test_characters_that_reorder_text_are_escaped(self):
         escaped = [0x1f, 0x7f, 0x80, 0x9f, 0x61c, 0x200e, 0x200f, 0x2028, 0x202e, 0x2066, 0x2069]

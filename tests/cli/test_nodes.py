@@ -15,6 +15,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import CLUSPORT, LIMIT, SOURCE, Service, run
+from helpers import until
 
 INVALID_HANDLE = ctypes.c_void_p(-1)
 GROUP_ADDED, RECONNECT = 0x4000, 0x80000
@@ -110,6 +111,21 @@ class Nodes(unittest.TestCase):
         for watch in watches:
             self.assertEqual(self.read_to(watch, last), list(range(reached + 1, last + 1)))
 
+    def assert_only_outages_end(self, watch):
+        watch.kill()
+        self.assertRegex(watch.stderr.read(), r"^(.*does not answer.*\n(.*is back.*\n)?)*$")
+
+    def test_a_change_of_node_is_no_outage(self):
+        def waits_at(node):
+            return sum(port["waiting"] for port in json.loads(self.done(node, "ports", "--format", "json"))["ports"]) == 2
+
+        watch = self.watch()
+        until(lambda: waits_at(self.first))
+        self.first.end(signal.SIGKILL)
+        self.read_to(watch, self.make(self.second, "a"))
+        until(lambda: waits_at(self.second))
+        self.assert_only_outages_end(watch)
+
     def test_since_a_revision_that_lies_ahead(self):
         ahead = self.status(self.second)["revision"] + 1
         result = run("--socket", self.both, "watch", "--since", str(ahead), "--timeout", "0")
@@ -170,8 +186,7 @@ class Nodes(unittest.TestCase):
         self.replace_history(self.first, lambda: shutil.rmtree(self.first.state))
         self.assertEqual(next_event(), (RECONNECT, "testcluster"))
         self.assertEqual(group_state(), -1)
-        watch.kill()
-        self.assertRegex(watch.stderr.read(), r"^(.*does not answer.*\n(.*is back.*\n)?)*$")  # only an outage has an end
+        self.assert_only_outages_end(watch)
 
     def test_a_position_of_another_history(self):
         position = f"{self.first.folder}/position"

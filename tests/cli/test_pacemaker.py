@@ -4,6 +4,7 @@
 
 import json
 import os
+import re
 import signal
 import sys
 import unittest
@@ -17,7 +18,7 @@ from scripted_adapter import NODES, PacemakerTest, group, guid, resource
 
 WEB = {"groups": [group("web")], "resources": [resource("page", "web")]}
 CLONE = group("dbs", kind="clone", settings={"kind": "clone"})
-ERROR_INVALID_STATE, ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP = 5023, 5896
+ERROR_IO_PENDING, ERROR_INVALID_STATE, ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP = 997, 5023, 5896
 
 
 class Pacemaker(PacemakerTest):
@@ -65,6 +66,91 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(drain.returncode, 3)
         self.assertIn("group 'web' has left 'node1' and runs nowhere\nclusport: node: resource 'page' failed: no disk\n", errors)
 
+    def test_which_states_a_drain_waits_for(self):
+        self.start(groups=[group("a", "PartialOnline"), group("b", "Pending"), group("c", "Failed")],
+                   resources=[resource("on", "a"), resource("up", "b", "OnlinePending"), resource("down", "b", "OfflinePending"),
+                              resource("bad", "c", "Failed")])
+        self.assertEqual(self.json("node", "pause", "node1", "--drain"), {"done": "paused", "name": "node1", "running": ["on", "up", "down"]})
+        self.requests.clear()
+        drain = self.begin_drain("--format", "json")
+        self.report(groups=[group("a", "Offline", "2"), group("b", "Offline", "2")],
+                    resources=[resource("on", "a", "Offline", "2", detail="no room"), resource("down", "b", "Offline", "2", wanted=False),
+                               resource("up", "b", "Offline", "2", detail="last failure at noon")])
+        errors = [line["error"] for line in self.parse(drain.communicate(timeout=LIMIT)[1]) if "error" in line]
+        self.assertEqual((drain.returncode, errors), (3, ["group 'a' has left 'node1' and runs nowhere", "resource 'on' is Offline: no room",
+                                                          "group 'b' has left 'node1' and runs nowhere"]))
+
+    def test_results_of_waits(self):
+        self.start(**WEB)
+        self.effects["offline"] = lambda _: self.report_web("Offline", "1", detail="ended 2 programs")
+        self.assertEqual(outcome("group", "offline", "web", "--wait"),
+                         (0, "web Offline\n", "clusport: group: resource 'page' is Offline: ended 2 programs\n"))
+        self.assertEqual(self.json("wait", "--for", "offline", "group", "web"), {"type": "group", "name": "web", "state": "Offline"})
+        self.effects["online"] = lambda _: self.report_web("Failed", "1", detail="no disk", restarts=True)
+        self.assertEqual(outcome("group", "online", "web", "--wait", "--timeout", "10ms"),
+                         (124, "", "clusport: group: group 'web': not Online in time\nclusport: group: resource 'page' failed: no disk\n"))
+        self.effects["online"] = lambda _: self.report(groups=[group("web", "Failed")], resources=[resource("page", "web", "Offline")])
+        self.assertEqual(outcome("group", "online", "web", "--wait"), (3, "", "clusport: group: group 'web' failed\n"))
+        self.effects["online"] = self.effects["move"] = lambda request: self.report_web("Online", "2")
+        self.requests.clear()
+        self.done("group", "online", "web", "--node", "node2", "--wait")
+        self.assertEqual(self.requests[0].get("node"), "2")
+        self.effects = {"restart": lambda _: self.report_web("OnlinePending", "2", "Pending")}
+        self.assertEqual(outcome("resource", "restart", "page", "--timeout", "10ms")[0], 124)
+
+    def test_refusals_of_pacemaker(self):
+        self.start(groups=[group("web"), group("pods", kind="bundle", settings={"kind": "bundle"})], resources=WEB["resources"])
+        self.assertIn("pcs resource delete 'pods'", self.refused(1, "group", "delete", "pods", "--recursive"))
+        for command in "prefer", "exclude", "offline", "delete":
+            self.effects[command] = lambda _: 50
+        for line, said in {"group owners web node2": "cannot set the owners of 'web'", "resource owners page node1": "cannot set the possible",
+                           "group delete web --recursive": "cannot take group 'web' offline"}.items():
+            self.assertIn(said, self.refused(1, *line.split()))
+        self.assertEqual([request["command"] for request in self.requests], ["prefer", "exclude", "offline"])
+        self.effects["offline"] = lambda _: self.report_web("Offline", "1")
+        self.assertRegex(self.refused(1, "group", "delete", "web", "--recursive"), r"cannot delete all resources.*\(error 50\)")
+        self.effects["delete"] = lambda _: self.report(gone=[guid("web"), guid("page")])
+        self.assertEqual(outcome("group", "delete", "web", "--recursive"), (0, "web deleted\n", ""))
+
+    def test_owners_and_an_export(self):
+        """A resource always has a possible owner, and an export has only values that can be set."""
+        self.start(groups=[group("web", common={"Priority": "4000"})], resources=[resource("page", "web", "Offline", excluded=["2", "3"])])
+        code, script, notes = outcome("export", "web")
+        self.assertEqual((code, "'Priority=3000'" in script, notes),
+                         (0, True, "clusport: export: 'web' gets Priority=3000, because its value 4000 can no longer be set\n"))
+        self.effects["allow"] = lambda _: self.report_web("Offline", "1", excluded=["3"])
+        self.done("resource", "owners", "page", "node2")
+        self.assertEqual([(request["command"], request["node"]) for request in self.requests], [("allow", "2"), ("exclude", "1")])
+
+    def test_failures_and_restarts_are_counted(self):
+        self.start(**WEB)
+        serve = spawn(self, "serve", "--listen", "127.0.0.1:0")
+        url = serve.stdout.readline().strip()
+        await_port(serve)
+
+        def counters(events):
+            def read():
+                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url + "metrics", timeout=LIMIT) as response:
+                    return response.read().decode()
+
+            until(lambda: f'clusport_events_total{{kind="resource.state"}} {events}\n' in read())
+            text = read()
+            self.assertNotIn("clusport_resource_last_check_timestamp_seconds{", text)
+            return [int(re.search(rf'_{name}_total{{resource="page",group="web"}} (\d+)', text)[1]) for name in ("failures", "restarts")]
+
+        for state, detail in ("Failed", "a"), ("Failed", "b"), ("Offline", ""):
+            self.report_web(state, "1", detail=detail)
+        self.assertEqual(counters(2), [1, 0])
+        self.report_web("OnlinePending", "1", "Pending")
+        self.assertEqual(counters(3), [1, 1])
+        for state in "Online", "Failed":
+            self.report_web(state, "1")
+        self.assertEqual(counters(5), [2, 1])
+        self.report(gone=[guid("page")])
+        self.report_web("Offline", "1")
+        self.report_web("Online", "1")
+        self.assertEqual(counters(6), [0, 0])
+
     def test_nodes(self):
         self.start(**WEB)
         self.assertEqual(outcome("node", "pause", "node1", "--drain"), (0, "node1 paused\n", "clusport: still running there: page\n"))
@@ -100,6 +186,8 @@ class Pacemaker(PacemakerTest):
         self.effects["move"] = lambda _: self.report_web("Failed", "2", "PartialOnline", detail="no disk")
         self.assertEqual(outcome("group", "move", "web", "--wait"), (0, "web moved\n", "clusport: group: resource 'page' failed: no disk\n"))
         self.assertEqual(outcome("group", "move", "web"), (0, "web moved\n", ""))
+        self.effects["move"] = self.effects["pause"] = lambda _: ERROR_IO_PENDING
+        self.assertEqual(self.done("group", "move", "web") + self.done("node", "pause", "node3", "--drain"), "web is moving\nnode3 paused\n")
 
     def test_a_request_is_repeated_while_the_resource_is_pending(self):
         self.start(**WEB)
@@ -162,6 +250,8 @@ class Pacemaker(PacemakerTest):
         network, interface = self.json("network", "show", "LAN"), self.json("network", "show", "eth")
         self.assertEqual((network["name"], network["id"], network["common"]["IPv4PrefixLengths"]), ("lan", guid("net"), ["24"]))
         self.assertEqual((interface["kind"], interface["common"]["Address"]), ("interface", "10.0.0.1"))
+        self.assertEqual((network["common"]["Description"], interface["common"]["Description"]), ("", ""))
+        self.assertEqual([row["name"] for row in self.json("status", "lan")["networks"]], ["lan"])
         self.assertEqual(self.done("status", "lan").split("\n\n")[1:], ["INTERFACE  STATE        NETWORK\neth        Unreachable  lan\n"])
         self.assertEqual(self.json("status")["networks"][0]["state"], "Partitioned")
         self.assertEqual([row["name"] for rows in self.json("status", "NODE1").values() if isinstance(rows, list) for row in rows],
@@ -170,9 +260,16 @@ class Pacemaker(PacemakerTest):
     def test_a_lost_node(self):
         self.start(**WEB)
         since = str(self.json("status")["revision"])
-        self.report(nodes=[{**NODES[2], "state": "Down"}])
+        self.report(nodes=[{**NODES[2], "state": "Down", "detail": "not yet fenced"}])
         self.done("wait", "--for", "state=down", "node", "node3")
         self.assertEqual(self.done("top", "-1").splitlines()[1], "1 FAILED: node3")
+        self.assertIn("\nNODE   STATE  NOTE\nnode3  Down   not yet fenced\n", self.done("status", "node3"))
+        self.report(groups=[group("a", "Failed", detail="no node"), group("b", "PartialOnline")],
+                    resources=[resource("one", "b", "Failed"), resource("two", "b")])
+        self.done("wait", "--for", "exists", "resource", "two")
+        lines = self.done("top", "-1").splitlines()
+        self.assertEqual((lines[1], [line.split()[0] for line in lines[8:15]]), ("2 FAILED: node3, one", "a no b one two web page".split()))
+        self.assertIn("\nGROUP  STATE   OWNER  NOTE\na      Failed  node1  no node\n", self.done("status", "a"))
         for state in "Joining", "Up":
             self.report(nodes=[{**NODES[2], "state": state}])
             self.done("wait", "--for", state, "node", "node3")

@@ -121,6 +121,16 @@ class Serve(CommandTest):
         with gateway.open(f"/events?since={first}&filter=group.deleted") as stream:
             self.assertEqual(next_event(stream)[1], "begin")
             self.assertEqual([next_event(stream)[2]["name"] for _ in range(2)], ["a", "b"])
+        for path, headers, begin in ("/events?since=0", {}, 0), ("/events?since=0", {"Last_Event_ID": "2"}, 2), ("/events", {}, end):
+            with gateway.open(path, **headers) as stream:
+                next_event(stream)
+                self.assertEqual(stream.readline(), b"id: %d\n" % begin)
+        with gateway.open("/events?filter=group.added,resource.added") as stream:
+            self.done("group", "create", "new")
+            self.done("resource", "create", "inside", "--group", "new", "--type", "ocf:heartbeat:Dummy")
+            added = [next_event(stream)[2] for _ in range(3)][-1]
+            self.assertEqual((added["group"], added["owner"]), ("new", "node1"))
+        self.done("group", "delete", "new", "--recursive")
 
     def test_the_cluster_is_made_anew(self):
         """Its revisions begin again, and no reader may wait for the old ones."""
@@ -196,6 +206,7 @@ class Serve(CommandTest):
             status, text = gateway.get("/status")
             self.assertEqual(status, 503)
             self.assertTrue(json.loads(text)["error"])
+            self.assertEqual(gateway.get("/events")[0], 503)
         finally:
             self.service.start()
         self.assertEqual(gateway.metrics()["clusport_up"], 1)
@@ -205,12 +216,17 @@ class Serve(CommandTest):
         with gateway.open("/status", "POST") as response:
             self.assertEqual((response.status, response.getheader("Allow")), (405, "GET, HEAD"))
         for host, status in {"evil.example": 403, "localhost.evil.example": 403, "1.evil.example:80": 403,
-                             "localhost:1": 200, "127.0.0.1": 200, "[::1]:80": 200}.items():
+                             "localhos": 403, "localhosx": 403, "LocalHost:1": 200, "127.0.0.1": 200, "[::1]:80": 200}.items():
             self.assertEqual(gateway.get("/status", Host=host)[0], status, host)
         for path, status in {"/none": 404, "/events?since=x": 400, "/events?filter=no.such": 400}.items():
             self.assertEqual(gateway.get(path)[0], status, path)
         self.assertIn("cannot listen", self.refused(1, "serve", "--listen", f"127.0.0.1:{gateway.port}"))
         self.assertIn("ADDRESS:PORT", self.refused(1, "serve", "--listen", "80"))
+        with socket.create_connection(("127.0.0.1", gateway.port), LIMIT) as old, old.makefile("rb") as answer:
+            old.sendall(b"GET /status HTTP/1.0\r\n\r\n")
+            self.assertIn(b" 200 ", answer.read()[:20])
+        self.assertEqual(gateway.end(), 0)
+        self.assertEqual(Gateway(self, "--listen", f"127.0.0.1:{gateway.port}").url, gateway.url)  # closed connections still have the port
 
     def test_unix_socket(self):
         path = os.path.join(self.service.folder, "web")
@@ -235,6 +251,10 @@ class Serve(CommandTest):
             self.assertEqual([response.getheader(name) for name in ("Content-Type", "Cache-Control", "X-Content-Type-Options", "Allow")],
                              ["text/html; charset=utf-8", "no-store", "nosniff", None])
             self.assertIn("default-src 'none'", response.getheader("Content-Security-Policy"))
+            self.assertEqual((response.getheader("Cross-Origin-Resource-Policy"), response.getheader("Connection")), ("same-origin", "close"))
+        for path, kind in {"/status": "application/json", "/none": "application/json", "/metrics": "text/plain; version=0.0.4; charset=utf-8"}.items():
+            with gateway.open(path) as response:
+                self.assertEqual(response.getheader("Content-Type"), kind)
         with gateway.open("/status", "HEAD") as response:
             self.assertEqual(response.status, 200)
         with gateway.open("/metrics", Accept="application/openmetrics-text") as response:
@@ -269,17 +289,23 @@ class Serve(CommandTest):
 
     def test_readers_are_limited_and_get_a_heartbeat(self):
         gateway = Gateway(self)
+        silent = self.enterContext(socket.create_connection(("127.0.0.1", gateway.port), LIMIT))
         streams = [gateway.open("/events?filter=quorum.state") for _ in range(100)]
         self.assertEqual({stream.status for stream in streams}, {200})
         self.assertEqual(gateway.get("/events")[0], 503)
+        streams.pop().close()
+        until(lambda: gateway.get("/events?filter=no.such")[0] == 400)  # a refused reader takes no place
+        self.assertEqual(gateway.get("/events?filter=no.such")[0], 400)
         for stream in streams[1:]:
             stream.close()
         self.dummy("skipped")
         position = b"id: %d\n" % self.json("status")["revision"]
         with streams[0] as stream:
-            until(lambda: gateway.get("/events?filter=no.such")[0] == 400)
+            until(lambda: len(self.json("ports")["ports"]) <= 3)
             until(lambda: stream.readline() == b": still here\n")
             until(lambda: stream.readline() == position)
+            self.assertEqual(silent.recv(1), b"")
+        self.assertEqual(gateway.end(), 0)
 
     def test_a_long_event(self):
         with Gateway(self).open("/events") as stream:
@@ -305,6 +331,11 @@ class Serve(CommandTest):
         self.assertEqual({re.search(r'pid="(\d+)"', metric)[1] for metric in ports}, {str(watch.pid)})
         self.assertEqual([sum(v for m, v in ports.items() if word in m) for word in ("delivered", "lost")], [2, 0])
         self.assertEqual(re.findall(r'le="([^"]*)"', " ".join(after)), ["0.0001", "0.001", "0.01", "0.1", "1.0", "10.0", "+Inf"])
+        watch.send_signal(signal.SIGSTOP)
+        os.waitpid(watch.pid, os.WUNTRACED)
+        self.done("group", "offline", self.group, "--wait")
+        lag = next(port["lag"] for port in self.json("ports")["ports"] if port["kinds"] == "group.state")
+        self.assertIn(lag, [value for metric, value in gateway.metrics().items() if metric.startswith("clusport_port_lag") and value > 2])
 
     def test_ends_at_once_with_an_open_stream(self):
         gateway = Gateway(self)

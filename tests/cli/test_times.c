@@ -43,6 +43,14 @@ static void test_words(void **state)
     assert_time("1 day ago", NOW, "2026-12-22 14:00:00");
     assert_time("2h", NOW, "2026-12-23 12:00:00");
     assert_time("90min ago", NOW, "2026-12-23 12:30:00");
+    assert_time("  30s AGO  ", NOW, "2026-12-23 13:59:30");
+    assert_time("  15:00", NOW, "2026-12-23 14:00:00");
+    assert_time("15:00:01", NOW, "2026-12-22 14:00:01");
+    assert_time("TODAY 18:00", NOW, "2026-12-23 17:00:00");
+    assert_time("today", NOW + 754, "2026-12-22 23:00:00");
+    assert_time("Monday", NOW, "2026-12-20 23:00:00");
+    assert_time("2026-12-20 18:00 -0330", NOW, "2026-12-20 21:30:00");
+    assert_time("2026-12-20 18:00+05", NOW, "2026-12-20 13:00:00");
 }
 
 static void test_daylight_saving(void **state)
@@ -58,9 +66,22 @@ static void test_daylight_saving(void **state)
 
 static void test_what_is_no_time(void **state)
 {
-    static const char *const texts[] = {"",    "noon",       "24.12.2026", "12/24/2026",
-                                        "1.5", "2026-02-30", "25:00",      "18:00 CET",
-                                        "ago", "x ago",      "today x",    "18:00 UTC"};
+    static const char *const texts[] = {"",
+                                        "noon",
+                                        "24.12.2026",
+                                        "12/24/2026",
+                                        "1.5",
+                                        "2026-02-30",
+                                        "25:00",
+                                        "18:00 CET",
+                                        "ago",
+                                        "x ago",
+                                        "today x",
+                                        "18:00 UTC",
+                                        "2h ago x",
+                                        "today 18:00 CET",
+                                        "today 18:00+05:30x",
+                                        "today 18:00+"};
     time_t at;
     (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
@@ -78,6 +99,14 @@ static void test_local_times(void **state)
     free(text);
     text = local_time_text(time(NULL));
     assert_int_equal(strlen(text), strlen("18:00:00"));
+    free(text);
+    for (int days = 364; days <= 366; days++) { /* one of them has today's number in the year */
+        text = local_time_text(time(NULL) - days * 86400);
+        assert_int_equal(strlen(text), strlen("2026-01-02 18:00:00"));
+        free(text);
+    }
+    text = local_time_text(time(NULL) + 2 * 86400);
+    assert_int_equal(strlen(text), strlen("2026-01-02 18:00:00"));
     free(text);
 }
 

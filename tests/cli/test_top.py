@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """`clusport top` and other commands on a terminal of their own, against a real service."""
 
+import ctypes
 import fcntl
 import os
 import pty
@@ -20,8 +21,8 @@ import unittest
 import pyte
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
-from commands import CLUSPORT, LIMIT, CommandTest, run
-from helpers import until
+from commands import BUILD, CLUSPORT, LIMIT, CommandTest, run
+from helpers import spawn, until
 
 WIDE = "データベース"
 
@@ -49,6 +50,7 @@ class Terminal:
     def take_terminal():
         fcntl.ioctl(0, termios.TIOCSCTTY, 0)
         signal.signal(signal.SIGINT, signal.SIG_DFL)  # a test that runs in the background ignores it
+        signal.signal(signal.SIGQUIT, signal.SIG_DFL)
 
     def resize(self, rows, columns):
         self.screen.resize(rows, columns)
@@ -134,7 +136,19 @@ class Top(CommandTest):
         t.resize(40, 120)
         t.until(lambda lines: lines[39] == "q quit" and lines[23] != "q quit")
         t.resize(5, 20)
-        t.until(lambda lines: lines[4].startswith("q quit"))
+        t.until(lambda lines: lines[4].startswith("q quit") and lines[:4] == ["cluster testcluster…", "nothing has failed", "NODE        STATE", "EVENTS"])
+        t = self.terminal(command=("sh", "-c", f"stty rows 0 cols 0; exec {CLUSPORT} top"))
+        t.until(lambda lines: lines[23] == "q quit")
+
+    def test_widths(self):
+        """A name gets the room that it needs, as far as the other columns leave it."""
+        self.dummy("n" * 30)
+        for columns, row in {74: "n" * 30 + "  Offline         ocf:heartbeat:Dummy", 73: "n" * 28 + "…  Offline         ocf:heartbeat:Dummy",
+                             40: "nnnnnnn…  Offline         ocf:heartbe…", 28: "nnnnnnn…  Offline"}.items():
+            self.assertIn("  " + row, self.terminal(24, columns, command=(CLUSPORT, "top", "-1")).shows("EVENTS"))
+        for columns, lines in {40: ["       clusport node pause NODE [--drain", "           [--to NODE] [--wait"],
+                               39: ["       clusport node pause NODE", "           [--drain [--to NODE] [--wait"]}.items():
+            self.assertEqual(self.terminal(30, columns, command=(CLUSPORT, "node", "--help")).shows("says more")[2:4], lines)
 
     def test_names_of_others(self):
         self.dummy(WIDE)
@@ -167,14 +181,28 @@ class Top(CommandTest):
         self.refused(2, "top", "--format", "json")
 
     def test_signals_restore_the_terminal(self):
-        for number in (signal.SIGTERM, signal.SIGINT):
-            t = self.terminal()
+        for number in signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT:
+            t = self.terminal(command=("prlimit", "--core=0", CLUSPORT, "top"))
             t.shows("node1", "Up")
+            input_modes, _, _, local_modes, _, _, keys = termios.tcgetattr(t.slave)
+            self.assertEqual((input_modes & termios.IXON, local_modes & termios.ECHO, keys[termios.VSUSP]), (0, 0, b"\0"))
+            self.assertTrue(t.output.startswith(b"\033[?1049h\033[?25l\033[?7l"))
             if number == signal.SIGINT:
                 t.press(b"\x03")
             else:
                 t.process.send_signal(number)
             self.assertEqual(t.end(), -number)
+
+    def test_it_ends_with_its_terminal(self):
+        """The terminal is not its controlling one, so no signal comes."""
+        master, slave = pty.openpty()
+        top = spawn(self, "top", stdin=slave, stdout=slave)
+        os.close(slave)
+        os.read(master, 1)
+        os.close(master)
+        self.assertEqual(top.wait(LIMIT), 0)
+        t = self.terminal(command=("sh", "-c", f"{CLUSPORT} top </dev/null; {CLUSPORT} top >/dev/null; echo end"))
+        self.assertEqual(sum("needs a terminal" in line for line in t.until(lambda lines: "end" in lines)), 2)
 
     def test_more_than_fits(self):
         for i in range(30):
@@ -196,15 +224,43 @@ class Top(CommandTest):
         for keys, top in (b"\033[6~", 15), (b"x\033OA", 14), (b"\033[C\033OB", 15), (b"\033[5~", 1):
             t.press(keys)
             t.until(lambda lines, top=top: f"scroll: {top}-" in lines[-1])
+        t.press(b"\033[6~" * 9 + b"\033[")
+        t.until(lambda lines: re.search(r"-(\d+) of \1$", lines[-1]))
+
+    def test_old_events_make_room(self):
+        library = ctypes.CDLL(os.path.join(BUILD, "src/lib/libclusapi.so.0"))
+        library.OpenCluster.restype = library.GetClusterKey.restype = ctypes.c_void_p
+        cluster = ctypes.c_void_p(library.OpenCluster(None))
+        self.addCleanup(library.CloseCluster, cluster)
+        key = ctypes.c_void_p(library.GetClusterKey(cluster, 0xF003F))
+
+        def count(first, last):
+            for number in range(first, last + 1):
+                self.assertEqual(library.ClusterRegSetValue(key, "n", 4, struct.pack("<I", number), 4), 0)
+
+        def assert_events(first, last):
+            lines = t.shows(f"{last - 1} → {last}")
+            self.assertEqual([line[9:] for line in lines[lines.index("EVENTS") + 1:-1] if line],
+                             [f"registry : value {number} → {number + 1}" for number in range(first, last)])
+
+        count(0, 51)
+        t = self.terminal(220, 40)
+        assert_events(1, 51)
+        t.process.send_signal(signal.SIGSTOP)  # so it draws only once more
+        count(52, 202)
+        t.process.send_signal(signal.SIGCONT)
+        assert_events(2, 202)
 
     def test_service_comes_back(self):
         t = self.terminal()
         t.shows("node1", "Up")
         self.service.end(signal.SIGTERM)
+        began, t.output = time.monotonic(), b""
         t.until(lambda lines: "THE SERVICE DOES NOT ANSWER" in lines[0])
         self.assertTrue(any("service_comes_back" in line for line in t.lines), "what was known stays")
         self.service.start()
         t.until(lambda lines: "NOT ANSWER" not in lines[0])
+        self.assertLess(t.output.count(b"NOT ANSWER"), 3 + time.monotonic() - began, "it tries more than once a second")
         self.dummy("afterwards")
         t.shows("  afterwards ", "Offline")
         t.press(b"q")
@@ -278,7 +334,7 @@ class Top(CommandTest):
             self.skipTest("/dev/shm is no mount point")
         folder = self.enterContext(tempfile.TemporaryDirectory(dir="/dev/shm"))
         sleep = "sh", "-c", "echo ready; exec sleep 600"
-        inside, reader, elsewhere = (self.terminal(command=sleep, cwd=folder), self.terminal(command=("sh", "-c", f"exec 3>{folder}/f; {sleep[2]}")),
+        inside, reader, elsewhere = (self.terminal(command=sleep, cwd="/dev/shm"), self.terminal(command=("sh", "-c", f"exec 3>{folder}/f; {sleep[2]}")),
                                      self.terminal(command=sleep))
         daemon = self.enterContext(subprocess.Popen(sleep, cwd=folder, start_new_session=True, stdout=subprocess.DEVNULL))
         self.addCleanup(daemon.kill)
