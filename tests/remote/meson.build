@@ -8,5 +8,7 @@ foreach name, suites : {
   'units': ['plain'],
 }
   test('remote-' + name, files('test_' + name + '.py'), args: meson.project_build_root(),
-    depends: [clusport, clusportd, clusport_remote, shipped_agents], suite: suites, timeout: 120)
+    depends: [clusport, clusportd, clusport_remote, kerberos_module, shipped_agents], suite: suites, timeout: 120)
 endforeach
+
+test('remote-parts', executable('test_remote_parts', 'test_parts.c', dependencies: [remote_dep, cmocka_dep]), suite: 'unit')

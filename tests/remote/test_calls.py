@@ -10,16 +10,35 @@ import sys
 import unittest
 
 import realm
-from case import (CREATE_GROUP, FOLLOW_JOURNAL, GET_CLUSTER_NAME, GET_NOTIFY, LIST_PORTS, OPEN_CLUSTER, READ_JOURNAL, SPEAK_FOR, RemoteTest, create_group,
-                  open_port, status_of)
-from client import (ALTER, ALTER_RESPONSE, BIND, CANCEL, CMRP, DENIED, KERBEROS, NTLM, ORPHANED, PRIVATE, REQUEST,
-                    SIGNED, SPNEGO, UNAVAILABLE, Gss, bind_body, pdu, string)
+from case import (ADMITTED, CREATE_GROUP, FOLLOW_JOURNAL, GET_CLUSTER_NAME, GET_NOTIFY, LIST_PORTS, OPEN_CLUSTER, READ_JOURNAL, SPEAK_FOR,
+                  RemoteTest, create_group, descriptors, open_port, read_fragment, response, status_of)
+from client import (ALTER, ALTER_RESPONSE, AUTH3, BIND, BIND_ACK, BIND_NAK, CANCEL, CMRP, DENIED, FAULT, FIRST, KERBEROS, LAST, NDR32, NTLM,
+                    ORPHANED, PRIVATE, REQUEST, RESPONSE, SIGNED, SPNEGO, UNAVAILABLE, Gss, bind_body, pdu, string, syntax)
 
 realm.enter()
 RemoteTest.build = sys.argv.pop(1)
 CLOSE_CLUSTER, OPEN_GROUP, GET_GROUP_STATE, OFFLINE_GROUP = 1, 41, 45, 50
 UNKNOWN_OPERATION, UNKNOWN_INTERFACE = 0x1C010002, 0x1C010003
 WAYS = {}, {"is_own": False}, {"is_own": False, "kind": SPNEGO}
+MAPPER = syntax("e1af8308-5d1f-11c9-91a4-08002b14a0fa", 3)
+NDR64, FEATURES = syntax("71710533-beba-4937-8319-b5dbef9ccc36", 1), syntax("6cb71c2c-9812-4540-0300-000000000000", 1)
+HAS_OBJECT = 0x80
+
+
+def with_minor(interface, minor):
+    return interface[:-2] + struct.pack("<H", minor)
+
+
+def results_of(bind_ack):
+    """Returns the result and the reason for each presentation context."""
+    return [struct.unpack_from("<HH", bind_ack, 16 + 24 * i) for i in range(bind_ack[12])]
+
+
+def tower(interface=CMRP, protocols=(0x0B, 0x07, 0x09), port=0, address="0.0.0.0"):
+    floors = [(b"\x0d" + name[:18], name[18:]) for name in (interface, NDR32)]
+    floors += zip((bytes([protocol]) for protocol in protocols), (bytes(2), struct.pack(">H", port), socket.inet_aton(address)))
+    data = struct.pack("<H", len(floors)) + b"".join(struct.pack("<H", len(side)) + side for floor in floors for side in floor)
+    return struct.pack("<II", len(data), len(data)) + data + bytes(-len(data) % 4)
 
 
 class Calls(RemoteTest):
@@ -65,7 +84,9 @@ class Calls(RemoteTest):
             token = c.first_token()
             vars(c).update(change)
             c.send(c.leg(BIND, token, flags))
-            self.assertIn(advice, self.refusal(c.receive).text)
+            refusal = self.refusal(c.receive)
+            self.assertEqual((refusal.code, advice in refusal.text, c.answered_call), (8, True, 1))
+            self.assert_closed(c)
             self.node.wait_for_log("cause=weak_protection .*" + advice)
         c = self.connect()
         c.send(pdu(BIND, bind_body({0: CMRP})))
@@ -84,13 +105,152 @@ class Calls(RemoteTest):
         self.assertEqual(self.refusal(again.receive).code, DENIED)
 
         one_leg = self.connect()
-        self.refusal(one_leg.bind, one_leg.first_token(Gss.FLAGS & ~Gss.DCE_STYLE))
+        self.assertEqual(self.refusal(one_leg.bind, one_leg.first_token(Gss.FLAGS & ~Gss.DCE_STYLE)).code, 9)
+        replay, sequence = 4, 8
+        for left_out in replay, sequence, replay | sequence:
+            c = self.connect()
+            c.send(c.bind(c.first_token(Gss.FLAGS & ~left_out)))
+            if left_out != replay | sequence:
+                self.assert_works(c.finish_login())
+        self.assertEqual(self.refusal(c.finish_login).code, DENIED)
 
     def test_call_before_the_last_leg(self):
         c = self.connect()
         c.bind()
         c.send(c.request(GET_CLUSTER_NAME))
         self.assert_closed(c)
+
+    def test_fragments_out_of_order_end_the_connection(self):
+        def assert_ends(c, fragment):
+            c.send(fragment)
+            self.assert_closed(c)
+
+        c = self.connect()
+        assert_ends(c, c.leg(ALTER, c.first_token()))
+        c = self.connect(most=1431)
+        assert_ends(c, c.leg(BIND, c.first_token()))
+        c = self.connect()
+        assert_ends(c, c.leg(BIND, b"token")[:-11] + b"\xff" + bytes(10))  # more padding than there is
+        for at, value in (2, BIND), (24, 0), (116, SPNEGO), (117, SIGNED), (120, 1):  # the kind, the number of contexts, the verifier
+            c = self.connect()
+            last = c.bind()
+            assert_ends(c, last[:at] + bytes([value]) + last[at + 1:])
+        for fragment in pdu(AUTH3, bytes(4)), pdu(BIND, bind_body({0: CMRP})), pdu(ALTER, bind_body({})):
+            assert_ends(self.connect().log_in(), fragment)
+
+    def test_the_answer_to_a_bind(self):
+        for offered, agreed in ((2000, 3000), (3000, 2000)), ((65535, 65535), (65528, 65528)):
+            c = self.connect(is_own=False)
+            c.call_id = 77
+            bind = c.leg(BIND, c.first_token())
+            c.send(bind[:16] + struct.pack("<HH", *offered) + bind[20:])
+            self.assertEqual((struct.unpack_from("<HH", c.receive()[2]), c.answered_call), (agreed, 77))
+        c = self.connect(is_own=False).log_in()
+        for number, interface, transfer, result in (
+                (0, CMRP, NDR32, (0, 0)), (1, CMRP, NDR32, (2, 1)), (0, CMRP, NDR64, (2, 2)), (0, CMRP, FEATURES, (3, 0)),
+                (0, with_minor(CMRP, 1), NDR32, (2, 1)), (0, CMRP[:16] + b"\2\0\0\0", NDR32, (2, 1)), (0, CMRP[:15] + b"\0\3\0\0\0", NDR32, (2, 1)),
+                (1, PRIVATE, NDR32, (2, 1))):
+            c.send(pdu(ALTER, bind_body({number: interface}).replace(NDR32, transfer)))
+            self.assertEqual(results_of(c.receive()[2]), [result])
+        self.assertEqual(self.refusal(c.call, LIST_PORTS, b"", 1).code, UNKNOWN_INTERFACE)
+        self.assertEqual(self.refusal(self.connect().log_in().call, LIST_PORTS, b"", 2).code, UNKNOWN_INTERFACE)
+
+    def test_endpoint_mapper(self):
+        def ask(wanted, most=4, target=bytes(4), opnum=3, flags=FIRST | LAST, cut=None):
+            stub = target + (b"\2\0\0\0" + wanted if wanted else bytes(4)) + bytes(20) + struct.pack("<I", most)
+            c.send(pdu(REQUEST, struct.pack("<IHH", 0, 5, opnum) + stub[:cut], flags, call=9))
+            return c.answer()
+
+        c = self.connect(port=135)
+        for kind, answer in (BIND, BIND_ACK), (ALTER, ALTER_RESPONSE):
+            c.send(pdu(kind, bind_body({4: CMRP, 5: MAPPER}), call=8))
+            answered, _, body, _ = c.receive()
+            self.assertEqual((answered, c.answered_call, body[:8], results_of(body)), (answer, 8, struct.pack("<HHI", 1432, 1432, 1), [(2, 1), (0, 0)]))
+        found = bytes(20) + struct.pack("<5I", 1, 4, 0, 1, 3) + tower(port=realm.PORT, address=self.node.address) + bytes(4)
+        for answer in ask(tower()), ask(tower(protocols=(0x0B, 0x07))), ask(tower(), target=b"\1" * 20):
+            self.assertEqual((answer, c.answered_call, c.answered_context), (found, 9, 5))
+        for wanted, most in ((tower(), 0), (None, 4), (tower(PRIVATE), 4), (tower(CMRP[:16] + b"\2\0\0\0"), 4), (tower(CMRP[:15] + b"\0\3\0\0\0"), 4),
+                             (tower(protocols=(0x0A, 0x07)), 4), (tower(protocols=(0x0B, 0x0F)), 4), (tower().replace(b"\5\0", b"\3\0", 1), 4)):
+            self.assertEqual(ask(wanted, most), bytes(20) + struct.pack("<5I", 0, most, 0, 0, 0x16C9A0D6))
+        self.assertEqual(self.refusal(lambda: ask(tower(), opnum=2)).code, UNKNOWN_OPERATION)
+        self.assertEqual(self.refusal(lambda: ask(tower(), cut=-1)).code, 0x6F7)
+        c.send(c.leg(BIND, b"token"))
+        self.assertEqual(self.refusal(c.receive).code, 8)
+        for flags in FIRST, LAST:
+            c = self.connect(port=135)
+            self.assertRaises(EOFError, ask, tower(), flags=flags)
+        for fragment in pdu(BIND, bind_body({})), pdu(CANCEL, b""), pdu(REQUEST, b""):
+            c = self.connect(port=135)
+            c.send(fragment)
+            self.assert_closed(c)
+
+    def test_what_the_service_gets(self):
+        node, service = self.add_scripted_service()
+        c = self.connect(node, most=3000, interfaces={0: CMRP, 1: with_minor(PRIVATE, 1), 2: PRIVATE})
+        _, bind, speak_for = self.accept_login(service, c)
+        self.assertEqual(bind[16:], struct.pack("<HH", 65528, 3000 - 128) + bind_body({0: CMRP, 1: PRIVATE, 2: with_minor(PRIVATE, 1)})[4:])
+        self.assertEqual(speak_for[20:], struct.pack("<HH", 1, SPEAK_FOR) + string("alice@CLUSTER.TEST") + string("alice") + struct.pack("<I", c.group))
+
+        c = self.connect(node, is_own=False, interfaces={0x1234: CMRP})
+        end, _, _ = self.accept_login(service, c)
+        end.sendall(ADMITTED)
+        node.wait_for_log("user_admitted client=127.0.0.1 user=.*alice@CLUSTER.TEST")
+        for flags, target in (FIRST | LAST, b""), (FIRST | LAST | HAS_OBJECT, b"o" * 16):
+            c.send(c.sealed(REQUEST, struct.pack("<IHH", 3, 0x1234, 7) + target, b"abc", flags))
+            self.assertEqual(read_fragment(end), pdu(REQUEST, struct.pack("<IHH", 3, 0, 7) + target + b"abc", flags))
+        c.send(pdu(CANCEL, b"") + c.sealed(ORPHANED, b""))
+        self.assertEqual(read_fragment(end), pdu(ORPHANED, b""))
+        end.sendall(response(b"xyz", 0) + response(b"", 0))
+        self.assertEqual((c.answer(), c.answered_context, c.answer()), (b"xyz", 0x1234, b""))
+        end.sendall(response(b"last", 0))
+        end.close()
+        self.assertEqual(c.answer(), b"last")
+        self.assert_closed(c)
+
+        c = self.connect(node)
+        end, _, _ = self.accept_login(service, c)
+        end.sendall(ADMITTED)
+        c.finish_login().send(pdu(REQUEST, bytes(8)) + c.request(GET_CLUSTER_NAME))
+        self.assertEqual(end.recv(1), b"")  # a refused client loses its handles at once
+
+    def test_what_the_service_answers(self):
+        node, service = self.add_scripted_service()
+        before = descriptors(node)
+        for answer, code, text in ((response(struct.pack("<I", 5)), DENIED, "does not know the account"),
+                                   (response(struct.pack("<I", 87)), DENIED, "does not know the account"),
+                                   (response(struct.pack("<I", 8)), UNAVAILABLE, "no room for another connection of this user (error 8)"),
+                                   (pdu(BIND_NAK, bytes(2)), DENIED, "does not know the account"),
+                                   (pdu(FAULT, bytes(16)), UNAVAILABLE, "older than clusport-remote"), (b"", UNAVAILABLE, "has closed the connection")):
+            for way in WAYS[:2]:
+                c = self.connect(node, **way)
+                c.call_id = 7
+                end, _, _ = self.accept_login(service, c)
+                end.sendall(answer)
+                end.close()
+                refusal = self.refusal(lambda: c.finish_login().call(GET_CLUSTER_NAME))
+                self.assertEqual((refusal.code, text in refusal.text, c.answered_call), (code, not way, 8 if way else 7))
+                self.assert_closed(c)
+                c.close()
+        unexpected = pdu(REQUEST, bytes(8)), response(b""), pdu(RESPONSE, b""), ADMITTED + pdu(BIND_ACK, bytes(8)), ADMITTED + pdu(FAULT, bytes(7))
+        for answer in unexpected:
+            c = self.connect(node, is_own=False)
+            self.accept_login(service, c)[0].sendall(answer)
+            self.assert_closed(c)
+        self.assertEqual(node.log().count("clusportd has sent something unexpected"), len(unexpected))
+        realm.wait_until(lambda: descriptors(node) == before, "the end of all connections")
+
+    def test_association_ends_during_a_login(self):
+        node, service = self.add_scripted_service()
+        maker = self.connect(node)
+        maker.bind()
+        late = self.connect(node, group=maker.group)
+        last, before = late.bind(), descriptors(node)
+        maker.close()
+        realm.wait_until(lambda: descriptors(node) < before, "the end of the first connection")
+        late.send(last)
+        refusal = self.refusal(late.finish_login)
+        with service.accept()[0] as end:
+            self.assertEqual((refusal.code, refusal.text, end.recv(1)), (UNAVAILABLE, "the association has ended", b""))
 
     def test_association_belongs_to_one_user(self):
         maker = self.connect().log_in()

@@ -4,18 +4,20 @@
 and waits until a client that does not read is given up."""
 
 import contextlib
+import ctypes
 import json
 import os
 import random
 import resource
 import select
+import socket
 import struct
 import subprocess
 import sys
 import unittest
 
 import realm
-from case import FOLLOW_JOURNAL, GET_CLUSTER_NAME, READ_JOURNAL, RemoteTest, create_group
+from case import ADMITTED, FOLLOW_JOURNAL, GET_CLUSTER_NAME, READ_JOURNAL, RemoteTest, create_group, descriptors, read_fragment
 from client import BIND, UNAVAILABLE
 
 realm.enter()
@@ -34,11 +36,16 @@ def resident_kib(process):
 class Limits(RemoteTest):
     def test_half_a_message(self):
         node = self.add_remote("--login-timeout", "2")
+        before = descriptors(node)
         silent, half, unfinished, mapped = self.connect(node), self.connect(node), self.connect(node), self.connect(node, port=135)
+        admitted, refused, closing = self.connect(node).log_in(), self.connect(node, user="carol", is_own=False).log_in(), self.connect(node)
+        self.refusal(closing.bind, b"no token")
         half.send(half.leg(BIND, half.first_token())[:100])
         unfinished.bind()
-        for c in silent, half, unfinished, mapped:
+        for c in silent, half, unfinished, mapped, refused:
             self.assert_closed(c)
+        realm.wait_until(lambda: descriptors(node) == before + 2, "the end of all strangers")
+        self.assert_works(admitted)
         self.assertEqual(node.log().count("login_timed_out client=127.0.0.1 seconds=2"), 3)
 
         request = self.admin.request(GET_CLUSTER_NAME)
@@ -69,6 +76,9 @@ class Limits(RemoteTest):
             c.close()
         self.assertEqual(node.log().count("cause=bad_token"), 30)
         self.assertEqual(node.log().count("log_limited event=login_failed"), 1)
+        self.realm.admin(f"addprinc -randkey {realm.SERVICE}/elsewhere")
+        self.refusal(self.connect(node, host="elsewhere").bind)
+        self.assertIn("cause=unknown_service_name", node.log())
 
     def test_flood_displaces_only_its_own_connections(self):
         node = self.add_remote("--login-timeout", "600", prefix=FEW_FILES)
@@ -78,6 +88,7 @@ class Limits(RemoteTest):
         for c in flood[:-9]:
             self.assert_closed(c)
         node.wait_for_log("too_many_logins dropped=127.0.0.66 limit=10")
+        self.assertEqual(select.select([c.socket for c in flood[-9:]], [], [], 0)[0], [])
         slow.send(last_leg)
         self.assert_works(slow.finish_login())
         self.assert_works(self.connect(node, source="127.0.0.66").log_in())
@@ -117,6 +128,65 @@ class Limits(RemoteTest):
             return
         for _ in range(count):
             self.assertEqual(c.answer()[:len(expected)], expected)
+
+    def test_service_that_stops_reading(self):
+        node, service = self.add_scripted_service()
+        c = self.connect(node, most=65528)
+        end, _, _ = self.accept_login(service, c)
+        end.sendall(ADMITTED)
+        c.finish_login().socket.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 18)
+        count = 0
+        while select.select([], [c.socket], [], 0.2)[1]:
+            c.send(c.request(GET_CLUSTER_NAME, bytes(20000)))
+            count += 1
+            self.assertLess(count, 2000, "clusport-remote buffers without a limit")
+        self.assertEqual([len(read_fragment(end)) for _ in range(count)], [20024] * count)
+
+    def test_client_leaves_while_the_service_does_not_accept(self):
+        node, service = self.add_scripted_service(backlog=0)
+        with socket.socket(socket.AF_UNIX) as first:
+            first.connect(node.socket)
+        c = self.connect(node)
+        last, before = c.bind(), descriptors(node)
+        c.send(last)
+        realm.wait_until(lambda: descriptors(node) > before, "the lookup")
+        c.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        c.close()
+        self.refusal(self.connect(node).bind, b"no token")  # the reset has arrived before this
+        for _ in range(2):
+            with service.accept()[0] as end:
+                self.assertEqual(end.recv(1), b"")
+
+    def test_no_descriptor_is_left(self):
+        """The listener pauses, and accepts the client when there is room again."""
+        node = self.add_remote(prefix=("prlimit", "--nofile=80:104"))
+        self.assertIn("max_connections=20\n", node.log())
+
+        def limit_files(count):
+            subprocess.run(["prlimit", f"--pid={node.remote.pid}", f"--nofile={count}:"], user=realm.FORWARDER, group=realm.FORWARDER, check=True)
+
+        limit_files(3)
+        c = self.connect(node)
+        node.wait_for_log("accept_failed .*open files")
+        limit_files(104)
+        self.assert_works(c.log_in())
+
+    def test_the_kernel_gives_up_a_silent_client(self):
+        """Only the long run waits for it. This test reads the settings of the socket."""
+        node = self.add_remote()
+        before = set(os.listdir(f"/proc/{node.remote.pid}/fd"))
+        c = self.connect(node)
+        self.refusal(c.bind, b"no token")
+        number, = set(os.listdir(f"/proc/{node.remote.pid}/fd")) - before
+        process, pidfd_getfd = os.pidfd_open(node.remote.pid), 438
+        self.addCleanup(os.close, process)
+        copy = ctypes.CDLL(None).syscall(pidfd_getfd, process, int(number), 0)
+        if copy < 0:
+            self.skipTest("this machine does not let the test copy a descriptor of its child")
+        with socket.socket(fileno=copy) as theirs:
+            options = socket.TCP_NODELAY, socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL, socket.TCP_USER_TIMEOUT
+            self.assertEqual([theirs.getsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE), *(theirs.getsockopt(socket.IPPROTO_TCP, o) for o in options)],
+                             [1, 1, 60, 10, 90000])
 
     def test_directory_that_hangs(self):
         """A pipe without a writer stands in for the directory: whoever looks up a group waits in open()."""

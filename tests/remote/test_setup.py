@@ -3,6 +3,7 @@
 """Mistakes in keys, tickets, clocks, ports and options: the log and the client are told, and other clients go on."""
 
 import contextlib
+import fcntl
 import os
 import shutil
 import signal
@@ -14,7 +15,7 @@ import unittest
 
 import realm
 from case import RemoteTest
-from client import KERBEROS, SPNEGO
+from client import CMRP, KERBEROS, NDR32, REQUEST, SPNEGO, pdu
 
 realm.enter()
 RemoteTest.build = sys.argv.pop(1)
@@ -44,12 +45,15 @@ class Setup(RemoteTest):
             os.chmod(keytab, 0o600)
             self.assertIn("no usable keytab", self.refusal(self.connect(node).bind).text)
             node.wait_for_log("keytab_unusable .*" + message)
-        self.realm.admin("addprinc -randkey host/node2")
-        self.export_keys(keytab, "host/node2")
+        others = "host/node2", realm.SERVICE + "2/node2", realm.SERVICE[:-1] + "X/node2", realm.SERVICE
+        self.realm.admin(*("addprinc -randkey " + name for name in others))
+        self.export_keys(keytab, *others)
         node.remote.send_signal(signal.SIGHUP)
         node.wait_for_log("keytab_lacks_service")
-        self.export_keys(keytab, "-norandkey", f"{realm.SERVICE}/{node.host}")
+        self.export_keys(keytab, "-norandkey", others[0], f"{realm.SERVICE}/{node.host}", others[1])
+        node.remote.send_signal(signal.SIGHUP)
         self.assert_works(self.connect(node).log_in())
+        self.assertEqual(node.log().count("keytab_lacks_service"), 1)
 
     def test_replaced_keytab(self):
         keytab = shutil.copy(self.realm.keytab, self.realm.path("replaced.keytab"))
@@ -120,6 +124,74 @@ class Setup(RemoteTest):
         node.wait_for_log("mapper_unavailable port=135 .*already in use")
         self.assert_works(self.connect(node).log_in())
 
+    def mapped_endpoint(self, node, port):
+        """Returns the address and the port that the endpoint mapper names."""
+        floors = b"\x0d" + CMRP[:18], b"\x0d" + NDR32[:18], b"\x0b", b"\x07"
+        tower = b"\4\0" + b"".join(struct.pack("<H", len(left)) + left + bytes(2) for left in floors)
+        c = self.connect(node, port=port)
+        c.send(pdu(REQUEST, struct.pack("<IHH4I", 0, 0, 3, 0, 1, len(tower), len(tower)) + tower + bytes(-len(tower) % 4 + 20) + b"\1\0\0\0"))
+        named, address = struct.unpack_from(">H5x4s", c.answer(), 112)
+        return socket.inet_ntoa(address), named
+
+    def test_all_addresses_and_other_ports(self):
+        node = self.add_node(2)
+        node.remote = node.spawn("remote.log", [node.program, "--keytab", self.realm.keytab, "--port", "7001", "--mapper-port", "7002",
+                                                "--socket", node.socket])
+        node.wait_for_log("ready version=.* port=7001 ")
+        self.assertIn("runs_as_root", node.log())
+        self.assertEqual(self.mapped_endpoint(node, 7002), ("127.0.0.2", 7001))
+        for node.address in "127.0.0.3", *(["::1"] if os.path.exists("/proc/net/if_inet6") else []):
+            self.refusal(self.connect(node, port=7001, source=node.address).bind, b"no token")
+            self.assertIn(f"login_failed client={node.address} ", node.log())
+        process = node.remote
+        node.stop_remote(signal.SIGINT)
+        self.assertEqual((process.returncode, node.log().splitlines()[-1]), (0, "stopping signal=2"))
+        node = self.add_remote("--mapper-port", "0", number=3)
+        self.assertEqual(subprocess.run(["ss", "-Hltn", "src", node.address], capture_output=True, text=True, check=True).stdout.count("\n"), 1)
+        self.assertNotRegex(node.log(), "runs_as_root|mapper")
+
+    def test_sockets_from_systemd(self):
+        def start(names, *sockets):
+            environment = f"LISTEN_PID=$$ LISTEN_FDS={len(sockets)} LISTEN_FDNAMES={names}"
+            copies = [fcntl.fcntl(s, fcntl.F_DUPFD, 10) for s in sockets]
+            moves = " ".join(f"{3 + i}<&{copy}" for i, copy in enumerate(copies))
+            node.remote = node.spawn("remote.log", ["bash", "-c", f'{environment} exec "$@" {moves}', "bash", node.program,
+                                                    "--keytab", self.realm.keytab, "--socket", node.socket], pass_fds=copies)
+            for copy in copies:
+                os.close(copy)
+            return node.remote
+
+        node = self.add_node(2)
+        mapper, first, second = (self.enterContext(socket.create_server((node.address, port))) for port in (7003, 7004, 7005))
+        for names, *sockets in ("mapper", mapper), ("a:b:c", first, self.enterContext(socket.socket()), second):
+            self.assertEqual(start(names, *sockets).wait(realm.LIMIT), 1)
+        self.assertEqual(node.log().count("systemd must pass listening TCP sockets"), 2)
+        start("mapper:a:b", mapper, first, second)
+        self.assertEqual(self.mapped_endpoint(node, 7003), (node.address, 7004))
+        self.connect(node, port=7005).bind()
+        self.assertNotIn("mapper_unavailable", node.log())
+
+    def test_a_program_says_why_it_has_no_ticket(self):
+        def configuration(old, new):
+            return {"KRB5_CONFIG": self.realm.write("changed.conf", self.realm.configuration().replace(old, new))}
+
+        def assert_said(text, name=self.node.host, **environment):
+            result = subprocess.run([f"{self.build}/src/cli/clusport", "--cluster", name, "status"], capture_output=True, text=True,
+                                    timeout=realm.LIMIT, env={**common, **environment})
+            self.assertRegex(result.stderr, text)
+
+        common = dict(os.environ, CLUSPORT_KERBEROS_MODULE=f"{self.node.build}/adapter/kerberos/clusport-kerberos.so",
+                      CLUSPORT_SOCKET="/nonexistent", CLUSPORT_CLUSTERS_FILE=self.realm.write("clusters", "locked node1\nunknown node1\n"),
+                      KRB5CCNAME=self.realm.kinit("alice", name="fresh"), KRB5_CLIENT_KTNAME="")
+        assert_said("you have no Kerberos ticket; get one", KRB5CCNAME="MEMORY:".ljust(511, "x"))
+        assert_said(r"MEMORY:x+\.\.\. is too long \(error 5\)", KRB5CCNAME="MEMORY:".ljust(512, "x"))
+        assert_said("keytab MEMORY:none of KRB5_CLIENT_KTNAME gives none", KRB5CCNAME="MEMORY:x", KRB5_CLIENT_KTNAME="MEMORY:none")
+        assert_said(f"does not know the service {realm.SERVICE}/unknown;", "unknown", KRB5_CLIENT_KTNAME="MEMORY:none")
+        assert_said(r"no KDC answers .*\(error 1722\)", **configuration("kdc = 127.0.0.1", ""))
+        assert_said(r"\(error 5\)", **configuration(f".{realm.DOMAIN} = {realm.REALM}", f".{realm.DOMAIN} = OTHER.TEST"))
+        self.realm.admin(f"addprinc -randkey -expire yesterday {realm.SERVICE}/locked")
+        assert_said(f"there is no Kerberos ticket for {realm.SERVICE}/locked: .*expired", "locked")
+
     def test_options(self):
         def run(*arguments):
             result = subprocess.run([self.node.program, *arguments], capture_output=True, text=True, timeout=realm.LIMIT)
@@ -129,8 +201,14 @@ class Setup(RemoteTest):
                                         (["--port", "70000"], 2, "from 1 to 65535"), (["--login-timeout", "-1"], 2, "must be a number"),
                                         (["--log-level", "loud"], 2, "must be error"), (["--sign"], 2, "--help"), (["start"], 2, "unexpected"),
                                         (["--socket", "x" * 200], 2, "at most 107"), (["--address", "node1"], 1, "must be an IP address")):
-            self.assertEqual(run(*arguments)[0], status, arguments)
-            self.assertIn(text, run(*arguments)[1])
+            code, said = run(*arguments)
+            self.assertEqual((code, text in said), (status, True), arguments)
+        limits = {"--port": "0 1 65535 65536", "--mapper-port": "+0 0 65535 65536", "--login-timeout": "0 1 600 601",
+                  "--socket": " ".join("x" * length for length in (109, 1, 107, 108)), "--log-level": "Loud error debug 1"}
+        for option, values in limits.items():
+            below, least, most, above = values.split()
+            self.assertEqual([run(*arguments, "-h")[0] for arguments in ((option, least, option, most), (option, below), (option, above))], [0, 2, 2])
+        self.assertEqual(run("--port", "1x", "-h")[0], 2)
 
 
 if __name__ == "__main__":
