@@ -230,7 +230,7 @@ static void use_ports(HCLUSTER c)
     assert_int_equal(WaitForSingleObject(event, INFINITE), WAIT_OBJECT_0);
     assert_int_equal(WaitForSingleObject(v1, 0), WAIT_FAILED);
     SUCCEEDS(GetClusterNotify(v1, &key, &(DWORD){0}, NULL, NULL, 0));
-    SUCCEEDS(GetClusterNotifyV2(v2, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
+    SUCCEEDS(GetClusterNotifyV2(v2, &key, &filter, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
                                 NULL, NULL, 0));
     SUCCEEDS(ClusportGetNotification(own, 0, &n));
     ClusportFreeNotification(n);

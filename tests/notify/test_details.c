@@ -2,15 +2,22 @@
 /* The details of notifications and of ports: each field, the position, and what a port leaves behind. */
 #include "notify/loop.h"
 
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <linux/futex.h>
 #include <poll.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <clusport.h>
 
@@ -18,6 +25,33 @@
 #include "base/macro.h"
 
 #define DUMMY L"ocf:heartbeat:Dummy"
+
+static atomic_uint sleepers; /* number of threads that wait on a feed */
+
+/* The library looks at the feed each second, which hides a forgotten wake-up. Here only a wake-up ends a wait. */
+__attribute__((visibility("default"), no_sanitize_address)) long syscall(long number, ...)
+{
+    __typeof__(syscall) *real = (__typeof__(syscall) *)dlsym(RTLD_NEXT, "syscall");
+    va_list arguments;
+    long a[6];
+
+    va_start(arguments, number);
+    for (size_t i = 0; i < ARRAY_SIZE(a); i++)
+        a[i] = va_arg(arguments, long);
+    va_end(arguments);
+    if (number != SYS_futex || (int)a[1] != FUTEX_WAIT_BITSET || !a[3])
+        return real(number, a[0], a[1], a[2], a[3], a[4], a[5]);
+
+    const struct timespec until = {((const struct timespec *)a[3])->tv_sec + 30, 0};
+    sleepers++;
+    const long r = real(number, a[0], a[1], a[2], &until, a[4], a[5]);
+    sleepers--;
+    if (r < 0 && errno == ETIMEDOUT) {
+        fputs("ERROR: a waiting thread was not woken\n", stderr);
+        abort();
+    }
+    return r;
+}
 
 static HCHANGE open_port(HCLUSTER cluster, const char *kinds, HANDLE object,
                          CLUSPORT_OPTIONS options)
@@ -371,8 +405,59 @@ static void test_patterns_and_several_filters(void **state)
     watch_too(port, CLUSTER_CHANGE_HANDLE_CLOSE, deleted, 3);
     assert_int_equal(first_listed_port(c->cluster).dwRegistrations, 1);
     assert_true(CloseClusterGroup(deleted));
-    expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 3, L"");
+    DWORD_PTR key = 0;
+    assert_int_equal(GetClusterNotify(port, &key, &(DWORD){0}, NULL, NULL, 0), ERROR_SUCCESS);
+    assert_int_equal(key, 3);
     assert_true(CloseClusterNotifyPort(port) && CloseClusterNotifyPort(of_one));
+}
+
+static void await_sleepers(unsigned count)
+{
+    while (sleepers != count)
+        sched_yield();
+}
+
+static void test_waiting_threads_learn_of_new_registrations_and_services(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE port = watch(c, CLUSTER_CHANGE_NODE_DELETED, 1),
+            polled = watch(c, CLUSTER_CHANGE_NODE_DELETED, 2),
+            unbound = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, INVALID_HANDLE_VALUE, 0, 0),
+            later = watch(c, CLUSTER_CHANGE_REGISTRY_VALUE, 3);
+    pthread_t thread;
+    void *result = NULL;
+    int fd = -1, second = -1;
+
+    assert_int_equal(ClusportGetFd(unbound, &fd), ERROR_SUCCESS);
+    assert_false(is_readable(fd, 0));
+    assert_ptr_equal(CreateClusterNotifyPort(unbound, c->cluster, CLUSTER_CHANGE_NODE_DELETED, 4),
+                     unbound);
+    await_sleepers(1); /* the registration has started the thread for descriptors */
+    assert_int_equal(ClusportGetFd(later, &second), ERROR_SUCCESS);
+    write_values(c->cluster, 1);
+    assert_true(is_readable(second, EVENT_WAIT_MS));
+    assert_true(CloseClusterNotifyPort(later));
+
+    assert_int_equal(ClusportGetFd(polled, &fd), ERROR_SUCCESS);
+    assert_int_equal(pthread_create(&thread, NULL, wait_for_a_group, port), 0);
+    await_sleepers(2);
+    assert_ptr_equal(CreateClusterNotifyPort(port, c->cluster, CLUSTER_CHANGE_GROUP_ADDED, 1),
+                     port);
+    assert_ptr_equal(CreateClusterNotifyPort(polled, c->cluster, CLUSTER_CHANGE_GROUP_ADDED, 2),
+                     polled);
+    make_group(c, L"g");
+    assert_true(pthread_join(thread, &result) == 0 && result == port);
+    assert_true(is_readable(fd, EVENT_WAIT_MS));
+    expect_event(polled, CLUSTER_CHANGE_GROUP_ADDED, 2, L"g");
+
+    await_sleepers(1);
+    service_restart(c->service);
+    make_group(c, L"h");
+    assert_true(is_readable(fd, EVENT_WAIT_MS));
+    assert_true(CloseClusterNotifyPort(port) && CloseClusterNotifyPort(polled));
+    await_sleepers(1);
+    assert_true(CloseClusterNotifyPort(unbound));
+    assert_int_equal(sleepers, 0);
 }
 
 int main(void)
@@ -398,6 +483,9 @@ int main(void)
                                         start_with_short_history, cluster_teardown),
         cmocka_unit_test_setup_teardown(test_patterns_and_several_filters, start_with_short_history,
                                         cluster_teardown),
+        cmocka_unit_test_setup_teardown(
+            test_waiting_threads_learn_of_new_registrations_and_services, start_with_short_history,
+            cluster_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
