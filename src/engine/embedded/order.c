@@ -170,15 +170,19 @@ uint32_t order_begin(struct failover *f, const struct group *g)
         return ERR_SUCCESS;
     failover_fail_on_error(f, start_order_closure(f->model, g, &before));
     for (size_t i = 0; i < before.groups.count; i++) {
-        const struct pointer_list *resources = &((struct group *)before.groups.items[i])->resources;
-        for (size_t k = 0; k < resources->count; k++)
-            if (((struct resource *)resources->items[k])->o.state == RESOURCE_OFFLINE_PENDING)
+        const struct group *each = before.groups.items[i];
+        for (size_t k = 0; k < each->resources.count; k++)
+            if (((struct resource *)each->resources.items[k])->o.state == RESOURCE_OFFLINE_PENDING)
                 return ERR_INVALID_STATE;
     }
+    /* All become wanted before any starts, because a group does not wait for one that is not wanted. */
+    _cleanup_(list_fini) struct pointer_list resources = {0};
     for (size_t i = 0; i < before.groups.count; i++) {
         const struct group *each = before.groups.items[i];
         model_record_wanted(f->model, &each->o, true);
-        failover_bring_online(f, &each->resources, REASON_DEPENDENCY);
+        for (size_t k = 0; k < each->resources.count; k++)
+            failover_fail_on_error(f, list_append(&resources, each->resources.items[k]));
     }
+    failover_bring_online(f, &resources, REASON_DEPENDENCY);
     return ERR_SUCCESS;
 }
