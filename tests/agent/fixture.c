@@ -8,11 +8,15 @@
 #include <cmocka.h>
 #include <dirent.h>
 #include <ftw.h>
+#include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/inotify.h>
+#include <sys/pidfd.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/macro.h"
@@ -44,6 +48,7 @@ static void on_said(void *context, const char *resource_id, const char *line)
 
     assert_string_equal(resource_id, RESOURCE_ID);
     snprintf(f->said, sizeof(f->said), "%s", line);
+    f->said_count++;
 }
 
 void scratch_path(struct agent_fixture *f, const char *name, char out[256])
@@ -92,11 +97,25 @@ struct agent_runner *make_runner(struct agent_fixture *f)
     return runner;
 }
 
+static size_t count_descriptors(void)
+{
+    size_t count = 0;
+    DIR *d = opendir("/proc/self/fd");
+
+    assert_non_null(d);
+    while (readdir(d))
+        count++;
+    closedir(d);
+    return count;
+}
+
 int agent_fixture_setup(void **state)
 {
     struct agent_fixture *f = calloc(1, sizeof(*f));
 
     assert_non_null(f);
+    f->descriptors = count_descriptors();
+    f->resource_id = RESOURCE_ID;
     snprintf(f->folder, sizeof(f->folder), "/tmp/clusport-agent-XXXXXX");
     assert_non_null(mkdtemp(f->folder));
     snprintf(f->state_dir, sizeof(f->state_dir), "%s/state", f->folder);
@@ -116,6 +135,10 @@ int agent_fixture_teardown(void **state)
     sd_event_unref(f->loop);
     property_table_fini(&f->properties);
     remove_tree(f->folder);
+    /* Threads of the runner may still be ending. */
+    for (const time_t end = time(NULL) + 10; count_descriptors() > f->descriptors; sched_yield())
+        if (time(NULL) > end)
+            fail_msg("a descriptor is still open");
     free(f);
     return 0;
 }
@@ -131,7 +154,7 @@ int begin(struct agent_fixture *f, enum operation_kind kind, const char *definit
         .id = ++f->last_id,
         .kind = kind,
         .timeout_ms = timeout_ms,
-        .resource_id = (char *)RESOURCE_ID,
+        .resource_id = (char *)f->resource_id,
         .resource_name = (char *)"Resource one",
         .properties = f->properties,
     };
@@ -144,7 +167,8 @@ void await_result(struct agent_fixture *f)
     unsigned before = f->results;
 
     while (f->results == before)
-        assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
+        if (!f->pass_time || !f->pass_time())
+            assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
     assert_int_equal(f->results, before + 1);
 }
 
@@ -170,6 +194,43 @@ int run(struct agent_fixture *f, enum operation_kind kind, const char *definitio
     await_result(f);
     assert_int_equal(f->result_id, f->last_id);
     return f->exit_code;
+}
+
+void install_own_agent(struct agent_fixture *f, const char *name, const char *text)
+{
+    char path[256];
+
+    snprintf(path, sizeof(path), "%s/ocf", f->folder);
+    mkdir(path, 0755);
+    snprintf(path, sizeof(path), "%s/ocf/%.*s", f->folder, (int)strcspn(name, "/"), name);
+    mkdir(path, 0755);
+    snprintf(path, sizeof(path), "%s/ocf/%s", f->folder, name);
+    FILE *file = fopen(path, "we");
+    assert_non_null(file);
+    fputs(text, file);
+    fclose(file);
+    assert_int_equal(chmod(path, 0755), 0);
+}
+
+void act(struct agent_fixture *f, const char *what)
+{
+    assert_int_equal(property_set_text(&f->properties, "act", what), 0);
+}
+
+pid_t read_pid(struct agent_fixture *f, const char *name)
+{
+    char path[256], line[64];
+
+    scratch_path(f, name, path);
+    assert_true(read_file(path, line, sizeof(line)));
+    return (pid_t)strtol(line, NULL, 10);
+}
+
+bool is_gone(pid_t pid)
+{
+    _cleanup_close_ int fd = pidfd_open(pid, 0);
+
+    return fd < 0 || poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 10000) == 1;
 }
 
 static int remove_one(const char *path, const struct stat *st, int flag, struct FTW *ftw)

@@ -23,6 +23,11 @@ struct agent_fixture {
     char detail[512];
     unsigned checks; /* that the runner asked for */
     char said[512];  /* the last line of an agent while it ran */
+    unsigned said_count;
+    const char *resource_id; /* of the next operations; initially RESOURCE_ID */
+    /* With a frozen clock, await_result() calls this before each wait. It returns whether time has passed. */
+    bool (*pass_time)(void);
+    size_t descriptors; /* open ones before the test; the teardown finds no others */
 };
 
 int agent_fixture_setup(void **state);
@@ -42,6 +47,13 @@ void await_check(struct agent_fixture *f, unsigned before);
 void await_watched(struct agent_fixture *f, const char *expected);
 /* begin() and await_result(); the exit code. */
 int run(struct agent_fixture *f, enum operation_kind kind, const char *definition);
+
+/* Installs an agent such as "own/name" where the runner looks first. */
+void install_own_agent(struct agent_fixture *f, const char *name, const char *text);
+void act(struct agent_fixture *f, const char *what);       /* tells the agent "talker" what to do */
+pid_t read_pid(struct agent_fixture *f, const char *name); /* waits for this file in HA_RSCTMP */
+bool is_gone(pid_t pid); /* waits for the end of a process, which may remain a zombie */
+#define TALKER "{\"name\": \"t\", \"agent\": \"ocf:test:talker\"}"
 
 void remove_tree(const char *path);
 bool read_file(const char *path, char *out, size_t size); /* waits until it is there with a line */

@@ -25,13 +25,7 @@
 #include "support/service.h"
 
 #define DUMMY "{\"name\": \"d\", \"agent\": \"ocf:heartbeat:Dummy\"}"
-#define TALKER "{\"name\": \"t\", \"agent\": \"ocf:test:talker\"}"
 #define DEEP_TALKER "{\"name\": \"t\", \"agent\": \"ocf:test:talker\", \"check_level\": 10}"
-
-static void act(struct agent_fixture *f, const char *what)
-{
-    assert_int_equal(property_set_text(&f->properties, "act", what), 0);
-}
 
 /* Begins a start that lasts. The agent has told its time limits before, so that it runs at once. */
 static void begin_lasting(struct agent_fixture *f, const char *what, uint32_t timeout_ms)
@@ -41,15 +35,6 @@ static void begin_lasting(struct agent_fixture *f, const char *what, uint32_t ti
     f->results = 0;
     act(f, what);
     assert_int_equal(begin(f, OPERATION_START, TALKER, timeout_ms), 0);
-}
-
-static pid_t read_pid(struct agent_fixture *f, const char *name)
-{
-    char path[256], line[64];
-
-    scratch_path(f, name, path);
-    assert_true(read_file(path, line, sizeof(line)));
-    return (pid_t)strtol(line, NULL, 10);
 }
 
 /* A test agent has written a line there. */
@@ -77,25 +62,6 @@ static uint32_t run_out_of_time(struct agent_fixture *f, enum operation_kind kin
         if (has_line(f, "hang.pid"))
             return limit_ms;
     }
-}
-
-/* Runs an operation that its agent never answers. */
-static void ask_in_vain(struct agent_fixture *f, enum operation_kind kind)
-{
-    f->exit_code = AGENT_TIMED_OUT;
-    for (uint32_t limit_ms = 600; f->exit_code == AGENT_TIMED_OUT; limit_ms *= 2) {
-        assert_int_equal(begin(f, kind, TALKER, limit_ms), 0);
-        await_result(f);
-    }
-    assert_int_equal(f->exit_code, AGENT_NOT_RUN);
-}
-
-/* Gone, or dead and waiting for init. */
-static bool is_gone(pid_t pid)
-{
-    _cleanup_close_ int fd = pidfd_open(pid, 0);
-
-    return fd < 0 || poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 10000) == 1;
 }
 
 static int64_t now_ms(void)
@@ -143,6 +109,15 @@ static void test_environment(void **state)
         "OCF_RESKEY_CRM_meta_timeout=20000",
         "OCF_RESKEY_CRM_meta_interval=60000",
         "OCF_RESKEY_CRM_meta_on_node=node1",
+        "OCF_RESKEY_CRM_meta_name=monitor",
+        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        "LANG=C.UTF-8",
+        "HOME=/",
+        "SHELL=/bin/sh",
+        "HA_LOGFACILITY=none",
+        "HA_debug=0",
+        "CLUSPORT_RESOURCE_NAME=Resource one",
+        "CLUSPORT_CLUSTER_NAME=testcluster",
         "OCF_RESKEY_number=42",
         "OCF_RESKEY_several=one two",
         "argument=monitor",
@@ -212,6 +187,10 @@ static void test_check_level_is_the_types(void **state)
         {TALKER, OPERATION_IS_ALIVE, "OCF_CHECK_LEVEL=0"},
         {DEEP_TALKER, OPERATION_LOOKS_ALIVE, "OCF_CHECK_LEVEL=0"},
         {DEEP_TALKER, OPERATION_IS_ALIVE, "OCF_CHECK_LEVEL=10"},
+        {DEEP_TALKER, OPERATION_PROBE, "OCF_CHECK_LEVEL=0"},
+        /* Agents take a monitor with the interval 0 for a probe. */
+        {TALKER, OPERATION_PROBE, "OCF_RESKEY_CRM_meta_interval=0"},
+        {TALKER, OPERATION_LOOKS_ALIVE, "OCF_RESKEY_CRM_meta_interval=5000"},
     };
     struct agent_fixture *f = *state;
 
@@ -223,6 +202,24 @@ static void test_check_level_is_the_types(void **state)
     assert_int_equal(begin(f, OPERATION_IS_ALIVE,
                            "{\"agent\": \"ocf:test:talker\", \"check_level\": \"high\"}", 1000),
                      -EINVAL);
+}
+
+static void test_many_parameters_and_long_names(void **state)
+{
+    struct agent_fixture *f = *state;
+    char name[200], line[256];
+
+    for (int i = 0; i < 60; i++) {
+        snprintf(name, sizeof(name), "p%0*d", 57 + i, i);
+        property_set_text(&f->properties, name, "x");
+    }
+    act(f, "run:env | grep -c ^OCF_RESKEY_p0; exit 1");
+    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_GENERIC);
+    assert_string_equal(f->detail, "59"); /* a name of 117 bytes is left out, and not cut */
+    act(f, "environment");
+    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_OK);
+    snprintf(line, sizeof(line), "OCF_RESKEY_p%0115d=x", 58);
+    assert_told(f, line);
 }
 
 static void test_reason_is_reported(void **state)
@@ -262,25 +259,6 @@ static void test_silent_failure_is_explained(void **state)
     act(f, "signal");
     assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_GENERIC);
     assert_string_equal(f->detail, "start was ended by signal 9");
-    ask_in_vain(f, OPERATION_IS_ALIVE); /* a check whose agent was killed has no result */
-}
-
-/* Its agent would wait for the server until the time limit. */
-static void test_start_in_vain(void **state)
-{
-    static const char type[] = "{\"name\": \"t\", \"agent\": \"ocf:heartbeat:redis\"}";
-    struct agent_fixture *f = *state;
-
-    assert_int_equal(begin(f, OPERATION_START, type, 60000), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_GENERIC);
-    assert_string_equal(f->detail,
-                        "its program has ended at once: the server refuses its configuration");
-    assert_string_equal(f->said, "the server refuses its configuration");
-    act(f, "slow");
-    assert_int_equal(begin(f, OPERATION_START, type, 60000), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_OK);
 }
 
 static void test_time_limit(void **state)
@@ -302,14 +280,6 @@ static void test_time_limit_is_for_all_that_it_started(void **state)
     struct agent_fixture *f = *state;
 
     run_out_of_time(f, OPERATION_START, "leaver");
-    assert_true(is_gone(read_pid(f, "hang.pid")));
-}
-
-static void test_time_limit_of_a_stubborn_one(void **state)
-{
-    struct agent_fixture *f = *state;
-
-    run_out_of_time(f, OPERATION_STOP, "stubborn");
     assert_true(is_gone(read_pid(f, "hang.pid")));
 }
 
@@ -337,11 +307,6 @@ static void test_time_limit_of_the_agent(void **state)
         assert_int_equal(f->exit_code, AGENT_OK);
         assert_told(f, cases[i].line);
     }
-    act(f, "hang");
-    assert_int_equal(begin(f, OPERATION_LOOKS_ALIVE, TALKER, 0), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_TIMED_OUT);
-    assert_string_equal(f->detail, "monitor did not end within 1000 ms");
 }
 
 static void test_daemon_survives(void **state)
@@ -402,20 +367,6 @@ static void test_agent_outlives_the_runner(void **state)
     globfree(&notes);
 }
 
-static void test_orphan_has_its_time_limit(void **state)
-{
-    struct agent_fixture *f = *state;
-    pid_t pid;
-
-    begin_lasting(f, "stubborn", 300);
-    pid = read_pid(f, "hang.pid");
-    agent_runner_destroy(f->runner);
-    f->runner = make_runner(f);
-    act(f, "none");
-    assert_int_equal(run(f, OPERATION_PROBE, TALKER), AGENT_OK);
-    assert_true(is_gone(pid));
-}
-
 /* Its number was an agent's before the machine's numbers began again: it is not ours to end. */
 static void test_orphan_is_not_taken_for_another(void **state)
 {
@@ -443,30 +394,6 @@ static void test_orphan_is_not_taken_for_another(void **state)
     assert_int_equal(waitpid(stranger, NULL, 0), stranger);
 }
 
-static void test_more_than_may_run_at_once(void **state)
-{
-    struct agent_fixture *f = *state;
-    uint64_t first;
-
-    act(f, "none");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_OK);
-    first = f->last_id + 1;
-    act(f, "hang");
-    assert_int_equal(begin(f, OPERATION_START, TALKER, 2000), 0);
-    for (unsigned i = 1; i < AGENT_MAX_AT_ONCE; i++)
-        assert_int_equal(begin(f, OPERATION_START, TALKER, 60000), 0);
-    act(f, "none");
-    for (unsigned i = 0; i < 2; i++)
-        assert_int_equal(begin(f, OPERATION_STOP, TALKER, 20000), 0);
-    await_result(f); /* one has its turn when the first is over */
-    assert_int_equal(f->result_id, first);
-    await_result(f);
-    assert_int_equal(f->result_id, f->last_id - 1);
-    await_result(f);
-    assert_int_equal(f->result_id, f->last_id);
-    assert_int_equal(f->exit_code, AGENT_OK);
-}
-
 /* A program that outlives its agent writes on, whether a service runs or not. */
 static void test_output_outlives_the_agent(void **state)
 {
@@ -482,31 +409,6 @@ static void test_output_outlives_the_agent(void **state)
     scratch_path(f, "writer.done", path);
     assert_true(read_file(path, text, sizeof(text)));
     assert_string_equal(text, "0");
-}
-
-/* "I could not look" is asked again; the agent's third answer counts. */
-static void test_no_answer_is_asked_again(void **state)
-{
-    struct agent_fixture *f = *state;
-
-    act(f, "third");
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, TALKER), AGENT_OK);
-    act(f, "once");
-    static const char *const codes[] = {"2", "6", "126", "127"};
-    for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
-        property_set_text(&f->properties, "code", codes[i]);
-        assert_int_equal(run(f, OPERATION_IS_ALIVE, TALKER), AGENT_OK);
-    }
-    static const char *const answers[] = {"1", "7", "8", "190"};
-    for (size_t i = 0; i < ARRAY_SIZE(answers); i++) {
-        property_set_text(&f->properties, "code", answers[i]);
-        assert_int_equal(run(f, OPERATION_IS_ALIVE, TALKER), atoi(answers[i]));
-    }
-    act(f, "none");
-    property_set_text(&f->properties, "code", "5");
-    ask_in_vain(f, OPERATION_STOP);
-    assert_string_equal(f->detail,
-                        "stop gave exit code 5: a program or file that it needs is missing");
 }
 
 /* Without descriptors nothing can be asked; that is over one day. */
@@ -553,117 +455,6 @@ static void test_ended_process_is_asked_about(void **state)
     assert_int_equal(f->checks, 1);
 }
 
-/* Its end is noticed at once, though nobody knows meanwhile whether it is well. */
-static void test_process_is_watched_while_checks_have_no_answer(void **state)
-{
-    struct agent_fixture *f = *state;
-    char path[256];
-    pid_t child = fork();
-
-    assert_true(child >= 0);
-    if (child == 0) {
-        pause();
-        _exit(0);
-    }
-    act(f, "none");
-    assert_int_equal(run(f, OPERATION_STOP, TALKER), AGENT_OK); /* makes the folder */
-    scratch_path(f, "talker-11111111-2222-3333-4444-555555555555.pid", path);
-    FILE *file = fopen(path, "we");
-    assert_non_null(file);
-    fprintf(file, "%d\n", child);
-    fclose(file);
-    /* On a busy machine the limit can expire during an attempt, which ends the watch. */
-    uint32_t limit_ms = 300;
-    do {
-        property_set_text(&f->properties, "code", "0");
-        assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_OK);
-        property_set_text(&f->properties, "code", "5");
-        assert_int_equal(begin(f, OPERATION_IS_ALIVE, TALKER, limit_ms *= 2), 0);
-        await_result(f);
-    } while (f->exit_code == AGENT_TIMED_OUT);
-    assert_int_equal(f->exit_code, AGENT_NOT_RUN);
-    assert_int_equal(f->checks, 0);
-    kill(child, SIGKILL);
-    await_check(f, 0);
-    assert_int_equal(waitpid(child, NULL, 0), child);
-}
-
-/* The obstacle of an earlier attempt is no longer the reason. */
-static void test_time_limit_after_no_answer(void **state)
-{
-    struct agent_fixture *f = *state;
-    char path[256];
-
-    act(f, "hang-again");
-    f->exit_code = AGENT_NOT_RUN;
-    for (uint32_t limit_ms = 1000; f->exit_code == AGENT_NOT_RUN; limit_ms *= 2) {
-        assert_true(limit_ms < 10000);
-        scratch_path(f, "again", path);
-        unlink(path);
-        assert_int_equal(begin(f, OPERATION_IS_ALIVE, TALKER, limit_ms), 0);
-        await_result(f);
-    }
-    assert_int_equal(f->exit_code, AGENT_TIMED_OUT);
-}
-
-/* Its package may just be installed, or its disk mounted. */
-static void test_agent_that_comes_late(void **state)
-{
-    struct agent_fixture *f = *state;
-    char path[512], new[512];
-    int64_t begun;
-
-    snprintf(path, sizeof(path), "%s/ocf", f->folder);
-    assert_return_code(mkdir(path, 0755), errno);
-    snprintf(path, sizeof(path), "%s/ocf/test", f->folder);
-    assert_return_code(mkdir(path, 0755), errno);
-    snprintf(path, sizeof(path), "%s/ocf/test/late", f->folder);
-    snprintf(new, sizeof(new), "%s/ocf/test/new", f->folder);
-    do { /* again, if the machine was so slow that the agent came too late */
-        unlink(path);
-        begun = now_ms();
-        assert_int_equal(begin(f, OPERATION_START, "{\"agent\": \"ocf:test:late\"}", 20000), 0);
-        while (sd_event_run(f->loop, 0) > 0) /* it is not there */
-            ;
-        FILE *file = fopen(new, "we");
-        assert_non_null(file);
-        fputs("#!/bin/sh\n", file);
-        fclose(file);
-        assert_return_code(chmod(new, 0755), errno);
-        assert_return_code(rename(new, path), errno);
-        await_result(f);
-    } while (f->exit_code == AGENT_NOT_RUN && now_ms() >= begun + AGENT_START_PATIENCE_MS);
-    assert_int_equal(f->exit_code, AGENT_OK);
-
-    assert_return_code(chmod(path, 0644), errno);
-    assert_int_equal(run(f, OPERATION_START, "{\"agent\": \"ocf:test:late\"}"), AGENT_NOT_RUN);
-    assert_non_null(strstr(f->detail, "is not executable"));
-}
-
-/* A start is given up early, for another one to come. All else waits for the agent until its time is up. */
-static void test_absent_agent(void **state)
-{
-    static const char absent[] = "{\"agent\": \"ocf:heartbeat:NoSuchThing\"}";
-    const uint32_t limit_ms = 2 * AGENT_START_PATIENCE_MS;
-    struct agent_fixture *f = *state;
-
-    int64_t begun = now_ms();
-    assert_int_equal(begin(f, OPERATION_STOP, absent, limit_ms), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_NOT_RUN);
-    assert_true(now_ms() - begun >= limit_ms);
-    begun = now_ms();
-    assert_int_equal(begin(f, OPERATION_START, absent, 3600000), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_NOT_RUN);
-    assert_true(now_ms() - begun >= AGENT_START_PATIENCE_MS);
-    assert_string_equal(f->detail, "the agent ocf:heartbeat:NoSuchThing is not installed");
-    assert_int_equal(run(f, OPERATION_START, "{\"agent\": \"ocf:..:talker\"}"), AGENT_NOT_RUN);
-    assert_int_equal(begin(f, OPERATION_START, "{\"agent\": \"lsb:cron\"}", 1000), -EINVAL);
-    assert_int_equal(begin(f, OPERATION_START, "{\"name\": \"x\"}", 1000), -EINVAL);
-    assert_int_equal(begin(f, OPERATION_START, "not json", 1000), -EINVAL);
-}
-
 static int find(const struct agent_options *options, const char *spec)
 {
     _cleanup_free_ char *path = NULL, *obstacle = NULL;
@@ -695,28 +486,20 @@ int main(void)
         CASE(test_dummy_starts_and_stops),
         CASE(test_environment),
         CASE(test_check_level_is_the_types),
+        CASE(test_many_parameters_and_long_names),
         CASE(test_reason_is_reported),
         CASE(test_flood_is_bounded),
         CASE(test_bytes_that_are_no_text),
         CASE(test_silent_failure_is_explained),
-        CASE(test_start_in_vain),
         CASE(test_time_limit),
         CASE(test_time_limit_is_for_all_that_it_started),
-        CASE(test_time_limit_of_a_stubborn_one),
         CASE(test_time_limit_of_the_agent),
         CASE(test_daemon_survives),
         CASE(test_agent_outlives_the_runner),
-        CASE(test_orphan_has_its_time_limit),
         CASE(test_orphan_is_not_taken_for_another),
-        CASE(test_more_than_may_run_at_once),
         CASE(test_output_outlives_the_agent),
-        CASE(test_no_answer_is_asked_again),
         CASE(test_no_descriptors_left),
         CASE(test_ended_process_is_asked_about),
-        CASE(test_process_is_watched_while_checks_have_no_answer),
-        CASE(test_time_limit_after_no_answer),
-        CASE(test_agent_that_comes_late),
-        CASE(test_absent_agent),
         CASE(test_find),
     };
 

@@ -16,7 +16,9 @@
 
 #include "agent/scratch.h"
 #include "base/macro.h"
+#include "base/text.h"
 #include "fixture.h"
+#include "log_record.h"
 
 #define EARLIER_BOOT "11111111-1111-1111-1111-111111111111"
 
@@ -105,14 +107,37 @@ static void test_folder_of_another_user_is_refused(void **state)
     char agents[256];
 
     snprintf(agents, sizeof(agents), "%s.agents", f->state_dir);
-    assert_return_code(chmod(agents, 0777), errno);
+    assert_return_code(chmod(agents, 0775), errno);
     assert_int_equal(scratch_prepare(f->state_dir, &scratch), -EPERM);
+    assert_return_code(chmod(agents, 0757), errno);
+    assert_int_equal(scratch_prepare(f->state_dir, &scratch), -EPERM);
+    assert_non_null(strstr(log_take(), "state.agents\" error=\"it belongs to another user"));
     assert_return_code(chmod(agents, 0755), errno);
     if (geteuid() == 0) {
         assert_return_code(chown(agents, 65534, 65534), errno);
         assert_int_equal(scratch_prepare(f->state_dir, &scratch), -EPERM);
     }
     assert_null(scratch);
+}
+
+static void test_link_in_place_of_the_folder_is_refused(void **state)
+{
+    struct agent_fixture *f = *state;
+    _cleanup_free_ char *scratch = NULL, *other = text_format("%s/other", f->folder),
+                        *agents = text_format("%s.agents", other);
+
+    assert_int_equal(scratch_prepare(other, &scratch), -ENOENT);
+    make("%s", other);
+    assert_return_code(symlink(f->state_dir, agents), errno);
+    assert_int_equal(scratch_prepare(other, &scratch), -ENOTDIR);
+    assert_non_null(strstr(log_take(), "error: agents_folder_unusable"));
+}
+
+static void test_service_notes_its_process(void **state)
+{
+    struct agent_fixture *f = *state;
+
+    assert_int_equal(read_pid(f, "service"), getpid());
 }
 
 static void assert_in_memory(const char *state_dir, bool expected)
@@ -146,6 +171,30 @@ static void test_folder_on_a_copy_on_write_disk_is_in_memory(void **state)
     assert_in_memory(other, true);
     assert_return_code(mount("none", "/run", "tmpfs", 0, NULL), errno);
     assert_in_memory(other, true); /* the link had lost its folder */
+
+    /* The disk has no room for the link. */
+    _cleanup_free_ char *full = text_format("%s/full", f->folder),
+                        *on_it = text_format("%s/full/a=b", f->folder), *scratch = NULL;
+    make("%s", full);
+    assert_return_code(mount("none", full, "tmpfs", 0, "nr_inodes=3"), errno);
+    make("%s", on_it);
+    assert_in_memory(on_it, true);
+    assert_return_code(umount2(full, MNT_DETACH), errno);
+
+    /* The folder of an earlier version cannot leave a state folder that is a disk of its own. */
+    scratch_path(f, "", other);
+    other[strlen(other) - 1] = '\0';
+    _cleanup_free_ char *former = text_format("%s/agents%s", full, strrchr(other, '/'));
+    assert_return_code(mount("none", full, "tmpfs", 0, NULL), errno);
+    make("%s/agents", full);
+    make("%s", former);
+    assert_int_equal(scratch_prepare(full, &scratch), 0);
+    assert_string_equal(scratch, former);
+    assert_return_code(umount2(full, MNT_DETACH), errno);
+
+    /* Another user owns the place in memory. */
+    assert_return_code(chown("/run/clusport-agents", 65534, 65534), errno);
+    assert_in_memory(full, false);
 }
 
 #define TEST(name)                                                                                 \
@@ -158,6 +207,8 @@ int main(void)
         TEST(test_folder_of_an_earlier_version_is_moved),
         TEST(test_earlier_boots_are_removed_and_links_not_followed),
         TEST(test_folder_of_another_user_is_refused),
+        TEST(test_link_in_place_of_the_folder_is_refused),
+        TEST(test_service_notes_its_process),
         TEST(test_folder_on_a_copy_on_write_disk_is_in_memory),
     };
 

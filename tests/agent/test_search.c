@@ -29,6 +29,7 @@
 
 static struct {
     const char *folder, *id; /* the id is unique on this machine, and names the processes too */
+    const char *program;     /* the file that start_child() runs */
     struct process_search s;
     pid_t children[8];
     size_t child_count;
@@ -69,7 +70,7 @@ static pid_t start_child(const char *name, const char *instance, const char *arg
     if (pid == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         dup2(ready[1], STDOUT_FILENO);
-        execle("/proc/self/exe", "child", name, argument, NULL, (char *[]){variable, NULL});
+        execle(the.program, "child", name, argument, NULL, (char *[]){variable, NULL});
         _exit(127);
     }
     close(ready[1]);
@@ -203,6 +204,100 @@ static void test_environment_and_names(void **state)
     assert_false(the.s.is_guess);
 }
 
+static int64_t started_at(pid_t pid)
+{
+    struct process_entry e;
+    assert_true(process_entry_read(pid, &e));
+    return process_started_at(&e);
+}
+
+static void set_time_of_file(const char *name, int64_t seconds)
+{
+    const struct timespec times[2] = {{0, UTIME_OMIT}, {(time_t)seconds, 0}};
+    assert_int_equal(utimensat(AT_FDCWD, in_folder(name), times, 0), 0);
+}
+
+/* Clocks differ a little, and times are rounded. */
+static void test_slack_of_times(void **state)
+{
+    static const struct {
+        int began, ended; /* the agent's start, from that of the process */
+        bool is_found;
+    } cases[] = {{1, 5, true}, {2, 5, false}, {-5, -1, true}, {-5, -2, false}};
+    const pid_t pid = start_child(the.id, "", "");
+    const int64_t at = started_at(pid);
+    (void)state;
+    set_parameter("binary", the.id);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        the.s.start_began = at + cases[i].began;
+        the.s.start_ended = at + cases[i].ended;
+        assert_int_equal(search(NULL), cases[i].is_found ? pid : 0);
+    }
+    set_parameter("pidfile", in_folder("x"));
+    put_pid("x", pid);
+    set_time_of_file("x", at - 2);
+    assert_int_equal(search("x"), pid);
+    set_time_of_file("x", at - 3);
+    assert_int_equal(search(NULL), 0);
+}
+
+/* A daemon's own children are no daemons, and shells are named by all agents. */
+static void test_processes_that_are_no_guess(void **state)
+{
+    (void)state;
+    start_child("sh", "", "");
+    start_child("sleep", "", "");
+    const pid_t parent = start_child("parent", "", the.id);
+    _cleanup_free_ char *names = text_format("sh sleep %s", the.id);
+    the.s.start_began = started_at(parent) - 100;
+    the.s.start_ended = time(NULL);
+    set_parameter("names", names);
+    assert_int_equal(search(NULL), 0);
+}
+
+/* The kernel keeps only the beginning of a long name. The pid file may be in a folder that a parameter names. */
+static void test_name_of_the_file(void **state)
+{
+    _cleanup_free_ char *name = text_format("a-long-program-%s", the.id),
+                        *copy = text_format("cp /proc/%d/exe %s", getpid(), in_folder(name));
+    (void)state;
+    assert_int_equal(system(copy), 0);
+    the.program = in_folder(name);
+    const pid_t pid = start_child("other", "", "");
+    the.s.start_began = the.s.start_ended = started_at(pid);
+    assert_int_equal(mkdir(in_folder("a"), 0700) | mkdir(in_folder("a/b"), 0700), 0);
+    put_pid("a/b/own.pid", pid);
+    set_parameter("binary", name);
+    assert_int_equal(search(NULL), pid);
+    set_parameter("data", in_folder("a"));
+    assert_int_equal(search(NULL), pid);
+    set_parameter("run", in_folder("a/b"));
+    assert_int_equal(search("a/b/own.pid"), pid);
+}
+
+/* The agent is asked for its defaults once, and only if it has a parameter that may lead to a pid file. */
+static void test_defaults_of_the_agent(void **state)
+{
+    static const char *const names[] = {"port", "config"};
+    const pid_t pid = start_child("a", "", "");
+    _cleanup_free_ char *conf = text_format("pidfile=%s", in_folder("a.pid"));
+    put_pid("a.pid", pid);
+    put_text("conf", conf);
+    free(the.s.ocf_path);
+    the.s.ocf_path = strdup(in_folder("ocf"));
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        _cleanup_free_ char *text = text_format(
+            "#!/bin/sh\necho \"<parameter name='%s'><content default='%s'/></parameter>\"",
+            names[i], in_folder("conf"));
+        assert_int_equal(search(NULL), 0);
+        install_own_agent(*state, "own/agent", text);
+        assert_int_equal(search(NULL), 0);
+        the.s.has_defaults = false;
+        assert_int_equal(search(i ? "a.pid" : NULL), i ? pid : 0);
+        assert_true(the.s.has_defaults);
+    }
+}
+
 /* The search runs on a thread, and may end after the watch of its resource. */
 static void test_watch_that_ends_during_its_search(void **state)
 {
@@ -261,6 +356,43 @@ static void await_reason(sd_event *loop, char what[200], const char *expected)
     assert_string_equal(what, expected);
 }
 
+static void await_description(sd_event *loop, const struct watch *w, const char *expected)
+{
+    _cleanup_free_ char *found = NULL;
+    while (!(found = watch_describe(w, "r")))
+        assert_true(sd_event_run(loop, 20000000) > 0);
+    assert_string_equal(found, expected);
+}
+
+static void watch_address(struct watch *w, const char *id, const char *address)
+{
+    _cleanup_(parameters_fini) struct parameters p = {0};
+    parameters_add(&p, "ip", address);
+    watch_begin(w, &(struct watched_resource){.id = id, .agent = "other", .parameters = &p});
+}
+
+/* IPv6 has several ways to write an address. The watches of other resources come and go meanwhile. */
+static void watch_other_addresses(sd_event *loop, struct watch *w, char what[200])
+{
+    if (access("/proc/sys/net/ipv6", F_OK) < 0) {
+        print_message("skipped in part: this machine has no IPv6\n");
+        return;
+    }
+    run_ip("address add 2001:db8::6/128 dev lo");
+    watch_address(w, "r", "2001:DB8:0::5");
+    watch_address(w, "long", "2001:0db8:0000:0000:0000:0000:0000:0005:0000:0000:0000");
+    watch_address(w, "other", "192.0.2.2");
+    watch_end(w, "long");
+    watch_end(w, "other");
+    assert_watched(w, "");
+    for (int i = 0; i < 2; i++) {
+        run_ip("address add 2001:db8::5/128 dev lo");
+        await_description(loop, w, "address 2001:DB8:0::5");
+        run_ip("address del 2001:db8::5/128 dev lo");
+        await_reason(loop, what, "address 2001:DB8:0::5 is gone");
+    }
+}
+
 /* This case comes last, because the process stays in its namespaces. */
 static void test_addresses_and_mounts(void **state)
 {
@@ -302,6 +434,10 @@ static void test_addresses_and_mounts(void **state)
     set_parameter("directory", "/");
     watch_begin(w, &r);
     assert_watched(w, "");
+    run_ip("address add 192.0.2.2/32 dev lo"); /* it may come later than the watch */
+    await_description(f->loop, w, "address 192.0.2.2");
+    watch_end(w, "r");
+    watch_other_addresses(f->loop, w, what);
     watch_destroy(w);
 }
 
@@ -310,6 +446,7 @@ static int set_up(void **state)
     agent_fixture_setup(state);
     const struct agent_fixture *f = *state;
     the.folder = f->folder;
+    the.program = "/proc/self/exe";
     the.id = strrchr(f->folder, '-') + 1;
     the.s = (struct process_search){.ocf_path = strdup(f->folder),
                                     .scratch = strdup(f->folder),
@@ -337,13 +474,22 @@ int main(int argc, char *argv[])
         CASE(test_pid_files_of_parameters),
         CASE(test_pid_files_of_other_processes),
         CASE(test_environment_and_names),
+        CASE(test_slack_of_times),
+        CASE(test_processes_that_are_no_guess),
+        CASE(test_name_of_the_file),
+        CASE(test_defaults_of_the_agent),
         CASE(test_start_time_is_exact),
         CASE(test_watch_that_ends_during_its_search),
         CASE(test_addresses_and_mounts),
     };
 
-    if (argc == 3) { /* started by start_child() */
+    if (argc == 3) {                                           /* started by start_child() */
+        const bool has_child = strcmp(argv[1], "parent") == 0; /* the argument is its name */
         prctl(PR_SET_NAME, argv[1]);
+        if (has_child && fork() != 0)
+            pause();
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        prctl(PR_SET_NAME, argv[1 + has_child]);
         if (write(STDOUT_FILENO, "", 1) == 1)
             pause();
         return 0;
