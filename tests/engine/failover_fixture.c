@@ -229,3 +229,16 @@ size_t pending_timers(const struct fixture *f)
         n += f->manager->pending[i].kind == ACTION_TIMER;
     return n;
 }
+
+void pair_online(struct fixture *f)
+{
+    failover_start(f);
+    assert_int_equal(create_group(f, "G"), 0);
+    assert_int_equal(create_resource(f, "G", "D"), 0);
+    assert_int_equal(create_resource(f, "G", "P"), 0);
+    assert_int_equal(request2(f, COMMAND_ADD_DEPENDENCY, "D", "P"), 0);
+    assert_int_equal(request(f, COMMAND_ONLINE_RESOURCE, "D"), ERR_IO_PENDING);
+    finish_all(f);
+    assert_int_equal(group_state(f, "G"), GROUP_ONLINE);
+    forget_log(f);
+}

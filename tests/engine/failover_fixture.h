@@ -32,6 +32,8 @@ struct manager {
 };
 
 void failover_start(struct fixture *f); /* fixture_start(), by way of the manager */
+/* Starts with one provider P and its dependent D in group G, both online. The log is empty. */
+void pair_online(struct fixture *f);
 void failover_fini(struct fixture *f);
 /* Another manager on what was stored: what was pending is forgotten. */
 void failover_reload(struct fixture *f);
