@@ -136,6 +136,10 @@ static int group_send(struct group *handle, const struct iovec *parts, size_t co
             continue;
         for (size_t k = 0; k < count; k++)
             buffer_append(&d.data, parts[k].iov_base, parts[k].iov_len);
+        struct reader in = reader_over(d.data.data, d.data.size);
+        const uint32_t type = reader_u32(&in) == 3 ? reader_u32(&in) : 0; /* a whole message */
+        g->node->acks += &nodes[i] == g->node && type == MESSAGE_ACK;
+        g->node->copy_wishes += &nodes[i] == g->node && type == MESSAGE_COPY_WANTED;
         if (d.data.size > 40) /* no ACK */
             g->node->sent_size = d.data.size;
         if (d.data.size > GROUP_MAX_MESSAGE)
@@ -154,7 +158,10 @@ static uint32_t group_self(const struct group *handle)
 
 static int group_configured(struct group *g, struct group_node *all, size_t max)
 {
-    (void)g, (void)max;
+    const int error = ((struct test_group *)g)->node->configuration_error;
+    (void)max;
+    if (error)
+        return error;
     for (size_t i = 0; i < configured_count; i++) {
         all[i].id = nodes[i].id;
         snprintf(all[i].name, sizeof(all[i].name), "node%u", nodes[i].id);
@@ -255,6 +262,7 @@ WRAP(int, journal_write, struct journal *j, const struct journal_write *w)
 WRAP(int, journal_copy_import, struct journal *j, const void *part, size_t size)
 {
     const int error = atomic_exchange(&node_of_journal(j)->import_error, 0);
+    node_of_journal(j)->copied += size;
     return error ? error : __real_journal_copy_import(j, part, size);
 }
 
@@ -324,7 +332,7 @@ void node_expire(struct test_node *n, uint64_t usec)
 static void on_stored(void *context, int result, enum journal_room room)
 {
     struct test_node *n = context;
-    (void)room;
+    n->room = room;
     assert_int_equal(result, 0);
     assert_true(n->is_storing);
     n->is_storing = false;

@@ -20,12 +20,16 @@ struct test_node {
     struct test_group *group; /* NULL while it is no member */
     unsigned side;            /* nodes on different sides cannot reach each other */
     unsigned joins;
+    atomic_uint acks;        /* ACKs that it has sent */
+    atomic_uint copy_wishes; /* copies that it has asked for */
+    atomic_size_t copied;    /* bytes of copies that it has imported */
     atomic_size_t sent_size; /* size of its last message that was no ACK */
 
     /* The test causes these faults. */
     atomic_int write_error, test_error, import_error, send_error;
     atomic_bool is_full;
-    int join_error; /* the next join fails with it */
+    int join_error;          /* the next join fails with it */
+    int configuration_error; /* corosync.conf cannot be read */
 
     /* The service has learned this from the replication. */
     bool leads, is_storing;
@@ -37,6 +41,7 @@ struct test_node {
     uint64_t revision;         /* last published revision */
     uint64_t held_number;      /* request that the engine has not answered */
     unsigned executed, loads, restarts, met, empty_starts;
+    enum journal_room room; /* as the last stored() has told it */
     int fatal_error;
     bool must_restart;
     char away[400], gone[64];

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>
@@ -151,6 +152,32 @@ static void a_copy_ends_with_the_members(void **state)
     import_copy(*state, 4, 1);
 }
 
+/* The nodes that wait get their turn, although the journal cannot be read for one. */
+static void a_failed_copy_gives_way(void **state)
+{
+    const struct scratch *s = *state;
+    char away[160];
+    snprintf(away, sizeof(away), "%s.away", s->path);
+    assert_int_equal(rename(s->path, away), 0);
+    copy_ask(the.copy, 2, 1, 0, 0);
+    the.is_full = true;
+    copy_ask(the.copy, 3, 1, 0, 0);
+    assert_true(sd_event_run(the.loop, PATIENCE_USEC) > 0);
+    assert_int_equal(rename(away, s->path), 0);
+    assert_int_equal(next_part()->node, 3);
+
+    /* A part whose size is wrong is refused. */
+    _cleanup_(buffer_fini) struct buffer out = {0};
+    uint8_t part[] = {1, 0, 0, 0, 0x28, 0xb5, 0x2f, 0xfd, 0x20, 1, 9, 0, 0, 'x'};
+    assert_int_equal(copy_expand(part, sizeof(part) - 1, &out), -EBADMSG);
+    assert_int_equal(copy_expand(part, 3, &out), -EBADMSG);
+    for (int i = 0; i < 2; i++)
+        assert_int_equal(copy_expand(part, sizeof(part), &out), 0);
+    assert_true(out.size == 2 && out.data[1] == 'x');
+    part[0] = 2;
+    assert_int_equal(copy_expand(part, sizeof(part), &out), -EBADMSG);
+}
+
 static int set_up(void **state)
 {
     scratch_setup(state);
@@ -191,6 +218,7 @@ int main(void)
         CASE(a_node_that_asks_again_gets_a_new_copy),
         CASE(only_the_node_that_gets_it_makes_room),
         CASE(a_copy_ends_with_the_members),
+        CASE(a_failed_copy_gives_way),
     };
     return cmocka_run_group_tests_name("replication-copy", tests, NULL, NULL);
 }

@@ -401,6 +401,79 @@ static void a_refused_copy_is_requested_again(void **state)
     assert_contains(n->away, "Corosync does not run");
 }
 
+/* A node that returns gets only what it lacks, and does not restart for it. */
+static void a_copy_has_only_the_missing_entries(void **state)
+{
+    struct test_node *leader = nodes_start(3), *n = node_after(leader);
+    (void)state;
+    node_write(n, 50000);
+    AWAIT(node_applied_revision(n) == 1);
+    node_stop(n);
+    node_write(nodes_await_leader(), 10);
+    AWAIT(node_applied_revision(leader) == 2 && node_applied_revision(node_after(n)) == 2);
+    n->copied = 0;
+    n->copy_wishes = 0;
+    const unsigned loads = n->loads, restarts = n->restarts;
+    node_start(n);
+    nodes_await_leader();
+    assert_in_range(n->copied, 1, 40000);
+    assert_int_equal(n->copy_wishes, 1);
+    assert_int_equal(n->loads, loads + 1);
+    assert_int_equal(n->restarts, restarts);
+}
+
+static void a_node_needs_the_configuration_only_once(void **state)
+{
+    struct test_node *n = &nodes[0];
+    (void)state;
+    configured_count = 1;
+    n->configuration_error = -EIO;
+    node_start(n);
+    AWAIT(n->joins == 1 && !n->group);
+    n->configuration_error = 0;
+    node_expire(n, SECOND);
+    nodes_await_leader();
+    n->configuration_error = -EIO;
+    n->row_type = OBJECT_NODE;
+    n->row_size = 10;
+    node_write(n, 10);
+    assert_true(n->joins == 2 && node_describes(n, "\"leader\":\"node1\""));
+}
+
+/* The service learns of a full disk with each batch. A leader without peers has no node to yield to. */
+static void a_lone_node_reports_its_disk_and_reloads_by_a_restart(void **state)
+{
+    struct test_node *n = nodes_start(1);
+    (void)state;
+    node_write(n, 10);
+    AWAIT(node_applied_revision(n) == 1);
+    assert_int_equal(n->room, JOURNAL_HAS_ROOM);
+    const unsigned acks = n->acks;
+    n->is_full = true;
+    node_write(n, 10);
+    node_write(n, 10);
+    assert_true(n->room == JOURNAL_DISK_IS_FULL && n->joins == 1);
+    assert_int_equal(n->acks, acks + 2); /* one for each entry */
+    n->r->methods->reload(n->r, ERR_NOT_ENOUGH_MEMORY);
+    assert_true(n->must_restart && n->fatal_error == 0);
+}
+
+/* Only the primary announces that it leads. */
+static void another_node_cannot_claim_the_lead(void **state)
+{
+    struct test_node *n = nodes_start(3);
+    _cleanup_(buffer_fini) struct buffer leads = {0};
+    (void)state;
+    node_move(n, 1);
+    node_expire(n, SECOND);
+    buffer_append_u32(&leads, 16);
+    node_inject(n, n, &leads);
+    node_move(n, 1);
+    node_expire(n, 9 * SECOND); /* a change of the members does not begin the wait again */
+    assert_int_equal(node_request(n, 10, &first), ERR_CLUSTER_NODE_NOT_READY);
+    assert_false(node_has_timer(n, SECOND));
+}
+
 /* ---- the administrator ---- */
 
 static void the_first_start_waits_for_a_majority(void **state)
@@ -596,6 +669,10 @@ int main(void)
         CASE(a_node_joins_again_when_corosync_is_back),
         CASE(a_node_with_an_old_version_stays_out),
         CASE(a_removed_node_loses_its_vote),
+        CASE(a_copy_has_only_the_missing_entries),
+        CASE(a_node_needs_the_configuration_only_once),
+        CASE(a_lone_node_reports_its_disk_and_reloads_by_a_restart),
+        CASE(another_node_cannot_claim_the_lead),
         CASE(new_disks_wait_for_the_last_journal),
     };
     return cmocka_run_group_tests_name("replication-nodes", tests, NULL, NULL);

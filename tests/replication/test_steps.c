@@ -8,175 +8,7 @@
 
 #include <cmocka.h>
 
-#include "replication/replica.h"
-
-/* Node 1 alone, step by step: the test says what the other nodes say and when the disk is done. The random
- * histories of test_replica.c check what holds always, this one what has to happen when. */
-
-#define HISTORY 100
-#define PUBLISHED 5 /* the last entry of the journal that each test begins with */
-#define EPOCH 3     /* in which it was made */
-
-struct node {
-    struct replica *replica;
-    struct buffer sent[256];
-    size_t sent_count, heard;
-    const struct replica_write *write; /* in hand */
-    uint64_t published;
-    struct voters voters; /* of the last published entry */
-};
-
-static void on_send(void *context, struct buffer *message)
-{
-    struct node *n = context;
-    assert_in_range(n->sent_count, 0, 255);
-    n->sent[n->sent_count++] = *message;
-    *message = (struct buffer){0};
-}
-
-static void on_write(void *context, const struct replica_write *w)
-{
-    struct node *n = context;
-    assert_null(n->write);
-    n->write = w;
-}
-
-static void on_commit(void *context, struct entry *e)
-{
-    struct node *n = context;
-    assert_int_equal(e->number, n->published + 1);
-    n->published = e->number;
-    n->voters = e->head.voters;
-    entries_free(e);
-}
-
-/* Journals have the number of their node and 10. */
-static struct voters voters_of(size_t count)
-{
-    struct voters v = {.since = 1, .count = count};
-    for (size_t i = 0; i < count; i++)
-        v.items[i] = (struct voter){.node = (uint32_t)i + 1, .journal = i + 11, .format = 1};
-    return v;
-}
-
-/* Node 1 of a cluster with so many voters; 0: it has been in no cluster yet. */
-static void start(struct node *n, size_t voters)
-{
-    const struct replica_host host = {
-        .send = on_send, .write = on_write, .commit = on_commit, .context = n};
-    struct replica_disk disk = {.journal = 11, .history = HISTORY};
-    static const uint32_t configured[] = {1, 2, 3, 4};
-    if (voters > 0) {
-        disk.promised = disk.followed = EPOCH;
-        disk.published = n->published = PUBLISHED;
-        disk.head = (struct entry_head){.epoch = EPOCH, .format = 1, .voters = voters_of(voters)};
-    }
-    assert_int_equal(replica_create(&host, 1, &disk, &n->replica), 0);
-    replica_set_configured(n->replica, configured, voters > 0 ? 4 : 3);
-}
-
-static void stop(struct node *n)
-{
-    replica_destroy(n->replica);
-    for (size_t i = 0; i < n->sent_count; i++)
-        buffer_fini(&n->sent[i]);
-}
-
-/* The group has these members, 0 at the end. */
-static void meet(struct node *n, const uint32_t *nodes)
-{
-    size_t count = 0;
-    while (nodes[count])
-        count++;
-    assert_int_equal(replica_members(n->replica, nodes, count), 0);
-}
-#define MEET(n, ...) meet(n, (const uint32_t[]){__VA_ARGS__, 0})
-
-static bool hear_one(struct node *n)
-{
-    if (n->heard == n->sent_count)
-        return false;
-    const struct buffer *b = &n->sent[n->heard++];
-    assert_int_equal(replica_message(n->replica, 1, b->data, b->size), 0);
-    return true;
-}
-
-/* Its own messages come back, also those that it sends meanwhile. */
-static void hear_itself(struct node *n)
-{
-    while (hear_one(n))
-        ;
-}
-
-static void finish_write(struct node *n)
-{
-    assert_non_null(n->write);
-    n->write = NULL;
-    assert_int_equal(replica_written(n->replica, false), 0);
-}
-
-static void say(struct node *n, uint32_t from, const struct message *m)
-{
-    struct buffer b = {0};
-    assert_int_equal(message_encode(m, &b), 0);
-    assert_int_equal(replica_message(n->replica, from, b.data, b.size), 0);
-    buffer_fini(&b);
-}
-
-/* Describes another node's journal, which has as much as this one's, or less. */
-static void say_state(struct node *n, uint32_t from, uint64_t number, size_t voters)
-{
-    struct message m = {.type = MESSAGE_STATE,
-                        .epoch = voters ? EPOCH : 0,
-                        .followed = voters ? EPOCH : 0,
-                        .number = number,
-                        .journal = from + 10,
-                        .history = voters ? HISTORY : HISTORY + from,
-                        .format = 1,
-                        .formed = voters > 0,
-                        .can_lead = from == 1,
-                        .voters = voters_of(voters ? voters : 3)};
-    for (size_t i = 0; !voters && i < m.voters.count; i++)
-        m.voters.items[i].journal = 0;
-    say(n, from, &m);
-}
-
-static void say_ack(struct node *n, uint32_t from, uint64_t epoch, uint64_t number)
-{
-    say(n, from, &(struct message){.type = MESSAGE_ACK, .epoch = epoch, .number = number});
-}
-
-static uint64_t epoch_of(const struct node *n)
-{
-    struct replica_info info;
-    replica_get_info(n->replica, &info);
-    return info.epoch;
-}
-
-/* From the STATEs on: node 1 and node 2 promise, and node 1 leads. */
-static void begin_to_lead(struct node *n)
-{
-    hear_itself(n);
-    const uint64_t epoch = n->write->promised;
-    finish_write(n);
-    say(n, 2, &(struct message){.type = MESSAGE_PROMISE, .epoch = epoch});
-    hear_itself(n);
-    assert_int_equal(n->write->followed, epoch);
-    finish_write(n);
-    hear_itself(n);
-    assert_int_equal(epoch_of(n), epoch);
-}
-
-/* An entry gets as far as this node's journal; the others have not acknowledged it. */
-static void write_entry(struct node *n)
-{
-    struct buffer batch = {0};
-    buffer_append(&batch, "batch", 5);
-    assert_true(replica_may_propose(n->replica));
-    assert_int_equal(replica_propose(n->replica, &batch), 0);
-    hear_itself(n);
-    finish_write(n);
-}
+#include "steps.h"
 
 /* A node's STATE must still be true when the others receive it. */
 static void test_promises_after_its_own_states(void **state)
@@ -272,7 +104,6 @@ static void test_votes_come_with_the_journal(void **state)
     stop(&n);
 }
 
-/* One of two nodes continues alone when the other service has ended, unless that service has returned. */
 static void test_write_is_acknowledged_with_its_last_entry(void **state)
 {
     struct entry last = {.number = 8}, first = {.next = &last, .number = 7};
@@ -325,6 +156,7 @@ static void test_withdrawn_fencing(void **state)
     }
 }
 
+/* One of two nodes continues alone when the other service has ended, unless that service has returned. */
 static void test_survivor_of_two(void **state)
 {
     static const bool comes_back[] = {false, true};
@@ -630,6 +462,73 @@ static void test_who_leads(void **state)
     }
 }
 
+/* Returns the type of the node's last message. */
+static enum message_type read_last_message(const struct node *n, struct message *ret)
+{
+    const struct buffer *b = &n->sent[n->sent_count - 1];
+    assert_int_equal(message_decode(b->data, b->size, ret), 0);
+    message_fini(ret);
+    return ret->type;
+}
+
+/* Before the first history the journal with the most changes leads: a single machine becomes a cluster. */
+static void test_who_founds(void **state)
+{
+    (void)state;
+    for (uint64_t revision = 0; revision <= 1; revision++) {
+        struct node n = {0};
+        struct message last;
+        start(&n, 0);
+        MEET(&n, 1, 2);
+        say(&n, 2,
+            &(struct message){.type = MESSAGE_STATE,
+                              .journal = 12,
+                              .revision = revision,
+                              .format = 1,
+                              .voters = {0, 3, {{1}, {2}, {3}}}});
+        hear_itself(&n);
+        finish_write(&n);
+        say(&n, 2, &(struct message){.type = MESSAGE_PROMISE, .epoch = 1});
+        hear_itself(&n);
+        assert_int_equal(read_last_message(&n, &last), revision ? MESSAGE_PROMISE : MESSAGE_FOLLOW);
+        stop(&n);
+    }
+}
+
+/* Node 2 has a new version, and node 3 a new disk. Each entry makes one change. */
+static void test_votes_follow_versions_and_disks(void **state)
+{
+    struct message upgraded = {.type = MESSAGE_STATE,
+                               .epoch = EPOCH,
+                               .followed = EPOCH,
+                               .number = PUBLISHED,
+                               .journal = 12,
+                               .history = HISTORY,
+                               .format = 2,
+                               .formed = true,
+                               .voters = voters_of(3)};
+    struct node n = {0};
+    (void)state;
+    start(&n, 3);
+    MEET(&n, 1, 2, 3);
+    say(&n, 2, &upgraded);
+    say(&n, 3, &(struct message){.type = MESSAGE_STATE, .journal = 33, .format = 3});
+    begin_to_lead(&n);
+    static const size_t counts[] = {3, 3, 2, 3};
+    for (uint64_t i = 0; i < 4; i++) {
+        assert_int_equal(replica_tend_voters(n.replica), 0);
+        hear_itself(&n);
+        finish_write(&n);
+        say_ack(&n, 2, EPOCH + 1, PUBLISHED + i + 1);
+        say_ack(&n, 3, EPOCH + 1, PUBLISHED + i + 1);
+        assert_int_equal(n.voters.count, counts[i]);
+        assert_int_equal(n.voters.since, i ? PUBLISHED + i + 1 : 1);
+        assert_int_equal(n.voters.items[1].format, i ? 2 : 1);
+    }
+    assert_true(n.voters.items[2].journal == 33 && n.voters.items[2].format == 3);
+    stop(&n);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -648,6 +547,8 @@ int main(void)
         cmocka_unit_test(test_survivor_of_the_first_entry),
         cmocka_unit_test(test_lost_entry),
         cmocka_unit_test(test_who_leads),
+        cmocka_unit_test(test_who_founds),
+        cmocka_unit_test(test_votes_follow_versions_and_disks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
