@@ -68,7 +68,7 @@ _clusport() {
     --for) choices=$'state=online\nstate=offline\nstate=failed\nexists\ndeleted\nservice' ;;
     --host) declare -F _known_hosts_real >/dev/null && _known_hosts_real -- "$cur"; return ;;
     --timeout | --since | --count) return ;;
-    --type) choices=$(_clusport_types) ;;
+    --type) if [ "$command" = registry ]; then choices=$'sz\nexpand-sz\ndword\nqword'; else choices=$(_clusport_types); fi ;;
     *)
         case $command in
         '') choices=$'status\ntop\nwatch\nwait\ngroup\nresource\nexport\nnode\nnetwork\ncluster\nregistry\nports\ntype\nserve\nrecover\nbackup\nversion' ;;
@@ -116,6 +116,10 @@ _clusport() {
         top) choices+=$'\n-1' ;;
         node) choices+=$'\n--drain\n--to\n--wait\n--timeout' ;;
         backup) choices+=$'\n--restore\n--force' ;;
+        recover) choices+=$'\n--join\n--yes' ;;
+        registry) choices+=$'\n--type' ;;
+        cluster) choices+=$'\n--common' ;;
+        serve) choices+=$'\n--listen' ;;
         group | resource) choices+=$'\n--wait\n--timeout\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--force\n--recursive' ;;
         esac
         ;;
