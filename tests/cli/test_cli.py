@@ -4,16 +4,19 @@
 
 import json
 import os
+import pty
 import re
 import signal
 import subprocess
 import sys
 import tempfile
 import unittest
+import urllib.error
+import urllib.request
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, run
-from helpers import await_port, spawn
+from helpers import await_port, spawn, until
 
 
 class CommandLine(CommandTest):
@@ -732,6 +735,33 @@ class CommandLine(CommandTest):
             self.assertIn(event["kind"].replace("-", "\\-"), kinds)
             self.assertLessEqual(set(event), fields)
 
+    def test_commands_that_run_for_long_end_cleanly(self):
+        """Other programs test them in detail, but only this one runs under the sanitizers, which report through the exit code."""
+        serve = spawn(self, "serve", "--listen", "127.0.0.1:0", "--listen", self.service.folder + "/web")
+        url, browser = serve.stdout.readline().strip(), urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        master, slave = pty.openpty()
+        self.addCleanup(os.close, master)
+        top = spawn(self, "top", stdin=slave, stdout=slave)
+        os.close(slave)
+        since = str(self.json("status")["revision"])
+        with browser.open(url + "events", timeout=LIMIT) as events:
+            self.done("resource", "online", self.dummy("long"), "--wait")
+            until(lambda: b'"new":"Online"' in events.readline())
+            for path in "metrics", "status":
+                with browser.open(url + path, timeout=LIMIT) as page:
+                    self.assertIn(b'"long"', page.read())
+            self.assertRaises(urllib.error.HTTPError, browser.open, url + "events?filter=none", timeout=LIMIT)
+            serve.terminate()
+            self.assertEqual((serve.communicate(timeout=LIMIT)[1], serve.returncode), ("", 0))
+        until(lambda: b"Online" in os.read(master, 65536))
+        os.write(master, b"q")
+        with self.assertRaises(OSError):  # the terminal has no program left
+            while os.read(master, 65536):
+                pass
+        self.assertEqual((top.stderr.read(), top.wait(LIMIT)), ("", 0))
+        for options in ("--exec", "exit 3", "--once-per-cluster", "long"), ("--pipe", "cat", "--position", self.service.folder + "/long"):
+            self.done("watch", "--since", since, "--count", "5", "--filter", "resource.*", "--filter", "group.*", *options)
+
     def test_no_service(self):
         environment = dict(os.environ, CLUSPORT_SOCKET="/nonexistent/socket")
         result = run("group", "list", env=environment)
@@ -770,7 +800,9 @@ class CommandLine(CommandTest):
         self.assertNotIn("still waiting: resource 'above' is Offline", long_wait.stderr.read())
         self.assertRegex(for_service.stderr.read(), f"^clusport: still waiting for a service at {nowhere}\nclusport: the service does not answer\n$")
         for waiter in long_wait, for_service:
-            self.assertLess(sum(os.wait4(waiter.pid, 0)[2][:2]), 1.5)
+            _, status, usage = os.wait4(waiter.pid, 0)
+            self.assertEqual(os.waitstatus_to_exitcode(status), 124)
+            self.assertLess(usage.ru_utime + usage.ru_stime, 1.5)
 
     def test_output_that_is_lost_is_an_error(self):
         for arguments in ["status"], ["group", "list"], ["--format", "json", "status"]:
@@ -781,4 +813,4 @@ class CommandLine(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)

@@ -429,14 +429,15 @@ class Messages(CommandTest):
         self.assertRegex(self.do("watch --since 0 --count 1"), r" (\d+) changes could not be kept: 1 to \1\n")
         self.assertEqual(self.lines("watch", "--since", "0", "--count", "1", "--object", "node")[0]["kind"], "port.lost")
         self.assertNotIn("could not be kept", self.do("top -1"))
+        self.assertEqual(self.do("watch --once-per-cluster a --since 0 --count 1 --exec 'echo $CLUSPORT_KIND'"), "port.lost\n")
         self.assert_since_now_skips_earlier_events()
 
-    def create_slow(self):
-        """Creates the resource "slow". Its start ends when the returned function is called."""
+    def create_slow(self, action="Online"):
+        """Creates the resource "slow". That action of it ends when the returned function is called."""
         script = os.path.join(self.service.folder, "script")
         with open(script, "w", encoding="ascii") as file:
-            file.write(f"#!/bin/sh\ncase $1 in Online) read line <{script}.go; : >{script}.runs;; Offline | Terminate) rm -f {script}.runs;;\n"
-                       f"*) test -e {script}.runs;; esac\n")
+            file.write(f"#!/bin/sh\n[ $1 != {action} ] || read line <{script}.go\n"
+                       f"case $1 in Online) : >{script}.runs;; Offline | Terminate) rm -f {script}.runs;; *) test -e {script}.runs;; esac\n")
         os.chmod(script, 0o755)
         os.mkfifo(script + ".go")
         self.do(f"resource create slow --group g --type 'Generic Script' ScriptFilepath={script}")
@@ -545,8 +546,13 @@ class Messages(CommandTest):
         self.assertEqual(self.done("backup", folder + "-link"), f"{folder}/clusport.db saved\n")
         self.assertIn(f"-m 700 {folder}/none'", outcome("backup", "none", cwd=folder)[2])
         self.assertNotIn("install -d", self.refused(1, "backup", "--restore", folder + "/none"))
-        self.do("group create later", "resource online r --wait")
-        self.assertEqual(outcome("backup", "--restore", folder)[:2], (0, f"{folder}/clusport.db restored; the service starts again\n"))
+        release = self.create_slow("Offline")
+        self.do("group create later", "resource online slow --wait")
+        restore = spawn(self, "backup", "--restore", folder)
+        self.assertIn("still waiting: the service stops its resources", restore.stderr.readline())
+        release()
+        self.assertEqual((restore.stdout.read(), restore.stderr.read(), restore.wait(LIMIT)),
+                         (f"{folder}/clusport.db restored; the service starts again\n", "", 0))
         self.assertEqual([row["name"] for row in self.json("group", "list")["groups"]], ["Cluster Group", "g"])
 
     def test_lines_of_a_watch(self):
@@ -575,6 +581,28 @@ class Messages(CommandTest):
         self.assertEqual(self.do("wait --for deleted node none"), "none deleted\n")
         self.assertEqual(outcome("wait", "--for", "deleted", "resource", "r", "--timeout", "0"),
                          (124, "", "clusport: wait: resource 'r': not deleted in time\n"))
+
+    def test_completion_knows_what_help_says(self):
+        expected = {"group owners g _": "node1", "resource owners r _": "node1", "node pause --to _": "node1", "group move --node _": "node1",
+                    "node show _": "node1", "export g_": "g", "resource move r --group g_": "g", "resource depend r _": "r",
+                    "resource undepend r _": "r", "resource --format json show _": "r", "resource unset r f_": "fake", "wait _": "resource group node",
+                    "resource unset r --common Pend_": "PendingTimeout", "wait resource _": "r", "wait --for e_": "exists", "--format _": "text json",
+                    "registry set --type q_": "qword"}
+        for command in re.findall(r"(?m)^  ([a-z]+) ", self.done("--help")):
+            usage = self.done(command, "--help").split("\n\n")[0]
+            expected[command + " -_"] = " ".join({"--cluster", "--host", "--format", "--socket", "--help", *re.findall(r"(?<![\w-])-[\w-]+", usage)})
+            if verbs := re.findall(rf"clusport {command} ([a-z]+)", usage):
+                expected[command + " _"] = " ".join(verbs)
+        script = """. /usr/share/bash-completion/bash_completion; . "$0"
+            for line; do COMP_LINE="clusport ${line%_}" COMP_WORDS=(clusport $line); COMP_POINT=${#COMP_LINE} COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+                COMP_WORDS[-1]=${COMP_WORDS[-1]%_}; _clusport; echo "${COMPREPLY[@]}"; done"""
+        lines = subprocess.run(["bash", "-c", script, f"{SOURCE}/src/cli/clusport.bash", *expected], capture_output=True, text=True, timeout=LIMIT,
+                               env=dict(os.environ, PATH=f"{BUILD}/src/cli:{os.environ['PATH']}")).stdout.splitlines()
+        for (line, words), offered in zip(expected.items(), lines, strict=True):
+            if line.endswith("-_"):  # groups and resources share their options
+                self.assertLessEqual(set(words.split()), set(offered.split()), line)
+            else:
+                self.assertEqual(sorted(words.split()), sorted(offered.split()), line)
 
     def test_characters_that_reorder_text_are_escaped(self):
         escaped = [0x1f, 0x7f, 0x80, 0x9f, 0x61c, 0x200e, 0x200f, 0x2028, 0x202e, 0x2066, 0x2069]

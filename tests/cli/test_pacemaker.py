@@ -98,6 +98,20 @@ class Pacemaker(PacemakerTest):
         self.effects = {"restart": lambda _: self.report_web("OnlinePending", "2", "Pending")}
         self.assertEqual(outcome("resource", "restart", "page", "--timeout", "10ms")[0], 124)
 
+    def test_when_a_wait_is_in_vain(self):
+        """A check of the providers comes each second, and two of them must agree."""
+        def waiting(name, *providers):
+            return resource(name, "web", "Offline", depends=[list(map(guid, p)) if isinstance(p, list) else guid(p) for p in providers])
+
+        self.start(groups=[group("web", "Failed")],
+                   resources=[resource("soon", "web", "Failed", restarts=True), resource("dead", "web", "Failed"), resource("gone", "web", "Failed"),
+                              resource("fine", "web"), resource("runs", "web", depends=[guid("dead")]), waiting("a", "soon"),
+                              waiting("b", "fine", "dead"), waiting("c", ["dead", "gone"]), waiting("d", "runs")])
+        cases = (("resource", "a", "2500ms", 124), ("resource", "b", "1500ms", 124), ("resource", "b", "30s", 3), ("resource", "c", "30s", 3),
+                 ("resource", "d", "2500ms", 124), ("group", "web", "10ms", 124))
+        waiters = [spawn(self, kind, "online", name, "--wait", "--timeout", timeout) for kind, name, timeout, _ in cases]
+        self.assertEqual([waiter.wait(LIMIT) for waiter in waiters], [case[3] for case in cases], [waiter.stderr.read() for waiter in waiters])
+
     def test_refusals_of_pacemaker(self):
         self.start(groups=[group("web"), group("pods", kind="bundle", settings={"kind": "bundle"})], resources=WEB["resources"])
         self.assertIn("pcs resource delete 'pods'", self.refused(1, "group", "delete", "pods", "--recursive"))

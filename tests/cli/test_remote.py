@@ -133,10 +133,12 @@ class Remote(CommandTest):
     def test_a_host_that_cannot_be_reached(self):
         folder = os.path.dirname(self.use_ssh(""))
         with open(f"{folder}/ssh", "w") as file:
-            file.write("#!/bin/sh\nexit 255\n")
+            file.write(f'#!/bin/sh\necho "$@" >{folder}/client\nexit 255\n')
         before = os.listdir(folder)
         self.assertEqual(self.refused(1, "--host", "node1", "status"), "clusport: status: cannot reach 'node1' by ssh\n")
         self.assertEqual(os.listdir(folder), before)
+        with open(f"{folder}/client") as arguments:
+            self.assertRegex(arguments.read(), rf" -L {folder}/clusport-\w+/service:/run/clusport/clusport.sock -- node1 ")
 
     def test_host(self):
         """Also when ssh's configuration is made for logins."""
@@ -158,6 +160,7 @@ class Remote(CommandTest):
         watch.kill()
         self.assertTrue(select.select([server], [], [], 30)[0], "ssh outlives the command")
         os.close(server)
+        self.assertIn("must begin with '/'", run(*remote, "backup", "relative").stderr)
         refused = run("--host", "node1", "--socket", "/nowhere", "status")
         self.assertEqual(refused.returncode, 1)
         self.assertIn("cannot open the cluster at node1", refused.stderr)

@@ -221,6 +221,10 @@ class Serve(CommandTest):
         for path, status in {"/none": 404, "/events?since=x": 400, "/events?filter=no.such": 400}.items():
             self.assertEqual(gateway.get(path)[0], status, path)
         self.assertIn("cannot listen", self.refused(1, "serve", "--listen", f"127.0.0.1:{gateway.port}"))
+        other = http.client.HTTPConnection(Gateway(self, "--listen", "127.1.2.3:0").url.split("/")[2], timeout=LIMIT)
+        other.request("GET", "/status", headers={"Host": "evil.example"})
+        with other.getresponse() as response:
+            self.assertEqual(response.status, 403)
         self.assertIn("ADDRESS:PORT", self.refused(1, "serve", "--listen", "80"))
         with socket.create_connection(("127.0.0.1", gateway.port), LIMIT) as old, old.makefile("rb") as answer:
             old.sendall(b"GET /status HTTP/1.0\r\n\r\n")

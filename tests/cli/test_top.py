@@ -314,6 +314,9 @@ class Top(CommandTest):
         self.assertRegex(lines[0], r"^\d\d:\d\d:\d\d +\d+  resource.state bad {10}Offline → OnlinePending \(request by$")
         self.assertEqual(lines[1], " " * 17 + "clusport)")
         self.assertEqual((t.color_of("Offline", "OnlinePending"), t.color_of("Offline", "request")), ("brown", "default"))
+        for columns, room in (99, 14), (100, 26):
+            t = self.terminal(4, columns, command=(CLUSPORT, "watch", "--since", since, "--count", "1", "--filter", "resource.state"))
+            t.shows("resource.state".ljust(room) + " bad")
 
     def test_a_secret_is_not_shown(self):
         self.dummy("safe")

@@ -8,6 +8,7 @@ import dataclasses
 import datetime
 import json
 import os
+import pathlib
 import signal
 import struct
 import sys
@@ -30,7 +31,8 @@ FORMATS = {"Big": "ularge", "Signed": "long", "Count": "dword", "List": "multi-s
 
 
 def descriptors():
-    return len(os.listdir("/proc/self/fd"))
+    """Counts only pipes: the library opens and closes its own descriptors in its own time."""
+    return sum(path.is_fifo() for path in pathlib.Path("/proc/self/fd").iterdir())
 
 
 def fields(thing, *left_out):
@@ -352,6 +354,11 @@ class SeveralNodes(PacemakerTest):
             self.assertRaisesRegex(clusport.Error, f"^cannot start {said}", thing.online)
             self.report_web("Online")
             thing.wait("Online", LIMIT)
+
+    def test_a_group_has_not_failed_while_any_resource_restarts(self):
+        self.report(groups=[group("web", "Failed")], resources=[resource("page", "web", "Failed", restarts=True), resource("more", "web")])
+        self.web.wait("Failed", LIMIT)
+        self.assertRaises(clusport.Timeout, self.web.online, wait=True, timeout=0.01)
 
     def test_a_state_that_is_soon_over(self):
         """Both changes happen between two readings of the state."""
