@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "failover_stage.h"
+#include "stage.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

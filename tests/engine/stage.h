@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef TESTS_ENGINE_FAILOVER_STAGE_H
-#define TESTS_ENGINE_FAILOVER_STAGE_H
+#ifndef TESTS_ENGINE_STAGE_H
+#define TESTS_ENGINE_STAGE_H
 
 #include <stdbool.h>
 
 /* Runs the embedded engine on a real model, under a frozen clock. The test is its service and its agents.
- * failover_scenes/README.md lists the steps, and explains what is reported of them. */
+ * scenes/README.md lists the steps, and explains what is reported of them. */
 
 void stage_open(void);
 void stage_close(void);

@@ -11,10 +11,10 @@
 
 #include "base/buffer.h"
 #include "base/no_memory.h"
-#include "failover_stage.h"
+#include "stage.h"
 #include "support/service.h"
 
-/* Plays the files in failover_scenes/, and compares all that the embedded engine does with them. With --accept it rewrites
+/* Plays the files in scenes/, and compares all that the embedded engine does with them. With --accept it rewrites
  * the reports in the files instead. */
 
 #define LINE_SIZE 512
@@ -32,7 +32,7 @@ static void script_read(const char *name, struct script *ret)
 {
     static char lines[1024][LINE_SIZE];
     *ret = (struct script){.lines = lines};
-    snprintf(ret->path, sizeof(ret->path), "%s/%s.txt", source_path("tests/engine/failover_scenes"),
+    snprintf(ret->path, sizeof(ret->path), "%s/%s.txt", source_path("tests/engine/scenes"),
              name);
     FILE *file = fopen(ret->path, "re");
     assert_non_null(file);
