@@ -67,21 +67,26 @@ static bool next_is_end(HCHANGE own, ULONGLONG *revision, struct counts *wanted)
     return end;
 }
 
-/* All that was delivered is there already: nothing is waited for. */
-static unsigned long long drain_v1(HCHANGE port)
+/* On a node all that was delivered is there already. Through TCP the older events may have to come from the journal. */
+static DWORD patience_ms(bool is_due)
+{
+    return is_due && getenv("CLUSPORT_TEST_TCP") ? WAIT_MS : 0;
+}
+
+static unsigned long long drain_v1(HCHANGE port, unsigned long long wanted)
 {
     static WCHAR name[ROOM];
     for (unsigned long long count = 0;; count++) {
         DWORD_PTR key = 0;
         DWORD flag = 0, cch = ROOM;
-        DWORD error = GetClusterNotify(port, &key, &flag, name, &cch, 0);
+        DWORD error = GetClusterNotify(port, &key, &flag, name, &cch, patience_ms(count < wanted));
         if (error == WAIT_TIMEOUT)
             return count;
         check("version 1", error);
     }
 }
 
-static unsigned long long drain_v2(HCHANGE port)
+static unsigned long long drain_v2(HCHANGE port, unsigned long long wanted)
 {
     static WCHAR id[ROOM], parent[ROOM], name[ROOM], type[ROOM];
     static BYTE data[8u << 20];
@@ -90,7 +95,7 @@ static unsigned long long drain_v2(HCHANGE port)
         DWORD_PTR key = 0;
         DWORD size = sizeof(data), c1 = ROOM, c2 = ROOM, c3 = ROOM, c4 = ROOM;
         DWORD error = GetClusterNotifyV2(port, &key, &filter, data, &size, id, &c1, parent, &c2,
-                                         name, &c3, type, &c4, 0);
+                                         name, &c3, type, &c4, patience_ms(count < wanted));
         if (error == WAIT_TIMEOUT)
             return count;
         check("version 2", error);
@@ -134,9 +139,9 @@ int main(void)
     fflush(stdout);
     while (!next_is_end(own, &revision, &wanted))
         ;
-    if (drain_v1(v1) != wanted.v1)
+    if (drain_v1(v1, wanted.v1) != wanted.v1)
         give_up("version 1 did not get all of", wanted.v1);
-    if (drain_v2(v2) != wanted.v2)
+    if (drain_v2(v2, wanted.v2) != wanted.v2)
         give_up("version 2 did not get all of", wanted.v2);
     read_values(cluster);
     CloseClusterNotifyPort(own);

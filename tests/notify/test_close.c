@@ -380,6 +380,7 @@ static DWORD WINAPI closes(LPVOID parameter)
 
 static void test_waiters_are_stolen(void **state)
 {
+    skip_if_remote("no other program can map the futex of a copied feed");
     struct test_cluster *c = *state;
     HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 1);
     HCHANGE with_event = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 1);
