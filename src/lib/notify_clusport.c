@@ -227,8 +227,10 @@ DWORD WINAPI ClusportGetFd(HCHANGE hPort, int *pfd)
 
 /* ---- notifications ---- */
 
-/* Builds a notification, which has its texts and values behind the struct. They are collected in a buffer
- * first. Until they have their final address, the pointers contain offsets. */
+/* Builds a notification, which has its texts and values behind the struct. They are collected in a buffer,
+ * which becomes the notification. Until they have their final address, the pointers contain offsets. */
+
+#define USUAL_NOTIFICATION_SIZE 1024
 
 struct notification_builder {
     struct buffer bytes;
@@ -249,8 +251,8 @@ static const void *pointer_from_offset(size_t offset)
 
 static int append_wide_text(struct buffer *out, const char *text, size_t size)
 {
-    _cleanup_free_ char *copy = strndup(text, size);
-    return copy ? wide_append(out, copy, true) : -ENOMEM;
+    const int r = wide_append_bytes(out, text, strnlen(text, size), false);
+    return r < 0 ? r : buffer_append_zero(out, sizeof(WCHAR));
 }
 
 static const WCHAR *builder_add_detail(struct notification_builder *g, const struct change *c)
@@ -405,7 +407,7 @@ static void set_value_address(CLUSPORT_VALUE *v, const char *base)
 
 static void set_addresses(CLUSPORT_NOTIFICATION *n)
 {
-    const char *base = (const char *)(n + 1);
+    const char *base = (const char *)n;
     set_address(&n->pszObjectId, base);
     set_address(&n->pszParentId, base);
     set_address(&n->pszNodeId, base);
@@ -425,20 +427,20 @@ static int build_notification(const struct port_notification *n, const char *his
 {
     struct notification_builder g = {0};
 
+    if (buffer_reserve(&g.bytes, USUAL_NOTIFICATION_SIZE) < 0)
+        return -ENOMEM;
+    g.bytes.size = sizeof(g.out);
     set_notification_numbers(n, &g.out);
     builder_add_texts(&g, &n->change);
     g.out.pszHistory = builder_add_name(&g, n->new_history ? history : "");
-    CLUSPORT_NOTIFICATION *out = NULL;
-    if (g.error == 0 && !buffer_failed(&g.bytes))
-        out = malloc(sizeof(*out) + g.bytes.size);
-    if (out) {
-        *out = g.out;
-        memcpy(out + 1, g.bytes.data, g.bytes.size);
-        set_addresses(out);
-        *ret = out;
+    if (g.error < 0 || buffer_failed(&g.bytes)) {
+        buffer_fini(&g.bytes);
+        return g.error < 0 ? g.error : -ENOMEM;
     }
-    buffer_fini(&g.bytes);
-    return out ? 0 : g.error < 0 ? g.error : -ENOMEM;
+    *ret = (CLUSPORT_NOTIFICATION *)(void *)g.bytes.data;
+    **ret = g.out;
+    set_addresses(*ret);
+    return 0;
 }
 
 DWORD WINAPI ClusportGetNotification(HCHANGE hPort, DWORD dwMilliseconds,
