@@ -47,10 +47,6 @@ void feed_wake_word_close(struct feed_wake_word *word);
 /* Returns the descriptor of the word, which the service sends to readers. It belongs to the word. */
 int feed_wake_word_fd(const struct feed_wake_word *word);
 
-/* Closes the descriptors of the feed and of its wake words, for a writer whose readers have all mapped them. A writer in
- * the library must not keep them, because the program may close them and reuse their numbers. */
-void feed_writer_close_descriptors(struct feed_writer *w);
-
 /* ---- the readers: threads may share a struct feed, but not a cursor ---- */
 struct feed;
 
@@ -99,11 +95,10 @@ enum feed_result feed_read(const struct feed *f, struct feed_cursor *c, const ui
 /* Waits in the kernel until a change with one of `bits` (feed_bits_of_kind()) is published after the ticket,
  * feed_wake_local() is called, or the deadline (CLOCK_MONOTONIC, NULL for none) passes. The caller takes the
  * ticket, looks for records and for other reasons to return, and then waits with the ticket. So it misses no
- * wake-up between the two. Returns 0 if the caller should look again, at least once a second and perhaps
- * without a reason, or -ETIMEDOUT after the deadline. */
+ * wake-up between the two. Returns 0 if the caller should look again, perhaps without a reason, and on a
+ * shared feed at least once a second, or -ETIMEDOUT after the deadline. */
 uint32_t feed_ticket(const struct feed *f);
-int feed_wait(const struct feed *f, uint32_t ticket, uint32_t bits,
-              const struct timespec *deadline);
+int feed_wait(struct feed *f, uint32_t ticket, uint32_t bits, const struct timespec *deadline);
 /* Wakes all threads of all processes that wait on this feed, once, for a reason other than a change. */
 void feed_wake_local(const struct feed *f);
 
@@ -134,5 +129,25 @@ void feed_wake_waiters(struct feed_waiters *w, pthread_mutex_t *lock);
     0x80000000u /* HANDLE_CLOSE is never published: its bit wakes for local reasons */
 /* Returns the version 1 flag of a kind, or the bit that kinds without a flag share. */
 uint32_t feed_bits_of_kind(unsigned kind);
+
+/* ---- a private feed: its writer and its readers are threads of one process ---- */
+
+/* A supply lets a waiting thread receive and publish the next changes itself, which saves waking a second thread. One
+ * thread attends at a time; the others wait as usual. Any thread may call the methods. */
+struct feed_supply {
+    /* Waits like feed_wait(), and may return for any change. Returns -EPIPE if it cannot wait. After the call the supply
+     * may leave changes unpublished until the next one. */
+    int (*attend)(struct feed_supply *s, const struct feed *f, uint32_t ticket,
+                  const struct timespec *deadline);
+    void (*interrupt)(struct feed_supply *s); /* makes a running attend() return */
+    void (*resume)(struct feed_supply *s);  /* makes the supply publish changes without attend() */
+    void (*release)(struct feed_supply *s); /* called when the feed is freed */
+};
+
+/* Creates a feed without descriptors and wake words, and its writer. `supply` may be NULL. Returns 0 or -errno. */
+int feed_create_private(size_t ring_size, struct feed_supply *supply,
+                        struct feed_writer **ret_writer, struct feed **ret);
+/* Returns whether changes may have arrived that only a wait publishes, even one whose deadline has passed. */
+bool feed_has_supply(const struct feed *f);
 
 #endif

@@ -95,7 +95,23 @@ struct feed {
     struct own_fd fd;               /* the same memory for pread(); may be missing */
     uint64_t ring_size, index_size; /* the checked values: those on the page may change */
     _Atomic uint32_t references;
+
+    /* Only a private feed uses the rest. Its `wake` points to `own_wake`. */
+    struct feed_wake_page own_wake;
+    struct feed_supply *supply;
+    _Atomic uint32_t waiting;  /* threads in feed_wait() */
+    _Atomic uint32_t sleeping; /* those of them that wait on the futex */
 };
+
+static inline bool feed_is_private(const struct feed *f)
+{
+    return f->wake == &f->own_wake;
+}
+
+/* Sets the pointers into the memory, and the sizes. */
+void feed_use_memory(struct feed *f, const void *map, uint64_t ring_size);
+/* Wakes the threads that wait on a private feed with any of the bits. Its writer calls this. */
+void feed_signal_private(struct feed *f, uint32_t bits);
 
 /* Wakes the threads that wait with any of the bits, once. Readers may call it, because it only reads the futex. */
 void feed_futex_wake(const _Atomic uint32_t *sequence, uint32_t bits);

@@ -32,6 +32,15 @@ static int map_file(int fd, size_t min, const void **ret, size_t *ret_size)
     return 0;
 }
 
+void feed_use_memory(struct feed *f, const void *map, uint64_t ring_size)
+{
+    f->page = map;
+    f->ring_size = ring_size;
+    f->index_size = feed_index_size(ring_size);
+    f->index = (const _Atomic uint64_t *)((const char *)map + FEED_PAGE);
+    f->ring = (const _Atomic uint64_t *)((const char *)map + feed_ring_offset(ring_size));
+}
+
 int feed_open(int fd, int wake_fd, struct feed **ret)
 {
     _cleanup_free_ struct feed *f = calloc(1, sizeof(*f));
@@ -43,12 +52,11 @@ int feed_open(int fd, int wake_fd, struct feed **ret)
     if (!map)
         return r;
 
-    f->page = map;
-    f->ring_size = *(const volatile uint64_t *)&f->page->ring_size;
-    f->index_size = feed_index_size(f->ring_size);
-    if (f->page->magic != FEED_MAGIC || f->page->version != FEED_VERSION ||
-        !feed_ring_size_valid(f->ring_size) || feed_map_size(f->ring_size) != size ||
-        f->page->index_size != f->index_size) {
+    const struct feed_page *page = map;
+    const uint64_t ring_size = *(const volatile uint64_t *)&page->ring_size;
+    if (page->magic != FEED_MAGIC || page->version != FEED_VERSION ||
+        !feed_ring_size_valid(ring_size) || feed_map_size(ring_size) != size ||
+        page->index_size != feed_index_size(ring_size)) {
         munmap((void *)map, size);
         return -EBADMSG;
     }
@@ -58,8 +66,7 @@ int feed_open(int fd, int wake_fd, struct feed **ret)
         return r;
     }
     f->wake = wake;
-    f->index = (_Atomic uint64_t *)((char *)map + FEED_PAGE);
-    f->ring = (_Atomic uint64_t *)((char *)map + feed_ring_offset(f->ring_size));
+    feed_use_memory(f, map, ring_size);
     f->fd = own_fd(fcntl(fd, F_DUPFD_CLOEXEC, 0)); /* without it reading is only slower */
     atomic_init(&f->references, 1);
     *ret = TAKE_PTR(f);
@@ -77,7 +84,9 @@ void feed_unref(struct feed *f)
     if (!f || atomic_fetch_sub_explicit(&f->references, 1, memory_order_acq_rel) > 1)
         return;
     munmap((void *)f->page, feed_map_size(f->ring_size));
-    if (f->wake)
+    if (f->supply)
+        f->supply->release(f->supply);
+    if (f->wake && !feed_is_private(f))
         munmap((void *)f->wake, sizeof(*f->wake));
     own_fd_close(&f->fd);
     free(f);
@@ -137,7 +146,7 @@ static enum feed_result ring_copy(const struct feed *f, uint64_t position, size_
     buffer_clear(out);
     if (buffer_reserve(out, size) < 0)
         return FEED_NO_MEMORY;
-    if (size < MIN_BY_CALL || !ring_pread(f, position, out->data, size))
+    if (size < MIN_BY_CALL || feed_is_private(f) || !ring_pread(f, position, out->data, size))
         ring_load(f, position, out->data, size);
     if (is_overrun(f, position))
         return FEED_OVERRUN;

@@ -38,11 +38,11 @@ uint32_t feed_ticket(const struct feed *f)
  * service never wakes, and a program may wait on the word of a lost connection. */
 #define MAX_WAIT_S 1
 
-int feed_wait(const struct feed *f, uint32_t ticket, uint32_t bits, const struct timespec *deadline)
+static int wait_on_shared_word(const struct feed *f, uint32_t ticket, uint32_t bits,
+                               const struct timespec *deadline)
 {
     struct timespec until;
 
-    PRE(f->wake);
     clock_gettime(CLOCK_MONOTONIC, &until);
     until.tv_sec += MAX_WAIT_S;
     bool to_deadline =
@@ -53,9 +53,70 @@ int feed_wait(const struct feed *f, uint32_t ticket, uint32_t bits, const struct
     return r < 0 && errno == ETIMEDOUT && to_deadline ? -ETIMEDOUT : 0;
 }
 
+static void wake_private_word(const struct feed *f, uint32_t bits)
+{
+    if (atomic_load(&f->sleeping) > 0)
+        syscall(SYS_futex, &f->own_wake.sequence, FUTEX_WAKE_BITSET_PRIVATE, INT_MAX, NULL, NULL,
+                bits);
+}
+
+/* Either the writer sees a thread in `sleeping`, or the kernel sees the new sequence for that thread. */
+void feed_signal_private(struct feed *f, uint32_t bits)
+{
+    atomic_fetch_add(&f->own_wake.sequence, 1);
+    wake_private_word(f, bits);
+}
+
+static int wait_on_private_word(struct feed *f, uint32_t ticket, uint32_t bits,
+                                const struct timespec *deadline)
+{
+    atomic_fetch_add(&f->sleeping, 1);
+    const bool has_timed_out = syscall(SYS_futex, &f->own_wake.sequence, FUTEX_WAIT_BITSET_PRIVATE,
+                                       ticket, deadline, NULL, bits | FEED_BIT_LOCAL) < 0 &&
+                               errno == ETIMEDOUT;
+    atomic_fetch_sub(&f->sleeping, 1);
+    return has_timed_out ? -ETIMEDOUT : 0;
+}
+
+/* The first thread attends. While any other thread waits, the supply must publish by itself: that thread says so when it
+ * comes, and the first one when it leaves. */
+static int wait_with_supply(struct feed *f, uint32_t ticket, uint32_t bits,
+                            const struct timespec *deadline)
+{
+    const bool is_first = atomic_fetch_add(&f->waiting, 1) == 0;
+    int r = is_first ? f->supply->attend(f->supply, f, ticket, deadline) : -EPIPE;
+
+    if (r == -EPIPE) {
+        f->supply->resume(f->supply);
+        r = wait_on_private_word(f, ticket, bits, deadline);
+    }
+    if (atomic_fetch_sub(&f->waiting, 1) > 1 && is_first)
+        f->supply->resume(f->supply);
+    return r;
+}
+
+int feed_wait(struct feed *f, uint32_t ticket, uint32_t bits, const struct timespec *deadline)
+{
+    PRE(f->wake);
+    if (f->supply)
+        return wait_with_supply(f, ticket, bits, deadline);
+    return feed_is_private(f) ? wait_on_private_word(f, ticket, bits, deadline)
+                              : wait_on_shared_word(f, ticket, bits, deadline);
+}
+
+bool feed_has_supply(const struct feed *f)
+{
+    return f->supply;
+}
+
 void feed_wake_local(const struct feed *f)
 {
-    feed_futex_wake(&f->wake->sequence, FEED_BIT_LOCAL);
+    if (f->supply)
+        f->supply->interrupt(f->supply);
+    if (feed_is_private(f))
+        wake_private_word(f, FEED_BIT_LOCAL);
+    else
+        feed_futex_wake(&f->wake->sequence, FEED_BIT_LOCAL);
 }
 
 /* A thread in feed_wait_locked(). The struct is on its stack. */

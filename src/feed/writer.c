@@ -20,6 +20,7 @@ struct feed_wake_word {
 
 struct feed_writer {
     int fd;
+    struct feed *private_feed;    /* a reference; it owns the memory. NULL if the feed is shared */
     struct feed_wake_word *words; /* one for each user with readers */
     struct feed_page *page;
     _Atomic uint64_t *index;
@@ -81,6 +82,30 @@ int feed_writer_create(size_t ring_size, struct feed_writer **ret)
     return 0;
 }
 
+int feed_create_private(size_t ring_size, struct feed_supply *supply,
+                        struct feed_writer **ret_writer, struct feed **ret)
+{
+    PRE(feed_ring_size_valid(ring_size));
+    _cleanup_free_ struct feed_writer *w = calloc(1, sizeof(*w));
+    _cleanup_free_ struct feed *f = calloc(1, sizeof(*f));
+    if (!w || !f)
+        return -ENOMEM;
+    void *map = mmap(NULL, feed_map_size(ring_size), PROT_READ | PROT_WRITE,
+                     MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (map == MAP_FAILED)
+        return -errno;
+    *w = (struct feed_writer){.fd = -1, .private_feed = f, .page = map, .ring_size = ring_size};
+    ring_lay_out(w);
+    feed_use_memory(f, map, ring_size);
+    f->wake = &f->own_wake;
+    f->fd = OWN_FD_NONE;
+    f->supply = supply;
+    atomic_init(&f->references, 2);
+    *ret_writer = TAKE_PTR(w);
+    *ret = TAKE_PTR(f);
+    return 0;
+}
+
 int feed_wake_word_open(struct feed_writer *w, uint32_t user, struct feed_wake_word **ret)
 {
     struct feed_wake_word *word = w->words;
@@ -139,6 +164,8 @@ static void signal_all_wake_words(const struct feed_writer *w, uint32_t bits)
 {
     for (struct feed_wake_word *word = w->words; word; word = word->next)
         signal_wake_word(word, bits);
+    if (w->private_feed)
+        feed_signal_private(w->private_feed, bits);
 }
 
 void feed_writer_destroy(struct feed_writer *w)
@@ -149,16 +176,12 @@ void feed_writer_destroy(struct feed_writer *w)
         w->words->references = 1;
         feed_wake_word_close(w->words);
     }
-    munmap(w->page, feed_map_size(w->ring_size));
+    if (w->private_feed)
+        feed_unref(w->private_feed);
+    else
+        munmap(w->page, feed_map_size(w->ring_size));
     cleanup_close(&w->fd);
     free(w);
-}
-
-void feed_writer_close_descriptors(struct feed_writer *w)
-{
-    for (struct feed_wake_word *word = w->words; word; word = word->next)
-        cleanup_close(&word->fd);
-    cleanup_close(&w->fd);
 }
 
 int feed_writer_fd(const struct feed_writer *w)

@@ -33,7 +33,9 @@
  * - Presentation context 0 is MS-CMRP, and all others are the private interface, which no other client gets.
  * - Faults are sealed like responses. The client takes any other fault for a lost connection.
  * - The fault that ends a login has a text for people after its KERBEROS_FAULT_SIZE bytes. Its status is
- *   NCA_ACCESS_DENIED, or KERBEROS_FAULT_UNAVAILABLE if the service cannot be asked now. */
+ *   NCA_ACCESS_DENIED, or KERBEROS_FAULT_UNAVAILABLE if the service cannot be asked now.
+ * - FollowJournal may get several answers, each continuing the one before. All but the last are single fragments with
+ *   PDU_ANOTHER_ANSWER. */
 #define KERBEROS_OWN_ID 0x31504c43u
 #define KERBEROS_FAULT_SIZE 32
 #define KERBEROS_FAULT_UNAVAILABLE 0x1c010014u /* nca_s_server_too_busy */

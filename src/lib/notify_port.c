@@ -392,10 +392,10 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds, bo
                                    struct port_notification *ret)
 {
     int64_t deadline_ns = 0; /* set when the thread waits for the first time */
-    bool last_look = milliseconds == 0;
     uint32_t error;
 
     pthread_mutex_lock(&p->lock);
+    bool last_look = milliseconds == 0 && !(p->port && feed_has_supply(p->reader.feed));
     p->inside++;
     for (;;) {
         uint32_t ticket = p->port ? feed_ticket(p->reader.feed) : 0;

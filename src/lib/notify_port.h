@@ -85,7 +85,7 @@ struct notify_session {
     struct session *session; /* a reference */
     struct notify_session *next;
     uint32_t references;
-    /* The table lists the session's ports for the service. It is NULL if its allocation failed. */
+    /* The table lists the session's ports for the service. It is NULL for a remote cluster, or if its allocation failed. */
     struct port_table *table;
     uint64_t shared; /* generation of the connection whose service reads the table */
     /* notify_event.c */

@@ -39,7 +39,7 @@ static void share_port_table(struct session *s)
 
     pthread_mutex_lock(&sessions_lock);
     struct notify_session *ns = find_notify_session_locked(s);
-    bool wanted = ns && ns->table && !s->remote && generation != 0 && ns->shared != generation;
+    bool wanted = ns && ns->table && generation != 0 && ns->shared != generation;
     if (wanted)
         ns->shared = generation;
     pthread_mutex_unlock(&sessions_lock);
@@ -106,7 +106,9 @@ static struct notify_session *notify_session_create(struct session *s)
         return NULL;
     }
     pthread_mutex_init(&ns->events.lock, NULL);
-    port_table_create(&ns->table); /* without the table, the service cannot list these ports */
+    /* Without the table the service cannot list these ports. It cannot read the memory of another machine. */
+    if (!s->remote)
+        port_table_create(&ns->table);
     ns->session = session_ref(s);
     return ns;
 }

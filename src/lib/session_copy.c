@@ -13,7 +13,8 @@
  * library creates a feed in this process, and copies to it the changes that the service commits. Ports work as usual, and
  * read older changes from the journal. Each connection has its own copy, which begins with the next change.
  *
- * The session's watch thread follows the service, so the copy is a little behind. A thread that must know all earlier
+ * The session's watch thread follows the service. A thread that waits for events receives the answers to that call itself
+ * (struct feed_supply). The copy is a little behind the service. A thread that must know all earlier
  * changes, for a registration say, catches up: it asks for the last revision, and copies what is still missing. */
 
 #define RING_SIZE (1u << 20)
@@ -32,6 +33,61 @@ struct feed_copy {
     bool
         is_followed; /* then only the follower sets the quorum, so that no older answer overwrites it */
 };
+
+/* ---- the supply of a copy, which lives as long as its feed ---- */
+
+struct copy_supply {
+    struct feed_supply base;
+    struct rpc_client *client; /* a reference */
+};
+
+struct taken_ticket {
+    const struct feed *feed;
+    uint32_t ticket;
+};
+
+static struct rpc_client *client_of_supply(struct feed_supply *s)
+{
+    return container_of(s, struct copy_supply, base)->client;
+}
+
+static bool has_published_since(const void *context)
+{
+    const struct taken_ticket *t = context;
+    return feed_ticket(t->feed) != t->ticket;
+}
+
+static int supply_attend(struct feed_supply *s, const struct feed *f, uint32_t ticket,
+                         const struct timespec *deadline)
+{
+    return rpc_client_attend(client_of_supply(s), deadline, has_published_since,
+                             &(struct taken_ticket){f, ticket});
+}
+
+static void supply_interrupt(struct feed_supply *s)
+{
+    rpc_client_interrupt(client_of_supply(s));
+}
+
+static void supply_resume(struct feed_supply *s)
+{
+    rpc_client_resume(client_of_supply(s));
+}
+
+static void supply_release(struct feed_supply *s)
+{
+    rpc_client_unref(client_of_supply(s));
+    free(container_of(s, struct copy_supply, base));
+}
+
+static void copy_supply_init(struct copy_supply *s, struct rpc_client *client)
+{
+    rpc_client_ref(client);
+    *s = (struct copy_supply){{supply_attend, supply_interrupt, supply_resume, supply_release},
+                              client};
+}
+
+/* ---- the copy ---- */
 
 void feed_copy_unref(struct feed_copy *c)
 {
@@ -57,18 +113,17 @@ static int feed_copy_create(struct rpc_client *client, uint64_t generation, uint
         return -ENOMEM;
     atomic_init(&c->references, 1);
     pthread_mutex_init(&c->lock, NULL);
-    int r = feed_writer_create(RING_SIZE, &c->writer);
+    _cleanup_free_ struct copy_supply *supply = NULL;
+    if (rpc_client_is_remote(client) && !(supply = malloc(sizeof(*supply))))
+        return -ENOMEM;
+    const int r =
+        feed_create_private(RING_SIZE, supply ? &supply->base : NULL, &c->writer, &c->feed);
     if (r < 0)
         return r;
+    if (supply)
+        copy_supply_init(TAKE_PTR(supply), client);
     feed_writer_begin(c->writer, head_revision);
     feed_writer_begin_incarnation(c->writer);
-    struct feed_wake_word *word;
-    r = feed_wake_word_open(c->writer, 0, &word);
-    if (r == 0)
-        r = feed_open(feed_writer_fd(c->writer), feed_wake_word_fd(word), &c->feed);
-    if (r < 0)
-        return r;
-    feed_writer_close_descriptors(c->writer);
     rpc_client_ref(client);
     c->client = client;
     c->generation = generation;
@@ -109,16 +164,23 @@ static struct feed_copy *find_feed_copy(struct session *s, uint64_t generation)
     return c;
 }
 
-/* Publishes the changes that another thread has not copied in the meantime. Returns false if the data does not consist
- * of complete changes that begin with revision `from`. */
-static bool publish_changes_locked(struct feed_copy *c, uint64_t from,
-                                   const struct rpc_bytes *changes)
+/* A call of FollowJournal. Each answer moves `a.from` behind its changes. */
+struct copy_call {
+    struct private_FollowJournal a;
+    struct feed_copy *copy;
+    bool has_gap;
+};
+
+/* Publishes the changes that another thread has not copied in the meantime. Returns false if the answer does not consist
+ * of complete changes that begin with revision `a->from`. */
+static bool publish_changes_locked(struct feed_copy *c, struct private_FollowJournal *a)
 {
-    const uint8_t *data = changes->data;
+    const uint8_t *data = a->changes.data;
+    uint64_t from = (uint64_t)a->from;
     size_t known = 0;
-    for (size_t at = 0; at < changes->size; from++) {
+    for (size_t at = 0; at < a->changes.size; from++) {
         struct change change;
-        size_t left = changes->size - at,
+        size_t left = a->changes.size - at,
                size = left >= CHANGE_ALIGNMENT ? change_size(data + at) : 0;
         if (size == 0 || size > left || change_decode(data + at, size, &change) < 0 ||
             change.revision != from)
@@ -127,9 +189,10 @@ static bool publish_changes_locked(struct feed_copy *c, uint64_t from,
         if (from < c->next)
             known = at;
     }
-    if (known < changes->size)
-        feed_publish(c->writer, data + known, changes->size - known);
+    if (known < a->changes.size)
+        feed_publish(c->writer, data + known, a->changes.size - known);
     c->next = MAX(c->next, from);
+    a->from = (int64_t)from;
     return true;
 }
 
@@ -139,35 +202,41 @@ static void set_copied_quorum_locked(struct feed_copy *c, bool has_quorum)
     feed_set_quorum(c->writer, has_quorum);
 }
 
+static uint32_t copy_answer(void *args, bool is_last)
+{
+    struct copy_call *call = container_of(args, struct copy_call, a);
+    struct feed_copy *c = call->copy;
+    if (call->a.result != 0)
+        return call->a.result;
+    pthread_mutex_lock(&c->lock);
+    call->has_gap = !publish_changes_locked(c, &call->a);
+    if (call->a.max_wait > 0 || !c->is_followed)
+        set_copied_quorum_locked(c, call->a.quorate);
+    pthread_mutex_unlock(&c->lock);
+    if (is_last) /* another thread may be attending already */
+        rpc_client_interrupt(c->client);
+    return call->has_gap ? ERR_RPC_S_SERVER_UNAVAILABLE : 0;
+}
+
 /* Copies the next changes. Only the follower passes a time to wait for them. Returns a Win32 code.
  *
  * After a gap, when the journal no longer has the next change, it closes the connection. The next copy then begins after
  * the gap, and the ports report the lost changes. */
 static uint32_t copy_next_changes(struct feed_copy *c, uint32_t max_wait_ms, bool *ret_had_none)
 {
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     pthread_mutex_lock(&c->lock);
-    const uint64_t from = c->next;
-    struct private_FollowJournal a = {.from = (int64_t)from,
-                                      .max_bytes = CHUNK,
-                                      .max_wait = max_wait_ms,
-                                      .quorate = c->has_quorum};
+    struct copy_call call = {.a = {.from = (int64_t)c->next,
+                                   .max_bytes = CHUNK,
+                                   .max_wait = max_wait_ms,
+                                   .quorate = c->has_quorum},
+                             .copy = c};
     pthread_mutex_unlock(&c->lock);
-    uint32_t error =
-        rpc_client_call(c->client, &rpc_private, &private_op_FollowJournal, &a, &arena);
-    if (error == 0)
-        error = a.result;
-    if (error != 0)
-        return error;
-    pthread_mutex_lock(&c->lock);
-    const bool continues = publish_changes_locked(c, from, &a.changes);
-    if (max_wait_ms > 0 || !c->is_followed)
-        set_copied_quorum_locked(c, a.quorate);
-    pthread_mutex_unlock(&c->lock);
-    if (!continues)
+    const uint32_t error =
+        rpc_client_follow(c->client, &rpc_private, &private_op_FollowJournal, &call.a, copy_answer);
+    if (call.has_gap)
         rpc_client_close(c->client);
-    *ret_had_none = a.changes.size == 0;
-    return continues ? 0 : ERR_RPC_S_SERVER_UNAVAILABLE;
+    *ret_had_none = call.a.changes.size == 0;
+    return error;
 }
 
 void session_follow_copy(struct session *s, uint64_t generation)

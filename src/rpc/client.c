@@ -179,6 +179,8 @@ static void mark_broken(struct rpc_client *c)
     c->watched->transport->methods->shut_down(c->watched->transport);
     pthread_cond_broadcast(&c->idle_or_broken);
     pthread_mutex_unlock(&c->lock);
+    if (c->is_remote)
+        multiplexer_resume(&c->multiplexer, true);
 }
 
 void rpc_client_close(struct rpc_client *c)
@@ -368,12 +370,11 @@ static uint32_t exchange_request(struct rpc_client *c, const struct rpc_interfac
     return answer->fault != 0 ? error_of_fault(answer->fault) : 0;
 }
 
-uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
-                            const struct rpc_op *op, void *args, struct rpc_arena *arena,
-                            int *ret_fd)
+static uint32_t call_and_decode(struct rpc_client *c, const struct rpc_interface *i,
+                                const struct rpc_op *op, void *args, struct rpc_arena *arena,
+                                struct client_answer *answer)
 {
     _cleanup_(buffer_fini) struct buffer stub = {0};
-    struct client_answer answer = {.fd = -1};
     uint32_t error;
     int r;
 
@@ -382,20 +383,30 @@ uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
         r = -EINVAL; /* the server would end the connection */
     if (r < 0)
         return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
-    error = exchange_request(c, i, op, &stub, &answer);
+    error = exchange_request(c, i, op, &stub, answer);
     if (error == 0) {
-        r = ndr_decode(op, RPC_OUT, answer.stub.data, answer.stub.size, arena, args);
+        r = ndr_decode(op, RPC_OUT, answer->stub.data, answer->stub.size, arena, args);
         if (r < 0)
             error = r == -ENOMEM ? ERR_RPC_S_CALL_FAILED : ERR_RPC_X_BAD_STUB_DATA;
         if (arena)
-            arena->reason = ndr_read_reason(answer.stub.data, answer.stub.size, arena);
+            arena->reason = ndr_read_reason(answer->stub.data, answer->stub.size, arena);
     }
+    buffer_fini(&answer->stub);
+    return error;
+}
+
+uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
+                            const struct rpc_op *op, void *args, struct rpc_arena *arena,
+                            int *ret_fd)
+{
+    struct client_answer answer = {.fd = -1};
+    uint32_t error = call_and_decode(c, i, op, args, arena, &answer);
+
     if (error == 0 && ret_fd && answer.fd == -EMFILE)
         error = ERR_TOO_MANY_OPEN_FILES;
     else if (error == 0 && ret_fd)
         *ret_fd = TAKE_FD(answer.fd);
     cleanup_close(&answer.fd);
-    buffer_fini(&answer.stub);
     return error;
 }
 
@@ -403,4 +414,56 @@ uint32_t rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
                          const struct rpc_op *op, void *args, struct rpc_arena *arena)
 {
     return rpc_client_call_fd(c, i, op, args, arena, NULL);
+}
+
+/* A call of rpc_client_follow(). */
+struct followed_call {
+    struct client_answer answer;
+    const struct rpc_op *op;
+    void *args;
+    rpc_answer_fn take_answer;
+};
+
+static int decode_earlier_answer(struct client_answer *answer, const struct pdu_stub *stub)
+{
+    const struct followed_call *call = container_of(answer, struct followed_call, answer);
+    const int r = ndr_decode(call->op, RPC_OUT, stub->data, stub->size, NULL, call->args);
+
+    return r == 0 && call->take_answer(call->args, false) != 0 ? -EBADMSG : r;
+}
+
+uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
+                           const struct rpc_op *op, void *args, rpc_answer_fn take_answer)
+{
+    struct followed_call call = {
+        {.fd = -1, .take_earlier = decode_earlier_answer}, op, args, take_answer};
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    const uint32_t error = call_and_decode(c, i, op, args, &arena, &call.answer);
+
+    cleanup_close(&call.answer.fd);
+    return error != 0 ? error : take_answer(args, true);
+}
+
+bool rpc_client_is_remote(const struct rpc_client *c)
+{
+    return c->is_remote;
+}
+
+int rpc_client_attend(struct rpc_client *c, const struct timespec *deadline,
+                      bool (*is_over)(const void *context), const void *context)
+{
+    PRE(c->is_remote);
+    return multiplexer_attend(&c->multiplexer, client_deadline_at(deadline), is_over, context);
+}
+
+void rpc_client_interrupt(struct rpc_client *c)
+{
+    if (c->is_remote)
+        multiplexer_interrupt(&c->multiplexer);
+}
+
+void rpc_client_resume(struct rpc_client *c)
+{
+    PRE(c->is_remote);
+    multiplexer_resume(&c->multiplexer, false);
 }

@@ -32,6 +32,19 @@ int64_t client_deadline(unsigned timeout_ms)
     return timeout_ms != 0 ? client_now_ms() + timeout_ms : INT64_MAX;
 }
 
+/* A time to come is rounded up, so that no wait ends early. One that has passed stays in the past. */
+int64_t client_deadline_at(const struct timespec *time)
+{
+    struct timespec now;
+
+    if (!time)
+        return INT64_MAX;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    if (time->tv_sec < now.tv_sec || (time->tv_sec == now.tv_sec && time->tv_nsec <= now.tv_nsec))
+        return 0;
+    return (int64_t)time->tv_sec * 1000 + (time->tv_nsec + 999999) / 1000000;
+}
+
 bool client_is_past(int64_t deadline_ms)
 {
     return client_ms_until(deadline_ms) == 0;
@@ -106,23 +119,51 @@ int client_wait_for_input(const struct client_connection *c, int64_t deadline_ms
     return fds[1].revents ? -ECANCELED : 0;
 }
 
+/* Reads once, with room for `size` bytes in all. */
+static int receive_once(struct client_connection *c, size_t size)
+{
+    if (buffer_reserve(&c->input, MAX(size, (size_t)READ_AHEAD) - c->input.size) < 0)
+        return -ENOMEM;
+    const ssize_t n = c->transport->methods->receive(c->transport, c->input.data + c->input.size,
+                                                     c->input.capacity - c->input.size);
+    if (n <= 0)
+        return n < 0 ? (int)n : -ECONNRESET;
+    c->input.size += (size_t)n;
+    return 0;
+}
+
 /* Receives until the input has at least `size` bytes. */
 static int receive_until(struct client_connection *c, size_t size, int64_t deadline_ms)
 {
-    if (c->input.size < size &&
-        buffer_reserve(&c->input, MAX(size, (size_t)READ_AHEAD) - c->input.size) < 0)
-        return -ENOMEM;
     while (c->input.size < size) {
-        ssize_t n = c->transport->methods->receive(c->transport, c->input.data + c->input.size,
-                                                   c->input.capacity - c->input.size);
+        const int r = receive_once(c, size);
 
-        if (n <= 0)
-            return n < 0 ? (int)n : -ECONNRESET;
-        c->input.size += (size_t)n;
+        if (r < 0)
+            return r;
         if (c->input.size < size && client_is_past(deadline_ms))
             return -EAGAIN;
     }
     return 0;
+}
+
+/* Returns the size of the input's first fragment; that of a header if it is incomplete or damaged. */
+static size_t first_fragment_size(const struct client_connection *c)
+{
+    struct pdu_header h;
+
+    return c->input.size >= PDU_HEADER_SIZE && pdu_header_decode(c->input.data, &h) == 0
+               ? h.fragment_size
+               : PDU_HEADER_SIZE;
+}
+
+int client_receive_some(struct client_connection *c)
+{
+    return receive_once(c, first_fragment_size(c));
+}
+
+bool client_has_whole_fragment(const struct client_connection *c)
+{
+    return c->input.size >= first_fragment_size(c);
 }
 
 int client_receive_fragment(struct client_connection *c, int64_t deadline_ms,

@@ -4,12 +4,14 @@
 
 #include <pthread.h>
 
+#include "base/own_fd.h"
 #include "rpc/pdu.h"
 #include "rpc/transport.h"
 
 /* ---- time: milliseconds of CLOCK_MONOTONIC ---- */
 
 int64_t client_deadline(unsigned timeout_ms); /* returns INT64_MAX, which never passes, for 0 */
+int64_t client_deadline_at(const struct timespec *time); /* returns INT64_MAX for NULL */
 bool client_is_past(int64_t deadline_ms);
 int client_ms_until(int64_t deadline_ms); /* returns a timeout for poll() */
 void client_cond_init(pthread_cond_t *cond);
@@ -44,6 +46,8 @@ struct client_answer {
     struct buffer stub;
     uint32_t fault; /* 0 if the stub is the answer */
     int fd;         /* descriptor that came with the answer, or -1 */
+    /* Takes an answer with PDU_ANOTHER_ANSWER, and returns 0 or -errno. NULL if the call has only one answer. */
+    int (*take_earlier)(struct client_answer *answer, const struct pdu_stub *stub);
 };
 
 /* Binds the interfaces, in a new association if group is 0. cancel_fd and refusal are those of rpc_client_options.
@@ -66,6 +70,10 @@ int client_wait_for_input(const struct client_connection *c, int64_t deadline_ms
 /* Receives one whole fragment, which stays at the start of c->input until client_drop_fragment(). */
 int client_receive_fragment(struct client_connection *c, int64_t deadline_ms,
                             struct pdu_header *ret);
+/* These receive a fragment without blocking: the first reads once from a readable connection, and when the second is
+ * true, client_receive_fragment() reads nothing. */
+int client_receive_some(struct client_connection *c);
+bool client_has_whole_fragment(const struct client_connection *c);
 void client_drop_fragment(struct client_connection *c);
 /* Adds the current fragment to an answer. Returns 0, 1 after the last fragment, -EBADMSG or -ENOMEM. */
 int client_add_fragment(struct client_connection *c, const struct pdu_header *h,
@@ -90,6 +98,12 @@ struct multiplexer {
     struct multiplexed_call *calls; /* those that wait for their answers */
     bool has_receiver;              /* one of their threads receives for all */
     bool has_ended;                 /* no further answer comes */
+    bool is_closed;                 /* the transport is shut down, but answers may be unread */
+    unsigned follower_look_ms;
+    enum attendant { ATTENDANT_NONE, ATTENDANT_WAITS, ATTENDANT_RECEIVES } attendant;
+    bool is_interrupted; /* the attendant is to return */
+    struct own_fd interrupted,
+        interrupt; /* the ends of a pipe that wakes the attendant while it receives */
 };
 
 void multiplexer_init(struct multiplexer *m, struct client_connection *c);
@@ -97,5 +111,11 @@ void multiplexer_fini(struct multiplexer *m);
 /* Works like client_exchange(). */
 uint32_t multiplexer_exchange(struct multiplexer *m, const struct client_request *request,
                               struct client_answer *answer, bool *ret_sent);
+/* These work like rpc_client_attend(), rpc_client_interrupt() and rpc_client_resume(). */
+int multiplexer_attend(struct multiplexer *m, int64_t deadline_ms,
+                       bool (*is_over)(const void *context), const void *context);
+void multiplexer_interrupt(struct multiplexer *m);
+/* With `is_closed` the follower reads what is left, and does not step back any more. */
+void multiplexer_resume(struct multiplexer *m, bool is_closed);
 
 #endif

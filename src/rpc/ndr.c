@@ -84,6 +84,10 @@ void ndr_raw(struct ndr *n, void **data, uint32_t size)
         buffer_append(n->out, *data, size);
         return;
     }
+    if (!n->arena) {
+        *data = (void *)reader_bytes(&n->in, size);
+        return;
+    }
     *data = ndr_alloc(n, size, 1, 1);
     bytes = *data ? reader_bytes(&n->in, size) : NULL;
     if (bytes)

@@ -149,7 +149,8 @@ struct rpc_param {
  * or -EINVAL for a NULL where none is allowed, text that is not UTF-8, or a string or list over the limit. */
 int ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void *args,
                struct buffer *out);
-/* Decodes the fields of one direction, and leaves the others unchanged. Their data is in `arena`. Bytes after the last
+/* Decodes the fields of one direction, and leaves the others unchanged. Their data is in `arena`, which may be NULL
+ * if they are only numbers and bytes; then the bytes stay in `data`. Bytes after the last
  * parameter are ignored. Returns 0, -EBADMSG, or -ENOMEM, also at the arena's limit. */
 int ndr_decode(const struct rpc_op *op, enum rpc_direction direction, const void *data, size_t size,
                struct rpc_arena *arena, void *args);

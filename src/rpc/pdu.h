@@ -25,10 +25,12 @@ enum pdu_type {
 
 #define PDU_FIRST 0x01
 #define PDU_LAST 0x02
-#define PDU_SIGNS_HEADER 0x04 /* in a bind and its answer */
+#define PDU_SIGNS_HEADER 0x04   /* in a bind and its answer */
+#define PDU_ANOTHER_ANSWER 0x08 /* our own use of a reserved bit: KERBEROS_OWN_ID in kerberos.h */
 #define PDU_MULTIPLEX 0x10
 #define PDU_OBJECT 0x80
 
+#define PDU_FLAGS_OFFSET 3
 #define PDU_HEADER_SIZE 16
 #define PDU_RESPONSE_HEADER_SIZE 24 /* the header of a request or a fault is as long */
 #define PDU_MIN_FRAGMENT 1432       /* size that every implementation must accept */
