@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "remote/connection.h"
+#include "rpc/rpc_interface.h"
 
 /* Gives clusport-remote all that one client sends. A fuzzer cannot make tickets or checksums, so the functions below take
  * the place of Kerberos: the first byte of a token says what becomes of it. */
@@ -113,6 +114,7 @@ OM_uint32 gss_unwrap_iov(OM_uint32 *minor, gss_ctx_id_t context, int *ret_was_en
 struct echo_service {
     int fd;
     bool refuses;
+    bool is_shared; /* the second connection, on which clusport-remote follows the journal */
     unsigned fragments;
     struct buffer input;
 };
@@ -143,6 +145,7 @@ static void echo_fragment(struct echo_service *s, const struct pdu_header *h)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     const uint8_t result[4] = {s->refuses ? NCA_ACCESS_DENIED : 0};
+    const uint8_t head[16] = {0}; /* revision 0, no quorum, success */
     struct pdu_stub stub;
 
     CHECK(h->auth_size == 0 && (h->type == PDU_BIND) == (s->fragments == 0));
@@ -154,7 +157,12 @@ static void echo_fragment(struct echo_service *s, const struct pdu_header *h)
     } else if (h->type == PDU_REQUEST) {
         CHECK(!s->refuses && pdu_stub_decode(s->input.data, h, &stub) == 0 &&
               stub.context_id <= CONTEXT_PRIVATE);
-        if (stub.opnum & 1)
+        if (s->is_shared && stub.opnum == PRIVATE_OPNUM_FollowJournal)
+            return; /* it waits */
+        if (stub.opnum == PRIVATE_OPNUM_FeedHead)
+            pdu_response_encode(&out, PDU_MIN_FRAGMENT, h->call_id, stub.context_id, head,
+                                sizeof(head));
+        else if (stub.opnum & 1)
             pdu_response_encode(&out, PDU_MIN_FRAGMENT - PDU_MAX_PROTECTION, h->call_id,
                                 stub.context_id, stub.data, stub.size);
         else
@@ -188,13 +196,15 @@ static bool run_echo_service(struct echo_service *s, int listener)
     return true;
 }
 
-static void run_until_idle(struct remote *remote, struct echo_service *service, int listener,
+static void run_until_idle(struct remote *remote, struct echo_service services[2], int listener,
                            int client)
 {
     uint8_t heard[4096];
 
     while (sd_event_run(remote->loop, remote->lookup_count > 0 ? UINT64_MAX : 0) > 0 ||
-           run_echo_service(service, listener) || recv(client, heard, sizeof(heard), 0) > 0)
+           run_echo_service(&services[0], listener) ||
+           (services[0].fd >= 0 && run_echo_service(&services[1], listener)) ||
+           recv(client, heard, sizeof(heard), 0) > 0)
         ;
 }
 
@@ -215,23 +225,29 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         listener = listen_as_service();
         CHECK(sd_event_default(&loop) >= 0 && remote_create(loop, &options, &remote) == 0);
     }
-    struct echo_service service = {.fd = -1, .refuses = data[0] & INPUT_USER_REFUSED};
+    struct echo_service services[] = {{.fd = -1, .refuses = data[0] & INPUT_USER_REFUSED},
+                                      {.fd = -1, .is_shared = true}};
     const size_t cut = data[0] & INPUT_IN_TWO_PARTS ? (size + 1) / 2 : size;
     has_logged_in = false;
+    remote->followers.retry_us = 0;
     CHECK(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) == 0);
     CHECK(remote_connection_create(remote, ends[0], &in6addr_loopback,
                                    data[0] & INPUT_TO_MAPPER ? REMOTE_MAPPING : REMOTE_UNBOUND) ==
           0);
     send(ends[1], data + 1, cut - 1, MSG_NOSIGNAL);
-    run_until_idle(remote, &service, listener, ends[1]);
+    run_until_idle(remote, services, listener, ends[1]);
     send(ends[1], data + cut, size - cut, MSG_NOSIGNAL);
-    run_until_idle(remote, &service, listener, ends[1]);
+    run_until_idle(remote, services, listener, ends[1]);
+    shutdown(services[1].fd, SHUT_RDWR);
+    run_until_idle(remote, services, listener, ends[1]);
     shutdown(ends[1], SHUT_RDWR);
-    run_until_idle(remote, &service, listener, ends[1]);
+    run_until_idle(remote, services, listener, ends[1]);
     CHECK(map_count(remote->connections) == 0 && map_count(remote->associations) == 0 &&
           remote->strangers.count == 0);
     close(ends[1]);
-    cleanup_close(&service.fd);
-    buffer_fini(&service.input);
+    for (size_t i = 0; i < ARRAY_SIZE(services); i++) {
+        cleanup_close(&services[i].fd);
+        buffer_fini(&services[i].input);
+    }
     return 0;
 }

@@ -17,7 +17,6 @@
 #define MAX_LOOKUPS                                                                                \
     8192 /* lookups pile up behind a directory that hangs, also those of clients that have left */
 #define BIND_CALL_ID 1
-#define SPEAK_FOR_CALL_ID 2
 #define UNKNOWN_ACCOUNT                                                                            \
     "clusportd does not know the account of clusport-remote; run systemctl reload clusportd on "   \
     "the node, or see its --remote-user"
@@ -105,19 +104,19 @@ static void on_service_ready(struct stream *s, bool has_input)
 }
 
 /* The service is asked for fragments that still fit the client's limit when they are sealed. */
-static int send_speak_for(struct remote_connection *c, char *local_name)
+int admission_encode_request(const struct remote_connection *c, uint32_t association,
+                             struct buffer *out)
 {
     const struct private_SpeakFor a = {
-        .user = c->user, .local_name = local_name, .association = c->group};
+        .user = c->user, .local_name = c->local_name, .association = association};
     _cleanup_(buffer_fini) struct buffer stub = {0};
     const int r = ndr_encode(&private_op_SpeakFor, RPC_IN, &a, &stub);
 
     if (r < 0)
         return r;
-    contexts_encode_service_bind(&c->contexts, BIND_CALL_ID, c->max_sent - PDU_MAX_PROTECTION,
-                                 &c->service.output);
-    return pdu_request_encode(&c->service.output, PDU_MAX_FRAGMENT, SPEAK_FOR_CALL_ID,
-                              CONTEXT_PRIVATE, PRIVATE_OPNUM_SpeakFor, stub.data, stub.size);
+    contexts_encode_service_bind(&c->contexts, BIND_CALL_ID, c->max_sent - PDU_MAX_PROTECTION, out);
+    return pdu_request_encode(out, PDU_MAX_FRAGMENT, SPEAK_FOR_CALL_ID, CONTEXT_PRIVATE,
+                              PRIVATE_OPNUM_SpeakFor, stub.data, stub.size);
 }
 
 static void ask_for_admission(struct remote_connection *c, struct user_lookup *l)
@@ -135,6 +134,7 @@ static void ask_for_admission(struct remote_connection *c, struct user_lookup *l
                          l->service.sun_path, strerror(l->error));
         return;
     }
+    c->local_name = TAKE_PTR(l->local_name);
     int r = remote_association_join(c->remote->associations, c->group, c->user, &c->association);
     if (r == -EPERM) {
         admission_refuse(c, NCA_ACCESS_DENIED, "the association belongs to another user");
@@ -143,7 +143,7 @@ static void ask_for_admission(struct remote_connection *c, struct user_lookup *l
     if (r == 0)
         r = stream_open(&c->service, &c->remote->streams, TAKE_FD(l->fd), on_service_ready);
     if (r == 0)
-        r = send_speak_for(c, l->local_name);
+        r = admission_encode_request(c, c->group, &c->service.output);
     if (r < 0)
         admission_refuse(c, KERBEROS_FAULT_UNAVAILABLE, "%s",
                          r == -ENOENT ? "the association has ended" : strerror(-r));

@@ -12,6 +12,7 @@
 static void release_service_side(struct remote_connection *c)
 {
     admission_cancel_lookup(c);
+    follower_remove(&c->follower);
     stream_close(&c->service);
     remote_association_leave(c->remote->associations, TAKE_PTR(c->association));
 }
@@ -27,6 +28,7 @@ void remote_connection_destroy(struct remote_connection *c)
     buffer_fini(&c->mechanisms);
     buffer_fini(&c->welcome);
     free(c->user);
+    free(c->local_name);
     free(c);
 }
 

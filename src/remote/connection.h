@@ -59,6 +59,9 @@ struct remote_connection {
     uint32_t welcome_call_id;
     struct user_lookup *lookup; /* set in LOOKING_UP */
     uint32_t refusal_status;    /* set in REFUSED */
+
+    char *local_name; /* set from ADMITTING on */
+    struct follower follower;
 };
 
 /* connection.c */
@@ -85,6 +88,10 @@ int login_handle_later_alter(struct remote_connection *c, const uint8_t *fragmen
 
 /* admission.c */
 int admission_begin(struct remote_connection *c, gss_name_t user); /* takes the name */
+#define SPEAK_FOR_CALL_ID 2
+/* Appends the bind and the SpeakFor that begin a connection of this client's user to the service. */
+int admission_encode_request(const struct remote_connection *c, uint32_t association,
+                             struct buffer *out);
 void admission_cancel_lookup(struct remote_connection *c);
 int admission_handle_answer(struct remote_connection *c, const uint8_t *fragment,
                             const struct pdu_header *h);

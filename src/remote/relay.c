@@ -44,6 +44,8 @@ int relay_to_service(struct remote_connection *c, uint8_t *fragment, const struc
             return 0;
         }
         fragment_set_context_id(fragment, (uint16_t)id);
+        if (followers_take_call(c, fragment, h->call_id))
+            return 0;
     }
     return buffer_append(&c->service.output, fragment, (size_t)size);
 }

@@ -42,6 +42,8 @@ int remote_create(sd_event *loop, const struct remote_options *options, struct r
     if (r == 0 && (!remote->connections || !remote->associations || !remote->strangers.origins))
         r = -ENOMEM;
     if (r == 0)
+        r = followers_init(remote);
+    if (r == 0)
         r = worker_create(loop, "lookups", LOOKUP_THREADS, &remote->lookups);
     if (r < 0) {
         remote_destroy(remote);
@@ -59,6 +61,7 @@ void remote_destroy(struct remote *remote)
     while (remote->connections && map_count(remote->connections) > 0)
         remote_connection_destroy(map_first(remote->connections)->value);
     worker_abandon(remote->lookups, LOOKUP_PATIENCE_S);
+    followers_fini(remote);
     stream_set_fini(&remote->streams);
     acceptor_fini(&remote->acceptor);
     map_destroy(remote->connections);

@@ -4,13 +4,14 @@
 
 #include "base/worker.h"
 #include "remote/acceptor.h"
+#include "remote/followers.h"
 #include "remote/options.h"
 #include "remote/strangers.h"
 #include "remote/stream.h"
 
 /* clusport-remote reads what other machines send, so that clusportd, which runs as root, does not have to. For each TCP
  * connection whose user has logged in it opens one to the service, says whose it is, and passes the fragments on. It
- * does not look into calls and decides nothing about access: the service does not trust it with that.
+ * decides nothing about access: the service does not trust it with that. The only call that it reads is FollowJournal.
  *
  *   listener.c    accepts connections, within the limits of strangers.c
  *   connection.c  has the states of a connection, and gives each fragment to one of these:
@@ -18,6 +19,7 @@
  *     login.c       answers binds, with acceptor.c, spnego.c, contexts.c and association.c
  *     admission.c   asks the service to admit the user
  *     relay.c       unseals requests and seals answers
+ *   followers.c   gives the answers of one FollowJournal to all programs that wait for events; shared_call.c makes that call
  *
  * One thread does all this. Other threads only wait for local names and for the service to accept. */
 struct remote {
@@ -30,6 +32,7 @@ struct remote {
     struct map *connections;  /* all connections, by their address in memory */
     struct map *associations; /* by number */
     struct strangers strangers;
+    struct followers followers;
     struct remote_listener *listeners;
     size_t max_connections, max_strangers;
     uint16_t port; /* the port that the endpoint mapper names */
