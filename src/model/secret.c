@@ -168,7 +168,10 @@ static int append_hidden(const struct model *m, const void *record, size_t size,
     struct change c;
     int before = 1, after = 1;
 
-    if (change_decode(record, size, &c) < 0)
+    /* Most changes have neither properties nor a detail. Finding their resource costs more than reading them. */
+    if (change_decode(record, size, &c) < 0 ||
+        (c.old_value.kind != VALUE_PROPERTIES && c.new_value.kind != VALUE_PROPERTIES &&
+         c.detail_size == 0))
         return buffer_append(out, record, size);
     const struct resource *r = model_resource(m, c.object_id);
     const struct resource_type *t = r ? r->resource_type : model_resource_type(m, c.type_name);
