@@ -83,6 +83,9 @@ static void test_a_new_reason_is_no_change_of_the_quorum(void **state)
     RECORD(f, model_record_state(f->m, model_resource(f->m, "a"), RESOURCE_OFFLINE, "why",
                                  REASON_ENGINE));
     assert_true(last_change(f, 0).last);
+    RECORD(f, model_record_state(f->m, model_resource(f->m, "a"), RESOURCE_OFFLINE, "why",
+                                 REASON_ENGINE));
+    assert_int_equal(f->changes.size, 0);
 }
 
 static void test_each_flag_of_a_resource(void **state)

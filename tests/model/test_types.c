@@ -208,6 +208,28 @@ static void test_a_property_is_as_secret_as_its_parameter(void **state)
     assert_true(model_has_new_secrets(f->m));
 }
 
+static void test_one_secret_with_a_value_is_enough_to_hide_a_change(void **state)
+{
+    _cleanup_(buffer_fini) struct buffer history = {0};
+    _cleanup_(property_table_fini) struct property_table values = {0};
+    struct fixture *f = *state;
+    struct change c;
+    const struct property first = {
+        .name = "First", .format = PROPERTY_EXPAND_SZ, .data = "sesame", .size = 7};
+    SET(f, 0, SET_PRIVATE_PROPERTIES, RESOURCE, "a", first, TEXT_PROPERTY("Last", ""));
+    buffer_append(&history, f->changes.data, f->changes.size);
+    assert_int_equal(define(f, ",'properties':[{'name':'First','format':'expand-sz','secret':true},"
+                               "{'name':'Last','format':'sz','secret':true}]"),
+                     0);
+    assert_int_equal(model_hide_in_changes(f->m, &history), 0);
+
+    assert_int_equal(change_decode(history.data, history.size, &c), 0);
+    assert_int_equal(property_list_decode(c.new_value.data, c.new_value.size, &values), 0);
+    assert_int_equal(values.count, 2);
+    assert_int_equal(values.items[0].size, 1);
+    assert_string_equal(values.items[0].data, "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -218,6 +240,7 @@ int main(void)
         STRICT_TEST(test_a_snapshot_has_all_objects_in_their_order),
         STRICT_TEST(test_each_word_of_a_definition_has_its_number),
         STRICT_TEST(test_a_property_is_as_secret_as_its_parameter),
+        STRICT_TEST(test_one_secret_with_a_value_is_enough_to_hide_a_change),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

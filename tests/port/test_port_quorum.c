@@ -86,12 +86,29 @@ static void quorum_after_a_close(void **state)
     history_destroy(h);
 }
 
+static void test_a_cancelled_event_ends_a_closed_registration(void **state)
+{
+    struct history *h = history_create();
+    struct port *p = make(PORT_V1, 1);
+    (void)state;
+    assert_int_equal(add_v1(p, QUORUM_STATE, OBJECT_NONE, NULL, 1, h), 0);
+    port_set_quorum(p, false);
+    port_handle_closed(p, 1001, 1);
+    assert_int_equal(p->registration_count, 1);
+    port_set_quorum(p, true);
+    assert_int_equal(p->registration_count, 0);
+    expect_nothing(p, h);
+    port_destroy(p);
+    history_destroy(h);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_loss_of_quorum_does_not_wait),
         cmocka_unit_test(quorum_is_as_it_is_now),
         cmocka_unit_test(quorum_after_a_close),
+        cmocka_unit_test(test_a_cancelled_event_ends_a_closed_registration),
     };
     return cmocka_run_group_tests_name("port quorum", tests, NULL, NULL);
 }
