@@ -25,7 +25,8 @@ test('service-old_library',
   suite: 'unit', timeout: 30)
 
 player_args = []
-foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettime', 'time', 'strerror', 'gethostname', 'geteuid', 'guid_make', 'log_write', 'shutdown_ask',
+foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettime', 'time', 'strerror', 'gethostname', 'geteuid',
+                    'getgrnam', 'guid_make', 'log_write', 'shutdown_ask',
                     'shutdown_hold', 'rpc_server_create', 'worker_submit', 'worker_abandon', 'ndr_encode', 'malloc', 'calloc',
                     'realloc', 'reallocarray', 'strdup', 'strndup', 'rpc_arena_alloc', 'rpc_arena_text']
   player_args += '-Wl,--wrap=' + function
@@ -42,4 +43,10 @@ test('service-devices',
   executable('test_devices', 'test_devices.c',
     objects: clusportd.extract_objects('disk.c', 'disk_signature.c', 'hardware.c'),
     include_directories: include_dir, dependencies: [change_dep, base_dep, cmocka_dep]),
+  suite: 'unit', timeout: 30)
+
+test('service-account_groups',
+  executable('test_account_groups', 'test_account_groups.c', objects: clusportd.extract_objects('account_groups.c'),
+    link_args: ['-Wl,--wrap=getpwnam_r', '-Wl,--wrap=getgrouplist'],
+    include_directories: [include_dir, include_directories('..')], dependencies: [no_memory_dep, cmocka_dep]),
   suite: 'unit', timeout: 30)

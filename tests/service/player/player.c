@@ -91,6 +91,17 @@ time_t __wrap_time(time_t *ret)
     return ret ? __real_time(ret) : BEGIN_S + seconds;
 }
 
+/* No scene loses power. These two also replace the calls of SQLite. */
+__attribute__((visibility("default"))) int fsync(int fd)
+{
+    return fd < 0 ? -1 : 0;
+}
+
+__attribute__((visibility("default"))) int fdatasync(int fd)
+{
+    return fsync(fd);
+}
+
 WRAP(gethostname);
 int __wrap_gethostname(char *name, size_t size)
 {
@@ -111,6 +122,13 @@ WRAP(geteuid);
 uid_t __wrap_geteuid(void)
 {
     return set.uid && service_runs ? set.uid : __real_geteuid();
+}
+
+/* <grp.h> cannot be included, because the model has a struct group too. */
+void *__real_getgrnam(const char *name), *__wrap_getgrnam(const char *name);
+void *__wrap_getgrnam(const char *name)
+{
+    return __real_getgrnam(*set.group ? set.group : name);
 }
 
 WRAP(guid_make);
@@ -213,7 +231,8 @@ void __wrap_worker_abandon(struct worker *w, unsigned patience_s)
 {
     while (jobs)
         end_first_job(false);
-    __real_worker_abandon(w, patience_s);
+    (void)patience_s; /* by the scene's clock it would be over before an idle thread has ended */
+    worker_destroy(w);
 }
 
 /* ---- the loop ---- */

@@ -25,6 +25,7 @@
     N(no_memory)     /* this number of the service's next allocations fail */                      \
     N(no_reply)      /* this number of replies cannot be encoded */                                \
     N(uid)           /* the service's user, or 0 for the real one */                               \
+    T(group)         /* each lookup of a group finds the one with this name */                     \
     N(actions)       /* each transaction has this number of actions */                             \
     N(engine_code)   /* the engine refuses, or answers later with 4294967295 */                    \
     T(engine_reason) /* it explains that */                                                        \

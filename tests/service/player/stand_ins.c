@@ -93,6 +93,7 @@ static int on_engine_start(struct engine *e, const struct engine_options *option
     AS_PLAYER;
     (void)e;
     trace("engine: starts\n");
+    PRE(options->loop);
     engine = options;
     if (!options->follows && !set.engine_errno) {
         start_node();
