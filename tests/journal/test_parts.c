@@ -226,6 +226,8 @@ static void test_an_unfinished_import_leaves_nothing(void **state)
     const size_t descriptors = count_descriptors();
     assert_int_equal(send_numbers(i, 0, COPY_BEGIN, 0, 0), 0);
     assert_int_equal(send_numbers(i, 0, COPY_BEGIN, 0, 0), 0);
+    /* A reader leaves the import alone. */
+    journal_close(open_journal(i->scratch->path, &(struct journal_options){.read_only = true}));
     journal_close(i->j);
     i->j = open_journal(i->scratch->path, NULL);
     expect_no_import(i);

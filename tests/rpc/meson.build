@@ -4,7 +4,9 @@ test('rpc-ndr', executable('test_ndr', 'test_ndr.c', dependencies: [rpc_dep, cmo
 test('rpc-account', executable('test_account', 'test_account.c', dependencies: [rpc_server_dep, cmocka_dep]),
   suite: 'unit', timeout: 30)
 
-test('rpc-client', executable('test_client', 'test_client.c', dependencies: [rpc_dep, cmocka_dep]),
+test('rpc-login',
+  executable('test_login', 'test_login.c', dependencies: [rpc_dep, no_memory_dep, cmocka_dep],
+    include_directories: include_directories('..'), link_args: '-Wl,--wrap=dlopen', export_dynamic: true),
   suite: 'unit', timeout: 30)
 
 foreach name : ['rpc', 'wire', 'descriptors']
@@ -14,7 +16,7 @@ foreach name : ['rpc', 'wire', 'descriptors']
     suite: ['unit', 'threads'], timeout: 60)
 endforeach
 
-foreach name : ['forms', 'server']
+foreach name : ['client', 'forms', 'server', 'transports']
   test('rpc-' + name,
     executable('test_' + name, 'test_' + name + '.c', dependencies: [rpc_server_dep, no_memory_dep, cmocka_dep],
       include_directories: include_directories('..')),

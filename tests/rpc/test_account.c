@@ -90,11 +90,62 @@ static void the_trusted_come_first_then_those_who_took_least(void **state)
     account_unref(whole);
 }
 
+static void busy_time_halves_while_an_account_rests(void **state)
+{
+    (void)state;
+    unsigned asked = 0;
+    struct account *whole = whole_of(81);
+    struct account *root = process(whole, 0, 1, &asked), *a = process(whole, 7, 2, &asked),
+                   *b = process(whole, 7, 3, &asked);
+
+    assert_int_equal(a->of[RPC_MEMORY].max, 21); /* a share is rounded up */
+    account_add_time(root, 1000 * MS, 1040 * MS);
+    account_add_time(root, 1099 * MS, 1139 * MS);
+    assert_int_equal(account_turn(root, 999 * MS), 16); /* each step is 5 ms */
+    assert_int_equal(account_turn(root, 1100 * MS - 1), 16);
+    assert_int_equal(account_turn(root, 1100 * MS), 8);
+    assert_int_equal(account_turn(root, 1200 * MS), 4);
+    assert_int_equal(account_turn(root, 7400 * MS), 0);
+    account_add_time(root, 1100 * MS, 1110 * MS);
+    assert_int_equal(account_turn(root, 1199 * MS), 10);
+    account_add_time(a, 1000 * MS, 1010 * MS); /* the processes of an untrusted user share a rank */
+    assert_int_equal(account_turn(b, 1010 * MS), UINT32_MAX + 2ull);
+    account_unref(root);
+    account_unref(a);
+    account_unref(b);
+    account_unref(whole);
+}
+
+/* There are enough accounts to share buckets of the table. */
+static void each_process_of_each_user_has_its_account(void **state)
+{
+    (void)state;
+    static struct account *all[60][60];
+    unsigned asked = 0;
+    struct account *whole = whole_of(80);
+
+    for (uint32_t i = 0; i < 60 * 60; i++) {
+        all[i / 60][i % 60] = process(whole, i / 60, i % 60, &asked);
+        assert_int_equal(all[i / 60][i % 60]->references, 1);
+    }
+    for (uint32_t i = 0; i < 60 * 60; i++) {
+        struct account *again = process(whole, i / 60, i % 60, &asked);
+
+        assert_ptr_equal(again, all[i / 60][i % 60]);
+        account_unref(again);
+        account_unref(again);
+    }
+    assert_int_equal(whole->references, 1);
+    account_unref(whole);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(shares),
         cmocka_unit_test(the_trusted_come_first_then_those_who_took_least),
+        cmocka_unit_test(busy_time_halves_while_an_account_rests),
+        cmocka_unit_test(each_process_of_each_user_has_its_account),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

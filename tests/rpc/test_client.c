@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <pthread.h>
+#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -11,6 +14,7 @@
 
 #include "base/error.h"
 #include "base/macro.h"
+#include "base/no_memory.h"
 #include "rpc/ndr.h"
 #include "rpc/pdu.h"
 #include "rpc/rpc_interface.h"
@@ -27,8 +31,9 @@ static struct {
     bool is_closed;    /* by the service, before it has read anything */
     unsigned can_send; /* number of sends before the connection breaks, or 0 for no limit */
     int service;       /* its end */
+    int error;         /* result of connecting */
 } script[70];
-static unsigned connections;
+static _Atomic unsigned connections;
 
 static struct rpc_transport_methods breaking;
 static unsigned sends_left;
@@ -48,23 +53,26 @@ static int connect_scripted(const char *address, unsigned timeout_ms, int cancel
     const struct timeval limit = {.tv_usec = (long)timeout_ms * 1000};
     int ends[2];
     (void)address, (void)cancel_fd;
-    assert_in_range(connections, 0, ARRAY_SIZE(script) - 1);
+    if (script[connections].error != 0)
+        return script[connections].error;
+    const unsigned i = connections++;
+    assert_in_range(i, 0, ARRAY_SIZE(script) - 1);
     assert_return_code(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends), errno);
-    const struct buffer *b = &script[connections].answers;
+    const struct buffer *b = &script[i].answers;
     assert_int_equal(write(ends[1], b->data, b->size), b->size);
     setsockopt(ends[0], SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
-    script[connections].service = ends[1];
-    if (script[connections].is_closed)
-        cleanup_close(&script[connections].service);
+    script[i].service = ends[1];
+    if (script[i].is_closed)
+        cleanup_close(&script[i].service);
     *ret = rpc_transport_unix(ends[0], NULL);
-    assert_non_null(*ret);
-    sends_left = script[connections].can_send;
-    if (sends_left > 0) {
+    if (!*ret)
+        return -ENOMEM;
+    if (script[i].can_send > 0) {
+        sends_left = script[i].can_send;
         breaking = *(*ret)->methods;
         breaking.send = send_and_break;
         (*ret)->methods = &breaking;
     }
-    connections++;
     return 0;
 }
 
@@ -144,11 +152,13 @@ static void test_refusals(void **state)
     const struct {
         const char *text, *shown;
     } cases[] = {{"not you\033[1m, nor\nothers\177", "not you [1m, nor others "},
+                 {"a\302\237b\302\240c\377", "a ?b\302\240c?"},
                  {long_text, NULL}};
     (void)state;
     memset(long_text, 'x', sizeof(long_text) - 1);
     long_text[sizeof(long_text) - 1] = '\0';
-    for (unsigned i = 0; i < 4; i++) { /* it may also close the connection at once */
+    for (unsigned i = 0; i < 2 * ARRAY_SIZE(cases);
+         i++) { /* it may also close the connection at once */
         buffer_clear(&script[WATCHED].answers);
         pdu_bind_nak_encode(&script[WATCHED].answers, 1, PDU_NAK_REASON_NOT_SPECIFIED,
                             cases[i / 2].text);
@@ -206,11 +216,10 @@ static void test_broken_connections(void **state)
     static const struct {
         bool is_closed;
         unsigned can_send;
-        bool has_begun; /* to answer */
         uint32_t error;
-    } cases[] = {{true, 0, false, ERR_RPC_S_SERVER_UNAVAILABLE},
-                 {false, 1, false, ERR_RPC_S_SERVER_UNAVAILABLE},
-                 {false, 2, false, ERR_RPC_S_CALL_FAILED}};
+    } cases[] = {{true, 0, ERR_RPC_S_SERVER_UNAVAILABLE},
+                 {false, 1, ERR_RPC_S_SERVER_UNAVAILABLE},
+                 {false, 2, ERR_RPC_S_CALL_FAILED}};
     struct cmrp_ResourceControl a = {.input = {.data = (uint8_t[1000]){0}, .size = 1000}};
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         script[CALLS].is_closed = cases[i].is_closed;
@@ -242,6 +251,7 @@ static void test_wrong_answers(void **state)
         assert_int_equal(ask_name(client), ERR_RPC_S_PROTOCOL_ERROR);
         assert_true(rpc_client_broken(client));
         assert_int_equal(ask_name(client), ERR_RPC_S_SERVER_UNAVAILABLE);
+        rpc_client_close(client);
         rpc_client_unref(client);
         tear_down(state);
         set_up(state);
@@ -262,6 +272,39 @@ static void test_time_limit(void **state)
     assert_int_equal(ask_name(client), 0);
     assert_false(rpc_client_unresponsive(client));
     rpc_client_unref(client);
+}
+
+static void *ask_in_thread(void *client)
+{
+    return (void *)(uintptr_t)ask_name(client);
+}
+
+/* A client has 64 connections for calls. Further threads wait until a call gives up or the client is closed. */
+static void test_more_threads_than_connections(void **state)
+{
+    for (unsigned is_closed = 0; is_closed < 2; is_closed++) {
+        const struct rpc_client_options o = {
+            .path = "", .timeout_ms = is_closed ? 0 : 100, .cancel_fd = -1, .transports = scripted};
+        struct rpc_client *client;
+        pthread_t threads[67];
+        assert_int_equal(rpc_client_connect(&o, &client), 0);
+        for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
+            assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, client), 0);
+        while (connections < 1 + 64)
+            sched_yield();
+        if (is_closed)
+            rpc_client_close(client);
+        for (size_t i = 0; i < ARRAY_SIZE(threads); i++) {
+            void *result;
+            pthread_join(threads[i], &result);
+            assert_non_null(result);
+            assert_int_equal((uintptr_t)result == ERR_TIMEOUT, !is_closed);
+        }
+        assert_int_equal(connections, 1 + (is_closed ? 64 : ARRAY_SIZE(threads)));
+        rpc_client_unref(client);
+        tear_down(state);
+        set_up(state);
+    }
 }
 
 static void test_faults(void **state)
@@ -286,15 +329,138 @@ static void test_faults(void **state)
     rpc_client_unref(client);
 }
 
+static void test_errors_of_connecting(void **state)
+{
+    static const int errors[][2] = {
+        {EACCES, ERR_ACCESS_DENIED},           {EPERM, ERR_ACCESS_DENIED},
+        {ENOMEM, ERR_NOT_ENOUGH_MEMORY},       {EMFILE, ERR_TOO_MANY_OPEN_FILES},
+        {ENFILE, ERR_TOO_MANY_OPEN_FILES},     {EAGAIN, ERR_TIMEOUT},
+        {ENOENT, ERR_RPC_S_SERVER_UNAVAILABLE}};
+    char refusal[RPC_REFUSAL_SIZE] = "old";
+    struct rpc_client *client;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(errors); i++) {
+        script[WATCHED].error = -errors[i][0];
+        assert_int_equal(try_connect(&client, refusal), errors[i][1]);
+        assert_string_equal(refusal, "");
+    }
+    script[WATCHED].error = 0;
+    client = client_of_script();
+    script[CALLS].error = -EMFILE;
+    for (size_t i = 0; i < ARRAY_SIZE(script); i++) /* failed connections do not count */
+        assert_int_equal(ask_name(client), ERR_TOO_MANY_OPEN_FILES);
+    assert_false(rpc_client_broken(client));
+    rpc_client_unref(client);
+
+    _cleanup_close_ int cancel = eventfd(1, 0);
+    const struct rpc_client_options o = {.path = "", .cancel_fd = cancel, .transports = scripted};
+    script[1].error = 0;
+    buffer_clear(&script[1].answers);
+    assert_int_equal(rpc_client_connect(&o, &client), ERR_RPC_S_SERVER_UNAVAILABLE);
+}
+
+/* Reads the next fragment that the client has sent. */
+static struct pdu_header read_fragment(unsigned connection, uint8_t *fragment)
+{
+    const int fd = script[connection].service;
+    struct pdu_header h;
+    assert_int_equal(recv(fd, fragment, PDU_HEADER_SIZE, MSG_DONTWAIT), PDU_HEADER_SIZE);
+    assert_int_equal(pdu_header_decode(fragment, &h), 0);
+    assert_int_equal(recv(fd, fragment + PDU_HEADER_SIZE, h.fragment_size - PDU_HEADER_SIZE, 0),
+                     h.fragment_size - PDU_HEADER_SIZE);
+    return h;
+}
+
+static void test_what_a_client_sends(void **state)
+{
+    static uint8_t fragment[PDU_MAX_FRAGMENT];
+    struct cmrp_ResourceControl a = {.input = {.data = fragment, .size = 2500}};
+    struct pdu_bind_ack ack = {.max_sent = 5840, .max_received = 2000, .count = 2};
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct pdu_bind bind;
+    struct pdu_header h;
+    (void)state;
+    ack.results[1].result = PDU_REJECTED;
+    buffer_clear(&script[CALLS].answers);
+    pdu_bind_ack_encode(&script[CALLS].answers, PDU_BIND_ACK, 1, &ack);
+    pdu_response_encode(&script[CALLS].answers, 5840, 2, 0, "bad", 3);
+    struct rpc_client *client = client_of_script();
+    assert_int_equal(rpc_client_call(client, &rpc_private, &private_op_OpenFeed,
+                                     &(struct private_OpenFeed){0}, NULL),
+                     ERR_RPC_S_PROCNUM_OUT_OF_RANGE);
+    assert_int_equal(rpc_client_call(client, &rpc_cmrp, &cmrp_op_ResourceControl, &a, &arena),
+                     ERR_RPC_X_BAD_STUB_DATA);
+    assert_int_equal(
+        rpc_client_call(client, &rpc_cmrp, &cmrp_op_OpenGroup, &(struct cmrp_OpenGroup){0}, NULL),
+        ERR_INVALID_PARAMETER);
+    for (unsigned i = WATCHED; i <= CALLS; i++) {
+        h = read_fragment(i, fragment);
+        assert_int_equal(pdu_bind_decode(fragment, &h, &bind), 0);
+        assert_int_equal(bind.group, i == CALLS); /* it joins the first one's association */
+        assert_int_equal(bind.max_sent, PDU_MAX_FRAGMENT);
+        assert_int_equal(bind.max_received, PDU_MAX_FRAGMENT);
+        assert_int_equal(bind.count, 3);
+        for (unsigned k = 0; k < bind.count; k++) {
+            const struct rpc_interface *offered = k == 0 ? &rpc_cmrp : &rpc_private;
+            assert_int_equal(bind.contexts[k].id, k);
+            assert_memory_equal(bind.contexts[k].uuid, offered->uuid, 16);
+            assert_int_equal(bind.contexts[k].major, offered->major);
+            assert_int_equal(bind.contexts[k].minor, k == 2 ? RPC_PRIVATE_MINOR : 0);
+        }
+    }
+    assert_int_equal(read_fragment(CALLS, fragment).fragment_size, 2000);
+    assert_int_equal(read_fragment(CALLS, fragment).flags, PDU_LAST);
+
+    rpc_client_close(client);
+    assert_true(rpc_client_broken(client));
+    for (unsigned i = WATCHED; i <= CALLS; i++)
+        assert_int_equal(recv(script[i].service, fragment, 1, MSG_DONTWAIT), 0);
+    rpc_client_unref(client);
+}
+
+/* NOT_ENOUGH_MEMORY promises that the service has not got the request. */
+static void test_without_memory(void **state)
+{
+    for (unsigned n = 1;; n++) {
+        struct rpc_client *client = NULL;
+        uint8_t got[1000];
+        answer_name(CALLS, 5840, 2);
+        fail_allocation(n);
+        uint32_t error = try_connect(&client, NULL);
+        if (error == 0)
+            error = ask_name(client);
+        const bool has_failed = allocation_has_failed();
+        const ssize_t size = recv(script[CALLS].service, got, sizeof(got), MSG_DONTWAIT);
+        const bool has_asked = size > PDU_HEADER_SIZE && size > got[8]; /* more than the bind */
+        if (client && !has_asked)
+            assert_false(rpc_client_broken(client));
+        rpc_client_unref(client);
+        assert_int_equal(error, !has_failed ? 0
+                                : has_asked ? ERR_RPC_S_CALL_FAILED
+                                            : ERR_NOT_ENOUGH_MEMORY);
+        if (!has_failed)
+            return;
+        tear_down(state);
+        set_up(state);
+    }
+}
+
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CASE(test_refusals),         CASE(test_no_connection),
-        CASE(test_answer_in_pieces), CASE(test_broken_connections),
-        CASE(test_wrong_answers),    CASE(test_time_limit),
+        CASE(test_refusals),
+        CASE(test_no_connection),
+        CASE(test_answer_in_pieces),
+        CASE(test_broken_connections),
+        CASE(test_wrong_answers),
+        CASE(test_time_limit),
         CASE(test_faults),
+        CASE(test_more_threads_than_connections),
+        CASE(test_errors_of_connecting),
+        CASE(test_what_a_client_sends),
+        CASE(test_without_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -9,6 +9,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -638,6 +639,21 @@ static bool converse(int fd)
     return type == PDU_RESPONSE && r == 0;
 }
 
+static void test_a_server_needs_descriptors(void **state)
+{
+    struct rpc_server *server = NULL;
+    struct rlimit usual;
+    (void)state;
+    getrlimit(RLIMIT_NOFILE, &usual);
+    for (rlim_t limit = 0; !server; limit++) {
+        setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit, usual.rlim_max});
+        const int r = rpc_server_create(&(struct rpc_server_options){.loop = f.loop}, &server);
+        setrlimit(RLIMIT_NOFILE, &usual);
+        assert_int_equal(r, server ? 0 : -EMFILE);
+    }
+    rpc_server_destroy(server);
+}
+
 static void test_each_allocation_may_fail(void **state)
 {
     bool has_failed = true;
@@ -672,6 +688,7 @@ int main(void)
         CASE(test_a_reply_that_cannot_be_made),
         cmocka_unit_test_teardown(test_descriptors_of_unread_replies_count, tear_down),
         cmocka_unit_test_teardown(test_a_connection_is_given_to_another_client, tear_down),
+        CASE(test_a_server_needs_descriptors),
         cmocka_unit_test(test_each_allocation_may_fail),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
