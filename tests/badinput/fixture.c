@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "badinput/fixture.h"
+#include "support/cluster.h"
 
 #include <dirent.h>
 #include <malloc.h>
@@ -290,6 +291,7 @@ struct fixture *fixture_start(void)
 
 void fixture_stop(struct fixture *s)
 {
+    setenv("CMOCKA_TEST_ABORT", "1", 1); /* cmocka ignores a failure in the teardown of a group */
     stop_observer(s);
     for (size_t i = 0; i < s->live_count; i++)
         if (kind_takes(KIND_PORT_ANY, s->live[i].kind))
@@ -321,6 +323,8 @@ void fixture_stop(struct fixture *s)
     assert_true(CloseHandle(good_handle(s, KIND_SYNC)));
     CloseCluster(s->other_cluster);
     CloseCluster(s->cluster);
+    expect_no_connection(s->other_service);
+    expect_no_connection(s->service);
     service_stop(s->other_service);
     service_stop(s->service);
     free(s);

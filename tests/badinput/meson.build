@@ -2,7 +2,7 @@
 badinput_observer = executable('badinput_observer', 'observer.c', dependencies: clusapi_dep)
 foreach width : [['', clusapi_dep], ['-w16', clusapi_w16_dep]]
   foreach name : ['table', 'registry', 'events', 'lists']
-    program = executable('test_badinput_@0@@1@'.format(name, width[0]), 'test_@0@.c'.format(name), 'fixture.c',
+    program = executable('test_badinput_@0@@1@'.format(name, width[0]), 'test_@0@.c'.format(name), 'fixture.c', cluster_source,
       c_args: '-UCLUSAPI_NO_WCHAR_CHECK',
       include_directories: include_directories('..', '../../src'),
       dependencies: [width[1], support_dep, cmocka_dep, threads_dep])

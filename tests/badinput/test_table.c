@@ -2,6 +2,7 @@
 #include "badinput/fixture.h"
 
 #include <errno.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -206,14 +207,25 @@ static void prepare(const struct fixture *s, const struct function *f, struct fr
         frame->words[i] = good_word(s, &f->parameters[i], frame, i);
 }
 
+static _Thread_local unsigned cancellation_points;
+
+/* Takes the place of libc's function, with which each call of the API begins: there a cancelled thread ends. */
+__attribute__((visibility("default"))) void pthread_testcancel(void)
+{
+    cancellation_points++;
+}
+
 /* 0: it succeeded. */
 static DWORD call(const struct function *f, const struct frame *frame)
 {
     SetLastError(NOT_SET);
     errno = OTHER_ERRNO;
+    cancellation_points = 0;
     uint64_t result = f->call(frame->words);
     int errno_after = errno;
     DWORD last = GetLastError();
+    if (cancellation_points == 0)
+        complain("%s: is no cancellation point", f->name);
     if (errno_after != (last == NOT_SET ? OTHER_ERRNO : (int)last))
         complain("%s: errno is %d and the last error %u", f->name, errno_after, last);
     bool failed = true;
