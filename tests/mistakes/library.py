@@ -52,4 +52,10 @@ MISTAKES = [
     Mistake("src/windows/text.c", "char name[HOST_NAME_MAX + 1];", "char name[HOST_NAME_MAX];",
             "a host name of 64 bytes fails"),
     Mistake("src/windows/wait.c", "left.tv_nsec += 1000000000;\n    }\n    return", "}\n    return", "waits end with an error"),
+    Mistake("src/lib/notify_event.c", "t->stop = true;\n    feed_wake_waiters(&t->waiters, &t->lock);",
+            "t->stop = true;", "closing the last port with a descriptor takes a second"),
+    Mistake("src/lib/session_call.c", "map_session_feed(s, once, &feed", "map_session_feed(s, once && false, &feed",
+            "closing a handle waits for a service that is not there"),
+    Mistake("src/lib/clusport.c", "lpcbWatched)\n{\n    API_CALL;\n    _cleanup_(object_unrefp) struct",
+            "lpcbWatched)\n{\n    API_CALL;\n    struct", "a closed handle keeps its context and its connection"),
 ]
