@@ -5,6 +5,7 @@
 #include <linux/futex.h>
 #include <pthread.h>
 #include <sched.h>
+#include <semaphore.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -314,6 +315,166 @@ static void a_wait_without_a_feed_has_a_deadline(void **state)
     feed_waiters_fini(&d.waiters);
 }
 
+/* ---- private feeds ---- */
+
+struct waiting_thread {
+    struct feed *feed;
+    uint32_t ticket;
+    pthread_t thread;
+    _Atomic pid_t id;
+    atomic_int result; /* 1 while the thread waits */
+};
+
+static void *wait_once(void *argument)
+{
+    struct waiting_thread *t = argument;
+    const struct timespec deadline = in_ms(20000);
+    t->id = (pid_t)syscall(SYS_gettid);
+    t->result = feed_wait(
+        t->feed, t->ticket,
+        feed_bits_of_kind(CHANGE_NODE_STATE) | feed_bits_of_kind(CHANGE_QUORUM_STATE), &deadline);
+    return NULL;
+}
+
+static void start_waiting(struct waiting_thread *t, struct feed *f)
+{
+    *t = (struct waiting_thread){.feed = f, .ticket = feed_ticket(f), .result = 1};
+    assert_int_equal(pthread_create(&t->thread, NULL, wait_once, t), 0);
+}
+
+static void await_sleep(const struct waiting_thread *t)
+{
+    while (t->feed->sleeping == 0 && t->result == 1)
+        sched_yield();
+    assert_int_equal(t->result, 1);
+    await_in_futex(t->id);
+}
+
+static void expect_woken(struct waiting_thread *t)
+{
+    assert_int_equal(pthread_join(t->thread, NULL), 0);
+    assert_int_equal(t->result, 0);
+}
+
+static void test_each_reason_ends_a_wait_on_a_private_feed(void **state)
+{
+    _cleanup_(buffer_fini) struct buffer chunk = {0};
+    const struct timespec past = in_ms(0);
+    struct waiting_thread t;
+    struct feed_cursor cursor;
+    struct feed_writer *w;
+    struct feed *f;
+    (void)state;
+    assert_int_equal(feed_create_private(RING, NULL, &w, &f), 0);
+    assert_false(feed_has_supply(f));
+    assert_int_equal(feed_writer_fd(w), -1);
+    assert_int_equal(feed_wait(f, feed_ticket(f), 1, &past), -ETIMEDOUT);
+    const uint32_t ticket = feed_ticket(f);
+    publish(w, 1, CHANGE_GROUP_STATE, 8000);
+    assert_int_equal(feed_wait(f, ticket, 1, &past), 0);
+
+    start_waiting(&t, f);
+    await_sleep(&t);
+    publish(w, 2, CHANGE_NODE_STATE, 0);
+    expect_woken(&t);
+    start_waiting(&t, f);
+    await_sleep(&t);
+    feed_set_quorum(w, false);
+    expect_woken(&t);
+    start_waiting(&t, f);
+    for (; t.result == 1; sched_yield())
+        feed_wake_local(f);
+    expect_woken(&t);
+    assert_int_equal(f->sleeping, 0);
+
+    feed_writer_destroy(w); /* the reader keeps the memory */
+    assert_int_equal(feed_seek(f, 1, &cursor), 0);
+    assert_int_equal(feed_read(f, &cursor, NULL, RING, &chunk), FEED_RECORD);
+    assert_int_equal(cursor.revision, 3);
+    feed_unref(f);
+}
+
+struct counting_supply {
+    struct feed_supply supply;
+    int result; /* of attend(); with 0 it waits for an interrupt first */
+    sem_t interrupted;
+    atomic_uint attends, resumes, releases;
+};
+
+static struct counting_supply *counts_of(struct feed_supply *s)
+{
+    return container_of(s, struct counting_supply, supply);
+}
+
+static int attend(struct feed_supply *supply, const struct feed *f, uint32_t ticket,
+                  const struct timespec *deadline)
+{
+    struct counting_supply *s = counts_of(supply);
+    if (ticket != feed_ticket(f) || !deadline)
+        return -EINVAL;
+    s->attends++;
+    return s->result == 0 ? sem_wait(&s->interrupted) : s->result;
+}
+
+static void interrupt(struct feed_supply *s)
+{
+    sem_post(&counts_of(s)->interrupted);
+}
+
+static void resume(struct feed_supply *s)
+{
+    counts_of(s)->resumes++;
+}
+
+static void release(struct feed_supply *s)
+{
+    counts_of(s)->releases++;
+}
+
+static void test_a_supply_publishes_for_the_threads_that_do_not_attend(void **state)
+{
+    struct counting_supply s = {.supply = {attend, interrupt, resume, release},
+                                .result = -ETIMEDOUT};
+    const struct timespec past = in_ms(0);
+    struct waiting_thread first, second;
+    struct feed_writer *w;
+    struct feed *f;
+    (void)state;
+    assert_int_equal(sem_init(&s.interrupted, 0, 0), 0);
+    assert_int_equal(feed_create_private(RING, &s.supply, &w, &f), 0);
+    assert_true(feed_has_supply(f));
+    publish(w, 1, CHANGE_NODE_STATE, 0);
+    assert_int_equal(feed_wait(f, feed_ticket(f), 1, &past), -ETIMEDOUT);
+    assert_true(s.attends == 1 && s.resumes == 0);
+    s.result = -EPIPE;
+    assert_int_equal(feed_wait(f, feed_ticket(f), 1, &past), -ETIMEDOUT);
+    assert_true(s.attends == 2 && s.resumes == 1);
+
+    s.result = 0;
+    start_waiting(&first, f);
+    while (s.attends < 3 && first.result == 1)
+        sched_yield();
+    assert_int_equal(feed_wait(f, feed_ticket(f), 1, &past), -ETIMEDOUT);
+    assert_true(s.attends == 3 && s.resumes == 2);
+    start_waiting(&second, f);
+    await_sleep(&second);
+    assert_int_equal(s.resumes, 3);
+    interrupt(&s.supply);
+    expect_woken(&first);
+    assert_int_equal(s.resumes, 4); /* the second thread still waits */
+    publish(w, 2, CHANGE_NODE_STATE, 0);
+    expect_woken(&second);
+    assert_true(s.attends == 3 && s.resumes == 4);
+
+    feed_wake_local(f);
+    assert_int_equal(sem_trywait(&s.interrupted), 0);
+    feed_unref(f);
+    assert_int_equal(s.releases, 0);
+    feed_writer_destroy(w);
+    assert_int_equal(s.releases, 1);
+    sem_destroy(&s.interrupted);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -326,6 +487,8 @@ int main(void)
         cmocka_unit_test(users_wait_on_words_of_their_own),
         cmocka_unit_test(quorum_wakes_at_once),
         cmocka_unit_test(a_wait_without_a_feed_has_a_deadline),
+        cmocka_unit_test(test_each_reason_ends_a_wait_on_a_private_feed),
+        cmocka_unit_test(test_a_supply_publishes_for_the_threads_that_do_not_attend),
     };
     return cmocka_run_group_tests_name("feed-wait", tests, NULL, NULL);
 }
