@@ -124,6 +124,7 @@ static void jobs_end_in_their_order(void **state)
         }
     }
     worker_destroy(w);
+    assert_int_equal(ended, ARRAY_SIZE(jobs));
 }
 
 /* A job that has not run has its end too. */

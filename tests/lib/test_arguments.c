@@ -535,6 +535,37 @@ static void test_a_batch_notification_selects_its_key_again_after_a_deletion(voi
                (DWORD)ClusterRegCloseBatchNotifyPort(port));
 }
 
+static DWORD WINAPI describe_dummy(HCLUSTER c, LPSTR to, LPDWORD size)
+{
+    return ClusportDescribeType(c, DUMMY, to, size);
+}
+
+static void test_each_text_needs_room_for_its_end(void **state)
+{
+    static const struct {
+        DWORD(WINAPI *get)(HCLUSTER, LPSTR, LPDWORD);
+        const char *part;
+    } texts[] = {{ClusportGetAddress, ""},
+                 {ClusportGetJournalStatus, "\"leader\""},
+                 {describe_dummy, "Dummy"}};
+    static char bytes[8192];
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        DWORD needed = 0;
+        assert_int_equal(texts[i].get(cluster, NULL, NULL), ERROR_SUCCESS);
+        assert_int_equal(texts[i].get(cluster, bytes, NULL), ERROR_INVALID_PARAMETER);
+        assert_int_equal(texts[i].get(cluster, NULL, &needed), ERROR_SUCCESS);
+        assert_in_range(needed, 1, sizeof(bytes) - 1);
+        DWORD size = needed - 1;
+        memset(bytes, '#', sizeof(bytes));
+        assert_int_equal(texts[i].get(cluster, bytes, &size), ERROR_MORE_DATA);
+        assert_true(size == needed && bytes[0] == '#');
+        assert_int_equal(texts[i].get(cluster, bytes, &size), ERROR_SUCCESS);
+        assert_true(size == needed && strlen(bytes) == needed - 1 && bytes[needed] == '#');
+        assert_non_null(strstr(bytes, texts[i].part));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -556,6 +587,7 @@ int main(void)
         cmocka_unit_test(test_a_refusal_has_its_reason_until_the_next_call),
         cmocka_unit_test(test_a_batch_has_each_command_that_the_api_knows),
         cmocka_unit_test(test_a_batch_notification_selects_its_key_again_after_a_deletion),
+        cmocka_unit_test(test_each_text_needs_room_for_its_end),
     };
     return cmocka_run_group_tests(tests, start_service, stop_service);
 }

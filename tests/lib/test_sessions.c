@@ -6,6 +6,9 @@
 #include <errno.h>
 #include <grp.h>
 #include <malloc.h>
+#include <pthread.h>
+#include <sched.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -126,8 +129,16 @@ static void test_each_further_group_counts(void **state)
 extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak)); /* of a sanitizer */
 size_t __sanitizer_get_current_allocated_bytes(void) __attribute__((weak));
 
-static _Thread_local int
-    contexts; /* the context handles that this thread has opened, less those that it has closed */
+/* The context handles that this thread has opened, less those that it has closed. */
+static _Thread_local int contexts;
+static atomic_uint awaited_opens; /* a request to open a group waits until this many are ready */
+
+static void await_other_opens(void)
+{
+    const ULONGLONG end = GetTickCount64() + 5000;
+    for (awaited_opens--; awaited_opens > 0 && GetTickCount64() < end;)
+        sched_yield();
+}
 
 /* Counts the requests of MS-CMRP that open and close a context handle, by their operation numbers. */
 __attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msghdr *m, int flags)
@@ -139,10 +150,13 @@ __attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msgh
                                     : (__typeof__(sendmsg) *)dlsym(RTLD_NEXT, "sendmsg");
     const BYTE *pdu = m->msg_iov[0].iov_base;
 
-    if (m->msg_iov[0].iov_len >= 24 && pdu[2] == 0 &&
-        pdu[20] == 0) /* a request of the first interface */
+    /* The requests of the first interface count. */
+    if (m->msg_iov[0].iov_len >= 24 && pdu[2] == 0 && pdu[20] == 0) {
         contexts +=
             !!memchr(opens, pdu[22], sizeof(opens)) - !!memchr(closes, pdu[22], sizeof(closes));
+        if (pdu[22] == 41 && awaited_opens > 0)
+            await_other_opens();
+    }
     return real(fd, m, flags);
 }
 
@@ -301,6 +315,40 @@ static void test_closed_handles_leave_no_memory(void **state)
     fail_msg("each round takes memory");
 }
 
+struct state_reader {
+    HGROUP group;
+    pthread_t thread;
+    CLUSTER_GROUP_STATE state;
+    int contexts;
+};
+
+static void *read_state(void *argument)
+{
+    struct state_reader *r = argument;
+    r->state = GetClusterGroupState(r->group, NULL, NULL);
+    r->contexts = contexts;
+    return NULL;
+}
+
+static void test_two_threads_that_reopen_a_handle_keep_one_context(void **state)
+{
+    HGROUP group = OpenClusterGroup(cluster, L"Cluster Group");
+    struct state_reader readers[] = {{.group = group}, {.group = group}};
+    (void)state;
+    service_restart(service);
+    assert_true(CloseClusterNode(OpenClusterNode(cluster, L"node1")));
+    awaited_opens = ARRAY_SIZE(readers);
+    for (size_t i = 0; i < ARRAY_SIZE(readers); i++)
+        assert_int_equal(pthread_create(&readers[i].thread, NULL, read_state, &readers[i]), 0);
+    for (size_t i = 0; i < ARRAY_SIZE(readers); i++) {
+        assert_int_equal(pthread_join(readers[i].thread, NULL), 0);
+        assert_int_not_equal(readers[i].state, ClusterGroupStateUnknown);
+    }
+    assert_int_equal(awaited_opens, 0);
+    assert_int_equal(readers[0].contexts + readers[1].contexts, 1);
+    assert_true(CloseClusterGroup(group));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -311,6 +359,7 @@ int main(void)
         cmocka_unit_test(test_each_further_group_counts),
         cmocka_unit_test(test_closed_handles_leave_no_context_in_the_service),
         cmocka_unit_test(test_closed_handles_leave_no_memory),
+        cmocka_unit_test(test_two_threads_that_reopen_a_handle_keep_one_context),
     };
     return cmocka_run_group_tests(tests, start_service, stop_service);
 }

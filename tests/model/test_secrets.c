@@ -36,6 +36,9 @@ static void test_only_the_secret_is_hidden(void **state)
         secret_hide(text, cases[i].secret);
         assert_string_equal(text, cases[i].shown);
     }
+    char assigned[] = "=a";
+    secret_hide(assigned + 1, "a"); /* what precedes the text does not count */
+    assert_string_equal(assigned, "=a");
 }
 
 /* A program that may only read does not see these properties. */

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <clusport.h>
+#include <dlfcn.h>
+#include <poll.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "notify/v2.h"
 
@@ -299,6 +303,47 @@ static int small_journal(void **state)
     return 0;
 }
 
+extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak)); /* of a sanitizer */
+static atomic_bool journal_fails;
+
+/* While `journal_fails` is set, turns each ReadJournal into an operation that the service lacks. */
+__attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msghdr *m, int flags)
+{
+    __typeof__(sendmsg) *real = __interceptor_sendmsg
+                                    ? __interceptor_sendmsg
+                                    : (__typeof__(sendmsg) *)dlsym(RTLD_NEXT, "sendmsg");
+    BYTE *pdu = journal_fails && m->msg_iov[0].iov_len >= 24 ? m->msg_iov[0].iov_base : NULL;
+    if (pdu && pdu[2] == 0 && pdu[20] != 0 && pdu[22] == 1)
+        pdu[22] = 250;
+    return real(fd, m, flags);
+}
+
+static void test_a_failed_read_of_the_journal_is_reported_and_repeated(void **state)
+{
+    struct test_cluster *c = *state;
+    CLUSPORT_NOTIFICATION *n = NULL;
+    struct pollfd polled = {.events = POLLIN};
+
+    skip_if_remote("the requests are encrypted");
+    HCHANGE port = watch(c, FLAGS, 1);
+    change_values_times(c, LAP);
+    journal_fails = true;
+    assert_int_equal(ClusportGetFd(port, &polled.fd), ERROR_SUCCESS);
+    assert_int_equal(poll(&polled, 1, EVENT_WAIT_MS), 1);
+    const DWORD error = ClusportGetNotification(port, EVENT_WAIT_MS, &n);
+    journal_fails = false;
+    assert_int_equal(error, RPC_S_PROCNUM_OUT_OF_RANGE);
+    /* The descriptor's thread may have read once more in between. */
+    if (ClusportGetNotification(port, EVENT_WAIT_MS, &n) == error)
+        assert_int_equal(ClusportGetNotification(port, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
+    assert_non_null(n);
+    ClusportFreeNotification(n);
+    for (int i = 1; i < LAP; i++)
+        expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
+    expect_nothing(port);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -312,6 +357,8 @@ int main(void)
                                         cluster_teardown),
         cmocka_unit_test_setup_teardown(test_lost_to_the_versions, small_journal, cluster_teardown),
         cmocka_unit_test_setup_teardown(test_lost_batches, small_journal, cluster_teardown),
+        cmocka_unit_test_setup_teardown(test_a_failed_read_of_the_journal_is_reported_and_repeated,
+                                        small_memory, cluster_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
