@@ -48,7 +48,7 @@ if has_adapter
   if dependency('libquorum').version().version_compare('>=3.1')
     staged_adapter = executable('test_pacemaker_adapter', 'libraries.c', 'libraries_corosync.c',
       objects: pacemaker_adapter.extract_all_objects(recursive: false), dependencies: translation_dep)
-    test('pacemaker-transcripts', files('test_transcripts'), args: staged_adapter, suite: 'plain', timeout: 120)
+    test('pacemaker-transcripts', files('test_transcripts'), args: staged_adapter, suite: 'unit', timeout: 120)
   else
     message('The test pacemaker-transcripts is left out: it plays Corosync 3.1 or newer')
   endif
