@@ -176,6 +176,10 @@ def corosync(s):
         s.set_key(STATISTICS, link % (node, 0), 1)
     for node, value in (2, 0), (3, 0), (2, 1):
         s.set_key(STATISTICS, link % (node, 0), value)
+    s.maps[STATISTICS][link % (2, 0)] = 0
+    for value in 5, 6, None:  # other statistics change all the time, and must not make the adapter read the links
+        s.set_key(STATISTICS, "stats.knet.node2.link0.latency_ave", value)
+    s.maps[STATISTICS][link % (2, 0)] = 1
     s.set_key(STATISTICS, link % (3, 0), None)
     s.set_key(STATISTICS, link % (3, 0), 0)
     s.set_key(STATISTICS, link % (3, 0), 1)
@@ -258,6 +262,9 @@ def fencer(s):
     s.tell("mark", node="9", mark=2)
     s.fence("node2")
     s.fence("node3", code=-19)
+    s.fence("node3", "on")
+    s.fence("node3", action=None)
+    s.fence(None)
     s.fence("NODE3", "off")
     s.fence("node3")
     s.wait(500)

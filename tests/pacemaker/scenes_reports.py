@@ -48,10 +48,13 @@ def histories(s):
                     "start=p,transition=7 stop=p,transition=6", "start=0,call-id=5,ago=1 stop=0,call-id=5,ago=9", "start=p monitor=p",
                     "start=0,transition-key=none", "start=7,transition-key=none", "migrate_from=p", "migrate_from=0", "migrate_to=p",
                     "start=0 monitor=1 migrate_from=0", "start=0 promote=p", "start=0 promote=0", "start=0 promote=1", "probe=8", "probe=9",
-                    "start=0 monitor=8", "start=0 promote=0 monitor=0,expected=8", "start=0 monitor=1 promote=0", "promote=0 demote=0",
+                    "start=0 monitor=8", "start=0 promote=0 monitor=0,expected=8", "start=0 monitor=190", "start=0 monitor=8,op-status=4",
+                    "start=0,transition=5 stop=p,transition-key=1:2:0:other", "stop=p,transition=5,ago=1 start=p,transition=5,ago=2",
+                    "start=0 promote=0 monitor=0", "start=0 monitor=1 monitor=0", "start=0 monitor=1 reload=0", "start=1 stop=0 probe=0",
+                    "start=0 migrate_to=0,migrate_target=node9", "start=0 migrate_to=0,migrate_target=node2", "start=0 monitor=1 promote=0", "promote=0 demote=0",
                     "promote=0 demote=1", "promote=0 demote=p", "promote=0 monitor=1 demote=0", "promote=0 monitor=9,expected=8"):
         check(history)
-    for on_fail in "nothing", "demote", "migrate", "standby", "fence", "restart-container", "other":
+    for on_fail in "ignore", "restart", "stop", "block", "nothing", "demote", "migrate", "standby", "fence", "restart-container", "other":
         check(FAILED + " start=0", on_fail=on_fail)
         check("start=0 stop=1", on_fail=on_fail)
     check("promote=0 monitor=1 demote=0", on_fail="demote")
@@ -77,6 +80,14 @@ def histories(s):
         check("start=0 stop=5", title=title, cluster=FENCING + cluster, top={"have-quorum": "0"}, nodes={2: "lost"})
     check(FAILED, title="by op_defaults", op_defaults=options("meta_attributes", "o", "on-fail=block", xml(
         "rule", "r", xml("op_expression", "e", name="monitor", interval="10s"), xml("rsc_expression", "f", class_="ocf", type="Dummy"))))
+    blocks = {"name": "monitor", "interval": "10s", "on_fail": "block"}
+    for title, resources in (
+            ("by its template", primitive("like", "", operations("like", blocks), tag="template") + primitive("app", agent="", template="like")),
+            ("by a meta attribute", primitive("app", "", xml("operations", None, xml("op", "o", options("meta_attributes", "m", "on-fail=block"),
+                                                                                       name="monitor", interval="10s")))),
+            ("not by other operations", primitive("app", "", operations("app", blocks | {"interval": "5s"}, blocks | {"name": "status"}))),
+            ("in a container", DB + primitive("app", "container=db", operations("app", blocks | {"on_fail": "restart-container"})))):
+        check(FAILED, title=title, resources=resources)
     for wrong in (xml("op_expression", "e", name="start"), xml("op_expression", "e", name="monitor", interval="5s"),
                   xml("rsc_expression", "e", class_="lsb"), xml("rsc_expression", "e", provider="other"), xml("rsc_expression", "e", type="x")):
         check(FAILED, title="not by " + wrong, op_defaults=options("meta_attributes", "o", "on-fail=block", xml("rule", "r", wrong)))
@@ -110,10 +121,17 @@ def clusters(s):
         for meta in "", "is-managed=false":
             summarize(s, f"{'with' if fencing else 'without'} fencing: off with a resource {meta}", cluster=fencing, nodes={2: "off"},
                       resources=primitive("app", meta), history={"app@2": RUNS})
+    summarize(s, "the newer name of the option wins", cluster="fencing-enabled=true", nodes={2: "lost"})
+    summarize(s, "a state is found by the node's name", edit=lambda cib: cib.find("status/node_state").set("id", "old"))
     summarize(s, "no fencing at startup", cluster=FENCING + " startup-fencing=false", nodes={2: None})
     for policy in "suicide", "fence", "stop":
         summarize(s, f"no quorum: {policy}", cluster=f"{FENCING} no-quorum-policy={policy}", nodes={3: "off"},
                   top={"have-quorum": "0", "no-quorum-panic": "1"})
+    for title, parts in (("without fencing", {"cluster": "no-quorum-policy=fence", "top": {"have-quorum": "0", "no-quorum-panic": "1"}}),
+                         ("that never had it", {"cluster": FENCING + " no-quorum-policy=fence", "top": {"have-quorum": "0"}}),
+                         ("that has it again", {"cluster": FENCING + " no-quorum-policy=fence", "top": {"no-quorum-panic": "1"}})):
+        summarize(s, "no suicide for the quorum of a cluster " + title, resources="", **parts)
+    summarize(s, "orphans stay by the old option", cluster="stop-orphan-resources=false", history={"left@2": RUNS})
     summarize(s, "orphans stay", cluster="stop-removed-resources=false", history={"left@2": RUNS, "gone@2": STOPPED})
     for policy, granted, role in ("fence", "false", None), ("freeze", "false", None), ("freeze", "true", None), ("stop", "false", None), \
             ("freeze", "false", "Master"):
@@ -155,13 +173,18 @@ def clusters(s):
     summarize(s, "remote nodes behind each other", resources=primitive("next", agent="ocf:pacemaker:remote") + remote + APP,
               history={"far@2": RUNS, "next@far": RUNS, "app@next": RUNS})
     summarize(s, "other agents", resources=primitive("a", agent="ocf:other:remote") + primitive("b", agent="x:pacemaker:remote") +
-              primitive("c", agent="ocf:other:group"), edit=lambda cib: cib.find("configuration/nodes").extend(
+              primitive("c", agent="ocf:other:group") + primitive("d", agent="ocf:clusport:ip-address"), edit=lambda cib: cib.find("configuration/nodes").extend(
                   [ET.Element("node", id="p", type="ping"), ET.Element("node", id="old", type="remote"), ET.Element("node", id="2")]))
     guest = {"vm@2": RUNS, "guest@2": RUNS, "app@guest": RUNS}
     for title, more, state in (("runs", {}, "up"), ("has a failed resource", {"app@guest": FAILED}, "up"), ("has failed", {"vm@2": FAILED}, "up"),
                                ("has a failed stop", {"app@guest": "start=0 stop=1"}, "up"), ("has stopped", {"vm@2": STOPPED}, "up"),
                                ("has lost its connection", {"guest@2": FAILED}, "up"), ("is on a lost node", {}, "lost")):
         summarize(s, "a guest " + title, resources=primitive("vm", "remote-node=guest") + APP, history=guest | more, cluster=FENCING, nodes={2: state})
+    summarize(s, "a guest in standby", resources=primitive("vm", "remote-node=guest"), history={"vm@2": RUNS, "guest@2": RUNS}, attributes={"guest": "standby=on"},
+              edit=lambda cib: cib.find(".//node[@id='guest']").set("type", "remote"))
+    summarize(s, "a guest without a state", resources=primitive("vm", "remote-node=guest"), cluster=FENCING)
+    summarize(s, "a remote node without a state is not fenced at startup", resources=remote, cluster=FENCING + " startup-fencing=false")
+    summarize(s, "a remote node without a state or fencing", resources=remote)
     summarize(s, "a resource in a container", resources=DB + primitive("app", "container=db"), history={"db@2": RUNS, "app@2": "start=0 stop=1"})
     summarize(s, "a clone in a container", resources=DB + parent("clone", "all", "container=db", APP), history={"db@2": RUNS})
     inside = {"box-docker-0@2": RUNS, "box-0@2": RUNS, "app@box-0": "probe=8", "app:0@box-0": RUNS}
@@ -169,6 +192,10 @@ def clusters(s):
                              ({"replicas_per_host": 2}, APP)):
         summarize(s, f"bundle: {container}", with_groups, history=inside if inner else {"box-docker-1@3": RUNS},
                   resources=xml("bundle", "box", xml("docker", **container), inner))
+    for technology in "rkt", "unknown":
+        summarize(s, f"a promotable bundle of {technology}", with_groups,
+                  resources=parent("bundle", "box", "promotable=true", xml(technology), APP),
+                  history={f"box-{'rkt' if technology == 'rkt' else 'docker'}-0@2": RUNS, "box-0@2": RUNS, "app@box-0": RUNS})
     for first, second in ("10.0.0.254", "10.0.1.1"), ("10.0.255.254", "10.1.0.1"), ("10.0.0.253", "10.0.0.254"), ("fe::ff", "fe::100"), ("x", "x+1"):
         summarize(s, f"the addresses of a bundle are hidden: {first}", history={f"box-ip-{second}@2": RUNS},
                   resources=xml("bundle", "box", xml("podman", replicas=2), xml("network", ip_range_start=first)))
@@ -193,7 +220,9 @@ def settings(s):
                location("l1", "app", "node1"), location("l2", "app", "node3", None), location("l3", "app", "node3", "-5"),
                location("l4", "all", "node1", role="Promoted"), ruled("l5", "all", expression("#id", "eq", "3"), role="Master"),
                ruled("l6", "db", expression("#uname", "ne", "NODE2")), ruled("l7", "db", expression("rack", "eq", "1")),
-               ruled("l8", "db", xml("rule", "inner", PAST)), location("clusapi-move-node2.db", "db", "node2"),
+               ruled("l8", "db", xml("rule", "inner", PAST)), ruled("l10", "db", xml("rule", "nested", expression("rack", "eq", "2"))),
+               xml("rsc_location", "l11", xml("rule", "l11-rule", expression("#id", "eq", "2"), score=7), rsc="all", role="Promoted"),
+               location("clusapi-move-node2.db", "db", "node2"),
                ruled("l9", "g", expression("#uname", "eq", "node1"), expression("#id", "eq", "2"), score="5", boolean_op="or"),
                xml("rsc_colocation", "c1", rsc="one", with_rsc="all", with_rsc_role="Promoted"),
                xml("rsc_colocation", "c2", rsc="one", with_rsc="db", score="-5"), xml("rsc_order", "o1", first="app", then="two"),
@@ -209,6 +238,7 @@ def settings(s):
                   options("meta_attributes", "soon", "note=shown", xml("rule", "q", FUTURE))),
         primitive("borrows", "", xml("meta_attributes", id_ref="high")), primitive("never", "migration-threshold=0 failure-timeout=500ms"),
         primitive("renames", "", xml("meta_attributes", "n", xml("nvpair", id_ref="high-migration-threshold", name="failure-timeout"))),
+        primitive("ancient", "", xml("meta_attributes", "old", options("attributes", "older", "migration-threshold=6"))),
         primitive("held", "", options("meta_attributes", "clusapi-hold-held", "critical=false"),
                   options("meta_attributes", "clusapi-failback-held", "resource-stickiness=0"))]))
     for timeout in "P1Y", "P1M", " 2 h", "1hr", "3000us", "2msec", "1.5sec", "5x", "-5", "PT", "P5":
@@ -263,6 +293,22 @@ def courses(s):
     s.wait(59999)
     s.wait(1)
     s.change("the clone is deleted", resources=group)
+
+    s.load("Pacemaker restarts only what it manages", resources=APP, history={"app@2": RUNS}, cluster="stonith-enabled=true")
+    s.change("the resource fails", history={"app@2": "start=0 monitor=1"})
+    s.change("it is unmanaged", resources=primitive("app", "is-managed=false"))
+    s.wait(2000)
+    s.change("and managed again, which starts the time anew", resources=APP)
+    s.wait(2999)
+    s.change("Pacemaker ends on its node", nodes={2: "idle"}, history={"app@2": STOPPED})
+    s.membership(1, 3)
+    s.membership(1, 2, 3)
+
+    s.load("A clone is lost with a node that awaits fencing", resources=parent("clone", "all", "globally-unique=true clone-max=2", APP),
+           history={"app:0@2": RUNS, "app:1@3": RUNS}, cluster=FENCING)
+    s.change("node2 is lost", nodes={2: "lost"})
+    s.change("and fenced", nodes={2: "off"}, history={"app:0@2": ""})
+    s.wait(10000)
 
     once = primitive("app", "migration-threshold=2")
     count = "fail-count-app#monitor_10000=1 fail-count-app#start_0=1"
@@ -384,12 +430,15 @@ def reasons(s):
         check(f"asymmetric, score {score}", cluster="symmetric-cluster=false", constraints=location("a", "app", "node2" if score is not None else "node1", score or 0))
     for pairs in "standby=on", "clusapi-closed=true", "maintenance=on", "shutdown=5":
         check(pairs, transient={2: pairs})
+    check("the nodes of a bundle do not count", transient={2: "standby=on"}, resources=APP + xml("bundle", "box", xml("podman"), DB))
     check("all nodes join", nodes=dict.fromkeys((1, 2, 3), "joining"), cluster=FENCING)
     for strategy in "only-green", "migrate-on-red", "none":
         for pairs in "#health-a=red", "#health-a=yellow", "#health-a=green other=red":
             check(f"{strategy}: {pairs}", cluster="node-health-strategy=" + strategy, attributes={2: pairs})
     for pairs in "fail-count-app#a=1", "fail-count-app#a=1 fail-count-app=1", "fail-count-apple=2 fail-count-db=2 last-failure-app=2":
         check("at most 2: " + pairs, resources=primitive("app", "migration-threshold=2"), transient={2: pairs})
+    check("a group that runs elsewhere is in the way of a part", nodes={3: "off"}, history={"db@1": RUNS, "db@2": RUNS},
+          constraints=xml("rsc_colocation", "c", rsc="app", with_rsc="db", score="-INFINITY"))
     check("not critical", resources=primitive("app", "migration-threshold=2 critical=false"), transient={2: "fail-count-app=2"})
     for history in ({"app@2": "start=1 stop=0"}, {"app@2": "probe=2"}, {"app@2": "probe=5,exit-reason=no_binary"}, {"app@3": "probe=6"},
                     {"app@3": "probe=5"}, {"apple@2": "probe=5", "db@2": "probe=5"}, {"app:1@2": "probe=5"}):

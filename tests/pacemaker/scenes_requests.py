@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Scenes for requests: what the adapter writes and runs, and when and how it answers."""
 
+import xml.etree.ElementTree as ET
+
 import sketch
 from sketch import RUNS, STOPPED, anchor, expression, location, member, operations, options, parent, primitive, resource_set, ruled, ties, xml
 from stage import CONFIG
@@ -43,6 +45,8 @@ def configuration(s):
     s.ask("create-group", id=GUID + "06", name="race")
     s.refusals = [-6] * 5
     s.ask("create-group", id=GUID + "07", name="never")
+    s.change("ClusPort's other agents are no anchors", edit=lambda cib: cib.find("configuration/resources").append(ET.fromstring(primitive("ip", agent="ocf:clusport:ip-address"))))
+    s.ask("create-resource", id="x", name="x", group="group:ip", agent=DUMMY)
     for wrong in {"agent": ":a"}, {"agent": "a:"}, {"agent": "a"}, {"group": "group:copies"}, {"group": "disk"}, {"name": ""}, {"id": ""}:
         s.ask("create-resource", **{"id": "x", "name": "x", "group": "group:web", "agent": DUMMY, **wrong})
 
@@ -103,6 +107,9 @@ def configuration(s):
     s.ask("cancel", group="group:web")
     s.change("one resource stops, the other is stopping", history={"site@2": RUNS + " stop=0", "disk@2": RUNS + " stop=p"})
     s.change("it has stopped", history={"disk@2": RUNS + " stop=0"})
+    s.change("a resource of the other group runs", history=running(db=1, data=1))
+    s.ask("destroy", group="group:db", objects=["data"])
+    s.change("the administrator deletes it", resources=anchor("db"), history={"data@1": RUNS + " stop=0"})
 
 
 def dependencies(s):
@@ -132,6 +139,15 @@ def dependencies(s):
     s.ask("change-group", object="site", group="group:db")
     s.ask("offline", objects=[], groups=["disk", "nothing"])
 
+    load_web(s, "Other constraints take nothing along", member("web", "ip") + primitive("lone") + primitive("free") + anchor("db"),
+             location("first", "site", "node1", "1") + xml("rsc_order", "a", first="lone", then="site") + xml("rsc_order", "b", first="lone", then="free") +
+             xml("rsc_order", "all", resource_set("s1", "disk", "ip"), resource_set("s2", "site")) +
+             xml("rsc_colocation", "c", rsc="ip", with_rsc="lone", score="5") + xml("rsc_colocation", "d", rsc="free", with_rsc="web", score="5"))
+    s.ask("depend", object="lone", on="free")
+    s.ask("depend", object="site", on="lone")
+    for name in "site", "ip", "lone":
+        s.ask("change-group", object=name, group="group:db")
+
     load_web(s, "Start order", anchor("db") + member("db", "data") + anchor("mail") + NATIVE,
              xml("rsc_order", "foreign", resource_set("f1", "db", "data"), resource_set("f2", "web", "disk", "site")))
     first = {"first": ["group:db"], "then": ["group:web"]}
@@ -140,6 +156,8 @@ def dependencies(s):
     s.ask("start-order", orders=[{"first": ["group:db"], "then": ["group:mail"]}, {"first": ["group:mail"], "then": ["group:native"]}])
     s.ask("delete", object="data")
     s.ask("delete", object="group:db")
+    s.ask("start-order", orders=[{"first": ["group:mail", "group:native"], "then": ["group:web"]}])
+    s.ask("delete", object="group:mail")
     s.ask("start-order", orders=[])
 
     load_web(s, "Owners", anchor("db") + NATIVE,
@@ -256,6 +274,14 @@ def switching(s):
     s.load("Nested roles", resources=inner + xml("bundle", "box", xml("podman"), xml("network", ip_range_start="10.0.0.1"), app))
     s.ask("online", objects=[], groups=["group:copies"])
     s.ask("offline", objects=["box-0"])
+
+    s.load("A role that says Started stays", history=running(left=1), rsc_defaults=options("meta_attributes", "defaults", "target-role=Started"),
+           resources=parent("group", "native", "target-role=Started", primitive("first"), primitive("second")) +
+           anchor("web", "target-role=Started") + member("web", "site", "target-role=Stopped") +
+           xml("master", "old", primitive("copy")) + parent("group", "down", "target-role=Stopped", primitive("a"), primitive("b")))
+    s.ask("online", objects=["first", "site", "a"])
+    s.ask("delete", object="group:old")
+    s.ask("online", objects=["nothing"], groups=["group:old"])
 
     s.load("Restarts", resources=app, history=running(app=2))
     s.ask("restart", objects=["app"])
@@ -445,6 +471,10 @@ def nodes(s):
     s.change("only the anchor has arrived", history=moved(3, 2, "web"))
     s.wait(10000)
 
+    s.load("A connection to a remote node needs no other node", resources=remote, history=running(far=2), nodes={1: "off", 3: "off"},
+           transient={"far": "standby=on"})
+    s.ask("pause", node="node2", drain=True)
+
     s.load("No drain of an unmanaged resource", resources=primitive("app", "is-managed=false"), history=running(app=2))
     s.ask("pause", node="node2", drain=True)
     s.ask("pause", node="node1", drain=True)
@@ -471,10 +501,12 @@ def nodes(s):
     s.tools_end_with(1, "Traceback")
     s.ask("evict", node="node3")
 
-    s.load("Evictions", resources=remote, nodes={3: "off"})
+    s.load("Evictions", resources=remote + primitive("app"), history=running(app=1), nodes={3: "off"})
     s.tools_end_with(0, "Warning: node3 is not reachable\nfine\nWarning: run 'pcs cluster destroy' there\n")
+    s.ask("restart", objects=["app"])
     s.ask("evict", node="node3")
     s.ask("evict", node="node3")
+    s.change("the resource stops", history={"app@1": RUNS + " stop=0"})
     s.set_key(CONFIG, "nodelist.node.2.nodeid", None)
     s.tools_end_with(0)
     s.ask("evict", node="node2")

@@ -196,7 +196,8 @@ class Stage:
         lists = {kind: report.pop(kind + "s", []) for kind in ("node", "network", "interface", "resource", "group")}
         for kind, objects in lists.items():
             for each in objects:
-                name = ("group:" if kind == "group" else "") + each["name"]
+                is_namesake = kind == "resource" and any(node["name"] == each["name"] for node in lists["node"])
+                name = (kind + ":" if kind == "group" or is_namesake else "") + each["name"]
                 self.ids[name], self.names[each["id"]] = each["id"], name
         is_whole, gone, actor = report.pop("whole", False), report.pop("gone", []), report.pop("actor", {})
         self.note(" ".join(["whole state," if is_whole else "state,", report.pop("reason"), *actor.values()]))
