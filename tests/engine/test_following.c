@@ -308,7 +308,8 @@ static void a_cluster_without_a_name_gets_the_configured_one(void **state)
     assert_int_equal(quorum_count, 1); /* that state says nothing of the quorum */
     assert_string_equal(model_cluster(f->model)->o.name, "testcluster");
     assert_int_equal(strlen(model_cluster(f->model)->o.id), 36);
-    assert_true(model_cluster(f->model)->is_mirror);
+    f->engine->methods->free(f->engine);
+    start(f, false); /* the next service accepts this state */
 }
 
 static void nothing_is_asked_of_a_pacemaker_that_does_not_answer(void **state)

@@ -433,7 +433,8 @@ static void the_wanted_state_follows_the_reports(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
         forget_log(&f);
         show(&f, steps[i].report);
-        assert_int_equal(f.log.size > 0, steps[i].has_events);
+        assert_int_equal(has_logged(&f, " web "), steps[i].has_events);
+        assert_int_equal(has_logged(&f, " disk "), steps[i].has_events);
         assert_int_equal(
             dword_of(&f, &model_group(f.m, "g")->o, PROPERTIES_COMMON, "PersistentState"),
             steps[i].is_wanted);

@@ -241,13 +241,14 @@ cib_t *cib_new(void)
                                               .modify = cib_modify,
                                               .remove = cib_remove,
                                               .register_callback = cib_await};
-    static cib_t cib = {.cmds = &operations};
-    return &cib;
+    cib_t *cib = g_new0(cib_t, 1);
+    cib->cmds = &operations;
+    return cib;
 }
 
 void cib_delete(cib_t *cib)
 {
-    (void)cib;
+    g_free(cib);
     cib_client.lost = NULL;
     cib_client.patch = NULL;
 }
@@ -347,13 +348,14 @@ stonith_t *stonith_api_new(void)
                                                   .history = fencer_history,
                                                   .metadata = fencer_metadata,
                                                   .fence = fencer_fence};
-    static stonith_t api = {.cmds = &operations};
-    return &api;
+    stonith_t *api = g_new0(stonith_t, 1);
+    api->cmds = &operations;
+    return api;
 }
 
 void stonith_api_delete(stonith_t *api)
 {
-    (void)api;
+    g_free(api);
 }
 
 static void deliver_to_fencer(const char *kind, const json_t *e)
@@ -427,13 +429,14 @@ lrmd_t *lrmd_api_new(void)
                                                .get_recurring_ops = executor_list,
                                                .exec = executor_exec,
                                                .cancel = executor_cancel};
-    static lrmd_t api = {.cmds = &operations};
-    return &api;
+    lrmd_t *api = g_new0(lrmd_t, 1);
+    api->cmds = &operations;
+    return api;
 }
 
 void lrmd_api_delete(lrmd_t *api)
 {
-    (void)api;
+    g_free(api);
 }
 
 static void deliver_to_executor(const char *kind, const json_t *e)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Scenes for reports: the states that follow from a CIB, their course in time, and why resources do not run."""
 
+import itertools
 import re
 import xml.etree.ElementTree as ET
 
@@ -72,6 +73,9 @@ def histories(s):
     for more in {"app@3": RUNS}, {"app@3": RUNS, "app@1": FAILED}:
         check(RUNS, more=more)
     check(RUNS, "multiple-active=block", more={"app@3": RUNS})
+    for history in "start=p", "start=0 migrate_to=p", "start=0 monitor=1":
+        check(history, title="on a lost node", cluster=FENCING, nodes={2: "lost"})
+    check(RUNS, title="which is lost", more={"app@3": RUNS}, cluster=FENCING, nodes={3: "lost"})
     for code in 1, 2, 5, 6:
         check(f"start=0 stop={code}", title="without a fence device", cluster="stonith-enabled=true")
     check("start=0 stop=5", title="with fencing", cluster=FENCING)
@@ -116,6 +120,15 @@ def clusters(s):
                       {**NODE_STATES["up"], "crmd": "offline"}, {**NODE_STATES["up"], "in_ccm": "0"}, {**NODE_STATES["up"], "join": "down"},
                       {"in_ccm": "1600000000", "crmd": "1600000000", "expected": "member"}, {"in_ccm": "false", "crmd": "online"}):
             summarize(s, f"{'with' if fencing else 'without'} fencing: {state}", cluster=fencing, nodes={2: state}, resources="")
+        for in_ccm, crmd, expected in itertools.product(("true", "false"), ("online", "offline"), ("member", "down")):
+            for attributes in "", "shutdown=5":
+                shown = []
+                for joins in ("member", "pending"), ("banned", "down"):
+                    s.load("", cluster=fencing, transient={2: attributes, 3: attributes},
+                           nodes={node: {"in_ccm": in_ccm, "crmd": crmd, "expected": expected, "join": join} for node, join in zip((2, 3), joins)})
+                    del s.lines[-2:]
+                    shown += [f"{join}: {' '.join(filter(None, map(s.known[node].get, ('state', 'detail'))))}" for node, join in zip(("node2", "node3"), joins)]
+                s.lines.append(f"in_ccm={in_ccm} crmd={crmd} expected={expected} {attributes}".strip() + "\n    " + " | ".join(shown))
         for pairs in "shutdown=5", "shutdown=0", "terminate=yes", "maintenance=y":
             summarize(s, f"{'with' if fencing else 'without'} fencing: {pairs}", cluster=fencing, transient={2: pairs}, history={"app@2": RUNS})
         for meta in "", "is-managed=false":
@@ -142,6 +155,9 @@ def clusters(s):
               constraints=xml("rsc_ticket", "c", resource_set("s", "all", role="Promoted"), ticket="t", loss_policy="freeze"))
     summarize(s, "a group is blocked as a whole", history={"app@1": RUNS, "app@2": RUNS, "db@1": RUNS, "lone@1": RUNS},
               resources=parent("group", "g", "multiple-active=block", APP, DB) + primitive("lone"))
+
+    summarize(s, "a lone resource is blocked alone", history={"app@1": RUNS, "app@2": RUNS, "db@1": RUNS},
+              resources=primitive("app", "multiple-active=block") + DB)
 
     with_groups = ("state", "node", "owner", "detail", "agent", "kind", "group")
     everywhere = {f"app@{node}": RUNS for node in (1, 2, 3)}
@@ -192,6 +208,8 @@ def clusters(s):
                              ({"replicas_per_host": 2}, APP)):
         summarize(s, f"bundle: {container}", with_groups, history=inside if inner else {"box-docker-1@3": RUNS},
                   resources=xml("bundle", "box", xml("docker", **container), inner))
+    summarize(s, "a bundle on a lost node", history=inside | {"app:0@box-0": ""}, resources=xml("bundle", "box", xml("docker"), APP),
+              cluster=FENCING, nodes={2: "lost"})
     for technology in "rkt", "unknown":
         summarize(s, f"a promotable bundle of {technology}", with_groups,
                   resources=parent("bundle", "box", "promotable=true", xml(technology), APP),
@@ -225,7 +243,8 @@ def settings(s):
                location("clusapi-move-node2.db", "db", "node2"),
                ruled("l9", "g", expression("#uname", "eq", "node1"), expression("#id", "eq", "2"), score="5", boolean_op="or"),
                xml("rsc_colocation", "c1", rsc="one", with_rsc="all", with_rsc_role="Promoted"),
-               xml("rsc_colocation", "c2", rsc="one", with_rsc="db", score="-5"), xml("rsc_order", "o1", first="app", then="two"),
+               xml("rsc_colocation", "c2", rsc="one", with_rsc="db", score="-5"), xml("rsc_colocation", "c3", rsc="one", with_rsc="app", score="5"),
+               xml("rsc_order", "o1", first="app", then="two"),
                xml("rsc_order", "o2", first="all", first_action="promote", then="two"), xml("rsc_ticket", "t", rsc="h", ticket="site"),
                xml("rsc_other", "x", rsc="h"), xml("rsc_order", "o3", resource_set("s", "three", "copy"))]))
     template = primitive("like", "migration-threshold=5", operations("like", dict(name="start", timeout="PT1H1M1S"), dict(name="monitor", interval="P1W1D")),
@@ -334,6 +353,7 @@ def courses(s):
     s.wait(3000)
     s.change("clone-max is 1", resources=parent("clone", "all", "promotable=true clone-max=1", APP))
     s.change("clone-max is 2", resources=parent("clone", "all", "promotable=true clone-max=2", APP), constraints="")
+    s.change("its resource is stopped", resources=parent("clone", "all", "clone-max=1", primitive("app", "target-role=Stopped")))
     s.change("the clone is stopped", resources=parent("clone", "all", "target-role=Stopped clone-max=1", APP))
 
 

@@ -152,21 +152,14 @@ static void values_are_read_as_pacemaker_reads_them(void **state)
     static const struct {
         const char *text;
         int64_t ms;
-    } durations[] = {{"7", 7000},
-                     {"7s", 7000},
-                     {"7 SEC", 7000},
-                     {"7ms", 7},
-                     {"7msec", 7},
-                     {"7000us", 7},
-                     {"7000usec", 7},
-                     {"7m", 420000},
-                     {"7min", 420000},
-                     {"7h", 25200000},
-                     {"7hr", 25200000},
-                     {"s", 0},
-                     {"1e20", 1000000000000000},
-                     {"PT7X", 0},
-                     {"P1DT7", 0},
+    } durations[] = {{"7", 7000},      {" PT7S", 7000},
+                     {"7s", 7000},     {"7 SEC", 7000},
+                     {"7ms", 7},       {"7msec", 7},
+                     {"7000us", 7},    {"7000usec", 7},
+                     {"7m", 420000},   {"7min", 420000},
+                     {"7h", 25200000}, {"7hr", 25200000},
+                     {"s", 0},         {"1e20", 1000000000000000},
+                     {"PT7X", 0},      {"P1DT7", 0},
                      {NULL, 0}};
     static const struct {
         const char *text;
