@@ -6,14 +6,15 @@ log_record_dep = declare_dependency(sources: files('log_record.c'), link_args: '
 foreach name, more : {
   'child': [no_memory_dep],
   'ocf': [],
-  'runner': [frozen_clock_dep, log_record_dep, no_memory_dep],
+  'runner': [frozen_clock_dep, log_record_dep, no_memory_dep, declare_dependency(link_args: '-Wl,--wrap=clock_gettime')],
   'scratch': [log_record_dep, declare_dependency(link_args: '-Wl,--wrap=disk_writes_in_place')],
   'search': [],
   'systemd': [frozen_clock_dep, log_record_dep, declare_dependency(sources: 'systemd_fixture.c')],
   'texts': [log_record_dep, no_memory_dep],
   'vain_start': [frozen_clock_dep, log_record_dep],
   'watch': [],
-  'watch_steps': [frozen_clock_dep, declare_dependency(link_args: '-Wl,--wrap=worker_submit,--wrap=process_search_run')],
+  'watch_steps': [frozen_clock_dep, no_memory_dep,
+    declare_dependency(link_args: '-Wl,--wrap=worker_submit,--wrap=process_search_run')],
 }
   test('agent-' + name,
     executable('test_agent_' + name, 'test_' + name + '.c', 'fixture.c',

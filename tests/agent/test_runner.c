@@ -11,10 +11,15 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "agent/operation.h"
+#include "agent/start_note.h"
+#include "base/descriptors.h"
 #include "base/macro.h"
 #include "base/no_memory.h"
 #include "base/text.h"
@@ -305,6 +310,10 @@ static void test_runner_without_memory(void **state)
             f->loop, &(struct agent_options){.state_dir = f->state_dir}, NULL, NULL, &runner);
         has_failed = allocation_has_failed();
         assert_true(r == 0 ? clock_has_timer(9000) : r == -ENOMEM && !runner);
+        if (r == 0) {
+            const struct agent_options *o = runner_options(runner);
+            assert_true(o->ocf_path && o->node_name && o->cluster_name);
+        }
         agent_runner_destroy(runner);
     }
 }
@@ -453,6 +462,54 @@ static void test_what_ends_a_watch(void **state)
     assert_int_equal(count_scratch_files(f, "started-*"), 0); /* a probe is no start */
 }
 
+static _Thread_local bool freezes_all_clocks;
+
+/* The linker's option --wrap leads the calls here. */
+int __real_clock_gettime(clockid_t clock, struct timespec *ret);
+int __wrap_clock_gettime(clockid_t clock, struct timespec *ret);
+int __wrap_clock_gettime(clockid_t clock, struct timespec *ret)
+{
+    if (!freezes_all_clocks || clock != CLOCK_MONOTONIC)
+        return __real_clock_gettime(clock, ret);
+    *ret = (struct timespec){(time_t)(clock_now_us() / 1000000),
+                             (long)(clock_now_us() % 1000000) * 1000};
+    return 0;
+}
+
+/* The search takes only a process that began while the agent started the resource. */
+static void test_duration_of_a_start_is_noted(void **state)
+{
+    struct agent_fixture *f = *state;
+    int64_t began, ended;
+    const time_t before = time(NULL);
+    const pid_t pid =
+        begin_script(f, OPERATION_START, 60000,
+                     "trap 'exit 0' USR1; " SHOWS_PID "while :; do sleep 1 & wait; done");
+    clock_run_ms(7100);
+    kill(-pid, SIGUSR1);
+    freezes_all_clocks = true;
+    await_result(f);
+    freezes_all_clocks = false;
+    start_note_read(runner_scratch(f->runner), RESOURCE_ID, &began, &ended);
+    assert_int_equal(ended - began, 7);
+    assert_in_range(ended, before - 1, time(NULL) + 1);
+}
+
+/* Programs that use select() need the usual limit. */
+static void test_agent_has_the_usual_limit_of_files(void **state)
+{
+    struct agent_fixture *f = *state;
+    struct rlimit limit;
+    assert_return_code(getrlimit(RLIMIT_NOFILE, &limit), errno);
+    limit.rlim_cur = MIN(limit.rlim_max - 1, 900u);
+    assert_return_code(setrlimit(RLIMIT_NOFILE, &limit), errno);
+    descriptors_raise();
+    const rlim_t usual = limit.rlim_cur;
+    const pid_t pid = begin_script(f, OPERATION_START, 60000, SHOWS_PID WAITS);
+    assert_return_code(prlimit(pid, RLIMIT_NOFILE, NULL, &limit), errno);
+    assert_int_equal(limit.rlim_cur, usual);
+}
+
 /* ---- agents of an earlier service ---- */
 
 static void test_orphans_hold_only_their_resources(void **state)
@@ -520,6 +577,8 @@ int main(void)
         CASE(test_progress_of_starts_and_stops),
         CASE(test_output_does_not_fill_the_disk),
         CASE(test_what_ends_a_watch),
+        CASE(test_duration_of_a_start_is_noted),
+        CASE(test_agent_has_the_usual_limit_of_files),
         CASE(test_orphans_hold_only_their_resources),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,6 +13,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+#include <sys/times.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -79,6 +80,14 @@ static pid_t start_child(const char *name, const char *instance, const char *arg
     return the.children[the.child_count++] = pid;
 }
 
+/* The kernel notes the start of a process in ticks of its clock. */
+static void await_next_tick(void)
+{
+    struct tms unused;
+    for (const clock_t before = times(&unused); times(&unused) - before < 2;)
+        sched_yield();
+}
+
 static void set_parameter(const char *name, const char *value)
 {
     assert_int_equal(parameters_add(&the.s.parameters, name, value), 0);
@@ -102,8 +111,9 @@ static void test_pid_files_of_parameters(void **state)
 {
     const pid_t a = start_child("a", "", ""), b = start_child("b", "", "");
     _cleanup_free_ char *options = text_format("-x/no -c=%s", in_folder("conf"));
-    _cleanup_free_ char *conf = text_format("log %s\nx%s\npid \"%s\";", in_folder("number"),
-                                            in_folder("b.pid"), in_folder("a.pid"));
+    _cleanup_free_ char *conf =
+        text_format("/%01100d log %s\nx%s\npid \"%s\";", 0, in_folder("number"), in_folder("b.pid"),
+                    in_folder("a.pid"));
     (void)state;
     put_pid("a.pid", a);
     put_pid("b.pid", b);
@@ -198,7 +208,8 @@ static void test_environment_and_names(void **state)
     assert_int_equal(search(NULL), 0);
     the.s.start_began = 0;
     assert_int_equal(search("first.pid"), first);
-    const pid_t marked = start_child("b", the.id, "");
+    const pid_t marked = start_child("b", the.id, "/usr/lib/ocf/own/agent.conf");
+    await_next_tick();
     start_child("c", the.id, "");
     assert_int_equal(search(NULL), marked);
     assert_false(the.s.is_guess);
@@ -393,6 +404,34 @@ static void watch_other_addresses(sd_event *loop, struct watch *w, char what[200
     }
 }
 
+/* The search looks into two levels of folders, but not into those of users. PRE: the mounts are the test's own. */
+static void search_in_run(void)
+{
+    static const struct {
+        const char *folder;
+        bool is_found;
+    } cases[] = {{"/run/user", false},
+                 {"/run/.a", false},
+                 {"/run/a", true},
+                 {"/run/a/b", true},
+                 {"/run/a/b/c", false}};
+    const pid_t pid = start_child("a", "", "");
+    assert_int_equal(mount("none", "/run", "tmpfs", 0, NULL), 0);
+    set_parameter("config", "/nowhere/vm.xml");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        _cleanup_free_ char *path = text_format("%s/vm.pid", cases[i].folder);
+        assert_int_equal(mkdir(cases[i].folder, 0755), 0);
+        FILE *file = fopen(path, "we");
+        assert_true(file && fprintf(file, "%d\n", pid) > 0 && fclose(file) == 0);
+        free(TAKE_PTR(the.s.pid_file));
+        the.s.pid = 0;
+        process_search_run(&the.s);
+        _cleanup_close_ int pidfd = TAKE_FD(the.s.pidfd);
+        assert_int_equal(pidfd >= 0, cases[i].is_found);
+        assert_int_equal(unlink(path), 0);
+    }
+}
+
 /* This case comes last, because the process stays in its namespaces. */
 static void test_addresses_and_mounts(void **state)
 {
@@ -418,6 +457,9 @@ static void test_addresses_and_mounts(void **state)
     watch_begin(w, &r);
     watch_begin(w, &r);
     snprintf(expected, sizeof(expected), "address 192.0.2.1/24, mount %s", in_folder("disk"));
+    run_ip("address add 192.0.2.9/32 dev lo"); /* this concerns neither */
+    while (sd_event_run(f->loop, 0) > 0)
+        ;
     assert_watched(w, expected);
     assert_int_equal(umount(in_folder("disk")), 0);
     snprintf(expected, sizeof(expected), "%s is no longer mounted", in_folder("disk"));
@@ -439,6 +481,7 @@ static void test_addresses_and_mounts(void **state)
     watch_end(w, "r");
     watch_other_addresses(f->loop, w, what);
     watch_destroy(w);
+    search_in_run();
 }
 
 static int set_up(void **state)

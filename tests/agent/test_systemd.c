@@ -146,6 +146,9 @@ static void test_unit_that_restarts(void **state)
     change_unit("failed", "failed-before-auto-restart", 0);
     change_unit("activating", "auto-restart", 0);
     change_unit("active", "running", 0);
+    assert_true(sd_bus_emit_signal(manager->bus, UNIT_PATH, "org.freedesktop.DBus.Properties",
+                                   "PropertiesChanged", "sa{sv}as", "another.Interface", 1,
+                                   "ActiveState", "s", "failed", 0) >= 0);
     change_unit("inactive", "dead", 6);
     exchange_messages();
     assert_int_equal(f->checks, 0);

@@ -15,6 +15,7 @@
 
 #include "agent/process_find.h"
 #include "agent/watch.h"
+#include "base/no_memory.h"
 #include "base/text.h"
 #include "base/worker.h"
 #include "fixture.h"
@@ -277,6 +278,39 @@ static void test_process_of_another_resource_is_no_guess(void **state)
     assert_non_null(strstr(the.search, "1 taken"));
 }
 
+/* A later check renews a watch that could not begin. An end is reported even if its pid file cannot be read. */
+static void test_without_memory(void **state)
+{
+    (void)state;
+    _cleanup_(parameters_fini) struct parameters p = {0};
+    parameters_add(&p, "port", "80");
+    for (unsigned n = 1, has_failed = true; has_failed; n++) {
+        the.result = (struct search_result){.pid = getpid()};
+        fail_allocation(n);
+        watch_begin(the.watch, &(struct watched_resource){"r", "ocf:own:a", &p, 0, 0});
+        has_failed = allocation_has_failed();
+        assert_int_equal(the.job_count, !has_failed);
+        report_running("r", "ocf:own:a", 0);
+        run_job();
+        assert_watched("r", getpid());
+        watch_end(the.watch, "r");
+    }
+    for (unsigned n = 1; n <= 2; n++) {
+        const pid_t pid = watch_new_process("r", true);
+        fail_allocation(n);
+        end_process(pid);
+        assert_true(allocation_has_failed() && the.checks == n && the.job_count == 0);
+    }
+    for (unsigned n = 1, has_failed = true; has_failed; n++) {
+        struct watch *w = NULL;
+        fail_allocation(n);
+        const int r = watch_create(&(struct watch_options){the.f->loop, "", "", NULL, NULL}, &w);
+        has_failed = allocation_has_failed();
+        assert_int_equal(r, has_failed ? -ENOMEM : 0);
+        watch_destroy(w);
+    }
+}
+
 static int set_up(void **state)
 {
     agent_fixture_setup(state);
@@ -302,6 +336,7 @@ int main(void)
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
     const struct CMUnitTest tests[] = {
         CASE(test_checks_are_limited),
+        CASE(test_without_memory),
         CASE(test_searches_become_rare),
         CASE(test_program_has_a_moment_to_come_back),
         CASE(test_pid_file_that_names_an_ended_process),

@@ -31,7 +31,7 @@ static struct stage {
     uint64_t opened_us, last_request;
     uint8_t boots;
     bool is_broken, is_shutting_down;
-    unsigned failing_allocation;
+    unsigned failing_allocation, readies;
     char report[4096];
 
     struct stored_row {
@@ -43,6 +43,7 @@ static struct stage {
     const struct agent_options *agents; /* NULL while there is no runner */
     agent_done_fn done;
     void *done_context;
+    int links_error;
     int refusal; /* the result of the next agent_start() */
     struct running_task {
         uint64_t id;
@@ -93,7 +94,7 @@ WRAP(int, sd_id128_get_boot, sd_id128_t *ret)
 WRAP(int, links_start, struct embedded *m, struct links **ret)
 {
     (void)m, (void)ret;
-    return 0;
+    return the.links_error;
 }
 
 WRAP(int, agent_runner_create, sd_event *loop, const struct agent_options *options,
@@ -202,6 +203,7 @@ static void on_fail(void *context)
 static void on_ready(void *context)
 {
     (void)context;
+    the.readies++;
 }
 
 static const char *code_name(uint32_t code)
@@ -228,26 +230,42 @@ static void perform_stored_actions(void)
     }
 }
 
+static void arm_allocation(void)
+{
+    if (the.failing_allocation)
+        fail_allocation(the.failing_allocation);
+    the.failing_allocation = 0;
+}
+
 static void start_engine(void)
 {
     the.options.model = the.model;
     the.is_shutting_down = false;
-    assert_int_equal(engine_embedded_create(&the.engine), 0);
-    assert_int_equal(the.engine->methods->start(the.engine, &the.options), 0);
+    the.readies = 0;
+    the.engine = NULL;
+    arm_allocation();
+    int r = engine_embedded_create(&the.engine);
+    if (r == 0)
+        r = the.engine->methods->start(the.engine, &the.options);
+    assert_int_equal(the.readies, r == 0);
+    if (r < 0)
+        report("the engine does not start: %s", strerror(-r));
 }
 
 static void free_engine(void)
 {
-    the.engine->methods->free(the.engine);
+    if (the.engine)
+        the.engine->methods->free(the.engine);
     engine_actions_free(TAKE_PTR(the.actions));
     assert_null(the.agents);
     assert_int_equal(clock_count_timers(), 0);
 }
 
 /* The service is killed, and the next one has only what was stored. */
-static void restart_service(void)
+static void restart_service(bool has_booted)
 {
     struct model *loaded = model_create();
+    the.boots += has_booted;
     free_engine();
     for (const struct stored_row *row = the.rows; row < the.rows + the.row_count; row++) {
         _cleanup_(buffer_fini) struct buffer json = {0};
@@ -262,14 +280,22 @@ static void restart_service(void)
     start_engine();
 }
 
-/* ---- requests ---- */
-
-static void arm_allocation(void)
+static void start_on_a_mirror(void)
 {
-    if (the.failing_allocation)
-        fail_allocation(the.failing_allocation);
-    the.failing_allocation = 0;
+    const struct change_actor actor = {.reason = REASON_ENGINE};
+    const struct model_command in = {
+        .kind = COMMAND_FORM_CLUSTER, .new_id = "c", .name = "lab", .number = 1};
+    struct model_output out = {0};
+    free_engine();
+    model_destroy(the.model);
+    the.model = model_create();
+    model_begin(the.model, 1, &actor, &out);
+    assert_true(model_apply(the.model, &in) == 0 && model_end(the.model) == 0);
+    model_output_fini(&out);
+    start_engine();
 }
+
+/* ---- requests ---- */
 
 static void ask(struct model_command in)
 {
@@ -442,10 +468,11 @@ static void play_event(char *const *words, const char *const *rest)
         the.engine->methods->shut_down(the.engine);
     } else if (strcmp(words[0], "stop-service") == 0) {
         the.engine->methods->stop(the.engine);
+    } else if (strcmp(words[0], "hide-links") == 0) {
+        the.links_error = -EPERM;
     } else {
-        assert_true(strcmp(words[0], "boot") == 0 || strcmp(words[0], "new-service") == 0);
-        the.boots += words[0][0] == 'b';
-        restart_service();
+        assert_string_equal(words[0], "reload");
+        the.engine->methods->reload(the.engine);
     }
 }
 
@@ -514,6 +541,10 @@ const char *stage_play(const char *step, unsigned failing_allocation)
     else if (strcmp(words[0], "checked") == 0)
         report("%lld ms after midnight",
                (long long)model_resource(the.model, words[1])->checked_ns / 1000000 % 86400000);
+    else if (strcmp(words[0], "boot") == 0 || strcmp(words[0], "new-service") == 0)
+        restart_service(words[0][0] == 'b');
+    else if (strcmp(words[0], "mirror") == 0)
+        start_on_a_mirror();
     else if (!play_plain_request(words))
         play_event(words, rest);
     perform_stored_actions();

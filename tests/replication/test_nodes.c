@@ -12,7 +12,7 @@
 #include "journal/entries.h"
 #include "journal/fixture.h"
 #include "nodes.h"
-#include "replication/replica.h"
+#include "replication/corosync/internal.h"
 
 /* Checks what the service of a cluster's node sees of replication.h. Requests are static, because a node may still hold one
  * when a case fails. */
@@ -466,12 +466,25 @@ static void another_node_cannot_claim_the_lead(void **state)
     (void)state;
     node_move(n, 1);
     node_expire(n, SECOND);
-    buffer_append_u32(&leads, 16);
+    buffer_append_u32(&leads, MESSAGE_LEADS);
     node_inject(n, n, &leads);
     node_move(n, 1);
     node_expire(n, 9 * SECOND); /* a change of the members does not begin the wait again */
     assert_int_equal(node_request(n, 10, &first), ERR_CLUSTER_NODE_NOT_READY);
     assert_false(node_has_timer(n, SECOND));
+}
+
+/* The service ends while committed entries wait for the disk, and the next one finds them. */
+static void a_node_stops_with_a_large_batch_on_its_way(void **state)
+{
+    struct test_node *leader = nodes_start(3), *n = node_after(leader);
+    (void)state;
+    node_request(leader, 200000, &first);
+    AWAIT(corosync_of(n->r)->jobs.unpublished);
+    node_stop(n);
+    node_start(n);
+    AWAIT(first.is_answered);
+    assert_int_equal(nodes_await_leader()->revision, 1);
 }
 
 /* ---- the administrator ---- */
@@ -672,6 +685,7 @@ int main(void)
         CASE(a_copy_has_only_the_missing_entries),
         CASE(a_node_needs_the_configuration_only_once),
         CASE(a_lone_node_reports_its_disk_and_reloads_by_a_restart),
+        CASE(a_node_stops_with_a_large_batch_on_its_way),
         CASE(another_node_cannot_claim_the_lead),
         CASE(new_disks_wait_for_the_last_journal),
     };
