@@ -148,4 +148,6 @@ MISTAKES = [
             "p->format == PROPERTY_SZ ||", "a hidden text in an old change cannot be read"),
     Mistake("src/port/port.c", "toggle_quorum_events(p, 0);\n    remove_ended(p);", "toggle_quorum_events(p, 0);",
             "a port keeps the registration of a closed handle"),
+    Mistake("src/base/worker.c", "    q->first = NULL;\n", "", "a job is finished a second time when its worker ends"),
+    Mistake("src/model/secret.c", "at > text ? at[-1]", "at >= text ? at[-1]", "the byte before a message is read"),
 ]

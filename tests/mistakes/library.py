@@ -58,4 +58,13 @@ MISTAKES = [
             "closing a handle waits for a service that is not there"),
     Mistake("src/lib/clusport.c", "lpcbWatched)\n{\n    API_CALL;\n    _cleanup_(object_unrefp) struct",
             "lpcbWatched)\n{\n    API_CALL;\n    struct", "a closed handle keeps its context and its connection"),
+    Mistake("src/lib/clusport.c", "if (lpszDefinition && !lpcbDefinition)", "if (lpszDefinition)",
+            "the definition of a type cannot be read"),
+    Mistake("src/lib/notify_port.c",
+            "return result == PORT_NOTIFICATION || (result == PORT_UNAVAILABLE && error != 0);",
+            "return result == PORT_NOTIFICATION;",
+            "a program that polls a descriptor never learns that the journal cannot be read"),
+    Mistake("src/lib/session_call.c", "bool first = c->generation < generation;",
+            "bool first = c->generation <= generation;",
+            "two threads that reopen a handle leave a context in the service"),
 ]
