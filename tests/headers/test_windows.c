@@ -472,6 +472,7 @@ static BOOL WINAPI refuse_control(DWORD event)
 /* Ctrl+C is handled; closing the program ends it also then. The exit status says which step failed. */
 static void wait_for_controls(void)
 {
+    signal(SIGINT, SIG_DFL); /* a shell ignores it for its jobs in the background */
     interrupted = CreateEvent(NULL, FALSE, FALSE, NULL);
     if (!SetConsoleCtrlHandler(note_control, TRUE) || !SetConsoleCtrlHandler(refuse_control, TRUE))
         _exit(1);
