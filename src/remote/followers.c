@@ -106,8 +106,10 @@ static int on_delivery_round(sd_event_source *source, void *userdata)
             c->state = REMOTE_ENDED;
         remote_connection_continue(c);
     }
-    if (all->due)
+    if (all->due) {
+        stream_set_serve(&remote->streams); /* the loop prefers this source while it is enabled */
         return 0;
+    }
     sd_event_source_set_enabled(source, SD_EVENT_OFF);
     buffer_fini(&all->answer);
     if (all->state == SHARED_DELIVERING)

@@ -4,13 +4,9 @@
 #include <errno.h>
 #include <sys/socket.h>
 
-static int on_streams_ready(sd_event_source *source, int fd, uint32_t events, void *userdata)
+void stream_set_serve(struct stream_set *set)
 {
-    struct stream_set *set = userdata;
-
-    (void)source;
-    (void)events;
-    set->ready_count = epoll_wait(fd, set->ready, STREAM_BATCH, 0);
+    set->ready_count = epoll_wait(set->fd, set->ready, STREAM_BATCH, 0);
     for (int i = 0; i < set->ready_count; i++) {
         struct stream *s = set->ready[i].data.ptr;
 
@@ -18,6 +14,12 @@ static int on_streams_ready(sd_event_source *source, int fd, uint32_t events, vo
             s->on_ready(s, set->ready[i].events & (EPOLLIN | EPOLLHUP | EPOLLERR));
     }
     set->ready_count = 0;
+}
+
+static int on_streams_ready(_unused_ sd_event_source *source, _unused_ int fd,
+                            _unused_ uint32_t events, void *userdata)
+{
+    stream_set_serve(userdata);
     return 0;
 }
 

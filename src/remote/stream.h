@@ -30,6 +30,8 @@ struct stream {
 
 int stream_set_init(struct stream_set *set, sd_event *loop);
 void stream_set_fini(struct stream_set *set);
+/* Serves a batch of ready streams, as the loop does. Their callbacks must not call this. */
+void stream_set_serve(struct stream_set *set);
 
 /* Takes the socket, also on failure. Returns 0 or -errno. */
 int stream_open(struct stream *s, struct stream_set *set, int fd,

@@ -56,8 +56,6 @@ struct request {
     struct rpc_context *new_handle;
 };
 
-#define _unused_ __attribute__((unused))
-
 /* A handler returns this if it calls request_answer() or request_reply() itself, now or later. */
 #define REQUEST_PENDING UINT32_MAX
 
