@@ -202,7 +202,7 @@ static void set_copied_quorum_locked(struct feed_copy *c, bool has_quorum)
     feed_set_quorum(c->writer, has_quorum);
 }
 
-static uint32_t copy_answer(void *args, bool is_last)
+static uint32_t copy_answer(void *args)
 {
     struct copy_call *call = container_of(args, struct copy_call, a);
     struct feed_copy *c = call->copy;
@@ -213,9 +213,19 @@ static uint32_t copy_answer(void *args, bool is_last)
     if (call->a.max_wait > 0 || !c->is_followed)
         set_copied_quorum_locked(c, call->a.quorate);
     pthread_mutex_unlock(&c->lock);
-    if (is_last) /* another thread may be attending already */
-        rpc_client_interrupt(c->client);
     return call->has_gap ? ERR_RPC_S_SERVER_UNAVAILABLE : 0;
+}
+
+static uint32_t ask_without_waiting(struct copy_call *call)
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct rpc_client *client = call->copy->client;
+    uint32_t error =
+        rpc_client_call(client, &rpc_private, &private_op_FollowJournal, &call->a, &arena);
+    if (error == 0)
+        error = copy_answer(&call->a);
+    rpc_client_interrupt(client); /* a thread that attends has not seen these changes */
+    return error;
 }
 
 /* Copies the next changes. Only the follower passes a time to wait for them. Returns a Win32 code.
@@ -231,8 +241,10 @@ static uint32_t copy_next_changes(struct feed_copy *c, uint32_t max_wait_ms, boo
                                    .quorate = c->has_quorum},
                              .copy = c};
     pthread_mutex_unlock(&c->lock);
-    const uint32_t error =
-        rpc_client_follow(c->client, &rpc_private, &private_op_FollowJournal, &call.a, copy_answer);
+    const uint32_t error = max_wait_ms == 0
+                               ? ask_without_waiting(&call)
+                               : rpc_client_follow(c->client, &rpc_private,
+                                                   &private_op_FollowJournal, &call.a, copy_answer);
     if (call.has_gap)
         rpc_client_close(c->client);
     *ret_had_none = call.a.changes.size == 0;

@@ -422,26 +422,30 @@ struct followed_call {
     const struct rpc_op *op;
     void *args;
     rpc_answer_fn take_answer;
+    uint32_t result;
 };
 
-static int decode_earlier_answer(struct client_answer *answer, const struct pdu_stub *stub)
+static int decode_followed_answer(struct client_answer *answer, const void *stub, size_t size,
+                                  bool is_last)
 {
-    const struct followed_call *call = container_of(answer, struct followed_call, answer);
-    const int r = ndr_decode(call->op, RPC_OUT, stub->data, stub->size, NULL, call->args);
+    struct followed_call *call = container_of(answer, struct followed_call, answer);
+    const int r = ndr_decode(call->op, RPC_OUT, stub, size, NULL, call->args);
 
-    return r == 0 && call->take_answer(call->args, false) != 0 ? -EBADMSG : r;
+    if (r == 0)
+        call->result = call->take_answer(call->args);
+    return call->result != 0 && !is_last ? -EBADMSG : r;
 }
 
 uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
                            const struct rpc_op *op, void *args, rpc_answer_fn take_answer)
 {
     struct followed_call call = {
-        {.fd = -1, .take_earlier = decode_earlier_answer}, op, args, take_answer};
+        {.fd = -1, .take = decode_followed_answer}, op, args, take_answer, 0};
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     const uint32_t error = call_and_decode(c, i, op, args, &arena, &call.answer);
 
     cleanup_close(&call.answer.fd);
-    return error != 0 ? error : take_answer(args, true);
+    return error != 0 ? error : c->is_remote ? call.result : take_answer(args);
 }
 
 bool rpc_client_is_remote(const struct rpc_client *c)

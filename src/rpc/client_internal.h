@@ -46,8 +46,8 @@ struct client_answer {
     struct buffer stub;
     uint32_t fault; /* 0 if the stub is the answer */
     int fd;         /* descriptor that came with the answer, or -1 */
-    /* Takes an answer with PDU_ANOTHER_ANSWER, and returns 0 or -errno. NULL if the call has only one answer. */
-    int (*take_earlier)(struct client_answer *answer, const struct pdu_stub *stub);
+    /* A followed call has this: the multiplexer's receiver calls it with each whole answer. It returns 0 or -errno. */
+    int (*take)(struct client_answer *answer, const void *stub, size_t size, bool is_last);
 };
 
 /* Binds the interfaces, in a new association if group is 0. cancel_fd and refusal are those of rpc_client_options.

@@ -12,23 +12,27 @@
  * complete. Then another one takes over.
  *
  * The attendant is a thread without a call, which waits for the effect of a followed call's answers. It receives when no
- * caller does, and the follower steps back for it. When the attendant leaves, the follower is not woken, because the
- * attendant usually comes back soon. Then each answer wakes one thread only. */
+ * caller does, and the follower steps back for it. When the attendant leaves with one of several answers, the follower is
+ * not woken, because the attendant usually comes back soon. Then each answer wakes one thread only. Until then, or the
+ * follower's next look, the socket keeps what arrives. */
 
 /* A waiting thread looks up from time to time: the attendant may have left, or the program may have closed the descriptors
  * just before the thread waited on their numbers. Daemons do that at their start, so the follower's first looks come soon.
- * Later ones are rare, because ten thousand idle programs may share a machine. */
+ * Later ones are rare, because ten thousand idle programs may share a machine. They still come before a resting follower's
+ * deadline: only a call that may last 40 seconds gets several answers, and at least one in 20. */
 #define CALLER_LOOK_MS 1000u
 #define FIRST_FOLLOWER_LOOK_MS 4u
 #define LAST_FOLLOWER_LOOK_MS 10000u
 /* After its deadline the attendant still takes the fragments that have arrived, but no more than these. */
 #define MAX_LATE_FRAGMENTS 1024
+#define SHORT_REQUEST_SIZE 1024 /* the socket takes this without blocking */
 
 struct multiplexed_call {
     struct multiplexed_call *next;
     uint32_t id;
     struct client_answer *answer;
     int64_t deadline_ms; /* each earlier answer renews it */
+    bool is_streaming;   /* it has had an earlier answer */
     bool is_answered;
 };
 
@@ -60,7 +64,7 @@ void multiplexer_fini(struct multiplexer *m)
 
 static bool is_followed(const struct multiplexed_call *call)
 {
-    return call->answer->take_earlier;
+    return call->answer->take;
 }
 
 static bool has_lost_descriptor(const struct client_connection *c)
@@ -113,14 +117,18 @@ static int give_fragment_to_call_locked(struct multiplexer *m, const struct pdu_
             pdu_stub_decode(c->input.data, h, &stub) < 0)
             return -EBADMSG;
         call->deadline_ms = client_deadline(c->timeout_ms);
-        return call->answer->take_earlier(call->answer, &stub);
+        call->is_streaming = true;
+        return call->answer->take(call->answer, stub.data, stub.size, false);
     }
-    const int r = client_add_fragment(c, h, call->answer);
-    if (r == 1) {
-        call->is_answered = true;
-        pthread_cond_broadcast(&m->changed);
-    }
-    return MIN(r, 0);
+    struct client_answer *answer = call->answer;
+    const int r = client_add_fragment(c, h, answer);
+    if (r != 1)
+        return r;
+    call->is_answered = true;
+    pthread_cond_broadcast(&m->changed);
+    return is_followed(call) && answer->fault == 0
+               ? answer->take(answer, answer->stub.data, answer->stub.size, true)
+               : 0;
 }
 
 /* Receives up to one fragment and gives it to its call. The lock is released meanwhile. Returns as try_to_receive().
@@ -152,24 +160,24 @@ static int receive_for_all_locked(struct multiplexer *m, int timeout_ms)
     return r;
 }
 
-/* Returns the time to wait before the next look. It is a fraction of a call's time limit, so that the follower finds an
- * answer that the attendant has left unread before the call times out. */
-static int ms_until_next_look(const struct multiplexer *m, unsigned look_ms, int64_t deadline_ms)
+static int ms_until_next_look(unsigned look_ms, int64_t deadline_ms)
 {
-    const unsigned timeout_ms = m->connection->timeout_ms;
-
-    if (timeout_ms != 0)
-        look_ms = MIN(look_ms, timeout_ms / 4 + 1);
     return (int)MIN(look_ms, (unsigned)client_ms_until(deadline_ms));
 }
 
 /* ---- calls ---- */
 
+/* Returns whether the only call is a follower that gets answers without asking. */
+static bool may_follower_rest(const struct multiplexer *m)
+{
+    return !m->is_closed && m->calls && !m->calls->next && m->calls->is_streaming;
+}
+
 static uint32_t wait_for_answer_locked(struct multiplexer *m, const struct multiplexed_call *call)
 {
     while (!call->is_answered) {
         const int wait_ms = ms_until_next_look(
-            m, is_followed(call) ? m->follower_look_ms : CALLER_LOOK_MS, call->deadline_ms);
+            is_followed(call) ? m->follower_look_ms : CALLER_LOOK_MS, call->deadline_ms);
 
         if (m->has_ended)
             return ERR_RPC_S_CALL_FAILED;
@@ -177,8 +185,7 @@ static uint32_t wait_for_answer_locked(struct multiplexer *m, const struct multi
             m->has_ended = true;
             return ERR_TIMEOUT;
         }
-        if (m->has_receiver ||
-            (is_followed(call) && m->attendant == ATTENDANT_WAITS && !m->is_closed))
+        if (m->has_receiver || (m->attendant == ATTENDANT_WAITS && may_follower_rest(m)))
             client_cond_wait(&m->changed, &m->lock, client_deadline((unsigned)wait_ms));
         else
             receive_for_all_locked(m, wait_ms);
@@ -201,6 +208,9 @@ uint32_t multiplexer_exchange(struct multiplexer *m, const struct client_request
     call.id = ++m->connection->last_call;
     call.next = m->calls;
     m->calls = &call;
+    /* The other end stops reading while its output is not read, so somebody must receive during a long send. */
+    if (request->stub->size > SHORT_REQUEST_SIZE && !m->has_receiver)
+        pthread_cond_broadcast(&m->changed);
     pthread_mutex_unlock(&m->lock);
     if (error == 0)
         error = client_send_request(m->connection, request, deadline_ms, ret_sent);
@@ -224,14 +234,6 @@ uint32_t multiplexer_exchange(struct multiplexer *m, const struct client_request
 
 /* ---- the attendant ---- */
 
-static bool has_caller_to_take_over(const struct multiplexer *m)
-{
-    for (const struct multiplexed_call *call = m->calls; call; call = call->next)
-        if (!is_followed(call) || m->is_closed)
-            return true;
-    return false;
-}
-
 static void attend_as_receiver_locked(struct multiplexer *m, int64_t deadline_ms)
 {
     unsigned late = 0;
@@ -240,14 +242,12 @@ static void attend_as_receiver_locked(struct multiplexer *m, int64_t deadline_ms
 
     m->attendant = ATTENDANT_RECEIVES;
     do
-        r = receive_for_all_locked(m, ms_until_next_look(m, m->follower_look_ms, deadline_ms));
+        r = receive_for_all_locked(m, ms_until_next_look(m->follower_look_ms, deadline_ms));
     while (r >= 0 && !m->is_interrupted && client_is_past(deadline_ms) &&
            ++late < MAX_LATE_FRAGMENTS);
     if (m->is_interrupted && read(own_fd_get(&m->interrupted), &byte, 1) != 1)
         own_fd_close(&m->interrupted);
     m->is_interrupted = false;
-    if (has_caller_to_take_over(m))
-        pthread_cond_broadcast(&m->changed);
 }
 
 int multiplexer_attend(struct multiplexer *m, int64_t deadline_ms,
@@ -263,9 +263,12 @@ int multiplexer_attend(struct multiplexer *m, int64_t deadline_ms,
         m->attendant = ATTENDANT_WAITS;
         client_cond_wait(&m->changed, &m->lock, deadline_ms);
     }
+    const bool is_late = client_is_past(deadline_ms);
+    if (!m->has_receiver && (is_late || !may_follower_rest(m)))
+        pthread_cond_broadcast(&m->changed);
     m->attendant = ATTENDANT_NONE;
     pthread_mutex_unlock(&m->lock);
-    return !can_wait ? -EPIPE : client_is_past(deadline_ms) ? -ETIMEDOUT : 0;
+    return !can_wait ? -EPIPE : is_late ? -ETIMEDOUT : 0;
 }
 
 void multiplexer_interrupt(struct multiplexer *m)

@@ -246,11 +246,11 @@ uint32_t rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
 uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
                             const struct rpc_op *op, void *args, struct rpc_arena *arena,
                             int *ret_fd);
-/* Calls an operation that clusport-remote may answer several times, and whose results are numbers and bytes; each answer renews the time limit. take_answer() gets
- * each answer in `args`, whose memory lasts until it returns, and returns a Win32 code. For the last answer that is the
- * call's result. For an earlier one it runs in any thread that uses the client, must not use the client, and breaks it by
- * an error. */
-typedef uint32_t (*rpc_answer_fn)(void *args, bool is_last);
+/* Calls an operation that clusport-remote may answer several times, and whose results are numbers and bytes. Each answer
+ * renews the time limit. take_answer() gets each answer in `args`, whose memory lasts until it returns. It runs in any thread
+ * that uses the client, and must not use the client itself. Its Win32 code for the last answer is the call's result; an
+ * error for an earlier one breaks the client. A client makes one such call at a time. */
+typedef uint32_t (*rpc_answer_fn)(void *args);
 uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
                            const struct rpc_op *op, void *args, rpc_answer_fn take_answer);
 /* These let a thread that waits for the effect of take_answer() receive the answers itself, in place of the thread in
@@ -258,8 +258,8 @@ uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
  *
  * rpc_client_attend() waits until a fragment has come, rpc_client_interrupt() is called, or the deadline (CLOCK_MONOTONIC;
  * NULL for none) has passed. First it calls is_over(), and does not wait if that is true; so no interruption is missed. It
- * returns 0, -ETIMEDOUT, or -EPIPE if it cannot wait. One thread may attend at a time. Afterwards answers may stay unread
- * for some seconds, until a thread attends again, makes a call, or calls rpc_client_resume(). */
+ * returns 0, -ETIMEDOUT, or -EPIPE if it cannot wait. One thread may attend at a time. After 0 answers may stay unread
+ * for ten seconds, until a thread attends again, makes a call, or calls rpc_client_resume(). */
 bool rpc_client_is_remote(const struct rpc_client *c);
 int rpc_client_attend(struct rpc_client *c, const struct timespec *deadline,
                       bool (*is_over)(const void *context), const void *context);

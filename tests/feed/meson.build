@@ -1,4 +1,4 @@
-foreach name : ['feed', 'wait', 'faulty']
+foreach name : ['feed', 'wait', 'faulty', 'private']
   test(name == 'feed' ? name : 'feed-' + name,
     executable('test_' + name, 'test_' + name + '.c', 'fixture.c', dependencies: [feed_dep, cmocka_dep]),
     suite: ['unit', 'threads'], timeout: 60)

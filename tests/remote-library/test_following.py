@@ -31,6 +31,8 @@ Answer = collections.namedtuple("Answer", "revisions is_last quorate")
 
 def setUpModule():
     global NODE, WRITER
+    with open("/proc/sys/net/ipv4/tcp_wmem", "w") as sizes:  # only this network's; small buffers are soon full
+        sizes.write("4096 16384 65536")
     own_realm = realm.Realm()
     unittest.addModuleCleanup(own_realm.close)
     NODE = realm.Node(own_realm, BUILD).start()
@@ -147,6 +149,15 @@ class Sharing(unittest.TestCase):
         other.next_answer()
         follower.call(GET_CLUSTER_NAME)
         self.assertEqual(follower.answered_call, follower.call_id)
+
+    def test_a_client_that_does_not_read_gets_a_last_answer(self):
+        other, follower = self.connect().share(), self.connect()
+        follower.wait_for_events(max_bytes=0xFFFFFFFF)
+        for _ in range(40):
+            change(SHARED_BYTES - 1000)
+            if other.next_answer().is_last:
+                other.wait_for_events()
+        self.assertIn(True, (follower.next_answer().is_last for _ in range(39)))
 
     def test_a_large_change_comes_from_the_service(self):
         follower = self.connect()

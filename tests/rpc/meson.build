@@ -22,3 +22,6 @@ foreach name : ['client', 'forms', 'server', 'transports']
       include_directories: include_directories('..')),
     suite: 'unit', timeout: 30)
 endforeach
+
+test('rpc-multiplexer', executable('test_multiplexer', 'test_multiplexer.c', dependencies: [rpc_dep, cmocka_dep]),
+  suite: ['unit', 'threads'], timeout: 60)
