@@ -213,7 +213,7 @@ static const WCHAR *answer_keep_text(struct registry_answer *a, const char *text
     return wide_append(&wide, text, true) < 0 ? NULL : answer_keep_data(a, &wide);
 }
 
-/* Adds a command to the answer. If its text cannot be converted to WCHARs, only this command has an error. */
+/* Adds a command to the answer. Returns 0 or -ENOMEM. */
 static int answer_add_command(struct registry_answer *a, const struct registry_command *c,
                               const WCHAR *subkey)
 {
@@ -222,10 +222,6 @@ static int answer_add_command(struct registry_answer *a, const struct registry_c
     int r = translate_from_wire(registry_shape(c->type), c->data, c->size, &data);
     *out = (CLUSTER_READ_BATCH_COMMAND){
         .Command = c->kind, .dwOptions = c->type, .wzSubkeyName = subkey};
-    if (r == -EBADMSG && c->kind == REGISTRY_READ_VALUE) {
-        out->Command = CLUSREG_READ_ERROR;
-        out->dwOptions = ERROR_INVALID_DATA;
-    }
     if (r == 0 && data.size > 0) {
         out->lpData = answer_keep_data(a, &data);
         out->cbData = (DWORD)data.size;
