@@ -611,6 +611,138 @@ static void after_restart(void)
     close_all();
 }
 
+/* ---- answers are whole or missing ---- */
+
+static _Alignas(8) BYTE answer[8192], whole_answer[sizeof(answer)];
+#define ANSWER_TEXT                                                                                \
+    (LPWSTR)(void *) answer, &(DWORD)                                                              \
+    {                                                                                              \
+        256                                                                                        \
+    }
+#define ANSWER_BYTES                                                                               \
+    answer, &(DWORD)                                                                               \
+    {                                                                                              \
+        sizeof(answer)                                                                             \
+    }
+
+static DWORD read_cluster(void)
+{
+    return GetClusterInformation(cluster, ANSWER_TEXT, NULL);
+}
+
+static DWORD read_definition(void)
+{
+    return ClusportDescribeType(cluster, L"Generic Application", (LPSTR)ANSWER_BYTES);
+}
+
+static DWORD read_type_properties(void)
+{
+    return ClusterResourceTypeControl(cluster, L"Generic Application", NULL,
+                                      CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL, 0, answer,
+                                      sizeof(answer), &(DWORD){0});
+}
+
+static DWORD read_named_properties(void)
+{
+    static WCHAR names[] = L"Description\0";
+    return ClusterControl(cluster, NULL, CLUSCTL_CLUSTER_GET_COMMON_PROPERTIES, names,
+                          sizeof(names), answer, sizeof(answer), &(DWORD){0});
+}
+
+static DWORD read_group_item(void)
+{
+    static const WCHAR names[] = L"Description\0", read_only[] = L"Name\0";
+    HGROUPENUMEX list =
+        ClusterGroupOpenEnumEx(cluster, names, sizeof(names), read_only, sizeof(read_only), 0);
+    if (!list)
+        return GetLastError();
+    const DWORD error = ClusterGroupEnumEx(list, 0, (PCLUSTER_GROUP_ENUM_ITEM)(void *)ANSWER_BYTES);
+    EXPECT_CODE(ClusterGroupCloseEnumEx(list), ERROR_SUCCESS);
+    return error;
+}
+
+static DWORD read_node_item(void)
+{
+    HCLUSENUMEX list = ClusterOpenEnumEx(cluster, CLUSTER_ENUM_NODE, NULL);
+    if (!list)
+        return GetLastError();
+    const DWORD error = ClusterEnumEx(list, 0, (PCLUSTER_ENUM_ITEM)(void *)ANSWER_BYTES);
+    EXPECT_CODE(ClusterCloseEnumEx(list), ERROR_SUCCESS);
+    return error;
+}
+
+static DWORD read_node_id(void)
+{
+    HNODE node = OpenClusterNode(cluster, L"node1"); /* CloseCluster() closes it */
+    return node ? GetClusterNodeId(node, ANSWER_TEXT) : GetLastError();
+}
+
+static DWORD read_key_name(void)
+{
+    key = GetClusterKey(cluster, KEY_READ);
+    return key ? (DWORD)ClusterRegEnumKey(key, 0, ANSWER_TEXT, NULL) : GetLastError();
+}
+
+static DWORD read_text_value(void)
+{
+    group = OpenClusterGroup(cluster, L"steady");
+    key = group ? GetClusterGroupKey(group, KEY_READ) : NULL;
+    return key ? (DWORD)ClusterRegQueryValue(key, L"Name", NULL, ANSWER_BYTES) : GetLastError();
+}
+
+static DWORD read_key_security(void)
+{
+    key = GetClusterKey(cluster, KEY_READ);
+    return key ? (DWORD)ClusterRegGetKeySecurity(key, DACL_SECURITY_INFORMATION, ANSWER_BYTES)
+               : GetLastError();
+}
+
+static DWORD read_port_count(void)
+{
+    CLUSPORT_PORT *ports = NULL;
+    const DWORD error = ClusportListPorts(cluster, &ports, (LPDWORD)(void *)answer);
+    ClusportFreePorts(ports);
+    return error;
+}
+
+static DWORD (*read_answer)(void);
+
+static void body_answer(void)
+{
+    memset(answer, 0, sizeof(answer));
+    const DWORD error = read_answer();
+    expect_read(error, "the call");
+    EXPECT(error || memcmp(answer, whole_answer, sizeof(answer)) == 0, "another answer");
+}
+
+static void run_answers(void)
+{
+#define READER(name)                                                                               \
+    {                                                                                              \
+#name, read_##name                                                                         \
+    }
+    static const struct {
+        const char *name;
+        DWORD (*read)(void);
+    } readers[] = {READER(cluster),          READER(definition), READER(type_properties),
+                   READER(named_properties), READER(group_item), READER(node_item),
+                   READER(node_id),          READER(key_name),   READER(text_value),
+                   READER(key_security),     READER(port_count)};
+
+    for (size_t i = 0; i < COUNT(readers); i++) {
+        read_answer = readers[i].read;
+        memset(answer, 0, sizeof(answer));
+        open_all();
+        const DWORD error = read_answer();
+        EXPECT(error == ERROR_SUCCESS, "%s: error %u", readers[i].name, error);
+        close_all();
+        memcpy(whole_answer, answer, sizeof(answer));
+        faults_run(faults_own_page(),
+                   &(struct fault_task){readers[i].name, open_all, body_answer, close_all,
+                                        1u << FAULT_MEMORY, 0, 0, true});
+    }
+}
+
 static const struct fault_task tasks[] = {
     {"open", NULL, body_open, close_all, FAULTS_CLIENT, 0, 0, true},
     {"objects", open_all, body_objects, after_objects, FAULTS_CLIENT, 32, 0, true},
@@ -639,6 +771,7 @@ int main(int argc, char *argv[])
     make_group(L"steady");
     for (size_t i = 0; i < COUNT(tasks); i++)
         faults_run(faults_own_page(), &tasks[i]);
+    run_answers();
     CloseCluster(steady);
     service_stop(service);
     return 0;

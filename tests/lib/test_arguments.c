@@ -138,6 +138,7 @@ static void test_versions_of_the_cluster_and_the_release(void **state)
     assert_int_equal(version.dwClusterLowestVersion, version.dwClusterHighestVersion);
     EXPECT_ALL(ERROR_SUCCESS, ClusportGetRelease(NULL, &library),
                ClusportGetRelease(cluster, &of_service));
+    assert_true(library.cbSize == sizeof(library) && of_service.cbSize == sizeof(library));
     assert_string_equal(library.szVersion, ClusportVersion());
     assert_string_equal(of_service.szVersion, library.szVersion);
     assert_true(library.szCommit[0] && of_service.szCommit[0] && library.szOldest[0] &&
@@ -297,7 +298,8 @@ static void test_a_short_name_buffer_still_gets_the_size_of_the_data(void **stat
 
 static void test_each_name_of_the_machine_opens_its_cluster(void **state)
 {
-    static const LPCWSTR names[] = {L"BOX.example.test", L"box", L"127.1.2.3"};
+    static const LPCWSTR names[] = {L"BOX.example.test", L"box",      L"", L".",
+                                    L"LocalHost",        L"127.1.2.3"};
     (void)state;
     if (unshare(CLONE_NEWUTS) < 0) {
         print_message("only root can give the test a host name of its own\n");
@@ -562,8 +564,19 @@ static void test_each_text_needs_room_for_its_end(void **state)
         assert_true(size == needed && bytes[0] == '#');
         assert_int_equal(texts[i].get(cluster, bytes, &size), ERROR_SUCCESS);
         assert_true(size == needed && strlen(bytes) == needed - 1 && bytes[needed] == '#');
-        assert_non_null(strstr(bytes, texts[i].part));
+        assert_true(texts[i].part[0] ? strstr(bytes, texts[i].part) != NULL : needed == 1);
     }
+}
+
+static void test_the_input_of_a_control_has_a_limit(void **state)
+{
+    const DWORD limit = 32u << 20;
+    void *zeroes = calloc(1, limit + 1);
+    (void)state;
+    assert_int_equal(
+        ClusterControl(cluster, NULL, CLUSCTL_CLUSTER_UNKNOWN, zeroes, limit + 1, NULL, 0, NULL),
+        ERROR_INVALID_PARAMETER);
+    free(zeroes);
 }
 
 int main(void)
@@ -588,6 +601,7 @@ int main(void)
         cmocka_unit_test(test_a_batch_has_each_command_that_the_api_knows),
         cmocka_unit_test(test_a_batch_notification_selects_its_key_again_after_a_deletion),
         cmocka_unit_test(test_each_text_needs_room_for_its_end),
+        cmocka_unit_test(test_the_input_of_a_control_has_a_limit),
     };
     return cmocka_run_group_tests(tests, start_service, stop_service);
 }

@@ -61,7 +61,8 @@ static int open_by_full_name(const char *hosts)
         return 2;
     return OpenCluster(L"WEB1.example.org") && OpenCluster(L"web1") &&
                    !OpenCluster(L"web1.example.com") && !OpenCluster(L"web2.example.org") &&
-                   !OpenCluster(L"192.0.2.1") && !OpenCluster(L"2001:db8::1")
+                   !OpenCluster(L"192.0.2.1") && !OpenCluster(L"2001:db8::1") &&
+                   sethostname("lost", 4) == 0 && !OpenCluster(L"lost.example.org")
                ? 0
                : 1;
 }
