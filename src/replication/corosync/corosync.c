@@ -13,6 +13,8 @@ void corosync_step(struct corosync_replication *c)
     if (!c->replica || is_out_of_group(c))
         return;
     jobs_publish(c);
+    if (is_out_of_group(c)) /* the service lacks an entry, so this node must not lead */
+        return;
     leave_group_on_error(c, replica_tend_voters(c->replica));
     leader_propose_batch(c);
     if (has_running_job(c) || jobs_start_next(c))

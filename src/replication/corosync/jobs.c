@@ -152,8 +152,10 @@ static int publish_entry(struct corosync_replication *c, const struct entry *e)
     int r = e->batch.size > 0 ? journal_batch_decode(e->batch.data, e->batch.size, &b) : 0;
     if (r == 0 && e->number > c->jobs.last_published && e->batch.size > 0)
         c->host.committed(c->host.context, &b);
-    if (r == 0)
+    if (r == 0) { /* otherwise the service gets the entry after the node has joined again */
+        c->jobs.last_published = MAX(c->jobs.last_published, e->number);
         r = requests_committed(c->requests, &b);
+    }
     journal_batch_fini(&b);
     return r;
 }
@@ -161,15 +163,17 @@ static int publish_entry(struct corosync_replication *c, const struct entry *e)
 void jobs_publish(struct corosync_replication *c)
 {
     struct jobs *j = &c->jobs;
-    while (j->unpublished && (j->unpublished->batch.size < LARGE_BATCH_SIZE ||
-                              j->unpublished->number <= j->last_applied)) {
+    while (!is_out_of_group(c) && j->unpublished &&
+           (j->unpublished->batch.size < LARGE_BATCH_SIZE ||
+            j->unpublished->number <= j->last_applied)) {
         struct entry *e = j->unpublished;
         j->unpublished = TAKE_PTR(e->next);
         if (!j->unpublished)
             j->unpublished_end = &j->unpublished;
-        if (!leader_finish_batch(c, e->number))
+        if (leader_finish_batch(c, e->number))
+            j->last_published = MAX(j->last_published, e->number);
+        else
             leave_group_on_error(c, publish_entry(c, e));
-        j->last_published = MAX(j->last_published, e->number);
         entries_free(e);
     }
 }
