@@ -28,6 +28,7 @@ test('replication-local',
 test('replication-nodes',
   executable('test_replication_nodes', 'test_nodes.c', 'nodes.c', '../journal/fixture.c',
     link_args: '-Wl,--wrap=journal_write,--wrap=journal_copy_import,--wrap=journal_test_disk,--wrap=journal_room,'
+      + '--wrap=journal_batch_encode,--wrap=journal_batch_decode,--wrap=journal_load_protocol,--wrap=journal_read_tail,'
       + '--wrap=sd_event_source_set_time_relative,--wrap=sd_event_now',
     include_directories: '..', dependencies: [replication_dep, journal_dep, cmocka_dep]),
   suite: 'unit', timeout: 120)

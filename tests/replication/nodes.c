@@ -66,7 +66,7 @@ static int join_group(struct test_node *n, const struct group_events *events, vo
                       struct group **ret)
 {
     const int error = n->join_error;
-    n->join_error = 0;
+    n->join_error = n->lacks_corosync ? error : 0;
     if (error)
         return error;
     struct test_group *g = calloc(1, sizeof(*g));
@@ -275,6 +275,39 @@ WRAP(int, journal_test_disk, struct journal *j)
 WRAP(enum journal_room, journal_room, const struct journal *j)
 {
     return node_of_journal(j)->is_full ? JOURNAL_DISK_IS_FULL : __real_journal_room(j);
+}
+
+const char *failing_function;
+
+static bool must_fail(const char *function)
+{
+    if (gettid() != getpid() || !failing_function || strcmp(failing_function, function) != 0)
+        return false;
+    failing_function = NULL;
+    return true;
+}
+
+WRAP(int, journal_batch_encode, const struct journal_batch *b, struct buffer *out)
+{
+    return must_fail("journal_batch_encode") ? -ENOMEM : __real_journal_batch_encode(b, out);
+}
+
+WRAP(int, journal_batch_decode, const void *data, size_t size, struct journal_batch *ret)
+{
+    return must_fail("journal_batch_decode") ? -ENOMEM
+                                             : __real_journal_batch_decode(data, size, ret);
+}
+
+WRAP(int, journal_load_protocol, struct journal *j, journal_each_row each, void *context)
+{
+    return must_fail("journal_load_protocol") ? -EIO
+                                              : __real_journal_load_protocol(j, each, context);
+}
+
+WRAP(int, journal_read_tail, struct journal *j,
+     int (*each)(void *, uint64_t, const void *, size_t, const void *, size_t), void *context)
+{
+    return must_fail("journal_read_tail") ? -EIO : __real_journal_read_tail(j, each, context);
 }
 
 WRAP(int, sd_event_now, sd_event *e, clockid_t clock, uint64_t *ret)
@@ -598,6 +631,7 @@ int nodes_setup(void **state)
     const struct scratch *s = *state;
     memset(nodes, 0, sizeof(nodes));
     clock_shift_usec = 0;
+    failing_function = NULL;
     for (uint32_t i = 0; i < MAX_NODES; i++) {
         nodes[i].id = i + 1;
         snprintf(nodes[i].path, sizeof(nodes[i].path), "%s/%u.db", s->folder, i + 1);

@@ -29,6 +29,7 @@ struct test_node {
     atomic_int write_error, test_error, import_error, send_error;
     atomic_bool is_full;
     int join_error;          /* the next join fails with it */
+    bool lacks_corosync;     /* all joins do */
     int configuration_error; /* corosync.conf cannot be read */
 
     /* The service has learned this from the replication. */
@@ -66,6 +67,8 @@ struct test_request {
 
 extern struct test_node nodes[MAX_NODES];
 extern size_t configured_count;
+/* The next call of this function of the journal on the loop's thread fails, on any node. It is NULL afterwards. */
+extern const char *failing_function;
 extern int64_t clock_shift_usec; /* is added to the time that the nodes read */
 
 int nodes_setup(void **state);

@@ -487,6 +487,63 @@ static void a_node_stops_with_a_large_batch_on_its_way(void **state)
     assert_int_equal(nodes_await_leader()->revision, 1);
 }
 
+static void a_node_without_corosync_says_so(void **state)
+{
+    struct test_node *n = &nodes[0];
+    (void)state;
+    configured_count = 1;
+    n->join_error = -ECONNREFUSED;
+    n->lacks_corosync = true;
+    node_start(n);
+    n->r->methods->fenced(n->r, 2, true);
+    node_expire(n, SECOND);
+    assert_contains(n->away, "Corosync does not run");
+    n->lacks_corosync = false;
+    nodes_await_leader();
+}
+
+static void await_return_after_error(struct test_node *n)
+{
+    AWAIT(!failing_function && !n->group);
+    node_expire(n, SECOND);
+    clock_shift_usec += 65 * (int64_t)SECOND;
+}
+
+/* After each error the node leaves, and starts over from its journal. */
+static void a_node_that_cannot_read_its_journal_or_encode_tries_again(void **state)
+{
+    struct test_node *n = &nodes[0];
+    (void)state;
+    configured_count = 1;
+    failing_function = "journal_read_tail";
+    node_start(n);
+    AWAIT(n->group);
+    node_report_ring(n); /* it has no replica then */
+    await_return_after_error(n);
+    failing_function = "journal_load_protocol";
+    await_return_after_error(n);
+    nodes_await_leader();
+    failing_function = "journal_batch_encode";
+    node_request(n, 10, &first);
+    await_return_after_error(n);
+    AWAIT(first.is_answered);
+    assert_int_equal(n->revision, 1);
+}
+
+/* Its service gets the batch that it has missed, once, with the journal. */
+static void a_follower_that_cannot_decode_a_batch_tries_again(void **state)
+{
+    struct test_node *leader = nodes_start(3);
+    (void)state;
+    failing_function = "journal_batch_decode";
+    node_write(leader, 10);
+    struct test_node *a = node_after(leader), *b = node_after(a);
+    AWAIT(!a->group || !b->group);
+    await_return_after_error(a->group ? b : a);
+    node_write(nodes_await_leader(), 10);
+    assert_int_equal(nodes_await_leader()->revision, 2);
+}
+
 /* ---- the administrator ---- */
 
 static void the_first_start_waits_for_a_majority(void **state)
@@ -686,6 +743,9 @@ int main(void)
         CASE(a_node_needs_the_configuration_only_once),
         CASE(a_lone_node_reports_its_disk_and_reloads_by_a_restart),
         CASE(a_node_stops_with_a_large_batch_on_its_way),
+        CASE(a_node_without_corosync_says_so),
+        CASE(a_node_that_cannot_read_its_journal_or_encode_tries_again),
+        CASE(a_follower_that_cannot_decode_a_batch_tries_again),
         CASE(another_node_cannot_claim_the_lead),
         CASE(new_disks_wait_for_the_last_journal),
     };

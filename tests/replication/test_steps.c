@@ -156,6 +156,13 @@ static void test_withdrawn_fencing(void **state)
     }
 }
 
+static bool awaits_fencing(const struct node *n)
+{
+    struct replica_info info;
+    replica_get_info(n->replica, &info);
+    return info.awaits_fencing;
+}
+
 /* One of two nodes continues alone when the other service has ended, unless that service has returned. */
 static void test_survivor_of_two(void **state)
 {
@@ -171,9 +178,11 @@ static void test_survivor_of_two(void **state)
         say_ack(&n, 2, EPOCH + 1, PUBLISHED + 1);
         hear_itself(&n);
         assert_int_equal(n.published, PUBLISHED + 1);
+        assert_false(awaits_fencing(&n));
 
         MEET(&n, 1);
         hear_itself(&n);
+        assert_true(awaits_fencing(&n));
         assert_null(n.write);
         assert_int_equal(replica_set_peer_ended(n.replica, 2, true), 0);
         if (comes_back[i]) {
@@ -401,7 +410,7 @@ static void test_survivor_of_the_first_entry(void **state)
     hear_itself(&n);
     assert_int_equal(replica_set_peer_ended(n.replica, 2, true), 0);
     hear_itself(&n);
-    assert_null(n.write);
+    assert_true(!n.write && !awaits_fencing(&n));
     stop(&n);
 }
 
