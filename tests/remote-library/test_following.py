@@ -154,10 +154,14 @@ class Sharing(unittest.TestCase):
         other, follower = self.connect().share(), self.connect()
         follower.wait_for_events(max_bytes=0xFFFFFFFF)
         for _ in range(40):
-            change(SHARED_BYTES - 1000)
+            change(SHARED_BYTES // 2 - 1000)  # a change has the old value and the new one
             if other.next_answer().is_last:
                 other.wait_for_events()
-        self.assertIn(True, (follower.next_answer().is_last for _ in range(39)))
+        answers = [follower.next_answer()]
+        while not answers[-1].is_last:
+            answers.append(follower.next_answer())
+            self.assertLess(len(answers), 40)
+        self.assertTrue(len(answers) > 1 and all(answer.revisions for answer in answers), answers)
 
     def test_a_large_change_comes_from_the_service(self):
         follower = self.connect()
