@@ -353,6 +353,8 @@ static void test_limits_of_control_codes(void **state)
     }
     assert_int_equal(waitpid(-1, NULL, WNOHANG), -1); /* all agents are reaped */
     assert_int_equal(ocf_read_metadata(ocf_path, f->folder, "own:asked", "id", &answer), -EIO);
+    install_agent(f, "asked", "#!/no/such/shell\n", 0755);
+    assert_int_equal(agent_control(&options, &q, &answer), -ENOENT);
     assert_int_equal(ocf_read_metadata(ocf_path, f->folder, "own:none", "id", &answer), -ENOENT);
 }
 
