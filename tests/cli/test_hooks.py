@@ -201,13 +201,15 @@ class Hooks(CommandTest):
     def test_a_pipe_gets_long_events_and_the_end(self):
         since = str(self.json("status")["revision"])
         for value in "ab":
-            self.done("registry", "set", "", "long", "\t" * 12000 + value)
+            self.done("registry", "set", "", "long", "\1" * 12000 + value)  # as JSON it is more than a pipe holds
         self.addCleanup(self.done, "registry", "delete", "", "long")
         watch = "watch", "--since", since, "--filter", "registry.value", "--count", "2"
         self.done(*watch, "--pipe", f"""while read -r line; do printf '%s\\n' "$line" >> {self.log}; echo several bytes; done; echo '"end"' >> {self.log}""")
         self.assertEqual(self.parse("\n".join(self.lines_of(self.log))), [*self.lines(*watch), "end"])
         self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "100ms", "--pipe", f"printf no-end; cat >/dev/null; echo >> {self.log}"))
         self.assertEqual(self.lines_of(self.log)[3:], [""] * 3)  # three attempts
+        deaf = f"{sys.executable} -Sc 'import select; end = select.poll(); end.register(0, 0); end.poll()'"
+        self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "10ms", "--pipe", deaf))
 
     def test_a_position_follows_changes_that_the_filter_skips(self):
         watch = self.watch("--filter", "quorum.state", "--exec", "true")
@@ -300,4 +302,4 @@ class Hooks(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)

@@ -256,7 +256,8 @@ class Messages(CommandTest):
         code, text, _ = outcome("status", "--state", self.service.state)
         self.assertEqual(code, 1)
         self.assertRegex(text, r"^cluster testcluster at revision \d+, as it was .*\nStates with a '\?'(?s:.*)\nr +Offline\? +ocf:\S+ +g\b")
-        self.assertIn("/nonexistent/clusport.db", self.refused(1, "status", "--state", "/nonexistent"))
+        code, text, errors = outcome("status", "--state", "/nonexistent")
+        self.assertEqual((code, text, "/nonexistent/clusport.db" in errors), (1, "", True))
 
     def test_results(self):
         for line, text, _ in rows(RESULTS):

@@ -82,6 +82,8 @@ class Pacemaker(PacemakerTest):
 
     def test_results_of_waits(self):
         self.start(**WEB)
+        self.effects["offline"] = lambda _: self.report_web("OfflinePending", "1", "Pending", detail="it saves its data")
+        self.assertIn("resource 'page' is OfflinePending: it saves its data\n", self.refused(124, "group", "offline", "web", "--wait", "--timeout", "10ms"))
         self.effects["offline"] = lambda _: self.report_web("Offline", "1", detail="ended 2 programs")
         self.assertEqual(outcome("group", "offline", "web", "--wait"),
                          (0, "web Offline\n", "clusport: group: resource 'page' is Offline: ended 2 programs\n"))

@@ -187,6 +187,22 @@ class Serve(CommandTest):
                 check = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True)
                 self.assertEqual((check.returncode, check.stdout + check.stderr), (0, ""))
 
+    def test_a_delay_is_measured(self):
+        """The gateway is stopped for a time that this test knows."""
+        gateway = Gateway(self)
+        await_port(gateway.process)
+        gateway.process.send_signal(signal.SIGSTOP)
+        os.waitpid(gateway.process.pid, os.WUNTRACED)
+        began = time.time()
+        self.done("registry", "create", "delayed")
+        time.sleep(0.101)
+        gateway.process.send_signal(signal.SIGCONT)
+        until(lambda: gateway.metrics()["clusport_delivery_delay_seconds_count"] == 1)
+        metrics = gateway.metrics()
+        delay = metrics["clusport_delivery_delay_seconds_sum"]
+        self.assertTrue(0.1 < delay < time.time() - began, delay)
+        self.assertEqual([value for metric, value in metrics.items() if "_bucket" in metric], [0, 0, 0, 0, delay <= 1, delay <= 10, 1])
+
     def test_each_metric_of_the_alerts_the_dashboard_and_the_manual_exists(self):
         self.dummy("named")
         _, text = Gateway(self).get("/metrics")

@@ -263,6 +263,7 @@ class Top(CommandTest):
         self.assertLess(t.output.count(b"NOT ANSWER"), 3 + time.monotonic() - began, "it tries more than once a second")
         self.dummy("afterwards")
         t.shows("  afterwards ", "Offline")
+        t.shows("resource-gained afterwards")
         t.press(b"q")
         self.assertEqual(t.end(), 0)
 

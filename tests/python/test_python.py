@@ -28,7 +28,8 @@ class Python(CommandTest):
 
     def start(self, program):
         process = subprocess.Popen([*PYTHON, program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                                   env={**os.environ, "PYTHONPATH": os.path.join(SOURCE, "python")})
+                                   env={**os.environ, "PYTHONPATH": os.path.join(SOURCE, "python")},
+                                   preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))  # a background job ignores it
         self.addCleanup(process.stdout.close)
         self.addCleanup(process.stderr.close)
         self.addCleanup(process.wait)
