@@ -60,8 +60,9 @@ static int send_next_part(struct channel *c, struct send_queue *q, bool is_bulk)
     uint32_t word = (o->sent == 0 ? PART_FIRST : 0) | (is_bulk ? PART_BULK : 0) |
                     (o->sent + size == o->data.size ? PART_LAST : 0);
     word = htole32(word);
-    const struct iovec parts[] = {{.iov_base = &word, .iov_len = sizeof(word)},
-                                  {.iov_base = o->data.data + o->sent, .iov_len = size}};
+    const struct iovec parts[] = {
+        {.iov_base = &word, .iov_len = sizeof(word)},
+        {.iov_base = size > 0 ? o->data.data + o->sent : NULL, .iov_len = size}};
     int r = c->methods->send(c->group, parts, size > 0 ? 2 : 1);
     if (r < 0)
         return r;
