@@ -285,6 +285,16 @@ static void a_message_that_cannot_leave_ends_the_membership(void **state)
     expect_messages(g, "2:dx1048576 ");
 }
 
+/* All other nodes would take it for a damaged message, and leave the group. */
+static void a_message_that_lacked_memory_is_not_sent(void **state)
+{
+    struct group *g = *state;
+    channel_send(g->channel, &(struct buffer){.failed = true}, false);
+    assert_int_equal(g->sent, 0);
+    await_join(g);
+    assert_int_equal(g->departures, 1);
+}
+
 static void the_channel_joins_again_while_it_is_on(void **state)
 {
     struct group *g = *state;
@@ -357,6 +367,7 @@ int main(void)
         TEST(messages_wait_while_corosync_is_busy),
         TEST(incomplete_messages_are_dropped),
         TEST(a_message_that_cannot_leave_ends_the_membership),
+        TEST(a_message_that_lacked_memory_is_not_sent),
         TEST(the_channel_joins_again_while_it_is_on),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -101,7 +101,8 @@ static void send_queued_parts(struct channel *c)
 void channel_send(struct channel *c, struct buffer *message, bool is_bulk)
 {
     struct send_queue *q = &c->queues[is_bulk];
-    struct outgoing *o = c->group && !c->is_lost ? calloc(1, sizeof(*o)) : NULL;
+    struct outgoing *o =
+        c->group && !c->is_lost && !buffer_failed(message) ? calloc(1, sizeof(*o)) : NULL;
     if (!o) {
         buffer_fini(message);
         if (c->group)
