@@ -6,7 +6,7 @@
 
 #include "clusport.h"
 #include "faults/driver.h"
-#include "support/service.h"
+#include "support/cluster.h"
 
 /* The client library, each call of its own made to fail. Another cluster handle, whose calls never
  * fail, makes the changes that are to be reported and looks at what is true. */
@@ -773,6 +773,8 @@ int main(int argc, char *argv[])
         faults_run(faults_own_page(), &tasks[i]);
     run_answers();
     CloseCluster(steady);
+    /* A leaked reference keeps a shared connection only once, so no repeated case shows it. */
+    expect_no_connection(service);
     service_stop(service);
     return 0;
 }

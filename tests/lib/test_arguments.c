@@ -308,6 +308,9 @@ static void test_each_name_of_the_machine_opens_its_cluster(void **state)
     assert_return_code(sethostname("box.example.test", 16), errno);
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         assert_true(CloseCluster(OpenCluster(names[i])));
+    setenv("CLUSPORT_CLUSTER", "", 1);
+    assert_true(CloseCluster(OpenCluster(NULL)));
+    unsetenv("CLUSPORT_CLUSTER");
     assert_true(GetComputerNameW(text, &(DWORD){64}));
     assert_wide_equal(text, L"box");
 }

@@ -600,13 +600,22 @@ static void use_helpers_with_handles(HKEY key)
     struct seen seen = {0};
     struct block b = {0};
     BYTE list[128];
+    WCHAR text[32];
+    CLUS_RESOURCE_CLASS_INFO network = {0};
     CLUS_WORKER worker;
     bool has_ended = false;
 
+    network.rc = CLUS_RESCLASS_NETWORK;
+    network.SubClass = CLUS_RESSUBCLASS_NETWORK_INTERNET_PROTOCOL;
     assert_int_equal(ResUtilEnumResources(database, NULL, note_resource, &seen), ERROR_SUCCESS);
     assert_true(
         CloseClusterResource(ResUtilGetResourceDependencyByName(cluster, database, DUMMY, TRUE)));
     assert_true(CloseClusterResource(ResUtilGetResourceNameDependency(L"address", DUMMY)));
+    assert_true(CloseClusterResource(
+        ResUtilGetResourceDependencyByClass(cluster, database, &network, FALSE)));
+    assert_int_equal(ResUtilGetResourceDependentIPAddressProps(database, text, &(DWORD){32}, text,
+                                                               &(DWORD){32}, text, &(DWORD){32}),
+                     ERROR_SUCCESS);
     assert_int_equal(ResUtilSetPropertyTable(key, table, NULL, FALSE, list,
                                              dword_property(list, L"Port", 2000), NULL),
                      ERROR_SUCCESS);
