@@ -174,6 +174,28 @@ static void a_new_adapter_inherits_nothing(void **state)
     end_script(&s, "[[1],[3],[4],[5]]");
 }
 
+static void a_line_without_end_ends_the_adapter(void **state)
+{
+    struct engine_fixture *f = *state;
+    _cleanup_free_ char *path = text_format("%s/log", f->folder);
+    char text[1024] = "";
+    struct script s;
+    const int usual = dup(STDERR_FILENO), log = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    assert_int_equal(dup2(log, STDERR_FILENO), STDERR_FILENO);
+    start_script(f, &s,
+                 "case $run in\n1) printf '%4000000s[1]\\n' ''; exec cat /dev/zero;;\n2) exit "
+                 "3;;\n*) exec cat;;\nesac");
+    await_count(f, &s.end_count, 2);
+    dup2(usual, STDERR_FILENO);
+    close(usual);
+    assert_true(pread(log, text, sizeof(text) - 1, 0) > 0);
+    close(log);
+    assert_non_null(strstr(text, "adapter_not_understood reason=\"the line is too long\""));
+    assert_non_null(strstr(text, "adapter_ended signal=9 "));
+    assert_non_null(strstr(text, "adapter_ended exit_code=3 "));
+    end_script(&s, "[[1]]");
+}
+
 /* The adapter may clean up after the end of its input, but it cannot keep the service from ending. */
 static void an_adapter_that_does_not_end_is_killed(void **state)
 {
@@ -278,6 +300,7 @@ int main(void)
         TEST(requests_wait_while_the_adapter_is_slow),
         TEST(restarts_slow_down_until_an_adapter_reports),
         TEST(a_new_adapter_inherits_nothing),
+        TEST(a_line_without_end_ends_the_adapter),
         TEST(an_adapter_that_does_not_end_is_killed),
         TEST(the_adapter_has_the_usual_limit_of_files),
         TEST(a_request_without_memory_is_forgotten),

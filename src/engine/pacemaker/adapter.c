@@ -113,8 +113,10 @@ static int on_adapter_readable(sd_event_source *source, int fd, uint32_t events,
     }
     ssize_t n = recv(fd, a->in.data + a->in.size, READ_SIZE, MSG_DONTWAIT);
     if (n > 0) {
+        const bool ends_line = memchr(a->in.data + a->in.size, '\n', (size_t)n);
         a->in.size += (size_t)n;
-        handle_adapter_lines(a);
+        if (ends_line) /* otherwise each part of a long line would search all parts before it */
+            handle_adapter_lines(a);
     } else if (n == 0 || errno != EAGAIN) {
         sd_event_source_set_enabled(source, SD_EVENT_OFF);
         kill(a->pid, SIGTERM); /* an adapter that has closed its output is unusable */
