@@ -398,8 +398,10 @@ class SeveralNodes(PacemakerTest):
         status = until(lambda: not (now := self.cluster.status()).quorate and now)
         self.assertEqual((status.cluster, status.revision), ("prod", self.json("status")["revision"]))
         self.assertEqual([(info.name, info.stale) for info in status.groups + status.resources], [("web", True), ("page", True)])
-        with mock.patch.object(self.cluster, "_has_quorum", side_effect=[False, True, True, False] * 2):  # it changes meanwhile
-            self.assertEqual([self.page.info.stale for _ in range(2)] + [self.cluster.status().groups[0].stale for _ in range(2)], [True] * 4)
+        for answers in (False, True), (True, False):  # the quorum changes during the query
+            for read in lambda: self.page.info, lambda: self.cluster.status().groups[0]:
+                with mock.patch.object(self.cluster, "_has_quorum", side_effect=answers):
+                    self.assertTrue(read().stale)
         self.assertRaisesRegex(clusport.Timeout, "last known as Online, not Online in time", self.page.wait, "Online", 0.01)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             waiter = pool.submit(self.page.wait, "Online", 10 * LIMIT)
