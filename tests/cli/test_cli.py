@@ -790,6 +790,7 @@ class CommandLine(CommandTest):
         long_wait = spawn(self, "wait", "--for", "state=online", "resource", "above", "--timeout", "8500ms")
         nowhere = self.service.folder + "/nowhere"
         for_service = spawn(self, "--socket", nowhere, "wait", "--for", "service", "--timeout", "8s")
+        idle = spawn(self, "watch", "--filter", "quorum.state", "--position", self.service.folder + "/idle")
         open(nowhere + ".other", "x").close()
         self.assertEqual(long_wait.stderr.readline(), "clusport: still waiting: resource 'above' is Offline: waits until 'refuses' is online\n")
         # The wait continues for a restart, even if that is an hour away.
@@ -803,6 +804,7 @@ class CommandLine(CommandTest):
             _, status, usage = os.wait4(waiter.pid, 0)
             self.assertEqual(os.waitstatus_to_exitcode(status), 124)
             self.assertLess(usage.ru_utime + usage.ru_stime, 1.5)
+        self.assertIsNone(idle.poll(), "a watch that saves its position has no time limit either")
 
     def test_output_that_is_lost_is_an_error(self):
         for arguments in ["status"], ["group", "list"], ["--format", "json", "status"]:
