@@ -142,7 +142,8 @@ else
 endif
 subdir('monitoring')
 if has_tests
-  cmocka_dep = dependency('cmocka')
+  # Optimizing the tests' own code would take longer than running it.
+  cmocka_dep = declare_dependency(dependencies: dependency('cmocka'), compile_args: '-O0')
   subdir('tests')
   subdir('bench')
   subdir('fuzz')

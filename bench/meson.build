@@ -3,7 +3,7 @@ bench = executable('bench',
   'backlog.c', 'bench.c', 'cluster.c', 'delivery.c', 'durable.c', 'etcd.c', 'event.c', 'failure.c', 'feed_host.c', 'memory.c',
   'process.c', 'publish.c', 'rate.c', 'replication.c', 'report.c', 'side_clusport.c', 'side_dbus.c', 'side_futex.c',
   'side_nats.c', 'side_redis.c', 'stalled.c',
-  include_directories: include_dir,
+  include_directories: include_dir, c_args: '-O2', # support_dep brings the tests' -O0
   dependencies: [clusapi_dep, feed_dep, journal_dep, change_dep, rpc_server_dep, base_dep,
                  support_dep, systemd_dep, jansson_dep, threads_dep])
 
