@@ -462,8 +462,8 @@ int rpc_client_attend(struct rpc_client *c, const struct timespec *deadline,
 
 void rpc_client_interrupt(struct rpc_client *c)
 {
-    if (c->is_remote)
-        multiplexer_interrupt(&c->multiplexer);
+    PRE(c->is_remote);
+    multiplexer_interrupt(&c->multiplexer);
 }
 
 void rpc_client_resume(struct rpc_client *c)
