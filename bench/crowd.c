@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <clusport.h>
 #include <dlfcn.h>
+#include <nats/nats.h>
 #include <netinet/tcp.h>
 #include <openssl/ssl.h>
 #include <stdatomic.h>
@@ -12,7 +13,7 @@
 
 #include "base/buffer.h"
 
-/* The programs of crowd.py, which all wait for the same event: crowd clusport|etcd|nats COUNT CERTIFICATE
+/* The programs of crowd.py, which all wait for the same event: crowd SIDE COUNT CERTIFICATE
  *
  * Each is a process with its own encrypted connection, in which one thread blocks. The first process prints their pids in
  * one line when they wait. For each line of its input it then publishes an event, on a connection of the same kind, and
@@ -167,6 +168,36 @@ static void nats_publish(void)
     nats_write("PUB state 5\r\nevent\r\n");
 }
 
+/* ---- NATS, with its own library in the programs ---- */
+
+static const char *certificate;
+static natsSubscription *subscription;
+
+static void libnats_subscribe(unsigned number)
+{
+    natsOptions *options;
+    natsConnection *connection;
+    (void)number;
+    if (natsOptions_Create(&options) != NATS_OK ||
+        natsOptions_SetURL(options, "tls://127.0.0.1") != NATS_OK ||
+        natsOptions_SetSecure(options, true) != NATS_OK ||
+        natsOptions_SetTimeout(options, 60000) != NATS_OK ||
+        natsOptions_LoadCATrustedCertificates(options, certificate) != NATS_OK ||
+        natsOptions_SetExpectedHostname(options, "localhost") != NATS_OK ||
+        natsConnection_Connect(&connection, options) != NATS_OK ||
+        natsConnection_SubscribeSync(&subscription, connection, "state") != NATS_OK ||
+        natsConnection_Flush(connection) != NATS_OK)
+        give_up(nats_GetLastError(NULL));
+}
+
+static void libnats_receive(void)
+{
+    natsMsg *message;
+    if (natsSubscription_NextMsg(&message, subscription, LIMIT_NS / 1000000) != NATS_OK)
+        give_up(nats_GetLastError(NULL));
+    natsMsg_Destroy(message);
+}
+
 /* ---- etcd: gRPC, with as little of HTTP/2 as it takes (etcd.c has more about it) ---- */
 
 enum { FRAME_DATA = 0, FRAME_HEADERS = 1, FRAME_SETTINGS = 4, FRAME_PING = 6 };
@@ -253,7 +284,8 @@ static const struct crowd_side {
     void (*publish)(void);
 } sides[] = {{"clusport", clusport_subscribe, clusport_receive, clusport_join, clusport_publish},
              {"etcd", etcd_subscribe, etcd_receive, etcd_join, etcd_publish},
-             {"nats", nats_subscribe, nats_receive, nats_join, nats_publish}};
+             {"nats", nats_subscribe, nats_receive, nats_join, nats_publish},
+             {"libnats", libnats_subscribe, libnats_receive, nats_join, nats_publish}};
 
 static _Noreturn void run_waiting_program(const struct crowd_side *side, unsigned number,
                                           unsigned count)
@@ -301,12 +333,13 @@ int main(int argc, char **argv)
             side = &sides[i];
     if (!side || !module)
         give_up("bench/crowd.py runs this program");
+    certificate = argv[3];
     const unsigned count = (unsigned)strtoul(argv[2], NULL, 10);
     shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     /* The programs of all sides inherit their libraries already loaded. */
     tls_settings = SSL_CTX_new(TLS_client_method());
     if (shared == MAP_FAILED || !tls_settings || !dlopen(module, RTLD_NOW) ||
-        SSL_CTX_load_verify_locations(tls_settings, argv[3], NULL) != 1)
+        SSL_CTX_load_verify_locations(tls_settings, certificate, NULL) != 1)
         give_up("cannot begin");
     SSL_CTX_set_verify(tls_settings, SSL_VERIFY_PEER, NULL);
     SSL_CTX_set_read_ahead(tls_settings, 1);

@@ -16,7 +16,7 @@ import time
 
 SOURCE = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 LIBC = ctypes.CDLL(None)
-SIDES = ["clusport", "etcd", "nats"]
+SIDES = ["clusport", "etcd", "nats", "libnats"]
 SETTLE = 1  # seconds after an event; in them the servers finish what belongs to it
 SAMPLE = 100  # programs whose memory and CPU time are read
 
@@ -29,7 +29,7 @@ def servers_of(side: str, build: str, folder: str) -> list[Server]:
         url = "https://127.0.0.1:2379"
         return [(["etcd", "--data-dir", f"{folder}/etcd", "--listen-client-urls", url, "--advertise-client-urls", url,
                   "--cert-file", certificate, "--key-file", key, "--log-level", "error"], 2379)]
-    if side == "nats":
+    if side in ("nats", "libnats"):
         with open(f"{folder}/nats.conf", "w") as file:  # by default a handshake may take only two seconds
             file.write(f'tls {{ cert_file: "{certificate}", key_file: "{key}", timeout: 60 }}\n')
         return [(["nats-server", "-a", "127.0.0.1", "--config", f"{folder}/nats.conf"], 4222)]
@@ -115,7 +115,8 @@ def main() -> None:
     parser.add_argument("build")
     parser.add_argument("--programs", type=int, default=10000)
     parser.add_argument("--rounds", type=int, default=15)
-    parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES)
+    parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES[:3],
+                        help="libnats is NATS with its own library, which takes six process ids for each program")
     arguments = parser.parse_args()
     build = os.path.abspath(arguments.build)
     for program in "etcd", "nats-server", "openssl", f"{build}/bench/crowd":
@@ -128,7 +129,7 @@ def main() -> None:
     os.environ.update(CLUSPORT_KERBEROS_MODULE=f"{build}/adapter/kerberos/clusport-kerberos.so", CLUSPORT_SOCKET="/nonexistent",
                       SECOND_CCACHE=f"FILE:{folder}/bob.ccache")
     subprocess.run(["openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-subj", "/CN=localhost",
-                    "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", f"{folder}/key", "-out", f"{folder}/certificate"],
+                    "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost", "-keyout", f"{folder}/key", "-out", f"{folder}/certificate"],
                    check=True, capture_output=True)
     print(f"| {arguments.programs} programs | the last has the event, ms | CPU of the servers per event, ms | "
           "CPU of a program per event, us | KiB per program in the servers | KiB in a program | all logins, s |\n" + "| --- " * 7 + "|")

@@ -19,6 +19,7 @@ if has_adapter
 endif
 
 ssl_dep = dependency('openssl', required: false)
-if ssl_dep.found()
-  executable('crowd', 'crowd.c', dependencies: [clusapi_dep, base_dep, ssl_dep])
+nats_dep = dependency('libnats', required: false)
+if ssl_dep.found() and nats_dep.found()
+  executable('crowd', 'crowd.c', dependencies: [clusapi_dep, base_dep, ssl_dep, nats_dep])
 endif
