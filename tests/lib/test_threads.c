@@ -6,9 +6,13 @@
 #include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
+#include <windows.h>
 
 #include "support/rounds.h"
 
@@ -203,6 +207,39 @@ static void a_cancelled_wait_ends_with_the_port(void **state)
     assert_ptr_equal(result, PTHREAD_CANCELED);
 }
 
+static void *sleep_for_ever(void *ret_id)
+{
+    *(atomic_long *)ret_id = syscall(SYS_gettid);
+    Sleep(INFINITE);
+    return NULL;
+}
+
+static bool is_asleep(long thread_id)
+{
+    char path[64], letter = 0;
+    snprintf(path, sizeof(path), "/proc/self/task/%ld/stat", thread_id);
+    FILE *f = fopen(path, "re");
+    assert_non_null(f);
+    assert_int_equal(fscanf(f, "%*s %*s %c", &letter), 1);
+    fclose(f);
+    return letter == 'S';
+}
+
+static void test_a_sleeping_thread_can_be_cancelled(void **state)
+{
+    pthread_t thread;
+    void *result = NULL;
+    atomic_long id = 0;
+    (void)state;
+    assert_int_equal(pthread_create(&thread, NULL, sleep_for_ever, &id), 0);
+    while (id == 0 || !is_asleep(id))
+        sched_yield();
+    assert_int_equal(pthread_cancel(thread), 0);
+    assert_int_equal(pthread_timedjoin_np(thread, &result, &(struct timespec){time(NULL) + 20, 0}),
+                     0);
+    assert_ptr_equal(result, PTHREAD_CANCELED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -210,6 +247,7 @@ int main(void)
         cmocka_unit_test(a_program_may_close_all_descriptors),
         cmocka_unit_test(a_cancelled_thread_hangs_nobody),
         cmocka_unit_test(a_cancelled_wait_ends_with_the_port),
+        cmocka_unit_test(test_a_sleeping_thread_can_be_cancelled),
     };
     /* A cancelled thread leaves its handles open. */
     return cmocka_run_group_tests(tests, start_service, stop_service_in_use);

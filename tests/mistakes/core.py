@@ -150,4 +150,6 @@ MISTAKES = [
             "a port keeps the registration of a closed handle"),
     Mistake("src/base/worker.c", "    q->first = NULL;\n", "", "a job is finished a second time when its worker ends"),
     Mistake("src/model/secret.c", "at > text ? at[-1]", "at >= text ? at[-1]", "the byte before a message is read"),
+    Mistake("src/model/properties.c", ".data = type, .size = strlen(type) + 1}", ".data = type, .size = strlen(type)}",
+            "the property Type of a resource has no end"),
 ]

@@ -5,7 +5,7 @@ from mistake import Mistake
 
 # The tests that should notice a mistake in a folder run first. The patterns are those of a shell.
 FIRST_TESTS = {
-    "src/lib/": "lib-* notify-* windows-* badinput-table badinput-registry",
+    "src/lib/": "lib-* notify-* windows-* badinput-table badinput-registry faults-client",
     "src/resutils/": "resutils resutils-formats",
     "src/windows/": "windows-* lib-win32* programs",
 }
@@ -67,4 +67,14 @@ MISTAKES = [
     Mistake("src/lib/session_call.c", "bool first = c->generation < generation;",
             "bool first = c->generation <= generation;",
             "two threads that reopen a handle leave a context in the service"),
+    Mistake("src/lib/clusport.c", "    release.cbSize = sizeof(release);\n", "",
+            "the release that a program asks for has the size 0"),
+    Mistake("src/lib/object.c", "        session_unref(session);\n", "", "a failed OpenCluster keeps its connection"),
+    Mistake("src/lib/this_machine.c", "if (getaddrinfo(host, NULL, &hints, &found) != 0)\n        return false;",
+            "if (getaddrinfo(host, NULL, &hints, &found) != 0)\n        return true;",
+            "the name of another machine opens the local cluster"),
+    Mistake("src/resutils/resources.c", "    CloseClusterResource(address);\n", "",
+            "each look at an address leaves a handle open"),
+    Mistake("src/windows/thread.c", "    pthread_setcancelstate(api_call_.cancel_state_before, NULL);\n", "",
+            "a thread in Sleep() cannot be cancelled"),
 ]

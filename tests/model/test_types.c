@@ -230,6 +230,25 @@ static void test_one_secret_with_a_value_is_enough_to_hide_a_change(void **state
     assert_string_equal(values.items[0].data, "");
 }
 
+static void test_each_common_text_has_its_end(void **state)
+{
+    struct fixture *f = *state;
+    const struct object *const objects[] = {&model_resource(f->m, "a")->o,
+                                            &model_resource(f->m, "a")->group->o,
+                                            &model_resource_type(f->m, "Dummy")->o};
+    for (size_t i = 0; i < 2 * ARRAY_SIZE(objects); i++) {
+        _cleanup_(property_table_fini) struct property_table all = {0};
+        assert_int_equal(model_properties(f->m, objects[i / 2],
+                                          i % 2 ? PROPERTIES_COMMON : PROPERTIES_COMMON_READ_ONLY,
+                                          &all),
+                         0);
+        for (size_t k = 0; k < all.count; k++)
+            if (all.items[k].format == PROPERTY_SZ)
+                assert_int_equal(strnlen(all.items[k].data, all.items[k].size) + 1,
+                                 all.items[k].size);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -241,6 +260,7 @@ int main(void)
         STRICT_TEST(test_each_word_of_a_definition_has_its_number),
         STRICT_TEST(test_a_property_is_as_secret_as_its_parameter),
         STRICT_TEST(test_one_secret_with_a_value_is_enough_to_hide_a_change),
+        STRICT_TEST(test_each_common_text_has_its_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
