@@ -5,7 +5,7 @@ from mistake import Mistake
 
 # The tests that should notice a mistake in a folder run first. The patterns are those of a shell.
 FIRST_TESTS = {
-    "python/": "python",
+    "python/": "python-details python",
     "src/cli/": "cli cli-*",
 }
 
@@ -82,4 +82,20 @@ MISTAKES = [
             "`clusport watch --object` does not know ids"),
     Mistake("src/cli/watch.c", "strlen(kind.pszObject) == length && ", "",
             "a misspelled --object shows no event, and no mistake"),
+    Mistake("src/cli/outages.c", "bool is_away = false;",
+            "bool is_away = true;", "a change of node is reported as the end of an outage"),
+    Mistake("src/cli/hook.c", "    fcntl(h->input, F_SETFL, O_NONBLOCK);\n",
+            "", "a hook that does not read blocks the watch for ever"),
+    Mistake("src/cli/metrics.c", "delay > delay_limits[i]",
+            "delay < delay_limits[i]", "delays are counted in the wrong bucket"),
+    Mistake("src/cli/metrics.c", "(double)MAX(now - n->llTime, 0) / 1e9",
+            "(double)MAX(now - n->llTime, 0) / 1e6", "delays are a thousand times too long"),
+    Mistake("src/cli/reasons.c", "state > ClusterResourcePending ||",
+            "state == ClusterResourceOnlinePending ||", "a wait for a slow stop gives no reason"),
+    Mistake("src/cli/status.c", "    if (status == 0)\n        return objects;",
+            "    if (status != -1)\n        return objects;", "an unreadable database is shown as an empty cluster"),
+    Mistake("src/cli/top.c", "    known_names_learn(&t->names, n);\n",
+            "", "`clusport top` shows new objects by their ids"),
+    Mistake("src/cli/watch.c", "    return ClusportGetNotification(port, deadline_left(deadline), ret);\n}",
+            "    return ClusportGetNotification(port, SAVE_MS, ret);\n}", "a watch with a position ends after two quiet seconds"),
 ]
