@@ -1,7 +1,10 @@
+checked_locks_dep = declare_dependency(sources: files('checked_locks.c'),
+  link_args: ['-Wl,--wrap=pthread_mutex_lock', '-Wl,--wrap=pthread_mutex_unlock'])
 foreach name : ['batch', 'copy', 'entries', 'files', 'journal', 'parts', 'refused', 'room', 'trouble']
   test('journal-' + name,
     executable('test_journal_' + name, 'test_' + name + '.c', 'fixture.c', 'check.c', 'dump.c',
-      link_args: name == 'files' ? '-Wl,--wrap=nanosleep' : [], dependencies: [journal_dep, sqlite_dep, cmocka_dep]),
+      link_args: name == 'files' ? '-Wl,--wrap=nanosleep' : [],
+      dependencies: [journal_dep, sqlite_dep, checked_locks_dep, cmocka_dep]),
     suite: 'unit', timeout: 120)
 endforeach
 journal_faults_args = []

@@ -514,6 +514,11 @@ static void test_the_reserve_is_used_and_restored(void **state)
     assert_int_equal(reserve(), 256 << 10);
 
     j->room = JOURNAL_LOG_IS_HELD;
+    commit_result = SQLITE_FULL;
+    assert_int_equal(journal_make_room(j), 0);
+    assert_int_equal(journal_room(j), JOURNAL_DISK_IS_FULL); /* the reader is no longer the cause */
+
+    j->room = JOURNAL_LOG_IS_HELD;
     assert_int_equal(journal_make_room(j), 0);
     assert_int_equal(size_of("-wal"), 6 << 20);
     assert_int_equal(query("PRAGMA busy_timeout"), 5000);

@@ -114,6 +114,7 @@ static void test_files_that_others_could_open_are_restricted(void **state)
     for (mode_t mode = 0604; mode <= 0640; mode += 034) {
         _cleanup_close_ int old_index = open(beside(s, "-shm"), O_RDONLY | O_CLOEXEC);
         struct stat old;
+        assert_return_code(truncate(beside(s, "-wal"), 1), errno); /* SQLite mends an empty one */
         for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
             assert_return_code(chmod(beside(s, endings[i]), mode), errno);
         journal_close(open_journal(s->path, NULL));

@@ -5,7 +5,7 @@ test('rpc-account', executable('test_account', 'test_account.c', dependencies: [
   suite: 'unit', timeout: 30)
 
 test('rpc-login',
-  executable('test_login', 'test_login.c', dependencies: [rpc_dep, no_memory_dep, cmocka_dep],
+  executable('test_login', 'test_login.c', dependencies: [rpc_dep, no_memory_dep, checked_locks_dep, cmocka_dep],
     include_directories: include_directories('..'), link_args: '-Wl,--wrap=dlopen', export_dynamic: true),
   suite: 'unit', timeout: 30)
 
@@ -18,7 +18,7 @@ endforeach
 
 foreach name : ['client', 'forms', 'server', 'transports']
   test('rpc-' + name,
-    executable('test_' + name, 'test_' + name + '.c', dependencies: [rpc_server_dep, no_memory_dep, cmocka_dep],
+    executable('test_' + name, 'test_' + name + '.c', dependencies: [rpc_server_dep, no_memory_dep, checked_locks_dep, cmocka_dep],
       include_directories: include_directories('..')),
     suite: 'unit', timeout: 30)
 endforeach

@@ -33,7 +33,7 @@ static struct {
     int service;       /* its end */
     int error;         /* result of connecting */
 } script[70];
-static _Atomic unsigned connections;
+static _Atomic unsigned connections, made;
 
 static struct rpc_transport_methods breaking;
 static unsigned sends_left;
@@ -73,6 +73,7 @@ static int connect_scripted(const char *address, unsigned timeout_ms, int cancel
         breaking.send = send_and_break;
         (*ret)->methods = &breaking;
     }
+    made++;
     return 0;
 }
 
@@ -95,7 +96,7 @@ static int set_up(void **state)
         script[i].service = -1;
         accept_bind(i);
     }
-    connections = 0;
+    connections = made = 0;
     return 0;
 }
 
@@ -307,6 +308,39 @@ static void test_more_threads_than_connections(void **state)
     }
 }
 
+static void test_idle_connections_are_used_again(void **state)
+{
+    const struct rpc_client_options o = {.path = "", .cancel_fd = -1, .transports = scripted};
+    struct rpc_client *client;
+    (void)state;
+    assert_int_equal(rpc_client_connect(&o, &client), 0);
+    for (uint32_t call = 2; call <= 3; call++) {
+        pthread_t threads[2];
+        for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
+            assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, client), 0);
+        while (made < 3)
+            sched_yield();
+        for (unsigned i = 1; i < 3; i++) { /* both threads have asked before one gets its answer */
+            uint8_t got[1000];
+            for (ssize_t n = 0; n < 24 || got[n - 24 + 2] != PDU_REQUEST || got[n - 24] != 5;)
+                n = read(script[i].service, got, sizeof(got));
+        }
+        for (unsigned i = 1; i < 3; i++) {
+            struct buffer *b = &script[i].answers;
+            buffer_clear(b);
+            answer_name(i, 5840, call);
+            assert_int_equal(write(script[i].service, b->data, b->size), b->size);
+        }
+        for (size_t i = 0; i < ARRAY_SIZE(threads); i++) {
+            void *result;
+            pthread_join(threads[i], &result);
+            assert_null(result);
+        }
+    }
+    assert_int_equal(connections, 3);
+    rpc_client_unref(client);
+}
+
 static void test_faults(void **state)
 {
     static const uint32_t faults[][2] = {
@@ -457,6 +491,7 @@ int main(void)
         CASE(test_wrong_answers),
         CASE(test_time_limit),
         CASE(test_faults),
+        CASE(test_idle_connections_are_used_again),
         CASE(test_more_threads_than_connections),
         CASE(test_errors_of_connecting),
         CASE(test_what_a_client_sends),

@@ -437,10 +437,13 @@ static void test_calls_end_in_any_order(void **state)
     send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 5}, 16, 0);
     assert_int_equal(hear(fd), SILENT);
     assert_int_equal(used(RPC_MEMORY), memory - 8);
+    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 6}, 16, 0); /* unknown */
+    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 100}, 16, 0);
     expect_reply(fd, ask_name(fd));
+    assert_string_equal(f.closed, "0");
     cleanup_close(&fd);
     settle();
-    assert_string_equal(f.closed, "30");
+    assert_string_equal(f.closed, "03");
 }
 
 static void test_the_next_request_is_read_when_a_call_ends(void **state)
@@ -651,6 +654,7 @@ static void test_a_server_needs_descriptors(void **state)
         setrlimit(RLIMIT_NOFILE, &usual);
         assert_int_equal(r, server ? 0 : -EMFILE);
     }
+    assert_true(server->poller.fd >= 0);
     rpc_server_destroy(server);
 }
 

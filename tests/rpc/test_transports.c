@@ -182,6 +182,10 @@ static void test_descriptors_for_a_client(void **state)
     assert_int_equal(fcntl(got + 1, F_GETFD), -1);
     assert_int_equal(m->send(service, "abc", 3, -1), 3);
     assert_int_equal(m->receive_plain(client, bytes, sizeof(bytes)), 3);
+    assert_int_equal(m->take_descriptor(client), got); /* it has stayed */
+    assert_int_equal(m->send(service, "ab", 2, got), 2);
+    close(got);
+    assert_int_equal(m->receive(client, bytes, sizeof(bytes)), 2);
     rpc_socket_set_timeout(ends[1], 1);
     assert_int_equal(m->receive_plain(client, bytes, sizeof(bytes)), -EAGAIN);
     m->destroy(service);

@@ -8,6 +8,7 @@
 #include <sqlite3.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <systemd/sd-daemon.h>
 #include <time.h>
 
@@ -454,13 +455,26 @@ int __wrap_sd_event_loop(sd_event *loop)
     return code;
 }
 
+/* Leaves out sockets, because a thread may still be closing one. */
+static unsigned count_open_files(void)
+{
+    unsigned count = 0;
+    struct stat st;
+    for (int fd = 0; fd < 256; fd++)
+        count += fstat(fd, &st) == 0 && !S_ISSOCK(st.st_mode);
+    return count;
+}
+
 int __real_main(int argc, char *argv[]), __wrap_main(int argc, char *argv[]);
 int __wrap_main(int argc, char *argv[])
 {
+    const unsigned files = count_open_files();
     const int code = __real_main(argc, argv);
     hear_replies();
     end_clients();
     service = NULL;
+    if (count_open_files() != files)
+        say("error: files stay open\n");
     if (is_cut_short && (said.size == 0 || !memmem(said.data, said.size, "error: ", 7))) {
         buffer_fini(&said);
         return 0;
