@@ -256,7 +256,10 @@ static void test_agent_that_comes_late(void **state)
 {
     struct agent_fixture *f = *state;
     assert_int_equal(begin(f, OPERATION_START, OWN, 20000), 0);
-    clock_run_ms(1900);
+    clock_run_ms(1400);
+    fail_allocation(1); /* an attempt that cannot begin is repeated too */
+    clock_run_ms(500);
+    assert_true(allocation_has_failed() && clock_has_timer(100));
     install_own_agent(f, "own/a", "#!/bin/sh\n");
     clock_run_ms(100);
     await_result(f);

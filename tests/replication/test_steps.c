@@ -538,6 +538,26 @@ static void test_votes_follow_versions_and_disks(void **state)
     stop(&n);
 }
 
+/* A node with a new disk names the best journal of those that cannot continue yet. */
+static void test_elder(void **state)
+{
+    struct node n = {0};
+    struct replica_info info;
+    (void)state;
+    start(&n, 0);
+    MEET(&n, 1, 2, 3, 4);
+    for (uint32_t i = 2; i <= 4; i++)
+        say(&n, i,
+            &(struct message){.type = MESSAGE_STATE,
+                              .number = i == 3 ? 9 : 5,
+                              .history = HISTORY + 1,
+                              .formed = true,
+                              .voters = voters_of(9)});
+    replica_get_info(n.replica, &info);
+    assert_int_equal(info.elder, 3);
+    stop(&n);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -557,6 +577,7 @@ int main(void)
         cmocka_unit_test(test_lost_entry),
         cmocka_unit_test(test_who_leads),
         cmocka_unit_test(test_who_founds),
+        cmocka_unit_test(test_elder),
         cmocka_unit_test(test_votes_follow_versions_and_disks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
