@@ -15,6 +15,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/no_memory.h"
+#include "rpc/client_internal.h"
 #include "rpc/ndr.h"
 #include "rpc/pdu.h"
 #include "rpc/rpc_interface.h"
@@ -452,6 +453,122 @@ static void test_what_a_client_sends(void **state)
     rpc_client_unref(client);
 }
 
+static unsigned answers_taken;
+
+static uint32_t take_name(void *args)
+{
+    assert_string_equal(((struct cmrp_GetClusterName *)args)->cluster_name, "cluster");
+    return answers_taken++ == 0 ? 0 : ERR_INVALID_DATA;
+}
+
+static void test_following_on_this_machine(void **state)
+{
+    static const uint32_t results[] = {0, ERR_INVALID_DATA, ERR_INVALID_HANDLE};
+    (void)state;
+    answer_name(CALLS, 5840, 2);
+    answer_name(CALLS, 5840, 3);
+    pdu_fault_encode(&script[CALLS].answers, 4, 0, NCA_CONTEXT_MISMATCH);
+    struct rpc_client *client = client_of_script();
+    assert_false(rpc_client_is_remote(client));
+    for (size_t i = 0; i < ARRAY_SIZE(results); i++)
+        assert_int_equal(rpc_client_follow(client, &rpc_cmrp, &cmrp_op_GetClusterName,
+                                           &(struct cmrp_GetClusterName){0}, take_name),
+                         results[i]);
+    assert_int_equal(answers_taken, 2);
+    assert_false(rpc_client_broken(client));
+    rpc_client_unref(client);
+}
+
+static void test_the_last_reference_ends_the_connections(void **state)
+{
+    uint8_t got[1000];
+    (void)state;
+    answer_name(CALLS, 5840, 2);
+    struct rpc_client *client = client_of_script();
+    rpc_client_ref(client);
+    rpc_client_unref(client);
+    assert_int_equal(ask_name(client), 0);
+    rpc_client_unref(client);
+    for (unsigned i = WATCHED; i <= CALLS; i++) {
+        assert_true(recv(script[i].service, got, sizeof(got), MSG_DONTWAIT) > 0);
+        assert_int_equal(recv(script[i].service, got, sizeof(got), MSG_DONTWAIT), 0);
+    }
+}
+
+static void test_the_address_chooses_the_transport(void **state)
+{
+    static const struct rpc_transport_type types[] = {
+        {.prefix = "first:"}, {.prefix = "s:", .connect = connect_scripted}, {0}};
+    struct rpc_client_options o = {.path = "s", .cancel_fd = -1, .transports = types};
+    struct rpc_client *client;
+    (void)state;
+    assert_int_equal(rpc_client_connect(&o, &client), ERR_RPC_S_SERVER_UNAVAILABLE);
+    o.path = "s:first:";
+    assert_int_equal(rpc_client_connect(&o, &client), 0);
+    assert_false(rpc_client_broken(client) || rpc_client_unresponsive(client));
+    cleanup_close(&script[WATCHED].service);
+    assert_true(rpc_client_broken(client));
+    rpc_client_unref(client);
+}
+
+static struct buffer endless; /* the fragment that a service repeats for ever */
+static size_t endless_sent, endless_piece;
+
+static ssize_t receive_endlessly(struct rpc_transport *t, void *data, size_t size)
+{
+    const size_t at = endless_sent % endless.size;
+    (void)t;
+    size = MIN(MIN(size, endless_piece), endless.size - at);
+    memcpy(data, endless.data + at, size);
+    endless_sent += size;
+    assert_true(endless_sent < RPC_MAX_REPLY + (1u << 20));
+    return (ssize_t)size;
+}
+
+static ssize_t send_one_byte(struct rpc_transport *t, const void *data, size_t size, int fd)
+{
+    (void)t, (void)data, (void)size, (void)fd;
+    return 1;
+}
+
+static int no_descriptor(struct rpc_transport *t)
+{
+    (void)t;
+    return -1;
+}
+
+static void test_endless_and_trickling_services(void **state)
+{
+    static const struct rpc_transport_methods methods = {
+        .receive = receive_endlessly, .send = send_one_byte, .take_descriptor = no_descriptor};
+    static const uint8_t stub[4096];
+    struct client_connection c = {.transport = &(struct rpc_transport){.methods = &methods}};
+    struct client_answer answer = {.fd = -1};
+    struct pdu_header h;
+    bool sent = false;
+    (void)state;
+    pdu_response_encode(&endless, PDU_MAX_FRAGMENT, 1, 0, stub, sizeof(stub));
+    endless.data[3] = PDU_FIRST;
+    assert_int_equal(client_send(&c, &endless, 0, &sent), -EAGAIN);
+    assert_true(sent);
+    assert_int_equal(client_send(&c, &endless, INT64_MAX, &sent), 0);
+    endless_piece = 1;
+    assert_int_equal(client_receive_fragment(&c, 0, &h), -EAGAIN);
+
+    endless_piece = SIZE_MAX;
+    int r = 0;
+    while (r == 0) {
+        assert_int_equal(client_receive_fragment(&c, INT64_MAX, &h), 0);
+        r = client_add_fragment(&c, &h, &answer);
+        client_drop_fragment(&c);
+    }
+    assert_int_equal(r, -EBADMSG);
+    assert_int_equal(answer.stub.size, RPC_MAX_REPLY);
+    buffer_fini(&answer.stub);
+    buffer_fini(&c.input);
+    buffer_fini(&endless);
+}
+
 /* NOT_ENOUGH_MEMORY promises that the service has not got the request. */
 static void test_without_memory(void **state)
 {
@@ -495,6 +612,10 @@ int main(void)
         CASE(test_more_threads_than_connections),
         CASE(test_errors_of_connecting),
         CASE(test_what_a_client_sends),
+        CASE(test_following_on_this_machine),
+        CASE(test_the_last_reference_ends_the_connections),
+        CASE(test_the_address_chooses_the_transport),
+        CASE(test_endless_and_trickling_services),
         CASE(test_without_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

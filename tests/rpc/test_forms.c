@@ -256,6 +256,45 @@ static void test_the_longest_list_of_texts(void **state)
     assert_int_equal(decode(&s, &b, 0), -EBADMSG);
 }
 
+/* A count gets memory only if it is within the limit, and the stub has the bytes for so many entries. The arena refuses that
+ * memory, so the result shows whether the decoder has asked for it. */
+static void test_a_false_count_gets_no_memory(void **state)
+{
+    const struct {
+        struct stub head; /* `=` marks the count */
+        size_t entry_size;
+    } lists[] = {
+        {STUB(SetNetworkPriorityOrder, IN, "= =", .result = 0), 4},
+        {STUB(CreateEnum, OUT, "P = =", .result = 0), 8},
+        {STUB(CreateGroupEnum, OUT, "P = =", .result = 0), 36},
+        {STUB(CreateResourceEnum, OUT, "P = =", .result = 0), 32},
+        {STUB(GetNotifyAsync, OUT, "P =", .result = 0), 12},
+        {STUB(GetNotifyV2, OUT, "P =", .result = 0), 48},
+        {STUB(ExecuteBatch, IN, "H = =", .result = 0), 1},
+    };
+    static const struct {
+        uint32_t count, missing;
+        int result;
+    } cases[] = {{RPC_MAX_ENTRIES, 0, -ENOMEM},
+                 {RPC_MAX_ENTRIES, 1, -EBADMSG},
+                 {RPC_MAX_ENTRIES + 1, 0, -EBADMSG}};
+    _cleanup_free_ uint8_t *bytes = calloc(RPC_MAX_ENTRIES + 2, 48);
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+        const bool has_limit = lists[i].entry_size > 1;
+        for (size_t k = 0; k < ARRAY_SIZE(cases) - !has_limit; k++) {
+            _cleanup_(buffer_fini) struct buffer head = {0};
+            for (size_t n = make_bytes(lists[i].head.words, NO_REPEAT, &head); n > 0; n--)
+                buffer_put_u32(&head, head.size - 4 * n, cases[k].count);
+            const struct buffer b = {.data = memcpy(bytes, head.data, head.size),
+                                     .size = head.size + cases[k].count * lists[i].entry_size -
+                                             cases[k].missing};
+            if (decode(&lists[i].head, &b, 4096) != cases[k].result)
+                fail_msg("%s has another result in case %zu", lists[i].head.op->name, k);
+        }
+    }
+}
+
 /* Samba's IDL has one byte for the last flag of some requests. */
 static void test_a_last_flag_may_be_short(void **state)
 {
@@ -438,6 +477,7 @@ int main(void)
         cmocka_unit_test(test_what_is_read_and_what_is_not),
         cmocka_unit_test(test_what_cannot_be_written),
         cmocka_unit_test(test_the_longest_list_of_texts),
+        cmocka_unit_test(test_a_false_count_gets_no_memory),
         cmocka_unit_test(test_a_last_flag_may_be_short),
         cmocka_unit_test(test_reasons),
         cmocka_unit_test(test_each_pdu_has_its_form),

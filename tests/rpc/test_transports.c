@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
+#include <sys/time.h>
 #include <sys/un.h>
 
 #include <cmocka.h>
@@ -52,6 +53,41 @@ static void assert_blocks_for(const struct rpc_transport *t, long ms)
     assert_int_equal(fcntl(fd, F_GETFD), FD_CLOEXEC);
 }
 
+static void on_alarm(int number)
+{
+    (void)number;
+}
+
+/* Lets a signal of the program arrive during the next wait. */
+static void interrupt_soon(void)
+{
+    sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_alarm}, NULL);
+    setitimer(ITIMER_REAL, &(struct itimerval){.it_value.tv_usec = 3000}, NULL);
+}
+
+/* The peer neither reads nor writes. The time limit ends each wait, and a signal does not. */
+static void check_stalled_peer(struct rpc_transport *t)
+{
+    static char bytes[65536];
+    const int fd = t->methods->fd(t);
+    ssize_t n;
+
+    setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){4096}, sizeof(int));
+    assert_int_equal(rpc_socket_set_timeout(fd, 20), 0);
+    do {
+        interrupt_soon();
+        n = t->methods->send(t, bytes, sizeof(bytes), -1);
+    } while (n > 0);
+    assert_int_equal(n, -EAGAIN);
+    interrupt_soon();
+    assert_int_equal(t->methods->receive(t, bytes, sizeof(bytes)), -EAGAIN);
+    interrupt_soon();
+    assert_int_equal(
+        client_wait_for_input(&(struct client_connection){.fd = fd}, client_deadline(20), -1),
+        -EAGAIN);
+    setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL);
+}
+
 /* Checks a connection whose listener has room for one that waits, and what happens when it has none. */
 static void check_connecting(__typeof__(rpc_transport_tcp_connect) *connect_to, const char *address,
                              int listener)
@@ -65,6 +101,7 @@ static void check_connecting(__typeof__(rpc_transport_tcp_connect) *connect_to, 
     assert_blocks_for(t, 12300);
     assert_int_equal(poll(&(struct pollfd){listener, POLLIN, 0}, 1, -1), 1);
     const int64_t begun = now_ms();
+    interrupt_soon();
     assert_int_equal(connect_to(address, 60, -1, &other), -EAGAIN);
     assert_true(now_ms() - begun >= 59);
     assert_int_equal(connect_to(address, 0, cancel, &other), -ECANCELED);
@@ -81,6 +118,12 @@ static void check_connecting(__typeof__(rpc_transport_tcp_connect) *connect_to, 
     assert_int_equal(read(peer, bytes, sizeof(bytes)), 0);
     assert_int_equal(t->methods->receive(t, bytes, sizeof(bytes)), 0);
     assert_int_equal(t->methods->send(t, "a", 1, -1), -EPIPE); /* there is no signal */
+    t->methods->destroy(t);
+    close(peer);
+
+    assert_int_equal(connect_to(address, 0, -1, &t), 0);
+    peer = accept(listener, NULL, NULL);
+    check_stalled_peer(t);
     t->methods->destroy(t);
     close(peer);
 
@@ -241,11 +284,36 @@ static void test_deadlines(void **state)
     clock_gettime(CLOCK_MONOTONIC, &now);
     const time_t later = now.tv_sec + 1000;
     assert_true(client_deadline(0) == INT64_MAX);
+    assert_true(client_deadline_at(NULL) == INT64_MAX);
+    assert_int_equal(client_deadline_at(&now), 0);
+    assert_int_equal(client_deadline_at(&(struct timespec){now.tv_sec - 1, 999999999}), 0);
+    static const long rounded_up[][2] = {{0, 0}, {1, 1}, {1000000, 1}, {1000001, 2}};
+    for (size_t i = 0; i < ARRAY_SIZE(rounded_up); i++)
+        assert_int_equal(client_deadline_at(&(struct timespec){later, rounded_up[i][0]}),
+                         later * 1000 + rounded_up[i][1]);
+    /* The end of this second is still to come, unless it has passed meanwhile. */
+    const int64_t end_ms = (now.tv_sec + 1) * 1000;
+    assert_true(client_deadline_at(&(struct timespec){now.tv_sec, 999999999}) == end_ms ||
+                now_ms() >= end_ms - 1);
     assert_in_range(client_ms_until(later * 1000), 900000, 1000000);
     assert_int_equal(client_ms_until(INT64_MAX), -1);
     assert_int_equal(client_ms_until(INT64_MAX - 1), INT32_MAX);
     assert_int_equal(client_ms_until(1), 0);
     assert_true(client_is_past(now_ms()) && !client_is_past(INT64_MAX));
+}
+
+static void test_waiting_for_a_condition(void **state)
+{
+    pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    const int64_t deadline_ms = client_deadline(10);
+    pthread_cond_t cond;
+    (void)state;
+    client_cond_init(&cond);
+    pthread_mutex_lock(&lock);
+    client_cond_wait(&cond, &lock, deadline_ms);
+    pthread_mutex_unlock(&lock);
+    assert_true(client_is_past(deadline_ms));
+    pthread_cond_destroy(&cond);
 }
 
 static sem_t may_finish, is_destroyed;
@@ -319,6 +387,7 @@ int main(void)
         cmocka_unit_test(test_descriptors_for_a_client),
         cmocka_unit_test(test_identity_of_the_other_end),
         cmocka_unit_test(test_deadlines),
+        cmocka_unit_test(test_waiting_for_a_condition),
         cmocka_unit_test(test_slow_jobs),
         cmocka_unit_test(test_arena),
     };
