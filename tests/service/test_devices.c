@@ -14,6 +14,7 @@
 
 #include <cmocka.h>
 
+#include "base/no_memory.h"
 #include "base/text.h"
 #include "service/disk.h"
 #include "service/disk_internal.h"
@@ -459,6 +460,87 @@ static void a_disk_is_found_by_its_id(void **state)
                               "xfs 5322110f, btrfs 00000007");
 }
 
+/* A file system counts more than a partition, and the first of equal devices is taken. */
+static void the_best_device_of_a_disk_is_taken(void **state)
+{
+    static const char *const cases[][2] = {
+        {"----", "PARTUUID=04030201-01 Directory=/mnt/disk-04030201"},
+        {"--x-", "PARTUUID=04030201-12 Directory=/mnt/disk-04030201 FSType=x"},
+        {"---x", "PARTUUID=04030201-03 Directory=/mnt/disk-04030201 FSType=x"},
+        {"xx-x", "PARTUUID=04030201-01 Directory=/mnt/disk-04030201 FSType=x"},
+        {"x---", "mbr Directory=/mnt/disk-04030201 FSType=x"}};
+    sd_device usual[4];
+    char text[100];
+    (void)state;
+    memcpy(usual, devices, sizeof(usual));
+    property_set_dword(&question.properties, "Signature", 0x04030201);
+    set_property("DiskSignature", "is no number");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        for (size_t k = 0; k < ARRAY_SIZE(usual); k++)
+            devices[k].values[0] = cases[i][0][k] == 'x' ? "ID_FS_TYPE=x" : "ID_FS_TYPE=";
+        sprintf(text, "0 Device=%s", cases[i][1]);
+        expect(disk_by_signature, text);
+    }
+    memcpy(devices, usual, sizeof(usual));
+}
+
+static void other_kinds_of_disks_have_ids_too(void **state)
+{
+    sd_device d = {"other"};
+    uint8_t uuid[16];
+    (void)state;
+    WRITE("other", 4096, "EFI PART");
+    WRITE("other", 4096 + 56, ID_BYTES);
+    assert_int_equal(read_disk_id(&d).table, TABLE_UNKNOWN); /* the sector is incomplete */
+    WRITE("other", 4096 + 511, "x");
+    const struct disk_id id = read_disk_id(&d);
+    assert_true(id.table == TABLE_GPT && id.size == 16);
+    assert_memory_equal(id.bytes, ID_BYTES, 16);
+    WRITE("other", 0x468, "\x01\0\0\0\0\x02\0\0\0\0\x03\0\0\0\0\x04");
+    WRITE("other", 0x438, "\x53");
+    assert_int_equal(file_system_number(&d, uuid), 0);
+    WRITE("other", 0x439, "\xef");
+    assert_int_equal(file_system_number(&d, uuid), 0x04030201);
+    assert_int_equal(uuid[15], 4);
+}
+
+/* An answer is complete, or the lack of memory shows in its code or its buffer. */
+static void expect_lack_of_memory_reported(node_work work)
+{
+    _cleanup_(buffer_fini) struct buffer usual = {0};
+    assert_int_equal(work(&question, &usual), 0);
+    for (unsigned n = 1, has_failed = true; has_failed; n++) {
+        _cleanup_(buffer_fini) struct buffer answer = {0};
+        fail_allocation(n);
+        const uint32_t code = work(&question, &answer);
+        has_failed = allocation_has_failed();
+        assert_true(code == 0 || code == ERR_NOT_ENOUGH_MEMORY);
+        if (code == 0 && !buffer_failed(&answer)) {
+            assert_int_equal(answer.size, usual.size);
+            assert_true(usual.size == 0 || memcmp(answer.data, usual.data, usual.size) == 0);
+        }
+        for (size_t i = 0; i < ARRAY_SIZE(devices); i++)
+            assert_int_equal(devices[i].references, 0);
+    }
+}
+
+static void memory_may_run_out(void **state)
+{
+    static const node_work works[] = {disk_info_ex2, disks_free_ex, disk_by_signature,
+                                      disk_has_path, path_disk_id,  path_is_directory};
+    _cleanup_(buffer_fini) struct buffer path = {0};
+    (void)state;
+    utf16_append(&path, "/tmp/my disk", true);
+    question.input = path.data;
+    question.input_size = path.size;
+    set_property("Directory", "/tmp/my disk");
+    property_set_dword(&question.properties, "Signature", 0x04030201);
+    for (size_t i = 0; i < ARRAY_SIZE(works); i++)
+        expect_lack_of_memory_reported(works[i]);
+    property_set_dword(&question.properties, "Signature", 1);
+    expect_lack_of_memory_reported(disk_by_signature);
+}
+
 static void other_boot_sectors_are_no_partition_tables(void **state)
 {
     static const struct {
@@ -517,6 +599,9 @@ int main(void)
         CASE(paths_are_checked),
         CASE(free_disks_are_listed),
         CASE(a_disk_is_found_by_its_id),
+        CASE(the_best_device_of_a_disk_is_taken),
+        CASE(other_kinds_of_disks_have_ids_too),
+        CASE(memory_may_run_out),
         CASE(other_boot_sectors_are_no_partition_tables),
         CASE(the_firmware_describes_the_machine),
     };

@@ -209,6 +209,16 @@ static void say_ports(const struct rpc_bytes *b)
             __builtin_popcountll(l.port.kinds[0]));
 }
 
+static void say_changes(const struct rpc_bytes *b)
+{
+    const uint8_t *data = b->data;
+    size_t last = 0;
+    while (last + change_size(data + last) < b->size)
+        last += change_size(data + last);
+    say(" changes %" PRIu64 " to %" PRIu64 " in %u bytes", change_peek_revision(data),
+        change_peek_revision(data + last), b->size);
+}
+
 static void say_two(const struct rpc_bytes *first, const struct rpc_bytes *second)
 {
     say_bytes(first->data, first->size);
@@ -261,6 +271,8 @@ static void say_buffer(const char *name, unsigned type, const struct rpc_bytes *
         say(" size=%u capacity=%u", b->size, b->capacity);
     } else if (strcmp(name, "ports") == 0) {
         say_ports(b);
+    } else if (strcmp(name, "changes") == 0 && b->size > 0) {
+        say_changes(b);
     } else if (b->size > 0) {
         say(" %s=", name);
         say_bytes(b->data, b->size);
@@ -283,7 +295,9 @@ static void say_field(const char *name, unsigned type, const void *field)
         number = *(const uint64_t *)field;
         break;
     case RPC_STRING:
-        if (*(char *const *)field)
+        if (*(char *const *)field && strcmp(*(char *const *)field, VERSION) == 0)
+            say(" %s=<this release>", name);
+        else if (*(char *const *)field)
             say(" %s='%s'", name, *(char *const *)field);
         break;
     case RPC_COUNTED_BYTES ... RPC_SECURITY_DESCRIPTOR:
@@ -296,7 +310,9 @@ static void say_field(const char *name, unsigned type, const void *field)
     default:
         say_compound(name, type, field);
     }
-    if (number)
+    if (strcmp(name, "pid") == 0 && number == (uint64_t)getpid())
+        say(" pid=<this process>");
+    else if (number)
         say(" %s=%" PRIu64, name, number);
 }
 

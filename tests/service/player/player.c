@@ -71,8 +71,6 @@ uint32_t number_of(const char *word)
 
 /* ---- the machine ---- */
 
-#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
-
 int64_t scene_time_ns(void)
 {
     return (BEGIN_S + (int64_t)seconds) * 1000000000 + 123000000;
@@ -159,7 +157,7 @@ int __wrap_sd_notify(int unset, const char *state)
 {
     (void)unset;
     say("systemd: %.*s\n", (int)strcspn(state, "\n"), state);
-    return 1;
+    return is_set_to_fail("sd_notify") ? -ENOMEM : 1;
 }
 
 WRAP(execv);
@@ -170,7 +168,12 @@ int __wrap_execv(const char *path, char *const argv[])
         sd_listen_fds(0) == 1 && sd_is_socket_unix(SD_LISTEN_FDS_START, 0, 1, "socket", 0) > 0
             ? "its socket"
             : "no socket");
-    return 0;
+    sigset_t pending;
+    sigpending(&pending);
+    for (int number = 1; number <= SIGTERM; number++)
+        if (sigismember(&pending, number) == 1)
+            say("signal %d waits for it\n", number);
+    return is_set_to_fail("execv") ? -1 : 0;
 }
 
 static void (*on_machine_state)(void *context, bool shuts_down);
@@ -179,7 +182,11 @@ WRAP(shutdown_ask);
 int __wrap_shutdown_ask(sd_event *loop, void (*answer)(void *context, bool shuts_down),
                         void *context, struct shutdown **ret)
 {
-    (void)loop, (void)context, (void)ret;
+    AS_PLAYER;
+    (void)loop, (void)context;
+    if (is_set_to_fail("shutdown_ask"))
+        return -ENOMEM;
+    *ret = calloc(1, 256); /* has no bus and no timer for shutdown_free() */
     say("systemd is asked whether the machine shuts down\n");
     on_machine_state = answer;
     return 0;
@@ -188,14 +195,19 @@ int __wrap_shutdown_ask(sd_event *loop, void (*answer)(void *context, bool shuts
 WRAP(shutdown_hold);
 void __wrap_shutdown_hold(struct shutdown *s)
 {
-    (void)s;
+    PRE(s);
     say("systemd is told to wait\n");
 }
+
+static bool (*is_trusted)(void *context, const struct principal *client);
 
 WRAP(rpc_server_create);
 int __wrap_rpc_server_create(const struct rpc_server_options *options, struct rpc_server **ret)
 {
     struct rpc_server_options o = *options;
+    if (is_set_to_fail("rpc_server_create"))
+        return -ENOMEM;
+    is_trusted = o.trusted;
     service = o.context;
     service->run = 0xabc;
     service->access.owner[0] = '\0'; /* whoever runs the test */
@@ -349,6 +361,18 @@ static void play_signal(char **words)
     raise((int)number_of(words[0]));
 }
 
+static void play_step(char **words);
+
+/* Plays a step after the loop has read a signal, and before it handles it. */
+static void play_late_signal(char **words)
+{
+    play_signal(words);
+    if (sd_event_prepare(service->loop) == 0)
+        sd_event_wait(service->loop, 0);
+    play_step(words + 1);
+    sd_event_dispatch(service->loop);
+}
+
 static void play_machine(char **words)
 {
     on_machine_state(service, number_of(words[0]));
@@ -366,6 +390,25 @@ static void play_options(char **words)
         say("%s ", texts[i] ? texts[i] : "-");
     say("\nkeeps %" PRIu64 " changes and %" PRIu64 " bytes; the feed has %u\n", o->keep_changes,
         o->keep_bytes, o->feed_size);
+}
+
+static void play_logins(char **words)
+{
+    say("%u logins wait\n", service->remote_lookup_count);
+    service->remote_lookup_count = number_of(words[0]);
+}
+
+static void play_trust(char **words)
+{
+    struct principal *p = principal_create(1);
+    (void)words;
+    for (unsigned i = 0; i < 4; i++) {
+        p->local = i < 2;
+        p->groups[0] = i % 2 ? service->access.read_gid : service->access.admin_gid;
+        say("%s %s: %s\n", p->local ? "local" : "remote", i % 2 ? "reader" : "admin",
+            is_trusted(service, p) ? "trusted" : "not trusted");
+    }
+    principal_unref(p);
 }
 
 static void play_sql(char **words)
@@ -400,6 +443,9 @@ static void play_step(char **words)
         {"hang-up", play_hang_up},
         {"timer", play_timer},
         {"signal", play_signal},
+        {"late-signal", play_late_signal},
+        {"logins", play_logins},
+        {"trust", play_trust},
         {"sql", play_sql},
         {"options", play_options},
         {"shell", play_shell},
@@ -469,6 +515,8 @@ int __real_main(int argc, char *argv[]), __wrap_main(int argc, char *argv[]);
 int __wrap_main(int argc, char *argv[])
 {
     const unsigned files = count_open_files();
+    for (; argc > 3 && strcmp(argv[argc - 3], "set") == 0; argv[argc -= 3] = NULL)
+        play_set(argv + argc - 2);
     const int code = __real_main(argc, argv);
     hear_replies();
     end_clients();

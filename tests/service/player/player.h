@@ -24,6 +24,10 @@
     N(disk_room)     /* an enum journal_room */                                                    \
     N(no_memory)     /* this number of the service's next allocations fail */                      \
     N(no_reply)      /* this number of replies cannot be encoded */                                \
+    T(failing)       /* this function fails with ENOMEM, if failures.c or player.c replaces it */  \
+    N(sockets)       /* systemd claims to pass this number of sockets */                           \
+    N(agent_errno)   /* an agent cannot be run for a control code */                               \
+    N(timeouts)      /* prints the time of each new timer */                                       \
     N(uid)           /* the service's user, or 0 for the real one */                               \
     T(group)         /* each lookup of a group finds the one with this name */                     \
     N(actions)       /* each transaction has this number of actions */                             \
@@ -46,6 +50,11 @@ struct settings {
 #undef NUMBER
 #undef TEXT
 };
+
+#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
+
+/* failures.c */
+bool is_set_to_fail(const char *function); /* also sets errno */
 
 /* player.c */
 extern struct settings set;

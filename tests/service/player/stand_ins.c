@@ -450,7 +450,10 @@ static char *on_peers_needs(const struct replication *r, uint32_t node)
 static int on_peers_describe(const struct replication *r, const char *trouble, struct buffer *json)
 {
     (void)r;
-    return buffer_append(json, trouble, strlen(trouble));
+    const size_t length = strlen(trouble);
+    buffer_printf(json, "%sunused", trouble); /* no NUL follows the text by chance */
+    json->size = MIN(json->size, length);
+    return buffer_failed(json) ? -ENOMEM : 0;
 }
 
 static uint32_t on_peers_recover(struct replication *r, uint32_t flags, struct buffer *text)

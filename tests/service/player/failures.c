@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: MIT */
+/* Makes the function fail that the setting `failing` names. */
+#include <errno.h>
+#include <stdio.h>
+#include <systemd/sd-daemon.h>
+
+#include "agent/agent.h"
+#include "player.h"
+#include "service/account_groups.h"
+#include "service/journal_reader.h"
+
+bool is_set_to_fail(const char *function)
+{
+    if (strcmp(set.failing, function) != 0)
+        return false;
+    errno = ENOMEM;
+    return true;
+}
+
+#define MAY_FAIL(name, parameters, ...)                                                            \
+    WRAP(name);                                                                                    \
+    int __wrap_##name parameters                                                                   \
+    {                                                                                              \
+        return is_set_to_fail(#name) ? -ENOMEM : __real_##name(__VA_ARGS__);                       \
+    }
+
+MAY_FAIL(account_groups, (const char *name, uint32_t **ret, size_t *count), name, ret, count)
+MAY_FAIL(feed_writer_create, (size_t size, struct feed_writer **ret), size, ret)
+MAY_FAIL(journal_read,
+         (struct journal * j, uint64_t from, size_t max, struct buffer *out, size_t *count), j,
+         from, max, out, count)
+MAY_FAIL(journal_reader_create,
+         (sd_event * loop, const char *path, const struct pipeline *p, struct journal_reader **ret),
+         loop, path, p, ret)
+MAY_FAIL(link, (const char *old, const char *new), old, new)
+MAY_FAIL(model_hide_in_changes, (const struct model *m, struct buffer *records), m, records)
+MAY_FAIL(rename, (const char *old, const char *new), old, new)
+MAY_FAIL(rpc_server_listen, (struct rpc_server * s, int fd), s, fd)
+MAY_FAIL(sd_event_add_exit,
+         (sd_event * loop, sd_event_source **ret, sd_event_handler_t handler, void *data), loop,
+         ret, handler, data)
+MAY_FAIL(sd_event_add_signal,
+         (sd_event * loop, sd_event_source **ret, int number, sd_event_signal_handler_t handler,
+          void *data),
+         loop, ret, number, handler, data)
+MAY_FAIL(worker_create, (sd_event * loop, const char *name, size_t threads, struct worker **ret),
+         loop, name, threads, ret)
+
+WRAP(model_end);
+int __wrap_model_end(struct model *m)
+{
+    const int r = __real_model_end(m);
+    return is_set_to_fail("model_end") ? -ENOMEM : r;
+}
+
+WRAP(sd_event_add_time_relative);
+int __wrap_sd_event_add_time_relative(sd_event *loop, sd_event_source **ret, clockid_t clock,
+                                      uint64_t usec, uint64_t accuracy,
+                                      sd_event_time_handler_t handler, void *data)
+{
+    if (set.timeouts)
+        say("timeout: %llu us\n", (unsigned long long)usec);
+    return is_set_to_fail("sd_event_add_time_relative")
+               ? -ENOMEM
+               : __real_sd_event_add_time_relative(loop, ret, clock, usec, accuracy, handler, data);
+}
+
+WRAP(sd_listen_fds);
+int __wrap_sd_listen_fds(int unset)
+{
+    return set.sockets ? (int)set.sockets : __real_sd_listen_fds(unset);
+}
+
+WRAP(agent_control);
+int __wrap_agent_control(const struct agent_options *options, const struct agent_question *q,
+                         struct buffer *answer)
+{
+    if (set.agent_errno)
+        return set.agent_errno == ETIMEDOUT ? AGENT_TIMED_OUT : -(int)set.agent_errno;
+    return __real_agent_control(options, q, answer);
+}

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: MIT */
+/* Tests how the service asks whether the machine shuts down. The test plays systemd, at the other end of a socket pair. */
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/socket.h>
+#include <systemd/sd-bus.h>
+#include <systemd/sd-daemon.h>
+
+#include <cmocka.h>
+
+#include "base/macro.h"
+#include "service/shutdown.h"
+
+#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
+
+static sd_event *loop;
+static sd_bus *systemd;
+static const char *machine_state; /* NULL if systemd refuses the question */
+static int bus_error;
+static unsigned holds;
+
+static int on_question(sd_bus_message *m, _unused_ void *context, _unused_ sd_bus_error *error)
+{
+    const char *interface, *property;
+    if (!sd_bus_message_is_method_call(m, "org.freedesktop.DBus.Properties", "Get"))
+        return 0;
+    assert_string_equal(sd_bus_message_get_destination(m), "org.freedesktop.systemd1");
+    assert_string_equal(sd_bus_message_get_path(m), "/org/freedesktop/systemd1");
+    assert_true(sd_bus_message_read(m, "ss", &interface, &property) > 0);
+    assert_string_equal(interface, "org.freedesktop.systemd1.Manager");
+    assert_string_equal(property, "SystemState");
+    return machine_state ? sd_bus_reply_method_return(m, "v", "s", machine_state)
+                         : sd_bus_reply_method_errorf(m, SD_BUS_ERROR_FAILED, "stopping");
+}
+
+WRAP(sd_bus_open_system);
+int __wrap_sd_bus_open_system(sd_bus **ret)
+{
+    int ends[2];
+    if (bus_error)
+        return bus_error;
+    assert_return_code(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), errno);
+    assert_true(sd_bus_new(&systemd) >= 0 && sd_bus_set_fd(systemd, ends[0], ends[0]) >= 0 &&
+                sd_bus_set_server(systemd, true, (sd_id128_t){{1}}) >= 0 &&
+                sd_bus_add_filter(systemd, NULL, on_question, NULL) >= 0 &&
+                sd_bus_start(systemd) >= 0 && sd_bus_attach_event(systemd, loop, 0) >= 0);
+    assert_true(sd_bus_new(ret) >= 0 && sd_bus_set_fd(*ret, ends[1], ends[1]) >= 0);
+    return sd_bus_start(*ret);
+}
+
+WRAP(sd_notify);
+int __wrap_sd_notify(int unset, const char *state)
+{
+    assert_false(unset);
+    assert_string_equal(state, "EXTEND_TIMEOUT_USEC=30000000");
+    holds++;
+    return 1;
+}
+
+/* Lets the five seconds between two notifications pass at once. */
+WRAP(sd_event_source_set_time_relative);
+int __wrap_sd_event_source_set_time_relative(sd_event_source *source, uint64_t usec)
+{
+    assert_int_equal(usec, 5000000);
+    return sd_event_source_set_time(source, 1);
+}
+
+static void on_answer(void *context, bool shuts_down)
+{
+    *(int *)context = shuts_down;
+}
+
+static void only_a_stopping_machine_shuts_down(_unused_ void **state)
+{
+    static const char *const states[] = {"running", NULL, "stopping"};
+    struct shutdown *s = NULL;
+    assert_true(sd_event_new(&loop) >= 0);
+    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
+        int answer = -1;
+        machine_state = states[i];
+        assert_int_equal(shutdown_ask(loop, on_answer, &answer, &s), 0);
+        while (answer < 0)
+            assert_true(sd_event_run(loop, UINT64_MAX) >= 0);
+        assert_int_equal(answer, i == 2);
+        if (answer)
+            shutdown_hold(s);
+        while (answer && holds < 3)
+            assert_true(sd_event_run(loop, UINT64_MAX) >= 0);
+        shutdown_free(TAKE_PTR(s));
+        sd_bus_close_unref(systemd);
+        assert_int_equal(sd_event_run(loop, 0), 0);
+    }
+    bus_error = -ENOENT;
+    assert_int_equal(shutdown_ask(loop, on_answer, NULL, &s), -ENOENT);
+    assert_null(s);
+    sd_event_unref(loop);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(only_a_stopping_machine_shuts_down)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
