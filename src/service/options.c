@@ -150,6 +150,28 @@ static int parse_path_option(const char *option, const char *text, const char **
     return 0;
 }
 
+/* Makes relative folders absolute, because agents are executed in "/". */
+static int parse_ocf_path(struct options *o, const char *text)
+{
+    char here[PATH_MAX] = "";
+    size_t used = 0;
+    for (const char *at = text; *at && used < sizeof(o->absolute_ocf_path);) {
+        const size_t length = strcspn(at, ":");
+        const bool is_relative = length > 0 && *at != '/';
+        if (is_relative && (!getcwd(here, sizeof(here)) || strchr(here, ':')))
+            return report_option_error("ocf-path", text, "must have absolute paths here");
+        const size_t taken = length + (at[length] == ':');
+        used += (size_t)snprintf(o->absolute_ocf_path + used, sizeof(o->absolute_ocf_path) - used,
+                                 "%s%s%.*s", is_relative ? here : "", is_relative ? "/" : "",
+                                 (int)taken, at);
+        at += taken;
+    }
+    if (*here && used >= sizeof(o->absolute_ocf_path))
+        return report_option_error("ocf-path", text, "is too long with relative paths");
+    o->ocf_path = *here ? o->absolute_ocf_path : text;
+    return 0;
+}
+
 static int parse_feed_size(struct options *o, const char *text)
 {
     uint64_t size = 0;
@@ -211,8 +233,7 @@ static int parse_service_option(struct options *o, int option, const char *value
         o->types_path = value;
         return 0;
     case OPTION_OCF_PATH:
-        o->ocf_path = value;
-        return 0;
+        return parse_ocf_path(o, value);
     case OPTION_ADAPTER:
         return parse_path_option("adapter", value, &o->adapter);
     case OPTION_COROSYNC:

@@ -2,6 +2,7 @@
 #ifndef SERVICE_OPTIONS_H
 #define SERVICE_OPTIONS_H
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -22,6 +23,7 @@ struct options {
     uint32_t feed_size;
     bool print_status;
     char host_name[256];
+    char absolute_ocf_path[PATH_MAX];
 };
 
 /* Returns 0 if the service should start, 1 if it has printed its help or version, or -EINVAL after a message on stderr. */
