@@ -132,6 +132,12 @@ static void reload_configuration(struct service *s)
 static void stop_or_shut_down(void *context, bool machine_shuts_down)
 {
     struct service *s = context;
+    if (s->has_restored_journal) { /* the restore ends the service when all is offline */
+        sd_notify(0, "STOPPING=1\nSTATUS=A backup is restored; resources are taken offline.");
+        if (s->shutdown)
+            shutdown_hold(s->shutdown);
+        return;
+    }
     if (!machine_shuts_down) {
         sd_notify(0, "STOPPING=1\nSTATUS=The node leaves; applications stay as they are.");
         pipeline_stop(s->pipeline);
@@ -410,11 +416,9 @@ static void replace_journal(const struct service *s)
 
 /* Executes the service again in the same process, so that its parent sees no exit. Programs that connect meanwhile wait at
  * the socket. */
-static int start_again(const struct service *s, int socket, char *argv[])
+static int start_again(int socket, char *argv[])
 {
     char pid[16];
-    if (s->sets_journal_aside || s->has_restored_journal)
-        replace_journal(s);
     log_info("starts_again");
     snprintf(pid, sizeof(pid), "%d", (int)getpid());
     if (setenv("LISTEN_PID", pid, 1) < 0 || setenv("LISTEN_FDS", "1", 1) < 0 ||
@@ -442,7 +446,10 @@ int main(int argc, char *argv[])
         log_error("loop_failed error=%s", log_quote(strerror(-status)));
     _cleanup_close_ int socket = s.must_restart ? fcntl(s.socket_fd, F_DUPFD_CLOEXEC, 3) : -1;
     service_close(&s);
+    /* The client of a restore has its answer, so the backup is put in place after a signal too. */
+    if (s.has_restored_journal || (s.must_restart && s.sets_journal_aside))
+        replace_journal(&s);
     if (s.must_restart)
-        return start_again(&s, socket, argv) < 0 ? EXIT_FAILURE : status;
+        return start_again(socket, argv) < 0 ? EXIT_FAILURE : status;
     return status < 0 ? EXIT_FAILURE : status;
 }

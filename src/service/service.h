@@ -40,7 +40,7 @@ struct service {
     bool is_stopping;
     bool must_restart, sets_journal_aside; /* see pipeline_options.restart */
     bool is_restoring;         /* a backup is being prepared or put in place: backup.c */
-    bool has_restored_journal; /* at the restart a restored journal replaces the current one */
+    bool has_restored_journal; /* at the end a restored journal replaces the current one */
     struct shutdown *shutdown; /* NULL until SIGTERM */
     struct old_libraries old_libraries;
 };
