@@ -92,6 +92,8 @@ int adapter_write(struct adapter *a, enum adapter_operation operation, const cha
 /* Derives and reports the state if patches have come since the last report. Until then the objects may point into a state that
  * has ended, so a callback of the loop calls this before it reads them. */
 void adapter_update_state(struct adapter *a);
+/* Returns whether the objects may be read without adapter_update_state(). */
+bool adapter_has_current_state(const struct adapter *a);
 
 /* Sends the answer to a request. `code` is a Win32 code of base/error_codes.def; `reason` is for people, and may be NULL. */
 void report_answer(struct adapter *a, int64_t request, uint32_t code, const char *reason);

@@ -48,6 +48,7 @@ struct cib_link {
     /* These are the numbers of the query for the whole CIB that is under way (0 if none is), and of the last one. */
     guint reading, last_reading;
     const char *trouble; /* reported reason for having no connection, or NULL */
+    bool is_outdated;    /* something has changed since the state was derived */
     bool is_whole;       /* more than the CIB changed, so all objects must be compared */
     GQueue writes;       /* the first write is under way if in_flight is set */
     guint in_flight;
@@ -119,6 +120,7 @@ static void report_now(struct cib_link *l)
     if (l->idle)
         g_source_remove(l->idle);
     l->idle = 0;
+    l->is_outdated = false;
     if (!a->tree)
         return;
     int r = derive_state(a);
@@ -151,6 +153,7 @@ static gboolean on_report_idle(void *link)
 
 static void report_soon(struct cib_link *l)
 {
+    l->is_outdated = true;
     if (!l->idle && l->a->tree)
         l->idle = g_idle_add_full(G_PRIORITY_DEFAULT_IDLE, on_report_idle, l, NULL);
 }
@@ -161,9 +164,14 @@ void cib_link_refresh(struct cib_link *l)
     report_soon(l);
 }
 
+bool adapter_has_current_state(const struct adapter *a)
+{
+    return a->state && !a->link->is_outdated;
+}
+
 void cib_link_update(struct cib_link *l)
 {
-    if (l->idle || !l->a->state)
+    if (!adapter_has_current_state(l->a))
         report_now(l);
 }
 

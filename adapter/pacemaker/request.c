@@ -404,7 +404,7 @@ static gboolean on_move_idle(gpointer context)
 {
     struct adapter_request *r = context;
     struct adapter *a = r->adapter;
-    if (!a->state) /* a patch has ended it, and the next report derives it again */
+    if (!adapter_has_current_state(a)) /* the next report derives it again */
         return G_SOURCE_CONTINUE;
     RESOURCES_FOREACH(one, a)
     {

@@ -177,6 +177,11 @@ void adapter_update_state(struct adapter *a)
     (void)a;
 }
 
+bool adapter_has_current_state(const struct adapter *a)
+{
+    return a->state != NULL;
+}
+
 int adapter_write(struct adapter *a, enum adapter_operation operation, const char *section,
                   const xmlNode *data, int options, adapter_done *done, void *context)
 {

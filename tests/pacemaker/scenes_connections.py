@@ -146,6 +146,13 @@ def patches(s):
     s.change("however much changes", history={"db@2": RUNS})
     s.step("the service reads again")
     s.send("output", "free")
+    s.step("the service stops reading, and asks")
+    s.send("output", "blocked")
+    s.change("this report waits", transient={2: "load=1", 3: "standby=on"})
+    s.tell("report")
+    s.change("a request must see this change", history={"db@2": RUNS + " stop=0"})
+    s.ask("fail", object="db")
+    s.send("output", "free")
     s.step("the answer follows the report, also if Pacemaker sends both at once")
     s.is_hasty = True
     s.ask("rename", object="db", name="data")

@@ -404,6 +404,11 @@ def moves(s):
         s.ask("move", group="group:web", node=target)
         (s.folder / "forecast.0").unlink(missing_ok=True)
 
+    load_web(s, "The group arrives as the time ends")
+    s.ask("move", group="group:web", node="node3")
+    s.change("all but one are there", history=moved(2, 3, "web", "disk") | {"site@3": STOPPED})
+    s.change("the last one follows", history=moved(2, 3, "site"), ms=10000)
+
     load_web(s, "Its node is not fenced yet", FENCE_DEVICE, cluster="stonith-enabled=true", nodes={2: "lost"})
     s.ask("move", group="group:web", node="node3")
     s.wait(10000)
