@@ -190,7 +190,14 @@ def corosync(s):
     s.set_key(STATISTICS, link % (3, 0), None)
     s.set_key(STATISTICS, link % (3, 0), 0)
     s.set_key(STATISTICS, link % (3, 0), 1)
+    s.set_key(CONFIG, "nodelist.node.1.ring1_addr", "10.1.0.3")
     s.set_key(CONFIG, "nodelist.node.1.ring1_addr", "10.1.0.2")
+    s.set_key(STATISTICS, link % (2, 1), 0)
+    s.set_key(STATISTICS, link % (2, 1), 1)
+    s.maps[CONFIG]["nodelist.node.1.name"] = "second"
+    s.set_key(CONFIG, "totem.token", 3000)  # other keys must not make the adapter read the links either
+    s.set_key(STATISTICS, "stats.ipcs.connected", 1)
+    s.set_key(CONFIG, "nodelist.node.1.name", "other")
     s.addresses = ["192.0.2.77", "127.0.0.9"]
     s.set_key(CONFIG, "nodelist.node.0.ring2_addr", "own.example.org")
     s.addresses = ["10.1.7.9", "fd00:1:2:3::9", "127.0.0.1"]

@@ -134,6 +134,14 @@ def dependencies(s):
     s.ask("delete", object="ip")
     s.ask("delete", object="site")
 
+    twice = "".join(xml("rsc_order", id_, first=first, then=then)
+                    for id_, first, then in (("a", "disk", "site"), ("b", "site", "disk"), ("c", "disk", "site"), ("d", "disk", "lone")))
+    load_web(s, "Across groups of Pacemaker", NATIVE + parent("group", "more", "", primitive("third")) + primitive("lone"), twice)
+    for command in "depend", "undepend":
+        for pair in ("first", "third"), ("first", "lone"), ("lone", "first"), ("first", "site"), ("first", "second"):
+            s.ask(command, object=pair[0], on=pair[1])
+    s.ask("undepend", object="site", on="disk")
+
     load_web(s, "A dependent takes its provider along", member("web", "ip") + member("web", "name") + anchor("db"),
              ties("web", "ip", "name") + xml("rsc_order", "a", first="disk", then="site") + xml("rsc_order", "b", first="ip", then="name"))
     s.ask("change-group", object="site", group="group:db")
@@ -169,6 +177,22 @@ def dependencies(s):
     for command, object_, node in ("exclude", "disk", "node1"), ("exclude", "disk", "node3"), ("allow", "disk", "node3"), \
             ("allow", "first", "node3"), ("exclude", "disk", "9"), ("allow", "group:web", "node1"):
         s.ask(command, object=object_, node=node)
+
+
+def refusals(s):
+    """Requests name objects that do not exist, are of another kind, or are no longer configured."""
+    load_web(s, "Wrong objects", history=running(left=1))
+    right = {"object": "site", "on": "disk", "group": "group:web", "node": "node1"}
+    wrong = {"object": ("nothing", "node2", "left"), "on": ("group:web", "left"), "group": ("nothing", "site", "group:left"),
+             "node": ("9", "site")}
+    for line in ("delete object", "destroy group", "rename object", "create-resource group", "depend object on", "undepend object on",
+                 "depend-only object", "change-group object group", "exclude object node", "allow object node", "hold group",
+                 "move group node", "cancel group", "pause node", "resume node", "evict node"):
+        command, *fields = line.split()
+        more = {"rename": {"name": "x"}, "create-resource": {"id": "x", "name": "x", "agent": DUMMY}}.get(command, {})
+        for field in fields:
+            for value in wrong[field]:
+                s.ask(command, **{name: right[name] for name in fields} | {field: value}, **more)
 
 
 def switching(s):
@@ -571,4 +595,4 @@ def strangers(s):
                 s.ask(command, **{each: wrong if each == name else usual[each] for each in names}, name="x")
 
 
-SCENES = [configuration, dependencies, switching, moves, nodes, interruptions, strangers]
+SCENES = [configuration, dependencies, refusals, switching, moves, nodes, interruptions, strangers]
