@@ -16,6 +16,10 @@ foreach name, more : {
       include_directories: '..', dependencies: [replication_dep, cmocka_dep, more]),
     suite: 'unit')
 endforeach
+test('replication-jobs',
+  executable('test_replication_jobs', 'test_jobs.c',
+    objects: replication_lib.extract_objects('corosync/jobs.c', 'corosync/membership.c'), dependencies: [replication_needs, cmocka_dep]),
+  suite: 'unit')
 test('replication-copy',
   executable('test_replication_copy', 'test_copy.c', '../journal/fixture.c',
     include_directories: '..', dependencies: [replication_dep, journal_dep, cmocka_dep]),
