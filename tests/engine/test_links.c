@@ -288,6 +288,13 @@ static void test_restart(void **state)
     engine_restart(f);
     perform_actions(f);
     assert_null(find(f, "node1 - clus1"));
+    /* An interface follows the name of its node, and keeps its id. */
+    f->engine->methods->stop(f->engine);
+    f->options.node_name = "renamed";
+    ip("link set far0 up");
+    engine_restart(f);
+    expect(f, (struct expected){"renamed - clus0", NETINTERFACE_UP, NETWORK_UP, NULL});
+    assert_string_equal(find(f, "renamed - clus0")->o.id, interface);
 }
 
 static void test_patterns(void **state)
