@@ -2,10 +2,12 @@
 """Helpers that several tests of the command line share."""
 
 import json
+import os
 import subprocess
+import tempfile
 import time
 
-from commands import CLUSPORT, LIMIT, run
+from commands import BUILD, CLUSPORT, LIMIT, run
 
 
 def until(condition):
@@ -29,6 +31,21 @@ def spawn(test, *arguments, **options):
 def await_port(process):
     """Returns when the process has a notification port."""
     until(lambda: any(port["pid"] == process.pid for port in json.loads(run("ports", "--format", "json").stdout)["ports"]))
+
+
+class Handles:
+    """Counts the cluster handles of a program that has the environment `env`."""
+
+    def __init__(self, test):
+        self.file = test.enterContext(tempfile.NamedTemporaryFile())
+        preloaded = os.path.abspath(f"{BUILD}/tests/cli/count-handles.so") + " " + os.environ.get("LD_PRELOAD", "")
+        self.env = {**os.environ, "TEST_HANDLES": self.file.name, "LD_PRELOAD": preloaded}
+
+    def count(self):
+        """Returns how many it has opened, and how many of them are still open."""
+        self.file.seek(0)
+        signs = self.file.read()
+        return signs.count(b"+"), signs.count(b"+") - signs.count(b"-")
 
 
 def outcome(*arguments, **options):

@@ -1,3 +1,6 @@
+count_handles = shared_module('count-handles', 'count_handles.c', name_prefix: '', dependencies: dl_dep,
+  override_options: ['b_sanitize=none'])
+
 # The sanitizers run those of the suite 'system' again.
 cli_tests = {
   'cli': ['test_cli.py', 'system'],
@@ -15,7 +18,7 @@ cli_tests = {
 }
 foreach name, test : cli_tests
   test(name, files(test[0]), args: meson.project_build_root(),
-    depends: [clusport, clusportd, events_page, shipped_agents], suite: test[1], timeout: 180,
+    depends: [clusport, clusportd, count_handles, events_page, shipped_agents], suite: test[1], timeout: 180,
     priority: name == 'cli' ? 1 : 0) # under a sanitizer it takes longest: it is to start first
 endforeach
 
@@ -31,6 +34,13 @@ foreach name : ['alert', 'times', 'values']
     executable('test_cli_' + name, 'test_' + name + '.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep]),
     suite: 'unit')
 endforeach
+
+test('cli-waiting',
+  executable('test_cli_waiting', 'test_waiting.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep],
+    link_args: '-Wl,--wrap=cli_note,--wrap=cli_fail,--wrap=print_done,--wrap=deadline_after,--wrap=deadline_left,--wrap=cluster_status,'
+      + '--wrap=ClusportCreatePort,--wrap=CloseClusterNotifyPort,--wrap=ClusportGetNotification,--wrap=Sleep,'
+      + '--wrap=ClusportGetRevision,--wrap=ClusportGetPosition,--wrap=ClusportClaimReader,--wrap=ClusportSaveReader'),
+  suite: 'unit')
 
 if is_variable('clusport_remote') and is_variable('kerberos_module')
   # The history checker takes each handle for one of the cluster at CLUSPORT_SOCKET, and this test has another cluster there.

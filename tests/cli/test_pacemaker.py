@@ -237,6 +237,26 @@ class Pacemaker(PacemakerTest):
                          ['clusport_resource_promoted{resource="db@node2",group="dbs",node="node2"} 1'])
         self.assertLessEqual({"clusport_maintenance 1", "clusport_quorate 1", "clusport_stale 0"}, set(metrics))
 
+    def test_no_text_of_the_cluster_controls_the_terminal(self):
+        """Names cannot have ASCII's control characters, but those that change the direction of the text."""
+        evil, odd = "<\x1b[2J\x9b\r\n>", "\u202e"
+        shown, web, page = r"<\u001b[2J\u009b\u000d\u000a>", "w" + odd, "p" + odd
+        self.start(cluster="c" + odd, detail="cluster" + evil, nodes=[*NODES[:2], {**NODES[2], "name": "n" + odd, "state": "Down", "detail": "node" + evil}],
+                   groups=[group(web, "Failed", detail="group" + evil)],
+                   resources=[resource(page, web, "Failed", detail="resource" + evil, settings={"key" + odd: evil})])
+        self.done("cluster", "set", "WatchResources=" + page)
+        status = self.done("status")
+        for part in (r"cluster c\u202e at", f"\nwarning: cluster{shown}\n", "these resources: p\\u202e\n", f"  node{shown}\n", f"  group{shown}\n",
+                     f"  resource{shown}\n"):
+            self.assertIn(part, status)
+        for command, code in ((("status",), 0), (("top", "-1"), 0), (("watch", "--since", "0", "--timeout", "0"), 124), (("export",), 0),
+                              (("resource", "show", page), 0), (("group", "owners", web, "n" + odd), 0), (("group", "move", web, "--wait"), 3)):
+            for form in ("text", "json") if command[0] in ("status", "watch", "resource") else ("text",):
+                result, *texts = outcome(*command, "--format", form)
+                self.assertEqual(result, code, texts)
+                self.assertRegex("".join(texts), r"\\u202e|\\342\\200\\256", command)
+                self.assertNotRegex("".join(texts), "[\x00-\x09\x0b-\x1f\x7f-\x9f\u202e]|\n>", command)
+
     def test_without_quorum(self):
         self.start(**WEB)
         self.assertNotIn("?", self.done("status"))

@@ -15,7 +15,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import CLUSPORT, LIMIT, SOURCE, CommandTest
-from helpers import await_port, spawn, until
+from helpers import Handles, await_port, spawn, until
 
 
 class UnixConnection(http.client.HTTPConnection):
@@ -30,9 +30,9 @@ class UnixConnection(http.client.HTTPConnection):
 
 
 class Gateway:
-    def __init__(self, test, *options):
+    def __init__(self, test, *options, env=None):
         listen = options or ("--listen", "127.0.0.1:0")
-        self.process = subprocess.Popen([CLUSPORT, "serve", *listen], stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen([CLUSPORT, "serve", *listen], stdout=subprocess.PIPE, text=True, env=env)
         test.addCleanup(self.process.stdout.close)
         test.addCleanup(self.process.wait)
         test.addCleanup(self.process.kill)
@@ -99,6 +99,16 @@ class Serve(CommandTest):
         self.dummy("status-r")
         status, text = Gateway(self).get("/status")
         self.assertEqual((status, json.loads(text)), (200, self.json("status")))
+
+    def test_requests_close_their_handles(self):
+        handles = Handles(self)
+        gateway = Gateway(self, env=handles.env)
+        await_port(gateway.process)
+        opened, kept = handles.count()
+        for path, status in ("/status", 200), ("/metrics", 200), ("/events?filter=nonsense", 400):
+            self.assertEqual(gateway.get(path)[0], status)
+        self.assertEqual(handles.count(), (opened + 3, kept))
+        until(lambda: [port["pid"] for port in self.json("ports")["ports"]].count(gateway.process.pid) == 2)  # events and outages
 
     def test_events_go_on_where_they_ended(self):
         gateway = Gateway(self)

@@ -22,7 +22,7 @@ import pyte
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, LIMIT, CommandTest, run
-from helpers import spawn, until
+from helpers import Handles, spawn, until
 
 WIDE = "データベース"
 
@@ -114,7 +114,8 @@ class Top(CommandTest):
 
     def test_states_change_live(self):
         self.dummy("live")
-        t = self.terminal()
+        handles = Handles(self)
+        t = self.terminal(env=handles.env)
         lines = t.shows("  live ", "Offline", "ocf:heartbeat:Dummy")
         self.assertIn("cluster testcluster, with quorum", lines[0])
         self.assertEqual(lines[1], "nothing has failed")
@@ -128,6 +129,8 @@ class Top(CommandTest):
         t.shows(self.json("resource", "show", "live")["detail"].rpartition("; ")[2])  # what happens next
         t.press(b"q")
         self.assertEqual(t.end(), 0)
+        opened, kept = handles.count()
+        self.assertTrue(opened > 3 and kept <= 1, (opened, kept))
 
     def test_resize(self):
         t = self.terminal()
@@ -357,6 +360,21 @@ class Top(CommandTest):
         for setting in ("directory=" + folder,), ("directory=/dev/shm", "EndProcesses=false"):
             self.done("resource", "set", "disk", "--unchecked", *setting)
             self.assertFalse(any(named("resource", "offline", "disk")), setting)
+
+    def test_a_folder_whose_name_only_begins_like_a_disk(self):
+        """The folders are in a mount namespace that only the command has."""
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        for name in "disk", "disk2":
+            os.mkdir(f"{folder}/{name}")
+        if subprocess.run(["unshare", "--mount", "mount", "-t", "tmpfs", "none", f"{folder}/disk"], check=False).returncode != 0:
+            self.skipTest("only root can mount a file system")
+        inside, beside = (self.terminal(command=("sh", "-c", "echo ready; exec sleep 600"), cwd=f"{folder}/{name}") for name in ("disk", "disk2"))
+        for t in inside, beside:
+            t.shows("ready")
+        self.done("resource", "set", self.dummy("near"), "--unchecked", f"directory={folder}/disk")
+        said = subprocess.run(["unshare", "--mount", "sh", "-c", 'mount -t tmpfs none "$1" && exec "$2" resource offline near', "sh",
+                               f"{folder}/disk", CLUSPORT], capture_output=True, text=True, timeout=LIMIT, check=True).stderr
+        self.assertRegex(said, rf"unmounted: (sh|sleep) \({inside.process.pid}\)\n$")
 
     def test_no_service(self):
         result = run("top", "-1", env={**os.environ, "CLUSPORT_SOCKET": "/nonexistent"})

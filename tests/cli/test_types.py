@@ -121,6 +121,7 @@ class TypeFiles(CommandTest):
         self.done("group", "offline", "g", "--wait", "--timeout", "30s")
 
     def test_mistakes_are_named(self):
+        self.write("e\x1b[7m.json", '{"name": "E", "Agent": "ocf:heartbeat:Dummy"}')
         self.write("a.json", '\ufeff{"name": "A",\n"agent": "ocf:heartbeat:Dummy",\n"class": "User", "colour": "red"}')
         self.write("b.json", '{"name": "B", "agent": "ocf:heartbeat:Dummy"}', "utf-16")
         self.write("c.json", '{"name": "C", "agent": "ocf:heartbeat:Dummy", "looks_alive_ms":\n "5"}')
@@ -131,6 +132,7 @@ class TypeFiles(CommandTest):
                      'c.json" line=1 reason="\\"looks_alive_ms\\" must be a whole number without quotes"'):
             self.assertIn(said, self.log())
         self.assertNotIn("d.json", self.log())
+        self.assertIn(f"\n  {self.types}/e\\u001b[7m.json:1: ", self.done("type", "show", "E"))
         self.assertIn("heartbeat:Dummy", self.done("type", "show", "D"))
 
 
