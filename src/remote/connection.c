@@ -12,7 +12,7 @@
 static void release_service_side(struct remote_connection *c)
 {
     admission_cancel_lookup(c);
-    follower_remove(&c->follower);
+    follower_unlink(&c->follower);
     stream_close(&c->service);
     remote_association_leave(c->remote->associations, TAKE_PTR(c->association));
 }

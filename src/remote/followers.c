@@ -18,7 +18,7 @@ static void follower_insert(struct follower *f, struct follower **list)
     *list = f;
 }
 
-void follower_remove(struct follower *f)
+void follower_unlink(struct follower *f)
 {
     if (!f->link)
         return;
@@ -101,7 +101,7 @@ static int on_delivery_round(sd_event_source *source, void *userdata)
     for (unsigned i = 0; all->due && i < FOLLOWERS_PER_ROUND; i++) {
         struct remote_connection *c = container_of(all->due, struct remote_connection, follower);
 
-        follower_remove(&c->follower);
+        follower_unlink(&c->follower);
         if ((all->answer.size > 0 ? answer_follower(all, c) : dismiss_follower(c)) < 0)
             c->state = REMOTE_ENDED;
         remote_connection_continue(c);
@@ -122,7 +122,7 @@ void followers_deliver(struct followers *all)
     while (all->waiting) {
         struct follower *f = all->waiting;
 
-        follower_remove(f);
+        follower_unlink(f);
         follower_insert(f, &all->due);
     }
     sd_event_source_set_enabled(all->delivery, SD_EVENT_ON);

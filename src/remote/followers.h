@@ -56,7 +56,7 @@ int followers_init(struct remote *remote); /* returns 0 or -errno */
 void followers_fini(struct remote *remote);
 /* Takes an unsealed request if it can share the answers. Otherwise the caller passes it to the service. */
 bool followers_take_call(struct remote_connection *c, const uint8_t *fragment, uint32_t call_id);
-void follower_remove(struct follower *f); /* accepts one without a call */
+void follower_unlink(struct follower *f); /* accepts one without a call */
 /* Begins to give `answer` to all waiting followers. If it is empty, their calls end. */
 void followers_deliver(struct followers *all);
 

@@ -136,7 +136,7 @@ static int give_fragment_to_call_locked(struct multiplexer *m, const struct pdu_
 static int receive_for_all_locked(struct multiplexer *m, int timeout_ms)
 {
     const int interrupted_fd = m->interrupted.number;
-    struct pdu_header h;
+    struct pdu_header h = {0};
 
     m->has_receiver = true;
     pthread_mutex_unlock(&m->lock);

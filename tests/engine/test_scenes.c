@@ -32,8 +32,7 @@ static void script_read(const char *name, struct script *ret)
 {
     static char lines[1024][LINE_SIZE];
     *ret = (struct script){.lines = lines};
-    snprintf(ret->path, sizeof(ret->path), "%s/%s.txt", source_path("tests/engine/scenes"),
-             name);
+    snprintf(ret->path, sizeof(ret->path), "%s/%s.txt", source_path("tests/engine/scenes"), name);
     FILE *file = fopen(ret->path, "re");
     assert_non_null(file);
     for (; fgets(lines[ret->count], LINE_SIZE, file); ret->count++) {
