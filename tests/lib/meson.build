@@ -13,6 +13,21 @@ test('lib-addresses', executable('test_addresses', 'test_addresses.c', '../../sr
   link_args: ['-Wl,--wrap=getaddrinfo', '-Wl,--wrap=rpc_client_call', '-Wl,--wrap=slow_job_run'],
   include_directories: clusapi_include, dependencies: [rpc_dep, base_dep, cmocka_dep]), suite: 'unit', timeout: 30)
 
+session_sources = []
+foreach name : ['lib/addresses', 'lib/result', 'lib/session', 'lib/session_call', 'lib/session_connect', 'lib/session_copy',
+                'lib/session_journal', 'lib/session_watch', 'windows/error', 'windows/memory', 'windows/wide']
+  session_sources += '../../src/' + name + '.c'
+endforeach
+test('lib-session_steps', executable('test_session_steps', 'test_session_steps.c', 'scripted_nodes.c', session_sources,
+  c_args: '-DCLUSAPI_NO_WCHAR_CHECK',
+  link_args: ['-Wl,--wrap=clock_gettime', '-Wl,--wrap=poll', '-Wl,--wrap=pthread_cond_timedwait', '-Wl,--wrap=pthread_cond_wait'],
+  include_directories: [clusapi_include, include_directories('..')],
+  dependencies: [feed_dep, change_dep, rpc_dep, base_dep, cmocka_dep, threads_dep]), suite: 'unit', timeout: 30)
+
+test('lib-port_descriptor', executable('test_port_descriptor', 'test_port_descriptor.c', '../../src/lib/notify_event.c',
+  '../../src/windows/handles.c', c_args: '-DCLUSAPI_NO_WCHAR_CHECK', include_directories: clusapi_include,
+  dependencies: [feed_dep, change_dep, base_dep, cmocka_dep, threads_dep]), suite: 'unit', timeout: 30)
+
 # Against a real service, by a program of either width, linked as any other is. 'threads' runs only in the plain
 # build: AddressSanitizer does not know that a cancelled thread has left its functions.
 foreach width : [['', clusapi_dep], ['-w16', clusapi_w16_dep]]
