@@ -482,6 +482,51 @@ static void no_descriptor_is_left(void **state)
     assert_non_null(cluster);
 }
 
+#define SHARED_ROUNDS 30
+
+static pthread_barrier_t together;
+
+static void *open_and_close_together(void *shared)
+{
+    for (int i = 0; i < SHARED_ROUNDS; i++) {
+        pthread_barrier_wait(&together);
+        HNODE node = OpenClusterNode(shared, NULL);
+        HKEY key = GetClusterKey(shared, KEY_READ);
+        HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, INVALID_HANDLE_VALUE, 0, 0);
+        pthread_barrier_wait(&together);
+        if (RegisterClusterNotify(port, CLUSTER_CHANGE_HANDLE_CLOSE, node, 1) != ERROR_SUCCESS ||
+            GetNotifyEventHandle(port, &(HANDLE){NULL}) != ERROR_SUCCESS)
+            abort();
+        pthread_barrier_wait(&together);
+        if (ClusterRegCloseKey(key) != ERROR_SUCCESS)
+            abort();
+        pthread_barrier_wait(&together);
+        if (!CloseClusterNode(node))
+            abort();
+        pthread_barrier_wait(&together);
+        if (!CloseClusterNotifyPort(port))
+            abort();
+    }
+    return NULL;
+}
+
+/* Each step begins in all threads at once, so that only its own locks order them, and ThreadSanitizer misses none. */
+static void threads_change_the_same_lists(void **state)
+{
+    (void)state;
+    HCLUSTER shared = OpenCluster(NULL);
+    HNODE oldest = OpenClusterNode(shared, NULL);
+    pthread_t threads[3];
+    pthread_barrier_init(&together, NULL, 3);
+    for (int i = 0; i < 3; i++)
+        assert_int_equal(pthread_create(&threads[i], NULL, open_and_close_together, shared), 0);
+    for (int i = 0; i < 3; i++)
+        pthread_join(threads[i], NULL);
+    pthread_barrier_destroy(&together);
+    assert_true(CloseCluster(shared));
+    assert_fails(CloseClusterNode(oldest), ERROR_INVALID_HANDLE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -491,6 +536,7 @@ int main(void)
         cmocka_unit_test(closing_the_cluster_closes_all),
         cmocka_unit_test(closing_under_use),
         cmocka_unit_test(closing_under_opening),
+        cmocka_unit_test(threads_change_the_same_lists),
         cmocka_unit_test(threads_share_a_batch_port),
         cmocka_unit_test(last_error_is_the_threads_own),
         cmocka_unit_test(errno_is_the_last_error),

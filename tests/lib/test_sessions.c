@@ -8,10 +8,14 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
+#include <semaphore.h>
+#include <signal.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 
 #include <clusport.h>
 #include <windows.h>
@@ -133,6 +137,8 @@ size_t __sanitizer_get_current_allocated_bytes(void) __attribute__((weak));
 static _Thread_local int contexts;
 static atomic_uint awaited_opens; /* a request to open a group waits until this many are ready */
 
+static _Thread_local void (*before_next_request)(void);
+
 static void await_other_opens(void)
 {
     const ULONGLONG end = GetTickCount64() + 5000;
@@ -149,7 +155,11 @@ __attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msgh
                                     ? __interceptor_sendmsg
                                     : (__typeof__(sendmsg) *)dlsym(RTLD_NEXT, "sendmsg");
     const BYTE *pdu = m->msg_iov[0].iov_base;
+    void (*run)(void) = before_next_request;
 
+    before_next_request = NULL;
+    if (run)
+        run();
     /* The requests of the first interface count. */
     if (m->msg_iov[0].iov_len >= 24 && pdu[2] == 0 && pdu[20] == 0) {
         contexts +=
@@ -349,6 +359,82 @@ static void test_two_threads_that_reopen_a_handle_keep_one_context(void **state)
     assert_true(CloseClusterGroup(group));
 }
 
+/* ---- a port whose close waits for a thread ---- */
+
+static struct {
+    HCHANGE port;
+    pthread_t waiter, closer;
+    atomic_long waiter_id, closer_id;
+    sem_t is_held, may_go;
+    DWORD result_of_wait;
+} closing;
+
+static void await_sleep_of(const atomic_long *thread_id)
+{
+    for (char path[64], letter = 0; letter != 'S'; sched_yield()) {
+        snprintf(path, sizeof(path), "/proc/self/task/%ld/stat", atomic_load(thread_id));
+        FILE *f = fopen(path, "re");
+        if (!f)
+            continue;
+        assert_int_equal(fscanf(f, "%*s %*s %c", &letter), 1);
+        fclose(f);
+    }
+}
+
+static void hold_thread(int signal)
+{
+    (void)signal;
+    sem_post(&closing.is_held);
+    sem_wait(&closing.may_go);
+}
+
+static void *wait_on_port(void *unused)
+{
+    closing.waiter_id = syscall(SYS_gettid);
+    closing.result_of_wait =
+        GetClusterNotify(closing.port, &(DWORD_PTR){0}, &(DWORD){0}, NULL, NULL, INFINITE);
+    return unused;
+}
+
+static void *close_port(void *unused)
+{
+    closing.closer_id = syscall(SYS_gettid);
+    CloseClusterNotifyPort(closing.port);
+    return unused;
+}
+
+static void begin_to_close_port(void)
+{
+    assert_int_equal(pthread_create(&closing.closer, NULL, close_port, NULL), 0);
+    await_sleep_of(&closing.closer_id);
+}
+
+static void test_a_port_that_begins_to_close_refuses_a_registration(void **state)
+{
+    (void)state;
+    sem_init(&closing.is_held, 0, 0);
+    sem_init(&closing.may_go, 0, 0);
+    closing.port =
+        CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_ADDED, 0);
+    HNODE node = OpenClusterNode(cluster, NULL);
+    assert_int_equal(pthread_create(&closing.waiter, NULL, wait_on_port, NULL), 0);
+    await_sleep_of(&closing.waiter_id);
+    signal(SIGUSR1, hold_thread);
+    pthread_kill(closing.waiter, SIGUSR1);
+    sem_wait(&closing.is_held);
+
+    before_next_request = begin_to_close_port; /* the registration asks for the node's name */
+    alarm(20);                                 /* an accepted one would wait for the held thread */
+    const DWORD error = RegisterClusterNotify(closing.port, CLUSTER_CHANGE_HANDLE_CLOSE, node, 1);
+    alarm(0);
+    sem_post(&closing.may_go);
+    assert_int_equal(error, ERROR_INVALID_HANDLE);
+    assert_int_equal(pthread_join(closing.closer, NULL), 0);
+    assert_int_equal(pthread_join(closing.waiter, NULL), 0);
+    assert_int_equal(closing.result_of_wait, ERROR_INVALID_HANDLE);
+    assert_true(CloseClusterNode(node));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -359,6 +445,7 @@ int main(void)
         cmocka_unit_test(test_each_further_group_counts),
         cmocka_unit_test(test_closed_handles_leave_no_context_in_the_service),
         cmocka_unit_test(test_closed_handles_leave_no_memory),
+        cmocka_unit_test(test_a_port_that_begins_to_close_refuses_a_registration),
         cmocka_unit_test(test_two_threads_that_reopen_a_handle_keep_one_context),
     };
     return cmocka_run_group_tests(tests, start_service, stop_service);

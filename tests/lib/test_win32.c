@@ -401,6 +401,21 @@ static int accept_all_but_an_interrupt(void)
     await_end_by(SIGHUP);
 }
 
+static int refuse_a_shutdown(void)
+{
+    SetConsoleCtrlHandler(refuse_event, TRUE);
+    await_end_by(SIGTERM);
+}
+
+/* A child that sets a handler gets its own signals, and calls none of its parent's handlers. */
+static int start_a_child_with_a_handler(void)
+{
+    SetConsoleCtrlHandler(accept_event, TRUE);
+    if (status_of(refuse_a_shutdown) != SIGTERM)
+        return 1;
+    await_end_by(SIGHUP);
+}
+
 static int run_as_under_nohup(void)
 {
     signal(SIGHUP, SIG_IGN);
@@ -417,6 +432,7 @@ static void test_handlers_decide_whether_the_program_ends(void **state)
         const char *calls;
     } cases[] = {{refuse_an_interrupt, SIGINT, "r0"},
                  {accept_all_but_an_interrupt, SIGHUP, "a1a2"},
+                 {start_a_child_with_a_handler, SIGHUP, "r6a2"},
                  {run_as_under_nohup, SIGTERM, "a6"}};
     (void)state;
     signal(SIGINT, SIG_DFL); /* a shell ignores some signals for its jobs in the background */
@@ -451,6 +467,66 @@ static void test_the_computer_name_is_the_host_name_up_to_a_dot(void **state)
     assert_memory_equal(name, L"one", sizeof(L"one"));
 }
 
+static int use_descriptor_0(void)
+{
+    size_t size;
+    close(STDIN_FILENO);
+    HANDLE event = CreateEventW(NULL, TRUE, TRUE, NULL);
+    if (WaitForSingleObject(event, 0) != WAIT_OBJECT_0 || !CloseHandle(event))
+        return 1;
+    return WaitForSingleObject(CreateThread(NULL, 0, measure_stack, &size, 0, NULL), INFINITE) !=
+           WAIT_OBJECT_0;
+}
+
+static void test_a_program_without_standard_input_can_wait(void **state)
+{
+    (void)state;
+    assert_int_equal(status_of(use_descriptor_0), 0);
+}
+
+static int slow_pipe[2];
+
+static void ignore_signal(int signal)
+{
+    (void)signal;
+}
+
+static void *print_numbers(void *text)
+{
+    FILE *file = fdopen(slow_pipe[1], "w");
+    const int length = clusport_fwprintf(file, L"%hs", (char *)text);
+    fclose(file);
+    return length == (int)strlen(text) ? text : NULL;
+}
+
+/* A signal cuts a write to a full pipe short, or makes it fail with EINTR. */
+static void test_interrupted_output_is_complete(void **state)
+{
+    static char text[40001], received[2 * sizeof(text)];
+    struct sigaction before;
+    pthread_t thread;
+    void *result;
+    size_t size = 0;
+    (void)state;
+    for (size_t i = 0; i < sizeof(text) / 5; i++)
+        snprintf(text + 5 * i, 6, "%04u ", (unsigned)i % 10000);
+    assert_return_code(pipe(slow_pipe), errno);
+    assert_return_code(fcntl(slow_pipe[1], F_SETPIPE_SZ, 4096), errno);
+    sigaction(SIGUSR1, &(struct sigaction){.sa_handler = ignore_signal}, &before);
+    assert_int_equal(pthread_create(&thread, NULL, print_numbers, text), 0);
+    for (ssize_t n; (n = read(slow_pipe[0], received + size, 256)) > 0;) {
+        size += (size_t)n;
+        assert_true(size < sizeof(text));
+        pthread_kill(thread, SIGUSR1);
+        sched_yield();
+    }
+    assert_int_equal(pthread_join(thread, &result), 0);
+    sigaction(SIGUSR1, &before, NULL);
+    close(slow_pipe[0]);
+    assert_ptr_equal(result, text);
+    assert_true(strcmp(received, text) == 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -467,7 +543,9 @@ int main(void)
         cmocka_unit_test(test_the_most_objects_of_a_wait),
         cmocka_unit_test(test_events_and_threads_need_a_descriptor),
         cmocka_unit_test(test_a_child_has_no_handle_of_its_parent),
+        cmocka_unit_test(test_a_program_without_standard_input_can_wait),
         cmocka_unit_test(test_handlers_decide_whether_the_program_ends),
+        cmocka_unit_test(test_interrupted_output_is_complete),
         /* The last one, because its thread may still be ending when another test forks. */
         cmocka_unit_test(test_a_thread_has_its_stack),
         cmocka_unit_test(test_the_computer_name_is_the_host_name_up_to_a_dot),

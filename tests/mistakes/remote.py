@@ -13,4 +13,9 @@ FIRST_TESTS = {
 MISTAKES = [
     Mistake("src/kerberos/seal.c", "GSS_S_COMPLETE ||\n        !was_encrypted)", "GSS_S_COMPLETE)",
             "a call that is signed but not encrypted is accepted"),
+    Mistake("src/remote/followers.c", "    f->has_quorum = all->has_quorum;\n", "",
+            "a dismissed follower is told an old quorum"),
+    Mistake("src/remote/shared_call.c", "change_peek_revision(data + at) != all->next",
+            "change_peek_revision(data + at) < all->next",
+            "a gap in the journal is passed to all followers"),
 ]

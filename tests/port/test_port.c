@@ -411,6 +411,52 @@ static void a_quiet_port_is_small_and_looks_once(void **state)
     history_destroy(h);
 }
 
+/* Revisions 3 and 4 are lost. Each registration has its first revision as its key. */
+static void a_loss_concerns_the_registrations_that_began_by_its_end(void **state)
+{
+    (void)state;
+    struct history *h = history_create();
+    struct port *p = make(PORT_V1, 3);
+    for (uint64_t revision = 1; revision <= 5; revision++) {
+        if (revision >= 3)
+            assert_int_equal(add_v1(p, RECONNECT, OBJECT_CLUSTER, NULL, revision, h), 0);
+        happen(h, CHANGE_RESOURCE_STATE, "r");
+    }
+    h->kept = 5;
+    expect(p, h, 3, RECONNECT, "cluster");
+    expect(p, h, 4, RECONNECT, "cluster");
+    expect_nothing(p, h);
+    port_destroy(p);
+    history_destroy(h);
+}
+
+/* The handle is closed just before or just after revision 3, which is lost. */
+static void a_loss_concerns_the_registrations_that_ended_after_its_beginning(void **state)
+{
+    (void)state;
+    for (uint64_t until = 3; until <= 4; until++) {
+        struct history *h = history_create();
+        struct port *p = make(PORT_V1, 1);
+        assert_int_equal(add(p,
+                             (struct port_registration){
+                                 .v1_flags = RECONNECT, .key = 2, .owner = 77, .from = 1}),
+                         0);
+        assert_int_equal(add_v1(p, RESOURCE_STATE, OBJECT_CLUSTER, NULL, 1, h), 0);
+        for (int i = 0; i < 4; i++)
+            happen(h, CHANGE_RESOURCE_STATE, "r");
+        port_handle_closed(p, 77, until);
+        expect(p, h, 1, RESOURCE_STATE, "r");
+        expect(p, h, 1, RESOURCE_STATE, "r");
+        h->kept = 4;
+        if (until == 4)
+            expect(p, h, 2, RECONNECT, "cluster");
+        expect(p, h, 1, RESOURCE_STATE, "r");
+        expect_nothing(p, h);
+        port_destroy(p);
+        history_destroy(h);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -426,6 +472,8 @@ int main(void)
         cmocka_unit_test(a_snapshot_comes_first),
         cmocka_unit_test(an_own_port_delivers_all_and_looks_at_ids),
         cmocka_unit_test(a_record_that_cannot_be_read_counts_as_lost),
+        cmocka_unit_test(a_loss_concerns_the_registrations_that_began_by_its_end),
+        cmocka_unit_test(a_loss_concerns_the_registrations_that_ended_after_its_beginning),
         cmocka_unit_test(a_quiet_port_is_small_and_looks_once),
     };
     return cmocka_run_group_tests_name("port", tests, NULL, NULL);

@@ -376,6 +376,44 @@ static void test_paths_are_absolute_and_short(void **state)
     assert_false(ResUtilIsPathValid(path));
 }
 
+static void test_each_format_has_its_type_in_the_registry(void **state)
+{
+    static const struct {
+        DWORD format, size, type;
+    } cases[] = {
+        {CLUSPROP_FORMAT_SZ, sizeof(L"a"), REG_SZ},
+        {CLUSPROP_FORMAT_MULTI_SZ, sizeof(L"a0"), REG_MULTI_SZ},
+        {CLUSPROP_FORMAT_LARGE_INTEGER, 8, REG_QWORD},
+        {CLUSPROP_FORMAT_FILETIME, 8, REG_QWORD},
+    };
+    static const WCHAR data[4] = L"a";
+    HKEY key = create_key(L"types");
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        const RESUTIL_PROPERTY_ITEM one[] = {{.Name = (LPWSTR)L"v", .Format = cases[i].format},
+                                             {0}};
+        struct list l = {0}, back = {0};
+        put_property(&l, L"v", cases[i].format, data, cases[i].size);
+        assert_int_equal(ResUtilSetPropertyTable(key, one, NULL, FALSE, l.bytes, l.size, NULL), 0);
+        expect_stored(key, L"v", cases[i].type, cases[i].size);
+        assert_int_equal(ResUtilGetProperties(key, one, back.bytes, l.size, &back.size, NULL), 0);
+        assert_memory_equal(&back, &l, sizeof(l));
+    }
+    assert_int_equal(ResUtilSetExpandSzValue(key, L"v", L"a", NULL), 0);
+    expect_stored(key, L"v", REG_EXPAND_SZ, sizeof(L"a"));
+    assert_int_equal(ResUtilSetMultiSzValue(key, L"v", data, sizeof(L"a0"), NULL, NULL), 0);
+    expect_stored(key, L"v", REG_MULTI_SZ, sizeof(L"a0"));
+    assert_int_equal(ResUtilSetBinaryValue(key, L"v", (LPBYTE) "abc", 3, NULL, NULL), 0);
+    expect_stored(key, L"v", REG_BINARY, 3);
+
+    const RESUTIL_PROPERTY_ITEM required[] = {
+        ITEM(count, DWORD, .Flags = RESUTIL_PROPITEM_REQUIRED), {0}};
+    assert_int_equal(ResUtilGetProperties(key, required, NULL, 0, NULL, NULL),
+                     ERROR_FILE_NOT_FOUND);
+    ClusterRegCloseKey(key);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -384,6 +422,7 @@ int main(void)
         cmocka_unit_test(test_limits_include_their_ends),
         cmocka_unit_test(test_an_empty_key_has_the_defaults),
         cmocka_unit_test(test_a_list_goes_to_the_registry_and_the_block),
+        cmocka_unit_test(test_each_format_has_its_type_in_the_registry),
         cmocka_unit_test(test_a_list_is_written_only_into_its_buffer),
         cmocka_unit_test(test_a_copy_changes_only_with_the_registry),
         cmocka_unit_test(test_missing_arguments_are_refused),

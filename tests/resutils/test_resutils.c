@@ -675,6 +675,27 @@ static void test_a_search_by_class_goes_deeper_only_on_request(void **state)
     CloseClusterResource(top);
 }
 
+static DWORD keep_handle(HCLUSTER from, HRESOURCE self, HRESOURCE resource, PVOID kept)
+{
+    assert_ptr_equal(from, cluster);
+    assert_null(self);
+    if (*(HRESOURCE *)kept)
+        assert_fails(CloseClusterResource(*(HRESOURCE *)kept), ERROR_INVALID_HANDLE);
+    *(HRESOURCE *)kept = resource;
+    return ERROR_SUCCESS;
+}
+
+static void test_an_enumerated_handle_ends_with_its_callback(void **state)
+{
+    HRESOURCE kept = NULL;
+
+    (void)state;
+    assert_int_equal(ResUtilEnumResourcesEx(cluster, NULL, NULL, keep_handle, &kept),
+                     ERROR_SUCCESS);
+    assert_non_null(kept);
+    assert_fails(CloseClusterResource(kept), ERROR_INVALID_HANDLE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -693,6 +714,7 @@ int main(void)
         cmocka_unit_test(test_classes_and_wrong_arguments),
         cmocka_unit_test(test_a_resource_that_is_deleted_meanwhile_is_skipped),
         cmocka_unit_test(test_no_handle_stays_open),
+        cmocka_unit_test(test_an_enumerated_handle_ends_with_its_callback),
         cmocka_unit_test(test_a_search_by_class_goes_deeper_only_on_request),
     };
     /* The library keeps a cluster handle of its own. */
