@@ -31,7 +31,8 @@ void transcript_add(struct transcript *t, const char *word)
 /* ---- time ---- */
 
 __typeof__(clock_gettime) __wrap_clock_gettime;
-__typeof__(poll) __wrap_poll, __real_poll;
+int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout_ms);
+__typeof__(poll) __real_poll;
 __typeof__(pthread_cond_timedwait) __wrap_pthread_cond_timedwait;
 __typeof__(pthread_cond_wait) __wrap_pthread_cond_wait, __real_pthread_cond_wait;
 

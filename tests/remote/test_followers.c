@@ -2,6 +2,7 @@
 /* The call that clusport-remote shares among its followers. The test plays the service, and reads the clients' output
  * without a seal. */
 #include <errno.h>
+#include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -144,8 +145,10 @@ static uint32_t expect_shared_call(int64_t from, bool has_quorum)
 
 static void expect_closed_connection(void)
 {
-    assert_int_equal(recv(service, &(char){0}, 1, MSG_DONTWAIT), 0);
+    assert_int_equal(remote.followers.state, SHARED_CLOSED);
     assert_int_equal(map_count(remote.associations), 0);
+    /* The hang-up may come a moment after close(). */
+    assert_int_equal(poll(&(struct pollfd){.fd = service, .events = POLLRDHUP}, 1, 20000), 1);
     cleanup_close(&service);
 }
 
