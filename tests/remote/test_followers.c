@@ -239,9 +239,9 @@ static void test_each_follower_gets_each_answer(void **state)
     (void)state;
     for (unsigned i = 0; i < CLIENTS; i++)
         assert_true(follow(i, 11, true, CREDIT));
-    follower_remove(&clients[1].follower);
-    follower_remove(&clients[0].follower);
-    follower_remove(&clients[1].follower);
+    follower_unlink(&clients[1].follower);
+    follower_unlink(&clients[0].follower);
+    follower_unlink(&clients[1].follower);
     for (unsigned round = 0, from = 11; round < 3; round++) {
         const struct private_FollowJournal a = answer_of(from, 2 - round, round != 1);
         continued = 0;
