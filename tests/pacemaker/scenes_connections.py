@@ -44,6 +44,14 @@ def start(s):
     s.wait(250)
     s.ask("online", objects=["app"])
     s.tell("report")
+    s.query_code = "hold"
+    s.wait(250)
+    s.step("Pacemaker ends, and the answer of that connection comes during the next query")
+    s.lose("cib")
+    s.wait(250)
+    s.send(**s.held.pop(0))
+    s.held.clear()
+    s.lose("cib")
     s.query_code = 0
     s.change("the resource moves meanwhile", history={"app@2": RUNS + " stop=0", "app@3": RUNS})
     s.wait(250)

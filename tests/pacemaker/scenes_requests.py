@@ -156,6 +156,10 @@ def dependencies(s):
     for name in "site", "ip", "lone":
         s.ask("change-group", object=name, group="group:db")
 
+    load_web(s, "A resource without a group comes alone", primitive("lone") + anchor("db"),
+             xml("rsc_order", "any", resource_set("s1", "disk", "lone", require_all="false"), resource_set("s2", "site")))
+    s.ask("change-group", object="lone", group="group:db")
+
     load_web(s, "Start order", anchor("db") + member("db", "data") + anchor("mail") + NATIVE,
              xml("rsc_order", "foreign", resource_set("f1", "db", "data"), resource_set("f2", "web", "disk", "site")))
     first = {"first": ["group:db"], "then": ["group:web"]}
@@ -339,6 +343,15 @@ def switching(s):
     s.wait(250)
     s.release()
     s.ask("set", object="app", meta={"f": "6"})
+    s.refusals = ["hold", "hold"]
+    s.ask("set", object="app", meta={"g": "7"})
+    s.step("Pacemaker ends")
+    s.lose("cib")
+    s.wait(250)
+    s.ask("set", object="app", meta={"h": "8"})
+    s.step("the answer of the broken connection is not that of this write")
+    s.send(**s.held.pop(0))
+    s.release()
 
 
 def moves(s):
