@@ -234,4 +234,12 @@ MISTAKES = [
             "each commit waits for one more switch of threads"),
     Mistake("src/replication/replica.c", "v->count == 2 && r->node_count == 1 && r->is_unbroken",
             "v->count == 2 && r->is_unbroken", "a node says that it waits for the fencing of a node that is present"),
+    Mistake("src/replication/corosync/membership.c", "    jobs_forget_replica(c);\n",
+            "", "a node that rejoins after a disk failure keeps jobs of its old replica"),
+    Mistake("src/replication/corosync/jobs.c", "    c->jobs.last_published = MAX(c->jobs.last_published, entry);",
+            "    c->jobs.last_published = entry;", "a node that rejoins publishes the entries of its tail twice"),
+    Mistake("src/engine/pacemaker/local_watch.c", "json_object_get(report, \"start_began\")",
+            "json_object_get(report, \"start_ended\")", "on Pacemaker the process of a started resource is not found, so its crash is noticed late"),
+    Mistake("src/engine/embedded/links.c", "        in.object_id = k->interface_id;",
+            "        in.object_id = NULL;", "an interface is not found after its node got another name"),
 ]
