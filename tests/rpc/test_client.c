@@ -479,6 +479,35 @@ static void test_following_on_this_machine(void **state)
     rpc_client_unref(client);
 }
 
+/* The other end of the socket pair shows whether the client still has the descriptor. */
+static void test_unwanted_descriptors_are_closed(void **state)
+{
+    struct buffer *b = &script[CALLS].answers;
+    (void)state;
+    answer_name(CALLS, 5840, 2);
+    struct rpc_client *client = client_of_script();
+    assert_int_equal(ask_name(client), 0);
+    struct rpc_transport *service = rpc_transport_unix(TAKE_FD(script[CALLS].service), NULL);
+    for (uint32_t call = 3; call <= 4; call++) {
+        struct cmrp_GetClusterName a = {0};
+        int ends[2];
+        assert_return_code(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), errno);
+        buffer_clear(b);
+        answer_name(CALLS, 5840, call);
+        assert_int_equal(service->methods->send(service, b->data, b->size, ends[0]), b->size);
+        close(ends[0]);
+        answers_taken = 0;
+        assert_int_equal(call == 3 ? ask_name(client)
+                                   : rpc_client_follow(client, &rpc_cmrp, &cmrp_op_GetClusterName,
+                                                       &a, take_name),
+                         0);
+        assert_int_equal(recv(ends[1], &(char){0}, 1, MSG_DONTWAIT), 0);
+        close(ends[1]);
+    }
+    service->methods->destroy(service);
+    rpc_client_unref(client);
+}
+
 static void test_the_last_reference_ends_the_connections(void **state)
 {
     uint8_t got[1000];
@@ -613,6 +642,7 @@ int main(void)
         CASE(test_errors_of_connecting),
         CASE(test_what_a_client_sends),
         CASE(test_following_on_this_machine),
+        CASE(test_unwanted_descriptors_are_closed),
         CASE(test_the_last_reference_ends_the_connections),
         CASE(test_the_address_chooses_the_transport),
         CASE(test_endless_and_trickling_services),
