@@ -123,6 +123,8 @@ cs_error_t cmap_track_add(cmap_handle_t map, const char *key, int32_t types,
 {
     if (corosync.track_count == ARRAY_SIZE(corosync.tracks))
         abort();
+    for (size_t i = 0; i < corosync.track_count; i++) /* Corosync keeps a forgotten track */
+        PRE(corosync.tracks[i].map != map || strcmp(corosync.tracks[i].key, key) != 0);
     struct track *t = &corosync.tracks[ *ret = corosync.track_count++];
     *t = (struct track){.map = map, .types = types, .function = function, .data = data};
     g_strlcpy(t->key, key, sizeof(t->key));
