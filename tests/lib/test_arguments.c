@@ -567,7 +567,8 @@ static void test_each_text_needs_room_for_its_end(void **state)
         assert_true(size == needed && bytes[0] == '#');
         assert_int_equal(texts[i].get(cluster, bytes, &size), ERROR_SUCCESS);
         assert_true(size == needed && strlen(bytes) == needed - 1 && bytes[needed] == '#');
-        assert_true(texts[i].part[0] ? strstr(bytes, texts[i].part) != NULL : needed == 1);
+        assert_true(texts[i].part[0] ? strstr(bytes, texts[i].part) != NULL
+                                     : (needed > 1) == service_is_remote());
     }
 }
 
