@@ -15,6 +15,7 @@
 
 #include "agent/process_find.h"
 #include "agent/watch.h"
+#include "agent/watch_place.h"
 #include "base/no_memory.h"
 #include "base/text.h"
 #include "base/worker.h"
@@ -311,6 +312,22 @@ static void test_without_memory(void **state)
     }
 }
 
+static void test_mount_is_watched_by_the_name_that_the_kernel_lists(void **state)
+{
+    static const char *const names[][2] = {
+        {"/", "/"}, {"//", "/"}, {"/proc", "/proc"}, {"/proc//", "/proc"}};
+    struct places *all = places_create(the.f->loop);
+    (void)state;
+    assert_non_null(all);
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        struct place p = {0};
+        place_begin(all, &p, PLACE_MOUNT, names[i][0], NULL);
+        assert_string_equal(p.name, names[i][1]);
+        place_end(&p);
+    }
+    places_destroy(all);
+}
+
 static int set_up(void **state)
 {
     agent_fixture_setup(state);
@@ -342,6 +359,7 @@ int main(void)
         CASE(test_pid_file_that_names_an_ended_process),
         CASE(test_pid_file_on_a_disk_that_hangs),
         CASE(test_process_of_another_resource_is_no_guess),
+        CASE(test_mount_is_watched_by_the_name_that_the_kernel_lists),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

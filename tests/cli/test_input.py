@@ -113,6 +113,7 @@ class Input(CommandTest):
                           ("resource", "delete", "--", "--r"), ("group", "delete", "--recursive", "--", name)):
             self.done(*arguments)
         self.done("registry", "set", "", "n", "--text")  # three arguments need no "--"
+        self.assertIn("KEY, VALUE or DATA is missing", self.refused(2, "registry", "set", "--", "key", "value"))
 
     def test_names_that_look_alike(self):
         self.done("group", "create", "büro")

@@ -136,6 +136,15 @@ static void test_giving(void **state)
     assert_int_equal(out[0], 0);
     assert_int_equal(wide_copy_to_caller("x", out, NULL), ERROR_INVALID_PARAMETER);
     assert_int_equal(wide_copy_to_caller("x", NULL, NULL), ERROR_SUCCESS);
+    /* U+1F600 takes two units if they have 16 bits. */
+    const DWORD length = sizeof(WCHAR) == 2 ? 4 : 3;
+    n = length;
+    assert_int_equal(wide_copy_to_caller("a\U0001F600z", out, &n), ERROR_MORE_DATA);
+    assert_int_equal(n, length);
+    n = length + 1;
+    assert_int_equal(wide_copy_to_caller("a\U0001F600z", out, &n), ERROR_SUCCESS);
+    assert_int_equal(n, length);
+    assert_memory_equal(out, L"a\U0001F600z", (length + 1) * sizeof(WCHAR));
 }
 
 static void test_computer_name(void **state)

@@ -365,6 +365,30 @@ static void test_calls_wait_for_five_seconds_after_the_loss(void **state)
 
 /* ---- the copy of the feed ---- */
 
+__typeof__(clock_gettime) __real_clock_gettime;
+__typeof__(pthread_cond_timedwait) __real_pthread_cond_timedwait;
+
+static int64_t real_now_ms(void)
+{
+    struct timespec now;
+    assert_int_equal(__real_clock_gettime(CLOCK_MONOTONIC, &now), 0);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* The other tests only note the pauses. By the wall clock, the end of each would be long past. */
+static void test_a_pause_lasts_until_its_monotonic_time(void **state)
+{
+    struct session *s = open_session(NULL, "a");
+    const int64_t until_ms = real_now_ms() + 50;
+    const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
+    (void)state;
+    pthread_mutex_lock(&s->lock);
+    while (__real_pthread_cond_timedwait(&s->settled, &s->lock, &until) == 0)
+        ;
+    pthread_mutex_unlock(&s->lock);
+    assert_true(real_now_ms() >= until_ms);
+}
+
 static void expect_feed(uint64_t generation, const char *steps)
 {
     _cleanup_(feed_unrefp) struct feed *feed = NULL;
@@ -607,6 +631,7 @@ int main(void)
         TEST(test_a_new_handle_does_not_share_a_session_that_loses_its_service),
         TEST(test_which_calls_are_repeated),
         TEST(test_calls_wait_for_five_seconds_after_the_loss),
+        TEST(test_a_pause_lasts_until_its_monotonic_time),
         TEST(test_a_copy_catches_up),
         TEST(test_the_feed_after_a_loss_at_each_step),
         TEST(test_the_follower_keeps_the_connection_only_after_a_passing_error),

@@ -110,4 +110,7 @@ MISTAKES = [
             "", "each refresh of `clusport top` leaks a cluster handle"),
     Mistake("src/cli/disk_users.c", " && (target[length] == '/' || !target[length]);",
             ";", "the users of /srv/disk2 are named as users of /srv/disk"),
+    Mistake("src/cli/registry.c", "int exit_code = argc == 4 && strcmp(argv[1], \"--\") != 0",
+            "int exit_code = argc == 4",
+            "registry set with -- and a missing argument writes to a key named --"),
 ]

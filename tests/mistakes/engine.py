@@ -242,4 +242,7 @@ MISTAKES = [
             "json_object_get(report, \"start_ended\")", "on Pacemaker the process of a started resource is not found, so its crash is noticed late"),
     Mistake("src/engine/embedded/links.c", "        in.object_id = k->interface_id;",
             "        in.object_id = NULL;", "an interface is not found after its node got another name"),
+    Mistake("src/agent/watch_place.c", "for (size_t n = copy ? strlen(copy) : 0; n > 1 && copy[n - 1] == '/'; n--)",
+            "for (size_t n = copy ? strlen(copy) : 0; n > 0 && copy[n - 1] == '/'; n--)",
+            "a file system mounted at / is watched under an empty name"),
 ]

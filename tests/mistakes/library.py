@@ -104,4 +104,10 @@ MISTAKES = [
             "enumerating resources leaks a handle for each"),
     Mistake("src/lib/notify_port.c", "\n    if (p->state >= NOTIFY_CLOSING)", "\n    if (p->state > NOTIFY_CLOSING)",
             "a registration is accepted on a port that is being closed"),
+    Mistake("src/windows/wide.c", "length += n;",
+            "length += 1;",
+            "the length of a name with surrogate pairs is too small"),
+    Mistake("src/lib/session.c", "pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);",
+            "",
+            "calls do not pause between their attempts to reconnect"),
 ]

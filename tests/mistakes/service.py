@@ -250,4 +250,10 @@ MISTAKES = [
     Mistake("src/service/ops_registry.c", "    a->descriptor.data = NULL;",
             "    (void)0;",
             "a reply has the service's memory behind a short buffer"),
+    Mistake("src/rpc/server_call.c", "bool assembling = call->connection && call->connection->assembling == call;",
+            "bool assembling = call->connection && call->connection->assembling != NULL;",
+            "a client that leaves in mid-request has its other pending calls freed while in use"),
+    Mistake("src/service/load.c", "r = model_load_done(m, journal_last_revision(j), last_time_ns);",
+            "r = model_load_done(m, journal_last_revision(j), 0);",
+            "the changes that a restore adds are dated 1970"),
 ]

@@ -303,6 +303,11 @@ def switching(s):
     s.ask("online", objects=[], groups=["group:copies"])
     s.ask("offline", objects=["box-0"])
 
+    s.load("Only the group is marked as stopped, so that other tools can start it", history=running(first=1),
+           resources=parent("group", "native", "target-role=Started", primitive("first", "target-role=Started"),
+                            primitive("second", "target-role=Stopped")))
+    s.ask("offline", objects=["first", "second"], groups=["group:native"])
+
     s.load("A role that says Started stays", history=running(left=1), rsc_defaults=options("meta_attributes", "defaults", "target-role=Started"),
            resources=parent("group", "native", "target-role=Started", primitive("first"), primitive("second")) +
            anchor("web", "target-role=Started") + member("web", "site", "target-role=Stopped") +

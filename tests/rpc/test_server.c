@@ -446,6 +446,21 @@ static void test_calls_end_in_any_order(void **state)
     assert_string_equal(f.closed, "03");
 }
 
+static void test_a_call_is_given_up_within_another_request(void **state)
+{
+    _cleanup_close_ int fd = connect_client(0);
+    (void)state;
+    rpc_call_on_gone(ask_name(fd), on_gone, "0");
+    rpc_call_on_gone(ask_name(fd), on_gone, "1");
+    send(fd, (uint8_t[32]){5, 0, PDU_REQUEST, PDU_FIRST, 0x10, [8] = 32, [12] = 5}, 32, 0);
+    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 100}, 16, 0);
+    settle();
+    assert_string_equal(f.closed, "0");
+    cleanup_close(&fd);
+    settle();
+    assert_string_equal(f.closed, "01");
+}
+
 static void test_the_next_request_is_read_when_a_call_ends(void **state)
 {
     _cleanup_close_ int fd = connect_client(0);
@@ -687,6 +702,7 @@ int main(void)
         CASE(test_numbers_of_associations_are_unique_and_never_0),
         CASE(test_an_object_outlasts_the_calls_that_use_it),
         CASE(test_calls_end_in_any_order),
+        CASE(test_a_call_is_given_up_within_another_request),
         CASE(test_the_next_request_is_read_when_a_call_ends),
         CASE(test_the_connection_that_has_waited_longest_is_first),
         CASE(test_a_reply_that_cannot_be_made),
