@@ -104,8 +104,8 @@ class CommandLine(CommandTest):
             self.assertEqual(self.json("resource", "show", name)["common"]["RestartDelay"], stored)
         for value in ("4294967296", "-4294967296", "1x", "--1", ""):
             self.assertIn("does not fit", self.refused(2, "resource", "set", name, "--common", f"RestartDelay={value}"))
-        self.done("resource", "set", name, "--unchecked", "fake_too=b", "fake=a")
-        self.assertEqual(self.json("resource", "show", name)["properties"]["fake_too"], "b")
+        self.done("resource", "set", name, "--unchecked", "größe_日本語=b", "fake=a")
+        self.assertEqual(self.json("resource", "show", name)["properties"]["größe_日本語"], "b")
         self.assertIn("'FAKE' is given twice", self.refused(2, "resource", "set", name, "fake=a", "FAKE=b"))
 
     def test_columns(self):
