@@ -14,12 +14,12 @@
  * read older changes from the journal. Each connection has its own copy, which begins with the next change.
  *
  * The session's watch thread follows the service. A thread that waits for events receives the answers to that call itself
- * (struct feed_supply). The copy is a little behind the service. A thread that must know all earlier
- * changes, for a registration say, catches up: it asks for the last revision, and copies what is still missing. */
+ * (struct feed_supply). The copy is a little behind the service. A thread that must know all earlier changes, for a
+ * registration say, catches up: it asks for the last revision, and copies what is still missing. */
 
 #define RING_SIZE (1u << 20)
 #define CHUNK (256u << 10)
-#define MAX_WAIT_MS 20000
+#define MAX_WAIT_MS 20000 /* clusport-remote shares no call that waits less */
 
 struct feed_copy {
     atomic_uint references;

@@ -13,7 +13,7 @@
 
 /* Each session with a port has a watch thread. It waits on the connection's descriptor and on a pipe, and
  * reconnects after a loss, so that ports continue even if the program calls no function. If the service is on another
- * machine, the thread waits for its changes instead, and copies them (session_copy.c).
+ * machine, the thread follows its changes instead (session_copy.c).
  *
  * If the program closes all its descriptors, as daemons do, the closed pipe wakes the thread. It then creates
  * another pipe and reconnects. */

@@ -99,7 +99,7 @@ struct multiplexer {
     bool has_receiver;              /* one of their threads receives for all */
     bool has_ended;                 /* no further answer comes */
     bool is_closed;                 /* the transport is shut down, but answers may be unread */
-    unsigned follower_look_ms;
+    unsigned follower_look_ms; /* the longest wait of the follower and the attendant; it grows */
     enum attendant { ATTENDANT_NONE, ATTENDANT_WAITS, ATTENDANT_RECEIVES } attendant;
     bool is_interrupted; /* the attendant is to return */
     struct own_fd interrupted,
