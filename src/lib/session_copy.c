@@ -216,13 +216,18 @@ static uint32_t copy_answer(void *args)
     return call->has_gap ? ERR_RPC_S_SERVER_UNAVAILABLE : 0;
 }
 
-/* A thread that attends learns of these changes when the follower's answer has them too. */
 static uint32_t ask_without_waiting(struct copy_call *call)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    const uint32_t error = rpc_client_call(call->copy->client, &rpc_private,
-                                           &private_op_FollowJournal, &call->a, &arena);
-    return error != 0 ? error : copy_answer(&call->a);
+    struct rpc_client *client = call->copy->client;
+    uint32_t error =
+        rpc_client_call(client, &rpc_private, &private_op_FollowJournal, &call->a, &arena);
+    if (error == 0)
+        error = copy_answer(&call->a);
+    /* A thread that attends waits for the socket. The follower's next call may begin after these changes. */
+    if (rpc_client_is_remote(client))
+        rpc_client_interrupt(client);
+    return error;
 }
 
 /* Copies the next changes. Only the follower passes a time to wait for them. Returns a Win32 code.

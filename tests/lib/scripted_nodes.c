@@ -303,6 +303,7 @@ int rpc_client_attend(struct rpc_client *c, const struct timespec *deadline,
 void rpc_client_interrupt(struct rpc_client *c)
 {
     (void)c;
+    script.interruptions++;
 }
 
 void rpc_client_resume(struct rpc_client *c)

@@ -49,6 +49,7 @@ extern struct script {
     const char *first_addresses, *later_addresses; /* results of DNS, as in CLUSPORT_SOCKET */
     const char *principal;                         /* NULL if the user has no ticket */
     bool lacks_descriptors;
+    _Atomic unsigned interruptions; /* calls of rpc_client_interrupt() */
 
     uint64_t head, first_kept;
     bool lacks_quorum;

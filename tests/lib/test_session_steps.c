@@ -411,6 +411,7 @@ static void test_a_copy_catches_up(void **state)
     expect_feed(1, "FeedHead ");
     script.head = 15;
     expect_feed(1, "FeedHead FollowJournal*3 ");
+    assert_int_equal(script.interruptions, 3); /* a waiting thread must look at each part */
     const uint32_t ticket = feed_ticket(s->feed);
     assert_true(feed_has_supply(s->feed));
 
