@@ -254,6 +254,36 @@ static void test_each_follower_gets_each_answer(void **state)
     }
 }
 
+static size_t continued_at_input;
+
+static void on_other_input(struct stream *s, bool has_input)
+{
+    if (has_input && continued > 0 && stream_receive(s) == 0)
+        continued_at_input = continued;
+}
+
+static void test_other_input_is_served_during_a_delivery(void **state)
+{
+    struct stream other;
+    int ends[2];
+
+    (void)state;
+    begin_sharing(true);
+    for (unsigned i = 0; i < CLIENTS; i++)
+        assert_true(follow(i, 11, true, CREDIT));
+    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
+    assert_int_equal(stream_open(&other, &remote.streams, ends[0], on_other_input), 0);
+    assert_int_equal(write(ends[1], "", 1), 1);
+    continued = 0;
+    followers_deliver(&remote.followers);
+    run_until_idle();
+    assert_in_range(continued_at_input, 1, CLIENTS - 1);
+    for (unsigned i = 0; i < CLIENTS; i++)
+        expect_answer(i, (struct private_FollowJournal){.quorate = true}, true);
+    stream_close(&other);
+    close(ends[1]);
+}
+
 static void test_the_call_of_a_slow_follower_ends(void **state)
 {
     const uint32_t call_id = begin_sharing(true);
@@ -345,6 +375,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_only_an_equal_call_is_shared),
         TEST(test_each_follower_gets_each_answer),
+        TEST(test_other_input_is_served_during_a_delivery),
         TEST(test_the_call_of_a_slow_follower_ends),
         TEST(test_followers_are_dismissed_with_the_quorum_that_they_know),
         TEST(test_a_refused_connection_is_not_opened_again_at_once),
