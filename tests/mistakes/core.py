@@ -36,7 +36,7 @@ MISTAKES = [
             "the largest change that may be stored is refused"),
     Mistake("src/change/property_list.c", "if (count > PROPERTY_LIST_MAX)", "if (count >= PROPERTY_LIST_MAX)",
             "a list with the most properties that are allowed is refused"),
-    Mistake("src/feed/reader.c", "r = s.filler ? FEED_OVERRUN : ring_copy", "r = s.filler ? FEED_EMPTY : copy",
+    Mistake("src/feed/reader.c", "r = s.filler ? FEED_OVERRUN : ring_copy", "r = s.filler ? FEED_EMPTY : ring_copy",
             "a change that is too large for the feed is skipped"),
     Mistake("src/feed/reader.c", "r = keep_whole_records(c, left, kinds, chunk);",
             "r = keep_whole_records(c, left, NULL, chunk);", "records of unwanted kinds are returned"),

@@ -11,6 +11,8 @@ FIRST_TESTS = {
 }
 
 MISTAKES = [
+    Mistake("src/lib/session_copy.c", "    if (rpc_client_is_remote(client))\n        rpc_client_interrupt(client);\n", "",
+            "a waiting thread gets the event of its program's own command ten seconds late"),
     Mistake("src/lib/clusport.c", "p->revision ? p->revision - 1 : 0", "p->revision",
             "`clusport ports` shows a position that a port has not reached"),
     Mistake("src/lib/enumeration.c", "item && *size >= entry->size", "item && *size > entry->size",

@@ -11,6 +11,7 @@ FIRST_TESTS = {
 }
 
 MISTAKES = [
+    Mistake("src/remote/followers.c", "stream_set_serve(&remote->streams);", "", "calls wait until the last follower has an event"),
     Mistake("src/kerberos/seal.c", "GSS_S_COMPLETE ||\n        !was_encrypted)", "GSS_S_COMPLETE)",
             "a call that is signed but not encrypted is accepted"),
     Mistake("src/remote/followers.c", "    f->has_quorum = all->has_quorum;\n", "",

@@ -18,7 +18,7 @@ MISTAKES = [
     Mistake("src/journal/commit.c",
             "    else if (!sqlite3_get_autocommit(j->db))\n        journal_run(j, STATEMENT_ROLLBACK);\n", "",
             "after one refused commit all others fail too"),
-    Mistake("src/journal/commit.c", "span->first < span->last && journal_exceeds_limits", "exceeds_limits",
+    Mistake("src/journal/commit.c", "span->first < span->last && journal_exceeds_limits", "journal_exceeds_limits",
             "a change that is larger than --keep-bytes is lost at once"),
     Mistake("src/journal/commit.c", "        span->bytes -= (uint64_t)sqlite3_column_int64(sizes, 0);\n", "",
             "after a while the journal keeps only its last change"),
