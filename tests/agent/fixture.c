@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
+#include "../base/count.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -95,18 +96,6 @@ struct agent_runner *make_runner(struct agent_fixture *f)
                                          on_done, f, &runner),
                      0);
     return runner;
-}
-
-static size_t count_descriptors(void)
-{
-    size_t count = 0;
-    DIR *d = opendir("/proc/self/fd");
-
-    assert_non_null(d);
-    while (readdir(d))
-        count++;
-    closedir(d);
-    return count;
 }
 
 int agent_fixture_setup(void **state)

@@ -15,6 +15,7 @@ cli_tests = {
   'cli-serve': ['test_serve.py', 'plain'],
   'cli-top': ['test_top.py', 'plain'],
   'cli-types': ['test_types.py', 'plain'],
+  'cli-watch_and_wait': ['test_watch_and_wait.py', 'system'],
 }
 foreach name, test : cli_tests
   test(name, files(test[0]), args: meson.project_build_root(),

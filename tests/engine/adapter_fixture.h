@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../base/count.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/text.h"
@@ -189,15 +190,7 @@ static inline int make_pipe(const struct engine_fixture *f, const char *name, co
     return open(path, O_RDWR | O_CLOEXEC);
 }
 
-static inline int count_descriptors(void)
-{
-    int count = 0;
-    for (int fd = 0; fd < 256; fd++)
-        count += fcntl(fd, F_GETFD) >= 0;
-    return count;
-}
-
-static int descriptors_before;
+static size_t descriptors_before;
 
 static inline int setup(void **state)
 {

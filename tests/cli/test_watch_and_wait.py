@@ -1,0 +1,192 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`clusport watch` and `clusport wait`, against a real service with real agents."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
+from commands import CLUSPORT, LIMIT, CommandTest, run
+from helpers import await_port, spawn
+
+
+class WatchAndWait(CommandTest):
+    def test_watch(self):
+        revision = self.json("status")["revision"]
+        name = self.dummy("watched")
+        self.done("resource", "online", name, "--wait", "--timeout", "30s")
+        seen = self.lines("watch", "--since", str(revision), "--count", "3", "--filter", "resource.*", "--object",
+                          "resource/" + name, "--timeout", "30s")
+        self.assertEqual([e["kind"] for e in seen], ["resource.added", "resource.state", "resource.state"])
+        self.assertEqual([e.get("new") for e in seen][1:], ["OnlinePending", "Online"])
+        self.assertEqual([e["revision"] for e in seen], sorted(e["revision"] for e in seen))
+        for event in seen:
+            self.assertEqual(event["name"], name)
+            self.assertEqual(event["actor"]["node"], "node1")
+        text = self.done("watch", "--since", str(revision), "--count", "1", "--filter", "resource.state")
+        self.assertIn(name, text)
+        self.assertIn("OnlinePending", text)
+
+    def test_watch_tells_values_in_words(self):
+        revision = self.json("status")["revision"]
+        self.done("registry", "set", "Words", "v", "1")
+        self.dummy("worded")
+        text = run("watch", "--since", str(revision), "--timeout", "0").stdout
+        self.assertIn("Words\\v", text)
+        self.assertRegex(text, r"resource\.added +worded +Offline")
+        self.done("registry", "delete", "Words")
+
+    def test_watch_tells_what_was(self):
+        revision = self.json("status")["revision"]
+        self.done("group", "create", "short-lived")
+        self.done("group", "delete", "short-lived")
+        text = run("watch", "--since", str(revision), "--timeout", "0").stdout
+        self.assertRegex(text, r"group\.deleted +short-lived +was Offline")
+
+    def test_watch_initial(self):
+        name = self.dummy("there")
+        seen = self.lines("watch", "--initial", "--filter", "resource.*", "--object", "resource/" + name, "--count", "1")
+        self.assertTrue(seen[0]["initial"])
+        self.assertEqual(seen[0]["name"], name)
+        self.assertIsNone(seen[0]["time"])
+        self.assertNotIn("actor", seen[0])
+
+    def test_watch_says_how_it_ended(self):
+        """--initial with a timeout of 0 asks only for the current state, and succeeds. A longer timeout expires."""
+        self.done("watch", "--initial", "--timeout", "0")
+        self.refused_silently(124, "watch", "--initial", "--timeout", "10ms")
+
+    def test_watch_times_out(self):
+        self.refused_silently(124, "watch", "--filter", "quorum.state", "--timeout", "10ms")
+        self.refused(2, "watch", "--filter", "no.such.kind")
+        self.refused(2, "watch", "--since", "some day")
+        self.assertIn("resource.state", self.done("watch", "--kinds").splitlines())
+
+    def refused_silently(self, code, *arguments):
+        result = run(*arguments)
+        self.assertEqual(result.returncode, code, result.stderr)
+
+    def test_watch_goes_on_over_a_restart(self):
+        name = self.dummy("survivor")
+        watcher = subprocess.Popen([CLUSPORT, "watch", "--format", "json", "--filter", "resource.state", "--object",
+                                    "resource/" + name, "--count", "3", "--timeout", "60s"],
+                                   stdout=subprocess.PIPE, text=True)
+        self.done("wait", "--for", "exists", "resource", name)
+        await_port(watcher)
+        self.done("resource", "online", name, "--wait", "--timeout", "30s")
+        self.service.end(signal.SIGKILL)
+        self.service.start()
+        self.done("resource", "offline", name)
+        output, _ = watcher.communicate(timeout=LIMIT)
+        self.assertEqual([json.loads(line)["new"] for line in output.splitlines()],
+                         ["OnlinePending", "Online", "OfflinePending"])
+        self.assertEqual(watcher.returncode, 0)
+
+    def test_wait(self):
+        name = self.dummy("waited")
+        self.done("wait", "--for", "exists", "resource", name)
+        self.done("wait", "--for", "state=offline", "resource", name)
+        self.refused_silently(124, "wait", "--for", "state=online", "resource", name, "--timeout", "10ms")
+        self.refused_silently(3, "wait", "--for", "state=online", "resource", "never made")
+        waiter = subprocess.Popen([CLUSPORT, "wait", "--for", "state=online", "resource", name, "--timeout", "30s"])
+        self.done("resource", "online", name)
+        self.assertEqual(waiter.wait(LIMIT), 0)
+        self.done("resource", "offline", name, "--wait", "--timeout", "30s")
+        waiter = subprocess.Popen([CLUSPORT, "wait", "--for", "deleted", "resource", name, "--timeout", "30s"])
+        self.done("resource", "delete", name)
+        self.assertEqual(waiter.wait(LIMIT), 0)
+        self.assertEqual(self.json("wait", "--for", "state=up", "node", "node1")["state"], "Up")
+        self.refused(2, "wait", "resource", name)
+        self.refused(2, "wait", "--for", "state=up", "cluster", "x")
+
+    def test_wait_sees_a_state_that_is_soon_over(self):
+        """The waiter is stopped meanwhile, as by a busy machine. It knows the object by its name or its id."""
+        name = self.dummy("passing")
+        for called in name, name.upper(), self.json("resource", "show", name)["id"]:
+            waiter = subprocess.Popen([CLUSPORT, "wait", "--for", "state=onlinepending", "resource", called, "--timeout", "30s"])
+            await_port(waiter)
+            waiter.send_signal(signal.SIGSTOP)
+            self.done("resource", "online", name, "--wait")
+            waiter.send_signal(signal.SIGCONT)
+            self.assertEqual(waiter.wait(LIMIT), 0, called)
+            self.done("resource", "offline", name, "--wait")
+
+    def test_wait_for_what_is_being_checked(self):
+        """After its start the service shows the last state. Only a check tells whether it still holds."""
+        name, script = self.group + "-checked", os.path.join(self.service.folder, "checked")
+        with open(script, "w", encoding="ascii") as f:
+            f.write(f"#!/bin/sh\ncase $1 in Online) : >{script}.runs;; Offline | Terminate) rm -f {script}.runs;;\n"
+                    f"*) [ ! -p {script}.go ] || read line <{script}.go; test -e {script}.runs;; esac\n")
+        os.chmod(script, 0o755)
+        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
+        self.resources.append(name)
+        self.done("resource", "online", name, "--wait")
+        self.service.end(signal.SIGKILL)
+        os.mkfifo(script + ".go")
+        self.service.start()
+        for kind, what in (("resource", name), ("group", self.group)):
+            self.refused_silently(124, "wait", "--for", "state=online", kind, what, "--timeout", "10ms")
+        with open(script + ".go", "w", encoding="ascii") as go:
+            go.write("\n")
+        os.unlink(script + ".go")
+        self.done("wait", "--for", "state=online", "group", self.group, "--timeout", "30s")
+
+    def test_wait_follows_a_restart(self):
+        """The first start fails, and the cluster tries again automatically."""
+        name, script = self.group + "-again", os.path.join(self.service.folder, "again")
+        with open(script, "w", encoding="ascii") as f:
+            f.write(f'#!/bin/sh\n[ "$1" != Online ] || [ -f {script}.tried ] || {{ touch {script}.tried; exit 1; }}\n')
+        os.chmod(script, 0o755)
+        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
+        self.done("resource", "online", name, "--wait", "--timeout", "30s")
+        self.done("resource", "offline", name, "--wait", "--timeout", "30s")
+        os.remove(script + ".tried")
+        self.done("resource", "set", name, "--common", "RestartThreshold=0")
+        self.assertIn("Online gave exit code 1", self.refused(3, "resource", "online", name, "--wait", "--timeout", "30s"))
+
+    def test_watch_ends_with_its_reader(self):
+        watch = subprocess.Popen([CLUSPORT, "watch", "--initial"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.assertTrue(watch.stdout.readline())
+        watch.stdout.close()
+        self.assertEqual(watch.wait(LIMIT), -signal.SIGPIPE)
+
+    def test_an_empty_group_is_not_waited_for(self):
+        self.assertIn("has no resources", self.refused(1, "group", "online", self.group, "--wait"))
+
+    def test_a_wait_says_for_what_and_ends_when_it_is_in_vain(self):
+        self.done("resource", "create", "refuses", "--group", self.group, "--type", "Generic Application", "CommandLine=false")
+        self.dummy("above")
+        self.resources.insert(0, "refuses")
+        self.done("resource", "depend", "above", "refuses")
+        self.done("resource", "set", "refuses", "--common", "RestartThreshold=0")
+        error = self.refused(3, "resource", "online", "above", "--wait")
+        self.assertIn("'refuses' failed", error)
+        self.assertIn("next start at", error)
+        # A plain wait continues: an administrator may repair the resource.
+        self.refused(124, "wait", "--for", "state=online", "resource", "refuses", "--timeout", "10ms")
+        long_wait = spawn(self, "wait", "--for", "state=online", "resource", "above", "--timeout", "8500ms")
+        nowhere = self.service.folder + "/nowhere"
+        for_service = spawn(self, "--socket", nowhere, "wait", "--for", "service", "--timeout", "8s")
+        idle = spawn(self, "watch", "--filter", "quorum.state", "--position", self.service.folder + "/idle")
+        open(nowhere + ".other", "x").close()
+        self.assertEqual(long_wait.stderr.readline(), "clusport: still waiting: resource 'above' is Offline: waits until 'refuses' is online\n")
+        # The wait continues for a restart, even if that is an hour away.
+        self.done("resource", "set", "refuses", "--common", "RestartThreshold=9", "RestartDelay=3600000")
+        error = self.refused(124, "resource", "online", "refuses", "--wait", "--timeout", "3s")
+        self.assertIn("still waiting: resource 'refuses' failed: ", error)
+        # A wait repeats no report, and takes little CPU time.
+        self.assertNotIn("still waiting: resource 'above' is Offline", long_wait.stderr.read())
+        self.assertRegex(for_service.stderr.read(), f"^clusport: still waiting for a service at {nowhere}\nclusport: the service does not answer\n$")
+        for waiter in long_wait, for_service:
+            _, status, usage = os.wait4(waiter.pid, 0)
+            self.assertEqual(os.waitstatus_to_exitcode(status), 124)
+            self.assertLess(usage.ru_utime + usage.ru_stime, 1.5)
+        self.assertIsNone(idle.poll(), "a watch that saves its position has no time limit either")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
