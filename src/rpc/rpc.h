@@ -258,7 +258,7 @@ uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
  *
  * rpc_client_attend() waits until a fragment has come, rpc_client_interrupt() is called, or the deadline (CLOCK_MONOTONIC;
  * NULL for none) has passed. First it calls is_over(), and does not wait if that is true; so no interruption is missed. It
- * returns 0, -ETIMEDOUT, or -EPIPE if it cannot wait. One thread may attend at a time. After 0 answers may stay unread
+ * returns 0, -ETIMEDOUT, or -EPIPE if it cannot wait. One thread may attend at a time. After it has returned 0, answers may stay unread
  * for ten seconds, until a thread attends again, makes a call, or calls rpc_client_resume(). */
 bool rpc_client_is_remote(const struct rpc_client *c);
 int rpc_client_attend(struct rpc_client *c, const struct timespec *deadline,
