@@ -55,7 +55,11 @@ class Reasons(CommandTest):
         return self.done("status", name)
 
     def test_a_trace_is_no_reason(self):
-        self.create("broken", "Generic Application", """CommandLine=python3 -c 'def f(): raise ValueError("no port")\nf()'""")
+        # On a busy machine Python itself would start too slowly to end "at once".
+        trace = os.path.join(self.service.folder, "trace")
+        with open(trace, "w", encoding="ascii") as file:
+            subprocess.run([sys.executable, "-c", 'def f(): raise ValueError("no port")\nf()'], stderr=file, check=False)
+        self.create("broken", "Generic Application", f"CommandLine=sh -c 'cat {trace} >&2; exit 1'")
         self.assertIn("ended at once with exit code 1: ValueError: no port;", self.refused(3, "resource", "online", "broken", "--wait"))
         script = os.path.join(self.service.folder, "script")
         with open(script, "w", encoding="ascii") as file:

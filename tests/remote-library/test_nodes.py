@@ -89,10 +89,11 @@ class Nodes(unittest.TestCase):
 
     def test_a_node_falls_silent(self):
         def lose(node):
-            rule = ["to", node.address, "ipproto", "tcp", "dport", str(realm.PORT), "priority", "0", "blackhole"]
-            subprocess.run(f"ip rule add priority 1 lookup local && ip rule delete priority 0 && ip rule add {' '.join(rule)}",
-                           shell=True, check=True)
-            self.addCleanup(subprocess.run, ["ip", "rule", "delete", *rule], check=True)
+            subprocess.run("ip rule add priority 1 lookup local && ip rule delete priority 0", shell=True, check=True)
+            for address, port in ("to", "dport"), ("from", "sport"):  # a node sends events without being asked
+                rule = [address, node.address, "ipproto", "tcp", port, str(realm.PORT), "priority", "0", "blackhole"]
+                subprocess.run(["ip", "rule", "add", *rule], check=True)
+                self.addCleanup(subprocess.run, ["ip", "rule", "delete", *rule], check=True)
 
         self.continues("testcluster", lose)
 
