@@ -71,6 +71,7 @@ def main():
     version = (ctypes.c_uint32 * 200)(540)
     call("GetClusterInformation", cluster, *room(), version)
     call("GetNodeClusterState", 0, out())
+    call("ClusportGetRelease", cluster, (ctypes.c_uint32 * 33)(132))
     call("GetClusterQuorumResource", cluster, *room(), *room(), out())
     call("SetClusterName", cluster, "testcluster")
     each(("ClusterOpenEnum", "ClusterCloseEnum"), cluster, 0x3F)
@@ -121,6 +122,7 @@ def main():
     call("RemoveClusterResourceNode", second, node)
     call("AddClusterResourceNode", second, node)
     call("GetClusterResourceNetworkName", server, *room())
+    call("ClusportDescribeWatch", server, *room())
     each(("ClusterResourceOpenEnum", "ClusterResourceCloseEnum"), server, 7)
     control("ClusterResourceControl", server, 0x1000055, 0x1000059, 0x1000065, 0x1000081, 0x100008D, 0x1000009, 0x100000D,
             0x1000029, 0x100002D, 0x1000039, 0x1000091)

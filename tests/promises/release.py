@@ -57,10 +57,10 @@ registry set "ResourceTypes\Generic Application" Name "in place of a property"
 """
 
 
-def hold_session(service):
+def hold_session(service, session=SESSION):
     """Returns what the release does not know, or refuses."""
     refused = []
-    for line in SESSION.strip().splitlines():
+    for line in session.strip().splitlines():
         code, _, error = service.run(*shlex.split(line.replace("\\", "\\\\")))
         if code != 0:
             refused.append(f"{line}: {error.splitlines()[0]}")
@@ -148,7 +148,7 @@ def registry(service, key=""):
 
 def describe(service):
     """All that the cluster has, as its commands say it."""
-    said = {"registry": registry(service)}
+    said = {"registry": registry(service), "cluster": service.say("cluster", "show")}
     for family, plural in ("group", "groups"), ("resource", "resources"), ("node", "nodes"), ("type", "types"), ("network", "networks"):
         said[family] = {}
         for entry in service.say(family, "list")[plural]:
