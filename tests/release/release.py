@@ -70,7 +70,7 @@ class Release(Version):
             archive = git("archive", self.commit, stdout=subprocess.PIPE).stdout
             subprocess.run(["tar", "-x", "-C", self.source], input=archive, check=True)
             if not os.path.exists(os.path.join(self.build, "build.ninja")):
-                run_logged(log, "meson", "setup", "-Dprefix=/usr", self.build, self.source)
+                run_logged(log, "meson", "setup", "-Dprefix=/usr", "-Dtests=true", self.build, self.source)
             run_logged(log, "ninja", "-C", self.build)
             print(f"Built it in {time.monotonic() - start:.0f} s", flush=True)
             with open(ready, "w", encoding="utf-8"):
