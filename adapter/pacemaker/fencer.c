@@ -6,13 +6,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Pacemaker 3.0.1 deprecates this API in favour of libpacemaker. That library cannot replace it: it has no events, which alone
+ * prove a fencing, and its request waits until the fencing has ended. The header marks the API in comments only, so
+ * compilers do not warn. */
 #include <crm/stonith-ng.h>
 
+#include "base/log.h"
 #include "pacemaker/link.h"
 #include "pacemaker/proof.h"
 #include "pacemaker/report.h"
 
 #define RETRY_MS 1000
+#define HISTORY_SECONDS 2
+#define METADATA_SECONDS 5
+#define FENCE_SECONDS 120
 #define FAILED "fencing failed: "
 
 struct fencer {
@@ -40,10 +47,15 @@ static const char *describe_fencing_error(int code)
     }
 }
 
+static bool is_manual_fencing(const stonith_event_t *e)
+{
+    return e->executioner && strcmp(e->executioner, "a human") == 0;
+}
+
 static char *describe_fencing(const stonith_event_t *e)
 {
     const char *by = e->executioner ? e->executioner : "?", *asked = e->origin ? e->origin : "?";
-    if (e->result == 0 && strcmp(by, "a human") == 0)
+    if (e->result == 0 && is_manual_fencing(e))
         return g_strdup("a person confirmed that it is off");
     if (e->result == 0)
         return g_strdup_printf("fenced by %s, asked by %s", by, asked);
@@ -55,8 +67,13 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
 {
     struct adapter *a = the_fencer->a;
     (void)api;
-    proofs_event(a->proofs, e);
-    if (!e->target || !e->action || strcmp(e->action, "on") == 0)
+    if (!e->target || !e->action)
+        return;
+    proofs_event(a->proofs, &(struct fencing_event){.node = e->target,
+                                                    .action = e->action,
+                                                    .has_succeeded = e->result == 0,
+                                                    .is_manual = is_manual_fencing(e)});
+    if (strcmp(e->action, "on") == 0)
         return;
     const char *last = json_string_value(json_object_get(a->external.fenced, e->target));
     if (e->result != 0 && last && !g_str_has_prefix(last, FAILED))
@@ -93,8 +110,37 @@ static gboolean on_fencer_retry(void *fencer)
     f->api->cmds->register_notification(f->api, "st_notify_fence", on_fencing_ended);
     f->api->cmds->register_notification(f->api, "st_notify_disconnect", on_fencer_lost);
     f->retry = 0;
-    proofs_connected(f->a->proofs, f->api);
+    proofs_connected(f->a->proofs, f);
     return G_SOURCE_REMOVE;
+}
+
+char *fencer_read_metadata(struct fencer *f, const char *agent)
+{
+    char *text = NULL;
+    if (f->api->cmds->metadata(f->api, st_opt_sync_call, agent, NULL, &text, METADATA_SECONDS) == 0)
+        return text;
+    free(text);
+    return NULL;
+}
+
+bool fencer_may_be_fencing(struct fencer *f, const char *node)
+{
+    stonith_history_t *list = NULL;
+    bool is_pending = false;
+    if (f->api->cmds->history(f->api, st_opt_sync_call, node, &list, HISTORY_SECONDS) != 0)
+        return true;
+    for (const stonith_history_t *h = list; h; h = h->next)
+        is_pending = is_pending || (h->state != st_done && h->state != st_failed);
+    stonith_history_free(list);
+    return is_pending;
+}
+
+void fencer_request_reboot(struct fencer *f, const char *node)
+{
+    int r = f->api->cmds->fence(f->api, st_opt_none, node, "reboot", FENCE_SECONDS, 0);
+    if (r < 0)
+        log_warning("fencing_not_asked node=%s reason=%s", log_quote(node),
+                    log_quote(pcmk_strerror(r)));
 }
 
 struct fencer *fencer_create(struct adapter *a)

@@ -11,14 +11,11 @@
 #include "pacemaker/cib_xml.h"
 #include "pacemaker/output.h"
 
-#define HISTORY_SECONDS 2
-#define METADATA_SECONDS 5
 #ifndef LOOK_MS /* the tests are less patient */
 #define LOOK_MS 500
 /* Pacemaker fences a lost node within a second, or has no reason to. */
 #define PACEMAKER_MS 10000
 #endif
-#define FENCE_SECONDS 120
 
 struct proof {
     struct proofs *all;
@@ -32,7 +29,7 @@ struct proof {
 
 struct proofs {
     struct adapter *a;
-    stonith_t *api; /* NULL while not connected */
+    struct fencer *fencer; /* NULL while not connected */
     struct proof *first;
     GHashTable *agents; /* agent → whether it only isolates; asking it takes a second */
 };
@@ -50,17 +47,14 @@ static void report_proof(const struct proof *p)
 /* Returns whether an agent only isolates nodes. Such an agent must admit them again when they start, and cannot reset them. */
 static bool agent_only_isolates(const struct proofs *all, const char *agent)
 {
-    stonith_t *api = all->api;
-    char *text = NULL;
     void *known;
     if (g_hash_table_lookup_extended(all->agents, agent, NULL, &known))
         return GPOINTER_TO_INT(known);
     bool is_automatic = false, resets = false;
-    int r = api->cmds->metadata(api, st_opt_sync_call, agent, NULL, &text, METADATA_SECONDS);
-    xmlDoc *doc = r == 0 && text
-                      ? xmlReadMemory(text, (int)strlen(text), NULL, NULL,
-                                      XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)
-                      : NULL;
+    char *text = fencer_read_metadata(all->fencer, agent);
+    xmlDoc *doc = text ? xmlReadMemory(text, (int)strlen(text), NULL, NULL,
+                                       XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)
+                       : NULL;
     free(text);
     if (!doc) {
         log_warning("fence_agent_unknown agent=%s reason=%s", log_quote(agent),
@@ -96,16 +90,15 @@ static bool has_isolating_device(const struct proofs *all, const xmlNode *parent
 static bool devices_switch_off(const struct proofs *all)
 {
     const xmlNode *tree = all->a->tree;
-    return tree && all->api &&
+    return tree && all->fencer &&
            !has_isolating_device(all, cib_first(cib_first(tree, "configuration"), "resources"));
 }
 
-static bool is_proof(const struct proofs *all, const stonith_event_t *e)
+static bool is_proof(const struct proofs *all, const struct fencing_event *e)
 {
-    if (e->result != 0 || !e->action ||
-        (strcmp(e->action, "off") != 0 && strcmp(e->action, "reboot") != 0))
+    if (!e->has_succeeded || (strcmp(e->action, "off") != 0 && strcmp(e->action, "reboot") != 0))
         return false;
-    if (e->executioner && strcmp(e->executioner, "a human") == 0)
+    if (e->is_manual)
         return true; /* Pacemaker also acts on the administrator's confirmation */
     return devices_switch_off(all);
 }
@@ -119,20 +112,6 @@ static bool resolve_node_name(struct proof *p)
         if (s->nodes[i].kind == CIB_NODE_MEMBER && strcmp(s->nodes[i].id, p->id) == 0)
             p->name = g_strdup(s->nodes[i].name);
     return p->name;
-}
-
-/* Returns whether a fencing of the node is under way, or whether that is unknown. */
-static bool is_being_fenced(const struct proof *p)
-{
-    stonith_t *api = p->all->api;
-    stonith_history_t *list = NULL;
-    bool is_pending = false;
-    if (api->cmds->history(api, st_opt_sync_call, p->name, &list, HISTORY_SECONDS) != 0)
-        return true;
-    for (const stonith_history_t *h = list; h; h = h->next)
-        is_pending = is_pending || (h->state != st_done && h->state != st_failed);
-    stonith_history_free(list);
-    return is_pending;
 }
 
 /* Marks the node. This runs at low priority, so all events from before the mark have been handled. */
@@ -154,14 +133,10 @@ static bool has_left_membership(const struct proof *p)
 
 static void request_fencing(struct proof *p)
 {
-    stonith_t *api = p->all->api;
     p->ask_at_ms = adapter_now_ms() + PACEMAKER_MS;
     log_info("fencing_asked node=%s reason=%s", log_quote(p->name),
              log_quote("the node is gone, and Pacemaker does not fence it"));
-    int r = api->cmds->fence(api, st_opt_none, p->name, "reboot", FENCE_SECONDS, 0);
-    if (r < 0)
-        log_warning("fencing_not_asked node=%s reason=%s", log_quote(p->name),
-                    log_quote(pcmk_strerror(r)));
+    fencer_request_reboot(p->all->fencer, p->name);
 }
 
 static gboolean on_proof_timer(void *proof)
@@ -171,7 +146,8 @@ static gboolean on_proof_timer(void *proof)
         p->timer = 0;
         return G_SOURCE_REMOVE;
     }
-    if (p->idle || !p->all->api || !resolve_node_name(p) || is_being_fenced(p))
+    if (p->idle || !p->all->fencer || !resolve_node_name(p) ||
+        fencer_may_be_fencing(p->all->fencer, p->name))
         return G_SOURCE_CONTINUE;
     devices_switch_off(p->all); /* caches the agents' metadata before it is needed */
     if (!p->is_marked)
@@ -231,20 +207,20 @@ void proofs_fence(struct proofs *all, const char *node)
 }
 
 /* After a broken connection it is unknown which events were missed. */
-void proofs_connected(struct proofs *all, stonith_t *api)
+void proofs_connected(struct proofs *all, struct fencer *fencer)
 {
-    all->api = api;
+    all->fencer = fencer;
     for (struct proof *p = all->first; p; p = p->next) {
-        if (!api)
+        if (!fencer)
             reset_proof(p);
         check_proof_soon(p);
     }
 }
 
-void proofs_event(struct proofs *all, const stonith_event_t *e)
+void proofs_event(struct proofs *all, const struct fencing_event *e)
 {
     for (struct proof *p = all->first; p; p = p->next) {
-        if (!p->is_marked || p->is_fenced || !e->target || strcasecmp(p->name, e->target) != 0)
+        if (!p->is_marked || p->is_fenced || strcasecmp(p->name, e->node) != 0)
             continue;
         p->is_fenced = is_proof(all, e);
         if (p->is_fenced)

@@ -2,9 +2,8 @@
 #ifndef PACEMAKER_PROOF_H
 #define PACEMAKER_PROOF_H
 
-#include <crm/stonith-ng.h>
-
 #include "pacemaker/adapter.h"
+#include "pacemaker/fencer.h"
 
 /* Proves that a node was switched off or reset since its service last joined this one. Only an event that the fencer sends
  * after the node was marked is a proof: a device can report success for an earlier loss after the node is back. Each change is
@@ -19,7 +18,7 @@ void proofs_mark(struct proofs *all, const char *node, json_int_t number);
 void proofs_fence(struct proofs *all, const char *node);
 
 /* Tells the module that the fencer is connected, or with NULL that the connection broke. */
-void proofs_connected(struct proofs *all, stonith_t *api);
-void proofs_event(struct proofs *all, const stonith_event_t *e);
+void proofs_connected(struct proofs *all, struct fencer *fencer);
+void proofs_event(struct proofs *all, const struct fencing_event *e);
 
 #endif

@@ -13,7 +13,7 @@
 
 #include "pacemaker/output.h"
 
-/* When a node counts as fenced. A mistake here lets two nodes go on alone. The test is Pacemaker's fencer. */
+/* When a node counts as fenced. A mistake here lets two nodes go on alone. The test replaces fencer.c. */
 
 static const char CIB[] = "<cib><configuration><crm_config/><nodes><node id='1' "
                           "uname='node1'/><node id='2' uname='node2'/>"
@@ -21,11 +21,14 @@ static const char CIB[] = "<cib><configuration><crm_config/><nodes><node id='1' 
                           "type='fence_power'/></group>"
                           "</resources></configuration><status/></cib>";
 
+struct fencer {
+    bool is_busy, resets, is_automatic;
+    unsigned asked; /* number of requests to fence node2 */
+};
+
 static struct {
     struct adapter adapter;
-    stonith_t api;
-    bool is_busy, resets, is_automatic;
-    unsigned asked;      /* to fence node2 */
+    struct fencer fencer;
     bool marked, fenced; /* as it was reported last */
     json_int_t number;
 } t;
@@ -42,46 +45,34 @@ void report_output_line(struct report_output *o, json_t *line)
 
 /* ---- the fencer ---- */
 
-static int on_history(stonith_t *api, int options, const char *node, stonith_history_t **ret,
-                      int timeout)
+bool fencer_may_be_fencing(struct fencer *f, const char *node)
 {
-    (void)api, (void)options, (void)timeout;
     assert_string_equal(node, "node2");
-    *ret = calloc(1, sizeof(**ret));
-    (*ret)->state = t.is_busy ? st_exec : st_done;
-    return 0;
+    return f->is_busy;
 }
 
-static int on_metadata(stonith_t *api, int options, const char *agent, const char *namespace,
-                       char **ret, int timeout)
+char *fencer_read_metadata(struct fencer *f, const char *agent)
 {
-    (void)api, (void)options, (void)namespace, (void)timeout;
     assert_string_equal(agent, "fence_power");
-    *ret = g_strdup_printf("<resource-agent><actions><action name='on' automatic='%d'/><action "
+    return g_strdup_printf("<resource-agent><actions><action name='on' automatic='%d'/><action "
                            "name='off'/>%s</actions></resource-agent>",
-                           t.is_automatic, t.resets ? "<action name='reboot'/>" : "");
-    return 0;
+                           f->is_automatic, f->resets ? "<action name='reboot'/>" : "");
 }
 
-static int on_fence(stonith_t *api, int options, const char *node, const char *action, int timeout,
-                    int tolerance)
+void fencer_request_reboot(struct fencer *f, const char *node)
 {
-    (void)api, (void)options, (void)timeout, (void)tolerance;
     assert_string_equal(node, "node2");
-    assert_string_equal(action, "reboot");
-    t.asked++;
-    return 0;
+    f->asked++;
 }
 
-static stonith_api_operations_t operations = {
-    .history = on_history, .metadata = on_metadata, .fence = on_fence};
+enum outcome { DONE, FAILED, CONFIRMED };
 
-static void say(const char *action, const char *target, int result, const char *by)
+static void say(const char *action, const char *node, enum outcome outcome)
 {
-    stonith_event_t e = {.action = (char *)action,
-                         .target = (char *)target,
-                         .result = result,
-                         .executioner = (char *)by};
+    struct fencing_event e = {.node = node,
+                              .action = action,
+                              .has_succeeded = outcome != FAILED,
+                              .is_manual = outcome == CONFIRMED};
     proofs_event(t.adapter.proofs, &e);
 }
 
@@ -91,14 +82,13 @@ static int setup(void **state)
 {
     (void)state;
     memset(&t, 0, sizeof(t));
-    t.api.cmds = &operations;
-    t.resets = true;
+    t.fencer.resets = true;
     xmlDoc *doc = xmlReadMemory(CIB, sizeof(CIB) - 1, NULL, NULL, 0);
     t.adapter.tree = xmlDocGetRootElement(doc);
     assert_int_equal(cib_state_create(t.adapter.tree, 0, &t.adapter.state), 0);
     t.adapter.external.members = json_pack("{s:b, s:b}", "1", 1, "2", 1);
     t.adapter.proofs = proofs_create(&t.adapter);
-    proofs_connected(t.adapter.proofs, &t.api);
+    proofs_connected(t.adapter.proofs, &t.fencer);
     return 0;
 }
 
@@ -128,11 +118,11 @@ static void a_reset_after_the_mark_is_proof(void **state)
     (void)state;
     for (size_t i = 0; i < 2; i++) {
         mark();
-        say("on", "node2", 0, "node1");
-        say(actions[i], "node1", 0, "node1");
-        say(actions[i], "node2", -ETIME, "node1");
+        say("on", "node2", DONE);
+        say(actions[i], "node1", DONE);
+        say(actions[i], "node2", FAILED);
         assert_false(t.fenced);
-        say(actions[i], "NODE2", 0, "node1");
+        say(actions[i], "NODE2", DONE);
         assert_true(t.fenced);
         t.marked = t.fenced = false;
     }
@@ -142,13 +132,13 @@ static void a_reset_after_the_mark_is_proof(void **state)
 static void a_reset_before_the_mark_is_none(void **state)
 {
     (void)state;
-    t.is_busy = true;
+    t.fencer.is_busy = true;
     proofs_mark(t.adapter.proofs, "2", 7);
     for (int i = 0; i < 5; i++)
         g_main_context_iteration(NULL, TRUE);
-    say("reboot", "node2", 0, "node1");
+    say("reboot", "node2", DONE);
     assert_false(t.marked || t.fenced);
-    t.is_busy = false;
+    t.fencer.is_busy = false;
     while (!t.marked)
         g_main_context_iteration(NULL, TRUE);
     assert_false(t.fenced);
@@ -158,12 +148,12 @@ static void a_reset_before_the_mark_is_none(void **state)
 static void a_device_that_cuts_off_proves_nothing(void **state)
 {
     (void)state;
-    t.is_automatic = true;
-    t.resets = false;
+    t.fencer.is_automatic = true;
+    t.fencer.resets = false;
     mark();
-    say("off", "node2", 0, "node1");
+    say("off", "node2", DONE);
     assert_false(t.fenced);
-    say("off", "node2", 0, "a human");
+    say("off", "node2", CONFIRMED);
     assert_true(t.fenced);
 }
 
@@ -171,11 +161,11 @@ static void a_lost_connection_takes_the_proof_along(void **state)
 {
     (void)state;
     mark();
-    say("reboot", "node2", 0, "node1");
+    say("reboot", "node2", DONE);
     assert_true(t.fenced);
     proofs_connected(t.adapter.proofs, NULL);
     assert_false(t.marked || t.fenced);
-    proofs_connected(t.adapter.proofs, &t.api);
+    proofs_connected(t.adapter.proofs, &t.fencer);
     while (!t.marked)
         g_main_context_iteration(NULL, TRUE);
     assert_false(t.fenced);
@@ -197,24 +187,24 @@ static void a_node_that_is_gone_is_fenced_on_request(void **state)
     let_time_pass(); /* nothing is left to do */
     proofs_fence(t.adapter.proofs, "2");
     let_time_pass();
-    assert_int_equal(t.asked, 0); /* it is there */
+    assert_int_equal(t.fencer.asked, 0); /* it is there */
     json_object_del(t.adapter.external.members, "2");
     const gint64 begun = g_get_monotonic_time();
-    while (t.asked == 0) {
+    while (t.fencer.asked == 0) {
         proofs_fence(t.adapter.proofs, "2"); /* once more changes nothing */
         g_main_context_iteration(NULL, TRUE);
     }
     let_time_pass();
-    const unsigned asked = t.asked;
+    const unsigned asked = t.fencer.asked;
     assert_in_range(asked, 1, 1 + (g_get_monotonic_time() - begun) / 1000 / PACEMAKER_MS);
-    say("reboot", "node2", 0, "node1");
+    say("reboot", "node2", DONE);
     assert_true(t.fenced);
-    say("on", "node2", 0, "node1");
+    say("on", "node2", DONE);
     let_time_pass();
-    assert_int_equal(t.asked, asked);
+    assert_int_equal(t.fencer.asked, asked);
     mark(); /* it is lost again, and the service has not asked for a proof */
     let_time_pass();
-    assert_int_equal(t.asked, asked);
+    assert_int_equal(t.fencer.asked, asked);
 }
 
 int main(void)
