@@ -3,7 +3,7 @@
 version show which values vary anyway, such as ids and times; only their types are compared."""
 
 # Texts for people, and numbers that every release changes.
-ONLY_TYPE = {"description", "detail", "warning", "clusport", "library", "service"}
+ONLY_TYPE = {"description", "detail", "warning", "clusport", "library", "service", "clusport_commit", "library_commit", "service_commit"}
 # These fields depend on how quickly an application starts and stops.
 TIMING = {"revision", "transaction", "last", "CLUSPORT_REVISION", "CRM_alert_node_sequence"}
 

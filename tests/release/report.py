@@ -8,22 +8,30 @@ import textwrap
 HERE = os.path.dirname(os.path.realpath(__file__))
 
 
-def read_changed():
-    """Returns the names in the file `changed`."""
+def read_changed(release):
+    """Returns the names in the file `changed` that hold for a release: its own, and those of later releases."""
     with open(f"{HERE}/changed", encoding="utf-8") as file:
-        return {line.split(" # ")[0].strip() for line in file if not line.startswith("#")}
+        _, *parts = re.split(r"^release (\w+)\n", file.read(), flags=re.M)
+    releases, lists = parts[::2], parts[1::2]
+    if release not in releases:
+        raise LookupError(f"tests/release/changed has no line 'release {release}'; add it above the other releases")
+    lines = "".join(lists[:releases.index(release) + 1]).splitlines()
+    return {line.split(" # ")[0].strip() for line in lines if not line.startswith("#")}
 
 
 class Report:
     def __init__(self):
-        self.changed = read_changed()
-        self.corrected = [name.removeprefix("difference ") for name in self.changed if name.startswith("difference ")]
+        self.release, self.changed, self.corrected = "", set(), []
         self.counts = {"passed": 0, "failed": 0, "skipped": 0}
         self.failures, self.title = [], ""
 
+    def begin_release(self, name):
+        self.release, self.changed = name, read_changed(name)
+        self.corrected = [line.removeprefix("difference ") for line in self.changed if line.startswith("difference ")]
+
     def begin(self, title):
-        self.title = title
-        print(f"== {title}", flush=True)
+        self.title = f"{self.release}: {title}"
+        print(f"== {self.title}", flush=True)
 
     def count(self, result):
         """For a result that is on the screen already."""
