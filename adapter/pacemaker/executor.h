@@ -3,22 +3,22 @@
 #define PACEMAKER_EXECUTOR_H
 
 #include <stdbool.h>
-#include <stdint.h>
 
-/* The connection to Pacemaker's executor on this node, which runs the agents. */
+/* Listens to Pacemaker's executor on this node, which runs the agents. It knows the fate of a recurring monitor before the CIB
+ * does. Above all, it announces that a monitor is cancelled before it runs the stop that follows.
+ *
+ * The adapter asks the executor for nothing. A second request for a monitor would run it at once, but under a new call id,
+ * and Pacemaker's controller could no longer cancel it. */
 
 struct executor;
 
-/* Receives the result of a requested monitor: whether the resource runs, and how long the monitor took. */
-typedef void executor_result(void *context, const char *id, bool runs, int64_t took_ms);
+enum monitor_fate { MONITOR_SUCCEEDS, MONITOR_FAILS, MONITOR_CANCELLED };
 
-struct executor *executor_create(executor_result *result, void *context);
+/* Receives the first result of a recurring monitor, each different one, and its end. `call` is its call id in the CIB. */
+typedef void executor_event(void *context, const char *id, int call, enum monitor_fate fate);
+
+struct executor *executor_create(executor_event *event, void *context);
 void executor_destroy(struct executor *x); /* accepts NULL */
-
-/* Runs a recurring monitor now instead of at its next turn, and calls result() later. Nothing happens if the resource no
- * longer has such a monitor, or if the executor does not answer. `key` and `number` are the monitor's transition key and call
- * id in the CIB. */
-void executor_run_monitor(struct executor *x, const char *id, int64_t interval_ms, const char *key,
-                          int number);
+bool executor_is_connected(const struct executor *x);
 
 #endif

@@ -51,17 +51,21 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
 {
     const char *command = json_string_value(json_object_get(in, "command"));
     const char *node = json_string_value(json_object_get(in, "node"));
-    const char *resource = json_string_value(json_object_get(in, "resource"));
+    const char *instance = json_string_value(json_object_get(in, "instance"));
+    const char *what = json_string_value(json_object_get(in, "what"));
     if (command && strcmp(command, "report") == 0)
         cib_link_repeat(a->link);
     else if (command && node && strcmp(command, "mark") == 0)
         proofs_mark(a->proofs, node, json_integer_value(json_object_get(in, "mark")));
     else if (command && node && strcmp(command, "fence") == 0)
         proofs_fence(a->proofs, node);
-    else if (command && resource && strcmp(command, "check") == 0)
-        running_check(a->running, resource);
-    else
-        return false;
+    else if (command && instance && what && strcmp(command, "lost") == 0)
+        running_lost(a->running, instance, json_integer_value(json_object_get(in, "stay")), what,
+                     json_is_true(json_object_get(in, "recover")));
+    else if (command && instance && strcmp(command, "back") == 0)
+        running_back(a->running, instance);
+    else /* the service of release f1a4014b sends `check`, which the regular monitor now answers */
+        return command && strcmp(command, "check") == 0;
     return true;
 }
 

@@ -1,6 +1,6 @@
 # What a CIB says of nodes and resources: libxml2 only.
 cib_state_lib = static_library('cib_state', 'cib_config.c', 'cib_history.c', 'cib_state.c',
-  'cib_rule.c', 'cib_update.c', 'cib_view.c', 'cib_xml.c', 'monitors.c', include_directories: include_dir, dependencies: xml_dep)
+  'cib_recovery.c', 'cib_rule.c', 'cib_update.c', 'cib_view.c', 'cib_xml.c', 'monitors.c', include_directories: include_dir, dependencies: xml_dep)
 cib_state_dep = declare_dependency(link_with: cib_state_lib,
   include_directories: [include_dir, include_directories('..')], dependencies: xml_dep)
 
@@ -20,6 +20,6 @@ if has_adapter
     'report_config.c', 'report_objects.c', 'report_resource.c', 'report_text.c', dependencies: adapter_deps)
   translation_dep = declare_dependency(link_with: translation_lib, dependencies: adapter_deps)
   report_dep = declare_dependency(dependencies: [translation_dep, engine_dep]) # for reports that go on into a model
-  pacemaker_adapter = executable('clusport-pacemaker', 'corosync.c', 'executor.c', 'fencer.c', 'link.c', 'main.c', 'output.c',
-    'proof.c', 'request.c', 'running.c', dependencies: translation_dep, install: true, install_dir: pkglibexecdir)
+  pacemaker_adapter = executable('clusport-pacemaker', 'corosync.c', 'executor.c', 'fencer.c', 'link.c', 'loss.c', 'main.c',
+    'output.c', 'proof.c', 'recovery.c', 'request.c', 'running.c', dependencies: translation_dep, install: true, install_dir: pkglibexecdir)
 endif

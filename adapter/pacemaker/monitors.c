@@ -67,23 +67,23 @@ static void examine_history(const xmlNode *resource,
                             void (*found)(void *context, const struct running_resource *r),
                             void *context)
 {
-    const xmlNode *start = NULL;
-    int64_t last_change = -1;
+    const xmlNode *start = NULL, *last_change = NULL;
     CIB_FOREACH (operation, resource, OPERATION) {
-        if (is_change(operation))
-            last_change = MAX(last_change, call_of(operation));
+        if (is_change(operation) && call_of(operation) > call_of(last_change))
+            last_change = operation;
         if (cib_has(operation, "operation", "start") ||
             cib_has(operation, "operation", "migrate_from"))
             start = operation;
     }
-    const xmlNode *monitor = monitor_of(resource, last_change);
     const char *id = cib_attribute(resource, "id");
-    if (!monitor || !id || has_change_under_way(resource))
+    if (!id || has_change_under_way(resource) || cib_has(last_change, "operation", "stop") ||
+        cib_has(last_change, "operation", "migrate_to"))
         return;
+    const xmlNode *monitor = monitor_of(resource, call_of(last_change));
     struct running_resource r = {.id = id,
                                  .interval_ms = interval_of(monitor),
-                                 .monitor_key = cib_attribute(monitor, "transition-key"),
-                                 .monitor_call = (int)call_of(monitor),
+                                 .monitor_ms = cib_number(cib_attribute(monitor, "exec-time"), 0),
+                                 .monitor_call = monitor ? (int)call_of(monitor) : 0,
                                  .start_key = ""};
     if (start && cib_attribute(start, "transition-key")) {
         const int64_t took_ms = cib_number(cib_attribute(start, "exec-time"), 0);
@@ -91,8 +91,7 @@ static void examine_history(const xmlNode *resource,
         r.start_began = cib_number(cib_attribute(start, "last-rc-change"), 0);
         r.start_ended = r.start_began ? r.start_began + took_ms / 1000 + 1 : 0;
     }
-    if (r.monitor_key)
-        found(context, &r);
+    found(context, &r);
 }
 
 void monitors_find(const xmlNode *cib, const char *node,

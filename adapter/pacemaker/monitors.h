@@ -6,14 +6,14 @@
 
 #include <libxml/tree.h>
 
-/* Finds the resources that run on a node with a recurring monitor, according to the node's history in the CIB. */
+/* Finds the resources that are at rest on a node and may run there, and their monitors, in the node's history in the CIB. */
 
 struct running_resource {
     const char *id; /* the executor's name: "web", or "web:1" in a unique clone */
-    /* These describe the most frequent recurring monitor whose last result is that the resource runs. */
+    /* These describe the most frequent recurring monitor whose last result is that the resource runs. All are 0 if there is none. */
     int64_t interval_ms;
-    const char *monitor_key; /* its transition key */
-    int monitor_call;        /* the executor's call id for it */
+    int64_t monitor_ms; /* time that the monitor took */
+    int monitor_call;   /* the executor's call id for it */
     /* The agent started the resource between these times, in seconds since 1970; 0 if unknown. */
     int64_t start_began, start_ended;
     const char *start_key; /* the start's transition key, or "" */

@@ -280,6 +280,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                                     e->recovers && is_down, "promoted", resource_is_promoted(r),
                                     "instance", r->is_instance, "wanted", r->wanted, "depends",
                                     reported_providers(b, r)));
+    json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
     b->has_failover = b->has_failover || held == HELD_FAILOVER;
     if (report_is_known(b, e, j)) {
         json_decref(j);

@@ -18,14 +18,19 @@ static bool has_failure(const struct cib_resource *r)
            (r->failed_status != 0 || (r->failed_result != 0 && r->failed_result != 8));
 }
 
+/* Pacemaker records 'crm_resource --fail' in these words. */
+bool failure_is_simulated(const struct cib_resource *r)
+{
+    return has_failure(r) && strcmp(r->failed_operation, "asyncmon") == 0 &&
+           strcmp(r->failed_reason, "Simulated failure") == 0;
+}
+
 char *text_of_failure(const struct cib_resource *r)
 {
     if (!has_failure(r))
         return g_strdup("");
     const char *where = r->failed_node ? r->failed_node->name : "";
-    /* Pacemaker records 'crm_resource --fail' in these words. */
-    if (strcmp(r->failed_operation, "asyncmon") == 0 &&
-        strcmp(r->failed_reason, "Simulated failure") == 0)
+    if (failure_is_simulated(r))
         return g_strdup_printf("made to fail on %s by a request", where);
     if (r->failed_status == 2)
         return g_strdup_printf("%s on %s timed out%s%s", r->failed_operation, where,

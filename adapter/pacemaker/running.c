@@ -3,27 +3,28 @@
 
 #include <string.h>
 
+#include "pacemaker/cib_recovery.h"
 #include "pacemaker/executor.h"
-#include "pacemaker/link.h"
+#include "pacemaker/loss.h"
 #include "pacemaker/monitors.h"
 #include "pacemaker/output.h"
 #include "pacemaker/report.h"
 #include "pacemaker/report_config.h"
 
-/* A monitor may have begun before the failure that it should find. One more check is enough then. */
-#define MOST_CHECKS 2
-
 struct running_entry {
+    struct running *running;
     char *name; /* name in Pacemaker's executor */
-    char *id;   /* id in the reports */
-    char *monitor_key, *start_key;
-    int64_t interval_ms;
+    char *start_key;
+    int64_t
+        stay; /* number of the time from `running` to `ended`; a `lost` from an earlier one is outdated */
+    int64_t interval_ms, monitor_ms;
     int monitor_call;
-    bool is_seen; /* the current pass over the CIB has found it */
-    /* The service asked for a check while Pacemaker would not have acted on it. */
-    bool is_postponed;
-    unsigned checks;  /* number of checks since the service asked */
-    int64_t asked_ms; /* time at which the service asked */
+    enum monitor_fate fate; /* the executor's last word on that monitor */
+    bool is_seen;           /* the current pass over the CIB has found it */
+    bool is_reported;       /* the service watches it */
+    bool is_checked;        /* the agent has refuted a loss, and the service does not know yet */
+    json_t *recovery;       /* the last report `recovery` */
+    struct loss *loss;      /* NULL if nothing is gone */
 };
 
 struct running {
@@ -33,15 +34,17 @@ struct running {
     /* During an update this maps names and configured ids to the struct cib_resource that runs here. */
     GHashTable *here;
     bool is_outdated;
+    int64_t last_stay;
+    guint idle;
 };
 
 static void running_entry_free(void *entry)
 {
     struct running_entry *e = entry;
     g_free(e->name);
-    g_free(e->id);
-    g_free(e->monitor_key);
     g_free(e->start_key);
+    json_decref(e->recovery);
+    loss_destroy(e->loss);
     g_free(e);
 }
 
@@ -83,118 +86,194 @@ static void forget_local_resources(struct running *r)
 
 /* ---- reports ---- */
 
-static void report_running(const struct running *r, const struct running_entry *e,
-                           const struct running_resource *found,
+static json_t *make_instance_report(const struct running_entry *e, const char *kind)
+{
+    return json_must(json_pack("{s:s, s:s}", "report", kind, "instance", e->name));
+}
+
+static void report_running(struct running_entry *e, const struct running_resource *found,
                            const struct cib_resource *configured)
 {
-    json_t *line = json_must(json_pack("{s:s, s:s, s:s, s:I, s:I}", "report", "running", "resource",
-                                       e->id, "agent", configured->type, "start_began",
-                                       (json_int_t)found->start_began, "start_ended",
-                                       (json_int_t)found->start_ended));
-    json_set_text(line, "instance", found->id);
+    const struct adapter *a = e->running->a;
+    json_t *line = make_instance_report(e, "running");
+    if (!e->is_reported)
+        e->stay = ++e->running->last_stay;
+    json_set_value(line, "stay", json_integer(e->stay));
+    json_set_text(line, "resource", objects_resource_id(a->objects, a->state, configured));
+    json_set_text(line, "agent", configured->type);
+    json_set_value(line, "start_began", json_integer(found->start_began));
+    json_set_value(line, "start_ended", json_integer(found->start_ended));
+    if (e->is_checked)
+        json_set_value(line, "checked", json_true());
     config_put_parameters(line, configured);
-    report_output_line(r->a->output, line);
+    report_output_line(a->output, line);
+    e->is_reported = true;
+    e->is_checked = false;
 }
 
-static void report_ended(const struct running *r, const struct running_entry *e)
+static void report_recovery_if_new(struct running_entry *e, const struct cib_resource *configured)
 {
-    report_output_line(r->a->output,
-                       json_must(json_pack("{s:s, s:s}", "report", "ended", "instance", e->name)));
+    const struct adapter *a = e->running->a;
+    json_t *line = make_instance_report(e, "recovery");
+    json_set_value(line, "own", json_boolean(configured->in && configured->in->has_anchor));
+    json_set_text(line, "obstacle", cib_recovery_obstacle(a->state, configured, e->interval_ms));
+    if (!json_equal(line, e->recovery))
+        report_output_line(a->output, json_incref(line));
+    json_decref(e->recovery);
+    e->recovery = line;
 }
 
-static void replace_text(char **text, const char *by)
+static void report_ended(struct running_entry *e)
 {
-    g_free(*text);
-    *text = g_strdup(by);
+    if (e->is_reported)
+        report_output_line(e->running->a->output, make_instance_report(e, "ended"));
+    e->is_reported = e->is_checked = false;
+    g_clear_pointer(&e->recovery, json_decref);
+    g_clear_pointer(&e->loss, loss_destroy);
 }
 
-static void on_monitor_found(void *running, const struct running_resource *found)
+static void on_resource_found(void *running, const struct running_resource *found)
 {
     struct running *r = running;
-    struct running_entry *e = g_hash_table_lookup(r->entries, found->id);
-    /* A promotion takes the start's place in the history. */
-    const bool is_same = e && (!*found->start_key || strcmp(e->start_key, found->start_key) == 0);
-    if (is_same && strcmp(e->monitor_key, found->monitor_key) == 0) {
-        e->monitor_call = found->monitor_call;
-        e->is_seen = true;
-        return;
-    }
     const struct cib_resource *configured = find_local_resource(r, found->id);
-    if (!configured)
+    struct running_entry *e = g_hash_table_lookup(r->entries, found->id);
+    if (!configured || configured->condition == CIB_FAILED)
         return;
-    if (e && !is_same)
-        report_ended(r, e);
     if (!e) {
         e = g_new0(struct running_entry, 1);
-        e->name = g_strdup(found->id);
+        *e = (struct running_entry){.running = r, .name = g_strdup(found->id)};
         g_hash_table_insert(r->entries, e->name, e);
     }
-    replace_text(&e->id, objects_resource_id(r->a->objects, r->a->state, configured));
-    if (!is_same)
-        replace_text(&e->start_key, found->start_key);
-    replace_text(&e->monitor_key, found->monitor_key);
-    e->interval_ms = found->interval_ms;
+    /* A promotion takes the start's place in the history. */
+    if (*found->start_key && g_strcmp0(e->start_key, found->start_key) != 0) {
+        report_ended(e);
+        g_free(e->start_key);
+        e->start_key = g_strdup(found->start_key);
+    }
+    const bool has_other_monitor = e->monitor_call != found->monitor_call;
+    if (has_other_monitor)
+        e->fate = MONITOR_SUCCEEDS;
     e->monitor_call = found->monitor_call;
-    e->is_postponed = e->is_postponed && is_same;
+    e->interval_ms = found->interval_ms;
+    e->monitor_ms = found->monitor_ms;
     e->is_seen = true;
-    report_running(r, e, found, configured);
-}
-
-/* ---- checks ---- */
-
-/* Returns whether Pacemaker would recover the resource and is not busy with it. */
-static bool is_managed_and_idle(struct running *r, const struct running_entry *e)
-{
-    const struct adapter *a = r->a;
-    if (!a->state || !a->external.cluster || !a->external.is_quorate)
-        return false;
-    const struct cib_resource *resource = find_local_resource(r, e->name);
-    return resource && resource->managed && !resource->pending_operation;
-}
-
-static void run_or_postpone_check(struct running *r, struct running_entry *e)
-{
-    e->is_postponed = !is_managed_and_idle(r, e);
-    if (e->is_postponed)
+    if (e->fate == MONITOR_FAILS) { /* with on-fail=ignore the resource stays online */
+        report_ended(e);
         return;
-    e->checks++;
-    executor_run_monitor(r->executor, e->name, e->interval_ms, e->monitor_key, e->monitor_call);
+    }
+    /* A process that was not found after the start may be there by the first monitor. */
+    if (!e->is_reported || e->is_checked || (has_other_monitor && found->monitor_call))
+        report_running(e, found, configured);
+    report_recovery_if_new(e, configured);
 }
 
-void running_check(struct running *r, const char *id)
+static gboolean report_if_ended(void *name, void *entry, void *unused)
+{
+    struct running_entry *e = entry;
+    (void)name, (void)unused;
+    if (!e->is_seen)
+        report_ended(e);
+    return !e->is_seen;
+}
+
+static void report_local_resources(struct running *r)
 {
     GHashTableIter i;
     void *entry;
-    cib_link_update(r->a->link);
+    r->is_outdated = false;
     g_hash_table_iter_init(&i, r->entries);
-    while (g_hash_table_iter_next(&i, NULL, &entry)) {
-        struct running_entry *e = entry;
-        if (strcmp(e->id, id) != 0)
-            continue;
-        e->checks = 0;
-        e->asked_ms = adapter_now_ms();
-        run_or_postpone_check(r, e);
-    }
-    forget_local_resources(r);
+    while (g_hash_table_iter_next(&i, NULL, &entry))
+        ((struct running_entry *)entry)->is_seen = false;
+    monitors_find(r->a->tree, r->a->external.local, on_resource_found, r);
+    g_hash_table_foreach_remove(r->entries, report_if_ended, NULL);
 }
 
-/* Pacemaker also gets the result, and acts on it. A resource that still runs is reported again, so that the service finds what
- * it relies on now. */
-static void on_monitor_result(void *running, const char *name, bool runs, int64_t took_ms)
+/* ---- losses ---- */
+
+static gboolean on_running_idle(void *running)
+{
+    struct running *r = running;
+    r->idle = 0;
+    adapter_update_state(r->a);
+    running_update(r);
+    return G_SOURCE_REMOVE;
+}
+
+/* Updates when the loop is idle, so that all messages that Pacemaker has sent by now are read first. */
+static void schedule_running_update(struct running *r)
+{
+    if (!r->idle)
+        r->idle = g_idle_add(on_running_idle, r);
+}
+
+static void on_loss_wake(void *entry)
+{
+    schedule_running_update(((struct running_entry *)entry)->running);
+}
+
+static void on_loss_report(void *entry, const char *what)
+{
+    const struct running_entry *e = entry;
+    json_t *line = make_instance_report(e, "loss");
+    json_set_text(line, "what", what);
+    report_output_line(e->running->a->output, line);
+}
+
+void running_lost(struct running *r, const char *instance, int64_t stay, const char *what,
+                  bool wants_recovery)
+{
+    struct running_entry *e = g_hash_table_lookup(r->entries, instance);
+    if (!e || !e->is_reported || e->stay != stay)
+        return;
+    loss_destroy(e->loss);
+    e->loss =
+        loss_create(what, wants_recovery, &(struct loss_events){on_loss_wake, on_loss_report, e});
+    schedule_running_update(r);
+}
+
+void running_back(struct running *r, const char *instance)
+{
+    struct running_entry *e = g_hash_table_lookup(r->entries, instance);
+    if (e)
+        g_clear_pointer(&e->loss, loss_destroy);
+    schedule_running_update(r); /* another loss may wait for its turn */
+}
+
+static void on_monitor_event(void *running, const char *name, int call, enum monitor_fate fate)
 {
     struct running *r = running;
     struct running_entry *e = g_hash_table_lookup(r->entries, name);
-    if (!e || !runs)
+    if (!e)
         return;
-    if (adapter_now_ms() - took_ms < e->asked_ms && e->checks < MOST_CHECKS) {
-        run_or_postpone_check(r, e);
-        forget_local_resources(r);
-        return;
-    }
-    replace_text(&e->monitor_key, "");
+    if (call == e->monitor_call)
+        e->fate = fate;
+    else if (fate == MONITOR_FAILS) /* a less frequent monitor has told Pacemaker */
+        g_clear_pointer(&e->loss, loss_destroy);
     r->is_outdated = true;
-    cib_link_update(r->a->link);
-    running_update(r);
+    schedule_running_update(r);
+}
+
+/* Returns whether the loss still stands. */
+static bool advance_loss_of(struct running *r, struct running_entry *e)
+{
+    const struct adapter *a = r->a;
+    const struct cib_resource *resource = find_local_resource(r, e->name);
+    const struct cib_node *node = resource ? resource->owner : NULL;
+    if (!node)
+        return true;
+    const bool is_heard = e->interval_ms > 0 && executor_is_connected(r->executor);
+    const bool is_staying = resource->wanted && resource->node_count == 1 && !node->stopping;
+    const struct loss_facts facts = {
+        .instance = e->name,
+        .node = node->name,
+        .interval_ms = e->interval_ms,
+        .monitor_ms = e->monitor_ms,
+        .is_busy = e->fate != MONITOR_SUCCEEDS || resource->pending_operation,
+        .may_be_busy = resource->managed && !is_heard,
+        .is_recoverable = a->external.cluster && a->external.is_quorate && is_staying &&
+                          !cib_recovery_obstacle(a->state, resource, e->interval_ms),
+        .is_unit = g_str_has_prefix(resource->type, "systemd:")};
+    return loss_advance(e->loss, &facts);
 }
 
 /* ---- following the CIB ---- */
@@ -216,34 +295,24 @@ void running_touch(struct running *r, const xmlNode *patch)
     }
 }
 
-static gboolean report_if_ended(void *name, void *entry, void *running)
-{
-    const struct running_entry *e = entry;
-    (void)name;
-    if (!e->is_seen)
-        report_ended(running, e);
-    return !e->is_seen;
-}
-
 void running_update(struct running *r)
 {
-    const struct adapter *a = r->a;
     GHashTableIter i;
     void *entry;
-    if (!a->state || !a->external.local)
+    if (!r->a->state || !r->a->external.local)
         return;
-    if (r->is_outdated) {
-        r->is_outdated = false;
-        g_hash_table_iter_init(&i, r->entries);
-        while (g_hash_table_iter_next(&i, NULL, &entry))
-            ((struct running_entry *)entry)->is_seen = false;
-        monitors_find(a->tree, a->external.local, on_monitor_found, r);
-        g_hash_table_foreach_remove(r->entries, report_if_ended, r);
-    }
+    if (r->is_outdated)
+        report_local_resources(r);
     g_hash_table_iter_init(&i, r->entries);
-    while (g_hash_table_iter_next(&i, NULL, &entry))
-        if (((struct running_entry *)entry)->is_postponed)
-            run_or_postpone_check(r, entry);
+    while (g_hash_table_iter_next(&i, NULL, &entry)) {
+        struct running_entry *e = entry;
+        if (e->loss && !advance_loss_of(r, e)) {
+            g_clear_pointer(&e->loss, loss_destroy);
+            e->is_checked = r->is_outdated = true;
+        }
+    }
+    if (r->is_outdated)
+        report_local_resources(r);
     forget_local_resources(r);
 }
 
@@ -253,7 +322,7 @@ struct running *running_create(struct adapter *a)
     r->a = a;
     r->is_outdated = true;
     r->entries = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, running_entry_free);
-    r->executor = executor_create(on_monitor_result, r);
+    r->executor = executor_create(on_monitor_event, r);
     return r;
 }
 
@@ -261,6 +330,7 @@ void running_destroy(struct running *r)
 {
     if (!r)
         return;
+    g_clear_handle_id(&r->idle, g_source_remove);
     executor_destroy(r->executor);
     g_hash_table_destroy(r->entries);
     g_free(r);

@@ -4,9 +4,8 @@
 
 #include "pacemaker/adapter.h"
 
-/* Reports the resources that run on this node with a recurring monitor. The service watches what each relies on (a process, a
- * unit, an address, a mount) and asks for a check when that is gone. Pacemaker's executor then runs the resource's own monitor
- * at once, and its result decides. */
+/* Reports the resources that run on this node. The service watches what each relies on (a process, a unit, an address, a
+ * mount) and says when that is gone. loss.h decides what follows, from the facts that this file keeps. */
 
 struct running *running_create(struct adapter *a);
 void running_destroy(struct running *r); /* accepts NULL */
@@ -16,7 +15,9 @@ void running_reread(struct running *r);
 void running_touch(struct running *r, const xmlNode *patch);
 /* Reports what is new. PRE: a->state is up to date. */
 void running_update(struct running *r);
-/* Runs a resource's monitor for the service. The check is postponed while Pacemaker would not act on its result. */
-void running_check(struct running *r, const char *id);
+/* These handle the service's commands `lost` and `back`. */
+void running_lost(struct running *r, const char *instance, int64_t stay, const char *what,
+                  bool wants_recovery);
+void running_back(struct running *r, const char *instance);
 
 #endif

@@ -333,9 +333,10 @@ typedef struct CLUSPORT_RELEASE {
  * RPC_S_PROCNUM_OUT_OF_RANGE. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRelease(HCLUSTER hCluster, CLUSPORT_RELEASE *pRelease);
 
-/* Returns what the service watches for a running resource, in order to check the resource as soon as the watched thing
- * is gone: "process 4711", "unit nginx.service", "address 10.0.0.5" or "mount /srv". The text is "" if the resource is
- * only checked at its intervals, or does not run. The function asks the service of the resource's node.
+/* Returns what the service watches for a running resource, in order to notice its death at once: "process 4711", "unit
+ * nginx.service", "address 10.0.0.5" or "mount /srv". On Pacemaker a remark in parentheses follows, which says whether the
+ * resource is then recovered at once, or why not. The text is "" if the resource is only checked at its intervals, or does
+ * not run. The function asks the service of the resource's node.
  *   lpszWatched  UTF-8 with a NUL; may be NULL
  *   lpcbWatched  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
  * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a

@@ -164,7 +164,10 @@ static bool try_pid_file(struct process_search *s, const char *path)
     if (stat(path, &st) < 0 || !S_ISREG(st.st_mode))
         return false;
     if (pid_file_open(path, &pid, &pidfd) != PID_FILE_RUNS) {
-        s->pid = s->pid ? s->pid : pid;
+        if (pid > 0 && s->pid == 0) {
+            s->pid = pid;
+            s->stale_file = strdup(path);
+        }
         return false;
     }
     if (!pid_file_is_current(path, pid, s->resource_id)) {
@@ -500,6 +503,7 @@ void process_search_fini(struct process_search *s)
     free(s->agent);
     free(s->taken);
     free(s->pid_file);
+    free(s->stale_file);
     parameters_fini(&s->parameters);
     parameters_fini(&s->defaults);
 }

@@ -18,7 +18,7 @@
  *   5. a daemon that began while the agent started the resource, and whose name is in the agent's text or its
  *      parameters
  *
- * A wrong guess costs one extra check, so a guess is better than no watch. The kernel's process connector would report each
+ * Step 5 is only a guess: watch.h says who gets it. The kernel's process connector would report each
  * start, but it wakes the service for every process of the machine, and needs rights that containers lack.
  *
  * All of this can block on a disk, so it runs on a thread. */
@@ -37,8 +37,9 @@ struct process_search {
      * file names. */
     int pidfd;
     pid_t pid;
-    char *pid_file; /* the program's pid file; NULL if unknown */
-    bool is_guess;  /* step 5 has found the process */
+    char *pid_file;   /* the program's pid file; NULL if unknown */
+    char *stale_file; /* the first pid file that names an ended process, or NULL */
+    bool is_guess;    /* step 5 has found the process */
 };
 
 void process_search_run(struct process_search *s);

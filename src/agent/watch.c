@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -22,6 +23,18 @@
 #define INTERVAL_US (10 * 1000000ull)
 #define QUIET_US (60 * 1000000ull)
 
+enum support_part { PART_PROCESS, PART_UNIT, PART_ADDRESS, PART_MOUNT, PART_COUNT };
+
+static const struct {
+    const char *name;
+    const char *before, *after; /* words around the part's name in the reason for a check */
+} parts[PART_COUNT] = {
+    [PART_PROCESS] = {"process", "process ", "ended"},
+    [PART_UNIT] = {"unit", "unit ", "ended"},
+    [PART_ADDRESS] = {"address", "address ", "is gone"},
+    [PART_MOUNT] = {"mount", "", "is no longer mounted"},
+};
+
 /* Holds what one resource relies on. */
 struct support {
     struct watch *watch;
@@ -29,7 +42,10 @@ struct support {
     struct watched_process *process;
     struct watched_unit *unit;
     struct place address, mount;
-    sd_event_source *request; /* asks for a check */
+    sd_event_source *request; /* asks for a check, or tells the observer */
+    struct {
+        bool is_lost, is_orderly;
+    } parts[PART_COUNT]; /* losses for an observer */
     char reason[128];
     uint64_t asked_us;
     unsigned asked;
@@ -89,23 +105,65 @@ static void ask_for_check(struct support *s, const char *reason)
     sd_event_source_set_enabled(s->request, SD_EVENT_ONESHOT);
 }
 
-/* ---- processes, units, addresses and mounts ---- */
+/* ---- losses for an observer ---- */
 
-static void on_process_gone(void *context, pid_t pid)
+static const char *name_of_part(const struct support *s, enum support_part part, char pid[16])
 {
-    char reason[64];
-
-    snprintf(reason, sizeof(reason), "process %" PRId32 " ended", (int32_t)pid);
-    ask_for_check(context, reason);
+    snprintf(pid, 16, "%" PRId32, (int32_t)watched_process_last_pid(s->process));
+    return part == PART_PROCESS ? pid
+           : part == PART_UNIT  ? (s->unit ? watched_unit_name(s->unit) : "")
+           : part == PART_MOUNT ? s->mount.name
+                                : s->address.name;
 }
 
-static void on_unit_gone(void *context)
+/* Reports the first part that is lost. Only the end of a process or unit shows whether it was intended. */
+static int on_observation(sd_event_source *source, uint64_t usec, void *userdata)
 {
-    struct support *s = context;
-    char reason[sizeof(s->reason)];
+    struct support *s = userdata;
+    const struct watch_options *o = &s->watch->options;
+    enum support_part part = 0;
+    char pid[16], what[PATH_MAX];
 
-    snprintf(reason, sizeof(reason), "unit %s ended", watched_unit_name(s->unit));
-    ask_for_check(s, reason);
+    (void)source;
+    (void)usec;
+    while (part < PART_COUNT && !s->parts[part].is_lost)
+        part++;
+    if (part == PART_COUNT) {
+        o->observe(o->context, s->resource_id, NULL);
+        return 0;
+    }
+    snprintf(what, sizeof(what), "%s %s is gone", parts[part].name, name_of_part(s, part, pid));
+    text_make_utf8(what);
+    o->observe(o->context, s->resource_id, &(struct watch_loss){what, s->parts[part].is_orderly});
+    return 0;
+}
+
+/* ---- processes, units, addresses and mounts ---- */
+
+static void note_part_change(struct support *s, enum support_part part, enum watched_change change)
+{
+    const bool is_lost = change != WATCHED_BACK;
+    char pid[16], reason[sizeof(s->reason)];
+
+    if (s->watch->options.observe && is_lost != s->parts[part].is_lost) {
+        s->parts[part].is_lost = is_lost;
+        s->parts[part].is_orderly = change == WATCHED_STOPPED;
+        sd_event_source_set_enabled(s->request, SD_EVENT_ONESHOT);
+    } else if (!s->watch->options.observe && is_lost) {
+        snprintf(reason, sizeof(reason), "%s%s %s", parts[part].before, name_of_part(s, part, pid),
+                 parts[part].after);
+        ask_for_check(s, reason);
+    }
+}
+
+static void on_process_change(void *context, enum watched_change change)
+{
+    note_part_change(context, PART_PROCESS, change);
+}
+
+static void on_unit_change_seen(void *context, enum watched_change change)
+{
+    note_part_change(context, PART_UNIT, change);
 }
 
 /* Returns the unit's name, "" if a parameter has it, or NULL. systemd has units for init scripts, too. */
@@ -122,6 +180,8 @@ static const char *unit_of_agent(const char *agent)
 static void watch_unit(struct support *s, const struct watched_resource *r)
 {
     const char *name = unit_of_agent(r->agent);
+    /* An init script may start its program without systemd. Its unit then stays inactive. */
+    const bool is_guess = s->watch->options.observe && strncmp(r->agent, "systemd:", 8) != 0;
 
     if (name && !*name)
         name = r->parameters ? parameters_find(r->parameters, "unit") : NULL;
@@ -130,25 +190,19 @@ static void watch_unit(struct support *s, const struct watched_resource *r)
         s->unit = NULL;
     }
     if (!s->unit && name)
-        s->unit = watched_unit_create(s->watch->units, name, on_unit_gone, s);
+        s->unit = watched_unit_create(s->watch->units, name, is_guess, on_unit_change_seen, s);
 }
 
-static void on_address_gone(struct place *p)
+static void on_address_change(struct place *p)
 {
-    struct support *s = container_of(p, struct support, address);
-    char reason[sizeof(s->reason)];
-
-    snprintf(reason, sizeof(reason), "address %s is gone", p->name);
-    ask_for_check(s, reason);
+    note_part_change(container_of(p, struct support, address), PART_ADDRESS,
+                     p->is_there ? WATCHED_BACK : WATCHED_DIED);
 }
 
-static void on_mount_gone(struct place *p)
+static void on_mount_change(struct place *p)
 {
-    struct support *s = container_of(p, struct support, mount);
-    char reason[sizeof(s->reason)];
-
-    snprintf(reason, sizeof(reason), "%s is no longer mounted", p->name);
-    ask_for_check(s, reason);
+    note_part_change(container_of(p, struct support, mount), PART_MOUNT,
+                     p->is_there ? WATCHED_BACK : WATCHED_DIED);
 }
 
 static void watch_places(struct support *s, const struct parameters *p)
@@ -156,10 +210,10 @@ static void watch_places(struct support *s, const struct parameters *p)
     const char *address = parameters_find(p, "ip"), *folder = parameters_find(p, "directory");
 
     if (address && !s->address.name)
-        place_begin(s->watch->places, &s->address, PLACE_ADDRESS, address, on_address_gone);
+        place_begin(s->watch->places, &s->address, PLACE_ADDRESS, address, on_address_change);
     if (folder && strcmp(folder, "/") != 0 &&
         !s->mount.name) /* "/" is the working folder of a daemon */
-        place_begin(s->watch->places, &s->mount, PLACE_MOUNT, folder, on_mount_gone);
+        place_begin(s->watch->places, &s->mount, PLACE_MOUNT, folder, on_mount_change);
 }
 
 /* ---- resources ---- */
@@ -172,10 +226,10 @@ static struct support *support_new(struct watch *w, const char *resource_id)
         return NULL;
     s->watch = w;
     s->resource_id = strdup(resource_id);
-    s->process = watched_process_create(w->processes, resource_id, on_process_gone, s);
+    s->process = watched_process_create(w->processes, resource_id, on_process_change, s);
     if (s->resource_id && s->process &&
-        sd_event_add_time(w->options.loop, &s->request, CLOCK_MONOTONIC, 0, 1, on_check_request,
-                          s) >= 0 &&
+        sd_event_add_time(w->options.loop, &s->request, CLOCK_MONOTONIC, 0, 1,
+                          w->options.observe ? on_observation : on_check_request, s) >= 0 &&
         sd_event_source_set_enabled(s->request, SD_EVENT_OFF) >= 0 &&
         map_put(w->supports, resource_id, s) == 0)
         return s;
@@ -195,6 +249,17 @@ void watch_begin(struct watch *w, const struct watched_resource *r)
     watch_unit(s, r);
     if (r->parameters)
         watch_places(s, r->parameters);
+}
+
+void watch_forget_loss(struct watch *w, const char *id)
+{
+    struct support *s = map_get(w->supports, id);
+
+    if (!s)
+        return;
+    memset(s->parts, 0, sizeof(s->parts));
+    sd_event_source_set_enabled(s->request, SD_EVENT_OFF);
+    watched_process_forget_loss(s->process);
 }
 
 void watch_end(struct watch *w, const char *id)

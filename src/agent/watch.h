@@ -2,21 +2,37 @@
 #ifndef AGENT_WATCH_H
 #define AGENT_WATCH_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
 #include "agent/definition.h"
 
-/* Watches what running resources rely on, and asks for a check as soon as it is gone:
+/* Watches what running resources rely on, and tells its owner as soon as it is gone:
  *
  *   a process     the main one of the resource: process_find.h, watch_process.h
  *   an address    the parameter "ip"; it goes with its link too
  *   a file system the parameter "directory"
  *   a unit        systemd says that it is no longer active
  *
- * The watch decides nothing: the agent's answer does. Polling finds what the watch misses. */
+ * The watch decides nothing: the agent's answer does. Polling finds what the watch misses.
+ *
+ * An owner that runs the agents itself gets requests for checks. A mistake then costs one check, so the watch may guess. An
+ * observer passes losses on to people. It gets no guesses, and also learns when the lost thing is back. */
 
 struct watch;
+
+/* The parts of the watch report these changes to watch.c. */
+enum watched_change {
+    WATCHED_DIED,
+    WATCHED_STOPPED, /* the program removed its pid file, or a job of systemd stopped the unit */
+    WATCHED_BACK,
+};
+
+struct watch_loss {
+    const char *what; /* for people: "process 4711 is gone" */
+    bool is_orderly;  /* WATCHED_STOPPED */
+};
 
 struct watch_options {
     sd_event *loop;
@@ -26,6 +42,9 @@ struct watch_options {
      * people: "process 4711 ended". It is called from the loop only, never from within a function of this file. It
      * may call all of them but watch_destroy(). */
     void (*check)(void *context, const char *resource_id, const char *what);
+    /* An observer sets this in place of check(), with the same rules. It is called when the resource's loss changes, with NULL
+     * when everything is back. */
+    void (*observe)(void *context, const char *resource_id, const struct watch_loss *loss);
     void *context;
 };
 
@@ -45,6 +64,8 @@ struct watched_resource {
 /* Watches a resource, and renews watches that have ended. Call it after each start and monitor that found the
  * resource running. Copies everything. */
 void watch_begin(struct watch *w, const struct watched_resource *r);
+/* Forgets an observed loss without a call of observe(), because the agent has found the resource running since. */
+void watch_forget_loss(struct watch *w, const char *id);
 /* Stops watching a resource that does not run or is about to be stopped. Accepts one that is not watched. */
 void watch_end(struct watch *w, const char *id);
 /* Returns what is watched, for people: "process 4711", "unit nginx.service", "address 10.0.0.5", "mount /srv", with ", "

@@ -96,15 +96,15 @@ static int look_for_mounts(struct places *all)
 
 /* ---- both ---- */
 
-static void report_gone_places(struct places *all, enum place_kind kind)
+static void report_changed_places(struct places *all, enum place_kind kind)
 {
     for (struct place *p = all->first; p; p = p->next) {
         const bool was_there = p->is_there;
         if (p->kind != kind)
             continue;
         p->is_there = p->seen == all->looks;
-        if (was_there && !p->is_there)
-            p->gone(p);
+        if (was_there != p->is_there)
+            p->changed(p);
     }
 }
 
@@ -118,7 +118,7 @@ static int on_network_changed(sd_event_source *source, int fd, uint32_t events, 
     while (recv(fd, start, sizeof(start), 0) > 0 || errno == ENOBUFS)
         ;
     if (look_for_addresses(all) == 0)
-        report_gone_places(all, PLACE_ADDRESS);
+        report_changed_places(all, PLACE_ADDRESS);
     return 0;
 }
 
@@ -130,7 +130,7 @@ static int on_mounts_changed(sd_event_source *source, int fd, uint32_t events, v
     (void)fd;
     (void)events;
     if (look_for_mounts(all) == 0)
-        report_gone_places(all, PLACE_MOUNT);
+        report_changed_places(all, PLACE_MOUNT);
     return 0;
 }
 
@@ -189,12 +189,12 @@ static char *copy_place_name(const char *name)
 
 /* Opens the source before the first check, so that no loss in between is missed. */
 void place_begin(struct places *all, struct place *p, enum place_kind kind, const char *name,
-                 void (*gone)(struct place *p))
+                 void (*changed)(struct place *p))
 {
     PRE(!p->name);
     if (!all->sources[kind] && kinds[kind].open(all) < 0)
         return;
-    *p = (struct place){.kind = kind, .name = copy_place_name(name), .gone = gone};
+    *p = (struct place){.kind = kind, .name = copy_place_name(name), .changed = changed};
     if (!p->name)
         return;
     p->next = all->first;

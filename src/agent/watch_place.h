@@ -18,17 +18,17 @@ struct place {
     char *name; /* NULL if the place is not watched */
     bool is_there;
     uint64_t seen;
-    void (*gone)(struct place *p); /* must not change the list of places */
+    void (*changed)(struct place *p); /* must not change the list of places */
     struct place *next, **at;
 };
 
 struct places *places_create(sd_event *loop); /* NULL when out of memory */
 void places_destroy(struct places *all);      /* PRE: no place is watched. Accepts NULL */
 
-/* Calls gone() from now on each time the place disappears. The place may not exist yet, or come back like the
+/* Calls changed() from now on each time the place disappears or appears. The place may not exist yet, or come back like the
  * address of a link that was down for a moment. PRE: the place is not watched. */
 void place_begin(struct places *all, struct place *p, enum place_kind kind, const char *name,
-                 void (*gone)(struct place *p));
+                 void (*changed)(struct place *p));
 void place_end(struct place *p); /* accepts one that is not watched */
 
 #endif

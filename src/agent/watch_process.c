@@ -13,13 +13,15 @@
 /* A program that ends on purpose has this time to come back before the resource is checked. The same time limits the
  * reading of a pid file, whose disk may not answer. */
 #define MOMENT_US 1000000
+#define RETURN_POLL_US 250000
 #define END_PATIENCE_S 1
 #define MAX_LOOKS 4 /* threads, so that a disk that does not answer delays no others */
 
 enum process_state {
     PROCESS_UNKNOWN, /* to WATCHED when one is found */
     PROCESS_WATCHED, /* to ENDED */
-    PROCESS_ENDED, /* to WATCHED when the pid file names another one, else to UNKNOWN with gone() */
+    PROCESS_ENDED, /* to WATCHED when the pid file names another one, else to UNKNOWN or LOST with changed() */
+    PROCESS_LOST, /* an observer waits for it: to WATCHED with changed() when the pid file names another one */
 };
 
 struct process_watcher {
@@ -42,7 +44,7 @@ struct watched_process {
     int64_t start_began, start_ended;
     struct parameters defaults; /* the agent's defaults, between two searches */
     bool has_defaults;
-    void (*gone)(void *context, pid_t pid);
+    void (*changed)(void *context, enum watched_change change);
     void *context;
 };
 
@@ -71,14 +73,37 @@ static void process_job_forget(struct watched_process *p)
     p->job = NULL;
 }
 
-static void report_process_end(struct watched_process *p)
+static bool has_observer(const struct watched_process *p)
+{
+    return p->watcher->options->observe != NULL;
+}
+
+static void set_process_timer(struct watched_process *p, uint64_t usec)
+{
+    sd_event_source_set_time_relative(p->moment, usec);
+    sd_event_source_set_enabled(p->moment, SD_EVENT_ONESHOT);
+}
+
+static void forget_ended_process(struct watched_process *p)
 {
     process_job_forget(p);
     sd_event_source_set_enabled(p->moment, SD_EVENT_OFF);
     free(TAKE_PTR(p->pid_file));
     p->state = PROCESS_UNKNOWN;
     p->renewals = 0;
-    p->gone(p->context, p->pid);
+}
+
+static void report_process_end(struct watched_process *p, enum watched_change change)
+{
+    if (has_observer(p)) {
+        process_job_forget(p);
+        p->state = PROCESS_LOST;
+        if (p->pid_file)
+            set_process_timer(p, RETURN_POLL_US);
+    } else {
+        forget_ended_process(p);
+    }
+    p->changed(p->context, change);
 }
 
 /* ---- a process that is watched ---- */
@@ -98,7 +123,7 @@ static int on_process_end(sd_event_source *source, int fd, uint32_t events, void
     if (p->pid_file)
         start_pid_file_read(p);
     else
-        report_process_end(p);
+        report_process_end(p, WATCHED_DIED);
     return 0;
 }
 
@@ -130,11 +155,18 @@ static void finish_pid_file_read(struct worker_job *work)
     struct watched_process *p = j->owner;
 
     if (p) {
+        const bool was_lost = p->state == PROCESS_LOST;
         p->job = NULL;
         if (j->pid_file_state == PID_FILE_RUNS && j->search.pid != p->pid)
             begin_to_watch(p, j->search.pid, &j->search.pidfd);
-        if (p->state == PROCESS_ENDED && (j->pid_file_state != PID_FILE_GONE || p->had_moment))
-            report_process_end(p);
+        if (p->state == PROCESS_LOST)
+            set_process_timer(p, RETURN_POLL_US);
+        else if (was_lost)
+            p->changed(p->context, WATCHED_BACK);
+        else if (p->state == PROCESS_ENDED && j->pid_file_state != PID_FILE_GONE)
+            report_process_end(p, WATCHED_DIED);
+        else if (p->state == PROCESS_ENDED && (p->had_moment || has_observer(p)))
+            report_process_end(p, WATCHED_STOPPED);
     }
     process_job_free(j);
 }
@@ -158,13 +190,13 @@ static void start_pid_file_read(struct watched_process *p)
         j->pid_file = strdup(p->pid_file);
     if (!j || !j->pid_file) {
         process_job_free(j);
-        report_process_end(p);
+        report_process_end(p, WATCHED_STOPPED); /* the end may have been intended */
         return;
     }
     j->work = (struct worker_job){.run = run_pid_file_read, .done = finish_pid_file_read};
     p->job = j;
-    sd_event_source_set_time_relative(p->moment, MOMENT_US);
-    sd_event_source_set_enabled(p->moment, SD_EVENT_ONESHOT);
+    if (p->state == PROCESS_ENDED)
+        set_process_timer(p, MOMENT_US);
     worker_submit(p->watcher->looks, &j->work);
 }
 
@@ -174,8 +206,8 @@ static int on_moment_passed(sd_event_source *source, uint64_t usec, void *userda
 
     (void)source;
     (void)usec;
-    if (p->job || p->had_moment) {
-        report_process_end(p);
+    if (p->state == PROCESS_ENDED && (p->job || p->had_moment)) {
+        report_process_end(p, WATCHED_STOPPED);
         return 0;
     }
     p->had_moment = true;
@@ -227,6 +259,8 @@ static void finish_process_search(struct worker_job *work)
         keep_defaults(p, s);
         p->job = NULL;
     }
+    if (p && s->is_guess && has_observer(p))
+        p = NULL; /* the end of an unrelated process must not be reported as a death */
     if (p && s->is_guess && is_watched_for_another(p, s->pid)) {
         start_process_search(p, s->agent, &s->parameters);
     } else if (p && s->pidfd >= 0) {
@@ -236,7 +270,9 @@ static void finish_process_search(struct worker_job *work)
     } else if (p && s->pid > 0 && s->pid != p->pid) {
         /* The process ended after the agent's answer. This is reported once, because some agents accept it. */
         p->pid = s->pid;
-        report_process_end(p);
+        free(p->pid_file);
+        p->pid_file = TAKE_PTR(s->stale_file);
+        report_process_end(p, WATCHED_DIED);
     }
     process_job_free(j);
 }
@@ -314,16 +350,27 @@ pid_t watched_process_pid(const struct watched_process *p)
     return p->state == PROCESS_WATCHED ? p->pid : 0;
 }
 
-struct watched_process *watched_process_create(struct process_watcher *w, const char *resource_id,
-                                               void (*gone)(void *context, pid_t pid),
-                                               void *context)
+pid_t watched_process_last_pid(const struct watched_process *p)
+{
+    return p->pid;
+}
+
+void watched_process_forget_loss(struct watched_process *p)
+{
+    if (p->state == PROCESS_LOST)
+        forget_ended_process(p);
+}
+
+struct watched_process *
+watched_process_create(struct process_watcher *w, const char *resource_id,
+                       void (*changed)(void *context, enum watched_change change), void *context)
 {
     struct watched_process *p = calloc(1, sizeof(*p));
 
     if (!p)
         return NULL;
     *p = (struct watched_process){
-        .watcher = w, .next = w->first, .at = &w->first, .gone = gone, .context = context};
+        .watcher = w, .next = w->first, .at = &w->first, .changed = changed, .context = context};
     if (p->next)
         p->next->at = &p->next;
     w->first = p;

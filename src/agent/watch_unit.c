@@ -23,7 +23,9 @@ struct watched_unit {
     char active_state[32], sub_state[48];
     uint32_t job; /* id of the unit's job, or 0 */
     bool is_reported;
-    void (*gone)(void *context);
+    bool was_active;
+    bool had_job; /* a job has run since the unit was last active without one */
+    void (*changed)(void *context, enum watched_change change);
     void *context;
 };
 
@@ -63,18 +65,22 @@ static const char *read_unit(struct watched_unit *u, sd_bus_message *m)
 }
 
 /* A service that restarts automatically is "failed" or "inactive" for a moment, before it is "activating". */
-static void report_unit_if_down(struct watched_unit *u)
+static void report_unit_change(struct watched_unit *u)
 {
     const bool is_down =
         strcmp(u->active_state, "inactive") == 0 || strcmp(u->active_state, "failed") == 0;
+    const bool is_active = strcmp(u->active_state, "active") == 0;
     const bool restarts = strstr(u->sub_state, "auto-restart") != NULL;
 
-    if (u->job != 0 || restarts)
+    u->had_job = u->job != 0 || (u->had_job && !is_active);
+    u->was_active = u->was_active || is_active;
+    if (u->job != 0 || restarts || (!is_down && !is_active) || is_down == u->is_reported)
         return;
-    if (is_down && !u->is_reported)
-        u->gone(u->context);
-    if (is_down || strcmp(u->active_state, "active") == 0)
-        u->is_reported = is_down;
+    /* A unit that was inactive from the first check on may have had a job before it. */
+    const bool is_orderly =
+        u->had_job || (!u->was_active && strcmp(u->active_state, "inactive") == 0);
+    u->is_reported = is_down;
+    u->changed(u->context, is_active ? WATCHED_BACK : is_orderly ? WATCHED_STOPPED : WATCHED_DIED);
 }
 
 static int on_unit_change(sd_bus_message *m, void *userdata, sd_bus_error *error)
@@ -86,7 +92,7 @@ static int on_unit_change(sd_bus_message *m, void *userdata, sd_bus_error *error
     if (sd_bus_message_read(m, "s", &interface) < 0 || strcmp(interface, SYSTEMD_UNIT) != 0)
         return 0;
     read_unit(u, m);
-    report_unit_if_down(u);
+    report_unit_change(u);
     return 0;
 }
 
@@ -107,7 +113,7 @@ static int on_unit_state(sd_bus_message *m, void *userdata, sd_bus_error *error)
         strcmp(path, u->path) != 0)
         watch_unit_path(sd_bus_message_get_bus(m), u, id);
     else
-        report_unit_if_down(u);
+        report_unit_change(u);
     return 0;
 }
 
@@ -147,14 +153,16 @@ static int unit_link_open(struct unit_link *l)
     return r < 0 ? r : sd_bus_attach_event(l->bus, l->loop, SD_EVENT_PRIORITY_NORMAL);
 }
 
-struct watched_unit *watched_unit_create(struct unit_link *l, const char *name,
-                                         void (*gone)(void *context), void *context)
+struct watched_unit *watched_unit_create(struct unit_link *l, const char *name, bool is_guess,
+                                         void (*changed)(void *context, enum watched_change change),
+                                         void *context)
 {
     struct watched_unit *u = calloc(1, sizeof(*u));
 
     if (!u)
         return NULL;
-    u->gone = gone;
+    u->is_reported = is_guess;
+    u->changed = changed;
     u->context = context;
     u->name = systemd_unit_name(name);
     if (u->name && unit_link_open(l) >= 0 && watch_unit_path(l->bus, u, u->name) >= 0)

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <systemd/sd-event.h>
 
+#include "agent/watch.h"
+
 /* Notices when systemd units end. While a unit has a job or restarts automatically, only the outcome is reported.
  * Only watch.c uses this file. */
 
@@ -14,13 +16,15 @@ struct watched_unit;
 struct unit_link *unit_link_create(sd_event *loop); /* NULL when out of memory */
 void unit_link_destroy(struct unit_link *l);        /* PRE: no unit is watched. Accepts NULL */
 
-/* gone() is called when the unit is no longer active. Returns NULL if systemd cannot be asked. */
-struct watched_unit *watched_unit_create(struct unit_link *l, const char *name,
-                                         void (*gone)(void *context), void *context);
+/* changed() is called when the unit is no longer active, and when it is active again. With is_guess nothing is reported until
+ * the unit has been active. Returns NULL if systemd cannot be asked. */
+struct watched_unit *watched_unit_create(struct unit_link *l, const char *name, bool is_guess,
+                                         void (*changed)(void *context, enum watched_change change),
+                                         void *context);
 void watched_unit_destroy(struct watched_unit *u);           /* accepts NULL */
 const char *watched_unit_name(const struct watched_unit *u); /* "nginx.service" */
 bool watched_unit_is_down(
-    const struct watched_unit *u); /* true from gone() until the unit is active again */
+    const struct watched_unit *u); /* true from its end until it is active again */
 bool watched_unit_is_connected(const struct watched_unit *u); /* if false, create a new one */
 
 #endif

@@ -22,7 +22,7 @@ static int verb_cluster_show(struct cli *cli, int argc, char **argv)
 
 static bool is_switch_word(const char *text)
 {
-    static const char *const words[] = {"on", "off", "all", "yes", "no", "true", "false", NULL};
+    static const char *const words[] = {"on", "off", "yes", "no", "true", "false", NULL};
     for (const char *const *word = words; *word; word++)
         if (strcasecmp(text, *word) == 0)
             return true;
@@ -38,16 +38,14 @@ static int check_watched_names(struct cli *cli, const char *names)
         exit_code = cli_usage(cli, "%s: a closing quote is missing", WATCH_RESOURCES);
     const char *word = (const char *)words.data, *end = word + words.size;
     for (; exit_code == 0 && word < end; word += strlen(word) + 1) {
-        if (strcmp(names, "none") == 0)
+        if (strcasecmp(names, "all") == 0 || strcasecmp(names, "none") == 0)
             break;
         _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, word);
         if (!o.handle)
             o = cli_object_find(cli->cluster, CLI_GROUP, word);
         if (!o.handle && is_switch_word(names))
-            exit_code = cli_usage(cli,
-                                  "%s takes names of resources and groups, or none; 'clusport "
-                                  "cluster unset %s' watches all",
-                                  WATCH_RESOURCES, WATCH_RESOURCES);
+            exit_code = cli_usage(cli, "%s takes names of resources and groups, all, or none",
+                                  WATCH_RESOURCES);
         else if (!o.handle)
             exit_code = cli_last_error(cli, "cannot find a resource or group", word);
     }
@@ -131,9 +129,10 @@ static const struct verb verbs[] = {
 const struct command command_cluster = {
     .name = "cluster",
     .summary = "settings of the cluster as a whole",
-    .help = "WatchResources=NAMES  only these resources or groups are checked as soon as\n"
-            "                      something that they rely on is gone. By default all\n"
-            "                      are; with 'none' no resource is\n"
+    .help = "WatchResources=NAMES  these resources or groups, 'all' or 'none', are\n"
+            "                      recovered as soon as something that they rely on is\n"
+            "                      gone. By default all on one machine, and on Pacemaker\n"
+            "                      the groups that were made through ClusPort\n"
             "--common              selects the properties that Windows clusters have",
     .verbs = verbs,
 };

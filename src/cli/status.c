@@ -258,15 +258,17 @@ static void print_journals(struct cli *cli, const json_t *summary)
                    {"JOURNAL", "name"}, {"STATE", "state"}, {"BEHIND", "behind"}, {NULL, NULL}});
 }
 
-/* Prints a line if only some resources are watched, or none. */
+/* Prints a line if WatchResources is set. */
 static void print_watching(const json_t *summary)
 {
     char *names = escape_controls(json_text_field(summary, "watch_resources"), "");
-    if (strcmp(names, "none") == 0)
+    if (strcasecmp(names, "none") == 0)
         puts("failures are noticed at the next check only: 'clusport cluster unset "
              "WatchResources' changes it");
+    else if (strcasecmp(names, "all") == 0)
+        puts("immediate recovery is on for all resources");
     else if (*names)
-        printf("failures are noticed at once only for these resources: %s\n", names);
+        printf("immediate recovery is on only for these resources: %s\n", names);
     free(names);
 }
 

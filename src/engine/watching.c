@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "base/words.h"
 
-bool watching_includes(const struct model *m, const char *resource_id)
+enum watching watching_of(const struct model *m, const char *resource_id)
 {
     const struct cluster *cluster = model_cluster(m);
     const struct resource *r = model_resource(m, resource_id);
@@ -17,10 +17,15 @@ bool watching_includes(const struct model *m, const char *resource_id)
 
     if (!names || names->format != PROPERTY_SZ || words_split(names->data, &words) < 0 ||
         words.size == 0)
-        return true;
+        return WATCHING_DEFAULT;
     const char *name = (const char *)words.data, *end = name + words.size;
+    const bool is_one_word = name + strlen(name) + 1 == end;
+    if (is_one_word && text_equal(name, "all"))
+        return WATCHING_SELECTED;
+    if (is_one_word && text_equal(name, "none"))
+        return WATCHING_NONE;
     for (; r && name < end; name += strlen(name) + 1)
         if (text_equal(name, r->o.name) || (r->group && text_equal(name, r->group->o.name)))
-            return true;
-    return false;
+            return WATCHING_SELECTED;
+    return WATCHING_LEFT_OUT;
 }

@@ -4,12 +4,17 @@
 
 #include "model/model.h"
 
-/* This private property of the cluster selects the resources that are checked as soon as something they rely on is
- * gone. It lists their names or those of their groups, as words.h reads them. If it is absent or empty, it selects
- * all. The value "none" selects none. */
+/* This private property of the cluster selects the resources that are recovered as soon as something they rely on is
+ * gone. It is "all", "none", or a list of their names or those of their groups, as words.h reads them. */
 #define WATCH_RESOURCES "WatchResources"
 
-/* Returns whether the resource is to be checked at once. */
-bool watching_includes(const struct model *m, const char *resource_id);
+enum watching {
+    WATCHING_DEFAULT,  /* the property is absent or empty, so the engine decides */
+    WATCHING_SELECTED, /* "all", or the list has the resource */
+    WATCHING_LEFT_OUT, /* the list lacks the resource */
+    WATCHING_NONE,
+};
+
+enum watching watching_of(const struct model *m, const char *resource_id);
 
 #endif

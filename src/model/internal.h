@@ -99,6 +99,11 @@ struct change_value value_text_list(const void *texts, size_t size);
 /* secret.c: hides the secrets of o in a message about it. Accepts NULL. */
 void hide_secrets(const struct object *o, char *text);
 
+/* loss.c */
+void loss_forget(struct resource *r);
+/* Keeps the detail, and returns it together with the resource's loss; malloc'ed, or NULL if out of memory. */
+char *loss_add_to_detail(struct model *m, struct resource *r, const char *detail);
+
 /* group.c */
 void group_refresh(struct model *m, struct group *g, enum change_reason reason);
 struct group *group_add(struct model *m, const char *id, const char *name, uint32_t type,

@@ -323,6 +323,10 @@ static int load_resource(struct model *m, struct object *o, const json_t *j)
         result = row_get_number(j, "failure_time_ns", INT64_MAX, &failure_time_ns);
     r->failure_time_ns = (int64_t)failure_time_ns;
     if (result == 0)
+        result = row_get_optional_copy(j, "loss", &r->loss);
+    if (result == 0)
+        result = row_get_optional_copy(j, "plain_detail", &r->plain_detail);
+    if (result == 0)
         result = row_get_optional_u32(j, "restart_count", &r->restart_count);
     r->restart_period_ms = 0;
     if (result == 0 && r->restart_count > 0)

@@ -269,6 +269,8 @@ void object_free(struct object *o)
         list_fini(&((struct resource *)o)->alternatives);
         list_fini(&((struct resource *)o)->dependents);
         free(((struct resource *)o)->failure);
+        free(((struct resource *)o)->loss);
+        free(((struct resource *)o)->plain_detail);
         free(((struct resource *)o)->progress);
         property_table_fini(&((struct resource *)o)->started_with);
         break;

@@ -135,6 +135,9 @@ void model_record_maintenance(struct model *m, const struct resource *r, bool is
 void model_record_failure(struct model *m, const struct resource *r, const char *reason,
                           int64_t time_ns);
 void model_forget_failure(struct model *m, const struct resource *r);
+/* Returns whether COMMAND_NOTE_LOSSES with these losses of the node would change nothing. */
+bool model_shows_losses(const struct model *m, const struct node *n,
+                        const struct property_table *losses);
 /* Records that r starts, with its current private properties, or that a stop has succeeded. */
 void model_record_may_run(struct model *m, const struct resource *r, bool may_run);
 /* Records the number of restarts in the current RestartPeriod, which began period_ms after the machine's start. */

@@ -189,6 +189,8 @@ struct resource {
     char *progress; /* last line of the agent during a start or stop, or NULL; not stored */
     char *failure;  /* reason of the last failure, for people, or NULL */
     int64_t failure_time_ns;
+    char *loss;                 /* what is gone although the resource is online, or NULL: loss.c */
+    char *plain_detail;         /* detail without the loss while there is one; may be NULL */
     uint32_t restart_count;     /* restarts in the RestartPeriod that began at restart_period_ms */
     uint64_t restart_period_ms; /* time since the machine's start */
     /* From a start until a stop succeeds the resource may run, with the private properties in started_with. */

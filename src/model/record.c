@@ -10,9 +10,13 @@ void model_record_state(struct model *m, const struct resource *r, enum resource
     uint32_t old_state = o->state;
     if (state != old_state)
         model_record_progress(r, NULL);
-    if (state != RESOURCE_ONLINE)
+    if (state != RESOURCE_ONLINE) {
         ((struct resource *)r)->in_maintenance = false;
-    if (!object_set_state(m, o, state, detail, reason))
+        loss_forget((struct resource *)r);
+    }
+    _cleanup_free_ char *with_loss =
+        r->loss ? loss_add_to_detail(m, (struct resource *)r, detail) : NULL;
+    if (!object_set_state(m, o, state, with_loss ? with_loss : detail, reason))
         return;
     group_refresh(m, r->group, reason);
     if (text_equal(m->cluster->quorum_resource_id, o->id))
@@ -35,6 +39,7 @@ void model_record_node(struct model *m, const struct resource *r, const struct n
     if (r->node == n)
         return;
     ((struct resource *)r)->node = (struct node *)n;
+    loss_forget((struct resource *)r);
     object_touch(m, &((struct resource *)r)->o);
 }
 

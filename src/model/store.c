@@ -163,6 +163,10 @@ static void row_put_resource(struct buffer *b, const struct resource *r)
         row_put_text(b, "failure", r->failure);
         row_put_number(b, "failure_time_ns", (uint64_t)r->failure_time_ns);
     }
+    if (r->loss)
+        row_put_text(b, "loss", r->loss);
+    if (r->plain_detail)
+        row_put_text(b, "plain_detail", r->plain_detail);
     if (r->restart_count > 0) {
         row_put_number(b, "restart_count", r->restart_count);
         row_put_number(b, "restart_period_ms", r->restart_period_ms);

@@ -210,7 +210,8 @@ static void on_unanswered(struct replication_request *q, uint32_t error, const c
     r->wait.done(&r->wait, error);
 }
 
-uint32_t pipeline_request(struct pipeline *p, struct model_command *in, struct pipeline_request *r)
+static uint32_t send_to_leader(struct pipeline *p, struct model_command *in,
+                               struct pipeline_request *r)
 {
     if (p->phase == PHASE_STOPPING || p->is_shutting_down)
         return ERR_CLUSTER_NODE_SHUTTING_DOWN;
@@ -219,12 +220,37 @@ uint32_t pipeline_request(struct pipeline *p, struct model_command *in, struct p
         return p->refusal;
     }
     in->actor.node = p->options.engine.node_name;
-    in->actor.reason = REASON_REQUEST;
     r->remote = (struct replication_request){.answered = on_answered, .failed = on_unanswered};
     const uint32_t code = p->replication->methods->request(p->replication, in, &r->remote);
     if (code)
         r->reason = p->no_leader_reason ? strdup(p->no_leader_reason) : NULL;
     return code;
+}
+
+uint32_t pipeline_request(struct pipeline *p, struct model_command *in, struct pipeline_request *r)
+{
+    in->actor.reason = REASON_REQUEST;
+    return send_to_leader(p, in, r);
+}
+
+static void on_observation_ended(struct pipeline_wait *w, uint32_t error)
+{
+    struct pipeline_request *r = container_of(w, struct pipeline_request, wait);
+    (void)error;
+    free(r->reason);
+    free(r);
+}
+
+static void on_engine_tell_leader(void *context, const struct model_command *in)
+{
+    struct model_command command = *in;
+    struct pipeline_request *r = calloc(1, sizeof(*r));
+    if (!r)
+        return;
+    r->wait.done = on_observation_ended;
+    const uint32_t code = send_to_leader(context, &command, r);
+    if (code)
+        on_observation_ended(&r->wait, code);
 }
 
 void pipeline_answer(void *context, uint64_t number, uint32_t code, const char *reason)
@@ -483,15 +509,17 @@ static void on_load(void *context)
         pipeline_follow_journal(p);
 }
 
-/* Releases the lost node's readers for programs on other nodes. */
+/* Releases the lost node's readers for programs on other nodes. Its losses go too: it cannot report when they are back. */
 static void on_node_gone(void *context, const char *node_name)
 {
     const struct pipeline *p = context;
-    const struct model_command in = {.kind = COMMAND_END_READER,
-                                     .object_id = node_name,
-                                     .actor = {.node = p->options.engine.node_name,
-                                               .program = "clusportd",
-                                               .reason = REASON_ENGINE}};
+    struct model_command in = {.kind = COMMAND_END_READER,
+                               .object_id = node_name,
+                               .actor = {.node = p->options.engine.node_name,
+                                         .program = "clusportd",
+                                         .reason = REASON_ENGINE}};
+    p->engine->methods->request(p->engine, 0, &in);
+    in.kind = COMMAND_NOTE_LOSSES;
     p->engine->methods->request(p->engine, 0, &in);
 }
 
@@ -713,6 +741,7 @@ int pipeline_create(const struct pipeline_options *options, struct pipeline **re
                                                   .answer = pipeline_answer,
                                                   .quorum = on_engine_quorum,
                                                   .fenced = on_engine_fenced,
+                                                  .tell_leader = on_engine_tell_leader,
                                                   .available = on_engine_available,
                                                   .context = p};
     p->has_quorum = true;

@@ -215,6 +215,51 @@ static void test_unit_of_an_init_script(void **state)
     }
 }
 
+static void on_observed_unit(void *changes, const char *resource_id, const struct watch_loss *loss)
+{
+    (void)resource_id;
+    strcat(changes, !loss ? "back " : loss->is_orderly ? "stopped " : "died ");
+}
+
+/* Each state lasts until the watch has read it. */
+static void observe_unit(const char *agent, const char *first_state, const char *expected)
+{
+    static const struct {
+        const char *state;
+        uint32_t job;
+    } steps[] = {{"active", 0}, {"deactivating", 7}, {"failed", 0},  {"active", 8},
+                 {"active", 0}, {"deactivating", 0}, {"inactive", 0}};
+    struct agent_fixture *f = manager->f;
+    struct watch *watch = NULL;
+    char changes[128] = "";
+
+    change_unit(first_state, first_state, 0);
+    manager->was_asked = false;
+    assert_int_equal(
+        watch_create(&(struct watch_options){f->loop, f->folder, .observe = on_observed_unit,
+                                             .context = changes},
+                     &watch),
+        0);
+    watch_begin(watch, &(struct watched_resource){.id = "r", .agent = agent});
+    while (!manager->was_asked)
+        assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
+    for (size_t i = 0; i <= ARRAY_SIZE(steps); i++) {
+        exchange_messages();
+        if (i < ARRAY_SIZE(steps))
+            change_unit(steps[i].state, steps[i].state, steps[i].job);
+    }
+    assert_string_equal(changes, expected);
+    watch_destroy(watch);
+}
+
+static void test_observer_learns_how_a_unit_ended(void **state)
+{
+    (void)state;
+    observe_unit("systemd:web", "failed", "died back stopped back died ");
+    observe_unit("systemd:web", "inactive", "stopped back stopped back died ");
+    observe_unit("lsb:web", "inactive", "stopped back died ");
+}
+
 /* The signals come from the path of the unit's own name. A unit that ends again is reported again. */
 static void test_alias(void **state)
 {
@@ -507,6 +552,7 @@ int main(void)
         CASE(test_job_without_end),
         CASE(test_no_systemd_on_the_bus),
         CASE(test_bus_goes_away),
+        CASE(test_observer_learns_how_a_unit_ended),
         CASE(test_alias),
         CASE(test_machine_without_systemd),
         CASE(test_job_outlasts_an_earlier_operation),

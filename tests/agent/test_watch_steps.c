@@ -328,6 +328,42 @@ static void test_mount_is_watched_by_the_name_that_the_kernel_lists(void **state
     places_destroy(all);
 }
 
+static void on_observed_process(void *context, const char *resource_id,
+                                const struct watch_loss *loss)
+{
+    on_check(context, resource_id, !loss ? "back" : loss->is_orderly ? "stopped" : "died");
+}
+
+static void test_observer_is_told_at_once_and_gets_no_guess(void **state)
+{
+    (void)state;
+    watch_destroy(the.watch);
+    assert_int_equal(watch_create(&(struct watch_options){the.f->loop, the.f->folder, "agents",
+                                                          .observe = on_observed_process},
+                                  &the.watch),
+                     0);
+    the.result = (struct search_result){.pid = start_process(), .is_guess = true};
+    report_running("guessed", "ocf:own:a", 0);
+    run_job();
+    assert_watched("guessed", 0);
+    end_process(the.result.pid);
+
+    end_process(watch_new_process("r", true));
+    run_job();
+    assert_string_equal(the.what, "stopped");
+    for (int poll = 0; poll < 2; poll++) {
+        if (poll == 1)
+            write_pid_file(start_process());
+        clock_run_ms(250);
+        run_job();
+    }
+    assert_string_equal(the.what, "back");
+    end_process(the.children[0]);
+    run_job();
+    assert_string_equal(the.what, "died");
+    assert_int_equal(the.checks, 3);
+}
+
 static int set_up(void **state)
 {
     agent_fixture_setup(state);
@@ -335,7 +371,8 @@ static int set_up(void **state)
     the.f = *state;
     snprintf(the.pid_file, sizeof(the.pid_file), "%s/a.pid", the.f->folder);
     return watch_create(
-        &(struct watch_options){the.f->loop, the.f->folder, "agents", on_check, NULL}, &the.watch);
+        &(struct watch_options){the.f->loop, the.f->folder, "agents", .check = on_check},
+        &the.watch);
 }
 
 static int tear_down(void **state)
@@ -354,6 +391,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_checks_are_limited),
         CASE(test_without_memory),
+        CASE(test_observer_is_told_at_once_and_gets_no_guess),
         CASE(test_searches_become_rare),
         CASE(test_program_has_a_moment_to_come_back),
         CASE(test_pid_file_that_names_an_ended_process),

@@ -23,7 +23,7 @@ class Watching(CommandTest):
         self.application("web server")
         self.application("database")
         self.assertEqual(self.watched(), ["web server", "database"])
-        for value, expected in {"none": [], "database": ["database"], '"Web Server"': ["web server"],
+        for value, expected in {"none": [], "all": ["web server", "database"], "database": ["database"], '"Web Server"': ["web server"],
                                 "names": ["web server", "database"], "": ["web server", "database"]}.items():
             self.done("cluster", "set", "WatchResources=" + value)
             self.assertEqual(self.watched(), expected, value)

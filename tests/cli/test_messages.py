@@ -59,7 +59,6 @@ cluster set Color=red | cluster: there is no property 'Color'; all properties ex
 cluster set WatchResources=none WatchResourcesToo=x | cluster: there is no property 'WatchResourcesToo'
 cluster unset Color | cluster: there is no property 'Color'
 cluster set WatchResources=ON | cluster: WatchResources takes names
-cluster set WatchResources=all | cluster: WatchResources takes names
 cluster set WatchResources=false | cluster: WatchResources takes names
 cluster unset --common a --b=1 | cluster: '--b=1' is not understood
 cluster set --common a | cluster: a property is NAME=VALUE, not 'a'
@@ -79,7 +78,7 @@ watch --object group --object groups/g | watch: --object is TYPE or TYPE/NAME, l
 watch --filter group.added --filter group.adde | watch: there is no kind 'group.adde'; --kinds lists them; did you mean 'group.added'?
 watch --filter nothing,group.added | watch: there is no kind
 watch --filter 'groupx*' | watch: there is no kind
-cluster set WatchResources=off | cluster: WatchResources takes names of resources and groups, or none
+cluster set WatchResources=off | cluster: WatchResources takes names of resources and groups, all, or none
 cluster set "WatchResources='a" | cluster: WatchResources: a closing quote is missing
 cluster set --common AddEvictDelay=soon | cluster: 'soon' does not fit 'AddEvictDelay'
 node pause | node: NODE is missing

@@ -13,6 +13,7 @@ import subprocess
 import sys
 import time
 import unittest
+from xml.sax.saxutils import quoteattr
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, SOURCE
@@ -25,9 +26,21 @@ NAME = f"test-{os.getpid()}"
 FOLDER = f"/tmp/clusport-lab-{NAME}"
 
 
-def lab(*arguments, **options):
-    return subprocess.run([os.path.join(SOURCE, "tools/lab"), "--name", NAME, *arguments], text=True, timeout=180,
+def lab(*arguments, name=NAME, **options):
+    return subprocess.run([os.path.join(SOURCE, "tools/lab"), "--name", name, *arguments], text=True, timeout=180,
                           stdin=subprocess.DEVNULL, **options)
+
+
+def primitive(name, agent, monitors=('interval="1h"',), meta=None, **parameters):
+    """Returns a resource's XML. `monitors` has the attributes of each monitor. The resource stays where it runs."""
+    def pairs(tag, values):
+        return f'<{tag} id="{name}-{tag}">' + "".join(
+            f'<nvpair id="{name}-{key}" name="{key}" value={quoteattr(str(value))}/>' for key, value in values.items()) + f"</{tag}>"
+    kind = zip(("class", "provider", "type") if agent.count(":") == 2 else ("class", "type"), agent.split(":"))
+    operations = "".join(f'<op id="{name}-monitor{i}" name="monitor" timeout="60s" {each}/>' for i, each in enumerate(monitors))
+    return (f'<primitive id="{name}" ' + " ".join(f'{key}="{value}"' for key, value in kind) + ">" +
+            pairs("instance_attributes", parameters) + pairs("meta_attributes", {"resource-stickiness": 1, **(meta or {})}) +
+            f"<operations>{operations}</operations></primitive>")
 
 
 class Nodes(unittest.TestCase):

@@ -1,20 +1,20 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Pacemaker's monitors run as soon as what a resource relies on is gone, and never else: test_watch.py BUILD [TEST...].
+"""Deaths are reported at once, and selected resources are recovered at once: test_watch.py BUILD [TEST...].
 
-All monitors have an interval of an hour. So what is seen of a failure was asked for."""
+Most monitors have an interval of an hour, so ClusPort has found whatever failure is seen. test_harmless.py compares
+Pacemaker's actions with and without ClusPort."""
 
 import json
 import os
 import random
 import re
-import subprocess
-import threading
 import time
 
-from nodes import CLUSPORT, LIMIT, NODES, SOURCE, Adapter, Nodes, lab, main
+from nodes import LIMIT, NODES, SOURCE, Nodes, lab, main, primitive
 
-PID = "/run/resource-agents/generic-application-%s.pid"
+UNCHECKED = " is gone, and Pacemaker has not checked it yet"
+SYSTEMCTL = "env", "XDG_RUNTIME_DIR=/run", "DBUS_SESSION_BUS_ADDRESS=unix:path=/run/bus", "systemctl", "--user"
 IS_LONG = "CLUSPORT_LONG_RUN" in os.environ
 PLANNED_WORK_S = 1800 if IS_LONG else 0  # at least one round of it
 os.environ["DBUS_SYSTEM_BUS_ADDRESS"] = "unix:path=/run/bus"  # the bus of each node's systemd, if it has one
@@ -35,7 +35,7 @@ export XDG_RUNTIME_DIR=/run DBUS_SESSION_BUS_ADDRESS=unix:path=/run/bus
 systemctl --user reload job
 systemctl --user restart job
 """
-# They do this in maintenance, slowly enough for the watch to ask.
+# They do this in maintenance, slowly enough for the watch to notice.
 UPGRADE = """set -e
 cd /run/apps/nginx
 pid=$(cat nginx.pid)
@@ -46,140 +46,204 @@ sleep 1.5
 """
 
 
+def application_xml(name, **options):
+    return primitive(name, "ocf:clusport:generic-application", command_line="sleep 100000", **options)
+
+
 class Watch(Nodes):
     """Applications that are killed, moved, and left alone."""
 
-    @staticmethod
-    def application_xml(name):
-        return (f'<primitive id="{name}" class="ocf" provider="clusport" type="generic-application">'
-                f'<instance_attributes id="{name}-parameters"><nvpair id="{name}-command" name="command_line" '
-                f'value="sleep 100000"/></instance_attributes><operations><op id="{name}-monitor" name="monitor" '
-                f'interval="1h" timeout="30s"/></operations><meta_attributes id="{name}-meta"><nvpair id="{name}-stickiness" '
-                f'name="resource-stickiness" value="1"/></meta_attributes></primitive>')
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        for node in NODES:
+            for name in "unit", "files", "nginx":
+                lab(node, "python3", SOURCE + "/bench/on_node.py", "prepare", name, check=True, capture_output=True)
+            lab(node, "sh", "-c", "echo ExecReload=true >>/run/units/job.service", check=True)
 
-    def application(self, name):
+    def select(self, names="all"):
+        self.clusport("node1", "cluster", "set", "WatchResources=" + names)
+        self.addCleanup(self.clusport, "node1", "cluster", "unset", "WatchResources")
+
+    def application(self, name, **options):
         """Its group has the same name."""
-        self.create(self.application_xml(name), "primitive")
+        self.create(application_xml(name, **options), "primitive")
         self.watched(name)
         return name
 
-    def watched(self, name):
-        """Waits until the service watches the application's process. Its node and the process' number there."""
+    def nginx(self):
+        return primitive("web", "ocf:heartbeat:nginx", configfile="/run/apps/nginx/nginx.conf")
+
+    def shown_with(self, name, field, pattern):
+        """Waits until a field of `resource show` matches. Returns the resource's node and the match."""
+        end = time.monotonic() + LIMIT
         while True:
             self.wait(NODES, "state=online", "resource", name)
             shown = json.loads(self.clusport("node1", "resource", "show", name, "--format", "json"))
-            found = re.match(r"process (\d+)", shown["watched"] or "")
+            found = re.search(pattern, shown[field] or "")
             if found:
-                return shown["owner"], int(found[1])
+                return shown["owner"], found
+            self.assertLess(time.monotonic(), end, f"{name} has the {field} '{shown[field]}'")
+
+    def watched(self, name, outcome="(recovered at once|WatchResources)"):
+        """Waits until the service watches the application's process. Returns its node and the process id there."""
+        node, found = self.shown_with(name, "watched", rf"^process (\d+) \(.*{outcome}")
+        return node, int(found[1])
 
     def failures(self, name):
-        """How often the application has failed, as Pacemaker counts."""
+        """Returns Pacemaker's fail count."""
         state = self.inside("node1", "cibadmin", "--query", "--scope", "status")
         return sum(int(count) for count in re.findall(rf'name="fail-count-{name}#[^"]*" value="(\d+)"', state))
 
-    def kill(self, name):
-        node, pid = self.watched(name)
+    def assert_recovered(self, name, shown_as=None):
+        """The resource has failed once since self.since, and runs again. Pacemaker 2.1 may count that twice."""
+        failed = self.first("node2", "resource/" + (shown_as or name), '"new":"Failed"')
+        self.since = failed["revision"]
+        self.first("node1", "resource/" + (shown_as or name), '"new":"Online"')
+        self.inside("node1", "crm_resource", "--wait")
+        self.assertEqual(self.states("node1", "resource/" + (shown_as or name)).count("Online"), 1)
+        self.assertIn(self.failures(name), (1, 2))
+        return failed["detail"]
+
+    def notes(self, name):
+        """Returns the notes about losses that a program has received."""
+        events = self.events("node1", "resource/" + name, "resource.common-property")
+        return [note for note in (event["new"].get("ResourceSpecificStatus", "") for event in events) if "is gone" in note]
+
+    def kill(self, name, **expected):
+        node, pid = self.watched(name, **expected)
         self.inside(node, "kill", "-KILL", str(pid))
         return node, pid
 
-    def test_one_death_is_one_failure(self):
-        name = self.application("killed")
-        for count in range(1, 4):
-            since = self.status("node2")["revision"]
-            _, pid = self.kill(name)
-            seen = self.clusport("node2", "watch", "--since", str(since), "--object", "resource/" + name, "--filter",
-                                 "resource.state", "--count", "1", "--timeout", f"{LIMIT}s", "--format", "json")
-            self.assertEqual(json.loads(seen)["new"], "Failed")
-            self.assertIn("signal 9", json.loads(seen)["detail"])
-            self.assertNotEqual(self.watched(name)[1], pid)
-            self.assertEqual(self.failures(name), count)
+    def test_own_groups_are_recovered_and_others_reported(self):
+        self.clusport("node1", "group", "create", "own")
+        self.addCleanup(self.clusport, "node1", "group", "delete", "own", "--recursive")
+        self.clusport("node1", "resource", "create", "killed", "--group", "own", "--type", "Generic Application",
+                      "CommandLine=sleep 100000")
+        self.clusport("node1", "resource", "online", "killed", "--wait")
+        node, pid = self.kill(self.application("foreign"), outcome="only reported: .*WatchResources")
+        self.first(self.others(node)[0], "resource/foreign", f"process {pid}" + UNCHECKED)
+        _, pid = self.kill("killed", outcome="recovered at once")
+        self.assertRegex(self.assert_recovered("killed"), f"process {pid} is gone .*signal 9")
+        self.assertNotEqual(self.watched("killed")[1], pid)
+        self.shown_with("killed", "detail", f"^(?!.*not checked).*process {pid} is gone .*signal 9")
+        self.assertEqual((self.state("node3", "resource", "foreign"), self.failures("foreign")), ("Online", 0))
 
-    def test_address_in_a_group(self):
-        """Resources that other tools configured are watched too. The application needs the address, and has not failed."""
-        self.create('<group id="site"><primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes '
-                    'id="address-parameters"><nvpair id="address-ip" name="ip" value="10.0.0.100"/><nvpair id="address-mask" '
-                    'name="cidr_netmask" value="24"/></instance_attributes><operations><op id="address-monitor" name="monitor" '
-                    'interval="1h"/></operations></primitive><primitive id="page" class="ocf" provider="pacemaker" type="Dummy"/>'
-                    '</group>', "group")
-        self.wait(NODES, "state=online", "group", "site")
-        self.inside(self.owner("node1", "site"), "ip", "address", "delete", "10.0.0.100/24", "dev", "eth0")
-        self.first("node3", "resource/address", "Failed")
-        self.wait(NODES, "state=online", "group", "site")
-        self.assertEqual((self.failures("address"), self.failures("page")), (1, 0))
+    def test_note_goes_when_it_is_back(self):
+        self.create('<group id="site">' + primitive("address", "ocf:heartbeat:IPaddr2", ip="10.0.0.100", cidr_netmask=24) +
+                    primitive("files", "ocf:heartbeat:Filesystem", device="/run/apps/files", directory="/run/apps/files/mounted",
+                              fstype="none", options="bind") + primitive("job", "systemd:job") + self.nginx() + "</group>", "group")
+        node, pid = self.watched("web")
+        nginx = "nginx", "-c", "/run/apps/nginx/nginx.conf"
+        for name, what, end, begin in (
+                ("address", "address 10.0.0.100", *(("ip", "address", verb, "10.0.0.100/24", "dev", "eth0") for verb in ("delete", "add"))),
+                ("files", "mount /run/apps/files/mounted", ("umount", "/run/apps/files/mounted"),
+                 ("mount", "--bind", "/run/apps/files", "/run/apps/files/mounted")),
+                ("job", "unit job.service", (*SYSTEMCTL, "stop", "job"), (*SYSTEMCTL, "start", "job")),
+                ("web", f"process {pid}", (*nginx, "-s", "stop"), nginx)):
+            self.inside(node, *end)
+            self.first(self.others(node)[0], "resource/" + name, what + UNCHECKED)
+            self.inside(node, *begin)
+            self.shown_with(name, "detail", "^$")
+            self.assertEqual((self.notes(name), self.failures(name)), ([what + UNCHECKED], 0))
+
+        self.select("site")
+        for name, end in (("job", (*SYSTEMCTL, "kill", "--signal=KILL", "job")), ("files", ("umount", "/run/apps/files/mounted")),
+                          ("address", ("ip", "address", "delete", "10.0.0.100/24", "dev", "eth0"))):
+            node, _ = self.shown_with(name, "watched", "recovered at once")
+            self.since = self.status("node1")["revision"]
+            self.inside(node, *end)
+            self.assertIn("is gone", self.assert_recovered(name))
+        self.assertEqual((self.failures("web"), self.notes("web")), (0, []))
+
+    def test_note_goes_when_the_monitor_has_run(self):
+        self.create(primitive("well", "ocf:clusport:generic-application", monitors=['interval="2s"'],
+                              command_line="sh -c 'until [ -e /run/finish ]; do sleep 0.1; done'", success_exit_codes=0), "primitive")
+        node, pid = self.watched("well", "every 5 seconds")
+        self.inside(node, "touch", "/run/finish")
+        self.first("node1", "resource/well", f"process {pid}" + UNCHECKED)
+        self.shown_with("well", "detail", "^$")
+        self.assertEqual(self.failures("well"), 0)
+
+    def test_note_outlasts_the_leader_but_not_its_own_service(self):
+        leader = self.status("node1")["journals"]["leader"]
+        node, observer = self.others(leader)
+        self.application("noted")
+        self.clusport("node1", "group", "move", "noted", "--node", node, "--wait")
+        _, pid = self.kill("noted")
+        self.first(observer, "resource/noted", f"process {pid}" + UNCHECKED)
+        for ended, expected in (leader, "is gone"), (node, "^$"):
+            self.inside(ended, "sh", "-c", "pid=$(pgrep -x clusportd); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+            self.clusport(observer, "cluster", "set", "--common", "Description=" + ended)  # returns when there is a leader
+            shown = next(r for r in self.status(observer)["resources"] if r["name"] == "noted")
+            self.assertRegex(shown["detail"], expected)
+            lab("start", ended, check=True)
+        self.shown_with("noted", "detail", f"process {pid}" + UNCHECKED)
+
+    def test_instance_of_a_clone(self):
+        self.select()
+        self.create('<clone id="copies">' + application_xml("copy") + "</clone>", "clone")
+        other = self.watched("copy@node1")
+        self.kill("copy@node2", outcome="recovered at once")
+        self.assert_recovered("copy", "copy@node2")
+        self.assertEqual(self.watched("copy@node1"), other)
 
     def test_death_while_its_group_starts(self):
-        """Pacemaker ignores a second result of a monitor while it is still busy with what began the monitor."""
-        self.create('<group id="slow">' + self.application_xml("first") + '<primitive id="second" class="ocf" provider="pacemaker" '
-                    'type="Dummy"><instance_attributes id="second-parameters"><nvpair id="second-sleep" name="op_sleep" value="4"/>'
-                    '</instance_attributes></primitive></group>', "group")
-        _, pid = self.watched("first")
+        self.select()
+        self.create('<group id="slow">' + application_xml("first") + primitive("second", "ocf:pacemaker:Dummy", monitors=[], op_sleep=4) +
+                    "</group>", "group")
+        self.watched("first")
         self.assertNotEqual(self.state("node1", "resource", "second"), "Online")
         self.kill("first")
-        self.first("node1", "resource/first", "Failed")
-        self.wait(NODES, "state=online", "group", "slow")
-        self.assertNotEqual(self.watched("first")[1], pid)
-        self.assertEqual(self.failures("first"), 1)
+        self.assert_recovered("first")
 
     def test_pacemaker_restarts(self):
+        self.select()
         name = self.application("restarted")
         node, pid = self.watched(name)
         self.inside(node, "sh", "-c", "pid=$(pgrep -x pacemakerd); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
         lab("start", node, check=True)
+        self.inside("node1", "crm_resource", "--wait")
+        self.clusport("node1", "group", "move", name, "--node", node, "--wait")
         self.assertNotEqual(self.watched(name), (node, pid))
+        self.assertEqual(self.notes(name), [])
         self.kill(name)
-        self.first("node1", "resource/" + name, "Failed")
-        self.watched(name)
-        self.assertEqual(self.failures(name), 1)
+        self.assert_recovered(name)
 
-    def test_only_named_resources(self):
-        polled, noticed = self.application("polled"), self.application("noticed")
-        self.clusport("node1", "cluster", "set", "WatchResources=" + noticed)
-        self.addCleanup(self.clusport, "node1", "cluster", "unset", "WatchResources")
-        node, pid = self.watched(noticed)
-        shown = json.loads(self.clusport("node3", "resource", "show", polled, "--format", "json"))
-        self.assertIn("only", shown["watched"])
-        self.assertIn(f"only for these resources: {noticed}\n", self.clusport("node2", "status"))
-        self.inside(shown["owner"], "sh", "-c", "kill -KILL $(cut -d' ' -f1 " + PID % polled + ")")
+    def test_none_is_silent(self):
+        silent = self.application("silent")
+        node, pid = self.watched(silent)
+        self.select("none")
+        self.assertIn("nothing", json.loads(self.clusport("node3", "resource", "show", silent, "--format", "json"))["watched"])
         self.inside(node, "kill", "-KILL", str(pid))
-        self.first("node2", "resource/" + noticed, "Failed")
-        self.watched(noticed)
-        self.assertEqual((self.failures(noticed), self.failures(polled)), (1, 0))
+        self.clusport("node1", "resource", "restart", silent, "--timeout", f"{LIMIT}s")
+        self.assertEqual((self.notes(silent), self.failures(silent)), ([], 0))
 
-    def test_unmanaged(self):
-        """Pacemaker would do nothing about the failure. It is told when it would."""
-        name = self.application("unmanaged")
-
-        def manage(value):
-            self.inside("node1", "crm_resource", "--resource", name, "--meta", "--set-parameter", "is-managed",
-                        "--parameter-value", value)
-        manage("false")
-        self.first("node1", "resource/" + name, "unmanaged")
-        self.kill(name)
-        other = self.application("managed")
-        self.kill(other)
-        self.first("node1", "resource/" + other, "Failed")
-        self.assertEqual(self.failures(name), 0)
-        manage("true")
-        self.first("node1", "resource/" + name, "Failed")
-        self.watched(name)
-        self.assertEqual(self.failures(name), 1)
+    def test_some_deaths_are_only_reported(self):
+        self.select()
+        self.create(application_xml("unmonitored", monitors=[]), "primitive")
+        self.application("unmanaged")
+        self.inside("node1", "crm_resource", "--resource", "unmanaged", "--meta", "--set-parameter", "is-managed",
+                    "--parameter-value", "false")
+        for name, outcome in ("unmonitored", "no recurring monitor"), ("unmanaged", "unmanaged"):
+            _, pid = self.kill(name, outcome="only reported: .*" + outcome)
+            self.first("node1", "resource/" + name, f"process {pid}" + UNCHECKED)
+        self.inside("node1", "crm_resource", "--resource", "unmanaged", "--meta", "--delete-parameter", "is-managed")
+        self.kill(self.application("managed"))
+        self.assert_recovered("managed")
+        self.assertEqual((self.failures("unmonitored"), self.failures("unmanaged")), (0, 0))
 
     def test_planned_work(self):
-        """Reloads, log rotations, a new binary and restarts by systemd are no failures, nor is an upgrade in maintenance."""
-        for node in NODES:
-            self.inside(node, "python3", SOURCE + "/tests/support/machine.py")
-            self.inside(node, "sh", "-c", "printf '[Service]\\nExecStart=sleep 100000\\nExecReload=true\\n' >/run/units/job.service")
-            web = json.loads(self.inside(node, "python3", SOURCE + "/bench/on_node.py", "prepare", "nginx"))
-        monitor = '<operations><op id="%s-monitor" name="monitor" interval="1h" timeout="30s"/></operations>'
-        self.create('<group id="planned"><primitive id="job" class="systemd" type="job">' + monitor % "job" + '</primitive>'
-                    '<primitive id="web" class="ocf" provider="heartbeat" type="nginx"><instance_attributes id="web-parameters">'
-                    f'<nvpair id="web-file" name="configfile" value="{web["configfile"]}"/></instance_attributes>' + monitor % "web" +
-                    '</primitive></group>', "group")
+        """Reloads, log rotations, a new binary and restarts by systemd are no deaths. An upgrade in maintenance is no failure."""
+        self.select()
+        self.create('<group id="planned">' + primitive("job", "systemd:job") + self.nginx() + "</group>", "group")
         node, _ = self.watched("web")
         end = time.monotonic() + PLANNED_WORK_S
         while True:
+            self.since = self.status("node1")["revision"]
             self.inside(node, "sh", "-c", PLANNED_WORK)
             self.clusport("node2", "resource", "maintenance", "web", "on")
+            self.assertEqual(self.notes("web") + self.notes("job"), [])
             self.inside(node, "sh", "-c", UPGRADE)
             self.clusport("node3", "resource", "maintenance", "web", "off")
             self.wait(["node1"], "state=online", "group", "planned")
@@ -187,61 +251,19 @@ class Watch(Nodes):
             if time.monotonic() > end:
                 break
         self.assertEqual((self.failures("web"), self.failures("job")), (0, 0))
-        for what in "resource/web", "resource/job":
-            self.assertNotIn("Failed", self.states("node1", what))
-        # The watch is still awake.
-        self.kill("web")
-        self.first("node1", "resource/web", "Failed")
+        self.inside(node, "kill", "-KILL", "--", f"-{self.watched('web')[1]}")  # the watch is still awake
+        self.assert_recovered("web")
 
-    def test_checks_of_what_is_well(self):
-        """Monitors are asked for at any moment while the application moves. None fails, and none is left behind. (Each result
-        makes Pacemaker calculate anew, after up to a second, so the service asks for few. With more than these, nothing would move.)"""
-        name = self.application("moving")
-        resource = json.loads(self.clusport("node1", "resource", "show", name, "--format", "json"))["id"]
-        over = threading.Event()
-
-        def ask(adapter, seed):
-            pause = random.Random(seed)
-            while not over.wait(pause.uniform(0, 4)):
-                adapter.tell(command="check", resource=resource)
-        adapters, askers = [], []
-        # Beside the leader's adapter there can be no other: it would take the constraints of moves for left over.
-        for seed, node in enumerate(self.others(self.status("node1")["journals"]["leader"])):
-            adapter = Adapter(self, node)
-            adapter.hear(report="state")
-            adapters.append(adapter)
-            threading.Thread(target=adapter.process.stdout.read).start()
-            askers.append(threading.Thread(target=ask, args=(adapter, seed)))
-        watcher = subprocess.Popen([CLUSPORT, "watch", "--object", "resource/" + name, "--filter", "resource.state"],
-                                   stdout=subprocess.PIPE, env=self.environment("node1"))
-
-        def ask_at_once():
-            """Asks while each stop and start begins and ends."""
-            for _ in watcher.stdout:
-                for adapter in adapters:
-                    adapter.tell(command="check", resource=resource)
-        askers.append(threading.Thread(target=ask_at_once))
-        for thread in askers:
-            thread.start()
-        try:
-            for _ in range(1000 if IS_LONG else 10):
-                here = self.watched(name)[0]
-                self.clusport("node1", "group", "move", name, "--node", random.choice(self.others(here)), "--wait",
-                              "--timeout", f"{LIMIT}s")
-        finally:
-            over.set()
-            watcher.kill()
-            watcher.wait()
-            for thread in askers:
-                thread.join()
-            watcher.stdout.close()
-        self.assertEqual(self.failures(name), 0)
-        self.assertNotIn("Failed", self.states("node1", "resource/" + name))
-        # A monitor that Pacemaker does not know would keep running on the nodes that the application has left.
-        for node in self.others(self.owner("node1", name)):
-            log = self.inside(node, "cat", "/var/log/pacemaker/pacemaker.log")
-            last = [line for line in log.splitlines() if "execd" in line and f"{name}_monitor_3600000" in line][-1:]
-            self.assertTrue(not last or "ancel" in last[0], last)
+    def test_stops_by_pacemaker_are_no_deaths(self):
+        self.select()
+        self.create('<group id="moving">' + primitive("address", "ocf:heartbeat:IPaddr2", ip="10.0.0.100", cidr_netmask=24) +
+                    application_xml("unmonitored", monitors=[]) + application_xml("monitored") + "</group>", "group")
+        for _ in range(300 if IS_LONG else 10):
+            here = self.watched("monitored")[0]
+            self.clusport("node1", "group", "move", "moving", "--node", random.choice(self.others(here)), "--wait",
+                          "--timeout", f"{LIMIT}s")
+        for name in "address", "unmonitored", "monitored":
+            self.assertEqual((self.notes(name), self.failures(name)), ([], 0), name)
 
 
 if __name__ == "__main__":

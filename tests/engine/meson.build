@@ -1,4 +1,4 @@
-foreach name : ['embedded', 'following', 'links', 'pacemaker']
+foreach name : ['embedded', 'following', 'links', 'local_watch', 'pacemaker']
   test('engine-' + name,
     executable('test_engine_' + name, 'test_' + name + '.c', 'engine_fixture.c',
       dependencies: [engine_dep, support_dep, cmocka_dep, name == 'links' ? log_record_dep : []]),
@@ -22,12 +22,6 @@ test('engine-scenes',
 
 test('engine-mirror',
   executable('test_engine_mirror', 'test_mirror.c', dependencies: [engine_dep, model_fixture, jansson_dep]),
-  suite: 'unit')
-test('engine-local_watch',
-  executable('test_engine_local_watch', 'test_local_watch.c',
-    link_args: '-Wl,--wrap=watch_create,--wrap=watch_destroy,--wrap=watch_begin,--wrap=watch_end,--wrap=watch_describe,'
-      + '--wrap=watching_includes',
-    dependencies: [engine_dep, support_dep, cmocka_dep, jansson_dep, log_record_dep, no_memory_dep]),
   suite: 'unit')
 test('engine-commands',
   executable('test_engine_commands', 'test_commands.c', dependencies: [engine_dep, model_fixture, jansson_dep, no_memory_dep]),

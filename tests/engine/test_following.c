@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "adapter_fixture.h"
 
-#include <signal.h>
-#include <sys/prctl.h>
 #include <time.h>
 
 /* The Pacemaker engine with an adapter that the test plays. Several nodes share one model: one leads, the others follow. */
@@ -458,73 +456,6 @@ static void a_new_adapter_is_asked_for_the_same_fencings(void **state)
     expect_no_command(f);
 }
 
-static void expect_watch(const struct engine_fixture *f, const char *resource, pid_t pid)
-{
-    _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, resource);
-    _cleanup_free_ char *expected = text_format("process %d", pid);
-    assert_string_equal(text ? text : "nothing", pid ? expected : "nothing");
-}
-
-/* The search for the process runs in another thread. */
-static bool is_watched(struct engine_fixture *f, const void *resource)
-{
-    _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, resource);
-    return text != NULL;
-}
-
-static void set_watched_resources(struct engine_fixture *f, const char *names)
-{
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    assert_int_equal(property_set_text(&t, "WatchResources", names), 0);
-    assert_int_equal(property_list_encode(&t, &list), 0);
-    assert_int_equal(ASK(f, .kind = COMMAND_SET_PRIVATE_PROPERTIES, .object_type = OBJECT_CLUSTER,
-                         .data = list.data, .size = list.size),
-                     ERR_SUCCESS);
-}
-
-static void the_death_of_a_process_asks_for_its_monitor(void **state)
-{
-    struct engine_fixture *f = *state;
-    _cleanup_free_ char *path = text_format("%s/site.pid", f->folder);
-    _cleanup_free_ char *running = text_format(
-        "{'report':'running','resource':'site','instance':'r','agent':'ocf:test:none','parameters':"
-        "{'number':5,'pidfile':'%s'}}\n",
-        path);
-    start_leading(f);
-    const pid_t pid = fork();
-    if (pid == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGKILL);
-        execlp("sleep", "sleep", "600", NULL);
-        _exit(1);
-    }
-    FILE *file = fopen(path, "we");
-    assert_true(fprintf(file, "%d\n", pid) > 0);
-    assert_int_equal(fclose(file), 0);
-    report_and_wait(f, running);
-    run_until(f, is_watched, "site");
-    expect_watch(f, "site", pid);
-    expect_watch(f, "db", 0);
-    report_and_wait(f, "{'report':'ended','instance':'r'}\n");
-    expect_watch(f, "site", 0);
-    report_and_wait(f, running);
-    run_until(f, is_watched, "site");
-    set_watched_resources(f, "none");
-    expect_watch(f, "site", 0);
-    set_watched_resources(f, "web");
-    assert_int_equal(ASK(f, .kind = COMMAND_DELETE_GROUP, .object_id = "db"), ENGINE_ANSWERS_LATER);
-    expect_command("{'command':'delete','object':'db','request':1}");
-    report("exit\n");
-    await_count(f, &answer_count, 1);
-    expect_watch(f, "site", 0);
-    report_and_wait(f, running);
-    run_until(f, is_watched, "site");
-    assert_int_equal(kill(pid, SIGKILL), 0);
-    await_command(f);
-    expect_command("{'command':'check','resource':'site'}");
-    assert_int_equal(waitpid(pid, NULL, 0), pid);
-}
-
 static void types_with_unreadable_names_are_skipped(void **state)
 {
     static const char *const names[] = {"", "a\\u001f", "a\\u007f", "Käse mit ~"};
@@ -573,7 +504,6 @@ int main(void)
         TEST(events_name_the_author_of_a_change),
         TEST(a_request_lets_a_group_fail_over_again),
         TEST(a_new_adapter_is_asked_for_the_same_fencings),
-        TEST(the_death_of_a_process_asks_for_its_monitor),
         TEST(the_engine_does_not_start_in_the_wrong_place),
     };
     return cmocka_run_group_tests_name("following", tests, NULL, NULL);

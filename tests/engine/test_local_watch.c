@@ -1,213 +1,211 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "adapter_fixture.h"
 
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
+#include <signal.h>
+#include <sys/prctl.h>
 
-#include "agent/log_record.h"
-#include "agent/watch.h"
-#include "base/macro.h"
-#include "base/no_memory.h"
-#include "engine/pacemaker/local_watch.h"
+/* The Pacemaker engine watches a real process for an adapter that the test plays, and its death becomes a note. */
 
-/* Checks what the adapter's reports `running` and `ended` become for the watch of agent/watch.h, which the test replaces.
- * test_following.c has the real one. */
+#define ONLINE(more)                                                                               \
+    "{'report':'state','resources':[{'id':'site','name':'site','group':'web','agent':'a:b:c',"     \
+    "'state':'Online','node':'1'" more "}]}\n"
+#define LOSS "{'report':'loss','instance':'r','what':'it is gone'}\n"
+#define NOTE "it is gone, and Pacemaker has not checked it yet"
+#define NOT_SELECTED "a death is only reported: the cluster's WatchResources does not select it"
 
-static const struct engine_options options = {
-    .loop = (sd_event *)"loop", .model = (struct model *)"model", .ocf_path = "/agents"};
-static struct watch_options given;
-static char calls[512];
-static int create_error, live_watches;
-static const char *unwatched = "";
+static pid_t program;
+static unsigned commands_to_lose;
 
-#define NOTE(...) snprintf(calls + strlen(calls), sizeof(calls) - strlen(calls), __VA_ARGS__)
-
-static void assert_watch_calls(const char *expected)
+static void on_tell_leader(void *fixture, const struct model_command *in)
 {
-    assert_string_equal(calls, expected);
-    calls[0] = '\0';
+    struct engine_fixture *f = fixture;
+    if (commands_to_lose > 0)
+        commands_to_lose--;
+    else
+        assert_int_equal(f->engine->methods->request(f->engine, 0, in), ERR_SUCCESS);
 }
 
-/* The linker's option --wrap leads the calls here. */
-#define WRAP(type, name, ...)                                                                      \
-    type __wrap_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__)
-
-WRAP(int, watch_create, const struct watch_options *o, struct watch **ret)
+static const char *pid_file_of(const struct engine_fixture *f)
 {
-    if (create_error)
-        return create_error;
-    assert_ptr_equal(o->loop, options.loop);
-    assert_string_equal(o->scratch, "/run/resource-agents");
-    assert_string_equal(o->ocf_path, "/agents");
-    given = *o;
-    live_watches++;
-    *ret = (struct watch *)&given;
-    return 0;
+    static char path[128];
+    snprintf(path, sizeof(path), "%s/site.pid", f->folder);
+    return path;
 }
 
-WRAP(void, watch_destroy, struct watch *w)
+static void start_watched_program(const struct engine_fixture *f)
 {
-    live_watches -= w != NULL;
-}
-
-WRAP(void, watch_begin, struct watch *w, const struct watched_resource *r)
-{
-    assert_non_null(w);
-    NOTE("begin %s %s %lld-%lld", r->id, r->agent, (long long)r->start_began,
-         (long long)r->start_ended);
-    for (size_t i = 0; i < r->parameters->count; i++)
-        NOTE(" %s=%s", r->parameters->items[i].name, r->parameters->items[i].value);
-    NOTE(";");
-}
-
-WRAP(void, watch_end, struct watch *w, const char *id)
-{
-    assert_non_null(w);
-    NOTE("end %s;", id);
-}
-
-WRAP(char *, watch_describe, const struct watch *w, const char *id)
-{
-    assert_non_null(w);
-    return strdup(id);
-}
-
-WRAP(bool, watching_includes, const struct model *m, const char *resource_id)
-{
-    assert_ptr_equal(m, options.model);
-    return strcmp(resource_id, unwatched) != 0;
-}
-
-static void on_monitor_wanted(void *context, const char *resource_id)
-{
-    assert_ptr_equal(context, calls);
-    NOTE("ask %s;", resource_id);
-}
-
-static void report_running(struct local_watch *w, const char *resource, const char *instance)
-{
-    json_t *report =
-        json_pack("{s:s, s:s, s:s, s:I, s:I, s:{s:s, s:i, s:s}}", "resource", resource, "instance",
-                  instance, "agent", "a:b", "start_began", (json_int_t)5000000000, "start_ended",
-                  (json_int_t)5000000003, "parameters", "ip", "::1", "number", 5, "port", "80");
-    local_watch_begin(w, report);
-    json_decref(report);
-}
-
-static void report_ended(struct local_watch *w, const char *instance)
-{
-    json_t *report = json_pack("{s:s}", "instance", instance);
-    local_watch_end(w, report);
-    json_decref(report);
-}
-
-static void assert_watched_as(const struct local_watch *w, const char *resource,
-                              const char *instance)
-{
-    _cleanup_free_ char *text = local_watch_describe(w, resource);
-    assert_string_equal(text ? text : "nothing", instance);
-}
-
-static void lose_support(const char *instance)
-{
-    given.check(given.context, instance, "process 7 ended");
-}
-
-#define BEGIN(instance) "begin " instance " a:b 5000000000-5000000003 ip=::1 port=80;"
-
-static void a_loss_asks_for_the_monitor_of_its_resource(void **state)
-{
-    struct local_watch *w;
-    (void)state;
-    assert_int_equal(local_watch_create(&options, on_monitor_wanted, calls, &w), 0);
-    report_running(w, "old", "a");
-    report_running(w, "web", "a");
-    report_running(w, "db", "b");
-    assert_watch_calls(BEGIN("a") BEGIN("a") BEGIN("b"));
-    assert_watched_as(w, "old", "nothing");
-    assert_watched_as(w, "web", "a");
-    assert_watched_as(w, "db", "b");
-    assert_watched_as(NULL, "db", "nothing");
-    log_take();
-    unwatched = "db";
-    lose_support("a");
-    lose_support("b");
-    lose_support("c");
-    assert_watch_calls("ask web;");
-    assert_non_null(
-        strstr(log_take(), "resource_checked resource_id=web reason=\"process 7 ended\""));
-    assert_watched_as(w, "db", "nothing");
-    unwatched = "";
-    report_ended(w, "a");
-    lose_support("a");
-    lose_support("b");
-    assert_watch_calls("end a;ask db;");
-    assert_watched_as(w, "web", "nothing");
-    local_watch_destroy(w);
-    assert_int_equal(live_watches, 0);
-}
-
-static void a_new_adapter_gets_a_new_watch(void **state)
-{
-    struct local_watch *w;
-    (void)state;
-    assert_int_equal(local_watch_create(&options, on_monitor_wanted, calls, &w), 0);
-    report_running(w, "web", "a");
-    report_running(w, "db", "b");
-    local_watch_forget_all(w);
-    assert_int_equal(live_watches, 1);
-    assert_null(strstr(log_take(), "resources_not_watched"));
-    lose_support("a");
-    lose_support("b");
-    report_running(w, "web", "a");
-    assert_watch_calls(BEGIN("a") BEGIN("b") BEGIN("a"));
-    create_error = -EMFILE;
-    local_watch_forget_all(w);
-    assert_non_null(strstr(log_take(), "resources_not_watched"));
-    report_running(w, "web", "a");
-    assert_watched_as(w, "web", "nothing");
-    report_ended(w, "a");
-    assert_watch_calls("");
-    local_watch_destroy(w);
-    w = NULL;
-    assert_int_equal(local_watch_create(&options, on_monitor_wanted, calls, &w), -EMFILE);
-    assert_null(w);
-    local_watch_destroy(w);
-    assert_int_equal(live_watches, 0);
-    create_error = 0;
-}
-
-static void without_memory_a_resource_is_only_polled(void **state)
-{
-    bool has_failed = true;
-    (void)state;
-    for (unsigned n = 1; has_failed; n++) {
-        struct local_watch *w = NULL;
-        fail_allocation(n);
-        const int r = local_watch_create(&options, on_monitor_wanted, calls, &w);
-        if (r == 0)
-            report_running(w, "web", "a");
-        has_failed = allocation_has_failed();
-        assert_int_equal(r, w ? 0 : -ENOMEM);
-        assert_watch_calls(has_failed ? "" : BEGIN("a"));
-        assert_watched_as(w, "web", has_failed ? "nothing" : "a");
-        local_watch_destroy(w);
-        assert_int_equal(live_watches, 0);
+    program = fork();
+    if (program == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        execlp("sleep", "sleep", "600", NULL);
+        _exit(1);
     }
+    FILE *file = fopen(pid_file_of(f), "we");
+    assert_true(fprintf(file, "%d\n", program) > 0);
+    assert_int_equal(fclose(file), 0);
+}
+
+static void kill_watched_program(void)
+{
+    assert_true(kill(program, SIGKILL) == 0 && waitpid(program, NULL, 0) == program);
+}
+
+static void report_as_running(struct engine_fixture *f, bool is_checked)
+{
+    _cleanup_free_ char *running =
+        text_format("{'report':'running','resource':'site','instance':'r','agent':'ocf:test:none',"
+                    "'stay':4,'checked':%s,'parameters':{'number':5,'pidfile':'%s'}}\n",
+                    is_checked ? "true" : "false", pid_file_of(f));
+    report_and_wait(f, running);
+}
+
+/* The search for the process runs in another thread. */
+static bool is_site_watched(struct engine_fixture *f, const void *unused)
+{
+    _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, "site");
+    (void)unused;
+    return text != NULL;
+}
+
+static bool has_site_detail(struct engine_fixture *f, const void *expected)
+{
+    const char *detail = model_resource(f->model, "site")->o.detail;
+    return strcmp(detail ? detail : "", expected) == 0;
+}
+
+static void begin_with_program(struct engine_fixture *f)
+{
+    commands_to_lose = 0;
+    f->options.host.tell_leader = on_tell_leader;
+    f->options.node_name = "node1";
+    start_leading(f);
+    report_and_wait(f, ONLINE(""));
+    start_watched_program(f);
+    report_as_running(f, false);
+    run_until(f, is_site_watched, NULL);
+}
+
+static void expect_outcome(const struct engine_fixture *f, const char *outcome)
+{
+    _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, "site");
+    _cleanup_free_ char *expected = text_format("process %d (%s)", program, outcome);
+    assert_string_equal(text, expected);
+}
+
+static void expect_lost(struct engine_fixture *f, bool recovers)
+{
+    _cleanup_free_ char *expected = text_format(
+        "{'command':'lost','instance':'r','stay':4,'what':'process %d is gone','recover':%s}",
+        program, recovers ? "true" : "false");
+    await_command(f);
+    expect_command(expected);
+}
+
+static void bring_program_back(struct engine_fixture *f)
+{
+    start_watched_program(f);
+    await_command(f);
+    expect_command("{'command':'back','instance':'r'}");
+}
+
+static void set_watched_resources(struct engine_fixture *f, const char *names)
+{
+    _cleanup_(property_table_fini) struct property_table t = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    assert_int_equal(property_set_text(&t, "WatchResources", names), 0);
+    assert_int_equal(property_list_encode(&t, &list), 0);
+    assert_int_equal(ASK(f, .kind = COMMAND_SET_PRIVATE_PROPERTIES, .object_type = OBJECT_CLUSTER,
+                         .data = list.data, .size = list.size),
+                     ERR_SUCCESS);
+}
+
+static void only_selected_resources_are_recovered(void **state)
+{
+    static const struct {
+        const char *names;
+        bool is_own, recovers;
+    } cases[] = {{"", false, false},  {"", true, true},         {"ALL", false, true},
+                 {"db", true, false}, {"all db", false, false}, {"db web", false, true}};
+    struct engine_fixture *f = *state;
+    begin_with_program(f);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        set_watched_resources(f, cases[i].names);
+        report_and_wait(f, cases[i].is_own ? "{'report':'recovery','instance':'r','own':true}\n"
+                                           : "{'report':'recovery','instance':'r','own':false}\n");
+        expect_outcome(f, cases[i].recovers ? "recovered at once" : NOT_SELECTED);
+        kill_watched_program();
+        expect_lost(f, cases[i].recovers);
+        bring_program_back(f);
+    }
+    report_and_wait(f, "{'report':'recovery','instance':'r','obstacle':'it is odd'}\n");
+    expect_outcome(f, "a death is only reported: it is odd");
+    assert_int_equal(unlink(pid_file_of(f)), 0); /* an orderly end */
+    kill_watched_program();
+    expect_lost(f, false);
+}
+
+static void the_note_goes_when_the_process_is_back(void **state)
+{
+    struct engine_fixture *f = *state;
+    begin_with_program(f);
+    kill_watched_program();
+    expect_lost(f, false);
+    report(LOSS);
+    run_until(f, has_site_detail, NOTE);
+    report_as_running(f, false); /* a new monitor says nothing about the time since the loss */
+    report_and_wait(f, ONLINE(",'detail':'unmanaged'"));
+    assert_true(has_site_detail(f, "unmanaged; " NOTE));
+    bring_program_back(f);
+    report_and_wait(f, LOSS); /* it has crossed the command */
+    run_until(f, has_site_detail, "unmanaged");
+    kill_watched_program();
+}
+
+static void the_note_goes_when_the_agent_has_refuted_it(void **state)
+{
+    struct engine_fixture *f = *state;
+    begin_with_program(f);
+    kill_watched_program();
+    expect_lost(f, false);
+    commands_to_lose = 1;
+    report(LOSS);
+    run_until(f, has_site_detail, NOTE);
+    commands_to_lose = 1;
+    report_as_running(f, true);
+    run_until(f, has_site_detail, "");
+    expect_no_command(f);
+}
+
+static void the_note_goes_with_the_watch(void **state)
+{
+    struct engine_fixture *f = *state;
+    begin_with_program(f);
+    kill_watched_program();
+    expect_lost(f, false);
+    report(LOSS);
+    run_until(f, has_site_detail, NOTE);
+    set_watched_resources(f, "none");
+    run_until(f, has_site_detail, "");
+    set_watched_resources(f, "");
+    report(LOSS);
+    run_until(f, has_site_detail, NOTE);
+    report("exit\n");
+    run_until(f, has_site_detail, "");
+    report_as_running(f, false); /* the next adapter's watch finds the pid file */
+    expect_lost(f, false);
+    bring_program_back(f);
+    report_and_wait(f, "{'report':'ended','instance':'r'}\n");
+    assert_false(is_site_watched(f, NULL));
+    kill_watched_program();
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_loss_asks_for_the_monitor_of_its_resource),
-        cmocka_unit_test(a_new_adapter_gets_a_new_watch),
-        cmocka_unit_test(without_memory_a_resource_is_only_polled),
+        TEST(only_selected_resources_are_recovered),
+        TEST(the_note_goes_when_the_process_is_back),
+        TEST(the_note_goes_when_the_agent_has_refuted_it),
+        TEST(the_note_goes_with_the_watch),
     };
     return cmocka_run_group_tests_name("local_watch", tests, NULL, NULL);
 }

@@ -674,12 +674,52 @@ static void resources_swap_names_and_providers(void **state)
     fixture_fini(&f);
 }
 
+#define DISK_AFTER_LOSS(state, node, more)                                                         \
+    "{" GROUP(state, "1") ",'resources':[{'id':'d','name':'disk','group':'g','agent':'ocf:"        \
+                          "heartbeat:Filesystem',"                                                 \
+                          "'parameters':{'device':'/dev/sdb'},'state':'" state "','node':'" node   \
+                          "'" more "}]}"
+#define SIMULATED(seconds)                                                                         \
+    ",'simulated':true,'failure':'told','detail':'a; told; b','failure_time':" seconds
+
+static void a_loss_is_a_note_and_then_the_reason(void **state)
+{
+    (void)state;
+    struct fixture f;
+    start(&f);
+    show_cluster(&f);
+    SET(&f, 0, NOTE_LOSSES, NODE, "n2", TEXT_PROPERTY("d", "elsewhere"));
+    SET(&f, ERR_CLUSTER_NODE_NOT_FOUND, NOTE_LOSSES, NODE, "n3", TEXT_PROPERTY("d", "nowhere"));
+    STEP(&f, ERR_INVALID_PARAMETER, NOTE_LOSSES, .object_id = "n1", DATA("x"));
+    assert_null(model_resource(f.m, "disk")->o.detail);
+    SET(&f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"), TEXT_PROPERTY("x", "y"));
+    fixture_reload(&f); /* another node leads now */
+    model_report_group_states(f.m);
+    show_cluster(&f);
+    const struct resource *disk = model_resource(f.m, "disk");
+    assert_string_equal(disk->o.detail, "it is gone, and Pacemaker has not checked it yet");
+
+    show(&f, DISK_AFTER_LOSS("Failed", "1", SIMULATED("5")));
+    assert_string_equal(disk->o.detail, "a; check on n1 failed: it is gone; b");
+    SET(&f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "late"));
+    show(&f, DISK_AFTER_LOSS("Online", "1", SIMULATED("5")));
+    assert_string_equal(disk->o.detail, "a; check on n1 failed: it is gone; b");
+    show(&f, DISK_AFTER_LOSS("Online", "1", SIMULATED("6"))); /* a program has asked for it */
+    assert_string_equal(disk->failure, "told");
+
+    SET(&f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"));
+    show(&f, DISK_AFTER_LOSS("Online", "2", ""));
+    assert_null(disk->o.detail);
+    fixture_fini(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_whole_report_makes_everything),
         cmocka_unit_test(a_failover_is_told_in_order),
         cmocka_unit_test(a_failure_is_told_once),
+        cmocka_unit_test(a_loss_is_a_note_and_then_the_reason),
         cmocka_unit_test(a_promotion_is_an_event),
         cmocka_unit_test(what_should_run_says_why_it_does_not),
         cmocka_unit_test(a_node_in_standby_is_drained),

@@ -390,45 +390,12 @@ static void executor_subscribe(lrmd_t *api, lrmd_event_callback function)
     executor_event = function;
 }
 
-static int executor_list(lrmd_t *api, const char *id, int timeout, enum lrmd_call_options options,
-                         GList **ret)
-{
-    const json_t *all = call_stage("[s, s]", "executor_list", id);
-    (void)api;
-    PRE(options == lrmd_opt_none && timeout >= 500 && timeout <= 5000);
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *each = json_array_get(all, i);
-        lrmd_op_info_t *operation = g_new0(lrmd_op_info_t, 1);
-        operation->action = g_strdup(text_field(each, "action"));
-        operation->interval_ms_s = g_strdup(text_field(each, "interval"));
-        *ret = g_list_append(*ret, operation);
-    }
-    return json_is_array(all) ? 0 : -ETIME;
-}
-
-static int executor_exec(lrmd_t *api, const char *id, const char *action, const char *key,
-                         guint interval, int timeout, int delay, enum lrmd_call_options options,
-                         lrmd_key_value_t *parameters)
-{
-    (void)api;
-    PRE(options == lrmd_opt_notify_changes_only && timeout >= 1000 && !parameters);
-    return CALL_INT("[s, s, s, s, i, i]", "executor_run", id, action, key, (int)interval, delay);
-}
-
-static int executor_cancel(lrmd_t *api, const char *id, const char *action, guint interval)
-{
-    (void)api;
-    return CALL_INT("[s, s, s, i]", "executor_cancel", id, action, (int)interval);
-}
-
+/* The adapter may only listen, so a request would call NULL. */
 lrmd_t *lrmd_api_new(void)
 {
     static lrmd_api_operations_t operations = {.connect = executor_connect,
                                                .disconnect = executor_disconnect,
-                                               .set_callback = executor_subscribe,
-                                               .get_recurring_ops = executor_list,
-                                               .exec = executor_exec,
-                                               .cancel = executor_cancel};
+                                               .set_callback = executor_subscribe};
     lrmd_t *api = g_new0(lrmd_t, 1);
     api->cmds = &operations;
     return api;
@@ -449,8 +416,7 @@ static void deliver_to_executor(const char *kind, const json_t *e)
                                         .call_id = int_field(e, "call"),
                                         .interval_ms = (guint)int_field(e, "interval"),
                                         .op_status = int_field(e, "status"),
-                                        .rc = int_field(e, "code"),
-                                        .exec_time = (unsigned)int_field(e, "took")});
+                                        .rc = int_field(e, "code")});
 }
 
 /* ---- events ---- */

@@ -4,7 +4,7 @@
 import os
 import subprocess
 
-from sketch import RUNS, STOPPED, parent, primitive
+from sketch import RUNS, STOPPED, anchor, expression, member, operations, options, parent, primitive, ties, xml
 from stage import ADDRESSES, CONFIG, QUORUM, STATISTICS
 
 APP = primitive("app", parameters="port=80")
@@ -75,7 +75,7 @@ def late(s):
         s.call_codes[name] = code
         s.wait(250)
     s.wait(250)
-    s.tell("check", resource="app")
+    s.lose_process("app")
     s.tell("mark", node="node2", mark=1)
     s.step("Corosync starts, without a name for the cluster; this node is the last in its list")
     del s.maps[CONFIG]["totem.cluster_name"]
@@ -87,13 +87,8 @@ def late(s):
         s.wait(250)
     s.step("the fencer and the executor start")
     s.is_up |= {"fencer": True, "executor": True}
-    s.tell("check", resource="app")
     s.wait(1000)
     s.wait(500)
-    s.tell("check", resource="app")
-    for name, code in ("executor_run", -107), ("executor_run", 0):
-        s.call_codes[name] = code
-        s.tell("check", resource="app")
     s.shows_states = False
     for code in -13, 0:
         s.step(f"libcib returns {code} at once")
@@ -173,7 +168,7 @@ def patches(s):
     text = line % (0, s.ids["app"], "one") + line % (0, s.ids["app"], "two")
     for part in text[:20], text[20:-5], text[-5:]:
         s.write_line(part)
-    for wrong in "no JSON", '{"command": "online"}', '{"command": "mark"}', '{"command": "fence"}', '{"command": "check"}':
+    for wrong in "no JSON", '{"command": "online"}', '{"command": "mark"}', '{"command": "fence"}', '{"command": "lost"}':
         s.step(wrong)
         s.write_line(wrong + "\n")
     s.ask("dance")
@@ -349,81 +344,128 @@ def fencer(s):
 
 
 def monitors(s):
-    """The service asks for the monitors of the resources on this node."""
-    s.load("What runs here", True, resources=APP + primitive("db"), history={"app@1": RUNS, "db@2": RUNS, "left@1": RUNS})
+    """The adapter says what runs on this node, and whether it would be recovered at once."""
+    s.shows_states, s.shows_watch = False, True
+    s.load("What runs here", True, resources=APP + primitive("db") + primitive("idle") + primitive("bare"),
+           history={"app@1": RUNS, "db@2": RUNS, "left@1": RUNS, "idle@1": STOPPED, "bare@1": "probe=0"})
     s.change("it is restarted", history={"app@1": "probe=7 start=0,transition=7,exec-time=2500 monitor=0,transition=8"})
-    s.change("its monitor is replaced", history={"app@1": "probe=7 start=0,transition=7 monitor=0,transition=9"})
-    s.change("another operation replaces its start", history={"app@1": "probe=7 probe=0 monitor=0,transition=9,call-id=20"})
-    s.tell("check", resource="app")
+    s.change("its monitor is replaced", history={"app@1": "probe=7 start=0,transition=7 monitor=0,transition=9,call-id=19"})
+    s.change("another operation replaces its start", history={"app@1": "probe=7 probe=0 monitor=0,transition=9,call-id=19"})
     s.change("it stops", history={"app@1": RUNS + " stop=p"})
-    s.tell("check", resource="app")
     s.change("a lost patch starts it", is_sent=False, history={"app@1": RUNS})
     s.change("a patch for another node", transient={2: "load=1"})
-    s.load("Clones", True, history={"one@1": RUNS, "one@2": RUNS, "many:1@1": RUNS},
-           resources=parent("clone", "a", "", primitive("one")) + parent("clone", "u", "globally-unique=true clone-max=2", primitive("many")))
-    s.tell("check", resource="one@node2")
-    s.tell("check", resource="one@node1")
-
-    s.load("Checks", resources=APP, history={"app@1": RUNS})
-    s.tell("check", resource="app")
-    s.execute("app", 0, call=12)
-    s.execute("app", 7)
-    s.execute("app", 0)
-    for code, status in (0, 0), (8, 0), (190, 0), (191, 0), (0, 2):
-        s.tell("check", resource="app")
-        s.execute("app", code, status=status)
-    s.step("a monitor that began before the request is repeated once")
-    for _ in range(2):
-        s.tell("check", resource="app")
-        s.execute("app", 0, took=1)
-        s.execute("app", 0, took=1)
-    for answers in [None], [["monitor/5000", "other/10000"]], [["monitor/10000", "monitor/5000"], []]:
-        s.step(f"the executor lists {answers}")
-        s.monitors = answers
-        s.tell("check", resource="app")
-
-    s.load("Two resources", resources=APP + primitive("db"), history={"app@1": RUNS, "db@1": "probe=7 start=0 monitor=0,interval=7000"})
-    s.monitors = [["monitor/7000"]] * 2
-    s.tell("check", resource="db")
-    s.send("executor", "other", resource="db", call=s.executor_call)
-    s.execute("app", 0)
-    s.execute("db", 0, interval=7000)
-    s.change("its interval changes", history={"db@1": "probe=7 start=0 monitor=0,interval=10000,transition=9"})
-    s.tell("check", resource="db")
-    s.change("it begins to stop, and the check comes at once", is_burst=True, history={"db@1": RUNS + " stop=p"})
-    s.tell("check", resource="db")
-    s.execute("db", 0)
+    s.change("it fails", history={"app@1": FAILED})
     s.change("the history of the node is erased", edit=lambda cib: erase_history(cib, 1))
 
-    s.load("Postponed checks", resources=APP, history={"app@1": RUNS})
-    s.change("maintenance begins", cluster="maintenance-mode=true")
+    def monitor(name, *children, **more):
+        return xml("operations", name + "-ops", xml("op", name + "-op", *children, name="monitor", interval="10s", **more))
+    rule = xml("rule", "rule", expression("#uname", "eq", "node1"))
+    kinds = {
+        "restart": primitive("restart", "", monitor("restart", on_fail="restart")),
+        "block": primitive("block", "", monitor("block", on_fail="block")),
+        "meta": primitive("meta", "", monitor("meta", options("meta_attributes", "of-op", "on-fail=fence"))),
+        "referring": primitive("referring", "", xml("operations", id_ref="block-ops")),
+        "heir": primitive("careful", "", monitor("careful", on_fail="block"), tag="template") + primitive("heir", agent="", template="careful"),
+        "rebel": primitive("rebel", "", monitor("rebel"), agent="", template="careful"),
+        "stop": primitive("stop", "", operations("stop", dict(name="stop", interval="0", on_fail="block"))),
+        "deep": primitive("deep", "", monitor("deep", options("instance_attributes", "level", "OCF_CHECK_LEVEL=10"))),
+        "special": primitive("special", "", monitor("special", options("instance_attributes", "other", "port=81"))),
+        "ruled": parent("group", "around", "", options("instance_attributes", "here", "ip=::1", rule), primitive("ruled")),
+        "secret": primitive("secret", parameters="password=lrm://"),
+        "unit": primitive("unit", agent="systemd:nginx"),
+        "script": primitive("script", agent="lsb:nginx"),
+        "guest": primitive("guest", "remote-node=guest1"),
+        "unmanaged": primitive("unmanaged", "is-managed=false"),
+        "own": anchor("shop") + member("shop", "own"),
+        "one": parent("clone", "a", "", primitive("one")),
+        "db": parent("clone", "p", "promotable=true", primitive("db")),
+        "many:1": parent("clone", "u", "globally-unique=true clone-max=2", primitive("many"))}
+    s.load("Kinds of resources", True, resources="".join(kinds.values()) + APP, constraints=ties("shop", "own"),
+           history={name + "@1": RUNS for name in kinds} | {"app@1": "probe=7 start=0 monitor=0,interval=4999"})
+    s.load("Defaults", resources=APP, history={"app@1": RUNS})
+    for operation in "monitor", "start", None:
+        applies = [xml("rule", "r", xml("op_expression", "e", name=operation))] if operation else []
+        s.change(f"on-fail=block for {operation or 'all'}", op_defaults=options("meta_attributes", "d", "on-fail=block", *applies))
+
+
+def losses(s):
+    """The service says that something is gone."""
+    s.shows_states, s.shows_watch = False, True
+
+    def load(title, history=RUNS, resources=APP):
+        s.load(title, resources=resources, history={"app@1": history})
+        s.is_quiet = True
+        s.change("", history={"app@1": ""})
+        s.change("", history={"app@1": history})
+        s.is_quiet = False
+
+    load("Reports")
+    s.lose_process("app", recover=False)
+    s.tell("back", instance="app")
+    s.wait(11000)
+    s.lose_process("app", recover=False)
+    s.wait(10999)
+    s.wait(1)
+    s.tell("lost", instance="app", stay=0, what="outdated", recover=True)
+    s.lose_process("unknown")
     s.tell("check", resource="app")
-    s.change("and ends", cluster="maintenance-mode=")
-    s.change("something else changes", transient={1: "load=1"})
+
+    load("Recoveries")
+    for status, reason in (7, None), (7, "killed &lt;9&gt;"), (0, None), (1, "odd"), (5, None):
+        s.step(f"the check ends with {status}")
+        s.check_ends_with(status, reason)
+        s.lose_process("app")
+    s.check_ends_with(7)
+    s.tools_end_with(102)
+    s.lose_process("app")
+    s.tools_end_with(0)
+    load("systemd has confirmed the loss of a unit", resources=primitive("app", agent="systemd:nginx"))
+    s.lose_process("app")
+
+    for title, change in (("maintenance begins", {"cluster": "maintenance-mode=true"}), ("the monitor fails", {"history": {"app@1": FAILED}}),
+                          ("it is to stop", {"resources": primitive("app", "target-role=Stopped")}),
+                          ("a reload begins", {"history": {"app@1": RUNS + " reload=p"}}),
+                          ("the node shuts down", {"transient": {1: "shutdown=1"}})):
+        load("During the check " + title)
+        s.meanwhile = [change]
+        s.lose_process("app")
+    s.change("a recovery is not made up for", transient={1: "shutdown="})
     s.membership(1)
-    s.tell("check", resource="app")
+    s.lose_process("app")
     s.membership(1, 2, 3)
-    s.change("a reload begins", history={"app@1": RUNS + " reload=p"})
-    s.tell("check", resource="app")
-    s.change("the resource is restarted instead", history={"app@1": "probe=7 start=0,transition=7 monitor=0,transition=8"})
-    s.step("the executor has done more than the CIB says")
-    s.execute("app", 0, call=12, interval=0)
-    s.execute("app", 0, call=5, interval=0)
-    s.tell("check", resource="app")
-    s.change("the CIB follows", history={"app@1": "probe=7 start=0,transition=7 monitor=0,transition=8,call-id=13"})
-    s.tell("check", resource="app")
-    s.execute("app", 0, call=13, status=1)
-    s.tell("check", resource="app")
+
+    load("Pacemaker stops it")
+    s.execute("app", 0, status=1)
+    s.lose_process("app")
+    s.wait(20000)
+    s.change("the stop is recorded", history={"app@1": RUNS + " stop=p"})
+    load("Its monitor is only cancelled")
+    s.execute("app", 0, status=1)
+    s.lose_process("app")
+    s.change("maintenance begins", cluster="maintenance-mode=true", history={"app@1": "probe=7 start=0"})
+    s.wait(20000)
+    s.change("and ends", cluster="maintenance-mode=", history={"app@1": RUNS})
+    load("Without a monitor only the CIB announces a stop", history="probe=7 start=0")
+    s.lose_process("app")
+    s.wait(499)
+    s.wait(1)
+
+    load("The executor has a failure that Pacemaker ignores")
+    s.lose_process("app", recover=False)
+    s.execute("app", 7, interval=0)
+    s.execute("app", 7)
+    s.lose_process("app")
+    for code in 0, 8, 190, 191:
+        s.execute("app", 0, status=2)
+        s.execute("app", code)
     s.step("the executor ends")
     s.is_up["executor"] = False
     s.lose("executor")
+    s.lose_process("app")
     s.wait(1000)
-    s.tell("check", resource="app")
     s.is_up["executor"] = True
     s.wait(1000)
-    s.execute("app", 0)
-    s.tell("check", resource="app")
-    s.wait(1000)
+    s.lose_process("app")
 
 
-SCENES = [start, late, protocol_1, patches, corosync, fencer, monitors]
+SCENES = [start, late, protocol_1, patches, corosync, fencer, monitors, losses]

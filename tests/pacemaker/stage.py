@@ -24,6 +24,7 @@ PATH=/usr/bin:/bin
 cd "${0%/*}"
 if [ "${0##*/}" != crm_simulate ]; then
     echo "${0##*/} $*" >>runs
+    [ "$1" != --force-check ] || { cat check; exit "$(cat check.status)"; }
     cat errors >&2
     exit "$(cat status)"
 fi
@@ -119,6 +120,7 @@ class Stage:
         self.lines = []  # the transcript
         self.is_quiet = False
         self.shows_states = True
+        self.shows_watch = False  # the reports for the service's watch are shown
         self.folder = folder
         self.cib = sketch.cib()
         self.known, self.ids, self.names = {}, {}, {}
@@ -129,7 +131,6 @@ class Stage:
         self.members, self.is_quorate = [1, 2, 3], True
         self.addresses = ["127.0.0.1"]
         self.call_number = self.request_number = 0
-        self.executor_call = 100
         self.last_patch = None
         self.refusals = []  # Pacemaker's codes for the next writes; a function runs before the write; "hold" delays its answer
         self.call_codes = {}  # name of a call → the error with which it returns the next time
@@ -138,12 +139,13 @@ class Stage:
         self.elapsed_ms = 0
         self.held = []
         self.query_code = query_code
-        self.fencings, self.agents, self.monitors = {}, {}, []
+        self.fencings, self.agents, self.stays = {}, {}, {}
         self.listed = iter(())
         for name in "crm_resource", "pcs", "crm_simulate":
             (folder / name).write_text(TOOL)
             (folder / name).chmod(0o755)
         self.tools_end_with(0)
+        self.check_ends_with(7)
         (folder / "runs").write_text("")
         (calls, their_calls), (events, their_events) = socket.socketpair(), socket.socketpair()
         with open(folder / "output", "w", encoding="utf-8") as output, open(folder / "log", "w", encoding="utf-8") as log:
@@ -218,6 +220,8 @@ class Stage:
         for line in self.output:
             report = json.loads(line)
             kind = report.pop("report")
+            if kind == "running":
+                self.stays[report["instance"]] = report.pop("stay")
             if kind == "state":
                 is_quiet, self.is_quiet = self.is_quiet, self.is_quiet or not self.shows_states
                 self.note_state(report)
@@ -225,7 +229,7 @@ class Stage:
             elif kind == "answer":
                 late = f" to {self.request_number - report['request']} before" if report["request"] != self.request_number else ""
                 self.note(f"answer{late}: {ERRORS[report['code']]} {report['reason']}".strip())
-            elif self.shows_states or kind not in ("running", "ended"):
+            elif self.shows_watch if kind in ("running", "recovery", "ended") else True:
                 self.note(f"{kind}: " + " ".join(f"{name}={value}" for name, value in report.items()))
         for line in self.log:
             self.note("logs " + " ".join(re.findall(r"\b[a-z]+_[a-z_]+\b(?= |$)", line)[:1] or [line.strip()]))
@@ -271,8 +275,8 @@ class Stage:
 
     def tell(self, command, **fields):
         """Sends a command. The names of objects stand for their ids."""
-        self.step(" ".join([command, *(f"{name}={value}" for name, value in fields.items() if name != "request")]))
-        plain = {name: fields.pop(name) for name in ("name", "meta", "parameters") if name in fields}
+        self.step(" ".join([command, *(f"{name}={value}" for name, value in fields.items() if name not in ("request", "stay"))]))
+        plain = {name: fields.pop(name) for name in ("instance", "name", "meta", "parameters") if name in fields}
         self.write_line(json.dumps({"command": command, **self.with_ids(fields), **plain}) + "\n")
 
     def ask(self, command, **fields):
@@ -490,26 +494,21 @@ class Stage:
 
     # ---- the executor ----
 
-    def execute(self, resource, code, call=None, interval=10000, status=0, took=0):
-        self.step(f"the executor says: {resource} each {interval} ms: code {code}, status {status}, took {took} ms")
-        self.send("executor", "result", resource=resource, call=call or self.executor_call, interval=interval, code=code,
-                  status=status, took=took)
+    def execute(self, resource, code, call=12, interval=10000, status=0):
+        self.step(f"the executor says: call {call}, {resource} each {interval} ms: code {code}, status {status}")
+        self.send("executor", "result", resource=resource, call=call, interval=interval, code=code, status=status)
+
+    def lose_process(self, instance, recover=True):
+        self.tell("lost", instance=instance, stay=self.stays.get(instance, 0), what="it-is-gone", recover=recover)
+
+    def check_ends_with(self, status, reason=None):
+        """Prepares the result of `crm_resource --force-check`."""
+        (self.folder / "check.status").write_text(str(status))
+        (self.folder / "check").write_text(sketch.xml("pacemaker-result", None, sketch.xml(
+            "resource-agent-action", None, sketch.xml("agent-status", code=status, reason=reason))))
 
     def on_executor_connect(self):
         return self.connect("executor", "executor")
 
     def on_executor_disconnect(self):
         self.note("disconnects from the executor")
-
-    def on_executor_list(self, resource):
-        """`monitors` has the answers for the next calls: operations as "monitor/10000", or None for an error."""
-        found = self.monitors.pop(0) if self.monitors else ["monitor/10000"]
-        return found and [dict(zip(("action", "interval"), each.split("/"))) for each in found]
-
-    def on_executor_run(self, resource, action, key, interval, delay):
-        self.note(f"asks for {action} of {resource} each {interval} ms as {key}, delayed by {delay} ms if it is new")
-        self.executor_call += 1
-        return self.executor_call
-
-    def on_executor_cancel(self, resource, action, interval):
-        self.note(f"cancels {action} of {resource} each {interval} ms")

@@ -10,7 +10,7 @@
 #include "pacemaker/cib_xml.h"
 #include "pacemaker/monitors.h"
 
-/* Tests which resources run on a node with a monitor, according to its history. */
+/* Tests which resources may run on a node, and with which monitor, according to its history. */
 
 #define OP(operation, interval, call, code, status)                                                \
     "<lrm_rsc_op operation='" operation "' interval='" #interval "' call-id='" #call               \
@@ -22,8 +22,8 @@
 static void note(void *text, const struct running_resource *r)
 {
     char *to = text;
-    sprintf(to + strlen(to), "%s each %d ms by %s, started by '%s' from %d to %d; ", r->id,
-            (int)r->interval_ms, r->monitor_key, r->start_key, (int)r->start_began,
+    sprintf(to + strlen(to), "%s each %d ms by monitor%d, started by '%s' from %d to %d; ", r->id,
+            (int)r->interval_ms, r->monitor_call, r->start_key, (int)r->start_began,
             (int)r->start_ended);
 }
 
@@ -75,24 +75,31 @@ static void of_several_monitors_the_most_frequent_is_taken(void **state)
            "web each 10000 ms by monitor7, started by 'start5' from 1600000000 to 1600000003; ");
 }
 
+#define UNMONITORED(start) "web each 0 ms by monitor0, started by " start "; "
+#define AFTER(start) UNMONITORED("'" start "' from 1600000000 to 1600000003")
+#define NEVER_STARTED UNMONITORED("'' from 0 to 0")
+
+static void only_a_current_monitor_counts(void **state)
+{
+    (void)state;
+    expect(STARTED, AFTER("start5"));
+    expect(STARTED OP("monitor", 10000, 6, 7, 0), AFTER("start5"));
+    expect(STARTED OP("monitor", 10000, 6, 0, -1), AFTER("start5")); /* it has no result yet */
+    expect(STARTED OP("monitor", 0, 6, 0, 0) OP("reload", 10000, 7, 0, 0), AFTER("start5"));
+    /* These monitors are from before the last change. */
+    expect(OP("monitor", 10000, 6, 0, 0) OP("start", 0, 9, 0, 0), AFTER("start9"));
+    expect(OP("monitor", 10000, 6, 0, 0) OP("migrate_from", 0, 9, 0, 0), AFTER("migrate_from9"));
+    expect(OP("monitor", 10000, 6, 0, 0) OP("promote", 0, 9, 0, 0), NEVER_STARTED);
+    expect(OP("monitor", 10000, 6, 0, 0) OP("demote", 0, 9, 0, 0), NEVER_STARTED);
+}
+
 static void what_does_not_run_is_not_found(void **state)
 {
     (void)state;
-    expect(STARTED, "");
-    expect(STARTED OP("monitor", 10000, 6, 7, 0), "");
-    expect(STARTED OP("monitor", 10000, 6, 0, -1), ""); /* it has no result yet */
     expect(STARTED OP("monitor", 10000, 6, 0, 0) OP("stop", 0, 7, 0, 0), "");
     expect(STARTED OP("monitor", 10000, 6, 0, 0) OP("migrate_to", 0, 7, 0, 0), "");
     expect(OP("monitor", 10000, 6, 0, 0) OP("stop", 0, -1, 193, -1), ""); /* it is being stopped */
-    expect(OP("monitor", 10000, 6, 0, 0) OP("start", 0, 9, 0, 0), ""); /* of its last stay there */
-    expect(OP("monitor", 10000, 6, 0, 0) OP("promote", 0, 9, 0, 0), "");
-    expect(OP("monitor", 10000, 6, 0, 0) OP("demote", 0, 9, 0, 0), "");
-    expect(OP("monitor", 10000, 6, 0, 0) OP("migrate_from", 0, 9, 0, 0), "");
     expect(OP("stop", 0, 9, 0, 0) OP("start", 0, 5, 0, 0) OP("monitor", 10000, 6, 0, 0), "");
-    expect(STARTED OP("monitor", 0, 6, 0, 0) OP("reload", 10000, 7, 0, 0), "");
-    expect(STARTED
-           "<lrm_rsc_op operation='monitor' interval='1' call-id='6' rc-code='0' op-status='0'/>",
-           "");
     /* Started again after that. */
     expect(OP("stop", 0, 7, 0, 0) OP("start", 0, 8, 0, 0) OP("monitor", 10000, 9, 0, 0),
            "web each 10000 ms by monitor9, started by 'start8' from 1600000000 to 1600000003; ");
@@ -103,6 +110,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_runs_with_a_recurring_monitor_is_found),
         cmocka_unit_test(of_several_monitors_the_most_frequent_is_taken),
+        cmocka_unit_test(only_a_current_monitor_counts),
         cmocka_unit_test(what_does_not_run_is_not_found),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

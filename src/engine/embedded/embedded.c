@@ -140,13 +140,19 @@ static void on_agent_result(void *context, uint64_t operation, int exit_code, co
     continue_destructions(m);
 }
 
+static bool is_checked_at_once(const struct embedded *m, const char *resource_id)
+{
+    const enum watching watching = watching_of(m->options->model, resource_id);
+    return watching == WATCHING_DEFAULT || watching == WATCHING_SELECTED;
+}
+
 static void on_resource_suspect(void *context, const char *resource_id)
 {
     struct embedded *m = context;
     struct change_actor actor = engine_actor(m->options, REASON_ENGINE);
     struct model_output out = {0};
 
-    if (m->model_is_broken || !watching_includes(m->options->model, resource_id))
+    if (m->model_is_broken || !is_checked_at_once(m, resource_id))
         return;
     transaction_begin(m, &actor, &out);
     failover_check(m->failover, resource_id);
@@ -379,7 +385,7 @@ static char *embedded_describe_watch(const struct engine *e, const char *resourc
 {
     const struct embedded *m = container_of(e, const struct embedded, e);
 
-    return m->runner && watching_includes(m->options->model, resource_id)
+    return m->runner && is_checked_at_once(m, resource_id)
                ? agent_describe_watch(m->runner, resource_id)
                : NULL;
 }

@@ -9,29 +9,133 @@
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/map.h"
+#include "base/text.h"
 #include "engine/pacemaker/adapter.h"
+#include "engine/transaction.h"
 #include "engine/watching.h"
 
 /* Agents keep their pid files here unless their caller, in this case Pacemaker, names another folder. */
 #define SCRATCH "/run/resource-agents"
+#define COMPARE_USEC 1000000u
+
+struct local_resource {
+    char *id;
+    json_int_t stay; /* the adapter's number for this run of the resource */
+    bool is_own;     /* its group was made through ClusPort */
+    char *obstacle;  /* reason why the adapter would not recover it, or NULL */
+    bool is_lost;    /* the watch has a loss */
+    char *loss;      /* that loss as the adapter has passed it on, or NULL */
+};
 
 struct local_watch {
     const struct engine_options *options;
     struct watch *watch;
-    /* Maps OCF_RESOURCE_INSTANCE, by which agents know a resource, to a copy of its id. */
-    struct map *ids;
-    void (*ask)(void *context, const char *resource_id);
+    /* Maps OCF_RESOURCE_INSTANCE, by which agents know a resource, to its struct local_resource. */
+    struct map *resources;
+    sd_event_source *telling; /* tells the leader the losses */
+    bool has_news;            /* the losses have changed since then */
+    void (*send)(void *context, json_t *command);
     void *context;
 };
 
-static void on_watched_loss(void *local_watch, const char *instance, const char *what)
+static void local_resource_free(struct local_resource *r)
 {
-    const struct local_watch *w = local_watch;
-    const char *resource_id = map_get(w->ids, instance);
-    if (!resource_id || !watching_includes(w->options->model, resource_id))
+    if (!r)
         return;
-    log_info("resource_checked resource_id=%s reason=%s", resource_id, log_quote(what));
-    w->ask(w->context, resource_id);
+    free(r->id);
+    free(r->obstacle);
+    free(r->loss);
+    free(r);
+}
+
+/* ---- telling the leader ---- */
+
+static void tell_losses_now(struct local_watch *w)
+{
+    w->has_news = true;
+    sd_event_source_set_time(w->telling, 0);
+    sd_event_source_set_enabled(w->telling, SD_EVENT_ONESHOT);
+}
+
+static void compare_losses_later(struct local_watch *w)
+{
+    int enabled = SD_EVENT_OFF;
+    sd_event_source_get_enabled(w->telling, &enabled);
+    if (enabled != SD_EVENT_OFF)
+        return;
+    sd_event_source_set_time_relative(w->telling, COMPARE_USEC);
+    sd_event_source_set_enabled(w->telling, SD_EVENT_ONESHOT);
+}
+
+static int list_losses(const struct local_watch *w, struct property_table *losses)
+{
+    for (struct map_entry *e = map_first(w->resources); e; e = map_next(w->resources, e)) {
+        const struct local_resource *r = e->value;
+        if (r->loss && watching_of(w->options->model, r->id) != WATCHING_NONE &&
+            property_set_text(losses, r->id, r->loss) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
+/* Compares the model with the losses until both have none. This repairs commands that were lost, and removes the notes of an
+ * earlier run of the service. */
+static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_watch)
+{
+    struct local_watch *w = local_watch;
+    const struct engine_options *o = w->options;
+    const struct node *own = model_node(o->model, o->node_name);
+    _cleanup_(property_table_fini) struct property_table losses = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    (void)source, (void)usec;
+    const bool is_listed =
+        list_losses(w, &losses) == 0 && property_list_encode(&losses, &list) == 0;
+    const bool must_tell = w->has_news || (own && !model_shows_losses(o->model, own, &losses));
+    if (!is_listed || must_tell || losses.count > 0)
+        compare_losses_later(w);
+    if (!is_listed || !must_tell || !o->host.tell_leader)
+        return 0;
+    w->has_news = false;
+    o->host.tell_leader(o->host.context,
+                        &(struct model_command){.kind = COMMAND_NOTE_LOSSES,
+                                                .actor = engine_actor(o, REASON_ENGINE),
+                                                .object_id = o->node_name,
+                                                .data = list.data,
+                                                .size = list.size});
+    return 0;
+}
+
+static void withdraw_loss(struct local_watch *w, struct local_resource *r)
+{
+    if (r->loss)
+        tell_losses_now(w);
+    free(TAKE_PTR(r->loss));
+    r->is_lost = false;
+}
+
+/* ---- the watch ---- */
+
+static bool is_recovery_wanted(const struct local_watch *w, const struct local_resource *r)
+{
+    const enum watching watching = watching_of(w->options->model, r->id);
+    return watching == WATCHING_SELECTED || (watching == WATCHING_DEFAULT && r->is_own);
+}
+
+static void on_watched_loss(void *local_watch, const char *instance, const struct watch_loss *loss)
+{
+    struct local_watch *w = local_watch;
+    struct local_resource *r = map_get(w->resources, instance);
+    if (!r)
+        return;
+    if (loss && watching_of(w->options->model, r->id) != WATCHING_NONE) {
+        r->is_lost = true;
+        w->send(w->context, json_pack("{s:s, s:s, s:I, s:s, s:b}", "command", "lost", "instance",
+                                      instance, "stay", r->stay, "what", loss->what, "recover",
+                                      !loss->is_orderly && is_recovery_wanted(w, r)));
+    } else if (!loss && r->is_lost) {
+        withdraw_loss(w, r);
+        w->send(w->context, json_pack("{s:s, s:s}", "command", "back", "instance", instance));
+    }
 }
 
 static int open_agent_watch(struct local_watch *w)
@@ -39,58 +143,58 @@ static int open_agent_watch(struct local_watch *w)
     const struct watch_options options = {.loop = w->options->loop,
                                           .scratch = SCRATCH,
                                           .ocf_path = w->options->ocf_path,
-                                          .check = on_watched_loss,
+                                          .observe = on_watched_loss,
                                           .context = w};
     return watch_create(&options, &w->watch);
 }
 
-int local_watch_create(const struct engine_options *options,
-                       void (*ask)(void *context, const char *resource_id), void *context,
-                       struct local_watch **ret)
+char *local_watch_describe(const struct local_watch *w, const char *resource_id)
 {
-    struct local_watch *w = calloc(1, sizeof(*w));
-    if (!w)
-        return -ENOMEM;
-    *w = (struct local_watch){
-        .options = options, .ids = map_create(), .ask = ask, .context = context};
-    int r = w->ids ? open_agent_watch(w) : -ENOMEM;
-    if (r < 0)
-        local_watch_destroy(w);
-    else
-        *ret = w;
-    return r;
+    if (!w || !w->watch || watching_of(w->options->model, resource_id) == WATCHING_NONE)
+        return NULL;
+    struct map_entry *e = map_first(w->resources);
+    while (e && strcmp(((struct local_resource *)e->value)->id, resource_id) != 0)
+        e = map_next(w->resources, e);
+    _cleanup_free_ char *watched = e ? watch_describe(w->watch, e->key) : NULL;
+    if (!watched)
+        return NULL;
+    const struct local_resource *r = e->value;
+    if (!r->obstacle && is_recovery_wanted(w, r))
+        return text_format("%s (recovered at once)", watched);
+    return text_format("%s (a death is only reported: %s)", watched,
+                       r->obstacle ? r->obstacle
+                                   : "the cluster's " WATCH_RESOURCES " does not select it");
 }
 
-static void forget_instance_ids(struct local_watch *w)
+/* ---- reports of the adapter ---- */
+
+/* Returns NULL if out of memory. The resource is then only polled. */
+static struct local_resource *add_local_resource(struct local_watch *w, const char *instance,
+                                                 const char *id)
 {
-    for (struct map_entry *e; w->ids && (e = map_first(w->ids));)
-        free(map_remove(w->ids, e->key));
+    struct local_resource *r = map_get(w->resources, instance);
+    if (r && strcmp(r->id, id) == 0)
+        return r;
+    local_resource_free(map_remove(w->resources, instance));
+    r = calloc(1, sizeof(*r));
+    if (r && (r->id = strdup(id)) && map_put(w->resources, instance, r) == 0)
+        return r;
+    local_resource_free(r);
+    return NULL;
 }
 
-void local_watch_destroy(struct local_watch *w)
-{
-    if (!w)
-        return;
-    watch_destroy(w->watch);
-    forget_instance_ids(w);
-    map_destroy(w->ids);
-    free(w);
-}
-
-void local_watch_begin(struct local_watch *w, const json_t *report)
+static void handle_running_report(struct local_watch *w, const char *instance, const json_t *report)
 {
     json_t *given = json_object_get(report, "parameters"), *value;
-    const size_t count = json_object_size(given);
-    _cleanup_free_ struct parameter *items = calloc(count + 1, sizeof(*items));
+    _cleanup_free_ struct parameter *items = calloc(json_object_size(given) + 1, sizeof(*items));
     struct parameters parameters = {.items = items};
-    const char *name, *instance = reported_text(report, "instance");
-    char *id = strdup(reported_text(report, "resource"));
-
-    free(map_remove(w->ids, instance));
-    if (!items || !w->watch || !id || map_put(w->ids, instance, id) < 0) {
-        free(id);
+    struct local_resource *r =
+        items && w->watch ? add_local_resource(w, instance, reported_text(report, "resource"))
+                          : NULL;
+    const char *name;
+    if (!r)
         return;
-    }
+    r->stay = json_integer_value(json_object_get(report, "stay"));
     json_object_foreach(given, name, value)
     {
         /* The watch copies the parameters and does not change them. */
@@ -98,38 +202,107 @@ void local_watch_begin(struct local_watch *w, const json_t *report)
             items[parameters.count++] =
                 (struct parameter){(char *)name, (char *)json_string_value(value), false};
     }
-    const struct watched_resource r = {
-        .id = instance,
-        .agent = reported_text(report, "agent"),
-        .parameters = &parameters,
-        .start_began = json_integer_value(json_object_get(report, "start_began")),
-        .start_ended = json_integer_value(json_object_get(report, "start_ended"))};
-    watch_begin(w->watch, &r);
+    if (json_is_true(json_object_get(report, "checked"))) {
+        watch_forget_loss(w->watch, instance);
+        withdraw_loss(w, r);
+    }
+    watch_begin(w->watch,
+                &(struct watched_resource){
+                    .id = instance,
+                    .agent = reported_text(report, "agent"),
+                    .parameters = &parameters,
+                    .start_began = json_integer_value(json_object_get(report, "start_began")),
+                    .start_ended = json_integer_value(json_object_get(report, "start_ended"))});
+    compare_losses_later(w);
 }
 
-void local_watch_end(struct local_watch *w, const json_t *report)
+static void handle_recovery_report(struct local_resource *r, const json_t *report)
 {
-    const char *instance = reported_text(report, "instance");
+    const char *obstacle = reported_text(report, "obstacle");
+    r->is_own = json_is_true(json_object_get(report, "own"));
+    free(r->obstacle);
+    r->obstacle = *obstacle ? strdup(obstacle) : NULL;
+}
+
+static void handle_loss_report(struct local_watch *w, struct local_resource *r,
+                               const json_t *report)
+{
+    if (!r->is_lost) /* it has come back since the adapter was told */
+        return;
+    free(r->loss);
+    r->loss = strdup(reported_text(report, "what"));
+    tell_losses_now(w);
+}
+
+/* The leader removes the note with the next state. It may still need the loss as the reason of the failure. */
+static void handle_ended_report(struct local_watch *w, const char *instance)
+{
     if (w->watch)
         watch_end(w->watch, instance);
-    free(map_remove(w->ids, instance));
+    local_resource_free(map_remove(w->resources, instance));
 }
 
-char *local_watch_describe(const struct local_watch *w, const char *resource_id)
+bool local_watch_handle(struct local_watch *w, const json_t *report)
 {
-    if (!w || !w->watch || !watching_includes(w->options->model, resource_id))
-        return NULL;
-    for (struct map_entry *e = map_first(w->ids); e; e = map_next(w->ids, e))
-        if (strcmp(e->value, resource_id) == 0)
-            return watch_describe(w->watch, e->key);
-    return NULL;
+    const char *kind = reported_text(report, "report");
+    const char *instance = reported_text(report, "instance");
+    struct local_resource *r = map_get(w->resources, instance);
+    if (strcmp(kind, "running") == 0)
+        handle_running_report(w, instance, report);
+    else if (r && strcmp(kind, "recovery") == 0)
+        handle_recovery_report(r, report);
+    else if (r && strcmp(kind, "loss") == 0)
+        handle_loss_report(w, r, report);
+    else if (strcmp(kind, "ended") == 0)
+        handle_ended_report(w, instance);
+    else
+        return false;
+    return true;
+}
+
+/* ---- beginning and end ---- */
+
+int local_watch_create(const struct engine_options *options,
+                       void (*send)(void *context, json_t *command), void *context,
+                       struct local_watch **ret)
+{
+    struct local_watch *w = calloc(1, sizeof(*w));
+    if (!w)
+        return -ENOMEM;
+    *w = (struct local_watch){
+        .options = options, .resources = map_create(), .send = send, .context = context};
+    int r = w->resources ? open_agent_watch(w) : -ENOMEM;
+    if (r >= 0)
+        r = sd_event_add_time(options->loop, &w->telling, CLOCK_MONOTONIC, 0, 1, on_losses_due, w);
+    if (r >= 0)
+        r = sd_event_source_set_enabled(w->telling, SD_EVENT_OFF);
+    if (r < 0)
+        local_watch_destroy(w);
+    else
+        *ret = w;
+    return MIN(r, 0);
+}
+
+static void forget_local_resources_and_watch(struct local_watch *w)
+{
+    watch_destroy(TAKE_PTR(w->watch));
+    for (struct map_entry *e; w->resources && (e = map_first(w->resources));)
+        local_resource_free(map_remove(w->resources, e->key));
+}
+
+void local_watch_destroy(struct local_watch *w)
+{
+    if (!w)
+        return;
+    forget_local_resources_and_watch(w);
+    sd_event_source_disable_unref(w->telling);
+    map_destroy(w->resources);
+    free(w);
 }
 
 void local_watch_forget_all(struct local_watch *w)
 {
-    watch_destroy(w->watch);
-    w->watch = NULL;
-    forget_instance_ids(w);
+    forget_local_resources_and_watch(w);
     if (open_agent_watch(w) < 0)
         log_warning("resources_not_watched");
 }

@@ -313,14 +313,43 @@ static void mirror_wanted(const struct mirror *c, const struct object *o, const 
         model_record_wanted(c->m, o, is_reported_wanted(reported));
 }
 
+/* Returns the reason of a failure that followed a loss, or NULL for other failures; malloc'ed. Pacemaker knows only that it was
+ * told of a failure. */
+static char *explain_simulated_failure(const struct mirror *c, const struct resource *r,
+                                       const json_t *o, int64_t failed_ns)
+{
+    const bool is_known = r->failure && r->failure_time_ns == failed_ns;
+    if (!json_is_true(json_object_get(o, "simulated")) || (!is_known && (!r->loss || !r->node)))
+        return NULL;
+    char *text = is_known ? strdup(r->failure)
+                          : text_format("check on %s failed: %s", r->node->o.name, r->loss);
+    if (!text)
+        model_fail(c->m);
+    return text;
+}
+
+/* Returns the reported detail with another text for the failure in it, or NULL if it does not name the failure; malloc'ed. */
+static char *replace_reported_failure(const struct mirror *c, const json_t *o, const char *by)
+{
+    const char *detail = reported_text(o, "detail"), *failure = reported_text(o, "failure");
+    const char *at = *failure ? strstr(detail, failure) : NULL;
+    char *text =
+        at ? text_format("%.*s%s%s", (int)(at - detail), detail, by, at + strlen(failure)) : NULL;
+    if (at && !text)
+        model_fail(c->m);
+    return text;
+}
+
 static void mirror_resource_state(struct mirror *c, const json_t *o)
 {
     const struct resource *r = model_resource(c->m, reported_text(o, "id"));
     uint32_t state = reported_state(OBJECT_RESOURCE, o);
-    const char *failure = reported_text(o, "failure");
     int64_t failed_ns = json_integer_value(json_object_get(o, "failure_time")) * 1000000000;
     if (!r || state == NO_STATE)
         return;
+    _cleanup_free_ char *cause = explain_simulated_failure(c, r, o, failed_ns);
+    _cleanup_free_ char *detail = cause ? replace_reported_failure(c, o, cause) : NULL;
+    const char *failure = cause ? cause : reported_text(o, "failure");
     const bool is_promoted = json_is_true(json_object_get(o, "promoted"));
     properties_show(c->m, &r->o, o);
     mirror_wanted(c, &r->o, o);
@@ -341,7 +370,7 @@ static void mirror_resource_state(struct mirror *c, const json_t *o)
     model_record_degraded(c->m, r, json_is_true(json_object_get(o, "degraded")));
     model_record_verified(c->m, r, true);
     model_record_restarting(c->m, r, json_is_true(json_object_get(o, "restarts")));
-    model_record_state(c->m, r, state, reported_text(o, "detail"),
+    model_record_state(c->m, r, state, detail ? detail : reported_text(o, "detail"),
                        has_failed || state == RESOURCE_FAILED ? REASON_FAILURE : c->reason);
     model_record_maintenance(c->m, r, json_is_true(json_object_get(o, "maintenance")));
     if (is_promoted)

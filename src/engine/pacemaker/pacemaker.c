@@ -341,10 +341,9 @@ static void handle_fencing_report(const struct pacemaker *p, const json_t *line)
 
 /* ---- what runs on this node ---- */
 
-static void ask_for_monitor(void *engine, const char *resource_id)
+static void on_local_watch_command(void *engine, json_t *command)
 {
-    send_adapter_command(engine,
-                         json_pack("{s:s, s:s}", "command", "check", "resource", resource_id));
+    send_adapter_command(engine, command);
 }
 
 /* Repeats the marks and the wanted fencings for a new adapter process. */
@@ -372,17 +371,13 @@ static void on_adapter_line(void *context, const json_t *line)
         handle_quorum_report(p, line);
     else if (strcmp(kind, "fencing") == 0)
         handle_fencing_report(p, line);
-    else if (strcmp(kind, "running") == 0)
-        local_watch_begin(p->local, line);
-    else if (strcmp(kind, "ended") == 0)
-        local_watch_end(p->local, line);
     else if (strcmp(kind, "unavailable") == 0)
         handle_unavailable_report(p, reported_text(line, "detail"));
     else if (strcmp(kind, "answer") == 0)
         on_adapter_answer(p, (uint64_t)json_integer_value(json_object_get(line, "request")),
                           (uint32_t)json_integer_value(json_object_get(line, "code")),
                           reported_text(line, "reason"));
-    else
+    else if (!local_watch_handle(p->local, line))
         log_debug("report_unknown kind=%s", log_quote(kind));
 }
 
@@ -434,6 +429,7 @@ static bool is_for_model(const struct model_command *in)
     case COMMAND_SAVE_READER:
     case COMMAND_END_READER:
     case COMMAND_DESCRIBE_NODE:
+    case COMMAND_NOTE_LOSSES:
         return true;
     default:
         return false;
@@ -536,7 +532,8 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
     }
     model_report_group_states(options->model);
     p->pending = map_create();
-    int r = p->pending ? local_watch_create(options, ask_for_monitor, p, &p->local) : -ENOMEM;
+    int r =
+        p->pending ? local_watch_create(options, on_local_watch_command, p, &p->local) : -ENOMEM;
     if (r == 0)
         r = adapter_create(options->loop, program, &events, &p->adapter);
     if (r == -ENOENT)
