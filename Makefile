@@ -53,6 +53,7 @@ check-cluster: build-tests ## with Pacemaker: its configurations beside crm_mon,
 	@tests/history/run $(abspath $(BUILD))/tests/history/librecorder.so tests/cluster/test_histories.py $(abspath $(BUILD))
 	@tests/cluster/test_one_history.py $(abspath $(BUILD))
 	@tests/cluster/test_watch.py $(abspath $(BUILD))
+	@tests/cluster/test_harmless.py $(abspath $(BUILD))
 	@tests/remote-library/test_lab.py $(abspath $(BUILD))
 	@tests/cluster/test_lab
 	@tools/demo-cluster $(BUILD)
@@ -82,7 +83,7 @@ bench-cluster: build-tests ## how soon a program knows what Pacemaker says, besi
 bench-agents: build-tests ## how soon the death of the common applications is noticed that are installed here (root)
 	@bench/stock_agents.py $(BUILD)
 
-bench-deaths: build-tests ## how soon Pacemaker notices that they died, on three nodes of this machine (root)
+bench-deaths: build-tests ## how soon their deaths are reported and repaired on Pacemaker, on three nodes of this machine (root)
 	@tools/setup bench
 	@bench/pacemaker_agents.py $(BUILD)
 
