@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Does the work of pacemaker_agents.py within a node: on_node.py prepare APPLICATION, or end AGENT WHAT NAME. Prints JSON."""
+"""Does the work of pacemaker_agents.py within a node: on_node.py prepare APPLICATION, end WHAT NAME, or outage PID. Prints JSON."""
 
 import ctypes
 import json
 import os
-import select
 import signal
 import socket
 import struct
@@ -16,7 +15,6 @@ import time
 from applications import APPLICATIONS, Parameters, own, write
 
 LIBC = ctypes.CDLL(None, use_errno=True)
-IN_OPEN = 0x20
 LIMIT = 60
 DELETE_ADDRESS, REQUEST_WITH_ANSWER, LOCAL_ADDRESS = 21, 5, 2  # constants of rtnetlink(7)
 
@@ -60,43 +58,51 @@ def delete_address(address: str) -> None:
         raise OSError(-error, os.strerror(-error))
 
 
-def kill_unit(name: str) -> dict[str, float]:
-    """Returns when the unit's process was killed. Its monitor is a call on the bus, whose start is not seen here."""
+def find_unit_process(name: str) -> int:
     pid = subprocess.check_output(["systemctl", "--user", "show", "--value", "--property=MainPID", name], text=True,
                                   env={**os.environ, "XDG_RUNTIME_DIR": "/run", "DBUS_SESSION_BUS_ADDRESS": "unix:path=/run/bus"})
     if int(pid) <= 0:
         raise RuntimeError(f"{name} has no process")
-    start = time.monotonic() * 1000
-    os.kill(int(pid), signal.SIGKILL)
-    return {"start": start, "ended": start, "monitor": float("nan")}
+    return int(pid)
 
 
-def end(agent: str, what: str, name: str) -> dict[str, float]:
-    """Ends what a resource relies on. Returns in milliseconds when that began, when the kernel reported the end, and when the agent
-    was started next."""
-    if what == "unit":
-        return kill_unit(name)
-    opened = LIBC.inotify_init1(os.O_CLOEXEC)
-    LIBC.inotify_add_watch(opened, agent.encode(), IN_OPEN)
-    process = os.pidfd_open(int(name)) if what == "process" else None
+def end(what: str, name: str) -> float:
+    """Ends what a resource relies on. Returns when that began, in milliseconds."""
+    pid = find_unit_process(name) if what == "unit" else int(name) if what == "process" else 0
     start = time.monotonic()
     if what == "address":
         delete_address(name)
     elif what == "mount":
         if LIBC.umount2(name.encode(), 0) < 0:
             raise OSError(ctypes.get_errno(), name)
-    elif os.getpgid(int(name)) == int(name):  # workers that live on would keep the port
-        os.killpg(int(name), signal.SIGKILL)
+    elif os.getpgid(pid) == pid:  # workers that live on would keep the port
+        os.killpg(pid, signal.SIGKILL)
     else:
-        os.kill(int(name), signal.SIGKILL)
-    if process is not None:  # the kernel first frees its memory
-        select.select([process], [], [], LIMIT)
-    ended = time.monotonic() if process is not None else start
-    if not select.select([opened], [], [], LIMIT)[0]:
-        raise TimeoutError(f"{agent}: no monitor runs")
-    return {"start": start * 1000, "ended": ended * 1000, "monitor": time.monotonic() * 1000}
+        os.kill(pid, signal.SIGKILL)
+    return start * 1000
+
+
+def nginx_answers() -> bool:
+    try:
+        with socket.create_connection(("127.0.0.1", 8001), LIMIT) as connection:
+            connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+            return connection.recv(64).startswith(b"HTTP/1.1 200")
+    except ConnectionError:
+        return False
+
+
+def outage(pid: str) -> float:
+    """Kills nginx, and returns the milliseconds until it answers again."""
+    if not nginx_answers():
+        raise RuntimeError("nginx does not answer")
+    start = end("process", pid)
+    while not nginx_answers():
+        if time.monotonic() > start / 1000 + LIMIT:
+            raise TimeoutError("nginx is not restarted")
+        time.sleep(0.005)
+    return time.monotonic() * 1000 - start
 
 
 if __name__ == "__main__":
     command, *arguments = sys.argv[1:]
-    json.dump(prepare(*arguments) if command == "prepare" else end(*arguments), sys.stdout)
+    json.dump(prepare(*arguments) if command == "prepare" else end(*arguments) if command == "end" else outage(*arguments), sys.stdout)

@@ -1,17 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""How soon Pacemaker notices that a common application has failed: pacemaker_agents.py BUILD [--kills N] [RESOURCE...]. Root.
+"""How soon a death on Pacemaker is reported and repaired: pacemaker_agents.py BUILD [--kills N] [RESOURCE...]. Root.
 
-Three nodes (tools/lab) run the applications that are installed here, each with its stock agent and a monitor each hour. What
-they rely on is ended again and again: a process by kill(), an address and a mount by a system call. A measure is the time from
-just before that call until the agent's monitor is started (the kernel opens its file), and until `clusport watch` on another
-node prints the event `Failed`. Then the same for nginx beside keepalived, and without ClusPort, with a monitor each 10 seconds."""
+Three nodes (tools/lab) run the applications that are installed here, each with its stock agent, a monitor every hour, and
+WatchResources=all. What they rely on is ended again and again: a process by kill(), an address and a mount by a system call. A
+measure is the time from just before that call until `clusport watch` on another node prints the report, and until it prints
+that the resource is online again. Then nginx gets a monitor every 10 seconds, and its outage is measured with and without ClusPort."""
 
 import argparse
 import json
 import os
 import re
-import shutil
 import subprocess
 import threading
 import time
@@ -19,7 +18,6 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 from xml.sax.saxutils import quoteattr
 
-import keepalived
 from applications import APPLICATIONS
 
 HERE = os.path.dirname(os.path.realpath(__file__))
@@ -28,7 +26,7 @@ LIMIT = 60
 AGENTS = "/usr/lib/ocf/resource.d/heartbeat/"
 ENDED = "process", "address", "mount", "unit"
 POLLED_S = 10
-POLLED_KILLS = 5
+POLLED_KILLS = 9
 
 
 class Resource(NamedTuple):
@@ -37,23 +35,19 @@ class Resource(NamedTuple):
     agent: str  # of the provider heartbeat; "" for the systemd unit with the resource's id
     group: str = ""  # a <group> of Pacemaker
     is_promotable: bool = False
-
-    @property
-    def group_name(self) -> str:
-        """As ClusPort shows it."""
-        return self.group or self.id + ("-clone" if self.is_promotable else "")
+    is_recovered: bool = True  # otherwise its death is only reported
 
 
 RESOURCES = {
     "PostgreSQL": Resource("postgresql", "PostgreSQL", "pgsql"),
     "MariaDB": Resource("mariadb", "MariaDB", "mysql"),
     "Redis": Resource("redis", "Redis", "redis"),
-    "HAProxy": Resource("haproxy", "HAProxy", "anything"),
+    "HAProxy": Resource("haproxy", "HAProxy", "anything", is_recovered=False),
     "IPaddr2": Resource("address", "address", "IPaddr2", "web"),
     "Filesystem": Resource("files", "files", "Filesystem", "web"),
     "nginx": Resource("nginx", "nginx", "nginx", "web"),
     "systemd unit": Resource("job", "unit", ""),
-    "Redis, promoted": Resource("replicated", "replicated", "redis", is_promotable=True),
+    "Redis, promoted": Resource("replicated", "replicated", "redis", is_promotable=True, is_recovered=False),
 }
 
 
@@ -114,6 +108,7 @@ def configure(lab: Lab, resources: Sequence[Resource], interval: str = "1h") -> 
     for text in xml.values():
         lab.run("node1", "cibadmin", "--create", "--scope", "resources", "--xml-text", text)
     lab.run("node1", "crm_resource", "--wait")
+    lab.run("node1", "clusport", "cluster", "set", "WatchResources=all")
 
 
 class Target(NamedTuple):
@@ -133,6 +128,8 @@ def find(lab: Lab, r: Resource, before: str) -> Target:
             words = (shown.get("watched") or "").replace(",", "").split()
             if shown["state"] != "Online" or not words or words[0] not in ENDED or words[:2] == ["process", before]:
                 continue
+            if r.is_recovered and "recovered at once" not in shown["watched"]:
+                continue
             if not r.is_promotable or "promoted" in shown["detail"].split("; "):
                 return Target(shown["owner"], name, words[0], words[1])
         time.sleep(0.1)
@@ -140,85 +137,83 @@ def find(lab: Lab, r: Resource, before: str) -> Target:
 
 
 def failures(lab: Lab, r: Resource) -> int:
-    """How often a monitor has found it failed, as Pacemaker counts. (The demotion of a Redis that has ended fails, too.)"""
+    """Returns Pacemaker's count of the failures that ClusPort has told it of."""
     status = lab.run("node1", "cibadmin", "--query", "--scope", "status")
-    return sum(int(count) for count in re.findall(rf'name="fail-count-{r.id}#monitor_[^"]*" value="(\d+)"', status))
+    return sum(int(count) for count in re.findall(rf'name="fail-count-{r.id}#asyncmon_0" value="(\d+)"', status))
 
 
 class Watcher(threading.Thread):
-    """A program on a node that waits until the resource is no longer online."""
+    """A program on a node that waits for the report of a death, and then until the resource is online again."""
 
     def __init__(self, lab: Lab, node: str, name: str) -> None:
         super().__init__()
-        self.program = lab.clusport(node, "watch", "--initial", "--object", "resource/" + name, "--filter", "resource.state",
-                                    "--timeout", f"{LIMIT}s", "--format", "json")
-        self.read_until(lambda state: state == "Online")
+        self.program = lab.clusport(node, "watch", "--initial", "--object", "resource/" + name, "--timeout", f"{LIMIT}s",
+                                    "--format", "json")
+        self.is_reported = threading.Event()
+        self.read_until(lambda event: event["new"] == "Online")
         self.start()
 
-    def read_until(self, is_it: Callable[[str], bool]) -> float:
+    def read_until(self, is_it: Callable[[Any], bool]) -> float:
         assert self.program.stdout
         for line in self.program.stdout:
-            if is_it(json.loads(line)["new"]):
+            if is_it(json.loads(line)):
                 return time.monotonic() * 1000
         return float("inf")
 
     def run(self) -> None:
-        self.seen = self.read_until(lambda state: state != "Online")
+        self.reported = self.read_until(lambda event: "is gone" in str(event.get("new")))
+        self.is_reported.set()
+        self.online = self.read_until(lambda event: event.get("new") == "Online")
         self.program.kill()
         self.program.wait()
 
 
-def end_again_and_again(lab: Lab, r: Resource, kills: int) -> tuple[list[float], list[float], list[float]]:
-    """Returns the milliseconds until each monitor, their part after the kernel has reported the end, and those until each event."""
-    monitors, after_end, events, place = [], [], [], ""
+def end_again_and_again(lab: Lab, r: Resource, kills: int) -> tuple[list[float], list[float]]:
+    """Returns the milliseconds until each report, and until the resource was online again."""
+    reports, recoveries, place = [], [], ""
     for _ in range(kills):
+        lab.run("node1", "crm_resource", "--wait")
         node, name, what, place = find(lab, r, place)
-        lab.run("node1", "clusport", "wait", "--for", "state=online", "group", r.group_name, "--timeout", f"{LIMIT}s")
         watcher = Watcher(lab, next(n for n in NODES if n != node), name)
-        times = lab.on_node(node, "end", AGENTS + r.agent, what, place)
+        start = lab.on_node(node, "end", what, place)
+        watcher.is_reported.wait()
+        if not r.is_recovered:
+            lab.run(node, "crm_resource", "--fail", "--resource", r.id, "--node", node)
         watcher.join()
-        monitors.append(times["monitor"] - times["start"])
-        after_end.append(times["monitor"] - times["ended"])
-        events.append(watcher.seen - times["start"])
+        reports.append(watcher.reported - start)
+        recoveries.append(watcher.online - start)
     find(lab, r, place)
-    return monitors, after_end, events
+    return reports, recoveries
 
 
 def measure(lab: Lab, title: str, kills: int) -> None:
     r = RESOURCES[title]
-    before = failures(lab, r)
-    columns = end_again_and_again(lab, r, kills)
-    print(f"{title:16}", *(f"{quantile(column, share):8.1f}" for column in columns for share in (0.5, 0.99)),
-          f"{failures(lab, r) - before:8} of {kills}", f"{os.getloadavg()[0]:6.0f}", flush=True)
+    reports, recoveries = end_again_and_again(lab, r, kills)
+    recovered = (f"{quantile(recoveries, 0.5):8.0f} {quantile(recoveries, 0.99):8.0f} {failures(lab, r):6} for {kills}"
+                 if r.is_recovered else "only reported")
+    print(f"{title:16} {quantile(reports, 0.5):8.1f} {quantile(reports, 0.99):8.1f} {os.getloadavg()[0]:5.0f}  {recovered}", flush=True)
 
 
-def measure_keepalived(kills: int) -> None:
-    """Until it starts its program for a failure, which stands for the monitor."""
-    if not shutil.which("keepalived"):
-        print("keepalived is not installed")
-        return
-    try:
-        times = keepalived.measure(kills)
-    except TimeoutError as error:  # in a container it gets no process events
-        print(error)
-        return
-    print(f"{'keepalived':16}", *(f"{quantile(times, share):8.1f}" for share in (0.5, 0.99)), f"{os.getloadavg()[0]:59.0f}", flush=True)
-
-
-def measure_polled(lab: Lab, title: str) -> None:
-    """Without ClusPort, and at moments that are spread over the interval."""
-    r, monitors = RESOURCES[title], []
-    node, name, what, _ = find(lab, r, "")
-    lab.run("node1", "cibadmin", "--modify", "--xml-text", f'<op id="{r.id}-monitor" interval="{POLLED_S}s"/>')
-    lab.run("node1", "crm_resource", "--wait")
-    for each in NODES:
-        lab.run(each, "sh", "-c", "pid=$(pgrep -x clusportd); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+def measure_outages(lab: Lab, node: str, title: str) -> float:
+    """Kills nginx at moments that are spread over its monitor's interval. Returns the median time until it answers."""
+    outages = []
     for i in range(POLLED_KILLS):
         lab.run("node1", "crm_resource", "--wait")
         time.sleep(POLLED_S * (i + 0.5) / POLLED_KILLS)
-        times = lab.on_node(node, "end", AGENTS + r.agent, what, lab.run(node, "cat", f"/run/apps/{r.application}/nginx.pid").strip())
-        monitors.append(times["monitor"] - times["start"])
-    print(f"{name} without ClusPort, a monitor each {POLLED_S} s: {quantile(monitors, 0.5):.0f} ms, at most {max(monitors):.0f}")
+        outages.append(lab.on_node(node, "outage", lab.run(node, "cat", "/run/apps/nginx/nginx.pid").strip()))
+    print(f"nginx answers again {title}: {quantile(outages, 0.5):.0f} ms, at most {max(outages):.0f}", flush=True)
+    return quantile(outages, 0.5)
+
+
+def compare_outages(lab: Lab) -> None:
+    node = find(lab, RESOURCES["nginx"], "").node
+    lab.run("node1", "cibadmin", "--modify", "--xml-text", f'<op id="nginx-monitor" interval="{POLLED_S}s"/>')
+    lab.run("node1", "crm_attribute", "--type", "rsc_defaults", "--name", "resource-stickiness", "--update", "100")
+    ours = measure_outages(lab, node, "with immediate recovery")
+    for each in NODES:
+        lab.run(each, "sh", "-c", "pid=$(pgrep -x clusportd); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+    polled = measure_outages(lab, node, f"with only a monitor every {POLLED_S} s")
+    print(f"ratio: {polled / ours:.1f}; the target is 10")
 
 
 def is_installed(r: Resource) -> bool:
@@ -237,12 +232,11 @@ def main() -> None:
     try:
         found = [title for title in options.resources if is_installed(RESOURCES[title])]
         configure(lab, [RESOURCES[title] for title in found])
-        print(f"{'ms':16} {'monitor':>8} {'p99':>8} {'from end':>8} {'p99':>8} {'event':>8} {'p99':>8}   failures   load", flush=True)
+        print(f"{'ms':16} {'report':>8} {'p99':>8} {'load':>5}  {'online':>8} {'p99':>8}   fail count", flush=True)
         for title in found:
             measure(lab, title, options.kills)
         if "nginx" in found:
-            measure_keepalived(options.kills)
-            measure_polled(lab, "nginx")
+            compare_outages(lab)
     finally:
         lab.run("down")
 
