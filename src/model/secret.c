@@ -26,7 +26,9 @@ bool name_is_secret(const char *name)
     static const char *const anywhere[] = {"password", "passwd",     "passphrase",
                                            "passcode", "secret",     "credential",
                                            "apikey",   "privatekey", "accesskey"};
-    static const char *const at_the_end[] = {"pass", "pwd", "token"};
+    /* SNMP calls its password a community, and IPMI calls its key Kg. */
+    static const char *const at_the_end[] = {
+        "pass", "pwd", "token", "community", "communitystring", "hexadecimalkg"};
     for (const char *at = name ? name : ""; *at; at++) {
         for (size_t i = 0; i < ARRAY_SIZE(anywhere); i++)
             if (skip_word(at, anywhere[i]))

@@ -68,10 +68,11 @@ static void test_which_properties_are_secret(void **state)
 static void test_each_word_for_a_secret(void **state)
 {
     static const char *const secret[] = {
-        "aPasswordB",   "a_passwd_b",    "aPassPhrase2", "PassCode2", "credentials", "api_keys",
-        "Private Keys", "access-key-id", "db_pass",      "P.W.D",     "AuthToken"};
-    static const char *const plain[] = {"passw0rd", "passive", "secre", "key",
-                                        "tokens",   "private", NULL};
+        "aPasswordB", "a_passwd_b",   "aPassPhrase2",   "PassCode2",       "credentials",
+        "api_keys",   "Private Keys", "access-key-id",  "db_pass",         "P.W.D",
+        "AuthToken",  "community",    "snmp_community", "CommunityString", "hexadecimal_kg"};
+    static const char *const plain[] = {"passw0rd", "passive", "secre",          "key",
+                                        "tokens",   "private", "community_file", NULL};
 
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(secret); i++)
