@@ -325,11 +325,15 @@ static void read_migration(struct history_reading *r, const struct cib_operation
             r->other = other;
         return;
     }
+    /* A pending operation has no call-id yet, so only its time orders it. */
+    const bool is_outdated = answered && half.status == STATUS_PENDING
+                                 ? has_newer(there, &half, NULL)
+                                 : has_newer(there, o, answered ? &half : NULL);
     if (answered && half.status == STATUS_DONE && half.rc == RC_OK) {
         r->role = CIB_STOPPED;
     } else if (!answered && other->node.online && !has_known_result(there)) {
         return; /* a probe will tell */
-    } else if (other->node.online && !has_newer(there, o, answered ? &half : NULL)) {
+    } else if (other->node.online && !is_outdated) {
         r->other = other;
         r->is_surely_on_other = true;
     } else {
@@ -364,6 +368,7 @@ static void take_success(struct history_reading *r, const struct cib_operation *
         clear_failure(r);
     } else if (strcmp(o->task, "stop") == 0) {
         r->role = CIB_STOPPED;
+        r->is_stranded = false;
         clear_failure(r);
     } else if (strcmp(o->task, "promote") == 0) {
         r->role = CIB_PROMOTED;
@@ -374,6 +379,7 @@ static void take_success(struct history_reading *r, const struct cib_operation *
             clear_failure(r);
     } else if (strcmp(o->task, "migrate_from") == 0) {
         r->role = CIB_STARTED;
+        r->other = NULL;
         clear_failure(r);
     } else if (strcmp(o->task, "migrate_to") == 0) {
         read_migration(r, o, true);

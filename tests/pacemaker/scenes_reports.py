@@ -109,6 +109,10 @@ def histories(s):
     check(f"start=0 migrate_to=0{ENDS} stop=0", more={"app@3": "probe=7,ago=20"})
     check(f"start=0 migrate_to=1{ENDS} stop=0", more={"app@3": "probe=7,ago=20"})
     check(f"start=0 migrate_to=0{ENDS} start=0", more={"app@3": "probe=7,ago=20"})
+    back = ",migrate_source=node3,migrate_target=node2"
+    for result in "p", "0":
+        check(f"start=0,ago=50 migrate_to=0,ago=40,migrate_source=node2,migrate_target=node1 stop=0,ago=39 migrate_from={result}{back}",
+              more={"app@1": "stop=0,ago=20", "app@3": "migrate_to=0" + back})
     check(f"start=0 migrate_to=0{ENDS}", title="to a node that is off", nodes={3: "off"})
     check(f"start=0 migrate_to=0{ENDS} start=0", title="to a node that is off", nodes={3: "off"})
 
@@ -183,6 +187,9 @@ def clusters(s):
         for history in RUNS, FAILED + " start=0":
             summarize(s, f"remote node that {title}: {history}", resources=connection + APP, cluster=FENCING,
                       history={"far@2 ocf:pacemaker:remote": history, "app@far": RUNS})
+    for source, target in ("migrate_to=p", ""), ("migrate_to=0", ""), ("migrate_to=0", " migrate_from=p"), ("migrate_to=0", " migrate_from=0"):
+        summarize(s, f"remote node whose connection migrates: {source}{target}", resources=remote + APP, cluster=FENCING,
+                  history={"far@2": f"{RUNS} {source}{ENDS}", "far@3": STOPPED + (target and target + ENDS), "app@far": RUNS})
     summarize(s, "remote node without a state", resources=remote, cluster=FENCING)
     summarize(s, "remote node without fencing", resources=remote + APP, history={"far@2": FAILED, "app@far": RUNS})
     summarize(s, "remote node in standby", resources=remote, history={"far@2": RUNS}, transient={"far": "standby=on shutdown=5"})
