@@ -20,20 +20,6 @@ enum {
 };
 enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1, STATUS_NOT_INSTALLED = 7 };
 
-/* Pacemaker's responses to a failure. Of several, the last one in this list wins. */
-enum on_fail {
-    ON_FAIL_IGNORE,
-    ON_FAIL_DEMOTE,
-    ON_FAIL_RECOVER,
-    ON_FAIL_MIGRATE,
-    ON_FAIL_BLOCK,
-    ON_FAIL_STOP,
-    ON_FAIL_STANDBY,
-    ON_FAIL_FENCE,
-    ON_FAIL_CONTAINER, /* restart the container */
-    ON_FAIL_RECONNECT, /* reconnect to the remote node */
-};
-
 struct cib_operation {
     const xmlNode *xml;
     const char *task;
@@ -51,6 +37,8 @@ struct history_reading {
     enum cib_role role;
     enum on_fail on_fail;
     const struct cib_operation *failed;
+    const struct cib_operation *ignored; /* ignored failure that no success has followed */
+    bool is_demoted;                     /* a failure has caused the last change of role */
     const char *pending;
     struct machine *other; /* second node on which a migration left the resource */
     bool is_surely_on_other;
@@ -91,6 +79,12 @@ static struct cib_operation parse_history_entry(const xmlNode *xml)
 static bool is_probe(const struct cib_operation *o)
 {
     return strcmp(o->task, "monitor") == 0 && o->interval_ms == 0;
+}
+
+static bool changes_role(const struct cib_operation *o)
+{
+    return strcmp(o->task, "start") == 0 || strcmp(o->task, "stop") == 0 ||
+           strcmp(o->task, "promote") == 0 || strcmp(o->task, "demote") == 0;
 }
 
 static int compare_operations(const void *a, const void *b)
@@ -343,6 +337,10 @@ static void read_migration(struct history_reading *r, const struct cib_operation
 
 static void take_success(struct history_reading *r, const struct cib_operation *o, int rc)
 {
+    if (r->ignored && (changes_role(o) || o->interval_ms > 0))
+        r->ignored = NULL;
+    if (changes_role(o))
+        r->is_demoted = r->on_fail == ON_FAIL_DEMOTE && strcmp(o->task, "demote") == 0;
     if (rc == RC_NOT_RUNNING) {
         r->role = CIB_STOPPED;
         clear_failure(r);
@@ -410,6 +408,7 @@ static void take_failure(struct history_reading *r, const struct cib_operation *
     r->failed = o;
     if (on_fail == ON_FAIL_IGNORE) {
         take_success(r, o, o->expected >= 0 ? o->expected : RC_OK);
+        r->ignored = o;
         r->i->failed = r->i->failed || o->status == STATUS_NOT_INSTALLED;
         return;
     }
@@ -517,6 +516,22 @@ static void apply_failure_response(struct history_reading *r)
         i->failed = true;
 }
 
+/* Records the response that is in effect, so that reports can name it as the cause of a state. */
+static void note_response(const struct history_reading *r)
+{
+    struct cib_node *n = &r->m->node;
+    const enum on_fail on_fail = MAX(r->on_fail, r->is_demoted ? ON_FAIL_DEMOTE : ON_FAIL_IGNORE);
+    if (on_fail == ON_FAIL_FENCE && n->kind == CIB_NODE_GUEST)
+        return; /* rule 14: its container is restarted instead */
+    r->i->has_response = r->i->has_response || r->ignored || on_fail != ON_FAIL_IGNORE;
+    r->i->on_fail = MAX(r->i->on_fail, on_fail);
+    if ((on_fail == ON_FAIL_STANDBY || on_fail == ON_FAIL_FENCE) && on_fail > n->on_fail) {
+        n->on_fail = on_fail;
+        n->failed_resource = r->i->id;
+        r->c->is_tied = true;
+    }
+}
+
 /* Adds a resource that is no longer configured (rule 12). The connection to a remote node brings its node along. */
 static int add_orphan(struct cib *c, const xmlNode *history, const char *id, struct instance **ret)
 {
@@ -610,6 +625,7 @@ int cib_read_history(struct cib *c, struct machine *m, const xmlNode *history)
         note_lost_node(c, m, i, c->fencing);
     if (!m->node.unclean)
         apply_failure_response(&r);
+    note_response(&r);
     if (r.is_stranded && r.role != CIB_STOPPED)
         i->failed = true;
     if (r.failed && r.failed->time >= i->failure_time) {

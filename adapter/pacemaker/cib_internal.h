@@ -55,6 +55,8 @@ struct instance {
     const xmlNode *failure; /* <lrm_rsc_op> of the last failure */
     int64_t failure_time;
     struct machine *failure_machine;
+    bool has_response; /* see struct cib_resource */
+    enum on_fail on_fail;
     const char *pending;
     bool start_failed; /* a start failed, and nothing has succeeded there since */
     int64_t start_failure_time;
@@ -109,7 +111,7 @@ const char *cib_own_meta(const struct cib *c, const struct primitive *p, const c
 /* ---- cib_view.c: the groups, and what users see of the resources ---- */
 void cib_view_resource(const struct cib *c, const struct instance *i, const struct cluster_state *s,
                        struct cib_resource *r);
-bool cib_could_not_start(const struct instance *i);
+bool cib_is_given_up(const struct instance *i);
 int cib_view_groups(struct cib *c, struct cluster_state *s);
 void cib_view_group(const struct cluster_state *s, struct cib_group *g);
 int cib_view_dependencies(struct cib *c, struct cluster_state *s);

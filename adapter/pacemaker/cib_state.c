@@ -330,6 +330,8 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
         .blocked = i->blocked,
         .orphan = i->orphan,
         .failed = i->failed,
+        .has_response = i->has_response,
+        .on_fail = i->on_fail,
         .is_instance = p->clone,
         .awaits_promotion = p->awaits_promotion,
         .wanted = !text_is(cib_meta(c, p, "target-role"), "Stopped"),
@@ -363,11 +365,11 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
 }
 
 /* Returns whether the state lists the instance. A stopped orphan is hidden (rule 12). So is a stopped instance of a clone,
- * unless its node cannot start it. */
+ * unless Pacemaker has given it up on its node. */
 static bool is_shown(const struct instance *i)
 {
     return i->role != CIB_STOPPED ||
-           (!i->orphan && (!i->of->per_node || (cib_could_not_start(i) && i->home->node.online)));
+           (!i->orphan && (!i->of->per_node || (cib_is_given_up(i) && i->home->node.online)));
 }
 
 static int copy_state(struct cluster_state *s, struct cib *c)

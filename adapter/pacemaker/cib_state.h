@@ -18,6 +18,20 @@ enum cib_node_kind {
     CIB_NODE_GUEST,  /* a remote node inside a virtual machine or container that is a resource */
 };
 
+/* Pacemaker's responses to a failure. Of several, the last one in this list wins. */
+enum on_fail {
+    ON_FAIL_IGNORE,
+    ON_FAIL_DEMOTE,
+    ON_FAIL_RECOVER,
+    ON_FAIL_MIGRATE,
+    ON_FAIL_BLOCK,
+    ON_FAIL_STOP,
+    ON_FAIL_STANDBY,
+    ON_FAIL_FENCE,
+    ON_FAIL_CONTAINER, /* restart the container */
+    ON_FAIL_RECONNECT, /* reconnect to the remote node */
+};
+
 struct cib_node {
     const char *id, *name;
     enum cib_node_kind kind;
@@ -34,6 +48,9 @@ struct cib_node {
     bool internal;              /* the node is inside a bundle's container; users do not see it */
     bool touched;               /* the last cib_state_update() changed it */
     const xmlNode *xml, *state; /* <node>, <node_state>; may be NULL */
+    /* The failure of this resource has put the node in standby, or has it fenced. It is NULL if no failure has. */
+    const char *failed_resource;
+    enum on_fail on_fail; /* ON_FAIL_STANDBY or ON_FAIL_FENCE if `failed_resource` is set */
 };
 
 enum cib_role { CIB_STOPPED, CIB_STARTED, CIB_UNPROMOTED, CIB_PROMOTED };
@@ -83,6 +100,9 @@ struct cib_resource {
     int failed_status;
     int64_t failed_time; /* seconds since 1970; 0 if unknown */
     const struct cib_node *failed_node;
+    /* Pacemaker's response to a failure is still in effect. An ignored failure lasts until the operation succeeds. */
+    bool has_response;
+    enum on_fail on_fail; /* that response */
     /* This is the operation that runs now, or NULL: "start", "stop", "promote", "demote", "migrate_to" or "migrate_from". */
     const char *pending_operation;
     bool wanted;                /* its target-role is not Stopped */

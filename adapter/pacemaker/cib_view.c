@@ -19,10 +19,12 @@ static bool is_lost(const struct machine *m)
     return m->node.unclean || (host && host->machine->node.unclean);
 }
 
-/* Returns whether a start failed and the resource has run nowhere since. An old failure on one node does not matter when the
- * resource stops on another. */
-bool cib_could_not_start(const struct instance *i)
+/* Returns whether on-fail=stop keeps the resource stopped, or a start failed and the resource has run nowhere since. An old
+ * failure of a start on one node does not matter when the resource stops on another. */
+bool cib_is_given_up(const struct instance *i)
 {
+    if (i->on_fail == ON_FAIL_STOP)
+        return true;
     return i->start_failed && i->success_time <= i->start_failure_time;
 }
 
@@ -32,12 +34,15 @@ static enum cib_condition read_condition(const struct cib *c, const struct insta
     if (i->pending)
         return CIB_PENDING;
     if (i->role == CIB_STOPPED)
-        return cib_could_not_start(i) && !text_is(cib_meta(c, i->of, "target-role"), "Stopped")
+        return cib_is_given_up(i) && !text_is(cib_meta(c, i->of, "target-role"), "Stopped")
                    ? CIB_FAILED
                    : CIB_OFFLINE;
     for (const struct cib_place *p = i->places; p; p = p->next)
         lost = lost || is_lost(p->machine);
     if (i->blocked && (i->failed || i->place_count > 1))
+        return CIB_FAILED;
+    /* A resource whose stop has failed may still run until its node is fenced. */
+    if (i->on_fail == ON_FAIL_FENCE && !cib_has(i->failure, "operation", "stop"))
         return CIB_FAILED;
     if (lost)
         return CIB_PENDING;

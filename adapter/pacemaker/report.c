@@ -39,6 +39,19 @@ static void note_return(struct report_builder *b, const struct cib_node *n, bool
                     !json_object_get(b->external->heard, report_node_id(n));
 }
 
+/* Fencing erases the node's history, so the failure that caused it is kept until the node is back. */
+static void note_node_failure(struct report_builder *b, GString *notes, const struct cib_node *n,
+                              bool is_down)
+{
+    struct reported_object *e = report_entry(b, report_node_id(n));
+    g_autofree char *failure = text_of_node_failure(n);
+    if (!is_down || n->on_fail == ON_FAIL_FENCE) {
+        g_free(e->failure);
+        e->failure = n->on_fail == ON_FAIL_FENCE ? g_strdup(failure) : NULL;
+    }
+    add_note(notes, e->failure ? e->failure : is_down ? "" : failure);
+}
+
 static void report_node(struct report_builder *b, const struct cib_node *n)
 {
     if (!*report_node_id(n)) /* the entry without an id belongs to the cluster */
@@ -60,6 +73,7 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
                         : n->unclean                          ? "not yet fenced"
                         : n->is_idle && !report_is_lost(b, n) ? "Pacemaker does not run there"
                                                               : "");
+    note_node_failure(b, notes, n, is_down);
     b->has_failover = b->has_failover || (is_down && before && !was_down);
     note_return(b, n, is_down, was_down);
     if (was_down && !is_down) /* the next loss has a fencing of its own */

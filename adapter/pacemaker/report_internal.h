@@ -24,6 +24,7 @@ struct reported_object {
     int64_t held_until; /* end of the hold that overrides the CIB's state; 0 if none */
     /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
     int64_t given_up_at;
+    char *failure;   /* failure for which the node is fenced; NULL if there is none */
     bool is_unheard; /* the node was down, and has not yet reported what runs there */
     bool recovers;   /* the resource has failed, and `given_up_at` has not come */
     bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */

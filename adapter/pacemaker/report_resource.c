@@ -100,7 +100,7 @@ static bool may_restart(struct report_builder *b, struct reported_object *e,
 {
     bool is_down =
         r->condition == CIB_FAILED || (r->condition == CIB_OFFLINE && r->failed_operation);
-    if (!is_down || !r->wanted || !r->managed || r->blocked) {
+    if (!is_down || !r->wanted || !r->managed || r->blocked || r->on_fail == ON_FAIL_STOP) {
         e->given_up_at = 0;
         return false;
     }
@@ -233,7 +233,9 @@ static char *explain_absence(const struct report_builder *b, struct reported_obj
     bool has_providers = true;
     for (size_t i = 0; i < r->provider_count; i++)
         has_providers = has_providers && r->providers[i]->condition == CIB_ONLINE;
-    char *text = e->is_missing && has_providers ? obstacle_explain(b->state, b->cib, r) : NULL;
+    char *text = e->is_missing && has_providers && r->on_fail != ON_FAIL_STOP
+                     ? obstacle_explain(b->state, b->cib, r)
+                     : NULL;
     return text ? text : g_strdup("");
 }
 
@@ -246,7 +248,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     const bool is_down = counts_as_failed(b, r);
     g_autofree char *failure = text_of_failure(r);
     g_autofree char *absence = explain_absence(b, e, r);
-    g_autofree char *detail = text_of_detail(r, is_down ? failure : "", absence);
+    g_autofree char *detail = text_of_detail(r, is_down, absence);
     const struct cib_group *g = r->in;
     const char *state = held == HELD_FAILOVER ? "OnlinePending"
                         : is_down             ? "Failed"
@@ -256,6 +258,9 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                        : r->is_instance      ? json_field_text(e->last, "node")
                                              : "";
     const bool has_new_node = held == HELD_FAILOVER && !r->is_instance && g && g->owner;
+    const bool is_degraded =
+        r->condition == CIB_ONLINE &&
+        (r->failed || (r->has_response && r->on_fail == ON_FAIL_IGNORE && *failure));
     e->recovers = may_restart(b, e, r);
     if (g) {
         bool is_waiting = r->managed && (r->condition == (r->wanted ? CIB_OFFLINE : CIB_ONLINE) ||
@@ -276,10 +281,9 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                                     : held == HELD_FAILOVER ? "its node is lost"
                                                             : detail,
                                     "failure", failure, "failure_time", (json_int_t)r->failed_time,
-                                    "degraded", r->condition == CIB_ONLINE && r->failed, "restarts",
-                                    e->recovers && is_down, "promoted", resource_is_promoted(r),
-                                    "instance", r->is_instance, "wanted", r->wanted, "depends",
-                                    reported_providers(b, r)));
+                                    "degraded", is_degraded, "restarts", e->recovers && is_down,
+                                    "promoted", resource_is_promoted(r), "instance", r->is_instance,
+                                    "wanted", r->wanted, "depends", reported_providers(b, r)));
     json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
     b->has_failover = b->has_failover || held == HELD_FAILOVER;
     if (report_is_known(b, e, j)) {

@@ -66,7 +66,11 @@ static void note_nodes(GString *notes, const struct cib_resource *r)
         lost = r->nodes[i]->unclean ? r->nodes[i] : lost;
     if (r->owner && r->owner->unclean)
         lost = r->owner;
-    if (lost && !is_migrating && (r->condition == CIB_PENDING || r->blocked))
+    if (lost && lost->on_fail == ON_FAIL_FENCE)
+        add_note(notes, r->blocked                    ? "its node cannot be fenced"
+                        : r->on_fail == ON_FAIL_FENCE ? ""
+                                                      : "its node is to be fenced");
+    else if (lost && !is_migrating && (r->condition == CIB_PENDING || r->blocked))
         add_note(notes, r->blocked ? "its node is lost and cannot be fenced" : "its node is lost");
     if (r->node_count < 2 || r->pending_operation)
         return;
@@ -87,8 +91,39 @@ bool resource_is_promoted(const struct cib_resource *r)
            !(failed && strcmp(failed, "promote") == 0);
 }
 
-char *text_of_detail(const struct cib_resource *r, const char *failure, const char *absence)
+char *text_of_node_failure(const struct cib_node *n)
 {
+    if (!n->failed_resource)
+        return g_strdup("");
+    return g_strdup_printf(n->on_fail == ON_FAIL_FENCE
+                               ? "'%s' failed there with on-fail=fence"
+                               : "'%s' failed there with on-fail=standby, which lasts until the "
+                                 "failure is cleaned up",
+                           n->failed_resource);
+}
+
+/* Returns what Pacemaker does about the failure, or "" if it simply restarts the resource. */
+static const char *text_of_response(const struct cib_resource *r)
+{
+    static const char *const texts[ON_FAIL_RECONNECT + 1] = {
+        [ON_FAIL_IGNORE] = "on-fail=ignore: Pacemaker acts as if it had succeeded",
+        [ON_FAIL_DEMOTE] = "on-fail=demote: Pacemaker demotes it and does not restart it",
+        [ON_FAIL_BLOCK] =
+            "on-fail=block: Pacemaker leaves it alone until the failure is cleaned up",
+        [ON_FAIL_STOP] = "on-fail=stop: it stays stopped until the failure is cleaned up",
+        [ON_FAIL_STANDBY] = "on-fail=standby: that node is paused until the failure is cleaned up",
+        [ON_FAIL_FENCE] = "on-fail=fence: that node is to be fenced"};
+    /* A node stays in standby after the resource has started elsewhere, and says so itself. */
+    const bool has_left =
+        r->on_fail == ON_FAIL_STANDBY && !r->failed && (r->role != CIB_STOPPED || !r->wanted);
+    return r->has_response && has_failure(r) && !has_left && texts[r->on_fail] ? texts[r->on_fail]
+                                                                               : "";
+}
+
+char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *absence)
+{
+    const char *response = text_of_response(r);
+    g_autofree char *failure = text_of_failure(r);
     GString *notes = g_string_new(NULL);
     if (resource_is_promoted(r))
         add_note(notes, "promoted");
@@ -100,7 +135,9 @@ char *text_of_detail(const struct cib_resource *r, const char *failure, const ch
         add_note(notes, "no longer configured");
     note_nodes(notes, r);
     add_note(notes, absence);
-    if (r->node_count < 2) /* otherwise running on two nodes is the reason */
+    /* Running on two nodes is a reason of its own. */
+    if (*response || (is_failed && r->node_count < 2))
         add_note(notes, failure);
+    add_note(notes, response);
     return g_string_free(notes, FALSE);
 }

@@ -15,8 +15,11 @@ char *text_of_failure(const struct cib_resource *r);
 /* Returns whether the last failure was reported to Pacemaker, and not found by an operation. */
 bool failure_is_simulated(const struct cib_resource *r);
 /* Returns what the state does not say, such as "promoted; blocked", or "". `absence` says why a wanted resource does not run,
- * and `failure` why it has failed; both may be "". */
-char *text_of_detail(const struct cib_resource *r, const char *failure, const char *absence);
+ * and may be "". The failure is named if the resource is shown as failed, or if Pacemaker's response to it lasts. */
+char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *absence);
+
+/* Returns the failure that has put a node in standby or has it fenced, or "". */
+char *text_of_node_failure(const struct cib_node *n);
 
 bool resource_is_promoted(const struct cib_resource *r);
 

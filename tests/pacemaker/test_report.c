@@ -135,6 +135,13 @@ static const char *reason(const struct fixture *f)
 
 #define EXPECT(f, object, field, value) assert_string_equal(told(f, object, field), value)
 
+/* An empty beginning matches only an empty string. */
+static void expect_beginning(const char *text, const char *beginning)
+{
+    if (!*beginning || strncmp(text, beginning, strlen(beginning)) != 0)
+        assert_string_equal(text, beginning);
+}
+
 #define RUNS "probe=7 start=0 monitor=0"
 #define RUNS_NOT "probe=7"
 
@@ -506,6 +513,52 @@ static void the_cluster_says_that_it_is_in_maintenance(void **state)
     assert_null(strstr(json_string_value(json_object_get(f->last, "detail")), "maintenance mode"));
 }
 
+static void set_on_fail(struct fixture *f, const char *on_fail)
+{
+    static char resources[256];
+    snprintf(resources, sizeof(resources),
+             "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'><operations>"
+             "<op id='m' name='monitor' interval='10s' on-fail='%s'/></operations></primitive>",
+             on_fail);
+    f->resources = resources;
+    f->epoch++;
+}
+
+#define FAILED RUNS_NOT " start=0 monitor=7"
+#define FAILURE "monitor on node1 failed: not running (exit code 7); "
+
+static void on_fail_is_named_as_the_cause(void **state)
+{
+    static const struct {
+        const char *on_fail, *node1, *node2, *state, *detail, *node_state, *node_detail;
+    } cases[] = {
+        {"stop", FAILED " stop=0", RUNS_NOT, "Failed", FAILURE "on-fail=stop", "Up", ""},
+        {"block", FAILED, RUNS_NOT, "Failed", "blocked; " FAILURE "on-fail=block", "Up", ""},
+        {"ignore", FAILED, RUNS_NOT, "Online", FAILURE "on-fail=ignore", "Up", ""},
+        {"ignore", FAILED " monitor=0", RUNS_NOT, "Online", "", "Up", ""},
+        {"standby", FAILED, RUNS_NOT, "Failed", FAILURE "on-fail=standby", "Paused",
+         "'r' failed there with on-fail=standby"},
+        {"standby", FAILED " stop=0", RUNS, "Online", "", "Paused",
+         "'r' failed there with on-fail=standby"},
+        {"fence", FAILED, RUNS_NOT, "Failed", FAILURE "on-fail=fence", "Down",
+         "not yet fenced; 'r' failed there with on-fail=fence"},
+        {"fence", OFF, RUNS, "Online", "", "Down", "'r' failed there with on-fail=fence"},
+        {"fence", RUNS_NOT, RUNS, "Online", "", "Up", ""},
+    };
+    struct fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        set_on_fail(f, cases[i].on_fail);
+        show(f, cases[i].node1, cases[i].node2);
+        EXPECT(f, "resources/r", "state", cases[i].state);
+        expect_beginning(told(f, "resources/r", "detail"), cases[i].detail);
+        EXPECT(f, "nodes/node1", "state", cases[i].node_state);
+        expect_beginning(told(f, "nodes/node1", "detail"), cases[i].node_detail);
+    }
+    set_on_fail(f, "stop");
+    show(f, FAILED, RUNS_NOT);
+    EXPECT(f, "resources/r", "restarts", "no");
+}
+
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -526,6 +579,7 @@ int main(void)
         CASE(pacemaker_is_stopped_on_a_node),
         CASE(a_node_says_that_it_is_unhealthy),
         CASE(a_ban_ends_in_time),
+        CASE(on_fail_is_named_as_the_cause),
         CASE(a_promotion_is_told_when_it_is_done),
         CASE(the_cluster_says_that_it_is_in_maintenance),
     };
