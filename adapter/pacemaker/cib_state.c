@@ -58,6 +58,7 @@ static void read_member(struct cib *c, struct machine *m)
         lost = true;
     }
     n->unclean = lost;
+    n->is_dismissed = !lost && !wanted;
     n->is_idle = n->pending && !peer;
     int64_t since = cib_number(in_ccm, 0);
     if (n->pending && !peer && since > 1 && c->pending_timeout > 0) {
@@ -83,6 +84,8 @@ static void read_remote(const struct cib *c, struct machine *m)
     const struct instance *connection = m->connection, *container = m->container;
     m->node.online = connection && connection->role == CIB_STARTED && !connection->failed &&
                      (!container || (container->role != CIB_STOPPED && !container->failed));
+    m->node.is_dismissed =
+        !m->node.online && !(connection && connection->failed) && !(container && container->failed);
     m->node.connecting = m->node.online && text_is(connection->pending, "start");
     if (m->node.online && container && container->place_count == 1) {
         const struct cib_node *host = &container->places->machine->node;

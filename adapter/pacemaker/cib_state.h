@@ -36,12 +36,13 @@ struct cib_node {
     const char *id, *name;
     enum cib_node_kind kind;
     bool online;
-    bool pending;               /* the node is joining and not online yet */
-    bool is_idle;               /* Corosync runs on the node, but Pacemaker does not */
-    bool connecting;            /* Pacemaker is still connecting to this remote or guest node */
-    bool stopping;              /* the node is leaving cleanly */
-    bool standby;               /* the node runs no resources */
-    bool closed;                /* the node keeps its groups and takes no others (plan_node.c) */
+    bool pending;      /* the node is joining and not online yet */
+    bool is_idle;      /* Corosync runs on the node, but Pacemaker does not */
+    bool connecting;   /* Pacemaker is still connecting to this remote or guest node */
+    bool stopping;     /* the node is leaving cleanly */
+    bool is_dismissed; /* Pacemaker does not expect the node to be up: it has left, or is fenced */
+    bool standby;      /* the node runs no resources */
+    bool closed;       /* the node keeps its groups and takes no others (plan_node.c) */
     const char *drain_target;   /* id of the node that its groups were to go to, or NULL */
     bool maintenance;           /* Pacemaker does not manage the node's resources */
     bool unclean;               /* the node is lost and not fenced yet */

@@ -18,9 +18,24 @@ bool report_is_lost(const struct report_builder *b, const struct cib_node *n)
            !json_object_get(b->external->members, n->id);
 }
 
-static const char *reported_node_state(const struct report_builder *b, const struct cib_node *n)
+/* Follows a clean shutdown. A node that is lost stays expected until it is fenced. */
+static void note_departure(const struct report_builder *b, struct reported_object *e,
+                           const struct cib_node *n)
 {
-    if (report_is_lost(b, n) || n->is_idle)
+    const char *last = json_field_text(e->last, "state");
+    const bool was_up = strcmp(last, "Up") == 0 || strcmp(last, "Paused") == 0;
+    const bool is_gone = !n->online || report_is_lost(b, n);
+    if (!is_gone || n->unclean || *json_field_text(b->external->fenced, n->name))
+        e->departure = DEPARTURE_NONE;
+    else if (e->departure == DEPARTURE_LEAVING || (was_up && (n->stopping || n->is_dismissed)))
+        e->departure =
+            n->is_dismissed && n->pending && !n->is_idle ? DEPARTURE_LEAVING : DEPARTURE_LEFT;
+}
+
+static const char *reported_node_state(const struct report_builder *b,
+                                       const struct reported_object *e, const struct cib_node *n)
+{
+    if (report_is_lost(b, n) || n->is_idle || e->departure == DEPARTURE_LEAVING)
         return "Down";
     return n->pending || n->connecting ? "Joining"
            : !n->online                ? "Down"
@@ -29,10 +44,9 @@ static const char *reported_node_state(const struct report_builder *b, const str
 }
 
 /* Notes whether the node was down and has not changed its history since. */
-static void note_return(struct report_builder *b, const struct cib_node *n, bool is_down,
-                        bool was_down)
+static void note_return(const struct report_builder *b, struct reported_object *e,
+                        const struct cib_node *n, bool is_down, bool was_down)
 {
-    struct reported_object *e = report_entry(b, report_node_id(n));
     if (is_down)
         json_object_del(b->external->heard, report_node_id(n));
     e->is_unheard = !is_down && (was_down || e->is_unheard) &&
@@ -40,10 +54,9 @@ static void note_return(struct report_builder *b, const struct cib_node *n, bool
 }
 
 /* Fencing erases the node's history, so the failure that caused it is kept until the node is back. */
-static void note_node_failure(struct report_builder *b, GString *notes, const struct cib_node *n,
+static void note_node_failure(struct reported_object *e, GString *notes, const struct cib_node *n,
                               bool is_down)
 {
-    struct reported_object *e = report_entry(b, report_node_id(n));
     g_autofree char *failure = text_of_node_failure(n);
     if (!is_down || n->on_fail == ON_FAIL_FENCE) {
         g_free(e->failure);
@@ -57,11 +70,12 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     if (!*report_node_id(n)) /* the entry without an id belongs to the cluster */
         return;
     g_autoptr(GString) notes = g_string_new(NULL);
-    const char *state = reported_node_state(b, n);
-    const struct reported_object *before = g_hash_table_lookup(b->all->by_id, report_node_id(n));
+    struct reported_object *e = report_entry(b, report_node_id(n));
+    note_departure(b, e, n);
+    const char *state = reported_node_state(b, e, n);
     const char *fencing = json_field_text(b->external->fenced, n->name);
     bool is_down = strcmp(state, "Down") == 0;
-    bool was_down = before && strcmp(json_field_text(before->last, "state"), "Down") == 0;
+    bool was_down = strcmp(json_field_text(e->last, "state"), "Down") == 0;
     if (n->stopping && !is_down)
         add_note(notes, "shutting down");
     if (n->maintenance)
@@ -71,11 +85,12 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     if (is_down)
         add_note(notes, *fencing                              ? fencing
                         : n->unclean                          ? "not yet fenced"
-                        : n->is_idle && !report_is_lost(b, n) ? "Pacemaker does not run there"
+                        : n->pending && !report_is_lost(b, n) ? "Pacemaker does not run there"
                                                               : "");
-    note_node_failure(b, notes, n, is_down);
-    b->has_failover = b->has_failover || (is_down && before && !was_down);
-    note_return(b, n, is_down, was_down);
+    note_node_failure(e, notes, n, is_down);
+    if (is_down && e->last && !was_down && e->departure == DEPARTURE_NONE)
+        b->has_failover = true;
+    note_return(b, e, n, is_down, was_down);
     if (was_down && !is_down) /* the next loss has a fencing of its own */
         json_object_del(b->external->fenced, n->name);
     json_t *o = json_must(json_pack("{s:s, s:s, s:s, s:s, s:o}", "id", report_node_id(n), "name",
@@ -109,7 +124,7 @@ static const char *reported_group_state(struct report_builder *b, const struct c
     bool was_busy =
         strcmp(last, "Pending") == 0 || (strcmp(last, "Online") == 0 && g->lacks_promoted);
     if (b->has_held[g - b->state->groups])
-        return b->has_failover ? "Pending" : last;
+        return b->is_failing_over[g - b->state->groups] ? "Pending" : last;
     if (was_busy && b->has_waiting[g - b->state->groups] && g->condition != CIB_PENDING &&
         g->condition != CIB_FAILED && report_hold(b, e, NEXT_OPERATION_MS))
         return "Pending";
@@ -311,6 +326,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
                                .now_ms = now_ms,
                                .until = INT64_MAX,
                                .has_held = g_new0(bool, s->group_count + 1),
+                               .is_failing_over = g_new0(bool, s->group_count + 1),
                                .has_unknown = g_new0(bool, s->group_count + 1),
                                .has_waiting = g_new0(bool, s->group_count + 1),
                                .has_given_up = g_new0(bool, s->group_count + 1)};
@@ -336,6 +352,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     json_decref(b.failures);
     json_decref(b.failed);
     g_free(b.has_held);
+    g_free(b.is_failing_over);
     g_free(b.has_unknown);
     g_free(b.has_waiting);
     g_free(b.has_given_up);

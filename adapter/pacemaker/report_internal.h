@@ -16,6 +16,13 @@
 /* Between two operations of a start or move nothing is pending; Pacemaker's scheduler may take this long. */
 #define NEXT_OPERATION_MS 3000
 
+/* A clean shutdown of Pacemaker on a node: NONE -> LEAVING -> LEFT -> NONE when the node is online again. */
+enum departure {
+    DEPARTURE_NONE,
+    DEPARTURE_LEAVING, /* the node's controller is exiting, and the CIB looks as if it were joining */
+    DEPARTURE_LEFT,
+};
+
 struct reported_object {
     struct cib_object o;
     char *id;
@@ -24,9 +31,11 @@ struct reported_object {
     int64_t held_until; /* end of the hold that overrides the CIB's state; 0 if none */
     /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
     int64_t given_up_at;
-    char *failure;   /* failure for which the node is fenced; NULL if there is none */
-    bool is_unheard; /* the node was down, and has not yet reported what runs there */
-    bool recovers;   /* the resource has failed, and `given_up_at` has not come */
+    char *failure;            /* failure for which the node is fenced; NULL if there is none */
+    enum departure departure; /* a node's clean shutdown */
+    bool is_unmanaged;        /* Pacemaker did not manage the resource when it was last active */
+    bool is_unheard;          /* the node was down, and has not yet reported what runs there */
+    bool recovers;            /* the resource has failed, and `given_up_at` has not come */
     bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */
     bool is_failing_over; /* the resource's node was lost, and `last` no longer names it */
 };
@@ -54,11 +63,12 @@ struct report_builder {
     GHashTable *constraints;    /* config_constraints(), read on first use */
     GHashTable *locations;      /* config_locations(), read on first use */
     json_t *failures;           /* config_failures() */
-    json_t *failed;     /* XML id of a group → nodes where its resources failed too often */
-    bool *has_held;     /* for each group: one of its resources is held */
-    bool *has_unknown;  /* for each group: one is held until it is probed */
-    bool *has_waiting;  /* for each group: one is not yet in its wanted state */
-    bool *has_given_up; /* for each group: one has failed */
+    json_t *failed;        /* XML id of a group → nodes where its resources failed too often */
+    bool *has_held;        /* for each group: one of its resources is held */
+    bool *is_failing_over; /* for each group: one is held because its node was lost */
+    bool *has_unknown;     /* for each group: one is held until it is probed */
+    bool *has_waiting;     /* for each group: one is not yet in its wanted state */
+    bool *has_given_up;    /* for each group: one has failed */
     json_t *report;
     int64_t now_ms, until;
     bool has_failover;

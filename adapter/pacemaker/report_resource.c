@@ -60,6 +60,17 @@ static bool is_unheard(const struct report_builder *b, const struct cib_node *n)
     return e && e->is_unheard;
 }
 
+/* Returns whether an unmanaged resource was online when Pacemaker was stopped on its node. It keeps running, although its
+ * history there no longer counts without fencing. */
+static bool is_left_running(const struct report_builder *b, const struct reported_object *e,
+                            const struct cib_node *n)
+{
+    const struct reported_object *node =
+        n ? g_hash_table_lookup(b->all->by_id, report_node_id(n)) : NULL;
+    return node && node->departure != DEPARTURE_NONE && e->is_unmanaged &&
+           strcmp(json_field_text(e->last, "state"), "Online") == 0;
+}
+
 static bool is_active_state(const char *state)
 {
     return *state && strcmp(state, "Offline") != 0 && strcmp(state, "Failed") != 0;
@@ -67,7 +78,7 @@ static bool is_active_state(const char *state)
 
 /* The CIB says "stopped" for a resource that is not probed yet or whose node was just lost, and "started" for one whose node
  * has just come back. None of that is certain, so the report holds the last state, or shows a failover. */
-enum state_hold { HELD_NOT, HELD_LAST, HELD_FAILOVER };
+enum state_hold { HELD_NOT, HELD_LAST, HELD_FAILOVER, HELD_RUNNING };
 
 static enum state_hold choose_hold(struct report_builder *b, struct reported_object *e,
                                    const struct cib_resource *r)
@@ -80,6 +91,10 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     bool is_away =
         e->is_failing_over || (n && ((!n->online && !n->pending) || report_is_lost(b, n)));
     e->is_failing_over = false;
+    if (!is_stopped)
+        e->is_unmanaged = !r->managed;
+    else if (!r->managed && is_left_running(b, e, n))
+        return HELD_RUNNING;
     if (!is_stopped && strcmp(state, "OnlinePending") == 0 && is_unheard(b, r->owner) &&
         report_hold(b, e, PROBE_MS))
         return HELD_LAST;
@@ -239,6 +254,16 @@ static char *explain_absence(const struct report_builder *b, struct reported_obj
     return text ? text : g_strdup("");
 }
 
+/* Returns the last report of a resource, with the note that Pacemaker no longer sees it. */
+static json_t *left_running(const struct reported_object *e, const struct cib_node *n)
+{
+    json_t *j = json_must(json_copy(e->last));
+    g_autoptr(GString) notes = g_string_new("unmanaged");
+    note_left_running(notes, n);
+    json_set_text(j, "detail", notes->str);
+    return j;
+}
+
 void report_resource(struct report_builder *b, const struct cib_resource *r)
 {
     const char *id = b->all->resource_ids[r - b->state->resources];
@@ -266,10 +291,16 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         bool is_waiting = r->managed && (r->condition == (r->wanted ? CIB_OFFLINE : CIB_ONLINE) ||
                                          g->lacks_promoted);
         b->has_held[g - b->state->groups] |= held != HELD_NOT;
-        b->has_unknown[g - b->state->groups] |= held == HELD_LAST;
+        b->is_failing_over[g - b->state->groups] |= held == HELD_FAILOVER;
+        b->has_unknown[g - b->state->groups] |= held == HELD_LAST || held == HELD_RUNNING;
         b->has_waiting[g - b->state->groups] |= is_waiting;
         b->has_given_up[g - b->state->groups] |= is_down;
         note_failures(b, r);
+    }
+    if (held == HELD_RUNNING) {
+        report_show(b, "resources", o,
+                    left_running(e, find_node_by_id(b, json_field_text(e->last, "node"))));
+        return;
     }
     if (held == HELD_LAST) {
         report_show(b, "resources", o, json_incref(e->last));
@@ -322,9 +353,11 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     const xmlNode *clone = b->state->groups[group].xml;
     if (!(cib_is(clone, "clone") || cib_is(clone, "master")) || !cib_find_primitive(clone, id))
         return; /* the resource was deleted */
-    json_t *j = json_must(json_copy(e->last));
-    if (is_active_state(json_field_text(j, "state")) && node->online && !report_is_lost(b, node) &&
-        !has_history(b->cib, node, id) && report_hold(b, e, PROBE_MS)) {
+    const bool is_left = is_left_running(b, e, node);
+    json_t *j = is_left ? left_running(e, node) : json_must(json_copy(e->last));
+    if (is_left ||
+        (is_active_state(json_field_text(j, "state")) && node->online && !report_is_lost(b, node) &&
+         !has_history(b->cib, node, id) && report_hold(b, e, PROBE_MS))) {
         b->has_held[group] = b->has_unknown[group] = true;
     } else {
         _cleanup_free_ char *reason =

@@ -58,6 +58,13 @@ const char *text_of_state(const struct cib_resource *r)
     return "Online";
 }
 
+void note_left_running(GString *notes, const struct cib_node *n)
+{
+    g_autofree char *note =
+        g_strdup_printf("left running on %s, where Pacemaker no longer checks it", n->name);
+    add_note(notes, note);
+}
+
 static void note_nodes(GString *notes, const struct cib_resource *r)
 {
     const struct cib_node *lost = NULL;
@@ -72,6 +79,8 @@ static void note_nodes(GString *notes, const struct cib_resource *r)
                                                       : "its node is to be fenced");
     else if (lost && !is_migrating && (r->condition == CIB_PENDING || r->blocked))
         add_note(notes, r->blocked ? "its node is lost and cannot be fenced" : "its node is lost");
+    else if (!lost && !r->managed && r->owner && !r->owner->online && r->condition == CIB_ONLINE)
+        note_left_running(notes, r->owner);
     if (r->node_count < 2 || r->pending_operation)
         return;
     g_autoptr(GString) where = g_string_new("active on ");

@@ -23,6 +23,8 @@ char *text_of_node_failure(const struct cib_node *n);
 
 bool resource_is_promoted(const struct cib_resource *r);
 
+/* Adds that an unmanaged resource ran on the node when Pacemaker was stopped there. */
+void note_left_running(GString *notes, const struct cib_node *n);
 void add_note(GString *notes, const char *note); /* separates notes with semicolons */
 
 #endif

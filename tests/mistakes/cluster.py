@@ -125,7 +125,7 @@ MISTAKES = [
     Mistake("adapter/pacemaker/report.c", "!(e->last && b->has_unknown[g - b->state->groups])",
             "!(e->last && b->has_held[g - b->state->groups])",
             "a group's owner is the lost node until all its resources run again"),
-    Mistake("adapter/pacemaker/report.c", "(is_down && before && !was_down)", "(is_down && before && was_down)",
+    Mistake("adapter/pacemaker/report.c", "is_down && e->last && !was_down", "is_down && e->last && was_down",
             "the loss of a node is not reported as a failover"),
     Mistake("adapter/pacemaker/report_config.c", "any = any || holds;", "any = any && holds;",
             "a rule is shown twice, once by its constraint's id"),

@@ -389,6 +389,67 @@ static void pacemaker_is_stopped_on_a_node(void **state)
     EXPECT(f, "resources/r", "state", "Online");
 }
 
+#define LEAVING "in_ccm='true' crmd='online' join='member' expected='down'"
+#define IDLE "in_ccm='true' crmd='offline' join='down' expected='down'"
+#define JOINING "in_ccm='true' crmd='online' join='down' expected='down'"
+
+static void only_the_loss_of_a_node_is_a_failover(void **state)
+{
+    struct fixture *f = *state;
+    f->external.members = json_pack("{s:b, s:b}", "1", 1, "2", 1);
+    show(f, RUNS_NOT, RUNS);
+    f->first_is = LEAVING;
+    show(f, RUNS_NOT, RUNS);
+    EXPECT(f, "nodes/node1", "state", "Down");
+    assert_string_equal(reason(f), "engine");
+    f->first_is = IDLE;
+    show(f, RUNS_NOT, RUNS);
+    assert_null(f->last);
+    f->first_is = JOINING;
+    show(f, RUNS_NOT, RUNS);
+    EXPECT(f, "nodes/node1", "state", "Joining");
+    f->first_is = NULL;
+    show(f, RUNS_NOT, RUNS);
+    json_object_del(f->external.members, "1");
+    show(f, RUNS_NOT, RUNS);
+    EXPECT(f, "nodes/node1", "state", "Down");
+    assert_string_equal(reason(f), "failover");
+}
+
+/* Without fencing, Pacemaker takes all resources of a node that has left for stopped. */
+static void an_unmanaged_resource_outlives_pacemaker(void **state)
+{
+    static const char *const options[] = {
+        "<nvpair id='m' name='maintenance-mode' value='true'/>",
+        ("<nvpair id='m' name='maintenance-mode' value='true'/>"
+         "<nvpair id='s' name='stonith-enabled' value='false'/>")};
+    static const char *const steps[] = {IDLE, JOINING};
+    struct fixture *f = *state;
+    f->resources = "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'/><clone id='c'>"
+                   "<primitive id='s' class='ocf' provider='pacemaker' type='Dummy'/></clone>";
+    f->second[0] = RUNS;
+    for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
+        f->options = options[i];
+        f->first_is = NULL;
+        show(f, RUNS, RUNS_NOT);
+        EXPECT(f, "resources/r", "detail", "unmanaged");
+        for (size_t k = 0; k < ARRAY_SIZE(steps); k++) {
+            f->first_is = steps[k];
+            f->now_ms += 100000;
+            show(f, RUNS, RUNS_NOT);
+            EXPECT(f, "resources/r", "state", "Online");
+            EXPECT(f, "resources/r", "detail",
+                   "unmanaged; left running on node1, where Pacemaker no longer checks it");
+            EXPECT(f, "resources/s@node1", "state", "Online");
+            EXPECT(f, "groups/r", "state", "Online");
+            EXPECT(f, "groups/r", "owner", "1");
+        }
+    }
+    f->first_is = NULL;
+    show(f, RUNS_NOT, RUNS_NOT);
+    EXPECT(f, "resources/r", "state", "Offline");
+}
+
 /* With node-health-strategy its resources leave it, and it looks as good as the others. */
 static void a_node_says_that_it_is_unhealthy(void **state)
 {
@@ -578,6 +639,8 @@ int main(void)
         CASE(a_ban_leaves_only_nodes_where_it_failed),
         CASE(pacemaker_is_stopped_on_a_node),
         CASE(a_node_says_that_it_is_unhealthy),
+        CASE(only_the_loss_of_a_node_is_a_failover),
+        CASE(an_unmanaged_resource_outlives_pacemaker),
         CASE(a_ban_ends_in_time),
         CASE(on_fail_is_named_as_the_cause),
         CASE(a_promotion_is_told_when_it_is_done),
