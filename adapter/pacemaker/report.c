@@ -270,6 +270,8 @@ static void report_all_objects(struct report_builder *b)
     g_hash_table_iter_init(&i, b->all->by_id);
     while (g_hash_table_iter_next(&i, NULL, &entry))
         ((struct reported_object *)entry)->is_there = false;
+    for (size_t n = 0; n < s->resource_count; n++)
+        b->has_start = b->has_start || report_is_starting(&s->resources[n]);
     report_choose_ids(b);
     report_cluster(b);
     for (size_t n = 0; n < s->node_count; n++)
@@ -327,6 +329,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
                                .until = INT64_MAX,
                                .has_held = g_new0(bool, s->group_count + 1),
                                .is_failing_over = g_new0(bool, s->group_count + 1),
+                               .progress = g_new0(enum progress, s->resource_count + 1),
                                .has_unknown = g_new0(bool, s->group_count + 1),
                                .has_waiting = g_new0(bool, s->group_count + 1),
                                .has_given_up = g_new0(bool, s->group_count + 1)};
@@ -353,6 +356,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     json_decref(b.failed);
     g_free(b.has_held);
     g_free(b.is_failing_over);
+    g_free(b.progress);
     g_free(b.has_unknown);
     g_free(b.has_waiting);
     g_free(b.has_given_up);

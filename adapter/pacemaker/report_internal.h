@@ -37,6 +37,8 @@ struct reported_object {
     bool is_unheard;          /* the node was down, and has not yet reported what runs there */
     bool recovers;            /* the resource has failed, and `given_up_at` has not come */
     bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */
+    /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
+    int64_t starts_by;
     bool is_failing_over; /* the resource's node was lost, and `last` no longer names it */
 };
 
@@ -53,6 +55,14 @@ struct reported_objects {
     int64_t failover_until; /* until then, whole reports have the reason "failover" */
 };
 
+/* How far a resource is with its start. */
+enum progress {
+    PROGRESS_UNKNOWN, /* not computed yet */
+    PROGRESS_NONE,    /* it does not run, and waits for no start that is under way */
+    PROGRESS_COMING,  /* it starts, or waits for a provider that is coming */
+    PROGRESS_DONE,
+};
+
 struct report_builder {
     struct reported_objects *all;
     const struct cluster_state *state;
@@ -63,12 +73,14 @@ struct report_builder {
     GHashTable *constraints;    /* config_constraints(), read on first use */
     GHashTable *locations;      /* config_locations(), read on first use */
     json_t *failures;           /* config_failures() */
-    json_t *failed;        /* XML id of a group → nodes where its resources failed too often */
-    bool *has_held;        /* for each group: one of its resources is held */
-    bool *is_failing_over; /* for each group: one is held because its node was lost */
-    bool *has_unknown;     /* for each group: one is held until it is probed */
-    bool *has_waiting;     /* for each group: one is not yet in its wanted state */
-    bool *has_given_up;    /* for each group: one has failed */
+    json_t *failed;          /* XML id of a group → nodes where its resources failed too often */
+    bool *has_held;          /* for each group: one of its resources is held */
+    bool *is_failing_over;   /* for each group: one is held because its node was lost */
+    bool *has_unknown;       /* for each group: one is held until it is probed */
+    bool *has_waiting;       /* for each group: one is not yet in its wanted state */
+    bool *has_given_up;      /* for each group: one has failed */
+    enum progress *progress; /* for each resource, computed on first use */
+    bool has_start;          /* Pacemaker is starting or promoting a resource */
     json_t *report;
     int64_t now_ms, until;
     bool has_failover;
@@ -101,6 +113,7 @@ bool report_is_lost(const struct report_builder *b, const struct cib_node *n);
 
 /* ---- report_resource.c ---- */
 
+bool report_is_starting(const struct cib_resource *r);
 bool report_hold(struct report_builder *b, struct reported_object *e, int64_t time_ms);
 void report_put_nodes(struct report_builder *b, json_t *o, const char *list, const char *id,
                       bool (*counts)(const xmlNode *constraint, const struct cib_subject *node));

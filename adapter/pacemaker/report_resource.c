@@ -52,6 +52,45 @@ bool report_hold(struct report_builder *b, struct reported_object *e, int64_t ti
     return true;
 }
 
+static const GPtrArray *locations_of(struct report_builder *b, const char *id)
+{
+    if (!b->locations)
+        b->locations = config_locations(b->cib);
+    return g_hash_table_lookup(b->locations, id);
+}
+
+static struct cib_subject about_node(const struct report_builder *b, const struct cib_node *n)
+{
+    return (struct cib_subject){.now = b->state->now, .node_id = n->id, .node_name = n->name};
+}
+
+static bool may_run_on(struct report_builder *b, const struct cib_resource *r,
+                       const struct cib_node *n)
+{
+    const GPtrArray *locations = locations_of(b, r->id);
+    const struct cib_subject about = about_node(b, n);
+    bool is_excluded = !n->online || n->standby || n->internal || report_is_lost(b, n);
+    for (guint i = 0; locations && i < locations->len; i++)
+        is_excluded = is_excluded || cib_excludes(locations->pdata[i], &about);
+    return !is_excluded;
+}
+
+bool report_is_starting(const struct cib_resource *r)
+{
+    return (g_strcmp0(r->pending_operation, "start") == 0 ||
+            g_strcmp0(r->pending_operation, "promote") == 0) &&
+           r->owner && r->owner->online;
+}
+
+/* Returns whether a resource that has lost its node may be waiting for the start of another one, in any group. */
+static bool may_be_next(struct report_builder *b, const struct cib_resource *r)
+{
+    bool has_node = false;
+    for (size_t i = 0; b->has_start && i < b->state->node_count && !has_node; i++)
+        has_node = may_run_on(b, r, &b->state->nodes[i]);
+    return has_node;
+}
+
 /* Returns whether only the node's old history is known, from before it was down. */
 static bool is_unheard(const struct report_builder *b, const struct cib_node *n)
 {
@@ -87,9 +126,9 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     const struct cib_node *n = find_node_by_id(b, json_field_text(e->last, "node"));
     bool was_active = is_active_state(state);
     bool is_stopped = r->role == CIB_STOPPED && r->condition != CIB_PENDING;
+    const bool was_failing_over = e->is_failing_over;
     /* A node that joins is asked what runs there. */
-    bool is_away =
-        e->is_failing_over || (n && ((!n->online && !n->pending) || report_is_lost(b, n)));
+    bool is_away = was_failing_over || (n && ((!n->online && !n->pending) || report_is_lost(b, n)));
     e->is_failing_over = false;
     if (!is_stopped)
         e->is_unmanaged = !r->managed;
@@ -104,6 +143,10 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     }
     if (!is_away)
         return !has_history(b->cib, n, r->id) && report_hold(b, e, PROBE_MS) ? HELD_LAST : HELD_NOT;
+    if (was_failing_over && may_be_next(b, r))
+        e->held_until = INT64_MAX;
+    else if (e->held_until == INT64_MAX)
+        e->held_until = b->now_ms + NEXT_OPERATION_MS;
     e->is_failing_over = r->wanted && r->managed && report_hold(b, e, FAILOVER_MS);
     return e->is_failing_over ? HELD_FAILOVER : HELD_NOT;
 }
@@ -155,18 +198,6 @@ static const struct cib_node *node_named(const struct report_builder *b, const c
     return NULL;
 }
 
-static const GPtrArray *locations_of(struct report_builder *b, const char *id)
-{
-    if (!b->locations)
-        b->locations = config_locations(b->cib);
-    return g_hash_table_lookup(b->locations, id);
-}
-
-static struct cib_subject about_node(const struct report_builder *b, const struct cib_node *n)
-{
-    return (struct cib_subject){.now = b->state->now, .node_id = n->id, .node_name = n->name};
-}
-
 /* Puts the ids of the nodes for which counts() accepts a location constraint of the object into a list. An empty list is
  * omitted. */
 void report_put_nodes(struct report_builder *b, json_t *o, const char *list, const char *id,
@@ -203,17 +234,6 @@ static void note_failures(const struct report_builder *b, const struct cib_resou
     }
 }
 
-static bool may_run_on(struct report_builder *b, const struct cib_resource *r,
-                       const struct cib_node *n)
-{
-    const GPtrArray *locations = locations_of(b, r->id);
-    const struct cib_subject about = about_node(b, n);
-    bool is_excluded = !n->online || n->standby || n->internal || report_is_lost(b, n);
-    for (guint i = 0; locations && i < locations->len; i++)
-        is_excluded = is_excluded || cib_excludes(locations->pdata[i], &about);
-    return !is_excluded;
-}
-
 /* Returns whether r is stopped because it failed too often on each node where it may run, or on the node where its group
  * stays. */
 static bool has_failed_too_often(struct report_builder *b, const struct cib_resource *r)
@@ -237,6 +257,57 @@ static bool has_failed_too_often(struct report_builder *b, const struct cib_reso
 static bool counts_as_failed(struct report_builder *b, const struct cib_resource *r)
 {
     return r->condition == CIB_FAILED || has_failed_too_often(b, r);
+}
+
+static enum progress find_progress(struct report_builder *b, const struct cib_resource *r);
+
+/* Returns PROGRESS_DONE if the providers are online, and PROGRESS_COMING if the missing ones are all coming. */
+static enum progress find_progress_of_providers(struct report_builder *b,
+                                                const struct cib_resource *r)
+{
+    enum progress all = PROGRESS_DONE, choice = PROGRESS_NONE;
+    for (size_t i = 0; i < r->provider_count; i++) {
+        const enum progress own = find_progress(b, r->providers[i]);
+        choice = r->is_alternative[i] ? MAX(choice, own) : own;
+        if (i + 1 == r->provider_count || !r->is_alternative[i + 1])
+            all = MIN(all, choice);
+    }
+    return all;
+}
+
+static bool is_to_start(struct report_builder *b, const struct cib_resource *r)
+{
+    return r->condition == CIB_OFFLINE && r->wanted && r->managed && !counts_as_failed(b, r);
+}
+
+static enum progress find_progress(struct report_builder *b, const struct cib_resource *r)
+{
+    enum progress *known = &b->progress[r - b->state->resources];
+    if (*known != PROGRESS_UNKNOWN)
+        return *known;
+    *known = PROGRESS_NONE; /* this ends a cycle of dependencies */
+    if (r->condition == CIB_ONLINE)
+        *known = PROGRESS_DONE;
+    else if (report_is_starting(r) ||
+             (is_to_start(b, r) && find_progress_of_providers(b, r) == PROGRESS_COMING))
+        *known = PROGRESS_COMING;
+    return *known;
+}
+
+/* Returns whether a stopped resource waits for a provider that starts. That lasts until its own start can have begun. */
+static bool waits_for_start(struct report_builder *b, struct reported_object *e,
+                            const struct cib_resource *r)
+{
+    if (!is_to_start(b, r))
+        e->starts_by = 0;
+    else if (find_progress(b, r) == PROGRESS_COMING)
+        e->starts_by = INT64_MAX;
+    else if (e->starts_by == INT64_MAX)
+        e->starts_by = b->now_ms + NEXT_OPERATION_MS;
+    if (e->starts_by <= b->now_ms)
+        return false;
+    b->until = MIN(b->until, e->starts_by);
+    return true;
 }
 
 /* Returns why a wanted resource does not run, or "". The service itself says which provider it waits for. */
@@ -271,13 +342,14 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     struct cib_object o = {.kind = OBJECT_RESOURCE, .resource = r};
     enum state_hold held = choose_hold(b, e, r);
     const bool is_down = counts_as_failed(b, r);
+    const bool waits = waits_for_start(b, e, r);
     g_autofree char *failure = text_of_failure(r);
     g_autofree char *absence = explain_absence(b, e, r);
-    g_autofree char *detail = text_of_detail(r, is_down, absence);
+    g_autofree char *detail = text_of_detail(r, is_down, waits ? "" : absence);
     const struct cib_group *g = r->in;
-    const char *state = held == HELD_FAILOVER ? "OnlinePending"
-                        : is_down             ? "Failed"
-                                              : text_of_state(r);
+    const char *state = held == HELD_FAILOVER || waits ? "OnlinePending"
+                        : is_down                      ? "Failed"
+                                                       : text_of_state(r);
     /* A resource goes where its group goes. An instance of a clone has only its own node. */
     const char *node = held != HELD_FAILOVER ? report_node_id(r->owner)
                        : r->is_instance      ? json_field_text(e->last, "node")

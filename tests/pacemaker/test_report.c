@@ -322,12 +322,15 @@ static void each_failure_has_a_reason(void **state)
     EXPECT(f, "resources/r", "detail", "start on node1 failed: error (exit code 1)");
 }
 
+#define GROUP                                                                                      \
+    "<group id='g'><primitive id='r' class='ocf' provider='pacemaker' type='Dummy'/>"              \
+    "<primitive id='s' class='ocf' provider='pacemaker' type='Dummy'/></group>"
+
 /* Its other resources wait until the first one runs there. */
 static void a_group_has_its_new_owner_at_once(void **state)
 {
     struct fixture *f = *state;
-    f->resources = "<group id='g'><primitive id='r' class='ocf' provider='pacemaker' type='Dummy'/>"
-                   "<primitive id='s' class='ocf' provider='pacemaker' type='Dummy'/></group>";
+    f->resources = GROUP;
     f->second[0] = RUNS;
     f->second[1] = RUNS_NOT;
     show(f, RUNS, RUNS_NOT);
@@ -344,6 +347,49 @@ static void a_group_has_its_new_owner_at_once(void **state)
     show(f, OFF, RUNS);
     EXPECT(f, "resources/s", "node", "2");
     EXPECT(f, "groups/g", "state", "Online");
+}
+
+static void a_dependent_is_pending_while_its_provider_starts(void **state)
+{
+    static const char *const ends[] = {RUNS, RUNS_NOT " start=1 stop=0"};
+    struct fixture *f = *state;
+    f->resources = GROUP;
+    f->second[0] = f->second[1] = RUNS_NOT;
+    for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
+        show(f, RUNS_NOT, RUNS_NOT);
+        EXPECT(f, "resources/s", "state", "Offline");
+        show(f, RUNS_NOT, RUNS_NOT " start=p");
+        f->now_ms += 600000;
+        show(f, RUNS_NOT, RUNS_NOT " start=p");
+        EXPECT(f, "resources/s", "state", "OnlinePending");
+        show(f, RUNS_NOT, ends[i]);
+        EXPECT(f, "resources/s", "state", "OnlinePending");
+        f->now_ms = f->until; /* Pacemaker does not start it after all */
+        show(f, RUNS_NOT, ends[i]);
+        EXPECT(f, "resources/s", "state", "Offline");
+    }
+}
+
+/* The resources are in different groups, and a constraint may order them. */
+static void a_failover_lasts_while_pacemaker_starts_resources(void **state)
+{
+    struct fixture *f = *state;
+    f->resources = "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'/>"
+                   "<primitive id='s' class='ocf' provider='pacemaker' type='Dummy'/>";
+    f->second[0] = RUNS;
+    f->second[1] = RUNS_NOT;
+    show(f, RUNS, RUNS_NOT);
+    show(f, OFF, RUNS_NOT);
+    for (int i = 0; i < 2; i++) {
+        show(f, OFF, RUNS_NOT " start=p");
+        EXPECT(f, "resources/s", "state", "OnlinePending");
+        f->now_ms += 600000;
+    }
+    show(f, OFF, RUNS);
+    EXPECT(f, "resources/s", "state", "OnlinePending");
+    f->now_ms = f->until;
+    show(f, OFF, RUNS);
+    EXPECT(f, "resources/s", "state", "Offline");
 }
 
 /* It may have been switched off and on. */
@@ -641,6 +687,8 @@ int main(void)
         CASE(a_node_says_that_it_is_unhealthy),
         CASE(only_the_loss_of_a_node_is_a_failover),
         CASE(an_unmanaged_resource_outlives_pacemaker),
+        CASE(a_dependent_is_pending_while_its_provider_starts),
+        CASE(a_failover_lasts_while_pacemaker_starts_resources),
         CASE(a_ban_ends_in_time),
         CASE(on_fail_is_named_as_the_cause),
         CASE(a_promotion_is_told_when_it_is_done),
