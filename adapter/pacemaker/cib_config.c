@@ -17,18 +17,42 @@ const char *cib_property(const struct cib *c, const char *name, const char *newe
     return v ? v : cib_option(config, "cluster_property_set", name, &c->ids, &about);
 }
 
-/* Returns a meta attribute (rule 8): the resource's own, else its template's, its parents' from the inside out, or the
- * default. */
-const char *cib_meta(const struct cib *c, const struct primitive *p, const char *name)
+static const char *find_meta(const struct cib *c, const struct primitive *p, const char *name,
+                             bool ignores_policies)
 {
-    const struct cib_subject about = {
-        .now = c->now, .class_ = p->class_, .provider = p->provider, .agent = p->agent};
-    const xmlNode *const from[] = {p->xml, p->template_, p->group, p->clone,
-                                   cib_first(c->configuration, "rsc_defaults")};
-    const char *v = NULL;
+    const struct cib_subject about = {.now = c->now,
+                                      .class_ = p->class_,
+                                      .provider = p->provider,
+                                      .agent = p->agent,
+                                      .ignores_policies = ignores_policies};
+    const xmlNode *const from[] = {p->group, p->clone, cib_first(c->configuration, "rsc_defaults")};
+    const char *v =
+        cib_option_with_template(p->xml, p->template_, "meta_attributes", name, &c->ids, &about);
     for (size_t i = 0; i < ARRAY_SIZE(from) && !v; i++)
         v = cib_option(from[i], "meta_attributes", name, &c->ids, &about);
     return v;
+}
+
+/* Returns a meta attribute (rule 8): that of the resource or its template, else its parents' from the inside out, or the
+ * default. */
+const char *cib_meta(const struct cib *c, const struct primitive *p, const char *name)
+{
+    return find_meta(c, p, name, false);
+}
+
+bool cib_is_critical(const struct cib *c, const struct primitive *p)
+{
+    return cib_true(find_meta(c, p, "critical", true), true);
+}
+
+/* Returns an attribute of the node with this <node> and <node_state>. A transient one overrides a permanent one. */
+const char *cib_set_attribute(const struct cib *c, const xmlNode *node, const xmlNode *state,
+                              const char *name)
+{
+    const struct cib_subject about = {.now = c->now};
+    const xmlNode *transient = cib_first(state, "transient_attributes");
+    const char *v = cib_option(transient, "instance_attributes", name, &c->ids, &about);
+    return v ? v : cib_option(node, "instance_attributes", name, &c->ids, &about);
 }
 
 /* Returns a meta attribute of the resource itself, which no parent and no default gives it. */

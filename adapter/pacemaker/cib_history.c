@@ -132,7 +132,7 @@ static const xmlNode *find_configured(const struct history_reading *r,
 {
     const xmlNode *const from[] = {r->i->of->xml, r->i->of->template_};
     for (size_t i = 0; i < ARRAY_SIZE(from); i++) {
-        CIB_FOREACH (op, cib_first(from[i], "operations"), "op") {
+        CIB_FOREACH (op, cib_resolve(cib_first(from[i], "operations"), &r->c->ids), "op") {
             if (text_is(cib_attribute(op, "name"), o->task) &&
                 cib_duration_ms(cib_attribute(op, "interval")) == o->interval_ms)
                 return op;
@@ -226,8 +226,9 @@ static bool has_expired(const struct history_reading *r, const struct cib_operat
 static bool reconnects_later(const struct history_reading *r)
 {
     const struct cib_subject about = {.now = r->c->now};
-    return cib_duration_ms(cib_option(r->i->of->xml, "instance_attributes", "reconnect_interval",
-                                      &r->c->ids, &about)) > 0;
+    return cib_duration_ms(cib_option_with_template(r->i->of->xml, r->i->of->template_,
+                                                    "instance_attributes", "reconnect_interval",
+                                                    &r->c->ids, &about)) > 0;
 }
 
 /* Clears the response to an earlier failure after a success (rule 17). */

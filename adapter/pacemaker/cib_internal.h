@@ -93,7 +93,8 @@ struct cib {
     int features; /* CIB_FEATURES() of the controller that decides in this cluster */
     /* The history of one resource affects others, for example because a node is lost or a ticket is missing. */
     bool is_tied;
-    struct instance *touched; /* instances that patches changed since the last reading */
+    bool has_ruled_parameters; /* see struct cluster_state */
+    struct instance *touched;  /* instances that patches changed since the last reading */
     unsigned updates;
 };
 
@@ -106,6 +107,9 @@ bool cib_is_managed(const struct cib *c, const struct primitive *p);
 struct primitive *cib_add_primitive(struct cib *c, const xmlNode *xml, const char *id);
 const char *cib_property(const struct cib *c, const char *name, const char *newer_name);
 const char *cib_meta(const struct cib *c, const struct primitive *p, const char *name);
+bool cib_is_critical(const struct cib *c, const struct primitive *p);
+const char *cib_set_attribute(const struct cib *c, const xmlNode *node, const xmlNode *state,
+                              const char *name);
 const char *cib_own_meta(const struct cib *c, const struct primitive *p, const char *name);
 
 /* ---- cib_view.c: the groups, and what users see of the resources ---- */

@@ -268,16 +268,22 @@ static bool attribute_matches(const xmlNode *e, const char *name, const char *va
     return !wanted || (value && strcmp(wanted, value) == 0);
 }
 
-/* libxml2 limits the depth of the recursion. */
-bool cib_rule_holds(const xmlNode *rule, const struct cib_subject *about)
+/* A rule can refer to itself, so only this many references in a row are followed. */
+#define MAX_REFERENCES 3
+
+/* libxml2 limits the depth of the elements. */
+static bool evaluate_rule(const xmlNode *rule, const struct cib_subject *about, unsigned references)
 {
+    if (cib_attribute(rule, "id-ref"))
+        return references < MAX_REFERENCES &&
+               evaluate_rule(cib_resolve(rule, NULL), about, references + 1);
     const char *how = cib_attribute(rule, "boolean-op");
     const bool any = how && strcmp(how, "or") == 0;
     int64_t changes;
     CIB_FOREACH (e, rule, NULL) {
         bool holds = false;
         if (cib_is(e, "rule"))
-            holds = cib_rule_holds(e, about);
+            holds = evaluate_rule(e, about, references);
         else if (cib_is(e, "date_expression"))
             holds = date_holds(e, about->now, &changes);
         else if (cib_is(e, "expression"))
@@ -294,6 +300,11 @@ bool cib_rule_holds(const xmlNode *rule, const struct cib_subject *about)
             return any;
     }
     return !any;
+}
+
+bool cib_rule_holds(const xmlNode *rule, const struct cib_subject *about)
+{
+    return evaluate_rule(rule, about, 0);
 }
 
 bool cib_rule_allows(const xmlNode *element, const struct cib_subject *about)

@@ -10,10 +10,7 @@
 
 static const char *machine_attribute(const struct cib *c, const struct machine *m, const char *name)
 {
-    const struct cib_subject about = {.now = c->now};
-    const xmlNode *transient = cib_first(m->state, "transient_attributes");
-    const char *v = cib_option(transient, "instance_attributes", name, &c->ids, &about);
-    return v ? v : cib_option(m->config, "instance_attributes", name, &c->ids, &about);
+    return cib_set_attribute(c, m->config, m->state, name);
 }
 
 /* Reads "in_ccm" or "crmd". Up to 2.1.6 these are a boolean or a word, later the time since when they are true. */
@@ -287,21 +284,12 @@ static int index_ids(struct cib *c, xmlNode *parent)
     CIB_FOREACH (e, parent, NULL) {
         if (cib_is(e, "date_expression"))
             c->rules_until = MIN(c->rules_until, cib_date_changes(e, c->now));
+        if (cib_is(e, "rule") && cib_is(parent, "instance_attributes"))
+            c->has_ruled_parameters = true;
         r = r < 0 ? r : cib_put(&c->ids, NULL, cib_attribute(e, "id"), e);
         r = r < 0 ? r : index_ids(c, e);
     }
     return r;
-}
-
-static bool is_critical(const xmlNode *primitive)
-{
-    CIB_FOREACH (set, primitive, "meta_attributes") {
-        CIB_FOREACH (pair, cib_is_policy(set) ? NULL : set, "nvpair") {
-            if (text_is(cib_attribute(pair, "name"), "critical"))
-                return cib_true(cib_attribute(pair, "value"), true);
-        }
-    }
-    return true;
 }
 
 int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct instance *i,
@@ -340,9 +328,10 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
         .wanted = !text_is(cib_meta(c, p, "target-role"), "Stopped"),
         .max_failures = max_failures > 0 ? max_failures : CIB_INFINITY,
         .failure_timeout_ms = p->failure_timeout_ms,
-        .is_critical = is_critical(p->xml),
+        .is_critical = cib_is_critical(c, p),
         .xml = i->part == CIB_PART_RESOURCE && !i->orphan ? p->xml : NULL,
         .template_ = p->template_,
+        .state = s,
     };
     if (!name || !to->id || !to->name || !to->group || !to->type || !to->nodes)
         return -ENOMEM;
@@ -389,6 +378,7 @@ static int copy_state(struct cluster_state *s, struct cib *c)
     s->valid_until = c->valid_until;
     s->rules_until = c->rules_until;
     s->maintenance = c->maintenance;
+    s->has_ruled_parameters = c->has_ruled_parameters;
     s->stops_all = cib_true(cib_property(c, "stop-all-resources", NULL), false);
     s->nodes = cib_alloc(&s->memory, c->machine_count * sizeof(*s->nodes));
     s->resources = cib_alloc(&s->memory, count * sizeof(*s->resources));
@@ -398,6 +388,7 @@ static int copy_state(struct cluster_state *s, struct cib *c)
         struct cib_node *n = &s->nodes[s->node_count++];
         *n = m->node;
         n->online = n->online && !n->unclean;
+        n->in = s;
         n->xml = m->config;
         n->state = m->state;
         n->id = cib_copy(&s->memory, n->id);

@@ -49,6 +49,7 @@ struct cib_node {
     bool internal;              /* the node is inside a bundle's container; users do not see it */
     bool touched;               /* the last cib_state_update() changed it */
     const xmlNode *xml, *state; /* <node>, <node_state>; may be NULL */
+    const struct cluster_state *in; /* state that lists the node */
     /* The failure of this resource has put the node in standby, or has it fenced. It is NULL if no failure has. */
     const char *failed_resource;
     enum on_fail on_fail; /* ON_FAIL_STANDBY or ON_FAIL_FENCE if `failed_resource` is set */
@@ -117,6 +118,7 @@ struct cib_resource {
     size_t provider_count;
     /* These are the <primitive> and the <template> that it refers to; NULL if the resource is not configured. */
     const xmlNode *xml, *template_;
+    const struct cluster_state *state; /* state that lists the resource */
 };
 
 /* A group, clone or bundle, or a resource that is in none. */
@@ -146,7 +148,9 @@ struct cluster_state {
     int64_t rules_until; /* the same for rules with dates alone */
     bool maintenance;    /* the whole cluster is in maintenance mode */
     bool stops_all;      /* stop-all-resources */
-    bool is_update;      /* only touched nodes and groups, and their resources, have changed */
+    bool
+        has_ruled_parameters; /* parameters can differ between nodes, and change with their attributes */
+    bool is_update;           /* only touched nodes and groups, and their resources, have changed */
     bool has_quorum;
     bool fencing, has_fence_device; /* fencing is enabled; a device is configured */
     struct cib *reader;             /* data that cib_state_update() needs */
@@ -169,6 +173,14 @@ int cib_state_update(struct cluster_state *s, int64_t now);
  * files to read. */
 int cib_state_read(const char *text, size_t size, int64_t now, struct cluster_state **ret);
 void cib_state_destroy(struct cluster_state *s); /* accepts NULL */
+
+/* Returns an attribute of a node, also one that Pacemaker defines, such as "#uname". Returns NULL if it is not set, or if the
+ * node or the name is NULL. */
+const char *cib_node_attribute(const struct cib_node *n, const char *name);
+/* Returns whether an <expression> holds for the value of a node attribute. It is compared with `wanted`; both may be NULL. */
+bool cib_expression_holds(const xmlNode *expression, const char *value, const char *wanted);
+/* Returns the value that the agent gets for a parameter on the node, or NULL. A node of NULL has no attributes. */
+const char *cib_parameter(const struct cib_resource *r, const struct cib_node *n, const char *name);
 
 static inline void cib_state_destroyp(struct cluster_state **s)
 {

@@ -82,7 +82,7 @@ bool cib_state_touch(struct cluster_state *s, const xmlNode *patch)
     CIB_FOREACH (change, patch, "change") {
         if (text_is(cib_attribute(change, "path"), "/cib") && changes_only_counters(change))
             continue;
-        struct machine *m = find_touched_node(c, change);
+        struct machine *m = c->has_ruled_parameters ? NULL : find_touched_node(c, change);
         if (m) {
             m->touched = true;
             continue;

@@ -306,38 +306,85 @@ int64_t cib_duration_ms(const char *s)
     return 0;
 }
 
-static const xmlNode *resolve_reference(const xmlNode *n, const struct cib_table *ids)
+static const xmlNode *find_referenced(const xmlNode *parent, const char *name, const char *id)
+{
+    const xmlNode *found = NULL;
+    for (const xmlNode *n = cib_first(parent, NULL); n && !found; n = cib_next(n, NULL))
+        found = cib_is(n, name) && cib_has(n, "id", id) ? n : find_referenced(n, name, id);
+    return found;
+}
+
+const xmlNode *cib_resolve(const xmlNode *n, const struct cib_table *ids)
 {
     const char *id = cib_attribute(n, "id-ref");
-    const xmlNode *other = id ? cib_get(ids, NULL, id) : NULL;
+    if (!id)
+        return n;
+    const xmlNode *other = ids ? cib_get(ids, NULL, id) : NULL;
+    if (!other)
+        other = find_referenced(cib_first(xmlDocGetRootElement(n->doc), "configuration"),
+                                (const char *)n->name, id);
     return other ? other : n;
+}
+
+const xmlNode *cib_parent_resource(const xmlNode *resource)
+{
+    const xmlNode *up = resource ? resource->parent : NULL;
+    return up && up->type == XML_ELEMENT_NODE && !cib_is(up, "resources") ? up : NULL;
+}
+
+xmlNode *cib_pairs(const xmlNode *set)
+{
+    /* Before 1.0 the pairs were in an element of their own. */
+    xmlNode *pairs = cib_first(set, "attributes");
+    return pairs ? pairs : (xmlNode *)set;
+}
+
+const char *cib_pair_field(const xmlNode *pair, const char *field, const struct cib_table *ids)
+{
+    const char *own = cib_attribute(pair, field);
+    return own ? own : cib_attribute(cib_resolve(pair, ids), field);
+}
+
+/* The value "#default" counts as no value. */
+static const char *find_value_in_set(const xmlNode *set, const char *name,
+                                     const struct cib_table *ids)
+{
+    CIB_FOREACH (pair, cib_pairs(set), "nvpair") {
+        const char *own = cib_pair_field(pair, "name", ids);
+        if (!own || strcmp(own, name) != 0)
+            continue;
+        const char *value = cib_pair_field(pair, "value", ids);
+        return value && strcasecmp(value, "#default") != 0 ? value : NULL;
+    }
+    return NULL;
+}
+
+const char *cib_option_with_template(const xmlNode *parent, const xmlNode *template_,
+                                     const char *set, const char *name, const struct cib_table *ids,
+                                     const struct cib_subject *about)
+{
+    const xmlNode *const from[] = {template_, parent};
+    const char *best = NULL;
+    int64_t best_score = INT64_MIN;
+    for (size_t i = 0; i < ARRAY_SIZE(from); i++) {
+        CIB_FOREACH (reference, from[i], set) {
+            const xmlNode *s = cib_resolve(reference, ids);
+            const int64_t score = cib_has(s, "id", "cib-bootstrap-options")
+                                      ? INT64_MAX
+                                      : cib_number(cib_attribute(s, "score"), 0);
+            const char *value = score < best_score ? NULL : find_value_in_set(s, name, ids);
+            if (!value || (about->ignores_policies && cib_is_policy(s)) ||
+                !cib_rule_allows(s, about))
+                continue;
+            best = value;
+            best_score = score;
+        }
+    }
+    return best;
 }
 
 const char *cib_option(const xmlNode *parent, const char *set, const char *name,
                        const struct cib_table *ids, const struct cib_subject *about)
 {
-    const char *best = NULL;
-    int64_t best_score = INT64_MIN;
-    CIB_FOREACH (reference, parent, set) {
-        const xmlNode *s = resolve_reference(reference, ids);
-        const char *id = cib_attribute(s, "id");
-        int64_t score = cib_number(cib_attribute(s, "score"), 0);
-        if (id && strcmp(id, "cib-bootstrap-options") == 0)
-            score = INT64_MAX;
-        if (score <= best_score || !cib_rule_allows(s, about))
-            continue;
-        /* Before 1.0 the pairs were in an element of their own. */
-        const xmlNode *pairs = cib_first(s, "attributes");
-        CIB_FOREACH (r, pairs ? pairs : s, "nvpair") {
-            const xmlNode *pair = resolve_reference(r, ids);
-            const char *pair_name = cib_attribute(r, "name");
-            pair_name = pair_name ? pair_name : cib_attribute(pair, "name");
-            if (!pair_name || strcmp(pair_name, name) != 0)
-                continue;
-            best = cib_attribute(pair, "value");
-            best_score = score;
-            break;
-        }
-    }
-    return best;
+    return cib_option_with_template(parent, NULL, set, name, ids, about);
 }

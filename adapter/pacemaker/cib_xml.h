@@ -73,9 +73,22 @@ bool cib_excludes(const xmlNode *constraint, const struct cib_subject *node);
 /* Reads "10s", "5min" or "PT1H". Returns 0 if the text is no duration. */
 int64_t cib_duration_ms(const char *s);
 
+/* Returns the element that an id-ref names, or `n` itself, which may be NULL. `ids` makes the search fast, and may be NULL. */
+const xmlNode *cib_resolve(const xmlNode *n, const struct cib_table *ids);
+/* Returns the group, clone or bundle that directly contains a resource, or NULL. */
+const xmlNode *cib_parent_resource(const xmlNode *resource);
+/* Returns the element whose children are the <nvpair> of a set. */
+xmlNode *cib_pairs(const xmlNode *set);
+/* Returns the "name" or "value" of an <nvpair>, else that of the pair that it refers to, or NULL. */
+const char *cib_pair_field(const xmlNode *pair, const char *field, const struct cib_table *ids);
+
 /* Returns the option `name` from those sets (elements called `set`) in `parent` whose rules hold. The set with the highest
- * score wins, then the first. `ids` resolves id-refs. */
+ * score wins, then the last. `ids` is as for cib_resolve(). */
 const char *cib_option(const xmlNode *parent, const char *set, const char *name,
                        const struct cib_table *ids, const struct cib_subject *about);
+/* Does the same for a resource. The sets of its template compete with its own, as if they came first. */
+const char *cib_option_with_template(const xmlNode *parent, const xmlNode *template_,
+                                     const char *set, const char *name, const struct cib_table *ids,
+                                     const struct cib_subject *about);
 
 #endif

@@ -1,6 +1,7 @@
 # What a CIB says of nodes and resources: libxml2 only.
 cib_state_lib = static_library('cib_state', 'cib_config.c', 'cib_history.c', 'cib_state.c',
-  'cib_recovery.c', 'cib_rule.c', 'cib_update.c', 'cib_view.c', 'cib_xml.c', 'monitors.c', include_directories: include_dir, dependencies: xml_dep)
+  'cib_recovery.c', 'cib_rule.c', 'cib_update.c', 'cib_value.c', 'cib_view.c', 'cib_xml.c', 'monitors.c',
+  include_directories: include_dir, dependencies: xml_dep)
 cib_state_dep = declare_dependency(link_with: cib_state_lib,
   include_directories: [include_dir, include_directories('..')], dependencies: xml_dep)
 

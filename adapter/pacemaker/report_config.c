@@ -30,7 +30,7 @@ static bool has_date(const xmlNode *rule)
 
 bool config_set_applies(const xmlNode *set, int64_t now)
 {
-    const xmlNode *rule = cib_first(set, "rule");
+    const xmlNode *rule = cib_resolve(cib_first(set, "rule"), NULL);
     return !has_date(rule) || cib_rule_holds(rule, &(struct cib_subject){.now = now});
 }
 
@@ -170,20 +170,45 @@ GHashTable *config_locations(const xmlNode *cib)
     return all;
 }
 
-void config_put_parameters(json_t *o, const struct cib_resource *r)
+/* Adds the names of the options in all sets of an element to `names`, as its keys. Which value counts is decided elsewhere. */
+static void collect_names(json_t *names, const xmlNode *parent, const char *set)
 {
-    const xmlNode *const from[] = {r->xml, r->template_};
-    json_t *parameters = json_must(json_object());
-    for (size_t i = 0; i < G_N_ELEMENTS(from); i++) {
-        CIB_FOREACH (set, from[i], "instance_attributes") {
-            CIB_FOREACH (pair, set, "nvpair") {
-                const char *name = cib_attribute(pair, "name");
-                if (name && !json_object_get(parameters, name))
-                    json_set_text(parameters, name, cib_attribute(pair, "value"));
-            }
+    CIB_FOREACH (each, parent, set) {
+        CIB_FOREACH (pair, cib_pairs(cib_resolve(each, NULL)), "nvpair") {
+            const char *name = cib_pair_field(pair, "name", NULL);
+            if (name)
+                json_set_value(names, name, json_null());
         }
     }
-    json_set_value(o, "parameters", parameters);
+}
+
+static void put_if_set(json_t *values, const char *name, const char *value)
+{
+    if (value)
+        json_set_text(values, name, value);
+}
+
+const struct cib_node *config_node_of(const struct cib_resource *r)
+{
+    return r->node_count > 0 ? r->nodes[r->node_count - 1] : NULL;
+}
+
+json_t *config_parameters(const struct cib_resource *r, const struct cib_node *n)
+{
+    json_auto_t *names = json_must(json_object());
+    json_t *parameters = json_must(json_object()), *unused;
+    const char *name;
+    for (const xmlNode *each = r->xml; each; each = cib_parent_resource(each))
+        collect_names(names, each, "instance_attributes");
+    collect_names(names, r->template_, "instance_attributes");
+    json_object_foreach(names, name, unused)
+        put_if_set(parameters, name, cib_parameter(r, n, name));
+    return parameters;
+}
+
+void config_put_parameters(json_t *o, const struct cib_resource *r)
+{
+    json_set_value(o, "parameters", config_parameters(r, config_node_of(r)));
 }
 
 json_t *config_failures(const xmlNode *cib)
@@ -217,19 +242,17 @@ json_t *config_node_settings(const struct cib_node *n)
     static const char *const internal[] = {"#",       "fail-count-", "last-failure-",  "shutdown",
                                            "standby", "maintenance", "probe_complete", "terminate",
                                            "master-", "clusapi-"};
-    const xmlNode *const from[] = {cib_first(n->state, "transient_attributes"), n->xml};
-    json_t *settings = json_must(json_object());
-    for (size_t i = 0; i < G_N_ELEMENTS(from); i++) {
-        CIB_FOREACH (set, from[i], "instance_attributes") {
-            CIB_FOREACH (pair, set, "nvpair") {
-                const char *name = cib_attribute(pair, "name");
-                bool is_internal = !name || json_object_get(settings, name);
-                for (size_t k = 0; k < G_N_ELEMENTS(internal) && !is_internal; k++)
-                    is_internal = g_str_has_prefix(name, internal[k]);
-                if (!is_internal)
-                    json_set_text(settings, name, cib_attribute(pair, "value"));
-            }
-        }
+    json_auto_t *names = json_must(json_object());
+    json_t *settings = json_must(json_object()), *unused;
+    const char *name;
+    collect_names(names, cib_first(n->state, "transient_attributes"), "instance_attributes");
+    collect_names(names, n->xml, "instance_attributes");
+    json_object_foreach(names, name, unused)
+    {
+        bool is_internal = false;
+        for (size_t k = 0; k < G_N_ELEMENTS(internal) && !is_internal; k++)
+            is_internal = g_str_has_prefix(name, internal[k]);
+        put_if_set(settings, name, is_internal ? NULL : cib_node_attribute(n, name));
     }
     return settings;
 }
@@ -257,18 +280,18 @@ json_t *config_cluster_settings(const xmlNode *cib, int64_t now)
     /* Pacemaker writes these itself. */
     static const char *const internal[] = {"cluster-infrastructure", "cluster-name", "dc-version",
                                            "have-watchdog", "last-lrm-refresh"};
-    json_t *settings = json_must(json_object());
+    json_auto_t *names = json_must(json_object());
+    json_t *settings = json_must(json_object()), *unused;
     const xmlNode *config = cib_first(cib_first(cib, "configuration"), "crm_config");
-    CIB_FOREACH (set, config, "cluster_property_set") {
-        CIB_FOREACH (pair, config_set_applies(set, now) ? set : NULL, "nvpair") {
-            const char *name = cib_attribute(pair, "name");
-            bool is_internal = !name;
-            for (size_t i = 0; i < G_N_ELEMENTS(internal) && !is_internal; i++)
-                is_internal = strcmp(name, internal[i]) == 0;
-            if (!is_internal &&
-                (!json_object_get(settings, name) || cib_has(set, "id", "cib-bootstrap-options")))
-                json_set_text(settings, name, cib_attribute(pair, "value"));
-        }
+    const char *name;
+    collect_names(names, config, "cluster_property_set");
+    for (size_t i = 0; i < G_N_ELEMENTS(internal); i++)
+        json_object_del(names, internal[i]);
+    json_object_foreach(names, name, unused)
+    {
+        put_if_set(settings, name,
+                   cib_option(config, "cluster_property_set", name, NULL,
+                              &(struct cib_subject){.now = now}));
     }
     return settings;
 }

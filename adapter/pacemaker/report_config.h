@@ -50,6 +50,11 @@ GHashTable *config_locations(const xmlNode *cib);
 /* Returns false if a set of options has a rule with dates that does not hold at the time `now`. */
 bool config_set_applies(const xmlNode *set, int64_t now);
 
+/* Returns the node on which the resource's agent runs, or NULL if it is stopped. In a bundle that is the guest node. */
+const struct cib_node *config_node_of(const struct cib_resource *r);
+/* Returns the parameters that the agent gets on the node, which may be NULL. */
+json_t *config_parameters(const struct cib_resource *r, const struct cib_node *n);
+/* Puts the parameters that the agent has where it runs into the field "parameters". */
 void config_put_parameters(json_t *o, const struct cib_resource *r);
 
 /* Returns the node attributes that administrators and agents have set. */

@@ -31,7 +31,8 @@ struct reported_object {
     int64_t held_until; /* end of the hold that overrides the CIB's state; 0 if none */
     /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
     int64_t given_up_at;
-    char *failure;            /* failure for which the node is fenced; NULL if there is none */
+    char *last_node; /* id of the node whose parameters a resource shows; NULL if there is none */
+    char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */
     bool is_unmanaged;        /* Pacemaker did not manage the resource when it was last active */
     bool is_unheard;          /* the node was down, and has not yet reported what runs there */

@@ -325,6 +325,20 @@ static char *explain_absence(const struct report_builder *b, struct reported_obj
     return text ? text : g_strdup("");
 }
 
+/* A stopped resource keeps the values of its last node. Otherwise each restart would seem to change them twice. */
+static void put_ruled_parameters(const struct report_builder *b, struct reported_object *e,
+                                 json_t *o, const struct cib_resource *r)
+{
+    const struct cib_node *n = config_node_of(r);
+    if (n) {
+        g_free(e->last_node);
+        e->last_node = g_strdup(report_node_id(n));
+    } else if (e->last_node) {
+        n = find_node_by_id(b, e->last_node);
+    }
+    json_set_value(o, "parameters", config_parameters(r, n));
+}
+
 /* Returns the last report of a resource, with the note that Pacemaker no longer sees it. */
 static json_t *left_running(const struct reported_object *e, const struct cib_node *n)
 {
@@ -389,6 +403,8 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                                     "wanted", r->wanted, "depends", reported_providers(b, r)));
     json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
     b->has_failover = b->has_failover || held == HELD_FAILOVER;
+    if (b->state->has_ruled_parameters)
+        put_ruled_parameters(b, e, j, r);
     if (report_is_known(b, e, j)) {
         json_decref(j);
         report_show(b, "resources", o, json_incref(e->last));
@@ -400,7 +416,8 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     json_set_text(j, "group", g ? b->all->group_ids[g - b->state->groups] : "");
     json_set_text(j, "agent", r->type);
     json_set_value(j, "maintenance", json_boolean(r->maintenance));
-    config_put_parameters(j, r);
+    if (!b->state->has_ruled_parameters)
+        config_put_parameters(j, r);
     report_put_settings(b, j, r->xml, report_is_plain(r) ? r->id : NULL);
     report_put_other(j, "id", r->id, name);
     report_put_nodes(b, j, "excluded", r->id, cib_excludes);

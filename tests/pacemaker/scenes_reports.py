@@ -267,6 +267,12 @@ def settings(s):
         primitive("ancient", "", xml("meta_attributes", "old", options("attributes", "older", "migration-threshold=6"))),
         primitive("held", "", options("meta_attributes", "clusapi-hold-held", "critical=false"),
                   options("meta_attributes", "clusapi-failback-held", "resource-stickiness=0"))]))
+    for operation, value, type_ in ("eq", "1.10", None), ("eq", "1.1", "number"), ("eq", "1.1", None), ("ne", "1.10", None), ("lt", "1.9", None), \
+            ("lt", "1.9", "version"), ("gte", "1.10.0", "version"), ("lte", "1", "integer"), ("gt", "1", None), ("lt", "x", None), \
+            ("defined", None, None), ("not_defined", None, None):
+        summarize(s, f"a parameter for nodes whose attribute 1.10 is {operation} {value} as {type_}", ("parameters.a",), history={"app@2": RUNS},
+                  attributes={2: "v=1.10"}, resources=primitive("app", "", options("instance_attributes", "p", "a=set", xml(
+                      "rule", "r", expression("v", operation, value, type=type_)))))
     for timeout in "P1Y", "P1M", " 2 h", "1hr", "3000us", "2msec", "1.5sec", "5x", "-5", "PT", "P5":
         summarize(s, f"timeout='{timeout}'", ("common.PendingTimeout",), resources=primitive("app", "", operations("app", dict(name="start", timeout=timeout))))
     s.load("Nodes and the cluster", True, attributes={1: "rack=1 site=a standby=on clusapi-drain-target=2", 2: "clusapi-closed=true #health-a=red"},

@@ -620,6 +620,66 @@ static void the_cluster_says_that_it_is_in_maintenance(void **state)
     assert_null(strstr(json_string_value(json_object_get(f->last, "detail")), "maintenance mode"));
 }
 
+static void expect_parameters(const struct fixture *f, const char *expected)
+{
+    const json_t *r = json_object_get(f->known, "resources/r");
+    _cleanup_free_ char *text =
+        json_dumps(json_object_get(r, "parameters"), JSON_COMPACT | JSON_SORT_KEYS);
+    for (char *at = text; (at = strchr(at, '"'));)
+        *at = '\'';
+    assert_string_equal(text, expected);
+}
+
+#define SET(id, more, name, value)                                                                 \
+    "<instance_attributes id='" id "' " more "<nvpair id='" id "-" name "' name='" name            \
+    "' value='" value "'/></instance_attributes>"
+#define IF(attribute, more) "><rule><expression attribute='" attribute "' " more "/></rule>"
+
+static void parameters_are_those_of_the_node(void **state)
+{
+    struct fixture *f = *state;
+    f->resources = "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'>" SET(
+        "a", "score='2'" IF("#uname", "operation='eq' value='node1'"), "ip", "1")
+        SET("b", ">", "ip", "2")
+            SET("c", IF("cores", "operation='gt' value='9'"), "big", "yes") "</primitive>";
+    show(f, RUNS_NOT, RUNS);
+    expect_parameters(f, "{'ip':'2'}");
+    show(f, RUNS, RUNS_NOT);
+    expect_parameters(f, "{'ip':'1'}");
+    f->attributes = "<nvpair id='n' name='cores' value='16'/>";
+    show(f, RUNS, RUNS_NOT);
+    expect_parameters(f, "{'big':'yes','ip':'1'}");
+    show(f, RUNS " stop=0", RUNS_NOT);
+    expect_parameters(f, "{'big':'yes','ip':'1'}");
+}
+
+static void parameters_are_inherited_and_referenced(void **state)
+{
+    struct fixture *f = *state;
+    f->resources = "<template id='t' class='ocf' provider='pacemaker' type='Dummy'>" SET(
+        "t1", ">", "a", "template")
+        SET("t2", "score='5'>", "b",
+            "template") "</template>"
+                        "<primitive id='other' template='t'>" SET("shared", ">", "c", "shared") SET(
+                            "never",
+                            "><rule id='no'><date_expression operation='lt' "
+                            "end='2001-01-01'/></rule>",
+                            "x", "x") "</primitive><group id='g'>" SET("g1", ">", "a", "group")
+                            SET("g2", ">", "d", "group") "<primitive id='r' template='t'>" SET(
+                                "r1", ">", "a", "first") SET("r2", ">", "a",
+                                                             "last") SET("r3", ">", "b",
+                                                                         "own") SET("r4", ">", "d",
+                                                                                    "#default")
+                                SET("r5", "><rule id-ref='no'/>", "e", "never") SET(
+                                    "r6", "><rule id='loop'><rule id-ref='loop'/></rule>", "e",
+                                    "never") "<instance_attributes id-ref='shared'/>"
+                                             "<instance_attributes id='r7'><nvpair "
+                                             "id-ref='shared-c' name='f'/></instance_attributes>"
+                                             "</primitive></group>";
+    show(f, RUNS, RUNS_NOT);
+    expect_parameters(f, "{'a':'last','b':'template','c':'shared','d':'group','f':'shared'}");
+}
+
 static void set_on_fail(struct fixture *f, const char *on_fail)
 {
     static char resources[256];
@@ -689,6 +749,8 @@ int main(void)
         CASE(an_unmanaged_resource_outlives_pacemaker),
         CASE(a_dependent_is_pending_while_its_provider_starts),
         CASE(a_failover_lasts_while_pacemaker_starts_resources),
+        CASE(parameters_are_those_of_the_node),
+        CASE(parameters_are_inherited_and_referenced),
         CASE(a_ban_ends_in_time),
         CASE(on_fail_is_named_as_the_cause),
         CASE(a_promotion_is_told_when_it_is_done),
