@@ -2,6 +2,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <time.h>
 
@@ -630,18 +631,37 @@ static void expect_parameters(const struct fixture *f, const char *expected)
     assert_string_equal(text, expected);
 }
 
-#define SET(id, more, name, value)                                                                 \
-    "<instance_attributes id='" id "' " more "<nvpair id='" id "-" name "' name='" name            \
-    "' value='" value "'/></instance_attributes>"
-#define IF(attribute, more) "><rule><expression attribute='" attribute "' " more "/></rule>"
+/* Writes "{ATTRIBUTES|RULE|NAME=VALUE}" as a set of parameters, and copies all other XML. */
+static void set_resources(struct fixture *f, const char *text)
+{
+    static char resources[4096];
+    char attributes[64], rule[128], name[16], value[16];
+    FILE *to = fmemopen(resources, sizeof(resources), "w");
+    assert_non_null(to);
+    for (int used; *text; text += used) {
+        used = 1;
+        if (sscanf(text, "{%63[^|]|%127[^|]| %15[^=]=%15[^}]}%n", attributes, rule, name, value,
+                   &used) == 4)
+            fprintf(to,
+                    "<instance_attributes %s>%s<nvpair id='%s-%s' name='%s' "
+                    "value='%s'/></instance_attributes>",
+                    attributes, rule, name, value, name, value);
+        else
+            fputc(*text, to);
+    }
+    fclose(to);
+    f->resources = resources;
+}
 
 static void parameters_are_those_of_the_node(void **state)
 {
     struct fixture *f = *state;
-    f->resources = "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'>" SET(
-        "a", "score='2'" IF("#uname", "operation='eq' value='node1'"), "ip", "1")
-        SET("b", ">", "ip", "2")
-            SET("c", IF("cores", "operation='gt' value='9'"), "big", "yes") "</primitive>";
+    set_resources(
+        f, "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'>"
+           "{score='2'|<rule><expression attribute='#id' operation='eq' value='1'/></rule>| ip=1}"
+           "{ | | ip=2}"
+           "{ |<rule><expression attribute='cores' operation='gt' value='9'/></rule>| big=yes}"
+           "</primitive>");
     show(f, RUNS_NOT, RUNS);
     expect_parameters(f, "{'ip':'2'}");
     show(f, RUNS, RUNS_NOT);
@@ -656,26 +676,18 @@ static void parameters_are_those_of_the_node(void **state)
 static void parameters_are_inherited_and_referenced(void **state)
 {
     struct fixture *f = *state;
-    f->resources = "<template id='t' class='ocf' provider='pacemaker' type='Dummy'>" SET(
-        "t1", ">", "a", "template")
-        SET("t2", "score='5'>", "b",
-            "template") "</template>"
-                        "<primitive id='other' template='t'>" SET("shared", ">", "c", "shared") SET(
-                            "never",
-                            "><rule id='no'><date_expression operation='lt' "
-                            "end='2001-01-01'/></rule>",
-                            "x", "x") "</primitive><group id='g'>" SET("g1", ">", "a", "group")
-                            SET("g2", ">", "d", "group") "<primitive id='r' template='t'>" SET(
-                                "r1", ">", "a", "first") SET("r2", ">", "a",
-                                                             "last") SET("r3", ">", "b",
-                                                                         "own") SET("r4", ">", "d",
-                                                                                    "#default")
-                                SET("r5", "><rule id-ref='no'/>", "e", "never") SET(
-                                    "r6", "><rule id='loop'><rule id-ref='loop'/></rule>", "e",
-                                    "never") "<instance_attributes id-ref='shared'/>"
-                                             "<instance_attributes id='r7'><nvpair "
-                                             "id-ref='shared-c' name='f'/></instance_attributes>"
-                                             "</primitive></group>";
+    set_resources(
+        f,
+        "<template id='t' class='ocf' provider='pacemaker' type='Dummy'>"
+        "{ | | a=template} {score='5'| | b=template}</template>"
+        "<primitive id='other' template='t'>{id='set'| | c=shared}"
+        "{ |<rule id='no'><date_expression operation='lt' end='2001-01-01'/></rule>| x=x}"
+        "</primitive><group id='g'>{ | | a=group} { | | d=group}"
+        "<primitive id='r' template='t'>{ | | a=first} { | | a=last} { | | b=own} { | | d=#default}"
+        "{ |<rule id-ref='no'/>| e=never} { |<rule id='loop'><rule id-ref='loop'/></rule>| e=never}"
+        "<instance_attributes id-ref='set'/>"
+        "<instance_attributes><nvpair id-ref='c-shared' name='f'/></instance_attributes>"
+        "</primitive></group>");
     show(f, RUNS, RUNS_NOT);
     expect_parameters(f, "{'a':'last','b':'template','c':'shared','d':'group','f':'shared'}");
 }
