@@ -14,8 +14,7 @@ void add_note(GString *notes, const char *note)
 /* A monitor that unexpectedly finds a promoted instance is not a failure. */
 static bool has_failure(const struct cib_resource *r)
 {
-    return r->failed_operation &&
-           (r->failed_status != 0 || (r->failed_result != 0 && r->failed_result != 8));
+    return r->failed_operation && (r->failed_status != 0 || r->failed_result != 8);
 }
 
 /* Pacemaker records 'crm_resource --fail' in these words. */
@@ -35,6 +34,9 @@ char *text_of_failure(const struct cib_resource *r)
     if (r->failed_status == 2)
         return g_strdup_printf("%s on %s timed out%s%s", r->failed_operation, where,
                                *r->failed_reason ? ": " : "", r->failed_reason);
+    if (r->failed_status == 0 && r->failed_result == 0)
+        return g_strdup_printf("%s on %s failed: it runs, but not in the expected role",
+                               r->failed_operation, where);
     return g_strdup_printf("%s on %s failed: %s (exit code %d)", r->failed_operation, where,
                            *r->failed_reason ? r->failed_reason
                                              : obstacle_exit_text(r->failed_result),

@@ -59,6 +59,7 @@ def histories(s):
         check(FAILED + " start=0", on_fail=on_fail)
         check("start=0 stop=1", on_fail=on_fail)
     check("promote=0 monitor=1 demote=0", on_fail="demote")
+    check("promote=0 monitor=0,expected=8", on_fail="demote")
     check("promote=0 demote=1", on_fail="block")
     check("start=0 monitor=5,op-status=7", on_fail="ignore")
     check("promote=0 monitor=1,expected=8", on_fail="ignore")
