@@ -75,10 +75,8 @@ static void note_nodes(GString *notes, const struct cib_resource *r)
         lost = r->nodes[i]->unclean ? r->nodes[i] : lost;
     if (r->owner && r->owner->unclean)
         lost = r->owner;
-    if (lost && lost->on_fail == ON_FAIL_FENCE)
-        add_note(notes, r->blocked                    ? "its node cannot be fenced"
-                        : r->on_fail == ON_FAIL_FENCE ? ""
-                                                      : "its node is to be fenced");
+    if (lost && lost->on_fail == ON_FAIL_FENCE && !r->blocked)
+        add_note(notes, r->on_fail == ON_FAIL_FENCE ? "" : "its node is to be fenced");
     else if (lost && !is_migrating && (r->condition == CIB_PENDING || r->blocked))
         add_note(notes, r->blocked ? "its node is lost and cannot be fenced" : "its node is lost");
     else if (!lost && !r->managed && r->owner && !r->owner->online && r->condition == CIB_ONLINE)
@@ -124,6 +122,8 @@ static const char *text_of_response(const struct cib_resource *r)
         [ON_FAIL_STOP] = "on-fail=stop: it stays stopped until the failure is cleaned up",
         [ON_FAIL_STANDBY] = "on-fail=standby: that node is paused until the failure is cleaned up",
         [ON_FAIL_FENCE] = "on-fail=fence: that node is to be fenced"};
+    if (r->blocked && r->on_fail == ON_FAIL_FENCE)
+        return ""; /* the node cannot be fenced */
     /* A node stays in standby after the resource has started elsewhere, and says so itself. */
     const bool has_left =
         r->on_fail == ON_FAIL_STANDBY && !r->failed && (r->role != CIB_STOPPED || !r->wanted);
