@@ -148,7 +148,8 @@ endif
 subdir('monitoring')
 if has_tests
   # Optimizing the tests' own code would take longer than running it.
-  cmocka_dep = declare_dependency(dependencies: dependency('cmocka'), compile_args: '-O0')
+  cmocka_dep = declare_dependency(dependencies: dependency('cmocka'),
+    compile_args: ['-O0', '-DCMOCKA_DISABLE_DEPRECATION_WARNINGS']) # cmocka 1 lacks the replacements
   subdir('tests')
   subdir('bench')
   subdir('fuzz')

@@ -107,8 +107,8 @@ void session_context_close(struct session *s, struct session_context *c)
 
 /* Calls the operation once on this connection. *ret_sent is true as soon as the service may have carried it
  * out. */
-static uint32_t call_once(struct session *s, const struct session_call *c,
-                          struct rpc_client *client, uint64_t generation, bool *ret_sent)
+static uint32_t try_session_call(struct session *s, const struct session_call *c,
+                                 struct rpc_client *client, uint64_t generation, bool *ret_sent)
 {
     struct rpc_context unused;
     size_t filled = 0;
@@ -148,7 +148,7 @@ uint32_t session_call(struct session *s, const struct session_call *c)
             memcpy(first ? asked : c->args, first ? c->args : asked, size);
         uint32_t error = session_attach(s, &client, &generation);
         if (error == 0)
-            error = call_once(s, c, client, generation, &sent);
+            error = try_session_call(s, c, client, generation, &sent);
         if (error == 0 && c->ret_generation)
             *c->ret_generation = generation;
         /* Ports have the events of a command when it returns, as on a node. If that fails, they come later. */

@@ -48,6 +48,11 @@ static void load(struct cluster *c)
     xmlFree(text);
 }
 
+/* crm_verify of Pacemaker 3.0.3 fails with this warning, but older versions know only the legacy name. */
+#define LEGACY_NAME_WARNING                                                                        \
+    "^(warning: Support for legacy name 'stonith-enabled'.*\n)+Configuration may need "            \
+    "attention\n$"
+
 /* Returns the program's output. */
 static char *run_program(const char *const argv[])
 {
@@ -55,7 +60,7 @@ static char *run_program(const char *const argv[])
     gint status;
     assert_true(g_spawn_sync(NULL, (gchar **)argv, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, &out,
                              &errors, &status, NULL));
-    if (status != 0)
+    if (status != 0 && !g_regex_match_simple(LEGACY_NAME_WARNING, errors, 0, 0))
         fail_msg("%s failed: %s%s", argv[0], out, errors);
     g_free(errors);
     return out;
