@@ -8,19 +8,13 @@
 
 typedef bool element_test(const xmlNode *element);
 
-static const xmlNode *follow_id_ref(const struct cib *c, const xmlNode *n)
-{
-    const xmlNode *other = cib_get(&c->ids, NULL, cib_attribute(n, "id-ref"));
-    return other ? other : n;
-}
-
 /* Returns whether test() accepts a pair or rule of the sets with this name, whether or not their rules hold. */
 static bool sets_have(const struct cib *c, const xmlNode *parent, const char *name,
                       element_test *test)
 {
     CIB_FOREACH (set, parent, name) {
-        CIB_FOREACH (child, follow_id_ref(c, set), NULL) {
-            if (test(follow_id_ref(c, child)))
+        CIB_FOREACH (child, cib_resolve(set, &c->ids), NULL) {
+            if (test(cib_resolve(child, &c->ids)))
                 return true;
         }
     }
@@ -67,7 +61,7 @@ static bool have_defaults_other_on_fail(const struct cib *c, const struct primit
 
 static const xmlNode *operations_of(const struct cib *c, const xmlNode *xml)
 {
-    return follow_id_ref(c, cib_first(xml, "operations"));
+    return cib_resolve(cib_first(xml, "operations"), &c->ids);
 }
 
 /* A resource's monitor replaces that of its template if both have the same role. */

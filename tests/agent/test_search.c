@@ -497,7 +497,8 @@ static void test_addresses_and_mounts(void **state)
     run_ip("link set lo up");
     run_ip("address add 192.0.2.1/32 dev lo");
     assert_int_equal(
-        watch_create(&(struct watch_options){f->loop, f->folder, NULL, on_place_check, what}, &w),
+        watch_create(
+            &(struct watch_options){f->loop, f->folder, NULL, on_place_check, .context = what}, &w),
         0);
     set_parameter("ip", "192.0.2.1/24");
     set_parameter("directory", in_folder("disk//"));
