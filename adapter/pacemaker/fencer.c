@@ -7,11 +7,9 @@
 #include <string.h>
 
 /* Pacemaker 3.0.1 deprecates this API in favour of libpacemaker. That library cannot replace it: it has no events, which alone
- * prove a fencing, and its request waits until the fencing has ended. The header marks the API in comments only, so
- * compilers do not warn. */
+ * prove a fencing. The header marks the API in comments only, so compilers do not warn. */
 #include <crm/stonith-ng.h>
 
-#include "base/log.h"
 #include "pacemaker/link.h"
 #include "pacemaker/proof.h"
 #include "pacemaker/report.h"
@@ -19,7 +17,6 @@
 #define RETRY_MS 1000
 #define HISTORY_SECONDS 2
 #define METADATA_SECONDS 5
-#define FENCE_SECONDS 120
 #define FAILED "fencing failed: "
 
 struct fencer {
@@ -133,14 +130,6 @@ bool fencer_may_be_fencing(struct fencer *f, const char *node)
         is_pending = is_pending || (h->state != st_done && h->state != st_failed);
     stonith_history_free(list);
     return is_pending;
-}
-
-void fencer_request_reboot(struct fencer *f, const char *node)
-{
-    int r = f->api->cmds->fence(f->api, st_opt_none, node, "reboot", FENCE_SECONDS, 0);
-    if (r < 0)
-        log_warning("fencing_not_asked node=%s reason=%s", log_quote(node),
-                    log_quote(pcmk_strerror(r)));
 }
 
 struct fencer *fencer_create(struct adapter *a)

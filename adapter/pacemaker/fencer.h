@@ -24,7 +24,5 @@ void fencer_destroy(struct fencer *f);
 char *fencer_read_metadata(struct fencer *f, const char *agent);
 /* Returns whether a fencing of the node is under way, or whether that is unknown. */
 bool fencer_may_be_fencing(struct fencer *f, const char *node);
-/* Asks for a reboot of the node, and does not wait: the outcome is an event. Logs a refusal. */
-void fencer_request_reboot(struct fencer *f, const char *node);
 
 #endif

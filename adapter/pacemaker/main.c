@@ -57,15 +57,13 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
         cib_link_repeat(a->link);
     else if (command && node && strcmp(command, "mark") == 0)
         proofs_mark(a->proofs, node, json_integer_value(json_object_get(in, "mark")));
-    else if (command && node && strcmp(command, "fence") == 0)
-        proofs_fence(a->proofs, node);
     else if (command && instance && what && strcmp(command, "lost") == 0)
         running_lost(a->running, instance, json_integer_value(json_object_get(in, "stay")), what,
                      json_is_true(json_object_get(in, "recover")));
     else if (command && instance && strcmp(command, "back") == 0)
         running_back(a->running, instance);
-    else /* the service of release f1a4014b sends `check`, which the regular monitor now answers */
-        return command && strcmp(command, "check") == 0;
+    else /* services up to release f1a4014b send these, which would change what Pacemaker does */
+        return command && (strcmp(command, "check") == 0 || strcmp(command, "fence") == 0);
     return true;
 }
 

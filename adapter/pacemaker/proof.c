@@ -13,8 +13,6 @@
 
 #ifndef LOOK_MS /* the tests are less patient */
 #define LOOK_MS 500
-/* Pacemaker fences a lost node within a second, or has no reason to. */
-#define PACEMAKER_MS 10000
 #endif
 
 struct proof {
@@ -22,8 +20,7 @@ struct proof {
     struct proof *next;
     char *id, *name; /* `name` is NULL until the CIB has the node */
     json_int_t number;
-    bool is_marked, is_fenced, is_wanted;
-    int64_t ask_at_ms; /* time at which to request a wanted fencing */
+    bool is_marked, is_fenced;
     guint timer, idle; /* GLib sources, or 0 */
 };
 
@@ -103,7 +100,7 @@ static bool is_proof(const struct proofs *all, const struct fencing_event *e)
     return devices_switch_off(all);
 }
 
-/* ---- marking and asking ---- */
+/* ---- marking ---- */
 
 static bool resolve_node_name(struct proof *p)
 {
@@ -124,25 +121,10 @@ static gboolean on_proof_idle(void *proof)
     return G_SOURCE_REMOVE;
 }
 
-/* Returns whether the node is still missing: it may have come back meanwhile. */
-static bool has_left_membership(const struct proof *p)
-{
-    const json_t *members = p->all->a->external.members;
-    return members && !json_object_get(members, p->id);
-}
-
-static void request_fencing(struct proof *p)
-{
-    p->ask_at_ms = adapter_now_ms() + PACEMAKER_MS;
-    log_info("fencing_asked node=%s reason=%s", log_quote(p->name),
-             log_quote("the node is gone, and Pacemaker does not fence it"));
-    fencer_request_reboot(p->all->fencer, p->name);
-}
-
 static gboolean on_proof_timer(void *proof)
 {
     struct proof *p = proof;
-    if (p->is_marked && (!p->is_wanted || p->is_fenced)) {
+    if (p->is_marked) {
         p->timer = 0;
         return G_SOURCE_REMOVE;
     }
@@ -150,10 +132,7 @@ static gboolean on_proof_timer(void *proof)
         fencer_may_be_fencing(p->all->fencer, p->name))
         return G_SOURCE_CONTINUE;
     devices_switch_off(p->all); /* caches the agents' metadata before it is needed */
-    if (!p->is_marked)
-        p->idle = g_idle_add_full(G_PRIORITY_LOW, on_proof_idle, p, NULL);
-    else if (p->ask_at_ms <= adapter_now_ms() && has_left_membership(p))
-        request_fencing(p);
+    p->idle = g_idle_add_full(G_PRIORITY_LOW, on_proof_idle, p, NULL);
     return G_SOURCE_CONTINUE;
 }
 
@@ -191,18 +170,7 @@ void proofs_mark(struct proofs *all, const char *node, json_int_t number)
         all->first = p;
     }
     p->number = number;
-    p->is_wanted = false;
     reset_proof(p);
-    check_proof_soon(p);
-}
-
-void proofs_fence(struct proofs *all, const char *node)
-{
-    struct proof *p = find_proof(all, node);
-    if (!p || p->is_wanted)
-        return;
-    p->is_wanted = true;
-    p->ask_at_ms = adapter_now_ms() + PACEMAKER_MS;
     check_proof_soon(p);
 }
 

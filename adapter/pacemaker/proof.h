@@ -14,8 +14,6 @@ void proofs_destroy(struct proofs *all); /* accepts NULL */
 
 /* Forgets what was known about a node whose service has joined, and marks it again. The reports repeat `number`. */
 void proofs_mark(struct proofs *all, const char *node, json_int_t number);
-/* Asks for the fencing of a node if Pacemaker sees no reason to fence it. It has no effect before proofs_mark(). */
-void proofs_fence(struct proofs *all, const char *node);
 
 /* Tells the module that the fencer is connected, or with NULL that the connection broke. */
 void proofs_connected(struct proofs *all, struct fencer *fencer);

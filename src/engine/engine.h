@@ -103,9 +103,6 @@ struct engine_methods {
     /* Watches for the fencing of a node (Corosync's id) whose service has joined. Earlier fencing of it no longer
      * counts. */
     void (*watch_node)(struct engine *e, uint32_t node);
-    /* Requests the fencing of a watched node that is gone, unless its fencing is under way. The cluster needs
-     * host.fenced() to continue. */
-    void (*fence_node)(struct engine *e, uint32_t node);
 };
 
 struct engine {

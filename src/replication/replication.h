@@ -81,9 +81,6 @@ struct replication_host {
     void (*gone)(void *context, const char *node_name);
     /* Another node's service has joined. From now on the service reports its fencing by fenced(). */
     void (*met)(void *context, uint32_t node);
-    /* Asks for the fencing of a node. The cluster has no leader while it is unknown whether that node's service has
-     * ended. */
-    void (*fence)(void *context, uint32_t node);
     /* Delivers another node's question. The service calls reply() with the number, then or later. Slow work runs on
      * a thread. */
     void (*serve)(void *context, uint64_t number, const void *question, size_t size);

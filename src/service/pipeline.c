@@ -530,13 +530,6 @@ static void on_node_met(void *context, uint32_t node)
         p->engine->methods->watch_node(p->engine, node);
 }
 
-static void on_fence_needed(void *context, uint32_t node)
-{
-    const struct pipeline *p = context;
-    if (p->engine && p->engine->methods->fence_node)
-        p->engine->methods->fence_node(p->engine, node);
-}
-
 static void on_node_question(void *context, uint64_t number, const void *question, size_t size)
 {
     const struct pipeline *p = context;
@@ -708,7 +701,6 @@ static int open_replication(struct pipeline *p, char **ret_error)
                                           .away = pipeline_no_leader,
                                           .gone = on_node_gone,
                                           .met = on_node_met,
-                                          .fence = on_fence_needed,
                                           .serve = on_node_question,
                                           .ended = on_replication_ended};
     const struct replication_corosync_options options = {.loop = p->options.loop,

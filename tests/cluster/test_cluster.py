@@ -315,13 +315,6 @@ class LongCluster(Site):
         adapter.tell(command="mark", node="3", mark=2)
         adapter.hear(report="fencing", mark=2, marked=True, fenced=False)
 
-        # Pacemaker has no reason to fence a node on which it was stopped cleanly.
-        self.inside("node3", "pkill", "-TERM", "-x", "pacemakerd")
-        self.wait(["node1"], "state=down", "node", "node3")
-        lab("kill", "node3", check=True)
-        adapter.tell(command="fence", node="3")
-        adapter.hear(report="fencing", mark=2, fenced=True)
-
     def test_cut_off_node(self):
         lost = self.lose_owner("cut")
         lab("heal", check=True)

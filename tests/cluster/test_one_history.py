@@ -6,6 +6,7 @@ when their node fails."""
 import ctypes
 import json
 import os
+import re
 import subprocess
 import threading
 import time
@@ -283,6 +284,20 @@ class TwoNodes(History):
         self.put("node1", 1)
         self.assertRegex(self.clusport("node1", "status"), r"\nnode2 +absent")
         self.comes_back(1)
+
+    def test_cluster_is_stopped_on_one_node(self):
+        """Pacemaker does not fence that node, and ClusPort does not ask for it."""
+        for daemons in ["pacemakerd"], ["pacemakerd", "corosync"]:
+            self.wait_for_votes()
+            for daemon in daemons:
+                self.inside("node2", "sh", "-c", f"pid=$(pgrep -x {daemon}); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+            lab("kill", "node2", check=True)
+            if "corosync" not in daemons:
+                self.wait_until_away("node1", "waits for node2")
+                self.inside("node1", "sh", "-c", re.search("'(stonith_admin [^']*)'", self.clusport("node1", "status"))[1])
+                self.until(lambda: not self.journal_status("node1")["away"])
+            self.put("node1", len(daemons))
+            self.comes_back(len(daemons))
 
     def test_fencing_fails(self):
         self.wait_for_votes()

@@ -111,19 +111,15 @@ static void only_the_latest_watch_counts(void **state)
     report_and_wait(f, "{\"report\": \"fencing\", \"node\": \"2\", \"mark\": 1, \"marked\": true, "
                        "\"fenced\": true}\n");
     assert_int_equal(fenced.count, 0);
-    f->engine->methods->fence_node(f->engine, 2);
-    expect_command("{\"command\":\"fence\",\"node\":\"2\"}");
     report("{\"report\": \"fencing\", \"node\": \"2\", \"mark\": 2, \"marked\": true, \"fenced\": "
            "true}\n");
     await_count(f, &fenced.count, 1);
     assert_int_equal(fenced.node, 2);
     assert_true(fenced.is_fenced);
 
-    /* The node has joined again, and its next loss needs a fencing and a proof of its own. */
+    /* The node has joined again, and its next loss needs a proof of its own. */
     f->engine->methods->watch_node(f->engine, 2);
     expect_command("{'command':'mark','node':'2','mark':3}");
-    f->engine->methods->fence_node(f->engine, 2);
-    expect_command("{'command':'fence','node':'2'}");
     report_and_wait(f, "{'report':'fencing','mark':2,'fenced':true}\n");
     assert_int_equal(fenced.count, 1);
     report_and_wait(f,
@@ -425,21 +421,17 @@ static void a_request_lets_a_group_fail_over_again(void **state)
     }
 }
 
-static void a_new_adapter_is_asked_for_the_same_fencings(void **state)
+static void a_new_adapter_gets_the_same_marks(void **state)
 {
     struct engine_fixture *f = *state;
     start(f, true);
     f->engine->methods->watch_node(f->engine, 2);
     f->engine->methods->watch_node(f->engine, 3);
-    f->engine->methods->fence_node(f->engine, 2);
-    f->engine->methods->fence_node(f->engine, 4);
     f->engine->methods->lead(f->engine, true);
     for (int round = 0; round < 2; round++) {
         report_and_wait(f, WHOLE);
         expect_command("{'command':'mark','node':'3','mark':2}");
         expect_command("{'command':'mark','node':'2','mark':1}");
-        expect_command("{'command':'fence','node':'2'}");
-        f->engine->methods->fence_node(f->engine, 2);
         f->engine->methods->lead(f->engine, true);
         fenced.count = 0;
         report_and_wait(f, "{'report':'fencing','mark':2,'fenced':false}\n"
@@ -503,7 +495,7 @@ int main(void)
         TEST(types_with_unreadable_names_are_skipped),
         TEST(events_name_the_author_of_a_change),
         TEST(a_request_lets_a_group_fail_over_again),
-        TEST(a_new_adapter_is_asked_for_the_same_fencings),
+        TEST(a_new_adapter_gets_the_same_marks),
         TEST(the_engine_does_not_start_in_the_wrong_place),
     };
     return cmocka_run_group_tests_name("following", tests, NULL, NULL);

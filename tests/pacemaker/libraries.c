@@ -331,14 +331,6 @@ static int fencer_metadata(stonith_t *api, int options, const char *agent, const
     return text ? 0 : -ENOENT;
 }
 
-static int fencer_fence(stonith_t *api, int options, const char *node, const char *action,
-                        int timeout, int tolerance)
-{
-    (void)api;
-    PRE(options == st_opt_none && tolerance == 0);
-    return CALL_INT("[s, s, s, i]", "fencer_fence", node, action, timeout);
-}
-
 stonith_t *stonith_api_new(void)
 {
     static stonith_api_operations_t operations = {.connect = fencer_connect,
@@ -346,8 +338,7 @@ stonith_t *stonith_api_new(void)
                                                   .register_notification = fencer_subscribe,
                                                   .remove_notification = fencer_unsubscribe,
                                                   .history = fencer_history,
-                                                  .metadata = fencer_metadata,
-                                                  .fence = fencer_fence};
+                                                  .metadata = fencer_metadata};
     stonith_t *api = g_new0(stonith_t, 1);
     api->cmds = &operations;
     return api;

@@ -18,7 +18,7 @@ if has_adapter
     suite: 'unit', timeout: 60)
   test('pacemaker-proof',
     executable('test_pacemaker_proof', 'test_proof.c', '../../adapter/pacemaker/proof.c',
-      c_args: ['-DLOOK_MS=1', '-DPACEMAKER_MS=20'], dependencies: [adapter_deps, cmocka_dep]),
+      c_args: '-DLOOK_MS=1', dependencies: [adapter_deps, cmocka_dep]),
     suite: 'unit', timeout: 60)
   test('pacemaker-output',
     executable('test_pacemaker_output', 'test_output.c', '../../adapter/pacemaker/output.c',

@@ -168,7 +168,7 @@ def patches(s):
     text = line % (0, s.ids["app"], "one") + line % (0, s.ids["app"], "two")
     for part in text[:20], text[20:-5], text[-5:]:
         s.write_line(part)
-    for wrong in "no JSON", '{"command": "online"}', '{"command": "mark"}', '{"command": "fence"}', '{"command": "lost"}':
+    for wrong in "no JSON", '{"command": "online"}', '{"command": "mark"}', '{"command": "lost"}':
         s.step(wrong)
         s.write_line(wrong + "\n")
     s.ask("dance")
@@ -270,7 +270,6 @@ def fencer(s):
 
     s.load("Proofs", resources=power + primitive("plain", agent="stonith:fence_plain") + APP)
     s.shows_states = False
-    s.tell("fence", node="node3")
     for state in ["running"], None, ["done", "running", "done"], ["done", "failed"]:
         s.fencings["node3"] = state
         s.step(f"the fencings of node3 are: {state}")
@@ -286,20 +285,10 @@ def fencer(s):
     s.fence("node3")
     s.wait(500)
     s.tell("mark", node="node3", mark=3)
-    s.tell("fence", node="node3")
-    s.wait(10000)
     s.membership(1, 2)
-    s.wait(500)
-    s.wait(9999)
+    s.step("an older service asks for a fencing")
     s.tell("fence", node="node3")
-    s.wait(500)
-    s.fence("node3")
     s.wait(20000)
-    s.tell("mark", node="node3", mark=4)
-    s.wait(20000)
-    s.tell("fence", node="node3")
-    s.wait(9500)
-    s.wait(500)
     s.step("the fencer ends")
     s.is_up["fencer"] = False
     s.lose("fencer")
@@ -327,15 +316,6 @@ def fencer(s):
     s.wait(500)
     s.tell("mark", node="node3", mark=8)
     s.wait(500)
-    s.tell("fence", node="node2")
-    s.fencings["node2"] = ["running"]
-    s.wait(10000)
-    s.step("that fencing fails, and the fencer refuses the next")
-    s.fencings["node2"], s.call_codes["fencer_fence"] = ["failed"], -19
-    s.wait(500)
-    s.wait(9500)
-    s.wait(500)
-    s.fence("node2")
     s.step("without the CIB the devices are unknown")
     s.lose("cib")
     s.fence("node3")

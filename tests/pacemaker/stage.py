@@ -488,10 +488,6 @@ class Stage:
         self.note("reads the metadata of " + agent)
         return self.agents.get(agent) and f"<resource-agent><actions>{self.agents[agent]}</actions></resource-agent>"
 
-    def on_fencer_fence(self, node, action, seconds):
-        self.note(f"asks for the {action} of {node} within {seconds} s")
-        return 0
-
     # ---- the executor ----
 
     def execute(self, resource, code, call=12, interval=10000, status=0):

@@ -23,7 +23,6 @@ static const char CIB[] = "<cib><configuration><crm_config/><nodes><node id='1' 
 
 struct fencer {
     bool is_busy, resets, is_automatic;
-    unsigned asked; /* number of requests to fence node2 */
 };
 
 static struct {
@@ -59,12 +58,6 @@ char *fencer_read_metadata(struct fencer *f, const char *agent)
                            f->is_automatic, f->resets ? "<action name='reboot'/>" : "");
 }
 
-void fencer_request_reboot(struct fencer *f, const char *node)
-{
-    assert_string_equal(node, "node2");
-    f->asked++;
-}
-
 enum outcome { DONE, FAILED, CONFIRMED };
 
 static void say(const char *action, const char *node, enum outcome outcome)
@@ -86,7 +79,6 @@ static int setup(void **state)
     xmlDoc *doc = xmlReadMemory(CIB, sizeof(CIB) - 1, NULL, NULL, 0);
     t.adapter.tree = xmlDocGetRootElement(doc);
     assert_int_equal(cib_state_create(t.adapter.tree, 0, &t.adapter.state), 0);
-    t.adapter.external.members = json_pack("{s:b, s:b}", "1", 1, "2", 1);
     t.adapter.proofs = proofs_create(&t.adapter);
     proofs_connected(t.adapter.proofs, &t.fencer);
     return 0;
@@ -96,7 +88,6 @@ static int teardown(void **state)
 {
     (void)state;
     proofs_destroy(t.adapter.proofs);
-    json_decref(t.adapter.external.members);
     cib_state_destroy(t.adapter.state);
     xmlFreeDoc(t.adapter.tree->doc);
     return 0;
@@ -171,42 +162,6 @@ static void a_lost_connection_takes_the_proof_along(void **state)
     assert_false(t.fenced);
 }
 
-/* Longer than all pauses of the part under test. */
-static void let_time_pass(void)
-{
-    for (const gint64 end = g_get_monotonic_time() + 50000; g_get_monotonic_time() < end;)
-        if (!g_main_context_iteration(NULL, FALSE))
-            g_usleep(100);
-}
-
-/* Pacemaker sees no reason when the node had left its cluster in order. */
-static void a_node_that_is_gone_is_fenced_on_request(void **state)
-{
-    (void)state;
-    mark();
-    let_time_pass(); /* nothing is left to do */
-    proofs_fence(t.adapter.proofs, "2");
-    let_time_pass();
-    assert_int_equal(t.fencer.asked, 0); /* it is there */
-    json_object_del(t.adapter.external.members, "2");
-    const gint64 begun = g_get_monotonic_time();
-    while (t.fencer.asked == 0) {
-        proofs_fence(t.adapter.proofs, "2"); /* once more changes nothing */
-        g_main_context_iteration(NULL, TRUE);
-    }
-    let_time_pass();
-    const unsigned asked = t.fencer.asked;
-    assert_in_range(asked, 1, 1 + (g_get_monotonic_time() - begun) / 1000 / PACEMAKER_MS);
-    say("reboot", "node2", DONE);
-    assert_true(t.fenced);
-    say("on", "node2", DONE);
-    let_time_pass();
-    assert_int_equal(t.fencer.asked, asked);
-    mark(); /* it is lost again, and the service has not asked for a proof */
-    let_time_pass();
-    assert_int_equal(t.fencer.asked, asked);
-}
-
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -215,7 +170,6 @@ int main(void)
         CASE(a_reset_before_the_mark_is_none),
         CASE(a_device_that_cuts_off_proves_nothing),
         CASE(a_lost_connection_takes_the_proof_along),
-        CASE(a_node_that_is_gone_is_fenced_on_request),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

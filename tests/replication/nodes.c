@@ -436,11 +436,6 @@ static void on_met(void *context, uint32_t node)
     ((struct test_node *)context)->met |= 1u << node;
 }
 
-static void on_fence(void *context, uint32_t node)
-{
-    ((struct test_node *)context)->fence = node;
-}
-
 static void on_serve(void *context, uint64_t number, const void *question, size_t size)
 {
     struct test_node *n = context;
@@ -467,8 +462,8 @@ static void set_journal(struct test_node *n, struct journal *j)
 void node_start(struct test_node *n)
 {
     const struct replication_host host = {n,          on_stored, on_lead, on_load, on_committed,
-                                          on_execute, on_away,   on_gone, on_met,  on_fence,
-                                          on_serve,   on_ended};
+                                          on_execute, on_away,   on_gone, on_met,  on_serve,
+                                          on_ended};
     set_journal(n, open_journal(n->path, NULL));
     const struct replication_corosync_options options = {loop, n->journal, n->path, NULL};
     n->revision = journal_last_revision(n->journal);

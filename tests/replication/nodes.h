@@ -46,7 +46,6 @@ struct test_node {
     int fatal_error;
     bool must_restart;
     char away[400], gone[64];
-    uint32_t fence;
     uint64_t question; /* number for reply() */
     size_t question_size;
 };

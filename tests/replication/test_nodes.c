@@ -176,7 +176,6 @@ static void requests_wait_for_a_leader_and_then_fail(void **state)
     node_expire(n, SECOND);
     assert_contains(n->away, "because a majority of the nodes");
     assert_true(node_describes(n, "\"leader\":\"\",\"away\":\"this node waits for node"));
-    assert_int_equal(n->fence, 0);
     assert_int_equal(node_request(n, 10, &second), ERR_CLUSTER_NODE_NOT_READY);
     assert_false(first.has_failed);
     node_expire(n, 9 * SECOND);
@@ -200,7 +199,6 @@ static void the_survivor_of_two_continues_after_fencing(void **state)
     node_move(other, 1);
     node_expire(n, SECOND);
     assert_contains(n->away, "to come back or to be fenced");
-    assert_int_equal(n->fence, other->id);
     n->r->methods->fenced(n->r, other->id, true);
     assert_ptr_equal(nodes_await_leader(), n);
     node_write(n, 10);
@@ -209,7 +207,6 @@ static void the_survivor_of_two_continues_after_fencing(void **state)
     node_write(other, 10);
     node_stop(n); /* a service that has ended needs no fencing */
     assert_ptr_equal(nodes_await_leader(), other);
-    assert_int_equal(other->fence, 0);
 }
 
 static void the_survivor_of_two_continues_if_corosync_has_the_other(void **state)

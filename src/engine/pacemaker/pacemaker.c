@@ -51,7 +51,7 @@ struct watched_node {
     struct watched_node *next;
     uint32_t node;
     uint64_t mark; /* distinguishes the reports of this watch from earlier ones */
-    bool is_fenced, must_fence;
+    bool is_fenced;
 };
 
 struct pending_request {
@@ -318,13 +318,6 @@ static void send_mark(struct pacemaker *p, const struct watched_node *w)
                                       (json_int_t)w->mark));
 }
 
-static void send_fence(struct pacemaker *p, const struct watched_node *w)
-{
-    char node[16];
-    snprintf(node, sizeof(node), "%" PRIu32, w->node);
-    send_adapter_command(p, json_pack("{s:s, s:s}", "command", "fence", "node", node));
-}
-
 static void handle_fencing_report(const struct pacemaker *p, const json_t *line)
 {
     const struct engine_host *host = &p->options->host;
@@ -346,15 +339,12 @@ static void on_local_watch_command(void *engine, json_t *command)
     send_adapter_command(engine, command);
 }
 
-/* Repeats the marks and the wanted fencings for a new adapter process. */
+/* Repeats the marks for a new adapter process. */
 static void greet_adapter(struct pacemaker *p)
 {
     p->has_adapter_reported = true;
-    for (const struct watched_node *w = p->watched; w; w = w->next) {
+    for (const struct watched_node *w = p->watched; w; w = w->next)
         send_mark(p, w);
-        if (w->must_fence)
-            send_fence(p, w);
-    }
 }
 
 static void on_adapter_line(void *context, const json_t *line)
@@ -609,18 +599,6 @@ static void pacemaker_watch_node(struct engine *e, uint32_t node)
         send_mark(p, w);
 }
 
-static void pacemaker_fence_node(struct engine *e, uint32_t node)
-{
-    struct pacemaker *p = pacemaker_of(e);
-    for (struct watched_node *w = p->watched; w; w = w->next) {
-        if (w->node != node || w->must_fence)
-            continue;
-        w->must_fence = true;
-        if (p->has_adapter_reported)
-            send_fence(p, w);
-    }
-}
-
 /* The node keeps its state, because Pacemaker keeps running. */
 static void pacemaker_stop(struct engine *e)
 {
@@ -656,7 +634,6 @@ static const struct engine_methods methods = {
     .reload = pacemaker_reload,
     .lead = pacemaker_lead,
     .watch_node = pacemaker_watch_node,
-    .fence_node = pacemaker_fence_node,
 };
 
 int engine_pacemaker_create(struct engine **ret)

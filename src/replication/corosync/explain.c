@@ -113,8 +113,8 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (info.awaits_fencing)
         return text_format(
             "this node waits for %s to come back or to be fenced; if it is switched off, "
-            "'stonith_admin --confirm NODE' tells the cluster so",
-            (const char *)missing.data);
+            "'stonith_admin --confirm %s' tells the cluster so",
+            (const char *)missing.data, (const char *)missing.data);
     return text_format("this node waits for %s, because a majority of the nodes that have the "
                        "cluster's journal must be there; if they are permanently lost, 'clusport "
                        "recover' continues without them",

@@ -12,17 +12,6 @@
 
 /* ---- the leader, as this node knows it ---- */
 
-/* The survivor of two nodes may continue when the other node is fenced. */
-static void fence_missing_peer(struct corosync_replication *c)
-{
-    const struct membership *m = &c->membership;
-    if (m->configured_count != 2 || m->member_count != 1)
-        return;
-    for (size_t i = 0; i < 2; i++)
-        if (m->configured[i].id != channel_self(c->channel))
-            c->host.fence(c->host.context, m->configured[i].id);
-}
-
 static int on_leader_timeout(sd_event_source *source, uint64_t usec, void *context)
 {
     struct corosync_replication *c = context;
@@ -35,7 +24,6 @@ static int on_leader_timeout(sd_event_source *source, uint64_t usec, void *conte
     }
     c->leader.leadership = LEADER_MISSING;
     c->host.away(c->host.context, reason ? reason : "the cluster has no leader");
-    fence_missing_peer(c);
     corosync_start_timer(source, GIVE_UP_AFTER_USEC);
     return 0;
 }

@@ -163,12 +163,6 @@ static void on_engine_watch_node(struct engine *e, uint32_t node)
     say("engine: watches node %u\n", node);
 }
 
-static void on_engine_fence_node(struct engine *e, uint32_t node)
-{
-    (void)e;
-    say("engine: has node %u fenced\n", node);
-}
-
 static struct engine_methods engine_methods = {
     .start = on_engine_start,
     .request = on_engine_request,
@@ -193,7 +187,6 @@ int engine_pacemaker_create(struct engine **ret)
 {
     engine_methods.lead = on_engine_lead;
     engine_methods.watch_node = on_engine_watch_node;
-    engine_methods.fence_node = on_engine_fence_node;
     *ret = &the_engine;
     return 0;
 }
@@ -581,8 +574,8 @@ void play_peers(char **words)
         h->away(h->context, words[0]);
     } else if (is_word(verb, "gone")) {
         h->gone(h->context, words[0]);
-    } else if (is_word(verb, "met") || is_word(verb, "fence")) {
-        (is_word(verb, "met") ? h->met : h->fence)(h->context, number_of(words[0]));
+    } else if (is_word(verb, "met")) {
+        h->met(h->context, number_of(words[0]));
     } else if (is_word(verb, "end")) {
         h->ended(h->context, -(int)number_of(words[1]), number_of(words[0]));
     } else if (is_word(verb, "serve")) {
