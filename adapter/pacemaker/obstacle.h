@@ -27,15 +27,19 @@ enum obstacle_kind {
 struct obstacle {
     enum obstacle_kind kind;
     const char *subject;  /* points into the CIB or its state; may be NULL */
-    const char *resource; /* id of the resource or parent that the obstacle concerns */
+    const char *resource; /* id of the resource, parent or anchor that the obstacle concerns */
+    bool may_pass;        /* Pacemaker may remove it, for example by moving other resources */
+    bool is_promoted;     /* the subject is the promoted instance of that resource */
+    const char *shared;   /* node attribute by which a colocation compares nodes, or NULL */
 };
 
 /* Returns what keeps a resource, or one of its parents, away from the node. */
 struct obstacle obstacle_on_node(const struct cluster_state *s, const xmlNode *cib,
                                  const struct cib_resource *r, const struct cib_node *n);
 
-/* Returns as malloc'ed text why a wanted resource does not run, such as "failed too often on node1 and node2". Returns NULL if
- * the reason is unknown or Pacemaker has just not started it yet. */
+/* Returns as malloc'ed text why a wanted resource does not run, such as "failed too often on node1 and node2". A text that
+ * begins with "waits" names something that Pacemaker may be about to change. Returns NULL if no reason is known, which does not
+ * mean that Pacemaker will start the resource. */
 char *obstacle_explain(const struct cluster_state *s, const xmlNode *cib,
                        const struct cib_resource *r);
 
@@ -47,6 +51,17 @@ char *obstacle_explain_instance(const struct cluster_state *s, const xmlNode *ci
 /* Returns as malloc'ed text why Pacemaker does not manage a resource and how to change that, or NULL if out of memory. */
 char *obstacle_explain_unmanaged(const struct cluster_state *s, const xmlNode *cib,
                                  const struct cib_resource *r);
+
+/* Returns a blocked resource that must stop before this one can, or NULL. */
+const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
+                                                      const xmlNode *cib,
+                                                      const struct cib_resource *r);
+
+/* These return the name that users see. */
+const char *obstacle_resource_name(const struct cib_resource *r);
+const char *obstacle_element_name(const xmlNode *element);
+/* Returns a name as the first argument of a `clusport` command in a shell. The caller frees it with g_free(). */
+char *obstacle_quote_name(const char *name);
 
 /* Returns a lost node that is not fenced yet, or NULL. Until it is fenced, Pacemaker starts only fence devices. */
 const struct cib_node *obstacle_unfenced_node(const struct cluster_state *s);

@@ -218,6 +218,138 @@ static void nodes_differ(void **state)
     expect_start(&c);
 }
 
+#define DUMMY(id, inner)                                                                           \
+    "<primitive id='" id "' class='ocf' provider='pacemaker' type='Dummy'>" inner "</primitive>"
+#define OPTION(name, value)                                                                        \
+    "<meta_attributes id='set-" name "'><nvpair id='" name "' name='" name "' value='" value       \
+    "'/></meta_attributes>"
+#define SET(id, attributes, references)                                                            \
+    "<resource_set id='" id "' " attributes ">" references "</resource_set>"
+#define REF(id) "<resource_ref id='" id "'/>"
+#define RULE(score, expression) "<rule id='r' " score "><expression id='e' " expression "/></rule>"
+#define ANYWHERE "attribute='#uname' operation='defined'"
+#define ONLY_NODE1 BAN("two", "node2") BAN("three", "node3")
+#define DB_CLONE(options) "<clone id='dbs'>" options DB "</clone>"
+
+/* Unless `removed` names something else, the resource starts without the constraint "c". */
+static const struct reason_case {
+    const char *resources, *constraints, *reason, *removed;
+    const char *script; /* runs before Pacemaker may start the resource */
+} reason_cases[] = {
+    {"<template id='t' class='ocf' provider='pacemaker' type='Dummy'/><primitive id='app' "
+     "template='t'/>",
+     "<rsc_location id='c' rsc='t' node='node1' score='-INFINITY'/>" ONLY_NODE1,
+     "banned from node1, node2 and node3 by c, two and three"},
+    {"<group id='web'>" APP "</group>",
+     "<rsc_location id='c' rsc-pattern='^w(.*)'>" RULE(
+         "score='-INFINITY'", "attribute='has-%1' operation='not_defined'") "</rsc_location>",
+     "banned from node1, node2 and node3 by c"},
+    {APP,
+     "<rsc_location id='c' rsc='app'>" RULE("score-attribute='missing'",
+                                            ANYWHERE) "</rsc_location>",
+     "banned from node1, node2 and node3 by c"},
+    {APP,
+     "<rsc_location id='c' rsc='app'>" RULE(
+         "score='-INFINITY'", "attribute='#kind' operation='eq' value='cluster'") "</rsc_location>",
+     "banned from node1, node2 and node3 by c"},
+    {APP,
+     "<rsc_location id='c' rsc='app' node='node1' score='1' resource-discovery='exclusive'/>" BAN(
+         "one", "node1"),
+     "banned from node1, node2 and node3 by one and c"},
+    {APP, ONLY_NODE1,
+     "node1 is in bad health (#health-disk); banned from node2 and node3 by two and three",
+     "//nvpair[@name='#health-disk']",
+     "crm_attribute -n node-health-strategy -v progressive && crm_attribute -N node1 -n "
+     "'#health-disk' -v -5"},
+    {APP STOPPED_DB, "<rsc_order id='c'>" SET("s", "", REF("db") REF("app")) "</rsc_order>",
+     "waits until 'db' is online"},
+    {APP STOPPED_DB DUMMY("spare", ""),
+     "<rsc_order id='o'>" SET("s", "sequential='false' require-all='false'", REF("db") REF("spare"))
+         SET("t", "", REF("app")) "</rsc_order>"
+                                  "<rsc_location id='c' rsc='spare'>" RULE(
+                                      "score='-INFINITY'", ANYWHERE) "</rsc_location>",
+     "waits until 'db' or 'spare' is online"},
+    {APP DB_CLONE(OPTION("promotable", "true")),
+     "<rsc_order id='c' first='dbs' first-action='promote' then='app' then-action='start'/>",
+     "waits until 'dbs' is promoted"},
+    {APP DB_CLONE(OPTION("clone-min", "3")),
+     "<rsc_order id='o' first='dbs' then='app'/><rsc_location id='c' rsc='dbs' node='node1' "
+     "score='-INFINITY'/>",
+     "waits until 'dbs' is online on 3 nodes (clone-min)"},
+    {APP STOPPED_DB,
+     "<rsc_colocation id='c' score='INFINITY'>" SET("s", "",
+                                                    REF("db") REF("app")) "</rsc_colocation>",
+     "must run with 'db', which does not run"},
+    {APP DB_CLONE(OPTION("promotable", "true")),
+     "<rsc_colocation id='c' rsc='app' with-rsc='dbs' with-rsc-role='Master' score='INFINITY'/>",
+     "waits until 'dbs' is promoted, because it must run with it"},
+    {APP DB_CLONE(""),
+     "<rsc_colocation id='c' score='-INFINITY'>" SET("s", "", REF("app"))
+         SET("t", "", REF("dbs")) "</rsc_colocation>",
+     "must not run with dbs, which is on node1, node2 and node3"},
+    {APP DB,
+     "<rsc_colocation id='c' rsc='app' with-rsc='db' score='-INFINITY' node-attribute='site'/>",
+     "must not share its site with db, which rules out node1, node2 and node3", NULL,
+     "for n in 1 2 3; do crm_attribute -N node$n -n site -v north; done"},
+    {APP DB,
+     "<rsc_colocation id='o' rsc='app' with-rsc='db' score='INFINITY'/>"
+     "<rsc_location id='c' rsc='db' node='node1' score='-INFINITY'/>" ONLY_NODE1,
+     "banned from node2 and node3 by two and three; must run with db, which is not on node1"},
+    {APP, "<rsc_ticket id='c' ticket='site'>" SET("s", "", REF("app")) "</rsc_ticket>",
+     "needs the ticket 'site', which is not granted to this cluster"},
+    {"<template id='t' class='ocf' provider='pacemaker' type='Dummy'><utilization id='u'><nvpair "
+     "id='cpu' name='cpu' value='1'/>"
+     "</utilization></template><primitive id='app' template='t'/>",
+     "", "too little cpu on node1, node2 and node3", "//utilization",
+     "crm_attribute -n placement-strategy -v balanced"},
+};
+
+static void each_kind_of_constraint_is_explained(void **state)
+{
+    struct cluster c;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(reason_cases); i++) {
+        const struct reason_case *each = &reason_cases[i];
+        start(&c, each->resources, each->constraints);
+        if (each->script) {
+            cluster_run(&c, (const char *const[]){"sh", "-c", each->script, NULL});
+            cluster_work(&c);
+        }
+        expect(&c, each->reason);
+        remove_xml(&c, each->removed ? each->removed : "//constraints/*[@id='c']");
+        expect_start(&c);
+    }
+}
+
+/* Before the scheduler has run, no obstacle is named for a resource that it then starts. */
+static void what_starts_has_no_obstacle(void **state)
+{
+    static const struct reason_case cases[] = {
+        {"<group id='web'>" APP "</group>", /* a pattern does not match the members of a group */
+         "<rsc_location id='o' rsc-pattern='^app'>" RULE("score='-INFINITY'",
+                                                         ANYWHERE) "</rsc_location>"},
+        {APP STOPPED_DB, "<rsc_colocation id='o' rsc='app' with-rsc='db'/>"}, /* its score is 0 */
+        {APP DB, /* the partner comes along */
+         "<rsc_colocation id='o' rsc='app' with-rsc='db' score='INFINITY'/>"
+         "<rsc_location id='home' rsc='db' node='node2' score='10'/>" ONLY_NODE1,
+         "waits for a node: banned from node2 and node3 by two and three; must run with db, which "
+         "is not on node1"},
+    };
+    struct cluster c;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        char *constraints = text_format("%s%s", cases[i].constraints,
+                                        BAN("c1", "node1") BAN("c2", "node2") BAN("c3", "node3"));
+        start(&c, cases[i].resources, constraints);
+        remove_xml(&c, "//rsc_location[starts-with(@id, 'c')]");
+        char *text = obstacle_explain(c.adapter.state, c.adapter.tree, find_resource(&c, "app"));
+        assert_string_equal(text ? text : "", cases[i].reason ? cases[i].reason : "");
+        expect_start(&c);
+        free(text);
+        free(constraints);
+    }
+}
+
 static void expect_instance(const struct cluster *c, size_t node, const char *reason)
 {
     const struct cluster_state *s = c->adapter.state;
@@ -281,6 +413,8 @@ int main(void)
         cmocka_unit_test(a_ticket_is_away),
         cmocka_unit_test(other_resources_are_missing),
         cmocka_unit_test(nodes_differ),
+        cmocka_unit_test(each_kind_of_constraint_is_explained),
+        cmocka_unit_test(what_starts_has_no_obstacle),
         cmocka_unit_test(instances_of_clones_have_their_own_reasons),
         cmocka_unit_test(agents_refuse_a_node),
     };

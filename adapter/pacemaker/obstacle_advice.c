@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/text.h"
+#include "pacemaker/obstacle_internal.h"
+
+/* Says which command makes Pacemaker manage a resource again, in a form that can be pasted into a shell. */
+
+const char *obstacle_resource_name(const struct cib_resource *r)
+{
+    const char *name = strcmp(r->id, r->name) == 0 ? config_meta(r->xml, "clusapi-name") : NULL;
+    return name ? name : r->name;
+}
+
+/* Advice stands in single quotes, so this uses backslashes. */
+char *obstacle_quote_name(const char *name)
+{
+    GString *word = g_string_new(*name == '-' ? "-- " : "");
+    for (; *name; name++) {
+        if (*name == '\n')
+            g_string_append(word, "\"\n\"");
+        else if (g_ascii_isalnum(*name) || (*name & 0x80) || strchr("-_.:@/+,=", *name))
+            g_string_append_c(word, *name);
+        else
+            g_string_append_printf(word, "\\%c", *name);
+    }
+    return g_string_free(word, FALSE);
+}
+
+/* Returns the id of the element on which to change a meta attribute: the nearest one that has it. A value from a template or
+ * from the defaults is overridden on the resource itself, because other resources share it. */
+static const char *find_owner_of_meta(const struct obstacle_search *s, const char *name)
+{
+    const xmlNode *own = obstacle_element_of(s, s->r);
+    const char *value = obstacle_meta(s, own, name);
+    for (const xmlNode *n = own; value && n && !cib_is(n, "resources"); n = n->parent)
+        if (obstacle_option(s, n, "meta_attributes", name) == value)
+            return cib_attribute(n, "id");
+    return own ? cib_attribute(own, "id") : s->r->id;
+}
+
+static char *advise_meta(const struct obstacle_search *s, const char *state, const char *name,
+                         const char *value)
+{
+    return text_format("it is %s; 'crm_resource --resource %s --meta --set-parameter %s "
+                       "--parameter-value %s' ends that",
+                       state, find_owner_of_meta(s, name), name, value);
+}
+
+static char *advise_node_maintenance(const struct obstacle_search *s, const struct cib_node *n)
+{
+    const bool is_transient = obstacle_option(s, cib_first(n->state, "transient_attributes"),
+                                              "instance_attributes", "maintenance");
+    if (cib_true(obstacle_node_attribute(s, n, "maintenance"), false))
+        return text_format("%s is in maintenance; 'crm_attribute --node %s --name maintenance "
+                           "%s--delete' ends that",
+                           n->name, n->name, is_transient ? "--lifetime reboot " : "");
+    /* A remote node is in maintenance while its connection is unmanaged. */
+    for (size_t i = 0; i < s->state->resource_count; i++) {
+        const struct cib_resource *r = &s->state->resources[i];
+        if (r->part != CIB_PART_CONNECTION || r == s->r || strcmp(r->id, n->name) != 0)
+            continue;
+        struct cib_resource connection = *r;
+        connection.node_count = n->kind == CIB_NODE_REMOTE ? 0 : r->node_count;
+        _cleanup_free_ char *advice = obstacle_explain_unmanaged(s->state, s->cib, &connection);
+        return advice ? text_format("the connection to %s is not managed: %s", n->name, advice)
+                      : NULL;
+    }
+    return NULL;
+}
+
+char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNode *cib,
+                                 const struct cib_resource *r)
+{
+    const struct obstacle_search s = obstacle_search_for(state, cib, r);
+    if (state->maintenance)
+        return strdup("the whole cluster is in maintenance mode; 'crm_attribute --name "
+                      "maintenance-mode --delete' ends that");
+    for (size_t i = 0; i < r->node_count; i++)
+        if (r->nodes[i]->maintenance && !r->nodes[i]->internal)
+            return advise_node_maintenance(&s, r->nodes[i]);
+    if (r->orphan) {
+        const char *option = obstacle_cluster_option(&s, "stop-removed-resources")
+                                 ? "stop-removed-resources"
+                                 : "stop-orphan-resources";
+        if (!cib_true(obstacle_cluster_option(&s, option), true))
+            return text_format("it is no longer configured; 'crm_attribute --name %s --delete' has "
+                               "Pacemaker stop all such resources",
+                               option);
+    }
+    if (r->maintenance && !r->is_instance && r->xml) {
+        g_autofree char *name = obstacle_quote_name(obstacle_resource_name(r));
+        return text_format("it is in maintenance; 'clusport resource maintenance %s off' ends that",
+                           name);
+    }
+    if (cib_true(obstacle_meta(&s, obstacle_element_of(&s, r), "maintenance"), false))
+        return advise_meta(&s, "in maintenance", "maintenance", "false");
+    return advise_meta(&s, "unmanaged", "is-managed", "true");
+}
