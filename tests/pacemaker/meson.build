@@ -13,6 +13,7 @@ print_state = executable('print_state', 'print_state.c', 'state_text.c', depende
 test('pacemaker-states', files('test_states'), args: print_state, suite: 'plain', timeout: 60)
 if has_adapter
   executable('show_cib', 'show_cib.c', dependencies: translation_dep)
+  executable('print_reasons', 'print_reasons.c', dependencies: translation_dep)
   test('pacemaker-report',
     executable('test_pacemaker_report', 'test_report.c', 'history.c', dependencies: [translation_dep, cmocka_dep]),
     suite: 'unit', timeout: 60)
