@@ -17,7 +17,7 @@ endforeach
 if has_adapter
   # These parts do no I/O with a cluster, so tests use them too.
   translation_lib = static_library('pacemaker_translation', 'author.c', 'cib_edit.c', 'cleanup.c', 'forecast.c', 'obstacle.c', 'plan.c',
-    'obstacle_advice.c', 'obstacle_config.c', 'obstacle_location.c', 'obstacle_text.c', 'obstacle_tie.c',
+    'obstacle_advice.c', 'obstacle_config.c', 'obstacle_location.c', 'obstacle_text.c', 'obstacle_tie.c', 'report_instance.c',
     'plan_config.c', 'plan_move.c', 'plan_node.c', 'plan_order.c', 'plan_policy.c', 'plan_run.c', 'properties.c', 'report.c',
     'report_config.c', 'report_objects.c', 'report_resource.c', 'report_text.c', dependencies: adapter_deps)
   translation_dep = declare_dependency(link_with: translation_lib, dependencies: adapter_deps)

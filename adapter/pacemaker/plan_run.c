@@ -9,6 +9,7 @@
 #include "base/macro.h"
 #include "pacemaker/cleanup.h"
 #include "pacemaker/obstacle.h"
+#include "pacemaker/report_instance.h"
 
 #define BEST_PREFERENCE 900 /* below STICKINESS: a preference alone moves no group */
 
@@ -43,7 +44,7 @@ static bool names_whole_group(const struct plan *p, const char *id)
 static bool has_role_stopped(const xmlNode *n)
 {
     const char *role = cib_option_xml(n, META, "target-role");
-    return role && strcmp(role, "Stopped") == 0;
+    return role && g_ascii_strcasecmp(role, "Stopped") == 0;
 }
 
 /* Omits "Started", which is Pacemaker's default. If it were written, it would override the role of the group, and tools that
@@ -103,8 +104,8 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
     if (!r->managed && !r->blocked) {
         _cleanup_free_ char *reason =
             obstacle_explain_unmanaged(p->adapter->state, p->adapter->tree, r);
-        cib_edit_refuse(&p->edit, ERR_INVALID_STATE, "Pacemaker leaves %s alone: %s", r->name,
-                        reason ? reason : "it is unmanaged");
+        cib_edit_refuse(&p->edit, ERR_INVALID_STATE, "Pacemaker leaves %s alone: %s",
+                        obstacle_resource_name(r), reason ? reason : "it is unmanaged");
     }
     return !p->edit.code;
 }
@@ -129,6 +130,96 @@ static void prepare_start(struct plan *p, const struct cib_resource *r)
                      cleanup_reaches_all(p->adapter, r) ? NULL : s->nodes[i].name);
 }
 
+/* Cleans up the failures of a clone's stopped instances, which the state does not list. With on-fail=stop, one failure keeps
+ * all instances stopped. */
+static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
+{
+    const struct cluster_state *s = p->adapter->state;
+    const struct cib_resource stopped = {.id = cib_attribute(parent, "id")};
+    if (!cib_is(parent, "primitive")) {
+        CIB_FOREACH (n, parent, NULL) {
+            prepare_stopped_instances(p, n);
+        }
+        return;
+    }
+    for (size_t i = 0; stopped.id && i < s->node_count; i++) {
+        bool is_listed = false;
+        RESOURCES_FOREACH(r, p->adapter)
+        {
+            is_listed = is_listed || (r->xml == parent && (!r->owner || r->owner == &s->nodes[i]));
+        }
+        if (!is_listed && cleanup_is_needed(&stopped, &s->nodes[i]))
+            add_tool(p, "--cleanup", stopped.id, s->nodes[i].name);
+    }
+}
+
+/* Refuses to switch one instance of a clone or bundle, and names the command that comes closest. `node` may be NULL. */
+static void refuse_instance(struct plan *p, uint32_t code, const char *name, const xmlNode *clone,
+                            const char *node)
+{
+    const char *command = plan_text(p, "command"), *id = cib_attribute(clone, "id"),
+               *whole = obstacle_element_name(clone);
+    const bool is_start = strcmp(command, "online") == 0;
+    g_autofree char *word = obstacle_quote_name(whole);
+    g_autofree char *advice =
+        is_start || !node ? g_strdup_printf("'clusport group %s %s' does that",
+                                            is_start ? "online" : "offline", word)
+        : strcmp(command, "restart") == 0
+            ? g_strdup_printf(
+                  "'crm_resource --restart --resource %s --node %s' restarts it on one node", id,
+                  node)
+            : g_strdup_printf("'pcs resource ban %s %s' keeps it away from one node", id, node);
+    cib_edit_refuse(&p->edit, code, "%s is part of %s, which is switched as a whole. %s", name,
+                    whole, advice);
+}
+
+static bool has_stopped_part(const xmlNode *n)
+{
+    bool found = has_role_stopped(n);
+    CIB_FOREACH (inner, n, NULL) {
+        found = found || (plan_is_resource(inner) && has_stopped_part(inner));
+    }
+    return found;
+}
+
+/* A stopped instance of a wanted clone can start when failures are cleaned up. Nothing else can be done for it alone. */
+static void switch_stopped_instance(struct plan *p, const json_t *id, const char *role)
+{
+    const char *name = "";
+    const struct cib_group *g =
+        objects_find_stopped_instance(p->adapter->objects, json_string_value(id), &name);
+    const char *at = strrchr(name, '@');
+    if (!g || !g->xml || !at) {
+        cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND, "Pacemaker has no such resource now");
+    } else if (strcmp(role, "Started") != 0 || has_stopped_part(g->xml)) {
+        refuse_instance(p, ERR_RESOURCE_NOT_FOUND, name, g->xml, at + 1);
+    } else {
+        prepare_stopped_instances(p, g->xml);
+        if (json_array_size(p->tools) == 0)
+            cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND,
+                            "Pacemaker decides where %s runs, and no failure keeps it away; "
+                            "'clusport resource show %s' shows its note",
+                            obstacle_element_name(g->xml), name);
+    }
+}
+
+static void refuse_orphan(struct plan *p, const struct cib_resource *r)
+{
+    _cleanup_free_ char *reason =
+        r->managed ? NULL : obstacle_explain_unmanaged(p->adapter->state, p->adapter->tree, r);
+    if (r->failed)
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "%s is no longer configured; 'crm_resource --cleanup --resource %s' makes "
+                        "Pacemaker look at it again",
+                        r->id, r->id);
+    else if (reason)
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED, "Pacemaker leaves %s alone: %s", r->id,
+                        reason);
+    else
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "%s is no longer configured, so Pacemaker stops it", r->id);
+}
+
 /* An administrator may have stopped the anchor, because it has the group's name in Pacemaker. */
 static void allow_start(struct plan *p, const xmlNode *member)
 {
@@ -143,20 +234,15 @@ static void write_resource_role(struct plan *p, const struct cib_resource *r, co
     const xmlNode *n = cib_resource_xml(&p->edit, r->id);
     const xmlNode *top = n ? plan_outermost(n) : cib_resource_xml(&p->edit, r->group);
     if (!top || (!n && !plan_is_multiple(top))) {
-        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s is no longer configured; 'crm_resource --cleanup --resource %s' makes "
-                        "Pacemaker look at it again",
-                        r->id, r->id);
+        refuse_orphan(p, r);
     } else if (!plan_is_managed(p, r)) {
         return;
     } else if (!cib_is(top, "primitive") && names_whole_group(p, cib_attribute(top, "id"))) {
         switch_whole(p, top, role);
     } else if (plan_is_multiple(top)) {
-        cib_edit_refuse(
-            &p->edit, ERR_NOT_SUPPORTED,
-            "%s is part of %s, which is switched as a whole. 'pcs resource ban %s NODE' "
-            "keeps it away from one node",
-            r->name, cib_attribute(top, "id"), cib_attribute(top, "id"));
+        /* A failed instance of a wanted clone needs only the cleanup. */
+        if (strcmp(role, "Started") != 0 || !r->wanted)
+            refuse_instance(p, ERR_NOT_SUPPORTED, r->name, top, r->owner ? r->owner->name : NULL);
     } else {
         if (cib_is(top, "group") && strcmp(role, "Started") == 0 && has_role_stopped(top))
             divide_group(p, top);
@@ -185,6 +271,8 @@ static void write_group_role(struct plan *p, const xmlNode *group, const char *r
         if (strcmp(role, "Started") == 0)
             prepare_start(p, r);
     }
+    if (plan_is_multiple(group) && !cib_is(group, "bundle") && strcmp(role, "Started") == 0)
+        prepare_stopped_instances(p, group);
     switch_whole(p, group, role);
 }
 
@@ -218,10 +306,8 @@ static void switch_resources(struct plan *p, const char *role)
         if (is_in_whole(p, o))
             continue;
         if (!o || o->kind != OBJECT_RESOURCE) {
-            cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND,
-                            "Pacemaker has no such resource now. An instance of a clone that is "
-                            "stopped starts with its group: 'clusport group online'");
-            return;
+            switch_stopped_instance(p, id, role);
+            continue;
         }
         write_resource_role(p, o->resource, role);
         if (p->edit.code)
@@ -269,8 +355,32 @@ void plan_take_offline(struct plan *p)
     switch_resources(p, "Stopped");
 }
 
+/* Pacemaker stops nothing that a blocked resource needs, so the restart would wait for ever. */
+static void check_blocked_dependents(struct plan *p)
+{
+    const json_t *id;
+    size_t i;
+    json_array_foreach(json_object_get(p->in, "objects"), i, id)
+    {
+        const struct cib_object *o = plan_named(p, id);
+        const struct cib_resource *blocked =
+            o && o->resource
+                ? obstacle_blocked_dependent(p->adapter->state, p->adapter->tree, o->resource)
+                : NULL;
+        if (!blocked)
+            continue;
+        g_autofree char *word = obstacle_quote_name(obstacle_resource_name(blocked));
+        cib_edit_refuse(&p->edit, ERR_RESOURCE_FAILED,
+                        "%s must stop first, but is blocked; when the cause is gone, 'clusport "
+                        "resource online %s' ends that",
+                        obstacle_resource_name(blocked), word);
+    }
+}
+
 void plan_restart(struct plan *p)
 {
+    if (p->stage == 0)
+        check_blocked_dependents(p);
     switch_resources(p, p->stage == 0 ? "Stopped" : "Started");
     p->awaits_stop = p->stage == 0;
 }
@@ -372,7 +482,7 @@ void plan_allow(struct plan *p)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "a constraint of what %s belongs to keeps it away; 'pcs constraint "
                         "location' shows it",
-                        r->name);
+                        obstacle_resource_name(r));
 }
 
 /* ---- failures ---- */
