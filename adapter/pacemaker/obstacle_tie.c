@@ -240,10 +240,9 @@ static const xmlNode *find_last_primitive(const struct obstacle_search *s, const
     const xmlNode *last = cib_is(element, "primitive") ? element : NULL;
     CIB_FOREACH (n, last ? NULL : element, NULL) {
         const xmlNode *found = find_last_primitive(s, t, n);
-        if (found && last && t->kind != TIE_WITH &&
-            (t->kind != TIE_AFTER || obstacle_is_switched_off(s, found)))
-            break;
-        last = found ? found : last;
+        if (found && (!last || t->kind == TIE_WITH ||
+                      (t->kind == TIE_AFTER && !obstacle_is_switched_off(s, found))))
+            last = found;
     }
     return last;
 }
