@@ -54,6 +54,9 @@ check-cluster: build-tests ## with Pacemaker: its configurations beside crm_mon,
 	@tests/cluster/test_one_history.py $(abspath $(BUILD))
 	@tests/cluster/test_watch.py $(abspath $(BUILD))
 	@tests/cluster/test_harmless.py $(abspath $(BUILD))
+	@tests/cluster/test_reasons.py $(abspath $(BUILD))
+	@tests/cluster/test_requests.py $(abspath $(BUILD))
+	@tests/cluster/test_shown.py $(abspath $(BUILD))
 	@tests/remote-library/test_lab.py $(abspath $(BUILD))
 	@tests/cluster/test_lab
 	@tools/demo-cluster $(BUILD)

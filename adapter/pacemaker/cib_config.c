@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
+#include <strings.h>
 
 /* The limit for the instances of one unique clone or bundle. A short configuration could otherwise ask for millions. */
 #define MAX_INSTANCES 1000
@@ -30,7 +31,8 @@ static const char *find_meta(const struct cib *c, const struct primitive *p, con
         cib_option_with_template(p->xml, p->template_, "meta_attributes", name, &c->ids, &about);
     for (size_t i = 0; i < ARRAY_SIZE(from) && !v; i++)
         v = cib_option(from[i], "meta_attributes", name, &c->ids, &about);
-    return v;
+    /* Pacemaker reads a role in any case, and `crm_resource --restart` writes "stopped". */
+    return v && text_is(name, "target-role") && strcasecmp(v, "Stopped") == 0 ? "Stopped" : v;
 }
 
 /* Returns a meta attribute (rule 8): that of the resource or its template, else its parents' from the inside out, or the

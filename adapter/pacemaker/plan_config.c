@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "base/macro.h"
+#include "pacemaker/report_instance.h"
 
 /* A group made through ClusPort is an anchor, a primitive that is always started. Its members are primitives that run where
  * the anchor runs. So a group has an owner while it is offline, and a resource that stops takes only its dependents with it. */
@@ -196,8 +197,8 @@ static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
     const xmlNode *old = find_operation(cib_resource_xml(&p->edit, id), name, &count);
     if (count > 1) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s has several operations '%s'; change them with 'pcs resource op' or "
-                        "'crm configure edit %s'",
+                        "%s has several operations '%s'; change them with pcs or crmsh. 'pcs "
+                        "resource config %s' lists them",
                         id, name, id);
         return;
     }
@@ -290,6 +291,15 @@ static const xmlNode *next_resource(const xmlNode *n)
 
 void plan_delete(struct plan *p)
 {
+    const char *instance;
+    const struct cib_group *clone =
+        objects_find_stopped_instance(p->adapter->objects, plan_text(p, "object"), &instance);
+    if (clone) {
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "%s is part of a clone; 'pcs resource delete %.*s' deletes it on all nodes",
+                        instance, (int)strcspn(instance, "@"), instance);
+        return;
+    }
     const struct cib_object *o = plan_any(p, "object");
     const xmlNode *n = plan_any_xml(p, "object");
     if (!n)
@@ -365,8 +375,9 @@ static bool read_dependent_and_provider(struct plan *p, const xmlNode **ret_a,
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
             "in Pacemaker's group %s each resource needs the one before it; 'pcs resource "
-            "group add %s %s --after %s' changes their order",
+            "group add %s %s %s %s' changes their order",
             cib_attribute(a->parent, "id"), cib_attribute(a->parent, "id"), cib_attribute(a, "id"),
+            strcmp(plan_text(p, "command"), "undepend") == 0 ? "--before" : "--after",
             cib_attribute(b, "id"));
     else
         cib_edit_refuse(&p->edit, ERR_DEPENDENCY_NOT_ALLOWED,
@@ -498,11 +509,10 @@ static void check_restart_action(struct plan *p, const xmlNode *n)
 {
     const json_t *action = json_object_get(json_object_get(p->in, "meta"), "clusapi-RestartAction");
     if (json_is_string(action) && strcmp(json_string_value(action), "2") != 0 && !plan_anchor_of(n))
-        cib_edit_refuse(
-            &p->edit, ERR_NOT_SUPPORTED,
-            "the group of %s was not made through ClusPort; 'pcs resource update %s op monitor "
-            "on-fail=stop' keeps it stopped after a failure",
-            cib_attribute(n, "id"), cib_attribute(n, "id"));
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "the group of %s was not made through ClusPort; on-fail=stop in its "
+                        "monitor keeps it stopped after a failure. Add that with pcs or crmsh",
+                        cib_attribute(n, "id"));
 }
 
 static bool has_something_to_set(const json_t *request)

@@ -50,6 +50,8 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
                                const struct cib_node *to)
 {
     const char *subject = o->subject ? o->subject : "a rule", *name = to->name;
+    const char *shown = r ? obstacle_resource_name(r) : "";
+    g_autofree char *word = obstacle_quote_name(shown);
     switch (o->kind) {
     case OBSTACLE_DOWN:
         return text_format("%s is down", name);
@@ -69,11 +71,11 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
         return text_format(
             "%s is not a possible owner of %s; 'clusport resource owners %s NODE...' "
             "changes that",
-            name, r->name, r->name);
+            name, shown, word);
     case OBSTACLE_NOT_CHOSEN:
         return text_format("no constraint allows it on %s, which symmetric-cluster=false requires; "
-                           "'pcs constraint location %s prefers %s' does",
-                           name, r->group, name);
+                           "'pcs constraint location %s prefers %s=0' does",
+                           name, o->resource ? o->resource : r->group, name);
     case OBSTACLE_FAILURES:
         return text_format("%s failed too often on %s; when the cause is gone, run "
                            "'crm_resource --cleanup --resource %s --node %s'",
@@ -168,10 +170,18 @@ void plan_move(struct plan *p)
         return;
     const struct cib_group *g = o->group;
     if (!plan_is_resource(plan_xml(p, o))) {
-        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s runs on several nodes; 'pcs resource move %s --promoted' moves the "
-                        "promoted instance, 'pcs resource ban' another one",
-                        g->id, g->id);
+        bool has_promoted = false;
+        RESOURCES_FOREACH(r, p->adapter)
+        {
+            has_promoted = has_promoted || (r->in == g && r->role == CIB_PROMOTED);
+        }
+        cib_edit_refuse(
+            &p->edit, ERR_NOT_SUPPORTED,
+            has_promoted
+                ? "%s runs on several nodes; 'pcs resource move %s --promoted' moves the promoted "
+                  "instance"
+                : "%s runs on several nodes; 'pcs resource ban %s NODE' keeps it away from one",
+            g->id, g->id);
         return;
     }
     if (!g->owner) {

@@ -317,8 +317,11 @@ static char *explain_absence(const struct report_builder *b, struct reported_obj
     e->is_missing =
         r->role == CIB_STOPPED && r->condition != CIB_PENDING && r->wanted && r->managed && r->xml;
     bool has_providers = true;
-    for (size_t i = 0; i < r->provider_count; i++)
-        has_providers = has_providers && r->providers[i]->condition == CIB_ONLINE;
+    for (size_t i = 0; i < r->provider_count && has_providers; i++) {
+        has_providers = r->providers[i]->condition == CIB_ONLINE;
+        for (; i + 1 < r->provider_count && r->is_alternative[i + 1]; i++)
+            has_providers = has_providers || r->providers[i + 1]->condition == CIB_ONLINE;
+    }
     char *text = e->is_missing && has_providers && r->on_fail != ON_FAIL_STOP
                      ? obstacle_explain(b->state, b->cib, r)
                      : NULL;

@@ -133,11 +133,17 @@ static int empty_group(struct cli *cli, const struct cli_object *o)
     char *kind = pacemaker_kind(o->group);
     const bool is_on_several = kind && (strcmp(kind, "clone") == 0 || strcmp(kind, "bundle") == 0);
     free(kind);
-    if (is_on_several)
-        return cli_fail(cli, ERROR_SUCCESS,
-                        "'%s' runs on several nodes, and is deleted by Pacemaker's tools: pcs "
-                        "resource delete '%s'",
-                        o->name, o->name);
+    if (is_on_several) {
+        json_t *properties = ask_properties(o->group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
+        const char *id = json_string_value(json_object_get(properties, "Pacemaker.id"));
+        const int exit_code =
+            cli_fail(cli, ERROR_SUCCESS,
+                     "'%s' runs on several nodes, and is deleted by Pacemaker's tools: pcs "
+                     "resource delete '%s'",
+                     o->name, id ? id : o->name);
+        json_decref(properties);
+        return exit_code;
+    }
     /* A user may be allowed to stop the group, but not to delete it. This attempt tells, and changes nothing while it has resources. */
     DWORD r = DeleteClusterGroup(o->group);
     if (r == ERROR_SUCCESS)

@@ -210,16 +210,20 @@ static char *describe_absence(const struct model *m, const struct resource *r)
         return strdup("");
     if (!has_node(m, r))
         return strdup("no node that may run it is up");
-    for (size_t i = 0; i < r->providers.count; i++) {
-        const struct object *other = r->providers.items[i];
-        if (other->state != RESOURCE_ONLINE)
-            return text_format("waits until '%s' is online", other->name);
+    for (size_t i = 0, end; i < r->providers.count; i = end) {
+        const struct object *first = r->providers.items[i];
+        bool has_one = false;
+        end = dependency_alternatives(r, i);
+        for (size_t k = i; k < end; k++)
+            has_one = has_one || ((struct object *)r->providers.items[k])->state == RESOURCE_ONLINE;
+        if (!has_one)
+            return text_format("waits until '%s' is online", first->name);
     }
     if (starts_after_pending(m, r->group, &text))
         return text;
     return strdup(m->cluster->is_mirror
-                      ? "Pacemaker has not started it yet; if that lasts, 'crm_simulate "
-                        "--live-check --show-scores' says why"
+                      ? "the reason is unknown; if it stays offline, 'crm_simulate "
+                        "--live-check --show-scores' shows how Pacemaker decides"
                       : "its start has not begun yet");
 }
 

@@ -128,9 +128,8 @@ static void what_should_run_says_why_it_does_not(void **state)
                  "Offline") "," WANTED_SITE "]}");
     expect_status(&f, "site", "waits until 'disk' is online");
     expect_status(&f, "disk",
-                  "Pacemaker has not started it yet; if that lasts, 'crm_simulate --live-check "
-                  "--show-scores' "
-                  "says why");
+                  "the reason is unknown; if it stays offline, 'crm_simulate --live-check "
+                  "--show-scores' shows how Pacemaker decides");
     show(&f, "{'resources':[" WANTED_DISK("Online") "]}");
     expect_status(&f, "disk", "");
     show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Paused'},{'id':'2','name':'n2','state':"

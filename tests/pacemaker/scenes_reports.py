@@ -487,11 +487,11 @@ def reasons(s):
                            {"rsc": "db", "with_rsc": "app"}, {"rsc": "db", "with_rsc": "other", "score": "-INFINITY"},
                            {"rsc_role": "Promoted"}, {"with_rsc": None}, {"rsc": None}, {"with_rsc_role": "Master", "score": "-INFINITY"}):
             check(f"db runs: {runs}; colocation {attributes}", history={"db@2": RUNS if runs else STOPPED},
-                  constraints=xml("rsc_colocation", "c", **{"rsc": "app", "with_rsc": "db", **attributes}))
+                  constraints=xml("rsc_colocation", "c", **{"rsc": "app", "with_rsc": "db", "score": "INFINITY", **attributes}))
     check("its partner runs where it is banned", nodes={}, history={"db@2": RUNS},
-          constraints=xml("rsc_colocation", "c", rsc="app", with_rsc="db") + location("ban", "app", "node2"))
+          constraints=xml("rsc_colocation", "c", rsc="app", with_rsc="db", score="INFINITY") + location("ban", "app", "node2"))
     check("its partner is in its group", resources=anchor("web") + member("web", "app") + member("web", "db"),
-          constraints=ties("web", "app") + xml("rsc_colocation", "c", rsc="app", with_rsc="db"))
+          constraints=ties("web", "app") + xml("rsc_colocation", "c", rsc="app", with_rsc="db", score="INFINITY"))
     for attributes in ({}, {"kind": "Optional"}, {"kind": "Mandatory", "score": 0}, {"score": 0}, {"score": 1}, {"first_action": "start"},
                        {"first_action": "stop"}, {"first": "app", "then": "db"}):
         check_constraints(xml("rsc_order", "o", **{"first": "db", "then": "app", **attributes}), history={"left@2": RUNS})
