@@ -197,7 +197,7 @@ static void common_properties_of_resources_are_written(void **state)
          "'migration-threshold':'4','failure-timeout':'900s'}}"},
         {LIMITED, "{'PendingTimeout':20000}", "{}"},
         {LIMITED, "{'pendingtimeout':5000}",
-         "{'meta':{'clusapi-pendingtimeout':'5000'},'operations':{'start':5000,'stop':5000}}"},
+         "{'meta':{'clusapi-PendingTimeout':'5000'},'operations':{'start':5000,'stop':5000}}"},
         {LIMITED, "{'PendingTimeout':null}",
          "{'meta':{'clusapi-PendingTimeout':null},'operations':{'start':180000,'stop':180000}}"},
         {LIMITED, "{'IsAlivePollInterval':7000}",

@@ -508,6 +508,26 @@ static uint32_t put_common_changes(const struct model *m, const struct object *o
     return r < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
 
+/* Spells each name as the object has it, because Pacemaker does not ignore case. Refuses a list with a line break in an item,
+ * which would come back as two items. */
+static uint32_t prepare_changes(const struct property_table *before, struct property_table *changes)
+{
+    for (size_t i = 0; i < changes->count; i++) {
+        struct property *p = &changes->items[i];
+        const struct property *old = property_find(before, p->name);
+        if (p->format == PROPERTY_MULTI_SZ && p->size > 0 && memchr(p->data, '\n', p->size))
+            return ERR_INVALID_PARAMETER;
+        char *name = old ? strdup(old->name) : NULL;
+        if (old && !name)
+            return ERR_NOT_ENOUGH_MEMORY;
+        if (name) {
+            free(p->name);
+            p->name = name;
+        }
+    }
+    return ERR_SUCCESS;
+}
+
 uint32_t properties_to_set(const struct model *m, const struct object *o, enum property_scope scope,
                            const void *list, size_t size, json_t *request)
 {
@@ -516,6 +536,9 @@ uint32_t properties_to_set(const struct model *m, const struct object *o, enum p
     if (property_list_decode(list, size, &changes) < 0 ||
         model_properties(m, o, scope, &before) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
+    const uint32_t code = prepare_changes(&before, &changes);
+    if (code)
+        return code;
     if (scope == PROPERTIES_COMMON)
         return put_common_changes(m, o, &before, &changes, request);
     int r = 0;
