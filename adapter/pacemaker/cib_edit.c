@@ -65,32 +65,43 @@ const xmlNode *cib_resource_xml(const struct cib_edit *e, const char *id)
     return id ? find_id(cib_first(e->configuration, "resources"), NULL, id) : NULL;
 }
 
-/* Returns the next set that can be edited. Sets with a rule apply only sometimes, sets with an id-ref belong to other objects,
- * and policies are written as a whole. */
-static const xmlNode *plain_set(const xmlNode *n, const char *set)
+const xmlNode *cib_edit_original(const struct cib_edit *e, const xmlNode *n)
 {
-    while (n &&
-           (!cib_is(n, set) || !cib_attribute(n, "id") || cib_first(n, "rule") || cib_is_policy(n)))
-        n = cib_next(n, NULL);
+    return find_id(e->configuration, (const char *)n->name, cib_attribute(n, "id"));
+}
+
+static const xmlNode *enclosing_element(const xmlNode *n, const char *name)
+{
+    while (n && (n->type != XML_ELEMENT_NODE || !cib_is(n, name)))
+        n = n->parent;
     return n;
 }
 
-static const xmlNode *find_editable_pair(const xmlNode *owner, const char *set, const char *name)
+const xmlNode *cib_template_of(const xmlNode *resource)
 {
-    for (const xmlNode *s = plain_set(cib_first(owner, NULL), set); s;
-         s = plain_set(cib_next(s, NULL), set)) {
-        CIB_FOREACH (n, s, NULL) {
-            const char *own = cib_attribute(n, "name");
-            if (own && strcmp(own, name) == 0 && cib_attribute(n, "id"))
-                return n;
-        }
+    const char *id = cib_attribute(resource, "template");
+    CIB_FOREACH (n, id ? enclosing_element(resource, "resources") : NULL, "template") {
+        if (cib_has(n, "id", id))
+            return n;
     }
     return NULL;
 }
 
-const char *cib_option_xml(const xmlNode *owner, const char *set, const char *name)
+const xmlNode *cib_follow_reference(const xmlNode *n)
 {
-    return cib_attribute(find_editable_pair(owner, set, name), "value");
+    const char *id = cib_attribute(n, "id-ref");
+    const xmlNode *target =
+        id ? find_id(enclosing_element(n, "configuration"), (const char *)n->name, id) : NULL;
+    return target ? target : n;
+}
+
+bool cib_is_referred_to(const xmlNode *within, const char *id)
+{
+    CIB_FOREACH (n, within, NULL) {
+        if (cib_has(n, "id-ref", id) || cib_is_referred_to(n, id))
+            return true;
+    }
+    return false;
 }
 
 /* ---- changing ---- */
@@ -127,7 +138,7 @@ static xmlNode *root_of_update(struct cib_edit *e)
     return root;
 }
 
-static xmlNode *add_element(struct cib_edit *e, xmlNode *parent, const char *name, const char *id)
+xmlNode *cib_edit_add(struct cib_edit *e, xmlNode *parent, const char *name, const char *id)
 {
     xmlNode *n = e->code || !parent ? NULL : xmlNewChild(parent, NULL, (const xmlChar *)name, NULL);
     if (!e->code && !n)
@@ -146,7 +157,7 @@ void cib_edit_attribute(struct cib_edit *e, xmlNode *n, const char *name, const 
 xmlNode *cib_edit_section(struct cib_edit *e, const char *name)
 {
     xmlNode *root = root_of_update(e), *section = cib_first(root, name);
-    return section ? section : add_element(e, root, name, NULL);
+    return section ? section : cib_edit_add(e, root, name, NULL);
 }
 
 /* The update repeats the elements around a changed one, with nothing but their ids. */
@@ -159,7 +170,7 @@ xmlNode *cib_edit_existing(struct cib_edit *e, const xmlNode *n)
     for (xmlNode *same = cib_first(parent, name); same; same = cib_next(same, NULL))
         if (cib_is(same, name) && (!id || cib_has(same, "id", id)))
             return same;
-    return add_element(e, parent, name, id);
+    return cib_edit_add(e, parent, name, id);
 }
 
 static bool is_letter(char c)
@@ -193,44 +204,7 @@ xmlNode *cib_edit_new(struct cib_edit *e, xmlNode *parent, const char *name, con
         wanted = NULL;
     va_end(args);
     _cleanup_free_ char *chosen = wanted ? choose_unused_id(e, wanted) : NULL;
-    return chosen ? add_element(e, parent, name, chosen) : refuse_for_memory(e);
-}
-
-static void add_option(struct cib_edit *e, xmlNode *owner, const xmlNode *present, const char *set,
-                       const char *name, const char *value)
-{
-    const xmlNode *old = plain_set(cib_first(present, NULL), set);
-    xmlNode *s = old ? cib_edit_existing(e, old) : cib_first(owner, set);
-    if (!s && cib_is(owner, "node")) /* Pacemaker's tools use this id */
-        s = cib_edit_new(e, owner, set, "nodes-%s", cib_attribute(owner, "id"));
-    else if (!s)
-        s = cib_edit_new(e, owner, set, "%s-%s", cib_attribute(owner, "id"), set);
-    /* Within one edit an option may be set twice. */
-    xmlNode *n = (xmlNode *)find_editable_pair(owner, set, name);
-    if (!n) {
-        n = cib_edit_new(e, s, "nvpair", "%s-%s", cib_attribute(s, "id"), name);
-        cib_edit_attribute(e, n, "name", name);
-    }
-    cib_edit_attribute(e, n, "value", value);
-}
-
-void cib_edit_option(struct cib_edit *e, xmlNode *owner, const char *set, const char *name,
-                     const char *value)
-{
-    if (e->code)
-        return;
-    const xmlNode *present =
-        find_id(e->configuration, (const char *)owner->name, cib_attribute(owner, "id"));
-    const xmlNode *old = find_editable_pair(present, set, name);
-    if (old && value) {
-        xmlNode *n = cib_edit_existing(e, old);
-        /* The name lets cib_option_xml() find the pair in the update. */
-        cib_edit_attribute(e, n, "name", name);
-        cib_edit_attribute(e, n, "value", value);
-    } else if (old)
-        cib_edit_remove(e, old);
-    else if (value)
-        add_option(e, owner, present, set, name, value);
+    return chosen ? cib_edit_add(e, parent, name, chosen) : refuse_for_memory(e);
 }
 
 /* A reference has the id of its target, so the path needs the id of the parent too. */

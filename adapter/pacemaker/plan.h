@@ -75,6 +75,15 @@ void plan_set_dependencies(struct plan *p);
 void plan_set(struct plan *p);
 void plan_change_group(struct plan *p);
 
+/* plan_value.c. These write the fields "parameters" and "meta" to an element of the update. */
+void plan_put_parameters(struct plan *p, xmlNode *primitive);
+void plan_put_meta(struct plan *p, xmlNode *owner);
+/* Sets the error if Pacemaker would change the string. The reason calls it `what`, because it may be a secret. */
+void plan_check_text(struct plan *p, const char *what, const char *text);
+
+/* plan_operation.c */
+void plan_put_operations(struct plan *p, xmlNode *primitive);
+
 /* plan_order.c */
 void plan_start_order(struct plan *p);
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "plan.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -83,18 +82,6 @@ static void remove_references(struct plan *p, const xmlNode *within, const char 
 
 /* ---- create ---- */
 
-static void put_options(struct plan *p, xmlNode *owner, const char *set, const char *field)
-{
-    const char *name;
-    json_t *value;
-    json_object_foreach(json_object_get(p->in, field), name, value)
-    {
-        if (!json_is_string(value) && !json_is_null(value))
-            cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "%s is not a text", name);
-        cib_edit_option(&p->edit, owner, set, name, json_string_value(value));
-    }
-}
-
 static xmlNode *create_primitive(struct plan *p, xmlNode *parent, const char *agent)
 {
     const char *name = plan_text(p, "name"), *type = strrchr(agent, ':');
@@ -105,6 +92,8 @@ static xmlNode *create_primitive(struct plan *p, xmlNode *parent, const char *ag
                         "a resource needs an id, a name, and an agent like ocf:heartbeat:IPaddr2");
         return NULL;
     }
+    plan_check_text(p, "the name", name);
+    plan_check_text(p, "the agent", agent);
     char text[256];
     snprintf(text, sizeof(text), "%.*s", class_size, agent);
     cib_edit_attribute(&p->edit, n, "class", text);
@@ -127,7 +116,7 @@ void plan_create_group(struct plan *p)
     xmlNode *n = create_primitive(p, section, "ocf:clusport:group");
     cib_edit_option(&p->edit, n, META, "clusapi-type", "group");
     cib_edit_option(&p->edit, n, META, "resource-stickiness", STICKINESS);
-    put_options(p, n, META, "meta");
+    plan_put_meta(p, n);
 }
 
 /* Pacemaker probes a new resource on each node, which fails until its parameters are set. */
@@ -144,7 +133,7 @@ static void postpone_probes(struct plan *p, const char *id)
     cib_edit_attribute(&p->edit, n, "operation", "defined");
 }
 
-/* Ties a member to an anchor. If the member leaves another group, its constraints are reused. */
+/* Ties a member to the anchor of the request's group. If the member leaves another group, its constraints are reused. */
 static void join_group(struct plan *p, xmlNode *member, const char *anchor)
 {
     const char *id = cib_attribute(member, "id"), *old = NULL;
@@ -171,79 +160,6 @@ static void join_group(struct plan *p, xmlNode *member, const char *anchor)
     set_order(p, n, anchor, id);
 }
 
-static const xmlNode *find_operation(const xmlNode *primitive, const char *name,
-                                     unsigned *ret_count)
-{
-    const xmlNode *found = NULL;
-    *ret_count = 0;
-    CIB_FOREACH (op, cib_first(primitive, "operations"), NULL) {
-        if (!cib_has(op, "name", name))
-            continue;
-        found = found ? found : op;
-        ++*ret_count;
-    }
-    return found;
-}
-
-/* `attribute` is "timeout" or "interval". */
-static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
-                          const char *attribute, int64_t ms)
-{
-    const char *id = cib_attribute(primitive, "id");
-    char text[32];
-    unsigned count;
-    if (p->edit.code)
-        return;
-    const xmlNode *old = find_operation(cib_resource_xml(&p->edit, id), name, &count);
-    if (count > 1) {
-        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s has several operations '%s'; change them with pcs or crmsh. 'pcs "
-                        "resource config %s' lists them",
-                        id, name, id);
-        return;
-    }
-    xmlNode *n = old ? cib_edit_existing(&p->edit, old) : NULL;
-    if (!old) {
-        xmlNode *operations = cib_first(primitive, "operations");
-        if (!operations)
-            operations = xmlNewChild(primitive, NULL, (const xmlChar *)"operations", NULL);
-        CIB_FOREACH (op, operations, NULL) {
-            if (cib_has(op, "name", name))
-                n = (xmlNode *)op;
-        }
-        if (!n) {
-            n = cib_edit_new(&p->edit, operations, "op", "%s-%s", id, name);
-            cib_edit_attribute(&p->edit, n, "name", name);
-            cib_edit_attribute(&p->edit, n, "interval",
-                               strcmp(name, "monitor") == 0 ? "60s" : "0s");
-        }
-    }
-    snprintf(text, sizeof(text), ms % 1000 ? "%" PRId64 "ms" : "%" PRId64 "s",
-             ms % 1000 ? ms : ms / 1000);
-    bool is_interval = strcmp(attribute, "interval") == 0;
-    if (is_interval)
-        cib_edit_attribute(&p->edit, n, "enabled", ms > 0 ? "true" : "false");
-    if (!is_interval || ms > 0)
-        cib_edit_attribute(&p->edit, n, attribute, text);
-}
-
-static void put_operations(struct plan *p, xmlNode *primitive)
-{
-    const char *name;
-    json_t *value;
-    json_object_foreach(json_object_get(p->in, "operations"), name, value)
-    {
-        int64_t ms = json_integer_value(value);
-        bool is_interval = strcmp(name, "monitor-interval") == 0;
-        if (!json_is_integer(value) || ms < 0 || ms > UINT32_MAX ||
-            (!is_interval && strcmp(name, "start") != 0 && strcmp(name, "stop") != 0 &&
-             strcmp(name, "monitor") != 0))
-            cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "wrong operation or time: %s", name);
-        set_operation(p, primitive, is_interval ? "monitor" : name,
-                      is_interval ? "interval" : "timeout", ms);
-    }
-}
-
 void plan_create_resource(struct plan *p)
 {
     const struct cib_object *g = plan_object(p, "group", OBJECT_GROUP);
@@ -261,9 +177,9 @@ void plan_create_resource(struct plan *p)
                                                         : cib_edit_existing(&p->edit, group),
                                   plan_text(p, "agent"));
     cib_edit_option(&p->edit, n, META, "target-role", "Stopped");
-    put_options(p, n, PARAMETERS, "parameters");
-    put_options(p, n, META, "meta");
-    put_operations(p, n);
+    plan_put_parameters(p, n);
+    plan_put_meta(p, n);
+    plan_put_operations(p, n);
     if (plan_is_anchor(group)) {
         join_group(p, n, g->group->id);
         postpone_probes(p, p->edit.new_id);
@@ -287,6 +203,39 @@ static const xmlNode *next_resource(const xmlNode *n)
     while (n && !plan_is_resource(n))
         n = cib_next(n, NULL);
     return n;
+}
+
+/* Returns whether an element is deleted with a resource or group: it is inside it, inside a member, or inside a constraint of
+ * one of them. */
+static bool is_deleted_with(const struct plan *p, const xmlNode *n, const char *id)
+{
+    for (; n != p->edit.configuration; n = n->parent) {
+        const char *resource = cib_attribute(n, "rsc");
+        const xmlNode *own = resource ? cib_resource_xml(&p->edit, resource) : n;
+        if (cib_has(own, "id", id) || g_strcmp0(plan_anchor_of(own), id) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Refuses to delete sets, operations or rules that stay in use by an id-ref below `within`. */
+static void check_references(struct plan *p, const xmlNode *within, const char *id)
+{
+    CIB_FOREACH (n, within, NULL) {
+        const xmlNode *target = cib_follow_reference(n);
+        if (target != n && is_deleted_with(p, target, id) && !is_deleted_with(p, n, id))
+            cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                            "%s uses %s of %s by id-ref; give it a copy first, with " CIB_EDITORS,
+                            cib_attribute(within, "id"), cib_attribute(target, "id"), id);
+        check_references(p, n, id);
+    }
+}
+
+static void remove_resource(struct plan *p, const xmlNode *n)
+{
+    check_references(p, p->edit.configuration, cib_attribute(n, "id"));
+    remove_references(p, p->edit.configuration, cib_attribute(n, "id"));
+    cib_edit_remove(&p->edit, n);
 }
 
 void plan_delete(struct plan *p)
@@ -322,8 +271,7 @@ void plan_delete(struct plan *p)
         remove_references(p, p->edit.configuration, id);
         n = n->parent;
     }
-    remove_references(p, p->edit.configuration, cib_attribute(n, "id"));
-    cib_edit_remove(&p->edit, n);
+    remove_resource(p, n);
 }
 
 /* Stops the group, then deletes its members one at a time, and the anchor last. */
@@ -340,6 +288,7 @@ void plan_destroy(struct plan *p)
         return;
     }
     if (p->stage == 0) {
+        check_references(p, p->edit.configuration, g->group->id);
         plan_take_offline(p);
         p->awaits_stop = true;
         return;
@@ -351,8 +300,7 @@ void plan_destroy(struct plan *p)
             p->is_part = true;
         }
     }
-    remove_references(p, p->edit.configuration, cib_attribute(gone, "id"));
-    cib_edit_remove(&p->edit, gone);
+    remove_resource(p, gone);
 }
 
 /* ---- dependencies ---- */
@@ -494,6 +442,7 @@ void plan_rename(struct plan *p)
     const xmlNode *n = plan_any_xml(p, "object");
     if (!*plan_text(p, "name"))
         cib_edit_refuse(&p->edit, ERR_INVALID_NAME, "the new name is empty");
+    plan_check_text(p, "the name", plan_text(p, "name"));
     if (n && plan_is_multiple(plan_outermost(n)) && n != plan_outermost(n))
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s runs on several nodes, and its names are made from their names",
@@ -540,9 +489,9 @@ void plan_set(struct plan *p)
     xmlNode *u = cib_edit_existing(&p->edit, n);
     if (json_object_get(p->in, "parameters"))
         plan_end_new(p, cib_attribute(n, "id"));
-    put_options(p, u, PARAMETERS, "parameters");
-    put_options(p, u, META, "meta");
-    put_operations(p, u);
+    plan_put_parameters(p, u);
+    plan_put_meta(p, u);
+    plan_put_operations(p, u);
     plan_set_policies(p, u);
 }
 

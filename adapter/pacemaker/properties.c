@@ -6,11 +6,11 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "pacemaker/cib_edit.h"
+#include "pacemaker/stored_text.h"
 
-/* Each property that a program has set is stored as a meta attribute with one of these prefixes. If Pacemaker has a setting with
+/* Each property that a program has set is stored as a meta attribute with a prefix. If Pacemaker has a setting with
  * the same meaning, that is written as well, and the report shows the setting: an administrator may have changed it. */
-#define COMMON_PREFIX "clusapi-"
-#define PRIVATE_PREFIX "clusapi-private-"
 #define META_TYPE "clusapi-type"
 
 /* Pacemaker's class "systemd" needs the unit's name when the resource is created. This agent takes it as a parameter. */
@@ -73,7 +73,7 @@ static uint32_t dword_of(const json_t *value)
     return (uint32_t)json_integer_value(value);
 }
 
-/* Returns whether the request changes a common property. The names in "common" are spelled as the program did. */
+/* Returns whether the request changes a common property. Older services spell the names in "common" as the program did. */
 static bool changes_property(const json_t *request, const char *property)
 {
     const char *name;
@@ -109,23 +109,36 @@ static void request_times(json_t *request)
     request_time(request, "monitor-interval", "IsAlivePollInterval");
 }
 
+/* Returns the last enabled operation with this name, or NULL. Those of the resource replace those of its template. */
+static const xmlNode *find_effective_operation(const struct cib_resource *r, const char *name)
+{
+    const xmlNode *const from[] = {r->xml, r->template_}, *found = NULL;
+    bool is_named = false;
+    for (size_t i = 0; i < G_N_ELEMENTS(from) && !is_named; i++) {
+        CIB_FOREACH (op, cib_follow_reference(cib_first(from[i], "operations")), "op") {
+            if (!cib_has(op, "name", name))
+                continue;
+            is_named = true;
+            found = cib_true(cib_attribute(op, "enabled"), true) ? op : found;
+        }
+    }
+    return found;
+}
+
 static void report_times(json_t *common, const xmlNode *cib, const struct cib_resource *r)
 {
     const xmlNode *defaults = cib_first(cib_first(cib, "configuration"), "op_defaults");
-    int64_t limit = cib_duration_ms(config_meta(defaults, "timeout")), interval = 0;
-    const xmlNode *const from[] = {r->template_, r->xml};
-    limit = limit > 0 ? limit : PACEMAKER_TIMEOUT_MS;
-    for (size_t i = 0; i < G_N_ELEMENTS(from); i++) {
-        CIB_FOREACH (op, cib_first(from[i], "operations"), "op") {
-            const char *timeout = cib_attribute(op, "timeout");
-            if (cib_has(op, "name", "start") && timeout)
-                limit = cib_duration_ms(timeout);
-            if (cib_has(op, "name", "monitor") && cib_true(cib_attribute(op, "enabled"), true))
-                interval = cib_duration_ms(cib_attribute(op, "interval"));
-        }
-    }
-    report_dword(common, "PendingTimeout", limit);
-    report_dword(common, "IsAlivePollInterval", interval);
+    const xmlNode *start = find_effective_operation(r, "start");
+    const char *timeout = cib_attribute(start, "timeout");
+    const int64_t usual = cib_duration_ms(config_meta(defaults, "timeout"));
+    timeout = timeout ? timeout : cib_option_xml(start, META, "timeout");
+    report_dword(common, "PendingTimeout",
+                 timeout     ? cib_duration_ms(timeout)
+                 : usual > 0 ? usual
+                             : PACEMAKER_TIMEOUT_MS);
+    report_dword(
+        common, "IsAlivePollInterval",
+        cib_duration_ms(cib_attribute(find_effective_operation(r, "monitor"), "interval")));
 }
 
 /* ---- RestartAction, RestartThreshold and RestartPeriod ----
@@ -273,32 +286,52 @@ static bool is_identity(const char *name)
            strcmp(name, "clusapi-group") == 0;
 }
 
+static void report_property(json_t *values, const char *stored_name, const char *stored_value)
+{
+    g_autofree char *name = stored_text_decode(stored_name);
+    g_autofree char *value = stored_text_decode(stored_value);
+    report_first(values, name, value);
+}
+
 static void report_meta_attribute(json_t *object, const xmlNode *xml, const char *name,
                                   const char *value)
 {
     if (strcmp(name, META_TYPE) == 0)
-        report_first(object, "type", value);
+        report_property(object, "type", value);
     else if (strcmp(name, META_HELD) == 0)
         report_first(object, "held", value);
     else if (g_str_has_prefix(name, PRIVATE_PREFIX))
-        report_first(object_in_field(object, "private"), name + strlen(PRIVATE_PREFIX), value);
+        report_property(object_in_field(object, "private"), name + strlen(PRIVATE_PREFIX), value);
     else if (!g_str_has_prefix(name, COMMON_PREFIX) && !is_shown_otherwise(xml, name))
         report_first(object_in_field(object, "settings"), name, value);
     else if (g_str_has_prefix(name, COMMON_PREFIX) && !is_identity(name))
-        report_first(object_in_field(object, "common"), name + strlen(COMMON_PREFIX), value);
+        report_property(object_in_field(object, "common"), name + strlen(COMMON_PREFIX), value);
+}
+
+static int compare_set_scores(const void *a, const void *b)
+{
+    const int64_t x = cib_number(cib_attribute(*(const xmlNode *const *)a, "score"), 0);
+    const int64_t y = cib_number(cib_attribute(*(const xmlNode *const *)b, "score"), 0);
+    return (x < y) - (x > y);
 }
 
 void properties_report(json_t *object, const xmlNode *xml, int64_t now)
 {
+    g_autoptr(GPtrArray) sets = g_ptr_array_new();
     object_in_field(object, "settings");
-    CIB_FOREACH (set, xml, "meta_attributes") {
+    CIB_FOREACH (each, xml, "meta_attributes") {
+        const xmlNode *set = cib_follow_reference(each);
         /* A policy set follows from properties of the group. */
-        if (cib_is_policy(set) || !config_set_applies(set, now))
-            continue;
-        CIB_FOREACH (pair, set, "nvpair") {
-            const char *name = cib_attribute(pair, "name");
+        if (!cib_is_policy(set) && config_set_applies(set, now))
+            g_ptr_array_add(sets, (void *)set);
+    }
+    g_ptr_array_sort(sets, compare_set_scores);
+    for (guint i = 0; i < sets->len; i++) {
+        CIB_FOREACH (pair, sets->pdata[i], "nvpair") {
+            const char *name = cib_pair_name(pair);
             if (name)
-                report_meta_attribute(object, xml, name, cib_attribute(pair, "value"));
+                report_meta_attribute(object, xml, name,
+                                      cib_attribute(cib_follow_reference(pair), "value"));
         }
     }
 }

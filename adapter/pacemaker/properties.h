@@ -13,6 +13,10 @@
 /* The resource-stickiness of an anchor with class names: the group also stays beside one that it should be apart from. */
 #define STICKINESS_APART "2000"
 
+/* The meta attributes that store properties have these prefixes. */
+#define COMMON_PREFIX "clusapi-"
+#define PRIVATE_PREFIX "clusapi-private-"
+
 /* An anchor's meta attribute: the id of the node from which failures do not move its group. */
 #define META_HELD "clusapi-held"
 

@@ -38,7 +38,7 @@ if has_adapter
   requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c', '../../adapter/pacemaker/request.c',
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
-  foreach name : ['requests', 'moves', 'obstacle']
+  foreach name : ['requests', 'moves', 'obstacle', 'edits']
     test('pacemaker-' + name, executable('test_pacemaker_' + name, 'test_' + name + '.c', dependencies: requests_dep),
       suite: 'unit', timeout: 300)
   endforeach

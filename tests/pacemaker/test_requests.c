@@ -295,7 +295,7 @@ static void start_mixed(struct cluster *c)
            "<clone id='copies'><primitive id='each' class='ocf' provider='pacemaker' type='Dummy'/>"
            "</clone><primitive id='ruled' class='ocf' provider='pacemaker' type='Dummy'>"
            "<instance_attributes id='night'><rule id='hours' score='0'>"
-           "<date_expression id='when' operation='date_spec'><date_spec id='spec' hours='0-5'/>"
+           "<date_expression id='when' operation='date_spec'><date_spec id='spec' years='2000'/>"
            "</date_expression></rule><nvpair id='night-state' name='state' value='/run/night'/>"
            "</instance_attributes></primitive></resources><constraints/>");
     make_group(c, "web");
