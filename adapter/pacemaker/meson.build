@@ -19,7 +19,7 @@ if has_adapter
   translation_lib = static_library('pacemaker_translation', 'author.c', 'cib_edit.c', 'cleanup.c', 'forecast.c', 'obstacle.c', 'plan.c',
     'obstacle_advice.c', 'obstacle_config.c', 'obstacle_location.c', 'obstacle_text.c', 'obstacle_tie.c', 'report_instance.c',
     'plan_config.c', 'plan_move.c', 'plan_node.c', 'plan_order.c', 'plan_policy.c', 'plan_run.c', 'properties.c', 'report.c',
-    'edit_option.c', 'plan_operation.c', 'plan_value.c', 'stored_text.c',
+    'edit_option.c', 'plan_operation.c', 'plan_pause.c', 'plan_value.c', 'stored_text.c', 'upkeep.c',
     'report_config.c', 'report_objects.c', 'report_resource.c', 'report_text.c', dependencies: adapter_deps)
   translation_dep = declare_dependency(link_with: translation_lib, dependencies: adapter_deps)
   report_dep = declare_dependency(dependencies: [translation_dep, engine_dep]) # for reports that go on into a model

@@ -92,6 +92,18 @@ bool plan_contains(const struct plan *p, const char *group, const struct cib_res
            (strcmp(r->group, group) == 0 || (anchor && strcmp(anchor, group) == 0));
 }
 
+bool plan_group_runs_on(const struct plan *p, const struct cib_group *g,
+                        const struct cib_node *node)
+{
+    bool found = g->owner == node;
+    RESOURCES_FOREACH(r, p->adapter)
+    {
+        for (size_t i = 0; i < r->node_count && !found; i++)
+            found = r->nodes[i] == node && plan_contains(p, g->id, r);
+    }
+    return found;
+}
+
 bool plan_is_resource(const xmlNode *n)
 {
     return cib_is(n, "primitive") || cib_is(n, "group");
@@ -113,6 +125,24 @@ void plan_put_reference(struct plan *p, xmlNode *set, const char *id)
 {
     xmlNode *n = set ? xmlNewChild(set, NULL, (const xmlChar *)"resource_ref", NULL) : NULL;
     cib_edit_attribute(&p->edit, n, "id", id);
+}
+
+xmlNode *plan_add_ban_rule(struct plan *p, xmlNode *location)
+{
+    xmlNode *rule =
+        cib_edit_new(&p->edit, location, "rule", "%s-rule", cib_attribute(location, "id"));
+    cib_edit_attribute(&p->edit, rule, "score", "-INFINITY");
+    return rule;
+}
+
+void plan_add_expression(struct plan *p, xmlNode *rule, const char *attribute,
+                         const char *operation, const char *value)
+{
+    xmlNode *n =
+        cib_edit_new(&p->edit, rule, "expression", "%s-%s", cib_attribute(rule, "id"), value);
+    cib_edit_attribute(&p->edit, n, "attribute", attribute);
+    cib_edit_attribute(&p->edit, n, "operation", operation);
+    cib_edit_attribute(&p->edit, n, "value", value);
 }
 
 void plan_end_new(struct plan *p, const char *resource)
@@ -137,7 +167,7 @@ void plan_request(struct plan *p)
         {"rename", plan_rename},
         {"online", plan_bring_online},
         {"offline", plan_take_offline},
-        {"restart", plan_restart},
+        {"restart", plan_restart_in_place},
         {"move", plan_move},
         {"cancel", plan_cancel},
         {"fail", plan_fail},
@@ -148,8 +178,8 @@ void plan_request(struct plan *p)
         {"change-group", plan_change_group},
         {"start-order", plan_start_order},
         {"prefer", plan_prefer},
-        {"allow", plan_allow},
-        {"exclude", plan_exclude},
+        {"allow", plan_add_owner},
+        {"exclude", plan_remove_owner},
         {"hold", plan_hold},
         {"pause", plan_pause},
         {"resume", plan_resume},

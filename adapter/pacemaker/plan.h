@@ -14,6 +14,7 @@ struct plan {
     struct cib_edit edit;
     json_t *tools;     /* array of runs, each a program and its arguments; may be NULL */
     bool evicts;       /* the request is done when the node is gone */
+    bool ends_standby; /* the cleanups in `tools` end the standby of a node */
     char *move;        /* id of the constraint that moves groups; NULL if none moves */
     char *moves_from;  /* name of the node that the group leaves */
     char *moves_to;    /* name of the node where the forecast puts it */
@@ -55,6 +56,12 @@ void plan_end_new(struct plan *p, const char *resource);
 #define PLAN_START "clusapi-start-"
 bool plan_is_start_order(const xmlNode *constraint);
 void plan_put_reference(struct plan *p, xmlNode *set, const char *id);
+/* Adds a rule that bans the resources of a location constraint from the nodes for which all its expressions hold. */
+xmlNode *plan_add_ban_rule(struct plan *p, xmlNode *location);
+void plan_add_expression(struct plan *p, xmlNode *rule, const char *attribute,
+                         const char *operation, const char *value);
+bool plan_group_runs_on(const struct plan *p, const struct cib_group *g,
+                        const struct cib_node *node);
 bool plan_is_stopping(const struct cib_resource *r);
 /* Returns whether Pacemaker would act on a request for the resource. Otherwise it sets the error. */
 bool plan_is_managed(struct plan *p, const struct cib_resource *r);
@@ -93,6 +100,9 @@ void plan_set_policies(struct plan *p, xmlNode *object);
 void plan_hold(struct plan *p);
 /* Adds or removes the policy that keeps a member's failures from moving its group. */
 void plan_hold_member(struct plan *p, xmlNode *member, bool is_held);
+/* These do what plan_allow() and plan_exclude() do, and keep the resource away from nodes that are added later. */
+void plan_add_owner(struct plan *p);
+void plan_remove_owner(struct plan *p);
 
 /* plan_run.c */
 void plan_bring_online(struct plan *p);
@@ -109,8 +119,17 @@ void plan_pause(struct plan *p);
 bool plan_has_drained(struct plan *p);
 void plan_resume(struct plan *p);
 void plan_evict(struct plan *p);
-/* Bans the groups that run on `owner` from all closed nodes. */
-void plan_close_to(struct plan *p, const struct cib_node *owner);
+
+/* plan_pause.c */
+/* Writes the constraint of a closed node, or brings it up to date. */
+void plan_close_node(struct plan *p, const struct cib_node *node);
+void plan_open_node(struct plan *p, const struct cib_node *node);
+/* Lets a node run one more resource if it is closed. Accepts NULL for `node`. */
+void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id);
+/* Does what plan_restart() does. If the node in the field "owner" is closed, it keeps the resource although that has stopped. */
+void plan_restart_in_place(struct plan *p);
+/* Returns the constraint of a node that is no longer closed, or NULL. Older releases leave it when they resume a node. */
+const xmlNode *pause_leftover(const struct adapter *a);
 
 /* plan_move.c. A constraint moves the group, and is removed when the group has arrived. */
 void plan_move(struct plan *p);
@@ -127,5 +146,9 @@ xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const
 /* Returns the constraint of an abandoned move, or NULL. A move is abandoned if this node began it and is_known() does not know
  * it, or if the node that began it is down. */
 const xmlNode *move_leftover(const struct adapter *a, bool (*is_known)(const char *id));
+
+/* upkeep.c */
+/* Removes abandoned constraints, and updates those of closed nodes. is_known() is as for move_leftover(). */
+void upkeep_constraints(struct adapter *a, bool (*is_known)(const char *id));
 
 #endif

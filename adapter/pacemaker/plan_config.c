@@ -147,6 +147,7 @@ static void join_group(struct plan *p, xmlNode *member, const char *anchor)
     if (old)
         after = next_order(cib_first(plan_constraints(p), NULL), old, id);
     cib_edit_option(&p->edit, member, META, "clusapi-group", anchor);
+    plan_keep_on(p, plan_object(p, "group", OBJECT_GROUP)->group->owner, id);
     plan_hold_member(p, member,
                      cib_option_xml(cib_resource_xml(&p->edit, anchor), META, META_HELD) != NULL);
     xmlNode *section = cib_edit_section(&p->edit, "constraints");

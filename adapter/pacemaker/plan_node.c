@@ -4,12 +4,9 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "pacemaker/cleanup.h"
 
-/* A drained node is in standby: Pacemaker moves everything away. Pacemaker has no state for a node that keeps its groups and
- * takes no others. For such a closed node a constraint bans all groups that do not run on it. The constraint grows when a
- * group leaves the node or is created. */
-
-#define CLOSED "clusapi-closed-"
+/* A drained node is in standby: Pacemaker moves everything away. plan_pause.c has the node that keeps its groups. */
 
 static xmlNode *edit_node(struct plan *p, const struct cib_node *node)
 {
@@ -28,49 +25,7 @@ static xmlNode *edit_node(struct plan *p, const struct cib_node *node)
     return u;
 }
 
-/* ---- a node that keeps its groups ---- */
-
-static bool group_runs_on(const struct plan *p, const struct cib_group *g,
-                          const struct cib_node *node)
-{
-    bool found = g->owner == node;
-    RESOURCES_FOREACH(r, p->adapter)
-    {
-        for (size_t i = 0; i < r->node_count && !found; i++)
-            found = r->nodes[i] == node && plan_contains(p, g->id, r);
-    }
-    return found;
-}
-
-/* Pacemaker does not use a fence device on nodes where it may not run. */
-static bool has_fence_device(const struct plan *p, const struct cib_group *g)
-{
-    bool found = false;
-    RESOURCES_FOREACH(r, p->adapter)
-    {
-        found = found || (g_str_has_prefix(r->type, "stonith:") && plan_contains(p, g->id, r));
-    }
-    return found;
-}
-
-static const xmlNode *find_closed(const struct plan *p, const char *node)
-{
-    CIB_FOREACH (n, plan_constraints(p), NULL) {
-        const char *id = cib_attribute(n, "id");
-        if (id && strncmp(id, CLOSED, strlen(CLOSED)) == 0 && cib_has(n, "node", node))
-            return n;
-    }
-    return NULL;
-}
-
-static xmlNode *new_closed(struct plan *p, const char *node)
-{
-    xmlNode *n = cib_edit_new(&p->edit, cib_edit_section(&p->edit, "constraints"), "rsc_location",
-                              CLOSED "%s", node);
-    cib_edit_attribute(&p->edit, n, "node", node);
-    cib_edit_attribute(&p->edit, n, "score", "-INFINITY");
-    return cib_edit_new(&p->edit, n, "resource_set", CLOSED "%s-groups", node);
-}
+/* ---- a node that is drained ---- */
 
 static bool has_reference_to(const xmlNode *set, const char *id)
 {
@@ -80,33 +35,6 @@ static bool has_reference_to(const xmlNode *set, const char *id)
     }
     return found;
 }
-
-/* Bans the groups of `owner` from the node, or with NULL all groups that do not run there. */
-static void close_node(struct plan *p, const struct cib_node *node, const struct cib_node *owner)
-{
-    const struct cluster_state *s = p->adapter->state;
-    const xmlNode *present = cib_first(find_closed(p, node->name), "resource_set");
-    xmlNode *set = NULL;
-    for (size_t i = 0; i < s->group_count; i++) {
-        const struct cib_group *g = &s->groups[i];
-        if (!g->xml || (owner && g->owner != owner) || group_runs_on(p, g, node) ||
-            has_reference_to(present, g->id) || has_fence_device(p, g))
-            continue;
-        if (!set)
-            set = present ? cib_edit_existing(&p->edit, present) : new_closed(p, node->name);
-        plan_put_reference(p, set, g->id);
-    }
-}
-
-void plan_close_to(struct plan *p, const struct cib_node *owner)
-{
-    const struct cluster_state *s = p->adapter->state;
-    for (size_t i = 0; i < s->node_count; i++)
-        if (s->nodes[i].closed && &s->nodes[i] != owner)
-            close_node(p, &s->nodes[i], owner);
-}
-
-/* ---- a node that is drained ---- */
 
 static size_t count_active(const struct plan *p, const struct cib_group *g)
 {
@@ -176,11 +104,57 @@ bool plan_has_drained(struct plan *p)
         const struct cib_group *g = &s->groups[i];
         if (!has_reference_to(cib_first(move, "resource_set"), g->id))
             continue;
-        if (!g->owner || group_runs_on(p, g, o->node))
+        if (!g->owner || plan_group_runs_on(p, g, o->node))
             return false;
         active += count_active(p, g);
     }
     return active >= p->was_active;
+}
+
+/* ---- a standby that no attribute in the configuration causes ---- */
+
+/* Returns whether on-fail=standby appears in an element, at any depth and through references. */
+static bool has_standby_on_failure(const xmlNode *n)
+{
+    n = cib_follow_reference(n);
+    bool found = cib_has(n, "on-fail", "standby") ||
+                 (cib_has(n, "name", "on-fail") && cib_has(n, "value", "standby"));
+    CIB_FOREACH (inner, n, NULL) {
+        found = found || has_standby_on_failure(inner);
+    }
+    return found;
+}
+
+/* Cleans up the failures that keep the node in standby. Other resources and other nodes keep their failures. */
+static void clean_up_standby(struct plan *p, const struct cib_node *node)
+{
+    const bool is_default = has_standby_on_failure(cib_first(p->edit.configuration, "op_defaults"));
+    const char *last = "";
+    RESOURCES_FOREACH(r, p->adapter)
+    {
+        if (strcmp(r->id, last) == 0 || !cleanup_is_needed(r, node) ||
+            !(is_default || has_standby_on_failure(r->xml) || has_standby_on_failure(r->template_)))
+            continue;
+        last = r->id; /* the instances of a clone follow each other */
+        p->ends_standby = true;
+        p->tools = p->tools ? p->tools : json_array();
+        if (json_array_append_new(p->tools,
+                                  json_pack("[s, s, s, s, s, s]", "crm_resource", "--cleanup",
+                                            "--resource", r->id, "--node", node->name)) < 0)
+            cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
+    }
+}
+
+/* The attribute with the lifetime "reboot" overrides the one in the configuration. */
+static void check_transient_standby(struct plan *p, const struct cib_node *node, bool is_wanted)
+{
+    const char *value =
+        cib_option_xml(cib_first(node->state, "transient_attributes"), PARAMETERS, "standby");
+    if (cib_true(value, is_wanted) != is_wanted)
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "%s is %s standby until it restarts; 'crm_standby --node %s --lifetime "
+                        "reboot --delete' ends that",
+                        node->name, is_wanted ? "kept out of" : "in", node->name);
 }
 
 /* ---- the requests ---- */
@@ -195,9 +169,10 @@ void plan_pause(struct plan *p)
     xmlNode *n = edit_node(p, o->node);
     if (json_is_false(json_object_get(p->in, "drain"))) {
         cib_edit_option(&p->edit, n, PARAMETERS, CIB_CLOSED, "true");
-        close_node(p, o->node, NULL);
+        plan_close_node(p, o->node);
         return;
     }
+    check_transient_standby(p, o->node, true);
     if (!can_drain(p, o->node))
         return;
     cib_edit_option(&p->edit, n, PARAMETERS, "standby", "on");
@@ -212,18 +187,20 @@ void plan_resume(struct plan *p)
     if (!o)
         return;
     xmlNode *n = edit_node(p, o->node);
-    const xmlNode *closed = find_closed(p, o->node->name);
-    cib_edit_option(&p->edit, n, PARAMETERS, "standby", NULL);
-    if (o->node->standby && p->edit.remove.size == 0)
+    const bool is_given =
+        cib_true(cib_given_option(&p->edit, o->node->xml, PARAMETERS, "standby"), false);
+    check_transient_standby(p, o->node, false);
+    cib_edit_option(&p->edit, n, PARAMETERS, "standby", is_given ? "off" : NULL);
+    if (o->node->standby)
+        clean_up_standby(p, o->node);
+    if (o->node->standby && !is_given && !p->ends_standby && p->edit.remove.size == 0)
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
-            "%s is in standby until it restarts; 'crm_standby --node %s --lifetime reboot "
-            "--delete' ends that",
+            "%s is in standby after a failure; 'crm_resource --cleanup --node %s' ends that",
             o->node->name, o->node->name);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_DRAIN_TARGET, NULL);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_CLOSED, NULL);
-    if (closed)
-        cib_edit_remove(&p->edit, closed);
+    plan_open_node(p, o->node);
 }
 
 /* ---- a node that leaves permanently ---- */

@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 
-/* Writes the policies that decide where a group with an anchor runs when no request moves it. */
+/* Writes the policies that decide where a group runs when no request moves it. */
 
 #define APART "clusapi-apart-"
 
@@ -122,4 +122,82 @@ void plan_hold(struct plan *p)
         if (group && strcmp(group, g->group->id) == 0)
             plan_hold_member(p, cib_edit_existing(&p->edit, n), node != NULL);
     }
+}
+
+/* ---- possible owners ---- */
+
+static bool bans_resource_from(const struct plan *p, const xmlNode *constraint, const char *id,
+                               const struct cib_node *node)
+{
+    const struct cib_subject about = {.now = p->adapter->state->now, .node_name = node->name};
+    return cib_has(constraint, "rsc", id) && !cib_id_has_prefix(constraint, CIB_NEW) &&
+           cib_excludes(constraint, &about);
+}
+
+/* Returns whether ClusPort must keep the resource away from the node: its own constraint does, or an administrator's that goes
+ * because it also bans the node `allowed`. That may be NULL. */
+static bool is_no_owner(struct plan *p, const char *id, const struct cib_node *node,
+                        const struct cib_node *allowed)
+{
+    bool found = false;
+    CIB_FOREACH (n, plan_constraints(p), NULL) {
+        const bool is_removed = allowed && bans_resource_from(p, n, id, allowed);
+        const bool bans = bans_resource_from(p, n, id, node);
+        const xmlNode *rule = cib_first(n, "rule");
+        if (is_removed && rule &&
+            (cib_next(rule, "rule") || (bans && cib_first(rule, "date_expression"))))
+            cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                            "constraint %s keeps %s away from %s, and decides more than that; "
+                            "change it with " CIB_EDITORS,
+                            cib_attribute(n, "id"), id, allowed->name);
+        found = found || (bans && (is_removed || cib_id_has_prefix(n, CIB_NOT_OWNER)));
+    }
+    return found;
+}
+
+/* Writes a rule that bans all nodes but the possible owners, unless each node is one. Older releases read it too. They remove
+ * it to allow a node, so each excluded node also has a constraint of its own. */
+static void write_owner_rule(struct plan *p, bool allows)
+{
+    const struct cluster_state *s = p->adapter->state;
+    if (p->edit.code)
+        return;
+    const struct cib_resource *r = plan_object(p, "object", OBJECT_RESOURCE)->resource;
+    const struct cib_node *named = plan_object(p, "node", OBJECT_NODE)->node;
+    g_autoptr(GPtrArray) owners = g_ptr_array_new();
+    bool is_limited = false;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        const bool is_owner =
+            n == named ? allows : !is_no_owner(p, r->id, n, allows ? named : NULL);
+        if (is_owner && !n->internal)
+            g_ptr_array_add(owners, (void *)n->name);
+        is_limited = is_limited || (!is_owner && !n->internal);
+    }
+    CIB_FOREACH (old, plan_constraints(p), NULL) {
+        if (cib_id_has_prefix(old, CIB_NOT_OWNER) && cib_has(old, "rsc", r->id) &&
+            cib_first(old, "rule"))
+            cib_edit_remove(&p->edit, old);
+    }
+    /* The resource of a bundle runs on nodes of its own. */
+    if (!is_limited || cib_is(plan_outermost(r->xml), "bundle"))
+        return;
+    xmlNode *n = cib_edit_new(&p->edit, cib_edit_section(&p->edit, "constraints"), "rsc_location",
+                              CIB_NOT_OWNER "%s-others", r->id);
+    cib_edit_attribute(&p->edit, n, "rsc", r->id);
+    xmlNode *rule = plan_add_ban_rule(p, n);
+    for (guint i = 0; i < MAX(owners->len, 1);
+         i++) /* a rule needs an expression, and no node is called "-" */
+        plan_add_expression(p, rule, "#uname", "ne", owners->len ? owners->pdata[i] : "-");
+}
+
+void plan_add_owner(struct plan *p)
+{
+    plan_allow(p);
+    write_owner_rule(p, true);
+}
+
+void plan_remove_owner(struct plan *p)
+{
+    plan_exclude(p);
+    write_owner_rule(p, false);
 }

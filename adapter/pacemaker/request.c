@@ -272,7 +272,9 @@ static void run_next_tool(struct adapter_request *r)
     const char *cleaned = next_cleanup(r);
     /* The first run decides for all nodes. After it, an instance of a clone may already start on its node. */
     const bool is_first = cleaned && !json_object_get(r->cleaned, cleaned);
-    switch (is_first ? cleanup_recovery_of(r->adapter, cleaned) : RECOVERY_NONE) {
+    /* A standby lasts until the cleanup, even if the resource starts on another node. */
+    switch (is_first && !r->plan.ends_standby ? cleanup_recovery_of(r->adapter, cleaned)
+                                              : RECOVERY_NONE) {
     case RECOVERY_NONE:
         if (is_first)
             cleanup_note(r->adapter, cleaned, &r->cleaned);
@@ -413,7 +415,7 @@ static void refuse_move(struct adapter_request *r)
                : "Pacemaker does not move it; 'crm_simulate --live-check --show-scores' says why");
 }
 
-/* Answers a move or drain that has ended. Its constraint is then abandoned, and clear_leftovers() removes it. */
+/* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes it. */
 static void check_move(struct adapter_request *r, bool is_last)
 {
     struct plan now = {.adapter = r->adapter,
@@ -593,6 +595,15 @@ static gboolean on_turn(gpointer context)
 
 /* ---- from the other parts ---- */
 
+/* Notes where a resource runs before its restart stops it. */
+static void note_owner(const struct adapter *a, json_t *in)
+{
+    const char *id = json_string_value(json_array_get(json_object_get(in, "objects"), 0));
+    const struct cib_object *o = id ? adapter_find(a, id) : NULL;
+    if (o && o->resource && o->resource->owner)
+        json_set_text(in, "owner", o->resource->owner->id);
+}
+
 void request_handle(struct adapter *a, const char *line)
 {
     json_error_t error;
@@ -612,6 +623,8 @@ void request_handle(struct adapter *a, const char *line)
     const struct cib_object *o = adapter_find(a, json_field_text(in, "object"));
     properties_translate_request(in, o && o->group && o->group->has_anchor);
     const char *command = json_string_value(json_object_get(in, "command"));
+    if (command && strcmp(command, "restart") == 0)
+        note_owner(a, in);
     if (command && strcmp(command, "cancel") == 0)
         cancel_move(r);
     else if (follows_other_switch(r))
@@ -626,60 +639,6 @@ static bool is_move_of_request(const char *id)
         if (r->plan.move && strcmp(r->plan.move, id) == 0)
             return true;
     return false;
-}
-
-static char *removal_path; /* XPath of the constraint that is being removed, or NULL */
-
-static void on_leftover_removed(struct adapter *a, int code, void *context)
-{
-    (void)context;
-    free(TAKE_PTR(removal_path));
-    if (code)
-        log_warning("constraint_left reason=%s", log_quote(pcmk_strerror(code)));
-    else
-        request_state_changed(a);
-}
-
-static void clear_leftovers(struct adapter *a)
-{
-    const xmlNode *n = removal_path ? NULL : move_leftover(a, is_move_of_request);
-    struct cib_edit e;
-    if (!n)
-        return;
-    cib_edit_begin(&e, a->tree);
-    cib_edit_remove(&e, n);
-    if (!e.code)
-        removal_path = strndup((const char *)e.remove.data, e.remove.size);
-    if (removal_path && adapter_write(a, ADAPTER_REMOVE, removal_path, NULL,
-                                      cib_xpath | cib_multiple, on_leftover_removed, NULL) < 0)
-        free(TAKE_PTR(removal_path));
-    cib_edit_fini(&e);
-}
-
-static bool is_closing_nodes; /* a write that closes nodes to more groups is under way */
-
-static void on_nodes_closed(struct adapter *a, int code, void *context)
-{
-    (void)a;
-    (void)context;
-    is_closing_nodes = false;
-    if (code)
-        log_warning("node_not_closed reason=%s", log_quote(pcmk_strerror(code)));
-}
-
-/* Bans the groups of this node from closed nodes: they may have left such a node, or be new. */
-static void close_nodes(struct adapter *a)
-{
-    const struct cib_object *own = a->external.local ? adapter_find(a, a->external.local) : NULL;
-    struct plan p = {.adapter = a};
-    if (is_closing_nodes || !own || !own->node)
-        return;
-    cib_edit_begin(&p.edit, a->tree);
-    plan_close_to(&p, own->node);
-    if (!p.edit.code && cib_edit_has_update(&p.edit))
-        is_closing_nodes = adapter_write(a, ADAPTER_MODIFY, "configuration", p.edit.update,
-                                         cib_can_create, on_nodes_closed, NULL) == 0;
-    plan_fini(&p);
 }
 
 void request_state_changed(struct adapter *a)
@@ -704,8 +663,6 @@ void request_state_changed(struct adapter *a)
             advance_request(r);
         }
     }
-    if (a->tree) {
-        clear_leftovers(a);
-        close_nodes(a);
-    }
+    if (a->tree)
+        upkeep_constraints(a, is_move_of_request);
 }

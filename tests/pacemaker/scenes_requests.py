@@ -569,17 +569,12 @@ def nodes(s):
     load_web(s, "A closed node", primitive("app") + primitive("idle") + CLONE + FENCE_DEVICE + remote,
              location("ban", "idle", "node3"), running(app=3, power=1, far=1, left=1) | {"copy@1": RUNS, "copy@3": RUNS})
     s.ask("pause", node="node3", drain=False)
-    s.change("a group leaves it for node2", history={"copy@3": RUNS + " stop=0"} | moved(3, 2, "app"))
     s.refusals = [-13]
-    s.change("and comes to this node", history=moved(2, 1, "app"))
-    s.change("something else changes", transient={1: "load=1"})
-    s.refusals = ["hold"]
-    s.change("another group comes to this node", history=running(idle=1),
-             edit=lambda cib: cib.find(".//*[@id='clusapi-closed-node3-groups']").remove(cib.find(".//resource_ref[@id='idle']")))
-    s.change("it is taken out again before Pacemaker answers",
-             edit=lambda cib: cib.find(".//*[@id='clusapi-closed-node3-groups']").remove(cib.find(".//resource_ref[@id='idle']")))
-    s.release()
-    s.change("something else changes", transient={1: "load=2"})
+    s.change("a group leaves it, and an instance stops", history={"copy@3": RUNS + " stop=0"} | moved(3, 2, "app"))
+    s.refusals = [lambda cib: cib.find(".//*[@id='ban']").set("score", "-5")]
+    s.change("the configuration changes before the next write", transient={1: "load=1"})
+    s.change("the other instance is probed again", edit=lambda cib: [
+        each.remove(old) for each in cib.iter("lrm_resources") for old in each.findall("*[@id='copy']")])
     s.ask("pause", node="node1", drain=False)
     s.ask("resume", node="node3")
     s.ask("resume", node="node3")

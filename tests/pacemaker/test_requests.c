@@ -187,7 +187,6 @@ static void a_closed_node_takes_no_groups(void **state)
     cluster_work(&c);
     assert_string_equal(cluster_node_of(&c, "site"), node);
     EXPECT(ERR_CLUSTER_NODE_PAUSED, &c, "'command':'move','group':'group:db','node':'%s'", node);
-    c.adapter.external.local = other;
     EXPECT(ERR_SUCCESS, &c, "'command':'move','group':'group:web','node':'%s'", other);
     EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'%s','drain':true", other);
     cluster_work(&c);
@@ -195,9 +194,112 @@ static void a_closed_node_takes_no_groups(void **state)
     assert_string_not_equal(cluster_node_of(&c, "site"), other);
     EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'%s'", other);
     EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'%s'", node);
-    assert_null(cluster_xml(&c, "clusapi-closed-node1"));
+    assert_null(cib_first(cib_first(cib_first(c.adapter.tree, "configuration"), "constraints"),
+                          "rsc_location"));
     EXPECT(ERR_SUCCESS, &c, "'command':'move','group':'group:web','node':'%s'", node);
-    c.adapter.external.local = NULL;
+    cluster_stop(&c);
+}
+
+/* Lets the adapter and Pacemaker respond to a change. */
+static void respond(struct cluster *c)
+{
+    request_state_changed(&c->adapter);
+    while (g_main_context_iteration(NULL, FALSE))
+        ;
+    cluster_work(c);
+}
+
+static void configure(struct cluster *c, const char *scope, const char *xml)
+{
+    cluster_run(c, (const char *const[]){"cibadmin", "--create", "--scope", scope, "--xml-text",
+                                         xml, NULL});
+}
+
+/* "app" runs on node2 and prefers it; node2 is closed. */
+static void start_closed(struct cluster *c)
+{
+    cluster_start(c,
+                  "<resources><primitive id='app' class='ocf' provider='pacemaker' type='Dummy'/>"
+                  "</resources><constraints><rsc_location id='likes' rsc-pattern='app|a.p' "
+                  "node='node2' score='100'/></constraints>");
+    EXPECT(ERR_SUCCESS, c, "'command':'pause','node':'node2','drain':false");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "app"), "node2");
+}
+
+/* No adapter runs between the administrator's change and Pacemaker's decision. */
+static void a_closed_node_starts_no_later_resource(void **state)
+{
+    struct cluster c;
+    (void)state;
+    start_closed(&c);
+    configure(&c, "resources",
+              "<primitive id='app2' class='ocf' provider='pacemaker' type='Dummy'/>");
+    cluster_work(&c);
+    assert_string_equal(cluster_node_of(&c, "app2"), "node1");
+    cluster_stop(&c);
+}
+
+static void a_closed_node_restarts_only_what_it_keeps(void **state)
+{
+    struct cluster c;
+    (void)state;
+    start_closed(&c);
+    c.after_work = respond;
+    EXPECT(ERR_IO_PENDING, &c, "'command':'restart','objects':['app']");
+    respond(&c);
+    assert_string_equal(cluster_node_of(&c, "app"), "node2");
+    EXPECT(ERR_IO_PENDING, &c, "'command':'offline','objects':['app']");
+    cluster_work(&c);
+    respond(&c);
+    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['app']");
+    cluster_work(&c);
+    assert_string_equal(cluster_node_of(&c, "app"), "node1");
+    cluster_stop(&c);
+}
+
+static void a_new_member_leaves_its_group_on_a_closed_node(void **state)
+{
+    struct cluster c;
+    char node[16], other[16];
+    (void)state;
+    start_two(&c, node, other);
+    make_member(&c, "db", "data");
+    EXPECT(ERR_SUCCESS, &c, "'command':'set','object':'data','parameters':{'fake':'x'}");
+    EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'%s','drain':false", node);
+    const unsigned writes = c.writes;
+    EXPECT(ERR_SUCCESS, &c, "'command':'change-group','object':'data','group':'group:web'");
+    assert_int_equal(c.writes, writes + 1); /* before a second write, the group would leave */
+    cluster_work(&c);
+    assert_string_equal(cluster_node_of(&c, "site"), node);
+    cluster_stop(&c);
+}
+
+static void a_pause_works_with_older_releases(void **state)
+{
+    struct cluster c;
+    (void)state;
+    start_closed(&c);
+    cluster_run(&c, (const char *const[]){"crm_attribute", "--node", "node2", "--name", CIB_CLOSED,
+                                          "--delete", NULL});
+    configure(&c, "resources",
+              "<primitive id='app2' class='ocf' provider='pacemaker' type='Dummy'/>");
+    cluster_work(&c);
+    assert_string_equal(cluster_node_of(&c, "app2"), "node2");
+    respond(&c);
+    assert_null(cluster_xml(&c, "clusapi-paused-node2"));
+
+    cluster_run(&c, (const char *const[]){"crm_attribute", "--node", "node3", "--name", CIB_CLOSED,
+                                          "--update", "true", NULL});
+    configure(
+        &c, "constraints",
+        "<rsc_location id='clusapi-closed-node3' node='node3' score='-INFINITY'><resource_set "
+        "id='old'><resource_ref id='app'/></resource_set></rsc_location>");
+    respond(&c);
+    assert_non_null(cluster_xml(&c, "clusapi-paused-node3"));
+    EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'node3'");
+    assert_null(cluster_xml(&c, "clusapi-paused-node3"));
+    assert_null(cluster_xml(&c, "clusapi-closed-node3"));
     cluster_stop(&c);
 }
 
@@ -206,21 +308,45 @@ static void a_closed_node_still_fences(void **state)
 {
     struct cluster c;
     (void)state;
-    cluster_start(&c, "<resources><primitive id='power' class='stonith' type='fence_dummy'/>"
-                      "</resources><constraints/>");
-    make_group(&c, "web");
+    start_closed(&c);
+    configure(&c, "resources", "<primitive id='a.p' class='stonith' type='fence_dummy'/>");
+    configure(&c, "resources",
+              "<primitive id='a-p' class='ocf' provider='pacemaker' type='Dummy'/>");
+    respond(&c);
+    assert_string_equal(cluster_node_of(&c, "a.p"), "node2");
+    assert_string_not_equal(cluster_node_of(&c, "a-p"), "node2");
+    cluster_stop(&c);
+}
+
+/* node3 joins after the possible owners were chosen. */
+static void a_later_node_is_no_possible_owner(void **state)
+{
+    struct cluster c;
+    (void)state;
+    cluster_start(&c,
+                  "<resources><primitive id='app' class='ocf' provider='pacemaker' type='Dummy'/>"
+                  "</resources><constraints><rsc_location id='likes' rsc='app' node='node3' "
+                  "score='100'/></constraints>");
+    cluster_edit(&c, "//*[@uname='node3']", "uname", "early");
+    EXPECT(ERR_SUCCESS, &c, "'command':'exclude','object':'app','node':'node1'");
+    cluster_edit(&c, "//*[@uname='early']", "uname", "node3");
     cluster_work(&c);
-    for (int i = 1; i <= 3; i++)
-        EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'node%d','drain':false", i);
-    const xmlNode *constraints =
-        cib_first(cib_first(c.adapter.tree, "configuration"), "constraints");
-    CIB_FOREACH (n, constraints, NULL) {
-        const xmlNode *set = cib_first(n, "resource_set");
-        CIB_FOREACH (reference, set, NULL) {
-            assert_string_equal(cib_attribute(reference, "id"), "web");
-        }
-    }
-    assert_non_null(cib_first(constraints, "rsc_location"));
+    assert_string_equal(cluster_node_of(&c, "app"), "node2");
+    EXPECT(ERR_SUCCESS, &c, "'command':'allow','object':'app','node':'node1'");
+    cluster_work(&c);
+    assert_string_not_equal(cluster_node_of(&c, "app"), "node3");
+    EXPECT(ERR_SUCCESS, &c, "'command':'allow','object':'app','node':'node3'");
+    cluster_work(&c);
+    assert_string_equal(cluster_node_of(&c, "app"), "node3");
+    assert_null(cib_next(cluster_xml(&c, "likes"), NULL));
+
+    configure(
+        &c, "constraints",
+        "<rsc_location id='only'  rsc='app'><rule id='rule' score='-INFINITY'><expression "
+        "id='others' attribute='#uname' operation='ne' value='node1'/></rule></rsc_location>");
+    EXPECT(ERR_SUCCESS, &c, "'command':'allow','object':'app','node':'node2'");
+    cluster_work(&c);
+    assert_string_not_equal(cluster_node_of(&c, "app"), "node3");
     cluster_stop(&c);
 }
 
@@ -552,7 +678,12 @@ int main(void)
         cmocka_unit_test(a_destroyed_group_stops_and_goes),
         cmocka_unit_test(groups_start_in_order),
         cmocka_unit_test(a_closed_node_takes_no_groups),
+        cmocka_unit_test(a_closed_node_starts_no_later_resource),
+        cmocka_unit_test(a_closed_node_restarts_only_what_it_keeps),
+        cmocka_unit_test(a_new_member_leaves_its_group_on_a_closed_node),
+        cmocka_unit_test(a_pause_works_with_older_releases),
         cmocka_unit_test(a_closed_node_still_fences),
+        cmocka_unit_test(a_later_node_is_no_possible_owner),
         cmocka_unit_test(a_node_is_drained_to_another),
         cmocka_unit_test(a_node_is_not_drained_in_vain),
         cmocka_unit_test(a_node_that_is_lost_keeps_others_from_leaving),
