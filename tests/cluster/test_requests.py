@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Requests on real Pacemaker nodes change only what was asked: test_requests.py BUILD [TEST...]."""
+
+import json
+import subprocess
+
+from nodes import CLUSPORT, LIMIT, Nodes, main
+
+DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"'
+TEXTS = ["two\nlines\r", "a\tb", "value++", "value+=2", 'Müller & "Söhne" <x>', "bell\a", "#default", " \\n %41 '&<\" ü "]
+
+
+class Requests(Nodes):
+    nodes = ["node1", "node2"]
+
+    def configure(self, scope, xml):
+        self.inside("node1", "cibadmin", "--create", "--scope", scope, "--xml-text", xml)
+
+    def settle(self):
+        self.inside("node1", "crm_resource", "--wait")
+
+    def place(self, name):
+        """Returns the node where Pacemaker runs the resource, once it has nothing left to do."""
+        self.settle()
+        return self.inside("node1", "crm_resource", "--resource", name, "--locate", "--quiet").strip()
+
+    def is_set(self, name, *arguments):
+        """Returns whether a property was set. A refusal must say that Pacemaker is the reason."""
+        result = subprocess.run([CLUSPORT, "resource", "set", name, *arguments], capture_output=True, text=True, timeout=LIMIT,
+                                env=self.environment("node1"))
+        if result.returncode:
+            self.assertIn("Pacemaker", result.stderr)
+        return result.returncode == 0
+
+    def shown(self, name):
+        return json.loads(self.clusport("node1", "resource", "show", name, "--format", "json"))
+
+    def test_template_keeps_deciding(self):
+        self.configure("resources", f'<template id="careful" {DUMMY}><operations>'
+                       '<op id="check" name="monitor" interval="1h" timeout="300s" on-fail="block"/></operations></template>')
+        self.create('<primitive id="db" template="careful"/>', "primitive")
+        self.addCleanup(self.inside, "node1", "crm_resource", "--cleanup", "--resource", "db")
+        self.wait(self.nodes, "state=online", "resource", "db")
+        self.clusport("node1", "resource", "set", "db", "--common", "IsAlivePollInterval=1s")
+        self.inside(self.place("db"), "rm", "/run/Dummy-db.state")
+        self.first("node1", "resource/db", "blocked")
+
+    def test_values_come_back_or_are_refused(self):
+        self.dummy("texts")
+        self.assertFalse(self.is_set("texts", "--unchecked", "Admin User=x"))
+        for i, text in enumerate(TEXTS):
+            with self.subTest(text):
+                self.assertTrue(self.is_set("texts", "--common", f"{'dD'[i % 2]}escription={text}"))
+                self.assertEqual(self.shown("texts")["common"]["Description"], text)
+                if self.is_set("texts", f"fake={text}"):
+                    self.assertEqual(self.shown("texts")["properties"]["fake"], text)
+                    self.assertEqual(self.inside("node2", "sh", "-c", "crm_resource -r texts -g fake | od -An -v -tx1").split(),
+                                     [f"{byte:02x}" for byte in (text + "\n").encode()])
+        self.assertEqual(self.shown("texts")["properties"]["fake"], TEXTS[-1])
+        self.assertIn(self.place("texts"), self.nodes)
+
+    def test_paused_node_starts_nothing(self):
+        self.configure("constraints", '<rsc_location id="likes" rsc-pattern="^p-" node="node2" score="100"/>')
+        self.dummy("p-kept")
+        self.clusport("node1", "node", "pause", "node2")
+        self.addCleanup(self.clusport, "node1", "node", "resume", "node2")
+        self.assertEqual(self.place(self.dummy("p-later")), "node1")
+        self.clusport("node1", "resource", "restart", "p-kept")
+        self.assertEqual(self.place("p-kept"), "node2")
+        self.inside("node1", "crm_resource", "--resource", "p-kept", "--ban", "--node", "node2")
+        self.leaves("p-kept", "node2")
+        self.inside("node1", "crm_resource", "--resource", "p-kept", "--clear")
+        self.assertEqual(self.place("p-kept"), "node1")
+
+    def test_resume_ends_standby_after_failure(self):
+        self.create(f'<primitive id="app" {DUMMY}><operations><op id="app-check" name="monitor" interval="1s" on-fail="standby"/>'
+                    '</operations></primitive>', "primitive")
+        self.wait(self.nodes, "state=online", "resource", "app")
+        node = self.place("app")
+        self.inside(node, "rm", "/run/Dummy-app.state")
+        self.wait(self.nodes, "state=paused", "node", node)
+        self.clusport("node1", "node", "resume", node)
+        self.assertEqual(self.state("node1", "node", node), "Up")
+        self.settle()
+        self.assertNotIn("standby", self.inside("node1", "crm_mon", "--one-shot"))
+
+
+if __name__ == "__main__":
+    main()
