@@ -51,8 +51,8 @@ static bool has_role_stopped(const xmlNode *n)
  * stop the group would not stop this resource. */
 static void set_role(struct plan *p, const xmlNode *n, const char *role)
 {
-    bool is_default = strcmp(role, "Started") == 0 &&
-                      !has_role_stopped(cib_first(p->edit.configuration, "rsc_defaults"));
+    const char *given = cib_given_option(&p->edit, n, META, "target-role");
+    bool is_default = strcmp(role, "Started") == 0 && (!given || strcmp(given, role) == 0);
     cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "target-role",
                     is_default ? NULL : role);
 }
@@ -62,8 +62,11 @@ static void switch_whole(struct plan *p, const xmlNode *n, const char *role)
 {
     set_role(p, n, role);
     CIB_FOREACH (inner, n, NULL) {
-        if (plan_is_resource(inner) && cib_option_xml(inner, META, "target-role"))
-            switch_whole(p, inner, "Started");
+        if (!plan_is_resource(inner) || !cib_option_xml(inner, META, "target-role"))
+            continue;
+        /* A role that cannot be removed would override that of the parent. */
+        const bool is_given = cib_given_option(&p->edit, inner, META, "target-role");
+        switch_whole(p, inner, is_given ? role : "Started");
     }
 }
 

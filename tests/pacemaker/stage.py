@@ -407,7 +407,10 @@ class Stage:
     def on_cib_modify(self, section, xml, is_xpath, can_create):
         def edit(cib):
             unused = re.fullmatch(r"/cib/configuration\[not\(\.//\*\[@id='(.*)'\]\)\]", section)
-            assert can_create and (unused if is_xpath else section == "configuration"), section
+            epoch = re.fullmatch(r"/cib\[@epoch='(.*)'\]/configuration", section)
+            assert can_create and (unused or epoch if is_xpath else section == "configuration"), section
+            if epoch and epoch[1] != cib.get("epoch"):
+                return ENXIO
             if unused and cib.find(f"configuration//*[@id='{unused[1]}']") is not None:
                 return ENXIO
             return merge(cib.find("configuration"), ET.fromstring(xml)) or 0

@@ -170,6 +170,26 @@ static void stored_properties_come_back(void **state)
     cluster_stop(&c);
 }
 
+/* The role of a member overrides that of its group. */
+static void an_inherited_role_is_overridden(void **state)
+{
+    struct cluster c;
+    (void)state;
+    cluster_start(
+        &c, "<resources><template id='off' " DUMMY "><meta_attributes id='m'>"
+            "<nvpair id='role' name='target-role' value='Stopped'/></meta_attributes></template>"
+            "<group id='g'><primitive id='a' template='off'/></group>"
+            "<primitive id='b' template='off'/></resources><constraints/>");
+    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['a'],'groups':['group:g']");
+    cluster_work(&c);
+    assert_string_not_equal(cluster_node_of(&c, "a"), "");
+    assert_string_equal(cluster_node_of(&c, "b"), "");
+    EXPECT(ERR_IO_PENDING, &c, "'command':'offline','objects':['a'],'groups':['group:g']");
+    cluster_work(&c);
+    assert_string_equal(cluster_node_of(&c, "a"), "");
+    cluster_stop(&c);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -179,6 +199,7 @@ int main(void)
         cmocka_unit_test(a_rule_still_decides_on_its_nodes),
         cmocka_unit_test(what_cannot_be_kept_is_refused),
         cmocka_unit_test(stored_properties_come_back),
+        cmocka_unit_test(an_inherited_role_is_overridden),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
