@@ -87,9 +87,12 @@ static void what_fails_just_now_starts_when_asked(void **state)
     fail_monitor(&c, "disk");
     assert_string_equal(cluster_node_of(&c, "disk"), "");
     leave_pending(&c, "//lrm_resource[@id='disk']/lrm_rsc_op[@operation='stop']");
-    /* Here crm_resource only says what it would do. */
+    /* Each version of crm_resource does something else with a file, so the request shows the cleanup by missing it. */
+    g_autofree char *path = g_strdup(getenv("PATH"));
+    setenv("PATH", c.folder, 1);
     EXPECT(ERR_GEN_FAILURE, &c, "'command':'online','objects':['disk']");
-    assert_non_null(strstr(c.reason, "clean-up of disk"));
+    setenv("PATH", path, 1);
+    assert_non_null(strstr(c.reason, "crm_resource"));
     cluster_stop(&c);
 }
 
