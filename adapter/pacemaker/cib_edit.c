@@ -87,14 +87,6 @@ const xmlNode *cib_template_of(const xmlNode *resource)
     return NULL;
 }
 
-const xmlNode *cib_follow_reference(const xmlNode *n)
-{
-    const char *id = cib_attribute(n, "id-ref");
-    const xmlNode *target =
-        id ? find_id(enclosing_element(n, "configuration"), (const char *)n->name, id) : NULL;
-    return target ? target : n;
-}
-
 bool cib_is_referred_to(const xmlNode *within, const char *id)
 {
     CIB_FOREACH (n, within, NULL) {

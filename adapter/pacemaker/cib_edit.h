@@ -40,14 +40,11 @@ const xmlNode *cib_resource_xml(const struct cib_edit *e, const char *id);
 /* Returns the element of the configuration that an element of the update changes, or NULL if it is new. */
 const xmlNode *cib_edit_original(const struct cib_edit *e, const xmlNode *n);
 const xmlNode *cib_template_of(const xmlNode *resource); /* NULL if it has none */
-/* Returns the element that n names by id-ref, or n itself. */
-const xmlNode *cib_follow_reference(const xmlNode *n);
 /* Returns whether an id-ref at any depth below `within` names this id. */
 bool cib_is_referred_to(const xmlNode *within, const char *id);
 /* Returns what rules can test of a resource now. */
 struct cib_subject cib_edit_subject(const xmlNode *resource);
 
-const char *cib_pair_name(const xmlNode *pair); /* also that of a reference; may be NULL */
 /* Returns the value of an option in the sets without a rule that an object or its template has, or NULL. `set` is META or
  * PARAMETERS. */
 const char *cib_option_xml(const xmlNode *owner, const char *set, const char *name);

@@ -148,9 +148,9 @@ struct cluster_state {
     int64_t rules_until; /* the same for rules with dates alone */
     bool maintenance;    /* the whole cluster is in maintenance mode */
     bool stops_all;      /* stop-all-resources */
-    bool
-        has_ruled_parameters; /* parameters can differ between nodes, and change with their attributes */
-    bool is_update;           /* only touched nodes and groups, and their resources, have changed */
+    /* Parameters can differ between nodes, and change with their attributes. */
+    bool has_ruled_parameters;
+    bool is_update; /* only touched nodes and groups, and their resources, have changed */
     bool has_quorum;
     bool fencing, has_fence_device; /* fencing is enabled; a device is configured */
     struct cib *reader;             /* data that cib_state_update() needs */
@@ -179,6 +179,8 @@ void cib_state_destroy(struct cluster_state *s); /* accepts NULL */
 const char *cib_node_attribute(const struct cib_node *n, const char *name);
 /* Returns whether an <expression> holds for the value of a node attribute. It is compared with `wanted`; both may be NULL. */
 bool cib_expression_holds(const xmlNode *expression, const char *value, const char *wanted);
+/* Returns whether an <expression> holds for a struct cib_node, as cib_subject.node_holds does. */
+bool cib_holds_on_node(const xmlNode *expression, const void *node);
 /* Returns the value that the agent gets for a parameter on the node, or NULL. A node of NULL has no attributes. */
 const char *cib_parameter(const struct cib_resource *r, const struct cib_node *n, const char *name);
 

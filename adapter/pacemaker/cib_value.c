@@ -74,7 +74,7 @@ bool cib_expression_holds(const xmlNode *expression, const char *value, const ch
            text_is(how, order < 0 ? "lte" : "gte");
 }
 
-static bool holds_on_node(const xmlNode *expression, const void *node)
+bool cib_holds_on_node(const xmlNode *expression, const void *node)
 {
     const char *name = cib_attribute(expression, "attribute");
     return cib_expression_holds(expression, cib_node_attribute(node, name),
@@ -83,7 +83,8 @@ static bool holds_on_node(const xmlNode *expression, const void *node)
 
 const char *cib_parameter(const struct cib_resource *r, const struct cib_node *n, const char *name)
 {
-    const struct cib_subject about = {.now = r->state->now, .node_holds = holds_on_node, .node = n};
+    const struct cib_subject about = {
+        .now = r->state->now, .node_holds = cib_holds_on_node, .node = n};
     const struct cib_table *ids = &r->state->reader->ids;
     const char *value =
         cib_option_with_template(r->xml, r->template_, "instance_attributes", name, ids, &about);

@@ -37,16 +37,10 @@ static bool is_plain_set(const xmlNode *set)
     return !cib_first(set, "rule") && !cib_is_policy(set);
 }
 
-const char *cib_pair_name(const xmlNode *pair)
-{
-    const char *name = cib_attribute(pair, "name");
-    return name ? name : cib_attribute(cib_follow_reference(pair), "name");
-}
-
 static xmlNode *find_named_pair(const xmlNode *set, const char *name)
 {
     CIB_FOREACH (pair, set, "nvpair") {
-        const char *own = cib_pair_name(pair);
+        const char *own = cib_pair_field(pair, "name", NULL);
         if (own && strcmp(own, name) == 0)
             return pair;
     }
@@ -55,17 +49,17 @@ static xmlNode *find_named_pair(const xmlNode *set, const char *name)
 
 static void note_source(struct option_source *best, const xmlNode *pair, int64_t score)
 {
-    if (score > best->score)
-        *best = (struct option_source){cib_attribute(cib_follow_reference(pair), "value"), score};
+    if (score >= best->score) /* of equal scores Pacemaker takes the last */
+        *best = (struct option_source){cib_pair_field(pair, "value", NULL), score};
 }
 
 const char *cib_option_xml(const xmlNode *owner, const char *set, const char *name)
 {
-    const xmlNode *const from[] = {owner, cib_template_of(owner)};
+    const xmlNode *const from[] = {cib_template_of(owner), owner};
     struct option_source best = {.score = NO_SCORE};
     for (size_t i = 0; i < ARRAY_SIZE(from); i++) {
         CIB_FOREACH (each, from[i], set) {
-            const xmlNode *s = cib_follow_reference(each), *pair = find_named_pair(s, name);
+            const xmlNode *s = cib_resolve(each, NULL), *pair = find_named_pair(s, name);
             if (pair && is_plain_set(s))
                 note_source(&best, pair, score_of_set(s));
         }
@@ -101,24 +95,6 @@ struct cib_subject cib_edit_subject(const xmlNode *resource)
                                 .agent = cib_attribute(agent, "type")};
 }
 
-/* Returns whether an <expression> holds for the node, or tests an order: a refusal is better than a write without effect. */
-static bool may_hold_on_node(const xmlNode *expression, const void *node)
-{
-    const struct cib_node *n = node;
-    const char *name = cib_attribute(expression, "attribute");
-    const xmlNode *const from[] = {cib_first(n->state, "transient_attributes"), n->xml};
-    const char *value = cib_has(expression, "attribute", "#uname") ? n->name
-                        : cib_has(expression, "attribute", "#id")  ? n->id
-                                                                   : NULL;
-    for (size_t i = 0; i < ARRAY_SIZE(from) && name && !value; i++)
-        value = cib_option_xml(from[i], PARAMETERS, name);
-    const bool is_equal = value && cib_has(expression, "value", value);
-    return cib_has(expression, "operation", "eq") ? is_equal
-           : cib_has(expression, "operation", "ne")
-               ? !is_equal
-               : cib_has(expression, "operation", "not_defined") == !value;
-}
-
 /* `holder` has the sets, and `object` is the subject of their rules. */
 static struct option_sources find_sources(const struct cib_edit *e, const xmlNode *holder,
                                           const xmlNode *object, const char *set, const char *name)
@@ -130,10 +106,10 @@ static struct option_sources find_sources(const struct cib_edit *e, const xmlNod
                                    .lowest_ruled = INT64_MAX};
     struct cib_subject about = cib_edit_subject(object);
     about.node = e->node;
-    about.node_holds = e->node ? may_hold_on_node : NULL;
+    about.node_holds = e->node ? cib_holds_on_node : NULL;
     for (size_t i = 0; i < ARRAY_SIZE(from); i++) {
         CIB_FOREACH (each, from[i], set) {
-            const xmlNode *s = cib_follow_reference(each), *pair = find_named_pair(s, name);
+            const xmlNode *s = cib_resolve(each, NULL), *pair = find_named_pair(s, name);
             if (!pair || cib_is_policy(s))
                 continue;
             const int64_t score = score_of_set(s);

@@ -252,9 +252,8 @@ static struct obstacle find_lack_of_room(const struct obstacle_search *s)
     const xmlNode *const from[] = {s->r->xml, s->r->template_};
     for (size_t i = 0; strategy && strcmp(strategy, "default") != 0 && i < ARRAY_SIZE(from); i++) {
         CIB_FOREACH (set, from[i], "utilization") {
-            CIB_FOREACH (pair, obstacle_resolve(s, set), "nvpair") {
-                const struct obstacle o =
-                    check_capacity(s, cib_attribute(obstacle_resolve(s, pair), "name"));
+            CIB_FOREACH (pair, cib_resolve(set, NULL), "nvpair") {
+                const struct obstacle o = check_capacity(s, cib_pair_field(pair, "name", NULL));
                 if (o.kind)
                     return o;
             }

@@ -49,7 +49,7 @@ static char *advise_node_maintenance(const struct obstacle_search *s, const stru
 {
     const bool is_transient = obstacle_option(s, cib_first(n->state, "transient_attributes"),
                                               "instance_attributes", "maintenance");
-    if (cib_true(obstacle_node_attribute(s, n, "maintenance"), false))
+    if (cib_true(cib_node_attribute(n, "maintenance"), false))
         return text_format("%s is in maintenance; 'crm_attribute --node %s --name maintenance "
                            "%s--delete' ends that",
                            n->name, n->name, is_transient ? "--lifetime reboot " : "");

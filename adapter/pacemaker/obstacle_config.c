@@ -13,12 +13,6 @@ static const xmlNode *find_by_xml_id(const struct obstacle_search *s, const char
     return cib_is(n, "node") ? cib_find_primitive(cib_first(s->configuration, "resources"), id) : n;
 }
 
-const xmlNode *obstacle_resolve(const struct obstacle_search *s, const xmlNode *n)
-{
-    const char *id = cib_attribute(n, "id-ref");
-    return id ? find_by_xml_id(s, id) : n;
-}
-
 const char *obstacle_option(const struct obstacle_search *s, const xmlNode *owner, const char *set,
                             const char *name)
 {
@@ -70,32 +64,6 @@ bool obstacle_is_switched_off(const struct obstacle_search *s, const xmlNode *el
 {
     const char *role = obstacle_meta(s, element, "target-role");
     return role && g_ascii_strcasecmp(role, "Stopped") == 0;
-}
-
-const char *obstacle_node_attribute(const struct obstacle_search *s, const struct cib_node *n,
-                                    const char *name)
-{
-    static const char *const kinds[] = {[CIB_NODE_MEMBER] = "cluster",
-                                        [CIB_NODE_REMOTE] = "remote",
-                                        [CIB_NODE_GUEST] = "container"};
-    if (are_same_text(name, "#uname"))
-        return n->name;
-    if (are_same_text(name, "#id"))
-        return n->id;
-    if (are_same_text(name, "#kind"))
-        return kinds[n->kind];
-    if (are_same_text(name, "#is_dc"))
-        return cib_has(s->cib, "dc-uuid", n->id) ? "true" : "false";
-    if (are_same_text(name, "#cluster-name"))
-        return obstacle_cluster_option(s, "cluster-name");
-    if (are_same_text(name, "#site-name")) {
-        const char *site = obstacle_node_attribute(s, n, "site-name");
-        return site ? site : obstacle_cluster_option(s, "cluster-name");
-    }
-    /* Transient attributes, which last until the node restarts, override permanent ones. */
-    const char *value = obstacle_option(s, cib_first(n->state, "transient_attributes"),
-                                        "instance_attributes", name);
-    return value ? value : obstacle_option(s, n->xml, "instance_attributes", name);
 }
 
 const xmlNode *obstacle_element_of(const struct obstacle_search *s, const struct cib_resource *r)
@@ -192,7 +160,7 @@ bool obstacle_is_constrained(const struct obstacle_search *s, const xmlNode *con
             cib_attribute(obstacle_outermost(obstacle_element_of(s, s->r)), "id"), pattern);
     bool found = means_resource(s, cib_attribute(constraint, "rsc"));
     CIB_FOREACH (each, constraint, "resource_set") {
-        const xmlNode *set = obstacle_resolve(s, each);
+        const xmlNode *set = cib_resolve(each, NULL);
         CIB_FOREACH (reference, cib_has_promoted_role(set) ? NULL : set, "resource_ref") {
             found = found || means_resource(s, cib_attribute(reference, "id"));
         }

@@ -38,8 +38,6 @@ static inline bool obstacle_is_fence_device(const struct cib_resource *r)
 
 /* ---- obstacle_config.c: options, and the meaning of names ---- */
 
-/* Returns the element that an id-ref names, or without one `n` itself. */
-const xmlNode *obstacle_resolve(const struct obstacle_search *s, const xmlNode *n);
 const char *obstacle_option(const struct obstacle_search *s, const xmlNode *owner, const char *set,
                             const char *name);
 const char *obstacle_cluster_option(const struct obstacle_search *s, const char *name);
@@ -48,9 +46,6 @@ const char *obstacle_meta(const struct obstacle_search *s, const xmlNode *elemen
                           const char *name);
 /* Returns whether the element's target-role is Stopped. */
 bool obstacle_is_switched_off(const struct obstacle_search *s, const xmlNode *element);
-/* Returns an attribute of the node, also one that Pacemaker defines, such as "#uname". */
-const char *obstacle_node_attribute(const struct obstacle_search *s, const struct cib_node *n,
-                                    const char *name);
 
 /* Returns the resource's <primitive>, or the element that implies the resource. Returns NULL for an orphan. */
 const xmlNode *obstacle_element_of(const struct obstacle_search *s, const struct cib_resource *r);

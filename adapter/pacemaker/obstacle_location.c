@@ -40,33 +40,6 @@ static char *expand_submatches(const struct location_rule *rule, const char *nam
     return g_string_free(out, FALSE);
 }
 
-static int compare_versions(const char *a, const char *b)
-{
-    while (g_ascii_isdigit(*a) || g_ascii_isdigit(*b)) {
-        char *rest_a, *rest_b;
-        const long x = strtol(a, &rest_a, 10), y = strtol(b, &rest_b, 10);
-        if (x != y)
-            return x < y ? -1 : 1;
-        a = rest_a + (*rest_a == '.');
-        b = rest_b + (*rest_b == '.');
-    }
-    return 0;
-}
-
-/* Values that are not numbers are compared as strings, whatever the type. */
-static int compare_values(const char *a, const char *b, const char *type)
-{
-    char *rest_a, *rest_b;
-    const bool is_integer = strcmp(type, "integer") == 0;
-    const double x = is_integer ? (double)strtoll(a, &rest_a, 10) : g_ascii_strtod(a, &rest_a),
-                 y = is_integer ? (double)strtoll(b, &rest_b, 10) : g_ascii_strtod(b, &rest_b);
-    if (strcmp(type, "version") == 0)
-        return compare_versions(a, b);
-    if (strcmp(type, "string") == 0 || rest_a == a || rest_b == b)
-        return strcasecmp(a, b);
-    return x < y ? -1 : x > y;
-}
-
 /* Returns the value with which an <expression> compares. It can be an option of the resource. */
 static const char *read_compared_value(const struct obstacle_search *s, const xmlNode *expression)
 {
@@ -87,26 +60,8 @@ static bool holds_for_node(const xmlNode *expression, const void *context)
     const struct location_rule *rule = context;
     const struct obstacle_search *s = rule->search;
     g_autofree char *name = expand_submatches(rule, cib_attribute(expression, "attribute"));
-    const char *how = cib_attribute(expression, "operation"),
-               *type = cib_attribute(expression, "type"),
-               *wanted = read_compared_value(s, expression),
-               *value = obstacle_node_attribute(s, s->node, name);
-    if (are_same_text(how, "defined") || are_same_text(how, "not_defined"))
-        return (value != NULL) == are_same_text(how, "defined");
-    if (!how || !wanted || !value)
-        return are_same_text(how, wanted == value ? "eq" : "ne");
-    /* Less and greater compare numbers, unless the type says otherwise. */
-    const bool is_order = strcmp(how, "eq") != 0 && strcmp(how, "ne") != 0;
-    const int difference = compare_values(value, wanted,
-                                          type       ? type
-                                          : is_order ? "number"
-                                                     : "string");
-    return strcmp(how, "eq") == 0    ? difference == 0
-           : strcmp(how, "ne") == 0  ? difference != 0
-           : strcmp(how, "lt") == 0  ? difference < 0
-           : strcmp(how, "lte") == 0 ? difference <= 0
-           : strcmp(how, "gt") == 0  ? difference > 0
-                                     : difference >= 0;
+    return cib_expression_holds(expression, cib_node_attribute(s->node, name),
+                                read_compared_value(s, expression));
 }
 
 /* ---- scores ---- */
@@ -150,12 +105,11 @@ static bool read_location(const struct obstacle_search *s, const xmlNode *constr
     *ret_score = 0;
     bool found = false;
     CIB_FOREACH (each, constraint, "rule") {
-        const xmlNode *rule = obstacle_resolve(s, each);
-        if (!rule || cib_has_promoted_role(rule) || !cib_rule_holds(rule, &about))
+        const xmlNode *rule = cib_resolve(each, NULL);
+        if (cib_has_promoted_role(rule) || !cib_rule_holds(rule, &about))
             continue;
         g_autofree char *from = expand_submatches(&context, cib_attribute(rule, "score-attribute"));
-        const char *score =
-            from ? obstacle_node_attribute(s, s->node, from) : cib_attribute(rule, "score");
+        const char *score = from ? cib_node_attribute(s->node, from) : cib_attribute(rule, "score");
         /* A node without the attribute is banned. */
         *ret_score = add_scores(*ret_score, from && !score ? -CIB_INFINITY : read_score(s, score));
         found = true;
@@ -196,7 +150,7 @@ static void count_health(const struct obstacle_search *s, struct score_sum *sum)
                            *value = cib_attribute(pair, "value");
                 /* The pointers differ if another pair overrides this one. */
                 if (name && g_str_has_prefix(name, "#health") &&
-                    value == obstacle_node_attribute(s, s->node, name))
+                    value == cib_node_attribute(s->node, name))
                     count_score(&health, read_score(s, value),
                                 (struct obstacle){.kind = OBSTACLE_HEALTH, .subject = name});
             }

@@ -179,7 +179,7 @@ static void read_tie_sets(const struct tie_reader *t, bool is_order)
     struct tie_side before = {0};
     CIB_FOREACH (each, t->constraint, "resource_set") {
         const struct tie_side set =
-            read_set_side(t, obstacle_resolve(t->search, each), is_order ? "action" : "role");
+            read_set_side(t, cib_resolve(each, NULL), is_order ? "action" : "role");
         (is_order ? read_order_set : read_colocation_set)(t, before.elements ? &before : NULL, set);
         g_clear_pointer(&before.elements, g_ptr_array_unref);
         before = set;
@@ -247,13 +247,11 @@ static const xmlNode *find_last_primitive(const struct obstacle_search *s, const
     return last;
 }
 
-static bool is_same_place(const struct obstacle_search *s, const struct tie *t,
-                          const struct cib_node *a, const struct cib_node *b)
+static bool is_same_place(const struct tie *t, const struct cib_node *a, const struct cib_node *b)
 {
     if (!t->shared || !a)
         return a == b;
-    const char *x = obstacle_node_attribute(s, a, t->shared),
-               *y = obstacle_node_attribute(s, b, t->shared);
+    const char *x = cib_node_attribute(a, t->shared), *y = cib_node_attribute(b, t->shared);
     return x && y ? strcasecmp(x, y) == 0 : x == y;
 }
 
@@ -271,9 +269,9 @@ size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie
         if (last ? obstacle_element_of(s, r) != last
                  : r->part != CIB_PART_RESOURCE || !cib_has(t->other, "id", r->group))
             continue;
-        bool is_there = !n || is_same_place(s, t, r->owner, n);
+        bool is_there = !n || is_same_place(t, r->owner, n);
         for (size_t k = 0; k < r->node_count && !is_there; k++)
-            is_there = is_same_place(s, t, r->nodes[k], n);
+            is_there = is_same_place(t, r->nodes[k], n);
         count += is_there;
     }
     return count;

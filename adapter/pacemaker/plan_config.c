@@ -223,7 +223,7 @@ static bool is_deleted_with(const struct plan *p, const xmlNode *n, const char *
 static void check_references(struct plan *p, const xmlNode *within, const char *id)
 {
     CIB_FOREACH (n, within, NULL) {
-        const xmlNode *target = cib_follow_reference(n);
+        const xmlNode *target = cib_resolve(n, NULL);
         if (target != n && is_deleted_with(p, target, id) && !is_deleted_with(p, n, id))
             cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                             "%s uses %s of %s by id-ref; give it a copy first, with " CIB_EDITORS,

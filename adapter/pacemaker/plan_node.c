@@ -116,7 +116,7 @@ bool plan_has_drained(struct plan *p)
 /* Returns whether on-fail=standby appears in an element, at any depth and through references. */
 static bool has_standby_on_failure(const xmlNode *n)
 {
-    n = cib_follow_reference(n);
+    n = cib_resolve(n, NULL);
     bool found = cib_has(n, "on-fail", "standby") ||
                  (cib_has(n, "name", "on-fail") && cib_has(n, "value", "standby"));
     CIB_FOREACH (inner, n, NULL) {

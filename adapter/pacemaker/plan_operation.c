@@ -37,9 +37,9 @@ static bool has_rule_for(const xmlNode *op, const char *attribute)
 {
     bool found = false;
     CIB_FOREACH (each, cib_attribute(op, attribute) ? NULL : op, META) {
-        const xmlNode *set = cib_follow_reference(each);
+        const xmlNode *set = cib_resolve(each, NULL);
         CIB_FOREACH (pair, cib_first(set, "rule") ? set : NULL, "nvpair") {
-            found = found || g_strcmp0(cib_pair_name(pair), attribute) == 0;
+            found = found || g_strcmp0(cib_pair_field(pair, "name", NULL), attribute) == 0;
         }
     }
     return found;
@@ -56,7 +56,7 @@ static bool loses_defaults(const struct plan *p, const xmlNode *primitive, const
     struct cib_subject after = before;
     after.interval_ms = interval_ms;
     CIB_FOREACH (each, cib_first(p->edit.configuration, "op_defaults"), META) {
-        const xmlNode *set = cib_follow_reference(each);
+        const xmlNode *set = cib_resolve(each, NULL);
         found = found || (cib_rule_allows(set, &before) && !cib_rule_allows(set, &after));
     }
     return found;
@@ -72,7 +72,7 @@ static void repeat_operation(struct plan *p, xmlNode *op, const xmlNode *inherit
     }
     CIB_FOREACH (set, inherited, NULL) {
         cib_edit_attribute(&p->edit, cib_edit_add(&p->edit, op, (const char *)set->name, NULL),
-                           "id-ref", cib_attribute(cib_follow_reference(set), "id"));
+                           "id-ref", cib_attribute(cib_resolve(set, NULL), "id"));
     }
 }
 
@@ -118,9 +118,8 @@ static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
                         id);
     if (count > 1)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s has several operations '%s'; change them with 'pcs resource op' or "
-                        "'crm configure edit %s'",
-                        id, name, own ? id : cib_attribute(present, "template"));
+                        "%s has several operations '%s'; change them with " CIB_EDITORS,
+                        own ? id : cib_attribute(present, "template"), name);
     if (has_rule_for(old, attribute) ||
         (old && is_interval && ms > 0 && loses_defaults(p, present, old, ms)))
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,

@@ -115,7 +115,7 @@ static const xmlNode *find_effective_operation(const struct cib_resource *r, con
     const xmlNode *const from[] = {r->xml, r->template_}, *found = NULL;
     bool is_named = false;
     for (size_t i = 0; i < G_N_ELEMENTS(from) && !is_named; i++) {
-        CIB_FOREACH (op, cib_follow_reference(cib_first(from[i], "operations")), "op") {
+        CIB_FOREACH (op, cib_resolve(cib_first(from[i], "operations"), NULL), "op") {
             if (!cib_has(op, "name", name))
                 continue;
             is_named = true;
@@ -130,7 +130,10 @@ static void report_times(json_t *common, const xmlNode *cib, const struct cib_re
     const xmlNode *defaults = cib_first(cib_first(cib, "configuration"), "op_defaults");
     const xmlNode *start = find_effective_operation(r, "start");
     const char *timeout = cib_attribute(start, "timeout");
-    const int64_t usual = cib_duration_ms(config_meta(defaults, "timeout"));
+    struct cib_subject about = cib_edit_subject(r->xml);
+    about.now = r->state->now;
+    about.operation = "start";
+    const int64_t usual = cib_duration_ms(cib_option(defaults, META, "timeout", NULL, &about));
     timeout = timeout ? timeout : cib_option_xml(start, META, "timeout");
     report_dword(common, "PendingTimeout",
                  timeout     ? cib_duration_ms(timeout)
@@ -320,18 +323,17 @@ void properties_report(json_t *object, const xmlNode *xml, int64_t now)
     g_autoptr(GPtrArray) sets = g_ptr_array_new();
     object_in_field(object, "settings");
     CIB_FOREACH (each, xml, "meta_attributes") {
-        const xmlNode *set = cib_follow_reference(each);
+        const xmlNode *set = cib_resolve(each, NULL);
         /* A policy set follows from properties of the group. */
         if (!cib_is_policy(set) && config_set_applies(set, now))
-            g_ptr_array_add(sets, (void *)set);
+            g_ptr_array_insert(sets, 0, (void *)set); /* of equal scores the last one wins */
     }
     g_ptr_array_sort(sets, compare_set_scores);
     for (guint i = 0; i < sets->len; i++) {
         CIB_FOREACH (pair, sets->pdata[i], "nvpair") {
-            const char *name = cib_pair_name(pair);
+            const char *name = cib_pair_field(pair, "name", NULL);
             if (name)
-                report_meta_attribute(object, xml, name,
-                                      cib_attribute(cib_follow_reference(pair), "value"));
+                report_meta_attribute(object, xml, name, cib_pair_field(pair, "value", NULL));
         }
     }
 }

@@ -366,6 +366,14 @@ static void check_stop(struct adapter_request *r)
             answer_request(r, ERR_RESOURCE_FAILED, "one of its resources could not be stopped");
             return;
         }
+        const struct cib_resource *blocked =
+            one && one->node_count > 0
+                ? obstacle_blocked_dependent(r->adapter->state, r->adapter->tree, one)
+                : NULL;
+        if (blocked) {
+            answer_request(r, ERR_RESOURCE_FAILED, "a resource that must stop first is blocked");
+            return;
+        }
         if (one && (one->node_count > 0 || one->condition == CIB_PENDING)) {
             r->wait = WAIT_STOP;
             return;
