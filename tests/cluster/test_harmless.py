@@ -336,7 +336,10 @@ class Long(Comparison):
             side.lab(side.home, "sh", "-c", """cd /run/apps/PostgreSQL/data; echo "listen_addresses = '*'" >>postgresql.conf
                      echo 'host replication all 10.0.0.0/24 trust' >>pg_hba.conf; cp -a /run/apps/PostgreSQL $0""", shared)
             side.ask("cp", "-a", shared + "/PostgreSQL", "/run/apps")
-            self.promotable(side, "ocf:heartbeat:pgsql", "restart", rep_mode="async", node_list="node1 node2", restore_command="false",
+            # crm_attribute of Pacemaker 2.1.5 takes "-INFINITY" for options.
+            side.ask("sh", "-c", "mkdir -p /run/lab/agents/fixed; cd /run/lab/agents/fixed; sed '/^CAN_NOT_PROMOTE=/s/INFINITY/1000000/' "
+                     "/usr/lib/ocf/resource.d/heartbeat/pgsql >pgsql; chmod +x pgsql")
+            self.promotable(side, "ocf:fixed:pgsql", "restart", rep_mode="async", node_list="node1 node2", restore_command="false",
                             master_ip="10.0.0." + side.home[-1], tmpdir="/run/apps/PostgreSQL/tmp", **parameters)
             side.until(lambda: "value=100" in side.ask("crm_attribute", "--promotion=db", "--query", check=False), "the replica")
             side.begin()
