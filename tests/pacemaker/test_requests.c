@@ -87,12 +87,16 @@ static void what_fails_just_now_starts_when_asked(void **state)
     fail_monitor(&c, "disk");
     assert_string_equal(cluster_node_of(&c, "disk"), "");
     leave_pending(&c, "//lrm_resource[@id='disk']/lrm_rsc_op[@operation='stop']");
-    /* Each version of crm_resource does something else with a file, so the request shows the cleanup by missing it. */
-    g_autofree char *path = g_strdup(getenv("PATH"));
-    setenv("PATH", c.folder, 1);
-    EXPECT(ERR_GEN_FAILURE, &c, "'command':'online','objects':['disk']");
+    /* Each version of crm_resource does something else with a file, so one that fails shows the cleanup. */
+    g_autofree char *before = g_strdup(getenv("PATH")),
+                    *path = g_strconcat(c.folder, ":", before, NULL),
+                    *tool = g_strconcat(c.folder, "/crm_resource", NULL);
+    assert_int_equal(symlink("/bin/false", tool), 0);
     setenv("PATH", path, 1);
-    assert_non_null(strstr(c.reason, "crm_resource"));
+    EXPECT(ERR_GEN_FAILURE, &c, "'command':'online','objects':['disk']");
+    setenv("PATH", before, 1);
+    assert_int_equal(unlink(tool), 0);
+    assert_non_null(strstr(c.reason, "crm_resource failed"));
     cluster_stop(&c);
 }
 
