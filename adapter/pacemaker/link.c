@@ -426,8 +426,8 @@ static void on_cib_written(xmlNode *message, int call, int result, xmlNode *outp
     if (!l->in_flight || l->in_flight != GPOINTER_TO_UINT(number))
         return; /* the answer belongs to a broken connection */
     struct cib_write *w = g_queue_pop_head(&l->writes);
+    report_now(l); /* a write that this queues must wait, because done() may put one before it */
     l->in_flight = 0;
-    report_now(l);
     l->is_in_done = true;
     w->done(l->a, result, w->context);
     l->is_in_done = false;

@@ -644,6 +644,13 @@ def nodes(s):
     (s.folder / "pcs").unlink()
     s.ask("evict", node="node1")
 
+    s.load("The first write of a request causes one that no request waits for", resources=primitive("app", "old=1"), history={"app@1": RUNS})
+    s.ask("pause", node="node1", drain=False)
+    s.change("it has stopped", history={"app@1": RUNS + " stop=0"})
+    s.is_hasty = True
+    s.ask("set", object="app", meta={"target-role": "Stopped", "old": None})
+    s.is_hasty = False
+
 
 def interruptions(s):
     """A patch ends the state just before a program ends or a timer fires. The request continues with the new state."""
