@@ -70,6 +70,7 @@ class Side:
 
     def reset(self):
         """Returns to two nodes that run only the fence device."""
+        self.lab("heal")
         self.lab("start", *NODES)
         for node in NODES:
             self.lab(node, "sh", "-c", "cp /run/lab/alert /run; touch /var/log/alerts; chmod 666 /var/log/alerts; "
@@ -281,9 +282,7 @@ class Long(Comparison):
             side.lab(side.home, "sh", "-c", END, "pacemakerd")
             side.lab("cut", side.home)
             time.sleep(20)  # the repair
-            runs = f"{side.home} runs" in side.lab("status")
-            side.lab("heal")
-            return runs
+            return f"{side.home} runs" in side.lab("status", check=False)  # crm_mon may fail there
         self.assertTrue(self.compare(situation)["outcome"])
 
     # ---- promotable clones ----
