@@ -24,7 +24,8 @@
  * chunk of the journal) change the port under its lock, and then call notify_port_changed_locked().
  *
  * (1) Locks are taken in this order: the port's; the event-fd thread's; the lists of ports and sessions; the
- *     session's own. No lock is held during a call to the service, or while a handle is released.
+ *     session's own; the handle table's. No lock is held during a call to the service, or while a handle is
+ *     released.
  * (2) Closing a port releases everything except its memory. So any thread may release the last reference, even
  *     a thread of the session, for which the end of the session waits.
  *
@@ -132,12 +133,18 @@ struct notify_port *notify_port_after(struct notify_port *previous)
 
 void notify_port_close(HCHANGE h)
 {
-    struct handle_object *o = lib_handle_remove(h, LIB_HANDLE_PORT);
-    if (!o)
+    _cleanup_(notify_port_unrefp) struct notify_port *p = notify_port_acquire(h, NOTIFY_ANY);
+    if (!p)
         return;
-    struct notify_port *p = container_of(o, struct notify_port, handle);
 
+    /* The handle and the state change in one step. notify_port_after() skips a port without a handle, so such a port
+     * no longer learns that another handle is closed, and must not deliver. */
     pthread_mutex_lock(&p->lock);
+    struct handle_object *o = lib_handle_remove(h, LIB_HANDLE_PORT);
+    if (!o) { /* another thread closes the port */
+        pthread_mutex_unlock(&p->lock);
+        return;
+    }
     p->state = NOTIFY_CLOSING;
     feed_wake_waiters(&p->waiters, &p->lock);
     INVARIANT(p->inside == 0);

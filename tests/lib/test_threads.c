@@ -2,6 +2,7 @@
 #include "lib/support.h"
 
 #include <clusport.h>
+#include <dlfcn.h>
 #include <errno.h>
 #include <pthread.h>
 #include <sched.h>
@@ -103,6 +104,82 @@ static void a_child_has_none_of_the_handles(void **state)
     assert_int_equal(ClusterRegCloseKey(shared.key), ERROR_SUCCESS);
     assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
     assert_true(CloseClusterGroup(group));
+}
+
+/* ---- a thread is preempted while it closes a port ---- */
+
+static _Thread_local void (*on_last_unlock)(void);
+static _Thread_local int held_locks;
+
+__attribute__((visibility("default"))) int pthread_mutex_lock(pthread_mutex_t *mutex)
+{
+    held_locks++;
+    return ((int (*)(pthread_mutex_t *))dlsym(RTLD_NEXT, "pthread_mutex_lock"))(mutex);
+}
+
+__attribute__((visibility("default"))) int pthread_mutex_unlock(pthread_mutex_t *mutex)
+{
+    int r = ((int (*)(pthread_mutex_t *))dlsym(RTLD_NEXT, "pthread_mutex_unlock"))(mutex);
+    if (--held_locks == 0 && on_last_unlock)
+        on_last_unlock();
+    return r;
+}
+
+static struct {
+    HCHANGE port;
+    HCLUSTER cluster;
+    HGROUP group;
+    pthread_t waiter;
+    atomic_bool has_begun;
+    DWORD result;
+} closing;
+
+static DWORD wait_on_closing_port(DWORD milliseconds)
+{
+    DWORD_PTR key;
+    DWORD flag;
+    return GetClusterNotify(closing.port, &key, &flag, NULL, NULL, milliseconds);
+}
+
+static void *run_waiter_of_closing_port(void *unused)
+{
+    closing.has_begun = true;
+    closing.result = wait_on_closing_port(WAIT_MS);
+    return unused;
+}
+
+static void change_cluster_if_port_is_invalid(void)
+{
+    on_last_unlock = NULL;
+    if (wait_on_closing_port(0) != ERROR_INVALID_HANDLE) {
+        on_last_unlock = change_cluster_if_port_is_invalid;
+        return;
+    }
+    CloseCluster(closing.cluster);
+    closing.group = CreateClusterGroup(cluster, L"Late");
+    pthread_join(closing.waiter, NULL);
+}
+
+/* CloseCluster() skips such a port, so its waiter would get an event for a registration that has ended. */
+static void test_a_port_delivers_nothing_once_its_handle_is_invalid(void **state)
+{
+    (void)state;
+    closing.cluster = OpenCluster(NULL);
+    closing.port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, closing.cluster,
+                                           CLUSTER_CHANGE_GROUP_ADDED, 1);
+    assert_non_null(closing.port);
+    assert_int_equal(pthread_create(&closing.waiter, NULL, run_waiter_of_closing_port, NULL), 0);
+    while (!closing.has_begun)
+        sched_yield();
+    await_sleep_of_other_threads();
+    held_locks = 0;
+    on_last_unlock = change_cluster_if_port_is_invalid;
+    assert_true(CloseClusterNotifyPort(closing.port));
+    on_last_unlock = NULL;
+    assert_non_null(closing.group);
+    assert_int_equal(DeleteClusterGroup(closing.group), ERROR_SUCCESS);
+    assert_true(CloseClusterGroup(closing.group));
+    assert_int_equal(closing.result, ERROR_INVALID_HANDLE);
 }
 
 /* ---- closefrom() ---- */
@@ -247,6 +324,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_child_has_none_of_the_handles),
+        cmocka_unit_test(test_a_port_delivers_nothing_once_its_handle_is_invalid),
         cmocka_unit_test(a_program_may_close_all_descriptors),
         cmocka_unit_test(a_cancelled_thread_hangs_nobody),
         cmocka_unit_test(a_cancelled_wait_ends_with_the_port),
