@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <windows.h>
 
 #include "notify/loop.h"
 #include "support/rounds.h"
@@ -18,10 +19,12 @@
 #define SLOTS 3 /* a port of each version */
 #define WAITERS 6
 #define STALE 64
+#define DELIVERY_ROUNDS 50 /* one port of so many is closed only after it has delivered an event */
 
 struct slot {
     _Atomic(HCHANGE) port;
-    _Atomic(HCHANGE) closed; /* the last whose close has returned */
+    _Atomic(HCHANGE) closed;    /* the last whose close has returned */
+    _Atomic unsigned delivered; /* events from all of its ports */
 };
 
 struct race {
@@ -29,7 +32,7 @@ struct race {
     HGROUP group; /* the changer's */
     struct slot slots[SLOTS];
     _Atomic bool over;
-    _Atomic unsigned wrong, delivered, ended;
+    _Atomic unsigned wrong, ended;
 };
 
 static struct race race;
@@ -60,16 +63,15 @@ static DWORD wait_own(HCHANGE port, DWORD wait)
     return error;
 }
 
-static void count_result(DWORD error, bool was_closed, bool may_time_out)
+/* Returns whether a call succeeded. Its only correct failure is that the port is closed. */
+static bool check_result(DWORD error)
 {
-    if (error == ERROR_SUCCESS && !was_closed)
-        race.delivered++;
-    else if (error == ERROR_INVALID_HANDLE)
-        race.ended++;
-    else if (error != WAIT_TIMEOUT || was_closed || !may_time_out)
+    if (error == ERROR_SUCCESS)
+        return true;
+    if (error != ERROR_INVALID_HANDLE)
         race.wrong++;
-    if (error != ERROR_SUCCESS)
-        sched_yield(); /* the closer makes another port meanwhile */
+    sched_yield(); /* the closer makes another port meanwhile */
+    return false;
 }
 
 static void *waiter(void *argument)
@@ -82,8 +84,17 @@ static void *waiter(void *argument)
         HCHANGE port = slot->port;
         bool was_closed = slot->closed == port; /* then it is so for ever */
         DWORD wait = i % 4 == 0 ? 0 : i % 4 == 1 ? 1 : INFINITE;
-        count_result((me < SLOTS ? ways[me % SLOTS] : wait_own)(port, wait), was_closed,
-                     wait != INFINITE);
+        DWORD error = (me < SLOTS ? ways[me % SLOTS] : wait_own)(port, wait);
+
+        if (was_closed && error != ERROR_INVALID_HANDLE) {
+            race.wrong++;
+        } else if (error == WAIT_TIMEOUT && wait != INFINITE) {
+            sched_yield();
+        } else if (check_result(error)) {
+            slot->delivered++;
+        } else {
+            race.ended++;
+        }
     }
     return NULL;
 }
@@ -97,14 +108,11 @@ static void *registrar(void *unused)
         HGROUP group = OpenClusterGroup(race.cluster, L"Always");
         NOTIFY_FILTER_AND_TYPE filter = {CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_ALL_V2};
         for (int i = 0; i < 20; i++) {
-            count_result(
-                RegisterClusterNotify(race.slots[0].port, CLUSTER_CHANGE_HANDLE_CLOSE, cluster, 2),
-                false, false);
-            count_result(
-                RegisterClusterNotify(race.slots[0].port, CLUSTER_CHANGE_GROUP_STATE, group, 3),
-                false, false);
-            count_result(RegisterClusterNotifyV2(race.slots[1].port, filter, group, 4), false,
-                         false);
+            check_result(
+                RegisterClusterNotify(race.slots[0].port, CLUSTER_CHANGE_HANDLE_CLOSE, cluster, 2));
+            check_result(
+                RegisterClusterNotify(race.slots[0].port, CLUSTER_CHANGE_GROUP_STATE, group, 3));
+            check_result(RegisterClusterNotifyV2(race.slots[1].port, filter, group, 4));
         }
         if (!CloseClusterGroup(group) || !CloseCluster(cluster))
             race.wrong++;
@@ -118,8 +126,8 @@ static void *descriptor_taker(void *unused)
     for (unsigned i = 0; !race.over; i++) {
         HANDLE event;
         int fd;
-        count_result(GetNotifyEventHandle(race.slots[i % SLOTS].port, &event), false, false);
-        count_result(ClusportGetFd(race.slots[(i + 1) % SLOTS].port, &fd), false, false);
+        check_result(GetNotifyEventHandle(race.slots[i % SLOTS].port, &event));
+        check_result(ClusportGetFd(race.slots[(i + 1) % SLOTS].port, &fd));
         sched_yield();
     }
     return NULL;
@@ -160,6 +168,18 @@ static void expect_gone(HCHANGE port)
     assert_int_equal(GetNotifyEventHandle(port, &event), ERROR_INVALID_HANDLE);
 }
 
+/* The changer never pauses, so a port that stays open must deliver. */
+static void await_delivery(const struct slot *slot)
+{
+    const ULONGLONG end = GetTickCount64() + EVENT_WAIT_MS;
+    const unsigned before = slot->delivered;
+
+    while (slot->delivered == before) {
+        assert_true(GetTickCount64() < end);
+        sched_yield();
+    }
+}
+
 static void close_ports(uint64_t rounds, struct test_random *random)
 {
     HCHANGE stale[STALE] = {NULL};
@@ -169,6 +189,8 @@ static void close_ports(uint64_t rounds, struct test_random *random)
         struct slot *slot = &race.slots[version];
         HCHANGE old = slot->port, *kept = &stale[random_below(random, STALE)];
 
+        if (i % DELIVERY_ROUNDS == 0)
+            await_delivery(slot);
         for (uint32_t spin = random_below(random, 3000); spin > 0; spin--)
             atomic_signal_fence(memory_order_seq_cst);
         assert_true(CloseClusterNotifyPort(old));
@@ -213,6 +235,8 @@ static struct use run(uint64_t rounds, struct test_random *random)
     for (size_t i = 0; i < 3; i++)
         assert_int_equal(pthread_create(&threads[WAITERS + i], NULL, bodies[i], NULL), 0);
     close_ports(rounds, random);
+    for (unsigned i = 0; i < SLOTS; i++)
+        await_delivery(&race.slots[i]);
     race.over = true;
     for (unsigned i = 0; i < SLOTS; i++)
         assert_true(CloseClusterNotifyPort(race.slots[i].port));
@@ -235,9 +259,8 @@ static void test_race(void **state)
     HGROUP always = make_group(c, L"Always");
     struct use before = run(rounds / 10 + 100, &random);
     struct use after = run(rounds, &random);
-    print_message("seed %ju: %u events, %u ended; %zu and %zu descriptors, %zu and %zu bytes\n",
-                  (uintmax_t)seed, race.delivered, race.ended, before.fds, after.fds, before.bytes,
-                  after.bytes);
+    print_message("seed %ju: %u waits ended; %zu and %zu descriptors, %zu and %zu bytes\n",
+                  (uintmax_t)seed, race.ended, before.fds, after.fds, before.bytes, after.bytes);
     assert_true(race.ended > 0);
     assert_true(after.fds <= before.fds + WAITERS + 3); /* a connection for each calling thread */
     assert_true(after.bytes <= before.bytes + MAX_GROWTH);
