@@ -214,8 +214,10 @@ static void wrong_bytes(const struct fixture *s, size_t object, bool is_private,
 {
     for (unsigned i = 0; i < rounds; i++) {
         struct list l = *good;
-        for (unsigned k = random_below(random, 4) + 1; k > 0; k--)
-            l.data[random_below(random, l.size)] = (BYTE)random_next(random);
+        for (unsigned k = random_below(random, 4) + 1; k > 0; k--) {
+            const uint32_t at = random_below(random, l.size);
+            l.data[at] = (BYTE)random_next(random);
+        }
         send(s, object, is_private, l.data, l.size, t);
     }
 }

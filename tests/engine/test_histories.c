@@ -32,9 +32,10 @@ static const char *resource_name(void)
 
 static uint32_t choose_dependencies(struct fixture *f)
 {
+    const char *first = resource_name();
+    const char *second = resource_name();
     char text[64];
-    snprintf(text, sizeof(text), pick(2) ? "[%s] or [%s]" : "[%s] and [%s]", resource_name(),
-             resource_name());
+    snprintf(text, sizeof(text), pick(2) ? "[%s] or [%s]" : "[%s] and [%s]", first, second);
     return fixture_step(f, &(struct model_command){.kind = COMMAND_SET_DEPENDENCIES,
                                                    .actor = f->actor,
                                                    .object_id = resource_name(),
@@ -57,8 +58,8 @@ static uint32_t set_some_property(struct fixture *f)
         {"IsAlivePollInterval", {0, 50000, 100000, UINT32_MAX}},
     };
     size_t i = pick(ARRAY_SIZE(properties));
-    return set_dword(f, OBJECT_RESOURCE, resource_name(), properties[i].name,
-                     properties[i].values[pick(4)]);
+    const uint32_t value = properties[i].values[pick(4)];
+    return set_dword(f, OBJECT_RESOURCE, resource_name(), properties[i].name, value);
 }
 
 /* Its defaults are longer than oracle_settle() waits. */
@@ -81,34 +82,37 @@ static uint32_t some_request(struct fixture *f)
     static const enum command_kind on_group[] = {COMMAND_ONLINE_GROUP, COMMAND_ONLINE_GROUP,
                                                  COMMAND_OFFLINE_GROUP, COMMAND_DELETE_GROUP,
                                                  COMMAND_MOVE_GROUP};
+    const char *group = group_name();
+    const char *resource = resource_name();
+
     switch (pick(16)) {
     case 0:
-        return create_group(f, group_name());
+        return create_group(f, group);
     case 1:
     case 2:
-        return make_resource(f, group_name(), resource_name());
+        return make_resource(f, group, resource);
     case 3:
     case 4:
     case 5:
-        return request(f, on_resource[pick(ARRAY_SIZE(on_resource))], resource_name());
+        return request(f, on_resource[pick(ARRAY_SIZE(on_resource))], resource);
     case 6:
-        return request(f, on_group[pick(ARRAY_SIZE(on_group))], group_name());
+        return request(f, on_group[pick(ARRAY_SIZE(on_group))], group);
     case 7:
-        return request2(f, COMMAND_ADD_DEPENDENCY, resource_name(), resource_name());
+        return request2(f, COMMAND_ADD_DEPENDENCY, resource, resource_name());
     case 8:
         return choose_dependencies(f);
     case 9:
-        return pick(2) ? request2(f, COMMAND_REMOVE_DEPENDENCY, resource_name(), resource_name())
-                       : request2(f, COMMAND_CHANGE_RESOURCE_GROUP, resource_name(), group_name());
+        return pick(2) ? request2(f, COMMAND_REMOVE_DEPENDENCY, resource, resource_name())
+                       : request2(f, COMMAND_CHANGE_RESOURCE_GROUP, resource, group);
     case 10:
     case 11:
     case 12:
         return set_some_property(f);
     case 13:
-        return request2(f, pick(3) ? COMMAND_ADD_START_ORDER : COMMAND_REMOVE_START_ORDER,
-                        group_name(), group_name());
+        return pick(3) ? request2(f, COMMAND_ADD_START_ORDER, group, group_name())
+                       : request2(f, COMMAND_REMOVE_START_ORDER, group, group_name());
     case 14:
-        return set_dword(f, OBJECT_GROUP, group_name(), "Priority", pick(4) * 1000);
+        return set_dword(f, OBJECT_GROUP, group, "Priority", pick(4) * 1000);
     default:
         return request(f, pick(3) ? COMMAND_RESUME_NODE : COMMAND_PAUSE_NODE, "n1");
     }

@@ -29,28 +29,31 @@ static uint32_t pick(uint32_t below)
 
 static uint32_t some_configuration(struct fixture *f)
 {
+    const char *group = GROUP_NAME;
+    const char *resource = RESOURCE_NAME;
+
     switch (pick(12)) {
     case 0:
     case 1:
-        return create_group(f, GROUP_NAME);
+        return create_group(f, group);
     case 2:
     case 3:
     case 4:
-        return create_resource(f, GROUP_NAME, RESOURCE_NAME);
+        return create_resource(f, group, resource);
     case 5:
-        return request(f, COMMAND_DELETE_GROUP, GROUP_NAME);
+        return request(f, COMMAND_DELETE_GROUP, group);
     case 6:
-        return request(f, COMMAND_DELETE_RESOURCE, RESOURCE_NAME);
+        return request(f, COMMAND_DELETE_RESOURCE, resource);
     case 7:
-        return rename_object(f, COMMAND_RENAME_GROUP, GROUP_NAME, GROUP_NAME);
+        return rename_object(f, COMMAND_RENAME_GROUP, group, GROUP_NAME);
     case 8:
-        return rename_object(f, COMMAND_RENAME_RESOURCE, RESOURCE_NAME, RESOURCE_NAME);
+        return rename_object(f, COMMAND_RENAME_RESOURCE, resource, RESOURCE_NAME);
     case 9:
-        return request2(f, COMMAND_REMOVE_DEPENDENCY, RESOURCE_NAME, RESOURCE_NAME);
+        return request2(f, COMMAND_REMOVE_DEPENDENCY, resource, RESOURCE_NAME);
     case 10:
-        return request2(f, COMMAND_CHANGE_RESOURCE_GROUP, RESOURCE_NAME, GROUP_NAME);
+        return request2(f, COMMAND_CHANGE_RESOURCE_GROUP, resource, group);
     default:
-        return request2(f, COMMAND_ADD_DEPENDENCY, RESOURCE_NAME, RESOURCE_NAME);
+        return request2(f, COMMAND_ADD_DEPENDENCY, resource, RESOURCE_NAME);
     }
 }
 
@@ -60,8 +63,9 @@ static uint32_t some_property(struct fixture *f)
         return rename_object(f, COMMAND_SET_CLUSTER_NAME, NULL, PICK("lab", "LAB", "other"));
     if (pick(3) == 0)
         return request(f, COMMAND_SET_QUORUM_RESOURCE, RESOURCE_NAME);
-    return pick(2) ? set_dword(f, OBJECT_RESOURCE, RESOURCE_NAME, "RestartDelay", pick(3))
-                   : set_dword(f, OBJECT_GROUP, GROUP_NAME, "FailoverThreshold", pick(3));
+    const uint32_t value = pick(3);
+    return pick(2) ? set_dword(f, OBJECT_RESOURCE, RESOURCE_NAME, "RestartDelay", value)
+                   : set_dword(f, OBJECT_GROUP, GROUP_NAME, "FailoverThreshold", value);
 }
 
 static uint32_t some_key(struct fixture *f)
@@ -69,12 +73,12 @@ static uint32_t some_key(struct fixture *f)
     static const enum command_kind kinds[] = {
         COMMAND_CREATE_KEY,   COMMAND_CREATE_KEY,       COMMAND_DELETE_KEY, COMMAND_SET_VALUE,
         COMMAND_DELETE_VALUE, COMMAND_SET_KEY_SECURITY, COMMAND_SET_VALUE};
-    const struct model_command in = {.kind = kinds[pick(ARRAY_SIZE(kinds))],
-                                     .object_id = KEY,
-                                     .name = PICK("v", "V", "w", ""),
-                                     .number = pick(4),
-                                     .data = "data",
-                                     .size = 1 + pick(4)};
+    struct model_command in = {.data = "data"};
+    in.kind = kinds[pick(ARRAY_SIZE(kinds))];
+    in.object_id = KEY;
+    in.name = PICK("v", "V", "w", "");
+    in.number = pick(4);
+    in.size = 1 + pick(4);
     return fixture_step(f, &in);
 }
 
@@ -82,11 +86,11 @@ static uint32_t some_reader(struct fixture *f)
 {
     static const enum command_kind kinds[] = {COMMAND_CLAIM_READER, COMMAND_CLAIM_READER,
                                               COMMAND_SAVE_READER, COMMAND_END_READER};
-    const struct model_command in = {.kind = kinds[pick(ARRAY_SIZE(kinds))],
-                                     .name = PICK("mail", "Mail", "audit"),
-                                     .object_id = PICK("n1/r/1", "n1/r/2"),
-                                     .number = pick(2),
-                                     .revision = pick(9)};
+    struct model_command in = {.kind = kinds[pick(ARRAY_SIZE(kinds))]};
+    in.name = PICK("mail", "Mail", "audit");
+    in.object_id = PICK("n1/r/1", "n1/r/2");
+    in.number = pick(2);
+    in.revision = pick(9);
     return fixture_step(f, &in);
 }
 
@@ -99,13 +103,10 @@ static uint32_t some_order(struct fixture *f)
     const enum command_kind kind = kinds[pick(ARRAY_SIZE(kinds))];
     const char *set = PICK("S0", "S1", "s2");
     const bool is_of_set = kind == COMMAND_DELETE_GROUP_SET || pick(2);
-    const struct model_command in = {.kind = kind,
-                                     .new_id = set,
-                                     .name = set,
-                                     .object_id = is_of_set ? set : GROUP_NAME,
-                                     .parent_id = pick(3) ? PICK("S0", "S1", "S2") : GROUP_NAME,
-                                     .data = "[S0] and [S1]",
-                                     .size = pick(2) ? 4 : 13};
+    struct model_command in = {.kind = kind, .new_id = set, .name = set, .data = "[S0] and [S1]"};
+    in.object_id = is_of_set ? set : GROUP_NAME;
+    in.parent_id = pick(3) ? PICK("S0", "S1", "S2") : GROUP_NAME;
+    in.size = pick(2) ? 4 : 13;
     return fixture_step(f, &in);
 }
 
@@ -117,16 +118,13 @@ static uint32_t some_network(struct fixture *f)
     const enum command_kind kind = kinds[pick(ARRAY_SIZE(kinds))];
     const bool is_network = kind == COMMAND_NETWORK_SEEN || kind == COMMAND_NETWORK_GONE;
     const char *id = is_network ? PICK("w0", "w1") : PICK("i0", "i1", "i2");
-    const struct model_command in = {.kind = kind,
-                                     .actor.node = PICK("n1", "n2"),
-                                     .object_id = id,
-                                     .new_id = id,
-                                     .name = is_network ? PICK("lan", "wan") : id,
-                                     .parent_id = PICK("w0", "w1"),
-                                     .type_name = PICK("eth0", "eth1"),
-                                     .data = PICK("192.0.2.1", "192.0.2.2"),
-                                     .size = 9,
-                                     .number = pick(4)};
+    struct model_command in = {.kind = kind, .object_id = id, .new_id = id, .size = 9};
+    in.actor.node = PICK("n1", "n2");
+    in.name = is_network ? PICK("lan", "wan") : id;
+    in.parent_id = PICK("w0", "w1");
+    in.type_name = PICK("eth0", "eth1");
+    in.data = PICK("192.0.2.1", "192.0.2.2");
+    in.number = pick(4);
     return fixture_step(f, &in);
 }
 
@@ -135,12 +133,12 @@ static uint32_t some_node(struct fixture *f)
     static const enum command_kind kinds[] = {
         COMMAND_NODE_SEEN,   COMMAND_NODE_SEEN,    COMMAND_NODE_GONE,   COMMAND_PAUSE_NODE,
         COMMAND_RESUME_NODE, COMMAND_NODE_STARTED, COMMAND_NODE_STOPPED};
-    const struct model_command in = {.kind = kinds[pick(ARRAY_SIZE(kinds))],
-                                     .object_id = NODE_ID,
-                                     .name = PICK("n1", "n2", "n3"),
-                                     .detail = PICK("", "why"),
-                                     .new_id = PICK("boot-1", "boot-2"),
-                                     .number = pick(4)};
+    struct model_command in = {.kind = kinds[pick(ARRAY_SIZE(kinds))]};
+    in.object_id = NODE_ID;
+    in.name = PICK("n1", "n2", "n3");
+    in.detail = PICK("", "why");
+    in.new_id = PICK("boot-1", "boot-2");
+    in.number = pick(4);
     return fixture_step(f, &in);
 }
 
@@ -174,13 +172,15 @@ static void some_report(struct fixture *f)
     const struct group *g = model_group(f->m, GROUP_NAME);
     fixture_begin(f, REASON_ENGINE);
     if (r) {
-        model_record_state(f->m, r, some_state(r), PICK("", "why"), REASON_FAILURE);
+        const enum resource_state state = some_state(r);
+        const uint32_t restarts = pick(3);
+        model_record_state(f->m, r, state, PICK("", "why"), REASON_FAILURE);
         model_record_restarting(f->m, r, pick(2));
         model_record_degraded(f->m, r, pick(2));
         model_record_node(f->m, r, pick(2) ? model_node(f->m, NODE_ID) : NULL);
         model_record_wanted(f->m, &r->o, pick(2));
         model_record_may_run(f->m, r, pick(2));
-        model_record_restarts(f->m, r, pick(3), pick(3));
+        model_record_restarts(f->m, r, restarts, pick(3));
         if (pick(4) == 0)
             model_record_failure(f->m, r, PICK("broken", "lost"), 0);
     }

@@ -73,37 +73,51 @@ static void fill_lists(unsigned type, struct rpc_arena *a, void *field)
     switch (type) {
     case RPC_ENUM_LIST:
         FILL_LIST(e, a);
-        for (uint32_t i = 0; i < e->count; i++)
-            e->entries[i] = (struct rpc_enum_entry){rnd(UINT32_MAX), rnd(3) ? rnd_text(a) : NULL};
+        for (uint32_t i = 0; i < e->count; i++) {
+            e->entries[i].type = rnd(UINT32_MAX);
+            e->entries[i].name = rnd(3) ? rnd_text(a) : NULL;
+        }
         break;
     case RPC_GROUP_ENUM_LIST:
         FILL_LIST(g, a);
-        for (uint32_t i = 0; i < g->count; i++)
-            g->entries[i] = (struct rpc_group_enum_entry){
-                rnd_text(a), rnd_text(a), rnd(9), NULL, rnd(9), rnd_bytes(a), rnd_bytes(a)};
+        for (uint32_t i = 0; i < g->count; i++) {
+            g->entries[i] = (struct rpc_group_enum_entry){.name = rnd_text(a)};
+            g->entries[i].id = rnd_text(a);
+            g->entries[i].state = rnd(9);
+            g->entries[i].flags = rnd(9);
+            g->entries[i].properties = rnd_bytes(a);
+            g->entries[i].ro_properties = rnd_bytes(a);
+        }
         break;
     case RPC_RESOURCE_ENUM_LIST:
         FILL_LIST(r, a);
-        for (uint32_t i = 0; i < r->count; i++)
-            r->entries[i] = (struct rpc_resource_enum_entry){
-                rnd_text(a), rnd_text(a), rnd_text(a), NULL, rnd_bytes(a), rnd_bytes(a)};
+        for (uint32_t i = 0; i < r->count; i++) {
+            r->entries[i] = (struct rpc_resource_enum_entry){.name = rnd_text(a)};
+            r->entries[i].id = rnd_text(a);
+            r->entries[i].owner_name = rnd_text(a);
+            r->entries[i].properties = rnd_bytes(a);
+            r->entries[i].ro_properties = rnd_bytes(a);
+        }
         break;
     case RPC_NOTIFICATIONS:
         FILL_LIST(n, a);
-        for (uint32_t i = 0; i < n->count; i++)
-            n->entries[i] =
-                (struct rpc_notification){rnd(UINT32_MAX), rnd(UINT32_MAX), rnd_text(a)};
+        for (uint32_t i = 0; i < n->count; i++) {
+            n->entries[i].key = rnd(UINT32_MAX);
+            n->entries[i].filter = rnd(UINT32_MAX);
+            n->entries[i].name = rnd_text(a);
+        }
         break;
     case RPC_NOTIFICATIONS_V2:
         FILL_LIST(v2, a);
-        for (uint32_t i = 0; i < v2->count; i++)
-            v2->entries[i] = (struct rpc_notification_v2){rnd(UINT32_MAX),
-                                                          {rnd(9), -(int64_t)rnd(99)},
-                                                          rnd_bytes(a),
-                                                          rnd_text(a),
-                                                          NULL,
-                                                          rnd_text(a),
-                                                          rnd_text(a)};
+        for (uint32_t i = 0; i < v2->count; i++) {
+            v2->entries[i] = (struct rpc_notification_v2){.key = rnd(UINT32_MAX)};
+            v2->entries[i].filter.object_type = rnd(9);
+            v2->entries[i].filter.flags = -(int64_t)rnd(99);
+            v2->entries[i].buffer = rnd_bytes(a);
+            v2->entries[i].object_id = rnd_text(a);
+            v2->entries[i].name = rnd_text(a);
+            v2->entries[i].type = rnd_text(a);
+        }
         break;
     default:
         fail_msg("type %u is not filled", type);
@@ -126,7 +140,8 @@ static void fill(unsigned type, struct rpc_arena *a, void *field)
         break;
     case RPC_I64:
     case RPC_FILETIME:
-        *(uint64_t *)field = (uint64_t)rnd(UINT32_MAX) << 32 | rnd(UINT32_MAX);
+        *(uint64_t *)field = (uint64_t)rnd(UINT32_MAX) << 32;
+        *(uint64_t *)field |= rnd(UINT32_MAX);
         break;
     case RPC_STRING:
         *(char **)field = rnd_text(a);
@@ -158,10 +173,12 @@ static void fill(unsigned type, struct rpc_arena *a, void *field)
         *(struct rpc_texts *)field = rnd_texts(a);
         break;
     case RPC_FILTER:
-        *(struct rpc_filter *)field = (struct rpc_filter){rnd(9), -(int64_t)rnd(UINT32_MAX)};
+        *(struct rpc_filter *)field = (struct rpc_filter){.object_type = rnd(9)};
+        ((struct rpc_filter *)field)->flags = -(int64_t)rnd(UINT32_MAX);
         break;
     case RPC_VERSION_INFO:
-        *(struct rpc_version_info *)field = (struct rpc_version_info){20, rnd(9), rnd(9), 1, 2};
+        *(struct rpc_version_info *)field = (struct rpc_version_info){20, rnd(9), 0, 1, 2};
+        ((struct rpc_version_info *)field)->lowest_version = rnd(9);
         break;
     default:
         if (rpc_type_is_context(type))
@@ -236,8 +253,10 @@ static void round_trip(const struct rpc_op *op, enum rpc_direction direction)
         _cleanup_free_ uint8_t *damaged = malloc(first.size);
 
         memcpy(damaged, first.data, first.size);
-        for (unsigned n = rnd(4) + 1; n > 0; n--)
-            damaged[rnd((uint32_t)first.size)] = rnd(3) ? (uint8_t)rnd(256) : 0xff;
+        for (unsigned n = rnd(4) + 1; n > 0; n--) {
+            const uint32_t at = rnd((uint32_t)first.size);
+            damaged[at] = rnd(3) ? (uint8_t)rnd(256) : 0xff;
+        }
         int r = decode_copy(op, direction, here, damaged, first.size);
         assert_true(r == 0 || r == -EBADMSG || r == -ENOMEM);
     }

@@ -15,7 +15,8 @@ uint64_t test_rounds(uint64_t usual, uint64_t in_long_run);
 /* CLUSPORT_SEED repeats one case; else `usual`. A test prints its seed when it fails. */
 uint64_t test_seed(uint64_t usual);
 
-/* Repeatable random numbers: the same seed gives the same ones everywhere. */
+/* Repeatable random numbers: the same seed gives the same ones everywhere. Draw one number per statement, because each
+ * compiler evaluates arguments, initializers and operands in its own order. */
 struct test_random {
     uint64_t state;
 };
