@@ -77,9 +77,11 @@ static int serve(char *const argv[])
 
     if (pipe(ready) < 0)
         return 1;
-    if (fork() != 0) {
+    const pid_t middle = fork();
+    if (middle != 0) {
         close(ready[1]);
-        return read(ready[0], &byte, 1) == 1 ? 0 : 1;
+        /* The daemon can be ready before its parent exits. A search would then find the parent. */
+        return waitpid(middle, NULL, 0) == middle && read(ready[0], &byte, 1) == 1 ? 0 : 1;
     }
     setsid();
     if (fork() != 0)
