@@ -173,12 +173,15 @@ class Serve(CommandTest):
         self.done("resource", "online", name, "--wait")
         self.assertEqual(gateway.metrics()[f'clusport_resource_state{labels},state="Online"}}'], 1)
         self.assertEqual(gateway.metrics()['clusport_group_owner{group="metrics",node="node1"}'], 1)
+        failed_at = time.time()
         self.done("resource", "fail", name)
         self.done("wait", "--for", "state=online", "resource", name, "--timeout", "30s")
         self.await_metric(gateway, f"clusport_resource_failures_total{labels}}}", 1)
         self.await_metric(gateway, f"clusport_resource_restarts_total{labels}}}", 1)
         before = gateway.metrics()
-        self.assertAlmostEqual(before[f"clusport_resource_last_check_timestamp_seconds{labels}}}"], time.time(), delta=3600)
+        checked_at = before[f"clusport_resource_last_check_timestamp_seconds{labels}}}"]
+        self.assertLessEqual(failed_at - 0.001, checked_at)  # the metric has whole milliseconds
+        self.assertLessEqual(checked_at, time.time())
         buckets = [value for metric, value in before.items() if metric.startswith("clusport_delivery_delay_seconds_bucket")]
         self.assertEqual(buckets, sorted(buckets))  # each contains those before it
         self.assertEqual(buckets[-1], before["clusport_delivery_delay_seconds_count"])

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include <cmocka.h>
+#include <windows.h>
 
 #include "base/buffer.h"
 #include "base/macro.h"
@@ -722,15 +723,16 @@ static void test_messages(void **state)
 
 static void test_deadlines(void **state)
 {
+    const ULONGLONG began = GetTickCount64();
     const struct deadline never = deadline_after(INFINITE), now = deadline_after(0),
                           hour = deadline_after(3600000), soon = deadline_after(2);
     (void)state;
     assert_int_equal(deadline_left(&never), INFINITE);
     assert_int_equal(deadline_left(&now), 0);
-    assert_in_range(deadline_left(&hour), 3000000, 3600000);
     Sleep(3);
     assert_int_equal(deadline_left(&soon), 0);
-    assert_in_range(deadline_left(&hour), 3000000, 3599997);
+    const DWORD left = deadline_left(&hour);
+    assert_in_range(left, 3600000 - (GetTickCount64() - began) - 1, 3599997);
 }
 
 int main(void)

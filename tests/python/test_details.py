@@ -167,7 +167,7 @@ class OneNode(CommandTest):
 
     def test_each_field_of_an_event(self):
         since = self.cluster.status().revision
-        began = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(seconds=1)
+        began = datetime.datetime.now(datetime.timezone.utc)
         with self.cluster.watch("resource.*,group.added,group.deleted,registry.value") as watch:
             r = self.create()
             r.set({"Count": 1})
@@ -177,7 +177,7 @@ class OneNode(CommandTest):
         self.assertEqual(fields(changed, "time", "revision", "program"), {
             "kind": "resource.private-property", "name": self.name, "id": r.info.id, "type": "Formats", "group": self.name, "node": "node1",
             "old": {"Count": 0}, "new": {"Count": 1}, "reason": "request", "detail": "", "initial": False, "lost": range(0)})
-        self.assertTrue(began < changed.time < began + datetime.timedelta(seconds=LIMIT) and since < added.revision < changed.revision)
+        self.assertTrue(began < changed.time < datetime.datetime.now(datetime.timezone.utc) and since < added.revision < changed.revision)
         self.assertEqual([(e.old, e.new, e.group, e.node) for e in (added, stored, made, deleted)],
                          [(None, "Offline", self.name, "node1"), (None, b"\1" * 5000, "", ""), (None, None, "", "node1"),
                           ("Offline", None, "", "node1")])

@@ -295,7 +295,8 @@ static void test_deadlines(void **state)
     const int64_t end_ms = (now.tv_sec + 1) * 1000;
     assert_true(client_deadline_at(&(struct timespec){now.tv_sec, 999999999}) == end_ms ||
                 now_ms() >= end_ms - 1);
-    assert_in_range(client_ms_until(later * 1000), 900000, 1000000);
+    const int left = client_ms_until(later * 1000);
+    assert_in_range(left, later * 1000 - now_ms() - 1, 1000000);
     assert_int_equal(client_ms_until(INT64_MAX), -1);
     assert_int_equal(client_ms_until(INT64_MAX - 1), INT32_MAX);
     assert_int_equal(client_ms_until(1), 0);

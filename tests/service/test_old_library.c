@@ -10,6 +10,7 @@
 /* The library of 2026-11-30 asks five times a second; a later one accepts another history within 60 s. */
 #define STEP_MS 200
 #define LATER_LIBRARY_MS 60000
+#define PATIENCE_MS (LATER_LIBRARY_MS + 10000)
 
 static const struct principal one = {.process = {{1}}}, other = {.process = {{2}}};
 
@@ -33,7 +34,7 @@ static void an_old_library_is_found_once(void **state)
     struct old_libraries l = {0};
     unsigned told = 0;
     const int64_t found = ask(&l, &one, 1000, 200000, &told);
-    assert_in_range(found, 1000 + LATER_LIBRARY_MS, 1000 + LATER_LIBRARY_MS + 30000);
+    assert_int_equal(found, 1000 + PATIENCE_MS + STEP_MS);
     assert_int_equal(told, 1);
     old_library_accepts(&l, &one); /* and it keeps its name for the cluster when it comes back */
     assert_int_equal(ask(&l, &one, 300000, 300001, &told), 300000);
