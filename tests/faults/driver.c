@@ -426,15 +426,19 @@ void faults_run(struct fault_page *p, const struct fault_task *t)
     task = t;
     for (unsigned i = 0; i < WARM_UPS; i++)
         run_once(0);
+    bool has_class = false, has_calls = false;
     for (unsigned class = 0; class < FAULT_CLASS_COUNT; class ++) {
         if (!(t->classes & 1u << class) || cannot_work(class))
             continue;
         page->class = class;
         uint64_t calls = count_calls();
+        has_class = true;
+        has_calls |= calls > 0;
         if (!is_long_run())
             run_usual(class, calls);
         else if (!was_done(class))
             run_every(class);
     }
+    EXPECT(has_calls || !has_class, "no call was counted, so no fault was injected");
     task = NULL;
 }

@@ -12,14 +12,16 @@ import clusport
 from clusport import _api, _values
 
 REST = 0.002  # seconds between two writes, so that there is time for faults
+PATIENCE = 60  # seconds for which a writer may go on after the end
 KEY = "Faults"
 
 
 def write(number, is_over, ret):
-    """ret: what was acknowledged, and the last number that was tried."""
+    """Ends with a write that succeeds. ret: what was acknowledged, and the last number that was tried."""
     name = f"writer{number}"
     with clusport.Cluster() as cluster, cluster._key(KEY) as key:
-        while not is_over.is_set():
+        code = None
+        while code != 0 or not is_over.is_set():
             ret["tried"] += 1
             kind, data = _values.write_registry(f"{number} {ret['tried']}")
             code = _api.lib.ClusterRegSetValue(key, name, kind, data, len(data))
@@ -47,7 +49,7 @@ def main():
         cluster.set_value(KEY, "begin", "begin")
         since = cluster.status().revision
     ports = [clusport.watch("registry.value", since=since) for _ in seen]
-    threads = [threading.Thread(target=write, args=(i, is_over, w)) for i, w in enumerate(written)]
+    threads = [threading.Thread(target=write, args=(i, is_over, w), daemon=True) for i, w in enumerate(written)]
     watching = [threading.Thread(target=watch, args=p, daemon=True) for p in zip(ports, seen)]
     for thread in threads + watching:
         thread.start()
@@ -55,7 +57,9 @@ def main():
     sys.stdin.readline()
     is_over.set()
     for thread in threads:
-        thread.join()
+        thread.join(PATIENCE)
+        if thread.is_alive():
+            sys.exit(f"a writer no longer succeeds: {[w['errors'] for w in written]}")
     with clusport.Cluster() as cluster:
         while True:
             try:
