@@ -157,7 +157,9 @@ static void on_resource_found(void *running, const struct running_resource *foun
     e->interval_ms = found->interval_ms;
     e->monitor_ms = found->monitor_ms;
     e->is_seen = true;
-    if (e->fate == MONITOR_FAILS) { /* with on-fail=ignore the resource stays online */
+    /* With on-fail=ignore the resource stays online. */
+    if (e->fate == MONITOR_FAILS ||
+        (configured->has_response && configured->on_fail == ON_FAIL_IGNORE)) {
         report_ended(e);
         return;
     }

@@ -205,11 +205,13 @@ static void on_mount_change(struct place *p)
                      p->is_there ? WATCHED_BACK : WATCHED_DIED);
 }
 
-static void watch_places(struct support *s, const struct parameters *p)
+static void watch_places(struct support *s, const char *agent, const struct parameters *p)
 {
     const char *address = parameters_find(p, "ip"), *folder = parameters_find(p, "directory");
+    /* An agent such as portblock names the address of another resource, and runs on when that one stops. */
+    const bool is_guess = s->watch->options.observe && !strcasestr(agent, "addr");
 
-    if (address && !s->address.name)
+    if (address && !is_guess && !s->address.name)
         place_begin(s->watch->places, &s->address, PLACE_ADDRESS, address, on_address_change);
     if (folder && strcmp(folder, "/") != 0 &&
         !s->mount.name) /* "/" is the working folder of a daemon */
@@ -248,7 +250,7 @@ void watch_begin(struct watch *w, const struct watched_resource *r)
     watched_process_renew(s->process, r);
     watch_unit(s, r);
     if (r->parameters)
-        watch_places(s, r->parameters);
+        watch_places(s, r->agent, r->parameters);
 }
 
 void watch_forget_loss(struct watch *w, const char *id)

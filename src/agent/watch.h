@@ -25,7 +25,8 @@ struct watch;
 /* The parts of the watch report these changes to watch.c. */
 enum watched_change {
     WATCHED_DIED,
-    WATCHED_STOPPED, /* the program removed its pid file, or a job of systemd stopped the unit */
+    /* The end may be intended: the program removed its pid file, a job of systemd stopped the unit, or it came before the watch. */
+    WATCHED_STOPPED,
     WATCHED_BACK,
 };
 

@@ -14,6 +14,7 @@
  * reading of a pid file, whose disk may not answer. */
 #define MOMENT_US 1000000
 #define RETURN_POLL_US 250000
+#define FIRST_REPEAT_US 2000000
 #define END_PATIENCE_S 1
 #define MAX_LOOKS 4 /* threads, so that a disk that does not answer delays no others */
 
@@ -39,8 +40,10 @@ struct watched_process {
     char *pid_file; /* NULL if unknown */
     sd_event_source *end, *moment;
     bool had_moment;
-    struct process_job *job; /* job that runs for this process, or NULL */
-    unsigned renewals;       /* renewals since a process was last known */
+    struct process_job *job;         /* job that runs for this process, or NULL */
+    struct process_job *vain_search; /* the last search, if an observer's watch repeats it */
+    uint64_t repeat_us;
+    unsigned renewals; /* renewals since a process was last known */
     int64_t start_began, start_ended;
     struct parameters defaults; /* the agent's defaults, between two searches */
     bool has_defaults;
@@ -91,6 +94,7 @@ static void forget_ended_process(struct watched_process *p)
     free(TAKE_PTR(p->pid_file));
     p->state = PROCESS_UNKNOWN;
     p->renewals = 0;
+    p->repeat_us = 0;
 }
 
 static void report_process_end(struct watched_process *p, enum watched_change change)
@@ -200,12 +204,21 @@ static void start_pid_file_read(struct watched_process *p)
     worker_submit(p->watcher->looks, &j->work);
 }
 
+static void start_process_search(struct watched_process *p, const char *agent,
+                                 const struct parameters *parameters);
+
 static int on_moment_passed(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct watched_process *p = userdata;
 
     (void)source;
     (void)usec;
+    if (p->state == PROCESS_UNKNOWN) {
+        if (!p->job)
+            start_process_search(p, p->vain_search->search.agent,
+                                 &p->vain_search->search.parameters);
+        return 0;
+    }
     if (p->state == PROCESS_ENDED && (p->job || p->had_moment)) {
         report_process_end(p, WATCHED_STOPPED);
         return 0;
@@ -216,9 +229,6 @@ static int on_moment_passed(sd_event_source *source, uint64_t usec, void *userda
 }
 
 /* ---- a search ---- */
-
-static void start_process_search(struct watched_process *p, const char *agent,
-                                 const struct parameters *parameters);
 
 static void run_process_search(struct worker_job *work)
 {
@@ -249,6 +259,16 @@ static bool is_watched_for_another(const struct watched_process *p, pid_t pid)
     return false;
 }
 
+/* An observer does not hear of the monitors that succeed, so the watch repeats the search itself, at growing intervals. The
+ * program may be down for a moment. Takes the job. */
+static void repeat_search_later(struct watched_process *p, struct process_job *j)
+{
+    process_job_free(p->vain_search);
+    p->vain_search = j;
+    p->repeat_us = p->repeat_us ? 2 * p->repeat_us : FIRST_REPEAT_US;
+    set_process_timer(p, p->repeat_us);
+}
+
 static void finish_process_search(struct worker_job *work)
 {
     struct process_job *j = container_of(work, struct process_job, work);
@@ -272,7 +292,10 @@ static void finish_process_search(struct worker_job *work)
         p->pid = s->pid;
         free(p->pid_file);
         p->pid_file = TAKE_PTR(s->stale_file);
-        report_process_end(p, WATCHED_DIED);
+        report_process_end(p, WATCHED_STOPPED);
+    } else if (p && has_observer(p)) {
+        repeat_search_later(p, j);
+        return;
     }
     process_job_free(j);
 }
@@ -394,6 +417,7 @@ void watched_process_destroy(struct watched_process *p)
         p->next->at = p->at;
     sd_event_source_disable_unref(p->end);
     sd_event_source_disable_unref(p->moment);
+    process_job_free(p->vain_search);
     parameters_fini(&p->defaults);
     free(p->resource_id);
     free(p->pid_file);

@@ -76,9 +76,7 @@ static void report_unit_change(struct watched_unit *u)
     u->was_active = u->was_active || is_active;
     if (u->job != 0 || restarts || (!is_down && !is_active) || is_down == u->is_reported)
         return;
-    /* A unit that was inactive from the first check on may have had a job before it. */
-    const bool is_orderly =
-        u->had_job || (!u->was_active && strcmp(u->active_state, "inactive") == 0);
+    const bool is_orderly = u->had_job || !u->was_active;
     u->is_reported = is_down;
     u->changed(u->context, is_active ? WATCHED_BACK : is_orderly ? WATCHED_STOPPED : WATCHED_DIED);
 }

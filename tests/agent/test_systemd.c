@@ -255,8 +255,7 @@ static void observe_unit(const char *agent, const char *first_state, const char 
 static void test_observer_learns_how_a_unit_ended(void **state)
 {
     (void)state;
-    observe_unit("systemd:web", "failed", "died back stopped back died ");
-    observe_unit("systemd:web", "inactive", "stopped back stopped back died ");
+    observe_unit("systemd:web", "failed", "stopped back stopped back died ");
     observe_unit("lsb:web", "inactive", "stopped back died ");
 }
 

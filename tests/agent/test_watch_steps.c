@@ -362,6 +362,17 @@ static void test_observer_is_told_at_once_and_gets_no_guess(void **state)
     run_job();
     assert_string_equal(the.what, "died");
     assert_int_equal(the.checks, 3);
+
+    the.result = (struct search_result){0}; /* the program is down when the watch begins */
+    watch_end(the.watch, "r");
+    report_running("late", "ocf:own:a", 0);
+    run_job();
+    for (int ms = 2000; ms <= 4000; ms *= 2) {
+        the.result.pid = ms == 4000 ? start_process() : 0;
+        clock_run_ms(ms);
+        run_job();
+    }
+    assert_watched("late", the.result.pid);
 }
 
 static int set_up(void **state)

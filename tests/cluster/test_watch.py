@@ -96,7 +96,7 @@ class Watch(Nodes):
         return sum(int(count) for count in re.findall(rf'name="fail-count-{name}#[^"]*" value="(\d+)"', state))
 
     def assert_recovered(self, name, shown_as=None):
-        """The resource has failed once since self.since, and runs again. Pacemaker 2.1 may count that twice."""
+        """The resource has failed once since self.since, and runs again. Pacemaker 2.1.5 may count that twice."""
         failed = self.first("node2", "resource/" + (shown_as or name), '"new":"Failed"')
         self.since = failed["revision"]
         self.first("node1", "resource/" + (shown_as or name), '"new":"Online"')
@@ -256,13 +256,14 @@ class Watch(Nodes):
 
     def test_stops_by_pacemaker_are_no_deaths(self):
         self.select()
-        self.create('<group id="moving">' + primitive("address", "ocf:heartbeat:IPaddr2", ip="10.0.0.100", cidr_netmask=24) +
+        self.create('<group id="moving">' + primitive("block", "ocf:pacemaker:Dummy", ip="10.0.0.100") +
+                    primitive("address", "ocf:heartbeat:IPaddr2", ip="10.0.0.100", cidr_netmask=24) +
                     application_xml("unmonitored", monitors=[]) + application_xml("monitored") + "</group>", "group")
         for _ in range(300 if IS_LONG else 10):
             here = self.watched("monitored")[0]
             self.clusport("node1", "group", "move", "moving", "--node", random.choice(self.others(here)), "--wait",
                           "--timeout", f"{LIMIT}s")
-        for name in "address", "unmonitored", "monitored":
+        for name in "block", "address", "unmonitored", "monitored":
             self.assertEqual((self.notes(name), self.failures(name)), ([], 0), name)
 
 

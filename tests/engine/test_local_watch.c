@@ -64,7 +64,7 @@ static bool is_site_watched(struct engine_fixture *f, const void *unused)
 {
     _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, "site");
     (void)unused;
-    return text != NULL;
+    return text && strncmp(text, "process", 7) == 0;
 }
 
 static bool has_site_detail(struct engine_fixture *f, const void *expected)
@@ -187,11 +187,13 @@ static void the_note_goes_with_the_watch(void **state)
     set_watched_resources(f, "none");
     run_until(f, has_site_detail, "");
     set_watched_resources(f, "");
-    report(LOSS);
     run_until(f, has_site_detail, NOTE);
+    _cleanup_free_ char *outcome = f->engine->methods->describe_watch(f->engine, "site");
+    assert_string_equal(outcome, "nothing now (" NOT_SELECTED ")");
     report("exit\n");
     run_until(f, has_site_detail, "");
-    report_as_running(f, false); /* the next adapter's watch finds the pid file */
+    set_watched_resources(f, "all");
+    report_as_running(f, false); /* the next watch finds the pid file, but has not seen the death */
     expect_lost(f, false);
     bring_program_back(f);
     report_and_wait(f, "{'report':'ended','instance':'r'}\n");

@@ -50,6 +50,11 @@ static void local_resource_free(struct local_resource *r)
 
 /* ---- telling the leader ---- */
 
+static bool are_losses_shown(const struct local_watch *w, const struct local_resource *r)
+{
+    return watching_of(w->options->model, r->id) != WATCHING_NONE;
+}
+
 static void tell_losses_now(struct local_watch *w)
 {
     w->has_news = true;
@@ -67,19 +72,21 @@ static void compare_losses_later(struct local_watch *w)
     sd_event_source_set_enabled(w->telling, SD_EVENT_ONESHOT);
 }
 
+/* Lists the losses that are to be shown. Returns the number of all losses, or -ENOMEM. */
 static int list_losses(const struct local_watch *w, struct property_table *losses)
 {
+    int count = 0;
     for (struct map_entry *e = map_first(w->resources); e; e = map_next(w->resources, e)) {
         const struct local_resource *r = e->value;
-        if (r->loss && watching_of(w->options->model, r->id) != WATCHING_NONE &&
-            property_set_text(losses, r->id, r->loss) < 0)
+        if (r->loss && are_losses_shown(w, r) && property_set_text(losses, r->id, r->loss) < 0)
             return -ENOMEM;
+        count += r->loss != NULL;
     }
-    return 0;
+    return count;
 }
 
-/* Compares the model with the losses until both have none. This repairs commands that were lost, and removes the notes of an
- * earlier run of the service. */
+/* Compares the model with the losses until both have none. This repairs commands that were lost, follows WatchResources, and
+ * removes the notes of an earlier run of the service. */
 static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_watch)
 {
     struct local_watch *w = local_watch;
@@ -88,10 +95,10 @@ static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_wat
     _cleanup_(property_table_fini) struct property_table losses = {0};
     _cleanup_(buffer_fini) struct buffer list = {0};
     (void)source, (void)usec;
-    const bool is_listed =
-        list_losses(w, &losses) == 0 && property_list_encode(&losses, &list) == 0;
+    const int count = list_losses(w, &losses);
+    const bool is_listed = count >= 0 && property_list_encode(&losses, &list) == 0;
     const bool must_tell = w->has_news || (own && !model_shows_losses(o->model, own, &losses));
-    if (!is_listed || must_tell || losses.count > 0)
+    if (!is_listed || must_tell || count > 0)
         compare_losses_later(w);
     if (!is_listed || !must_tell || !o->host.tell_leader)
         return 0;
@@ -107,7 +114,7 @@ static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_wat
 
 static void withdraw_loss(struct local_watch *w, struct local_resource *r)
 {
-    if (r->loss)
+    if (r->loss && are_losses_shown(w, r))
         tell_losses_now(w);
     free(TAKE_PTR(r->loss));
     r->is_lost = false;
@@ -127,12 +134,12 @@ static void on_watched_loss(void *local_watch, const char *instance, const struc
     struct local_resource *r = map_get(w->resources, instance);
     if (!r)
         return;
-    if (loss && watching_of(w->options->model, r->id) != WATCHING_NONE) {
+    if (loss) {
         r->is_lost = true;
         w->send(w->context, json_pack("{s:s, s:s, s:I, s:s, s:b}", "command", "lost", "instance",
                                       instance, "stay", r->stay, "what", loss->what, "recover",
                                       !loss->is_orderly && is_recovery_wanted(w, r)));
-    } else if (!loss && r->is_lost) {
+    } else if (r->is_lost) {
         withdraw_loss(w, r);
         w->send(w->context, json_pack("{s:s, s:s}", "command", "back", "instance", instance));
     }
@@ -155,10 +162,12 @@ char *local_watch_describe(const struct local_watch *w, const char *resource_id)
     struct map_entry *e = map_first(w->resources);
     while (e && strcmp(((struct local_resource *)e->value)->id, resource_id) != 0)
         e = map_next(w->resources, e);
+    const struct local_resource *r = e ? e->value : NULL;
     _cleanup_free_ char *watched = e ? watch_describe(w->watch, e->key) : NULL;
+    if (!watched && r && r->loss)
+        watched = strdup("nothing now");
     if (!watched)
         return NULL;
-    const struct local_resource *r = e->value;
     if (!r->obstacle && is_recovery_wanted(w, r))
         return text_format("%s (recovered at once)", watched);
     return text_format("%s (a death is only reported: %s)", watched,
@@ -231,7 +240,10 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
         return;
     free(r->loss);
     r->loss = strdup(reported_text(report, "what"));
-    tell_losses_now(w);
+    if (are_losses_shown(w, r))
+        tell_losses_now(w);
+    else
+        compare_losses_later(w);
 }
 
 /* The leader removes the note with the next state. It may still need the loss as the reason of the failure. */
