@@ -198,7 +198,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 #define CLUSPORT_STATUS_PROMOTED (1ull << 59)
 /* The state is the last known one, which is being checked after a start of the service. */
 #define CLUSPORT_STATUS_BEING_CHECKED (1ull << 60)
-/* The resource runs, but its agent reports a problem. */
+/* The resource is online, but its agent reports a problem, or something that it relies on is gone. */
 #define CLUSPORT_STATUS_DEGRADED (1ull << 61)
 /* The resource has failed, and the cluster will restart it automatically. */
 #define CLUSPORT_STATUS_RESTARTS (1ull << 62)

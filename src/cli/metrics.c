@@ -229,21 +229,6 @@ static void put_resource_counter(const struct metrics_page *p, const json_t *row
     pthread_mutex_unlock(&lock);
 }
 
-/* Returns a common property of a group, or a read-only one of a resource; -1 if it has none or is gone. */
-static json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type,
-                                       const json_t *row, const char *key)
-{
-    _cleanup_object_ struct cli_object o =
-        cli_object_find(cluster, type, json_text_field(row, "name"));
-    json_t *all =
-        ask_properties(o.handle, type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTIES
-                                                   : CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
-    const json_t *value = json_object_get(all, key);
-    json_int_t number = value ? json_integer_value(value) : -1;
-    json_decref(all);
-    return number;
-}
-
 static void put_group_metrics(const struct metrics_page *p, HCLUSTER cluster, const json_t *rows)
 {
     size_t i;

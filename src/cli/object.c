@@ -85,3 +85,17 @@ json_t *cli_object_resource_names(const struct cli_object *o)
     return o->type == CLI_RESOURCE ? or_exit(json_pack("[s]", o->name))
                                    : cli_object_related_names(o, CLUSTER_GROUP_ENUM_CONTAINS);
 }
+
+json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type, const json_t *row,
+                                const char *key)
+{
+    _cleanup_object_ struct cli_object o =
+        cli_object_find(cluster, type, json_text_field(row, "name"));
+    json_t *all =
+        ask_properties(o.handle, type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTIES
+                                                   : CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+    const json_t *value = json_object_get(all, key);
+    json_int_t number = value ? json_integer_value(value) : -1;
+    json_decref(all);
+    return number;
+}

@@ -45,4 +45,8 @@ int verb_object_online(struct cli *cli, int argc, char **argv);
 int verb_object_offline(struct cli *cli, int argc, char **argv);
 int verb_group_move(struct cli *cli, int argc, char **argv);
 
+/* Returns a common property of a group, or a read-only one of a resource; -1 if it has none or is gone. */
+json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type, const json_t *row,
+                                const char *key);
+
 #endif

@@ -13,7 +13,7 @@
 #include <wchar.h>
 
 #include "base/macro.h"
-#include "cli.h"
+#include "object.h"
 
 /* `clusport top` shows the cluster live on a terminal. Each event makes the picture stale. The status is then read and drawn
  * again as a whole, at most once in REDRAW_MS. */
@@ -146,6 +146,7 @@ struct top {
     struct cli *cli;
     HCHANGE port;
     json_t *status;
+    char *degraded; /* the line about online resources with a problem, or NULL */
     struct known_names names;
     struct event events[MAX_EVENTS]; /* the latest events, in a ring */
     size_t event_count;              /* number of all events since the start */
@@ -159,6 +160,28 @@ static bool row_has_failed(const json_t *row)
 {
     return strcmp(json_text_field(row, "state"), "Failed") == 0 ||
            strcmp(json_text_field(row, "state"), "Down") == 0;
+}
+
+/* Returns a malloc'ed line that names the online resources with a problem, or NULL. Only those with a note can have one. */
+static char *describe_degraded(HCLUSTER cluster, const json_t *status)
+{
+    char *names = or_exit(strdup("")), *line = NULL;
+    const json_t *row;
+    size_t i;
+    json_array_foreach(json_object_get(status, "resources"), i, row)
+    {
+        if (strcmp(json_text_field(row, "state"), "Online") != 0 ||
+            !*json_text_field(row, "detail"))
+            continue;
+        const json_int_t bits =
+            read_number_property(cluster, CLI_RESOURCE, row, "StatusInformation");
+        if (bits > 0 && bits & (json_int_t)CLUSPORT_STATUS_DEGRADED)
+            append_piece(&names, ", ", json_text_field(row, "name"));
+    }
+    if (*names)
+        line = join_two("ONLINE WITH A PROBLEM", ": ", names);
+    free(names);
+    return line;
 }
 
 /* Returns the resources of each group, in lists by the group's name. */
@@ -288,7 +311,10 @@ static void add_head(const struct top *t, struct picture *p)
     end_line(p);
     if (asprintf(&line, "%zu FAILED: %s", count, names) < 0)
         or_exit(NULL);
-    add_line(p, count ? red : "", count ? line : "nothing has failed");
+    if (count || !t->degraded)
+        add_line(p, count ? red : "", count ? line : "nothing has failed");
+    if (t->degraded)
+        add_line(p, red, t->degraded);
     add_wrapped(p, 0, t->away_reason);
     if (*json_text_field(t->status, "warning"))
         add_line(p, red, json_text_field(t->status, "warning"));
@@ -370,6 +396,10 @@ static bool refresh_top_status(struct top *t, DWORD *ret_error)
         *ret_error = GetLastError();
     free(t->away_reason);
     t->away_reason = or_exit(strdup(status ? "" : ClusportGetReason()));
+    if (status) {
+        free(t->degraded);
+        t->degraded = describe_degraded(cluster, status);
+    }
     CloseCluster(cluster);
     if (!status)
         return false;
@@ -599,6 +629,7 @@ static int verb_top(struct cli *cli, int argc, char **argv)
     known_names_fini(&t.names);
     json_decref(t.status);
     free(t.away_reason);
+    free(t.degraded);
     return exit_code;
 }
 
