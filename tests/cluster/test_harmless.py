@@ -77,10 +77,13 @@ class Side:
                      f"[ -e /run/apps ] || python3 {SOURCE}/bench/on_node.py prepare nginx")
             if self.title == "without":
                 self.lab(node, "sh", "-c", END, "clusportd")
+        self.ask("crm_attribute", "--name", "stop-all-resources", "--update", "true")  # an orphan would stop without its parameters
         self.ask("crm_attribute", "--name", "maintenance-mode", "--delete")
+        self.ask("crm_resource", "--cleanup")
+        self.settle()
         self.ask("cibadmin", "--replace", "--scope", "constraints", "--xml-text", "<constraints/>")
         self.ask("cibadmin", "--delete-all", "--force", "--xpath", "/cib/configuration/resources/*[@id!='fencing']", check=False)
-        self.ask("crm_resource", "--cleanup")
+        self.ask("crm_attribute", "--name", "stop-all-resources", "--delete")
         self.away = self.until(lambda: re.search(r'<current_dc [^>]* name="(\w+)"', self.ask("crm_mon", "--output-as=xml")), "a DC")[1]
         self.home = next(node for node in NODES if node != self.away)
         self.add(f'<constraints><rsc_location id="pin" rsc="fencing" node="{self.away}" score="INFINITY"/></constraints>')
