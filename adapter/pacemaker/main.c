@@ -114,7 +114,7 @@ static void on_output_drained(void *adapter)
 int main(int argc, char *argv[])
 {
     struct adapter a = {.protocol = argc == 2 && strcmp(argv[1], "--protocol=2") == 0 ? 2 : 1};
-    struct adapter_input in = {.a = &a, .line = g_string_new(NULL)};
+    struct adapter_input in = {.a = &a};
     if (argc > 1 && a.protocol == 1) {
         puts("Usage: clusport-pacemaker [--protocol=2]\n\n"
              "clusportd --engine pacemaker starts this program. By hand, as root on a cluster "
@@ -125,6 +125,7 @@ int main(int argc, char *argv[])
     /* Each change needs some megabytes for a moment. Getting them from the kernel again would take half of its time. */
     mallopt(M_TRIM_THRESHOLD, 64 << 20);
     crm_log_init("clusport-pacemaker", 3, FALSE, FALSE, 0, NULL, TRUE); /* errors go to syslog */
+    in.line = g_string_new(NULL);
     in.loop = g_main_loop_new(NULL, FALSE);
     a.objects = objects_create();
     a.output = report_output_create(on_output_drained, &a);
