@@ -279,10 +279,10 @@ _Noreturn static void exit_with_child(pid_t child)
     _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
 }
 
-void hide_other_processes(void)
+bool hide_other_processes(void)
 {
     if (unshare(CLONE_NEWPID | CLONE_NEWNS) < 0)
-        return;
+        return false;
     const pid_t init = fork();
     if (init != 0)
         exit_with_child(init);
@@ -295,4 +295,5 @@ void hide_other_processes(void)
     const pid_t test = fork();
     if (test != 0)
         exit_with_child(test);
+    return true;
 }

@@ -60,6 +60,6 @@ bool read_file(const char *path, char *out, size_t size); /* waits until it is t
 
 /* Continues with processes and mounts of its own, where that is allowed. The watch would otherwise take the programs of other
  * tests, by their names or because they have the same RESOURCE_ID. */
-void hide_other_processes(void);
+bool hide_other_processes(void); /* returns whether it could */
 
 #endif

@@ -107,6 +107,17 @@ static int serve(char *const argv[])
 
 /* ---- the test ---- */
 
+static bool is_alone;
+
+/* A guess by name may find the daemon of another test that runs at the same time. */
+static void skip_unless_alone(void)
+{
+    if (is_alone)
+        return;
+    print_message("skipped: hiding other processes takes root\n");
+    skip();
+}
+
 struct watch_fixture {
     sd_event *loop;
     struct watch *watch;
@@ -347,6 +358,7 @@ static void test_name(void **state)
 {
     struct watch_fixture *f = *state;
 
+    skip_unless_alone();
     start_program(f, "", "overwrite");
     find_program(f, NULL);
     await_process(f, f->pid);
@@ -359,6 +371,7 @@ static void test_name_after_a_restart(void **state)
     struct agent_fixture *f = *state;
     char program[200] = "", type[300], path[256], expected[32];
 
+    skip_unless_alone();
     assert_true(readlink("/proc/self/exe", program, sizeof(program) - 1) > 0);
     snprintf(type, sizeof(type),
              "{\"agent\": \"ocf:test:daemon\", \"parameters\": {\"program\": \"%s\"}}", program);
@@ -506,6 +519,6 @@ int main(int argc, char *argv[])
 
     if (argc == 4)
         return serve(argv);
-    hide_other_processes();
+    is_alone = hide_other_processes();
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -69,6 +69,10 @@ static void write_file(const char *path, const char *folder, const char *text)
 static void planted_programs_are_not_run(void **state)
 {
     (void)state;
+    if (geteuid() != 0) {
+        print_message("skipped: giving a file to another user takes root\n");
+        skip();
+    }
     char folder[] = "/tmp/planted-XXXXXX";
     assert_non_null(mkdtemp(folder));
     _cleanup_free_ char *provider = text_format("%s/evil", folder);
