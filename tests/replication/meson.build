@@ -53,8 +53,8 @@ test('replication-model', files('test_model'), suite: ['plain', 'long'], timeout
 # A service of a later version, for the test of upgrades: it knows a newer format of entries.
 replication_next = static_library('replication-next', replication_sources,
   c_args: '-DREPLICATION_FORMAT=2', include_directories: include_dir, dependencies: replication_needs)
-clusportd_next = executable('clusportd', service_sources, c_args: service_args, link_with: replication_next,
-  include_directories: include_dir, dependencies: service_needs)
+clusportd_next = executable('clusportd', objects: clusportd.extract_all_objects(recursive: false), link_with: replication_next,
+  dependencies: service_needs)
 # Python loads the library, which a sanitizer does not allow: the plain build only.
 test('replication-faults', files('test_faults.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: ['plain', 'long'], timeout: 300)
