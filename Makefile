@@ -8,21 +8,16 @@ DESTDIR ?=
 .DEFAULT_GOAL := build
 # Python must leave no files of root's in the source folder.
 export PYTHONDONTWRITEBYTECODE := 1
-.PHONY: help setup build build-tests demo demo-cluster check check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-deaths lint format install uninstall abi deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
+.PHONY: help setup build build-tests demo demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-deaths lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
 
-BUILD_COMMAND = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)' tools/build $(BUILD)
+BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
+BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
+CHECK_COMMAND = $(BUILD_SETTINGS) tools/check $(BUILD)
 
-help:            ## this list
-	@sed -n 's/^\([a-z0-9-]*\):.*## /  \1\t/p' Makefile | expand -t 19
-
-setup:           ## install what the tests need (apt and root); with dnf or zypper: tools/setup program
-	@tools/setup
+# ---- The usual targets ----
 
 build:           ## build into ./build, for PREFIX=/usr
 	@$(BUILD_COMMAND)
-
-build-tests:     ## build the tests too; `meson test -C build NAME` runs one
-	@$(BUILD_COMMAND) --tests
 
 demo:            ## the notification loop, live (root: with a disk too)
 	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport examples/watch shipped_agents
@@ -34,8 +29,45 @@ demo-cluster:    ## a failover, live: three Pacemaker nodes on this machine, one
 		adapter/corosync/clusport-corosync.so
 	@tools/demo-cluster $(BUILD)
 
-check: build-tests ## every test; then some again under TSan, and most under ASan+UBSan
-	@tools/check $(BUILD)
+check:           ## the quick tests: three minutes, no servers, no root
+	@$(CHECK_COMMAND) quick
+
+check-all:       ## all tests, with real servers and nodes, then under the sanitizers (root)
+	@$(CHECK_COMMAND) quick slow sanitizers
+
+lint: setup build-tests ## formatting, licence lines, static checks, scripts
+	@tools/lint $(BUILD)
+
+format:          ## make the whole tree look as .clang-format says
+	@git ls-files '*.c' '*.h' '*.cpp' | xargs clang-format -i
+
+install:         ## into PREFIX (/usr if none is given); below DESTDIR for packages
+	@$(BUILD_COMMAND) all
+	@DESTDIR='$(DESTDIR)' tools/install $(BUILD)
+
+uninstall:       ## remove what `make install` has installed in PREFIX; the cluster's data stays
+	@DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' tools/uninstall $(BUILD)
+
+deb:             ## Debian packages into ./build-deb
+	@tools/deb build-deb
+
+bench: build-tests ## how fast it is, beside Redis, NATS, D-Bus and etcd; BENCH="delivery durable" for some only
+	@tools/setup bench
+	@$(BUILD)/bench/bench --folder $(BUILD) --json $(BUILD)/bench.json $(BENCH)
+
+clean:           ## remove what was built
+	rm -rf build build-*
+
+# ---- Other targets ----
+
+help:            ## this list
+	@sed -n -e 's/^\([a-z0-9-]*\):.*## /  \1\t/p' -e 's/^# ---- \(.*\) ----/\n\1:/p' Makefile | sed 1d | expand -t 19
+
+setup:           ## install what all tests need, servers too (apt and root); with dnf or zypper: tools/setup program
+	@tools/setup
+
+build-tests:     ## build the tests too; `meson test -C build NAME` runs one
+	@$(BUILD_COMMAND) --tests
 
 check-asan:      ## all tests under AddressSanitizer and UndefinedBehaviorSanitizer
 	@tools/check-sanitized address,undefined
@@ -43,11 +75,11 @@ check-asan:      ## all tests under AddressSanitizer and UndefinedBehaviorSaniti
 check-tsan:      ## all tests under ThreadSanitizer
 	@tools/check-sanitized thread
 
-check-clang:     ## all tests, built by clang
+check-clang: setup ## all tests, built by clang
 	@$(MAKE) --no-print-directory BUILD=build-clang CC=clang build-tests
 	@tools/run-tests build-clang
 
-check-cluster: build-tests ## with Pacemaker: its configurations beside crm_mon, and real nodes on this machine (root)
+check-cluster: setup build-tests ## with Pacemaker: its configurations beside crm_mon, and real nodes on this machine (root)
 	@tools/check-cluster $(BUILD)
 	@tests/history/run $(abspath $(BUILD))/tests/history/librecorder.so tests/cluster/test_cluster.py $(abspath $(BUILD))
 	@tests/history/run $(abspath $(BUILD))/tests/history/librecorder.so tests/cluster/test_histories.py $(abspath $(BUILD))
@@ -61,10 +93,10 @@ check-cluster: build-tests ## with Pacemaker: its configurations beside crm_mon,
 	@tests/cluster/test_lab
 	@tools/demo-cluster $(BUILD)
 
-check-release: build-tests ## programs, commands and stored data of released versions with today's (root)
+check-release: setup build-tests ## programs, commands and stored data of released versions with today's (root)
 	@tests/release/check $(abspath $(BUILD))
 
-long-run: build-tests ## the tests that take long: about 16 hours; PARTS="fuzz" for some only (tools/long-run --help)
+long-run: setup build-tests ## the tests that take long: about 16 hours; PARTS="fuzz" for some only (tools/long-run --help)
 	@tools/long-run $(BUILD) $(PARTS)
 
 check-page: build ## the page of `clusport serve` in a browser
@@ -76,14 +108,10 @@ check-wine:      ## Windows programs, run by Wine
 	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport shipped_agents clusapi-w16
 	@wine/test/test_wine.py $(abspath $(BUILD))
 
-bench: build-tests ## how fast it is, beside Redis, NATS, D-Bus and etcd; BENCH="delivery durable" for some only
-	@tools/setup bench
-	@$(BUILD)/bench/bench --folder $(BUILD) --json $(BUILD)/bench.json $(BENCH)
-
-bench-cluster: build-tests ## how soon a program knows what Pacemaker says, beside an alert agent and crm_mon (root)
+bench-cluster: setup build-tests ## how soon a program knows what Pacemaker says, beside an alert agent and crm_mon (root)
 	@bench/pacemaker.py $(BUILD)
 
-bench-agents: build-tests ## how soon the death of the common applications is noticed that are installed here (root)
+bench-agents: setup build-tests ## how soon the death of the common applications is noticed that are installed here (root)
 	@bench/stock_agents.py $(BUILD)
 
 bench-deaths: build-tests ## how soon their deaths are reported and repaired on Pacemaker, on three nodes of this machine (root)
@@ -94,29 +122,12 @@ bench-crowd: build-tests ## how soon 10,000 programs on other machines have an e
 	@tools/setup bench
 	@bench/crowd.py $(BUILD)
 
-lint: build-tests ## formatting, licence lines, static checks, scripts
-	@tools/lint $(BUILD)
-
-format:          ## make the whole tree look as .clang-format says
-	@git ls-files '*.c' '*.h' '*.cpp' | xargs clang-format -i
-
-install:         ## into PREFIX (/usr if none is given); below DESTDIR for packages
-	@$(BUILD_COMMAND) all
-	@DESTDIR='$(DESTDIR)' tools/install $(BUILD)
-
-uninstall:       ## remove what `make install` has installed in PREFIX; the cluster's data stays
-	@DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' tools/uninstall $(BUILD)
-
-abi: build-tests ## accept a change of the library's interface that programs notice
+abi: setup build-tests ## accept a change of the library's interface that programs notice
 	@tests/headers/check-abi $(BUILD)/src/lib/libclusapi.so tests/headers/libclusapi.abi include/clusapi --update
 	@tests/headers/check-abi $(BUILD)/src/resutils/libresutils.so tests/headers/libresutils.abi include/clusapi --update
 
-.PHONY: promises
 promises: build-tests ## add what is new to the interface that later releases keep
 	@tests/promises/interface $(BUILD) --update
-
-deb:             ## Debian packages into ./build-deb
-	@tools/deb build-deb
 
 check-deb: deb   ## installs, upgrades and purges them, also on a bare Debian (root)
 	@lintian --allow-root --fail-on error,warning build-deb/*.deb
@@ -135,8 +146,5 @@ check-selinux:   ## adds the SELinux module to the compiled policy POLICY=FILE, 
 check-debian-11: ## builds and tests with libraries as old as those of RHEL 9 and SLE 15 (root)
 	@tests/portability/debian-11
 
-check-musl: build-tests ## the library and the command line with musl, as on Alpine
+check-musl: setup build-tests ## the library and the command line with musl, as on Alpine
 	@tests/portability/musl $(abspath $(BUILD))
-
-clean:           ## remove what was built
-	rm -rf build build-*

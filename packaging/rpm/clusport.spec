@@ -178,7 +178,7 @@ install -d %{buildroot}%{_sysconfdir}/clusport
 install -D -m 644 packaging/selinux/clusport.cil %{buildroot}%{_datadir}/selinux/packages/targeted/clusport.cil
 %endif
 
-# The tests need root and more packages than a build machine has: `make check` runs them.
+# The tests need root and more packages than a build machine has: `make check-all` runs them.
 %check
 LD_LIBRARY_PATH=%{buildroot}%{_libdir} %{buildroot}%{_bindir}/clusport --version | grep -F %{version}
 

@@ -23,6 +23,10 @@ foreach name, test : cli_tests
     priority: name == 'cli' ? 1 : 0) # under a sanitizer it takes longest: it is to start first
 endforeach
 
+# `make check` has only this case of cli-serve, for its section on security.
+test('cli-serve-refusals', files('test_serve.py'), args: [meson.project_build_root(), 'Serve.test_refuses'],
+  depends: [clusport, clusportd], suite: 'plain', timeout: 60)
+
 test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group, net_group], suite: 'plain', timeout: 180)
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
 """Nothing grows while objects come and go: neither the service, `clusport serve`, hooks and programs that watch, nor the journal.
-`make long-run` tries all commands for an hour (CLUSPORT_SECONDS), `make check` for a few seconds."""
+`make long-run` tries all commands for an hour (CLUSPORT_SECONDS), `make check-all` for a few seconds."""
 
 import ctypes
 import os

@@ -98,7 +98,7 @@ class Site(Nodes):
 
 
 class Cluster(Site):
-    """These run in `make check`."""
+    """These run in `make check-all`."""
 
     def test_killed_node(self):
         lost = self.lose_owner("kill")

@@ -216,7 +216,7 @@ class Comparison(unittest.TestCase):
 
 
 class Short(Comparison):
-    """These run in `make check`."""
+    """These run in `make check-all`."""
 
     def test_on_fail_restart(self):
         self.assertIn(("app_start_0", "home"), self.death("restart", recovered_before_ms=10000)["actions"])

@@ -570,7 +570,7 @@ static const struct fault_task tasks[] = {
     {"first-life", before_first_life, body_life, after_first_life, FAULTS_ALL, 3, 0, false},
 };
 
-/* A case takes half a minute now and then: not for make check. */
+/* A case takes half a minute now and then: only for the long run. */
 static const struct fault_task requests_io = {
     "requests-io", open_port, body_requests, after_requests, IO, 3, 0, true};
 

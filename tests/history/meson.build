@@ -11,8 +11,7 @@ add_test_setup('recorded', is_default: true,
 test_sample = executable('test_sample', 'test_sample.c', dependencies: notify_loop_dep)
 test('history-checker', find_program('test_checker.py'), args: [recorder, test_sample], suite: 'plain', timeout: 120)
 test('history-log', find_program('test_log.py'), suite: 'plain')
-introspected_tests = meson.project_build_root() / 'meson-info' / 'intro-tests.json'
 test('promises-page', find_program('check-promises'),
-  args: [files('../../docs/PROMISES.md'), introspected_tests, '--validators'], suite: 'headers', timeout: 30)
-test('security-page', find_program('check-promises'), args: [files('../../docs/SECURITY.md'), introspected_tests],
+  args: [files('../../docs/PROMISES.md'), meson.project_build_root(), '--validators'], suite: 'headers', timeout: 30)
+test('security-page', find_program('check-promises'), args: [files('../../docs/SECURITY.md'), meson.project_build_root()],
   suite: 'headers', timeout: 30)

@@ -18,6 +18,7 @@ endforeach
 
 test('service-machine', files('test_machine.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd], suite: 'plain', timeout: 120)
+test('service-sandbox', files('test_sandbox.py'), args: meson.project_build_root(), suite: 'plain')
 
 test('service-old_library',
   executable('test_old_library', 'test_old_library.c', '../../src/service/old_library.c', include_directories: include_dir,

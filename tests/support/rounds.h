@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A test with two sizes: the usual one of `make check`, and that of `make long-run`, which runs the
+/* A test with two sizes: the usual one of `make check-all`, and that of `make long-run`, which runs the
  * tests of the suite "long run" for as long as they take. */
 
 bool is_long_run(void); /* CLUSPORT_LONG_RUN is set */
