@@ -29,12 +29,14 @@ bool name_is_secret(const char *name)
     /* SNMP calls its password a community, and IPMI calls its key Kg. */
     static const char *const at_the_end[] = {
         "pass", "pwd", "token", "community", "communitystring", "hexadecimalkg"};
+    /* Each name in the journal comes here when it is read, so the first letter is compared without a call. */
     for (const char *at = name ? name : ""; *at; at++) {
+        const int first = tolower((unsigned char)*at);
         for (size_t i = 0; i < ARRAY_SIZE(anywhere); i++)
-            if (skip_word(at, anywhere[i]))
+            if (first == *anywhere[i] && skip_word(at, anywhere[i]))
                 return true;
         for (size_t i = 0; i < ARRAY_SIZE(at_the_end); i++) {
-            const char *end = skip_word(at, at_the_end[i]);
+            const char *end = first == *at_the_end[i] ? skip_word(at, at_the_end[i]) : NULL;
             if (end && !*end)
                 return true;
         }
@@ -142,18 +144,24 @@ void hide_secrets(const struct object *o, char *text)
 /* ---- changes that were stored before their values were secret ---- */
 
 /* Replaces a value by one without secrets, whose data is in `list`. Returns 0, 1 if there were no secrets, or
- * -ENOMEM. */
-static int blank_value(const struct resource_type *t, struct change_value *v, struct buffer *list)
+ * -ENOMEM. `t` is the type of a resource, or NULL. */
+static int blank_value(const struct change *c, const struct resource_type *t,
+                       struct change_value *v, struct buffer *list)
 {
     _cleanup_(property_table_fini) struct property_table values = {0};
     bool has_secrets = false;
+    if (v->kind == VALUE_REGISTRY && v->size > 0 && name_is_secret(c->parent_id)) {
+        v->size = 0;
+        return 0;
+    }
     if (v->kind != VALUE_PROPERTIES || v->size == 0)
         return 1;
     int r = property_list_decode(v->data, v->size, &values);
     if (r < 0)
         return r == -ENOMEM ? r : 1;
     for (size_t i = 0; i < values.count; i++)
-        if (property_find(&t->secret, values.items[i].name))
+        if (name_is_secret(values.items[i].name) ||
+            (t && property_find(&t->secret, values.items[i].name)))
             has_secrets |= blank_property(&values.items[i]);
     if (!has_secrets)
         return 1;
@@ -162,25 +170,29 @@ static int blank_value(const struct resource_type *t, struct change_value *v, st
     return r == -ENOMEM ? r : 0;
 }
 
+static bool may_have_secret(const struct change_value *v)
+{
+    return v->kind == VALUE_PROPERTIES || v->kind == VALUE_REGISTRY;
+}
+
 /* Appends the record to out, without values that have become secret. */
 static int append_hidden(const struct model *m, const void *record, size_t size, struct buffer *out)
 {
     _cleanup_(buffer_fini) struct buffer old_list = {0}, new_list = {0};
     _cleanup_free_ char *detail = NULL;
     struct change c;
-    int before = 1, after = 1;
 
     /* Most changes have neither properties nor a detail. Finding their resource costs more than reading them. */
     if (change_decode(record, size, &c) < 0 ||
-        (c.old_value.kind != VALUE_PROPERTIES && c.new_value.kind != VALUE_PROPERTIES &&
-         c.detail_size == 0))
+        (!may_have_secret(&c.old_value) && !may_have_secret(&c.new_value) && c.detail_size == 0))
         return buffer_append(out, record, size);
-    const struct resource *r = model_resource(m, c.object_id);
-    const struct resource_type *t = r ? r->resource_type : model_resource_type(m, c.type_name);
-    if (t && t->secret.count > 0) {
-        before = blank_value(t, &c.old_value, &old_list);
-        after = blank_value(t, &c.new_value, &new_list);
-    }
+    const bool is_of_resource = change_kind_info(c.kind)->object == OBJECT_RESOURCE;
+    const struct resource *r = is_of_resource ? model_resource(m, c.object_id) : NULL;
+    const struct resource_type *t = r                ? r->resource_type
+                                    : is_of_resource ? model_resource_type(m, c.type_name)
+                                                     : NULL;
+    const int before = blank_value(&c, t, &c.old_value, &old_list);
+    const int after = blank_value(&c, t, &c.new_value, &new_list);
     if (r && c.detail_size > 0) {
         detail = strndup(c.detail, c.detail_size);
         hide_secrets(&r->o, detail);
@@ -205,11 +217,7 @@ int model_hide_in_changes(const struct model *m, struct buffer *records)
     for (size_t at = 0; r == 0 && at < records->size;) {
         const uint8_t *record = records->data + at;
         const size_t size = change_size(record);
-        const enum change_kind kind = change_peek_kind(record);
-        const bool is_of_resource = kind > CHANGE_NONE && kind < CHANGE_KIND_COUNT &&
-                                    change_kind_info(kind)->object == OBJECT_RESOURCE;
-        r = is_of_resource ? append_hidden(m, record, size, &hidden)
-                           : buffer_append(&hidden, record, size);
+        r = append_hidden(m, record, size, &hidden);
         at += size;
     }
     if (r < 0)

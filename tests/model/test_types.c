@@ -230,6 +230,33 @@ static void test_one_secret_with_a_value_is_enough_to_hide_a_change(void **state
     assert_string_equal(values.items[0].data, "");
 }
 
+/* An older release has stored these changes, to which the name meant nothing. */
+static void test_a_secret_name_is_hidden_in_stored_changes_of_all_objects(void **state)
+{
+    static const enum change_kind kinds[] = {
+        CHANGE_RESOURCE_PRIVATE_PROPERTY, CHANGE_NODE_PRIVATE_PROPERTY,
+        CHANGE_CLUSTER_PRIVATE_PROPERTY, CHANGE_REGISTRY_VALUE};
+    static const char wide[] = "s\0e\0s\0a\0m\0e";
+    _cleanup_(property_table_fini) struct property_table values = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    struct fixture *f = *state;
+    assert_int_equal(property_set_text(&values, "snmp_community", "sesame"), 0);
+    assert_int_equal(property_list_encode(&values, &list), 0);
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+        _cleanup_(buffer_fini) struct buffer history = {0};
+        struct change c = {.kind = kinds[i], .object_id = "gone", .parent_id = "community"};
+        c.old_value = c.new_value = (struct change_value){
+            .kind = kinds[i] == CHANGE_REGISTRY_VALUE ? VALUE_REGISTRY : VALUE_PROPERTIES,
+            .data = list.data,
+            .size = list.size};
+        assert_int_equal(change_encode(&c, &history), 0);
+        assert_non_null(memmem(history.data, history.size, wide, sizeof(wide)));
+        assert_int_equal(model_hide_in_changes(f->m, &history), 0);
+        assert_null(memmem(history.data, history.size, wide, sizeof(wide)));
+        assert_int_equal(change_decode(history.data, history.size, &c), 0);
+    }
+}
+
 static void test_each_common_text_has_its_end(void **state)
 {
     struct fixture *f = *state;
@@ -260,6 +287,7 @@ int main(void)
         STRICT_TEST(test_each_word_of_a_definition_has_its_number),
         STRICT_TEST(test_a_property_is_as_secret_as_its_parameter),
         STRICT_TEST(test_one_secret_with_a_value_is_enough_to_hide_a_change),
+        STRICT_TEST(test_a_secret_name_is_hidden_in_stored_changes_of_all_objects),
         STRICT_TEST(test_each_common_text_has_its_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
