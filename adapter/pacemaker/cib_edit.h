@@ -42,6 +42,9 @@ const xmlNode *cib_edit_original(const struct cib_edit *e, const xmlNode *n);
 const xmlNode *cib_template_of(const xmlNode *resource); /* NULL if it has none */
 /* Returns whether an id-ref at any depth below `within` names this id. */
 bool cib_is_referred_to(const xmlNode *within, const char *id);
+/* Returns whether an <op> has this name and is for a resource that simply runs. A monitor for the role Stopped or Promoted is not,
+ * and does not replace such a monitor of the template. */
+bool cib_is_usual_operation(const xmlNode *op, const char *name);
 /* Returns what rules can test of a resource now. */
 struct cib_subject cib_edit_subject(const xmlNode *resource);
 

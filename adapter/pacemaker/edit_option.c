@@ -86,6 +86,13 @@ static const xmlNode *find_own_pair(const struct cib_edit *e, const xmlNode *set
     return pair && is_own_set(e, set) && is_unshared(e, pair) ? pair : NULL;
 }
 
+bool cib_is_usual_operation(const xmlNode *op, const char *name)
+{
+    return cib_has(op, "name", name) &&
+           (strcmp(name, "monitor") != 0 ||
+            (!cib_has(op, "role", "Stopped") && !cib_has_promoted_role(op)));
+}
+
 struct cib_subject cib_edit_subject(const xmlNode *resource)
 {
     const xmlNode *agent = cib_template_of(resource) ? cib_template_of(resource) : resource;

@@ -105,6 +105,8 @@ void plan_add_owner(struct plan *p);
 void plan_remove_owner(struct plan *p);
 
 /* plan_run.c */
+/* Returns the target-role that an element has while it is not stopped, such as "Unpromoted", or NULL for the default. */
+const char *plan_special_role(const xmlNode *n);
 void plan_bring_online(struct plan *p);
 void plan_take_offline(struct plan *p);
 void plan_restart(struct plan *p);

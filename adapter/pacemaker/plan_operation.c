@@ -15,7 +15,7 @@ static const xmlNode *find_operation(const xmlNode *operations, const char *name
     const xmlNode *found = NULL;
     *ret_count = 0;
     CIB_FOREACH (op, operations, NULL) {
-        if (!cib_has(op, "name", name))
+        if (!cib_is_usual_operation(op, name))
             continue;
         found = found ? found : op;
         ++*ret_count;
@@ -58,6 +58,21 @@ static bool loses_defaults(const struct plan *p, const xmlNode *primitive, const
     CIB_FOREACH (each, cib_first(p->edit.configuration, "op_defaults"), META) {
         const xmlNode *set = cib_resolve(each, NULL);
         found = found || (cib_rule_allows(set, &before) && !cib_rule_allows(set, &after));
+    }
+    return found;
+}
+
+/* Pacemaker tells monitors apart by their intervals, and ignores a second one with the same. */
+static bool is_interval_taken(const xmlNode *primitive, int64_t interval_ms)
+{
+    const xmlNode *const from[] = {primitive, cib_template_of(primitive)};
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_SIZE(from); i++) {
+        CIB_FOREACH (op, cib_first(from[i], "operations"), "op") {
+            found = found ||
+                    (cib_has(op, "name", "monitor") && !cib_is_usual_operation(op, "monitor") &&
+                     cib_duration_ms(cib_attribute(op, "interval")) == interval_ms);
+        }
     }
     return found;
 }
@@ -120,6 +135,10 @@ static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s has several operations '%s'; change them with " CIB_EDITORS,
                         own ? id : cib_attribute(present, "template"), name);
+    if (is_interval && ms > 0 && is_interval_taken(present, ms))
+        cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER,
+                        "%s has a monitor for another role with this interval; choose another one",
+                        id);
     if (has_rule_for(old, attribute) ||
         (old && is_interval && ms > 0 && loses_defaults(p, present, old, ms)))
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,

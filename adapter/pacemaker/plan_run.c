@@ -41,20 +41,36 @@ static bool names_whole_group(const struct plan *p, const char *id)
     return true;
 }
 
+static bool is_role(const char *role, const char *name)
+{
+    return role && g_ascii_strcasecmp(role, name) == 0;
+}
+
 static bool has_role_stopped(const xmlNode *n)
 {
-    const char *role = cib_option_xml(n, META, "target-role");
-    return role && g_ascii_strcasecmp(role, "Stopped") == 0;
+    return is_role(cib_option_xml(n, META, "target-role"), "Stopped");
+}
+
+const char *plan_special_role(const xmlNode *n)
+{
+    const char *role = cib_option_xml(n, META, has_role_stopped(n) ? META_ROLE : "target-role");
+    return is_role(role, "Started") ? NULL : role;
 }
 
 /* Omits "Started", which is Pacemaker's default. If it were written, it would override the role of the group, and tools that
- * stop the group would not stop this resource. */
+ * stop the group would not stop this resource. A special role is put aside during a stop, or the next start would promote. */
 static void set_role(struct plan *p, const xmlNode *n, const char *role)
 {
     const char *given = cib_given_option(&p->edit, n, META, "target-role");
-    bool is_default = strcmp(role, "Started") == 0 && (!given || strcmp(given, role) == 0);
-    cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "target-role",
-                    is_default ? NULL : role);
+    const char *special = plan_special_role(n);
+    const bool is_start = strcmp(role, "Started") == 0;
+    xmlNode *changed = cib_edit_existing(&p->edit, n);
+    if (is_start && special && g_strcmp0(special, given) != 0)
+        role = special;
+    else if (is_start && !is_role(given, "Stopped"))
+        role = NULL;
+    cib_edit_option(&p->edit, changed, META, "target-role", role);
+    cib_edit_option(&p->edit, changed, META, META_ROLE, is_start ? NULL : special);
 }
 
 /* Sets the role on the parent, as administrators do, so that their tools still work. */
@@ -66,7 +82,7 @@ static void switch_whole(struct plan *p, const xmlNode *n, const char *role)
             continue;
         /* A role that cannot be removed would override that of the parent. */
         const bool is_given = cib_given_option(&p->edit, inner, META, "target-role");
-        switch_whole(p, inner, is_given ? role : "Started");
+        switch_whole(p, inner, is_given || plan_special_role(inner) ? role : "Started");
     }
 }
 
@@ -198,6 +214,11 @@ static void switch_stopped_instance(struct plan *p, const json_t *id, const char
         refuse_instance(p, ERR_RESOURCE_NOT_FOUND, name, g->xml, at + 1);
     } else {
         prepare_stopped_instances(p, g->xml);
+        RESOURCES_FOREACH(r, p->adapter)
+        {
+            if (r->in == g && r->on_fail == ON_FAIL_STOP)
+                prepare_start(p, r);
+        }
         if (json_array_size(p->tools) == 0)
             cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND,
                             "Pacemaker decides where %s runs, and no failure keeps it away; "

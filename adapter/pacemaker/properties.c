@@ -116,7 +116,7 @@ static const xmlNode *find_effective_operation(const struct cib_resource *r, con
     bool is_named = false;
     for (size_t i = 0; i < G_N_ELEMENTS(from) && !is_named; i++) {
         CIB_FOREACH (op, cib_resolve(cib_first(from[i], "operations"), NULL), "op") {
-            if (!cib_has(op, "name", name))
+            if (!cib_is_usual_operation(op, name))
                 continue;
             is_named = true;
             found = cib_true(cib_attribute(op, "enabled"), true) ? op : found;
@@ -307,7 +307,8 @@ static void report_meta_attribute(json_t *object, const xmlNode *xml, const char
         report_property(object_in_field(object, "private"), name + strlen(PRIVATE_PREFIX), value);
     else if (!g_str_has_prefix(name, COMMON_PREFIX) && !is_shown_otherwise(xml, name))
         report_first(object_in_field(object, "settings"), name, value);
-    else if (g_str_has_prefix(name, COMMON_PREFIX) && !is_identity(name))
+    else if (g_str_has_prefix(name, COMMON_PREFIX) && !is_identity(name) &&
+             strcmp(name, META_ROLE) != 0)
         report_property(object_in_field(object, "common"), name + strlen(COMMON_PREFIX), value);
 }
 

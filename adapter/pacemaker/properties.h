@@ -19,6 +19,8 @@
 
 /* An anchor's meta attribute: the id of the node from which failures do not move its group. */
 #define META_HELD "clusapi-held"
+/* This meta attribute keeps a target-role such as "Unpromoted" while a request has replaced it by "Stopped". */
+#define META_ROLE "clusapi-target-role"
 
 /* Adds to a request the fields "meta", "operations" and "failback" that express its properties. Only a group with an anchor has
  * a priority, a stickiness and a failback window. */

@@ -202,7 +202,7 @@ MISTAKES = [
             "if (is_tied_by(order, id))", "a resource that joins a group takes members of another group along"),
     Mistake("adapter/pacemaker/link.c", "    l->is_outdated = true;\n",
             "", "a request is planned with an outdated state"),
-    Mistake("adapter/pacemaker/plan_run.c", "switch_whole(p, inner, is_given ? role : \"Started\");",
+    Mistake("adapter/pacemaker/plan_run.c", "switch_whole(p, inner, is_given || plan_special_role(inner) ? role : \"Started\");",
             "switch_whole(p, inner, role);",
             "stopping a Pacemaker group also marks members as stopped, so pcs cannot start it again"),
 ]

@@ -190,6 +190,56 @@ static void an_inherited_role_is_overridden(void **state)
     cluster_stop(&c);
 }
 
+#define UNPROMOTED "<nvpair id='role' name='target-role' value='Unpromoted'/>"
+#define PROMOTABLE(outer, inner)                                                                   \
+    "<resources><clone id='pc'><meta_attributes id='m'><nvpair id='p' name='promotable' "          \
+    "value='true'/>" outer "</meta_attributes><primitive id='st' " DUMMY                           \
+    "><meta_attributes id='n'>" inner                                                              \
+    "</meta_attributes></primitive></clone></resources><constraints/>"
+
+static void switching_a_clone_does_not_promote_it(void **state)
+{
+    static const char *const cases[][2] = {{"pc", PROMOTABLE(UNPROMOTED, "")},
+                                           {"st", PROMOTABLE("", UNPROMOTED)}};
+    static const char *const commands[] = {"online", "offline", "offline", "online"};
+    struct cluster c;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        cluster_start(&c, cases[i][1]);
+        for (size_t k = 0; k < ARRAY_SIZE(commands); k++) {
+            cluster_request(&c, "'command':'%s','objects':[],'groups':['group:pc']", commands[k]);
+            assert_string_equal(c.reason, "");
+            assert_string_equal(cib_option_xml(cluster_xml(&c, cases[i][0]), META, "target-role"),
+                                strcmp(commands[k], "online") == 0 ? "Unpromoted" : "Stopped");
+        }
+        assert_null(cib_option_xml(cluster_xml(&c, cases[i][0]), META, META_ROLE));
+        cluster_stop(&c);
+    }
+}
+
+static void monitors_for_other_roles_stay(void **state)
+{
+    struct cluster c;
+    json_auto_t *report = json_object();
+    (void)state;
+    cluster_start(
+        &c, "<resources><template id='t' " DUMMY "><operations><op id='usual' name='monitor' "
+            "interval='10s' timeout='99s'/></operations></template><primitive id='a' template='t'>"
+            "<operations><op id='off' name='monitor' interval='60s' role='Stopped'/>"
+            "<op id='top' name='monitor' interval='5s' role='Master'/>"
+            "</operations></primitive></resources><constraints/>");
+    properties_report_limits(report, c.adapter.tree, &c.adapter.state->resources[0]);
+    assert_string_equal(json_field_text(json_object_get(report, "common"), "IsAlivePollInterval"),
+                        "10000");
+    EXPECT(ERR_INVALID_PARAMETER, &c, SET("a", "'operations':{'monitor-interval':5000}"));
+    EXPECT(ERR_SUCCESS, &c, SET("a", "'operations':{'monitor-interval':3000}"));
+    assert_string_equal(cib_attribute(cluster_xml(&c, "a-monitor"), "interval"), "3s");
+    assert_string_equal(cib_attribute(cluster_xml(&c, "a-monitor"), "timeout"), "99s");
+    assert_string_equal(cib_attribute(cluster_xml(&c, "off"), "interval"), "60s");
+    assert_string_equal(cib_attribute(cluster_xml(&c, "top"), "interval"), "5s");
+    cluster_stop(&c);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -200,6 +250,8 @@ int main(void)
         cmocka_unit_test(what_cannot_be_kept_is_refused),
         cmocka_unit_test(stored_properties_come_back),
         cmocka_unit_test(an_inherited_role_is_overridden),
+        cmocka_unit_test(switching_a_clone_does_not_promote_it),
+        cmocka_unit_test(monitors_for_other_roles_stay),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
