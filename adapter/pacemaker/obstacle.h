@@ -2,6 +2,8 @@
 #ifndef PACEMAKER_OBSTACLE_H
 #define PACEMAKER_OBSTACLE_H
 
+#include <jansson.h>
+
 #include "pacemaker/cib_state.h"
 
 /* Explains why Pacemaker does not run a resource on a node, or anywhere. Pacemaker does not say so itself: its scheduler knows
@@ -56,6 +58,11 @@ char *obstacle_explain_unmanaged(const struct cluster_state *s, const xmlNode *c
 const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
                                                       const xmlNode *cib,
                                                       const struct cib_resource *r);
+
+/* Adds the scores with which the optional colocations of a resource pull at others. `pulls` maps the ids of outermost primitives
+ * and groups to their sums. */
+void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
+                        const struct cib_resource *r, json_t *pulls);
 
 /* These return the name that users see. */
 const char *obstacle_resource_name(const struct cib_resource *r);

@@ -81,6 +81,7 @@ struct tie {
     enum cib_role role;    /* role of the other one that counts; CIB_STARTED if each does */
     const char *shared;    /* node attribute that says which nodes count as the same, or NULL */
     const xmlNode *choice; /* one tie of this <resource_set> is enough; NULL if it is needed */
+    int64_t score;         /* of a colocation */
     bool has_influence;    /* Pacemaker moves the other one so that the resource can run */
     bool is_symmetrical;   /* the other one stops only after the resource */
 };

@@ -18,6 +18,7 @@ struct tie_reader {
     const struct obstacle_search *search;
     const xmlNode *constraint;
     GArray *ties;
+    bool is_optional; /* reads the colocations with a finite positive score instead */
 };
 
 static struct tie_side read_named_side(const struct tie_reader *t, const char *name,
@@ -137,9 +138,11 @@ static void add_colocation(const struct tie_reader *t, struct tie_side dependent
     const int64_t score = cib_number(score_text, 0);
     const char *influence = cib_attribute(t->constraint, "influence"),
                *shared = cib_attribute(t->constraint, "node-attribute");
-    if (score > -CIB_INFINITY && score < CIB_INFINITY)
+    const bool is_finite = score > -CIB_INFINITY && score < CIB_INFINITY;
+    if (t->is_optional ? !is_finite || score <= 0 : is_finite)
         return;
     struct tie tie = {
+        .score = score,
         .kind = score > 0 ? TIE_WITH : TIE_APART,
         .shared = are_same_text(shared, "#uname") ? NULL : shared,
         .has_influence = cib_true(
@@ -203,13 +206,15 @@ static void read_tie_pair(const struct tie_reader *t, bool is_order)
     g_ptr_array_unref(other.elements);
 }
 
-GArray *obstacle_find_ties(const struct obstacle_search *s)
+static GArray *read_ties(const struct obstacle_search *s, bool is_optional)
 {
-    struct tie_reader t = {.search = s, .ties = g_array_new(FALSE, FALSE, sizeof(struct tie))};
+    struct tie_reader t = {.search = s,
+                           .is_optional = is_optional,
+                           .ties = g_array_new(FALSE, FALSE, sizeof(struct tie))};
     CIB_FOREACH (c, cib_first(s->configuration, "constraints"), NULL) {
         const bool is_order = cib_is(c, "rsc_order");
         t.constraint = c;
-        if (is_order ? !is_mandatory(c) : !cib_is(c, "rsc_colocation"))
+        if (is_order ? is_optional || !is_mandatory(c) : !cib_is(c, "rsc_colocation"))
             continue;
         if (cib_first(c, "resource_set"))
             read_tie_sets(&t, is_order);
@@ -217,6 +222,28 @@ GArray *obstacle_find_ties(const struct obstacle_search *s)
             read_tie_pair(&t, is_order);
     }
     return t.ties;
+}
+
+GArray *obstacle_find_ties(const struct obstacle_search *s)
+{
+    return read_ties(s, false);
+}
+
+void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
+                        const struct cib_resource *r, json_t *pulls)
+{
+    struct obstacle_search s = obstacle_search_for(state, cib, r);
+    g_autoptr(GArray) ties = read_ties(&s, true);
+    s.ties = ties;
+    TIES_FOREACH(t, &s)
+    {
+        const xmlNode *top = obstacle_outermost(t->other);
+        const char *id = cib_attribute(top, "id");
+        if (!id || !t->has_influence || obstacle_has_instances(top))
+            continue;
+        const int64_t sum = json_integer_value(json_object_get(pulls, id)) + t->score;
+        json_set_value(pulls, id, json_integer(MIN(sum, CIB_INFINITY - 1)));
+    }
 }
 
 const xmlNode *obstacle_predecessor(const struct obstacle_search *s)

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "plan.h"
 
+#include <stdio.h>
 #include <string.h>
+
+#include "pacemaker/obstacle.h"
 
 /* Pacemaker has no state for a node that keeps its groups and takes no others. For such a closed node, a constraint bans every
  * resource except those that its pattern lists: "!^$|^web$|^disk$". So it also holds for resources that are created later. The
@@ -48,20 +51,74 @@ static bool is_pause_of(const xmlNode *constraint, const struct cib_node *node)
 static const xmlNode *find_pause(const xmlNode *constraints, const struct cib_node *node)
 {
     CIB_FOREACH (n, constraints, "rsc_location") {
-        if (is_pause_of(n, node))
+        if (is_pause_of(n, node) && *cib_attribute(n, "rsc-pattern") == '!')
             return n;
     }
     return NULL;
 }
 
-static void create_pause(struct plan *p, const struct cib_node *node, const char *list)
+/* Adds a ban that holds while the node is closed, and returns its rule. */
+static xmlNode *create_pause(struct plan *p, const struct cib_node *node, const char *pattern)
 {
     xmlNode *n = cib_edit_new(&p->edit, cib_edit_section(&p->edit, "constraints"), "rsc_location",
                               PAUSED "%s", node->name);
-    cib_edit_attribute(&p->edit, n, "rsc-pattern", list);
+    cib_edit_attribute(&p->edit, n, "rsc-pattern", pattern);
     xmlNode *rule = plan_add_ban_rule(p, n);
     plan_add_expression(p, rule, "#uname", "eq", node->name);
     plan_add_expression(p, rule, CIB_CLOSED, "eq", "true");
+    return rule;
+}
+
+/* ---- counterweights ----
+ *
+ * If a banned resource would like to run with a kept one, Pacemaker subtracts the score of that colocation from the kept one's score
+ * on the node, and may move it. A second constraint gives that much back. A larger preference would draw the group back after a
+ * move. */
+
+static bool has_optional_colocation(const xmlNode *n)
+{
+    const int64_t score = cib_number(cib_attribute(n, "score"), 0);
+    bool found = score > 0 && score < CIB_INFINITY;
+    CIB_FOREACH (inner, n, cib_is(n, "constraints") ? "rsc_colocation" : "resource_set") {
+        found = found || has_optional_colocation(inner);
+    }
+    return found;
+}
+
+static void put_counterweight(struct plan *p, const struct cib_node *node, const char *id,
+                              int weight)
+{
+    g_autofree char *entry = list_entry(id);
+    const char *pattern = entry + strlen("|");
+    const xmlNode *rule = NULL;
+    char score[16];
+    snprintf(score, sizeof(score), "%d", weight);
+    CIB_FOREACH (n, plan_constraints(p), "rsc_location") {
+        if (is_pause_of(n, node) && cib_has(n, "rsc-pattern", pattern))
+            rule = cib_first(n, "rule");
+    }
+    if (rule ? !cib_has(rule, "score", score) : weight > 0)
+        cib_edit_attribute(
+            &p->edit, rule ? cib_edit_existing(&p->edit, rule) : create_pause(p, node, pattern),
+            "score", score);
+}
+
+static void put_counterweights(struct plan *p, const struct cib_node *node, const char *list)
+{
+    json_auto_t *pulls = json_must(json_object());
+    const bool may_pull = has_optional_colocation(plan_constraints(p));
+    const char *last = "";
+    RESOURCES_FOREACH(r, p->adapter)
+    {
+        if (may_pull && r->wanted && strcmp(r->id, last) != 0 && !is_listed(list, r->group))
+            obstacle_add_pulls(p->adapter->state, p->adapter->tree, r, pulls);
+        last = r->id; /* the instances of a clone follow each other */
+    }
+    CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), NULL) {
+        const char *id = cib_attribute(n, "id");
+        if (id && is_listed(list, id))
+            put_counterweight(p, node, id, (int)json_integer_value(json_object_get(pulls, id)));
+    }
 }
 
 /* ---- what a closed node keeps ---- */
@@ -119,6 +176,7 @@ void plan_close_node(struct plan *p, const struct cib_node *node)
         create_pause(p, node, list);
     else if (strcmp(list, before) != 0)
         cib_edit_attribute(&p->edit, cib_edit_existing(&p->edit, present), "rsc-pattern", list);
+    put_counterweights(p, node, list);
 }
 
 void plan_open_node(struct plan *p, const struct cib_node *node)
@@ -158,7 +216,7 @@ void plan_restart_in_place(struct plan *p)
              n && !cib_is(n, "resources"); n = n->parent)
             if (cib_option_xml(n, META, "target-role"))
                 cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "target-role",
-                                "Started");
+                                plan_special_role(n) ? plan_special_role(n) : "Started");
     }
 }
 

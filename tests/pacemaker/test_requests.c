@@ -673,6 +673,41 @@ static void a_node_is_removed_by_pcs(void **state)
     cluster_stop(&c);
 }
 
+static void a_pause_moves_nothing_that_others_like_to_run_with(void **state)
+{
+#define PLAIN(id) "<primitive id='" id "' class='ocf' provider='pacemaker' type='Dummy'/>"
+    static const char *const helpers[] = {PLAIN("helper"), "<group id='helper'>" PLAIN("a")
+                                                               PLAIN("b") PLAIN("c") "</group>"};
+    struct cluster c;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(helpers); i++) {
+        g_autofree char *text = g_strdup_printf(
+            "<resources>" PLAIN(
+                "web") "%s</resources><constraints>"
+                       "<rsc_location id='first' rsc='web' node='node2' score='INFINITY'/>"
+                       "<rsc_location id='home' rsc='helper' node='node3' score='2000'/>"
+                       "<rsc_colocation id='likes' rsc='helper' with-rsc='web' "
+                       "score='500'/></constraints>"
+                       "<rsc_defaults><meta_attributes id='d'><nvpair id='s' "
+                       "name='resource-stickiness' "
+                       "value='100'/></meta_attributes></rsc_defaults>",
+            helpers[i]);
+        cluster_start(&c, text);
+        cluster_edit(&c, "//*[@id='first']", "score", "0");
+        EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'node2','drain':false");
+        cluster_work(&c);
+        assert_string_equal(cluster_node_of(&c, "web"), "node2");
+        EXPECT(ERR_IO_PENDING, &c, "'command':'move','group':'group:web','node':'node1'");
+        cluster_work(&c);
+        assert_string_equal(cluster_node_of(&c, "web"), "node1");
+        EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'node2'");
+        CIB_FOREACH (n, cluster_xml(&c, "home")->parent, NULL) {
+            assert_false(cib_id_has_prefix(n, "clusapi-paused-"));
+        }
+        cluster_stop(&c);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -698,6 +733,7 @@ int main(void)
         cmocka_unit_test(requests_write_what_they_say),
         cmocka_unit_test(errors_tell_whether_something_was_done),
         cmocka_unit_test(a_node_is_removed_by_pcs),
+        cmocka_unit_test(a_pause_moves_nothing_that_others_like_to_run_with),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
