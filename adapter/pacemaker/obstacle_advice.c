@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text.h"
+#include "pacemaker/cib_edit.h"
 #include "pacemaker/obstacle_internal.h"
 
 /* Says which command makes Pacemaker manage a resource again, in a form that can be pasted into a shell. */
@@ -25,6 +26,36 @@ char *obstacle_quote_name(const char *name)
     return g_string_free(word, FALSE);
 }
 
+/* Returns how many sets of an element have an option. If `value` points into one of them, that set is stored. */
+static unsigned count_sets_with(const xmlNode *owner, const char *kind, const char *name,
+                                const char *value, const xmlNode **deciding)
+{
+    unsigned count = 0;
+    CIB_FOREACH (each, owner, kind) {
+        const xmlNode *set = cib_resolve(each, NULL);
+        CIB_FOREACH (pair, cib_pairs(set), "nvpair") {
+            count += are_same_text(cib_pair_field(pair, "name", NULL), name);
+            if (value && cib_pair_field(pair, "value", NULL) == value)
+                *deciding = set;
+        }
+    }
+    return count;
+}
+
+/* Returns the set that decides a meta attribute, if a value that crm_resource writes may not replace it. Otherwise returns NULL. */
+static const xmlNode *find_stubborn_set(const struct obstacle_search *s, const char *name)
+{
+    const xmlNode *own = obstacle_element_of(s, s->r), *set = NULL;
+    const char *value = obstacle_meta(s, own, name);
+    count_sets_with(cib_template_of(own), META, name, value, &set);
+    if (set)
+        return cib_number(cib_attribute(set, "score"), 0) > 0 ? set : NULL;
+    for (const xmlNode *n = own; !set && n && !cib_is(n, "resources"); n = n->parent)
+        if (count_sets_with(n, META, name, value, &set) > 1 && set)
+            return set;
+    return NULL;
+}
+
 /* Returns the id of the element on which to change a meta attribute: the nearest one that has it. A value from a template or
  * from the defaults is overridden on the resource itself, because other resources share it. */
 static const char *find_owner_of_meta(const struct obstacle_search *s, const char *name)
@@ -40,9 +71,28 @@ static const char *find_owner_of_meta(const struct obstacle_search *s, const cha
 static char *advise_meta(const struct obstacle_search *s, const char *state, const char *name,
                          const char *value)
 {
+    const xmlNode *set = find_stubborn_set(s, name);
+    if (set)
+        return text_format("it is %s; change %s in the set %s with " CIB_EDITORS, state, name,
+                           cib_attribute(set, "id"));
     return text_format("it is %s; 'crm_resource --resource %s --meta --set-parameter %s "
                        "--parameter-value %s' ends that",
                        state, find_owner_of_meta(s, name), name, value);
+}
+
+/* Without the name of a set, crm_attribute deletes nothing if several sets have the option. */
+static char *advise_cluster_maintenance(const struct obstacle_search *s)
+{
+    const char *name = "maintenance-mode";
+    const xmlNode *set = NULL;
+    const unsigned count =
+        count_sets_with(cib_first(s->configuration, "crm_config"), "cluster_property_set", name,
+                        obstacle_cluster_option(s, name), &set);
+    const bool names_set = set && count > 1;
+    return text_format("the whole cluster is in maintenance mode; 'crm_attribute %s%s%s--name %s "
+                       "--delete' ends that",
+                       names_set ? "--set-name " : "", names_set ? cib_attribute(set, "id") : "",
+                       names_set ? " " : "", name);
 }
 
 static char *advise_node_maintenance(const struct obstacle_search *s, const struct cib_node *n)
@@ -72,8 +122,7 @@ char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNod
 {
     const struct obstacle_search s = obstacle_search_for(state, cib, r);
     if (state->maintenance)
-        return strdup("the whole cluster is in maintenance mode; 'crm_attribute --name "
-                      "maintenance-mode --delete' ends that");
+        return advise_cluster_maintenance(&s);
     for (size_t i = 0; i < r->node_count; i++)
         if (r->nodes[i]->maintenance && !r->nodes[i]->internal)
             return advise_node_maintenance(&s, r->nodes[i]);
@@ -86,7 +135,8 @@ char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNod
                                "Pacemaker stop all such resources",
                                option);
     }
-    if (r->maintenance && !r->is_instance && r->xml) {
+    /* The API has a maintenance mode only for resources that are online. */
+    if (r->maintenance && r->condition == CIB_ONLINE && !r->is_instance && r->xml) {
         g_autofree char *name = obstacle_quote_name(obstacle_resource_name(r));
         return text_format("it is in maintenance; 'clusport resource maintenance %s off' ends that",
                            name);

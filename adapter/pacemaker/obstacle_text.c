@@ -53,15 +53,15 @@ static const char *const sentences[] = {
     [SENTENCE_SHARED] = "must not share %s, which rules out %n",
 };
 
-/* Appends one of the sentences, for all nodes that have its obstacle. */
+/* Appends one of the sentences, for all nodes that have its obstacle. A `subject` other than NULL selects among them. */
 static void append_sentence(struct buffer *out, const struct node_obstacle *all, size_t count,
-                            size_t sentence)
+                            size_t sentence, const char *subject)
 {
     _cleanup_free_ const char **nodes = calloc(count + 1, sizeof(*nodes));
     _cleanup_free_ const char **subjects = calloc(count + 1, sizeof(*subjects));
     size_t found = 0;
     for (size_t i = 0; nodes && subjects && i < count; i++) {
-        if (all[i].sentence != sentence)
+        if (all[i].sentence != sentence || (subject && !are_same_text(all[i].subject, subject)))
             continue;
         nodes[found] = all[i].node->name;
         subjects[found++] = all[i].subject;
@@ -77,6 +77,24 @@ static void append_sentence(struct buffer *out, const struct node_obstacle *all,
         append_list(out, *at == 's' ? subjects : nodes, found);
         if (*at == 'i')
             buffer_printf(out, found > 1 ? " are" : " is");
+    }
+}
+
+/* A sentence that says where another resource is holds for only one of them. */
+static void append_sentences(struct buffer *out, const struct node_obstacle *all, size_t count,
+                             size_t sentence)
+{
+    if (sentence != OBSTACLE_APART && sentence != OBSTACLE_AWAY) {
+        append_sentence(out, all, count, sentence, NULL);
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        bool is_first = all[i].sentence == sentence;
+        for (size_t k = 0; k < i && is_first; k++)
+            is_first =
+                all[k].sentence != sentence || !are_same_text(all[k].subject, all[i].subject);
+        if (is_first)
+            append_sentence(out, all, count, sentence, all[i].subject);
     }
 }
 
@@ -118,7 +136,7 @@ static char *explain_each_node(const struct obstacle_search *s, bool *ret_may_pa
         all[count++] = word_obstacle(each.node, o);
     }
     for (size_t k = OBSTACLE_DOWN; !has_free_node && k < ARRAY_SIZE(sentences); k++)
-        append_sentence(&out, all, count, k);
+        append_sentences(&out, all, count, k);
     for (size_t i = 0; i < count; i++)
         free(all[i].subject);
     if (out.size == 0 || buffer_append(&out, "", 1) < 0)
@@ -182,6 +200,19 @@ static char *explain_shutdown_lock(const struct obstacle_search *s)
                 (limit == 0 || since >= s->state->now - limit))
                 return text_format("shutdown-lock keeps it for %s, which is down", n->name);
         }
+    }
+    return NULL;
+}
+
+/* The instances of an anonymous clone share their id, and on-fail=stop stops them all. */
+static char *explain_failed_instance(const struct obstacle_search *s)
+{
+    for (size_t i = 0; s->r->is_instance && i < s->state->resource_count; i++) {
+        const struct cib_resource *other = &s->state->resources[i];
+        if (other->on_fail == ON_FAIL_STOP && s->r->on_fail != ON_FAIL_STOP &&
+            strcmp(other->id, s->r->id) == 0)
+            return text_format("%s has failed, and on-fail=stop keeps all instances stopped",
+                               other->name);
     }
     return NULL;
 }
@@ -301,7 +332,8 @@ static char *explain_predecessor(const struct obstacle_search *s)
 static char *explain_absence_of(struct obstacle_search s, bool may_pass)
 {
     static char *(*const obstacles[])(const struct obstacle_search *s) = {
-        explain_cluster_obstacle, explain_ticket, explain_shutdown_lock, explain_hindered_partner};
+        explain_cluster_obstacle, explain_ticket, explain_shutdown_lock, explain_failed_instance,
+        explain_hindered_partner};
     static char *(*const waits[])(const struct obstacle_search *s) = {
         explain_predecessor, explain_awaited_partner, explain_fencing};
     g_autoptr(GArray) ties = obstacle_find_ties(&s);

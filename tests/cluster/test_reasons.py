@@ -82,10 +82,13 @@ class Reasons(Nodes):
             name = "copy-" + on_fail
             instances = [f"{name}@{node}" for node in self.nodes]
             self.add(f'<clone id="{name}-clone">{primitive(name, on_fail)}</clone>', "clone", *instances)
-            for request in ("resource", "online", instances[1]), ("group", "online", name + "-clone"):
+            requests = [("resource", "online", instances[1]), ("group", "online", name + "-clone")]
+            for request in requests + [("resource", "online", instances[0])] * (on_fail == "stop"):
                 self.since = self.status("node1")["revision"]
                 self.fail_monitor(name, "node2")
                 self.await_failure(instances[1])
+                if on_fail == "stop":
+                    self.await_note(instances[0], f"{instances[1]} has failed, and on-fail=stop keeps all instances stopped")
                 self.clusport("node1", *request)
                 for instance in instances:
                     self.wait(["node1"], "state=online", "resource", instance)

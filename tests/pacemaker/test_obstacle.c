@@ -295,6 +295,15 @@ static const struct reason_case {
      "<rsc_colocation id='o' rsc='app' with-rsc='db' score='INFINITY'/>"
      "<rsc_location id='c' rsc='db' node='node1' score='-INFINITY'/>" ONLY_NODE1,
      "banned from node2 and node3 by two and three; must run with db, which is not on node1"},
+    {APP DB DUMMY("disk", ""),
+     "<rsc_colocation id='o' rsc='app' with-rsc='db' score='INFINITY'/>"
+     "<rsc_colocation id='c' rsc='app' with-rsc='disk' score='INFINITY'/>"
+     "<rsc_location id='l1' rsc='db'><rule id='r1' score='-INFINITY'><expression id='e1' "
+     "attribute='#uname' operation='ne' value='node1'/></rule></rsc_location>"
+     "<rsc_location id='l2' rsc='disk'>" RULE(
+         "score='-INFINITY'", "attribute='#uname' operation='ne' value='node2'") "</rsc_location>",
+     "must run with disk, which is not on node1; must run with db, which is not on node2 and "
+     "node3"},
     {APP, "<rsc_ticket id='c' ticket='site'>" SET("s", "", REF("app")) "</rsc_ticket>",
      "needs the ticket 'site', which is not granted to this cluster"},
     {"<template id='t' class='ocf' provider='pacemaker' type='Dummy'><utilization id='u'><nvpair "
@@ -401,6 +410,73 @@ static void agents_refuse_a_node(void **state)
     expect_start(&c);
 }
 
+static void expect_advice(struct cluster *c, const char *part)
+{
+    char *text =
+        obstacle_explain_unmanaged(c->adapter.state, c->adapter.tree, find_resource(c, "app"));
+    if (!strstr(text, part))
+        fail_msg("%s", text);
+    free(text);
+}
+
+static void follow_advice(struct cluster *c, const char *command)
+{
+    expect_advice(c, command);
+    assert_false(find_resource(c, "app")->managed);
+    cluster_run(c, (const char *const[]){"sh", "-c", command, NULL});
+    assert_true(find_resource(c, "app")->managed);
+    cluster_stop(c);
+}
+
+static void advice_makes_pacemaker_manage_a_resource(void **state)
+{
+    struct cluster c;
+    (void)state;
+    start(&c, DUMMY("app", OPTION("maintenance", "true")), ""); /* it is offline */
+    follow_advice(
+        &c,
+        "crm_resource --resource app --meta --set-parameter maintenance --parameter-value false");
+
+    start(&c, APP, "");
+    cluster_run(
+        &c,
+        (const char *const[]){
+            "sh", "-c",
+            "cibadmin -C -o crm_config -X \"<cluster_property_set id='day' score='-1'>"
+            "<nvpair id='d' name='maintenance-mode' value='false'/></cluster_property_set>\" && "
+            "cibadmin -C -o crm_config -X \"<cluster_property_set id='night'><rule id='r' "
+            "score='0'>"
+            "<date_expression id='e' operation='gt' start='2020-01-01'/></rule>"
+            "<nvpair id='n' name='maintenance-mode' value='true'/></cluster_property_set>\"",
+            NULL});
+    follow_advice(&c, "crm_attribute --set-name night --name maintenance-mode --delete");
+
+    start(&c,
+          "<template id='t' class='ocf' provider='pacemaker' type='Dummy'><meta_attributes "
+          "id='high' score='10'>"
+          "<nvpair id='n' name='is-managed' value='false'/></meta_attributes></template>"
+          "<primitive id='app' template='t'/>",
+          "");
+    expect_advice(&c, "change is-managed in the set high with 'pcs cluster edit'");
+    cluster_stop(&c);
+}
+
+static void one_failure_can_stop_all_instances(void **state)
+{
+    struct cluster c;
+    (void)state;
+    start(&c,
+          "<clone id='apps'>" DUMMY("app", "<operations><op id='m' name='monitor' interval='10s' "
+                                           "on-fail='stop'/></operations>") "</clone>",
+          "");
+    cluster_run(&c, (const char *const[]){"crm_simulate", "--xml-file", c.cib, "--simulate",
+                                          "--op-inject", "app_monitor_10000@node2=7",
+                                          "--save-output", c.cib, NULL});
+    cluster_work(&c);
+    expect_instance(&c, 0, "app@node2 has failed, and on-fail=stop keeps all instances stopped");
+    cluster_stop(&c);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -417,6 +493,8 @@ int main(void)
         cmocka_unit_test(what_starts_has_no_obstacle),
         cmocka_unit_test(instances_of_clones_have_their_own_reasons),
         cmocka_unit_test(agents_refuse_a_node),
+        cmocka_unit_test(advice_makes_pacemaker_manage_a_resource),
+        cmocka_unit_test(one_failure_can_stop_all_instances),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
