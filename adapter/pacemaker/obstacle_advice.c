@@ -26,16 +26,20 @@ char *obstacle_quote_name(const char *name)
     return g_string_free(word, FALSE);
 }
 
-/* Returns how many sets of an element have an option. If `value` points into one of them, that set is stored. */
-static unsigned count_sets_with(const xmlNode *owner, const char *kind, const char *name,
-                                const char *value, const xmlNode **deciding)
+/* Returns how many sets of an element have an option. One that gives it this value now is stored in `deciding`. */
+static unsigned count_sets_with(const struct obstacle_search *s, const xmlNode *owner,
+                                const char *kind, const char *name, const char *value,
+                                const xmlNode **deciding)
 {
     unsigned count = 0;
     CIB_FOREACH (each, owner, kind) {
         const xmlNode *set = cib_resolve(each, NULL);
         CIB_FOREACH (pair, cib_pairs(set), "nvpair") {
-            count += are_same_text(cib_pair_field(pair, "name", NULL), name);
-            if (value && cib_pair_field(pair, "value", NULL) == value)
+            if (!are_same_text(cib_pair_field(pair, "name", NULL), name))
+                continue;
+            count++;
+            if (are_same_text(cib_pair_field(pair, "value", NULL), value) &&
+                config_set_applies(set, s->state->now))
                 *deciding = set;
         }
     }
@@ -47,11 +51,11 @@ static const xmlNode *find_stubborn_set(const struct obstacle_search *s, const c
 {
     const xmlNode *own = obstacle_element_of(s, s->r), *set = NULL;
     const char *value = obstacle_meta(s, own, name);
-    count_sets_with(cib_template_of(own), META, name, value, &set);
+    count_sets_with(s, cib_template_of(own), META, name, value, &set);
     if (set)
         return cib_number(cib_attribute(set, "score"), 0) > 0 ? set : NULL;
     for (const xmlNode *n = own; !set && n && !cib_is(n, "resources"); n = n->parent)
-        if (count_sets_with(n, META, name, value, &set) > 1 && set)
+        if (count_sets_with(s, n, META, name, value, &set) > 1 && set)
             return set;
     return NULL;
 }
@@ -86,7 +90,7 @@ static char *advise_cluster_maintenance(const struct obstacle_search *s)
     const char *name = "maintenance-mode";
     const xmlNode *set = NULL;
     const unsigned count =
-        count_sets_with(cib_first(s->configuration, "crm_config"), "cluster_property_set", name,
+        count_sets_with(s, cib_first(s->configuration, "crm_config"), "cluster_property_set", name,
                         obstacle_cluster_option(s, name), &set);
     const bool names_set = set && count > 1;
     return text_format("the whole cluster is in maintenance mode; 'crm_attribute %s%s%s--name %s "
