@@ -78,6 +78,14 @@ static bool has_roles(const struct obstacle_search *s, const xmlNode *element)
            cib_true(obstacle_meta(s, element, "promotable"), false);
 }
 
+/* The score of a colocation counts once for a whole group, so only its first member stands for it. */
+static bool stands_for(const struct cib_resource *r, const xmlNode *element)
+{
+    if (cib_first(element, "group"))
+        element = cib_first(element, "group");
+    return r->xml && (r->xml == element || r->xml == cib_first(element, "primitive"));
+}
+
 /* Adds a tie to each element of `other` if the resource is in `own`. */
 static void add_ties(const struct tie_reader *t, struct tie_side own, struct tie_side other,
                      struct tie tie)
@@ -85,7 +93,8 @@ static void add_ties(const struct tie_reader *t, struct tie_side own, struct tie
     const struct obstacle_search *s = t->search;
     bool is_own = false;
     for (guint i = own.from; i < own.to && !is_own; i++)
-        is_own = obstacle_is_within(s, own.elements->pdata[i]);
+        is_own = t->is_optional ? stands_for(s->r, own.elements->pdata[i])
+                                : obstacle_is_within(s, own.elements->pdata[i]);
     tie.role = read_tie_role(other.role);
     for (guint i = other.from; is_own && i < other.to; i++) {
         tie.other = other.elements->pdata[i];

@@ -697,7 +697,7 @@ static void a_pause_moves_nothing_that_others_like_to_run_with(void **state)
         EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'node2','drain':false");
         cluster_work(&c);
         assert_string_equal(cluster_node_of(&c, "web"), "node2");
-        EXPECT(ERR_IO_PENDING, &c, "'command':'move','group':'group:web','node':'node1'");
+        EXPECT(ERR_SUCCESS, &c, "'command':'move','group':'group:web','node':'node1'");
         cluster_work(&c);
         assert_string_equal(cluster_node_of(&c, "web"), "node1");
         EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'node2'");
