@@ -682,15 +682,12 @@ static void a_pause_moves_nothing_that_others_like_to_run_with(void **state)
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(helpers); i++) {
         g_autofree char *text = g_strdup_printf(
-            "<resources>" PLAIN(
-                "web") "%s</resources><constraints>"
-                       "<rsc_location id='first' rsc='web' node='node2' score='INFINITY'/>"
-                       "<rsc_location id='home' rsc='helper' node='node3' score='2000'/>"
-                       "<rsc_colocation id='likes' rsc='helper' with-rsc='web' "
-                       "score='500'/></constraints>"
-                       "<rsc_defaults><meta_attributes id='d'><nvpair id='s' "
-                       "name='resource-stickiness' "
-                       "value='100'/></meta_attributes></rsc_defaults>",
+            "<resources><primitive id='web' class='ocf' provider='pacemaker' type='Dummy'>"
+            "<meta_attributes id='m'><nvpair id='s' name='resource-stickiness' value='100'/>"
+            "</meta_attributes></primitive>%s</resources><constraints>"
+            "<rsc_location id='first' rsc='web' node='node2' score='INFINITY'/>"
+            "<rsc_location id='home' rsc='helper' node='node3' score='2000'/>"
+            "<rsc_colocation id='likes' rsc='helper' with-rsc='web' score='500'/></constraints>",
             helpers[i]);
         cluster_start(&c, text);
         cluster_edit(&c, "//*[@id='first']", "score", "0");
