@@ -75,6 +75,7 @@ static void advance_recovery(struct loss *l, const struct loss_facts *f)
     if (f->is_busy || f->may_be_busy || !f->is_recoverable) {
         recovery_cancel(g_steal_pointer(&l->step));
         l->phase = LOSS_REPORTED;
+        l->events.wake(l->events.context); /* another loss may wait for its turn */
     } else if (l->step || !recovery_has_capacity()) {
         return;
     } else if (l->phase == LOSS_SUSPECTED && !f->is_unit) {

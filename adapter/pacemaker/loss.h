@@ -22,7 +22,7 @@ struct loss_facts {
 };
 
 struct loss_events {
-    void (*wake)(void *context); /* asks for a call of loss_advance(), which may come at once */
+    void (*wake)(void *context); /* asks for a later call of loss_advance() for all losses */
     void (*report)(void *context, const char *what);
     void *context;
 };
