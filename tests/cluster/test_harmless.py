@@ -89,11 +89,11 @@ class Side:
         self.add(f'<constraints><rsc_location id="pin" rsc="fencing" node="{self.away}" score="INFINITY"/></constraints>')
         self.settle()
 
-    def create(self, xml, role=""):
-        """Starts a resource at home, or promotes it there."""
+    def create(self, xml):
+        """Starts a resource at home."""
         name = re.search('id="([^"]*)"', xml)[1]
         self.add(f'<resources>{xml}</resources><constraints><rsc_location id="{name}-home" rsc="{name}" node="{self.home}" '
-                 f'score="100" {role}/></constraints>')
+                 'score="100"/></constraints>')
         self.settle()
 
     def promoted(self, name):
@@ -292,14 +292,24 @@ class Long(Comparison):
 
     @staticmethod
     def promotable(side, agent, on_fail, **parameters):
+        """Promotes a resource at home. It is named like its agent, because scores outlast a resource."""
+        name = agent.split(":")[-1]
         monitors = f'interval="5s" role="Promoted" on-fail="{on_fail}"', 'interval="6s" role="Unpromoted"'
-        side.create('<clone id="db-clone"><meta_attributes id="roles"><nvpair id="promotable" name="promotable" value="true"/>'
-                    '<nvpair id="notify" name="notify" value="true"/><nvpair id="promoted-max" name="promoted-max" value="1"/>'
-                    "</meta_attributes>" + primitive("db", agent, monitors, {"migration-threshold": 1}, **parameters) + "</clone>",
-                    'role="Promoted"')
-        if side.until(lambda: side.promoted("db-clone"), "the promotion") != side.home:  # the agent has its own preference
-            side.home, side.away = side.away, side.home
-            side.ask("cibadmin", "--delete", "--xml-text", '<rsc_location id="db-clone-home"/>')
+        side.add('<resources><clone id="db-clone"><meta_attributes id="roles"><nvpair id="promotable" name="promotable" value="true"/>'
+                 '<nvpair id="notify" name="notify" value="true"/><nvpair id="promoted-max" name="promoted-max" value="1"/>'
+                 "</meta_attributes>" + primitive(name, agent, monitors, {"migration-threshold": 1}, **parameters) + "</clone></resources>"
+                 f'<constraints><rsc_location id="first" rsc="db-clone" node="{side.away}" score="-INFINITY" role="Promoted"/></constraints>')
+        side.until(lambda: side.promoted("db-clone") == side.home, "the promotion")
+
+    @staticmethod
+    def await_replica(side, name):
+        """Waits until the other instance may be promoted, but scores less."""
+        def score(node):
+            found = re.search(r"value=(\d+)", side.lab(node, "crm_attribute", "--promotion=" + name, "--query", check=False))
+            return int(found[1]) if found else 0
+        side.until(lambda: 0 < score(side.away) < score(side.home), "the replica's score")
+        side.ask("cibadmin", "--delete", "--xml-text", '<rsc_location id="first"/>')
+        side.begin()
 
     def redis(self, side, on_fail="restart", **more):
         for node in NODES:
@@ -307,8 +317,7 @@ class Long(Comparison):
                                              f"python3 {SOURCE}/bench/on_node.py prepare replicated"))
         self.promotable(side, "ocf:heartbeat:redis", on_fail, **more, **parameters)
         side.until(lambda: "link_status:up" in side.ask("redis-cli", "-p", "8103", "info", "replication", check=False), "the replica")
-        side.until(lambda: side.ask("crm_attribute", "--promotion=db", "--query", check=False), "the replica's score")
-        side.begin()
+        self.await_replica(side, "redis")
 
     def need(self, program):
         if not glob.glob(program):
@@ -317,7 +326,7 @@ class Long(Comparison):
     def test_promoted_redis_dies(self):
         def situation(side):
             self.redis(side, "demote")
-            side.kill(f"db@{side.home}", "/run/apps/replicated/redis-server.pid")
+            side.kill(f"redis@{side.home}", "/run/apps/replicated/redis-server.pid")
             side.until(lambda: side.promoted("db-clone") == side.away, "the other promotion")
         self.need("/usr/bin/redis-server")
         self.compare(situation)
@@ -325,7 +334,7 @@ class Long(Comparison):
     def test_false_alarm_then_change_of_role(self):
         def situation(side):
             self.redis(side, **side.start_decoys())
-            side.kill(f"db@{side.home}", "/run/decoy.pid")
+            side.kill(f"redis@{side.home}", "/run/decoy.pid")
             side.ask("crm_resource", "--ban", "--promoted", "--resource", "db-clone", "--node", side.home)
             side.until(lambda: side.promoted("db-clone") == side.away, "the other promotion")
         self.need("/usr/bin/redis-server")
@@ -339,13 +348,12 @@ class Long(Comparison):
                      echo 'host replication all 10.0.0.0/24 trust' >>pg_hba.conf; cp -a /run/apps/PostgreSQL $0""", shared)
             side.ask("cp", "-a", shared + "/PostgreSQL", "/run/apps")
             # crm_attribute of Pacemaker 2.1.5 takes "-INFINITY" for options.
-            side.ask("sh", "-c", "mkdir -p /run/lab/agents/fixed; cd /run/lab/agents/fixed; sed '/^CAN_NOT_PROMOTE=/s/INFINITY/1000000/' "
+            side.ask("sh", "-c", "mkdir -p /run/lab/agents/fixed; cd /run/lab/agents/fixed; sed '/CAN_NOT_PROMOTE=/s/INFINITY/1000000/' "
                      "/usr/lib/ocf/resource.d/heartbeat/pgsql >pgsql; chmod +x pgsql")
             self.promotable(side, "ocf:fixed:pgsql", "restart", rep_mode="async", node_list="node1 node2", restore_command="false",
                             master_ip="10.0.0." + side.home[-1], tmpdir="/run/apps/PostgreSQL/tmp", **parameters)
-            side.until(lambda: "value=100" in side.ask("crm_attribute", "--promotion=db", "--query", check=False), "the replica")
-            side.begin()
-            side.kill(f"db@{side.home}", "/run/apps/PostgreSQL/data/postmaster.pid")
+            self.await_replica(side, "pgsql")
+            side.kill(f"pgsql@{side.home}", "/run/apps/PostgreSQL/data/postmaster.pid")
             side.until(lambda: side.promoted("db-clone") == side.away, "the other promotion")
         self.need("/usr/lib/postgresql/*/bin/initdb")
         self.compare(situation)
