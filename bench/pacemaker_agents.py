@@ -150,20 +150,20 @@ class Watcher(threading.Thread):
         self.program = lab.clusport(node, "watch", "--initial", "--object", "resource/" + name, "--timeout", f"{LIMIT}s",
                                     "--format", "json")
         self.is_reported = threading.Event()
-        self.read_until(lambda event: event["new"] == "Online")
+        self.read_until(lambda new: new == "Online")
         self.start()
 
-    def read_until(self, is_it: Callable[[Any], bool]) -> float:
+    def read_until(self, is_it: Callable[[str], bool]) -> float:
         assert self.program.stdout
         for line in self.program.stdout:
-            if is_it(json.loads(line)):
+            if is_it(str(json.loads(line).get("new"))):
                 return time.monotonic() * 1000
         return float("inf")
 
     def run(self) -> None:
-        self.reported = self.read_until(lambda event: "is gone" in str(event.get("new")))
+        self.reported = self.read_until(lambda new: "is gone" in new)
         self.is_reported.set()
-        self.online = self.read_until(lambda event: event.get("new") == "Online")
+        self.online = self.read_until(lambda new: new == "Online")
         self.program.kill()
         self.program.wait()
 

@@ -145,8 +145,9 @@ static int set_status_information(uint64_t bits, struct property_table *ret)
 
 static uint64_t status_of_resource(const struct resource *r)
 {
-    return (r->verified ? 0 : STATUS_BEING_CHECKED) | (r->degraded || r->loss ? STATUS_DEGRADED : 0) |
-           (r->restarts ? STATUS_RESTARTS : 0) | (r->is_promoted ? STATUS_PROMOTED : 0);
+    return (r->verified ? 0 : STATUS_BEING_CHECKED) |
+           (r->degraded || r->loss ? STATUS_DEGRADED : 0) | (r->restarts ? STATUS_RESTARTS : 0) |
+           (r->is_promoted ? STATUS_PROMOTED : 0);
 }
 
 static const char *object_note(const struct object *o)
