@@ -298,16 +298,15 @@ class Long(Comparison):
         side.add('<resources><clone id="db-clone"><meta_attributes id="roles"><nvpair id="promotable" name="promotable" value="true"/>'
                  '<nvpair id="notify" name="notify" value="true"/><nvpair id="promoted-max" name="promoted-max" value="1"/>'
                  "</meta_attributes>" + primitive(name, agent, monitors, {"migration-threshold": 1}, **parameters) + "</clone></resources>"
-                 f'<constraints><rsc_location id="first" rsc="db-clone" node="{side.away}" score="-INFINITY" role="Promoted"/></constraints>')
+                 f'<constraints><rsc_location id="first" rsc="db-clone" node="{side.away}" score="-INFINITY" role="Promoted"/>'
+                 f'<rsc_location id="home" rsc="db-clone" node="{side.home}" score="100" role="Promoted"/></constraints>')
         side.until(lambda: side.promoted("db-clone") == side.home, "the promotion")
 
     @staticmethod
     def await_replica(side, name):
-        """Waits until the other instance may be promoted, but scores less."""
-        def score(node):
-            found = re.search(r"value=(\d+)", side.lab(node, "crm_attribute", "--promotion=" + name, "--query", check=False))
-            return int(found[1]) if found else 0
-        side.until(lambda: 0 < score(side.away) < score(side.home), "the replica's score")
+        """Waits until the other instance may be promoted."""
+        side.until(lambda: re.search("value=[1-9]", side.ask("crm_attribute", "--promotion=" + name, "--query", check=False)),
+                   "the replica's score")
         side.ask("cibadmin", "--delete", "--xml-text", '<rsc_location id="first"/>')
         side.begin()
 
@@ -344,6 +343,7 @@ class Long(Comparison):
         def situation(side):
             shared = self.enterContext(tempfile.TemporaryDirectory())
             parameters = json.loads(side.lab(side.home, "python3", SOURCE + "/bench/on_node.py", "prepare", "PostgreSQL"))
+            del parameters["pghost"]  # the replica must reach it
             side.lab(side.home, "sh", "-c", """cd /run/apps/PostgreSQL/data; echo "listen_addresses = '*'" >>postgresql.conf
                      echo 'host replication all 10.0.0.0/24 trust' >>pg_hba.conf; cp -a /run/apps/PostgreSQL $0""", shared)
             side.ask("cp", "-a", shared + "/PostgreSQL", "/run/apps")
