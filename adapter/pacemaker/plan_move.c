@@ -50,8 +50,6 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
                                const struct cib_node *to)
 {
     const char *subject = o->subject ? o->subject : "a rule", *name = to->name;
-    const char *shown = r ? obstacle_resource_name(r) : "";
-    g_autofree char *word = obstacle_quote_name(shown);
     switch (o->kind) {
     case OBSTACLE_DOWN:
         return text_format("%s is down", name);
@@ -67,11 +65,14 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
         return text_format(
             "constraint %s keeps %s away from %s; 'pcs constraint delete %s' removes it", subject,
             o->resource ? o->resource : r->id, name, subject);
-    case OBSTACLE_NO_OWNER:
+    case OBSTACLE_NO_OWNER: {
+        const char *shown = obstacle_resource_name(r);
+        g_autofree char *word = obstacle_quote_name(shown);
         return text_format(
             "%s is not a possible owner of %s; 'clusport resource owners %s NODE...' "
             "changes that",
             name, shown, word);
+    }
     case OBSTACLE_NOT_CHOSEN:
         return text_format("no constraint allows it on %s, which symmetric-cluster=false requires; "
                            "'pcs constraint location %s prefers %s=0' does",
