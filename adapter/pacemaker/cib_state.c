@@ -431,6 +431,7 @@ static int derive_cluster_state(const xmlNode *root, int64_t now, struct cluster
     c->quorum = cib_true(cib_attribute(root, "have-quorum"), false);
     c->quorum_lost = !c->quorum && cib_true(cib_attribute(root, "no-quorum-panic"), false);
     c->features = read_features(root);
+    s->missing_score_bans = c->features < CIB_FEATURES(3, 20);
     if (!cib_is(root, "cib") || !c->configuration)
         return -EBADMSG;
     for (size_t i = 0; i < ARRAY_SIZE(tables); i++)

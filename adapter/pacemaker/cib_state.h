@@ -152,6 +152,7 @@ struct cluster_state {
     bool has_ruled_parameters;
     bool is_update; /* only touched nodes and groups, and their resources, have changed */
     bool has_quorum;
+    bool missing_score_bans; /* before Pacemaker 3.0: a node lacks a rule's score-attribute */
     bool fencing, has_fence_device; /* fencing is enabled; a device is configured */
     struct cib *reader;             /* data that cib_state_update() needs */
     struct cib_arena *memory;       /* memory of the lists and texts */

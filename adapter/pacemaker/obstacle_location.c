@@ -110,7 +110,8 @@ static bool read_location(const struct obstacle_search *s, const xmlNode *constr
             continue;
         g_autofree char *from = expand_submatches(&context, cib_attribute(rule, "score-attribute"));
         const char *score = from ? cib_node_attribute(s->node, from) : cib_attribute(rule, "score");
-        /* A node without the attribute is banned. */
+        if (from && !score && !s->state->missing_score_bans)
+            continue;
         *ret_score = add_scores(*ret_score, from && !score ? -CIB_INFINITY : read_score(s, score));
         found = true;
     }

@@ -48,10 +48,10 @@ static void load(struct cluster *c)
     xmlFree(text);
 }
 
-/* crm_verify of Pacemaker 3.0.3 fails with this warning, but older versions know only the legacy name. */
+/* crm_verify of Pacemaker 3 fails with these warnings, but older versions and schemas know only the legacy names. */
 #define LEGACY_NAME_WARNING                                                                        \
-    "^(warning: Support for legacy name 'stonith-enabled'.*\n)+Configuration may need "            \
-    "attention\n$"
+    "^(warning: Support for (legacy name 'stonith-enabled'|the Master role).*\n)+"                 \
+    "Configuration (may need attention|invalid \\(with warnings\\))\n$"
 
 /* Returns the program's output. */
 static char *run_program(const char *const argv[])

@@ -245,9 +245,14 @@ static const struct reason_case {
          "score='-INFINITY'", "attribute='has-%1' operation='not_defined'") "</rsc_location>",
      "banned from node1, node2 and node3 by c"},
     {APP,
-     "<rsc_location id='c' rsc='app'>" RULE("score-attribute='missing'",
-                                            ANYWHERE) "</rsc_location>",
-     "banned from node1, node2 and node3 by c"},
+     "<rsc_location id='c' rsc='app'>" RULE(
+         "score-attribute='rank'",
+         ANYWHERE) "</rsc_location>"
+                   "<rsc_location id='until-set' rsc='app'><rule id='u' "
+                   "score='-INFINITY'><expression id='ue' "
+                   "attribute='rank' operation='not_defined'/></rule></rsc_location>",
+     "banned from node1, node2 and node3 by c", NULL,
+     "for n in 1 2 3; do crm_attribute -N node$n -n rank --update=-INFINITY; done"},
     {APP,
      "<rsc_location id='c' rsc='app'>" RULE(
          "score='-INFINITY'", "attribute='#kind' operation='eq' value='cluster'") "</rsc_location>",
@@ -328,6 +333,27 @@ static void each_kind_of_constraint_is_explained(void **state)
         remove_xml(&c, each->removed ? each->removed : "//constraints/*[@id='c']");
         expect_start(&c);
     }
+}
+
+/* The scheduler that is installed cannot prove both versions. */
+static void a_missing_score_attribute_bans_only_before_pacemaker_3(void **state)
+{
+    static const struct {
+        const char *features;
+        enum obstacle_kind kind;
+    } versions[] = {{"3.19.6", OBSTACLE_CONSTRAINT}, {"3.20.0", OBSTACLE_NONE}};
+    struct cluster c;
+    (void)state;
+    start(&c, APP,
+          "<rsc_location id='c' rsc='app'>" RULE("score-attribute='missing'",
+                                                 ANYWHERE) "</rsc_location>");
+    for (size_t i = 0; i < ARRAY_SIZE(versions); i++) {
+        cluster_edit(&c, "/cib", "crm_feature_set", versions[i].features);
+        const struct obstacle o = obstacle_on_node(
+            c.adapter.state, c.adapter.tree, find_resource(&c, "app"), c.adapter.state->nodes);
+        assert_int_equal(o.kind, versions[i].kind);
+    }
+    cluster_stop(&c);
 }
 
 /* Before the scheduler has run, no obstacle is named for a resource that it then starts. */
@@ -490,6 +516,7 @@ int main(void)
         cmocka_unit_test(other_resources_are_missing),
         cmocka_unit_test(nodes_differ),
         cmocka_unit_test(each_kind_of_constraint_is_explained),
+        cmocka_unit_test(a_missing_score_attribute_bans_only_before_pacemaker_3),
         cmocka_unit_test(what_starts_has_no_obstacle),
         cmocka_unit_test(instances_of_clones_have_their_own_reasons),
         cmocka_unit_test(agents_refuse_a_node),
