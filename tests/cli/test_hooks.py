@@ -191,7 +191,7 @@ class Hooks(CommandTest):
         for count, number in enumerate((signal.SIGINT, signal.SIGTERM, signal.SIGHUP), 1):
             watch = self.watch("--filter", "group.added", "--exec", f"""read line <{go}; sh -c 'kill -PIPE $$; echo ignored'; """
                                f'echo "$CLUSPORT_NAME" >> {self.log}', start_new_session=True, stdout=subprocess.PIPE,
-                               preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+                               preexec_fn=lambda: signal.signal(number, signal.SIG_DFL))  # `&` and nohup ignore one each
             self.make_groups([f"signal {count}"])
             with open(go, "w", encoding="ascii") as hook:
                 os.killpg(watch.pid, number)

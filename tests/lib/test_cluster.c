@@ -77,12 +77,15 @@ static void full_name_of_this_machine(void **state)
     pid_t child = fork();
     assert_true(child >= 0);
     if (child == 0)
-        _exit(unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWNET) < 0 ? 77
-                                                                     : open_by_full_name(hosts));
+        _exit(access("/etc/hosts", F_OK) < 0 ||
+                      unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWNET) < 0
+                  ? 77
+                  : open_by_full_name(hosts));
     assert_int_equal(waitpid(child, &status, 0), child);
     unlink(hosts);
     if (WIFEXITED(status) && WEXITSTATUS(status) == 77)
-        printf("not tried: a full name; this user has no namespaces of its own\n");
+        printf("not tried: a full name; there is no /etc/hosts, or this user has no namespaces of "
+               "its own\n");
     else
         assert_int_equal(status, 0);
 }
