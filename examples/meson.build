@@ -1,6 +1,8 @@
 # As programs outside this tree are compiled: with the check of wchar_t's width.
 watch_example = executable('watch', 'watch.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],
   dependencies: clusapi_dep)
+disk_example = executable('physical_disk', 'physical_disk.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],
+  dependencies: clusapi_dep)
 if has_cpp
   sample_example = executable('sample', 'sample.cpp', dependencies: clusapi_dep)
 endif

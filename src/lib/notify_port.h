@@ -17,6 +17,15 @@
 /* A notification port of the library, to which an HCHANGE refers. notify_port.c describes it. */
 enum notify_state { NOTIFY_UNBOUND, NOTIFY_BOUND, NOTIFY_CLOSING, NOTIFY_CLOSED };
 
+/* The name's buffer of the last call of GetClusterNotify. The pointers are only compared. */
+struct notify_name_buffer {
+    const WCHAR *buffer;
+    const DWORD *size;
+    DWORD stated;      /* the last capacity that the program has put into *size */
+    DWORD left;        /* the value of *size after the call */
+    bool is_too_small; /* `left` is the length of a name that got ERROR_MORE_DATA */
+};
+
 struct notify_port {
     struct handle_object handle; /* the first field */
     void *api_handle;
@@ -26,6 +35,7 @@ struct notify_port {
     pthread_mutex_t lock;
     struct feed_waiters waiters;
     struct notify_event *event; /* NULL until a thread asks for a descriptor */
+    struct notify_name_buffer name_buffer;
     /* NULL and 0 until NOTIFY_BOUND, and again when NOTIFY_CLOSED. */
     struct notify_session *session;
     struct port *port;

@@ -40,4 +40,4 @@ if get_option('b_sanitize') != 'none'
 endif
 test('notify-example', find_program('test_example'),
   args: [meson.project_build_root(), meson.project_source_root()] + example_cc,
-  depends: [clusapi_lib, clusport], suite: 'system', timeout: 60)
+  depends: [clusapi_lib, clusport, disk_example, shipped_agents], suite: 'system', timeout: 60)

@@ -64,6 +64,76 @@ static void test_reused_size(void **state)
     expect_nothing(s->port);
 }
 
+/* Returns the next event as Microsoft's sample does: it repeats the call, and never sets the size. */
+static DWORD next_without_setting_size(HCHANGE port, WCHAR *name, DWORD *size)
+{
+    DWORD_PTR key;
+    DWORD flag, error = ERROR_MORE_DATA;
+    for (int calls = 0; calls < 2 && error == ERROR_MORE_DATA; calls++)
+        error = GetClusterNotify(port, &key, &flag, name, size, 0);
+    return error;
+}
+
+static void test_size_that_is_never_set_again(void **state)
+{
+    struct fixture *s = *state;
+    static const WCHAR *const names[] = {
+        L"d2",          L"disk-three",  L"x",
+        L"disk-three2", L"disk-three3", L"A name that is just as long as the first"};
+    WCHAR *name = malloc((LENGTH + 1) * sizeof(WCHAR));
+    DWORD size = LENGTH + 1;
+
+    assert_int_equal(next_without_setting_size(s->port, name, &size), ERROR_SUCCESS);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        assert_int_equal(next_without_setting_size(s->port, name, &size), WAIT_TIMEOUT);
+        remove_group(make_group(s->c, names[i]));
+        assert_int_equal(next_without_setting_size(s->port, name, &size), ERROR_SUCCESS);
+        assert_int_equal(wcscmp(name, names[i]), 0);
+        assert_int_equal(size, wcslen(names[i]));
+    }
+    free(name);
+}
+
+/* The buffer is on the heap, so that a sanitizer sees a write beyond it. */
+static void test_returned_length_is_no_capacity(void **state)
+{
+    struct fixture *s = *state;
+    WCHAR *name = malloc(4 * sizeof(WCHAR));
+    DWORD_PTR key;
+    DWORD flag, size = 4;
+
+    assert_int_equal(GetClusterNotify(s->port, &key, &flag, name, &size, 0), ERROR_MORE_DATA);
+    wmemset(name, L'x', 4);
+    assert_int_equal(next_without_setting_size(s->port, name, &size), ERROR_MORE_DATA);
+    assert_int_equal(size, LENGTH);
+    assert_int_equal(wmemcmp(name, L"xxxx", 4), 0);
+    free(name);
+    expect_event(s->port, FLAG, 1, NAME);
+}
+
+/* A capacity holds until the program states another one, also in a call that times out, or uses other pointers. */
+static void test_what_ends_a_stated_capacity(void **state)
+{
+    struct fixture *s = *state;
+    WCHAR name[LENGTH + 1], other[LENGTH + 1];
+    DWORD size = LENGTH + 1, other_size = LENGTH + 1;
+
+    assert_int_equal(next_without_setting_size(s->port, name, &size), ERROR_SUCCESS);
+    size = 3;
+    assert_int_equal(next_without_setting_size(s->port, name, &size), WAIT_TIMEOUT);
+    remove_group(make_group(s->c, L"abc"));
+    assert_int_equal(next_without_setting_size(s->port, name, &size), ERROR_MORE_DATA);
+    for (int i = 0; i < 2; i++) {
+        size = LENGTH + 1;
+        assert_int_equal(next_without_setting_size(s->port, name, &size), ERROR_SUCCESS);
+        assert_int_equal(
+            next_without_setting_size(s->port, i ? name : other, i ? &other_size : &size),
+            WAIT_TIMEOUT);
+        remove_group(make_group(s->c, i ? L"abcdef" : L"abcd"));
+        assert_int_equal(next_without_setting_size(s->port, name, &size), ERROR_MORE_DATA);
+    }
+}
+
 static void test_length_only(void **state)
 {
     struct fixture *s = *state;
@@ -195,9 +265,17 @@ static int fixture_teardown(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CASE(test_every_size),     CASE(test_reused_size),   CASE(test_length_only),
-        CASE(test_no_name_at_all), CASE(test_null_outputs),  CASE(test_timeout_touches_nothing),
-        CASE(test_order_is_kept),  CASE(test_other_scripts),
+        CASE(test_every_size),
+        CASE(test_reused_size),
+        CASE(test_length_only),
+        CASE(test_no_name_at_all),
+        CASE(test_null_outputs),
+        CASE(test_timeout_touches_nothing),
+        CASE(test_order_is_kept),
+        CASE(test_other_scripts),
+        CASE(test_size_that_is_never_set_again),
+        CASE(test_returned_length_is_no_capacity),
+        CASE(test_what_ends_a_stated_capacity),
     };
     return cmocka_run_group_tests(tests, fixture_setup, fixture_teardown);
 }
