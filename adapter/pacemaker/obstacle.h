@@ -67,8 +67,6 @@ void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
 /* These return the name that users see. */
 const char *obstacle_resource_name(const struct cib_resource *r);
 const char *obstacle_element_name(const xmlNode *element);
-/* Returns a name as the first argument of a `clusport` command in a shell. The caller frees it with g_free(). */
-char *obstacle_quote_name(const char *name);
 
 /* Returns a lost node that is not fenced yet, or NULL. Until it is fenced, Pacemaker starts only fence devices. */
 const struct cib_node *obstacle_unfenced_node(const struct cluster_state *s);

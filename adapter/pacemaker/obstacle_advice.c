@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker/cib_edit.h"
 #include "pacemaker/obstacle_internal.h"
@@ -9,21 +10,6 @@ const char *obstacle_resource_name(const struct cib_resource *r)
 {
     const char *name = strcmp(r->id, r->name) == 0 ? config_meta(r->xml, "clusapi-name") : NULL;
     return name ? name : r->name;
-}
-
-/* Advice stands in single quotes, so this uses backslashes. */
-char *obstacle_quote_name(const char *name)
-{
-    GString *word = g_string_new(*name == '-' ? "-- " : "");
-    for (; *name; name++) {
-        if (*name == '\n')
-            g_string_append(word, "\"\n\"");
-        else if (g_ascii_isalnum(*name) || (*name & 0x80) || strchr("-_.:@/+,=", *name))
-            g_string_append_c(word, *name);
-        else
-            g_string_append_printf(word, "\\%c", *name);
-    }
-    return g_string_free(word, FALSE);
 }
 
 /* Returns how many sets of an element have an option. One that gives it this value now is stored in `deciding`. */
@@ -81,7 +67,7 @@ static char *advise_meta(const struct obstacle_search *s, const char *state, con
                            cib_attribute(set, "id"));
     return text_format("it is %s; 'crm_resource --resource %s --meta --set-parameter %s "
                        "--parameter-value %s' ends that",
-                       state, find_owner_of_meta(s, name), name, value);
+                       state, shell_escaped(find_owner_of_meta(s, name)), name, value);
 }
 
 /* Without the name of a set, crm_attribute deletes nothing if several sets have the option. */
@@ -95,7 +81,8 @@ static char *advise_cluster_maintenance(const struct obstacle_search *s)
     const bool names_set = set && count > 1;
     return text_format("the whole cluster is in maintenance mode; 'crm_attribute %s%s%s--name %s "
                        "--delete' ends that",
-                       names_set ? "--set-name " : "", names_set ? cib_attribute(set, "id") : "",
+                       names_set ? "--set-name " : "",
+                       names_set ? shell_escaped(cib_attribute(set, "id")) : "",
                        names_set ? " " : "", name);
 }
 
@@ -106,7 +93,8 @@ static char *advise_node_maintenance(const struct obstacle_search *s, const stru
     if (cib_true(cib_node_attribute(n, "maintenance"), false))
         return text_format("%s is in maintenance; 'crm_attribute --node %s --name maintenance "
                            "%s--delete' ends that",
-                           n->name, n->name, is_transient ? "--lifetime reboot " : "");
+                           n->name, shell_escaped(n->name),
+                           is_transient ? "--lifetime reboot " : "");
     /* A remote node is in maintenance while its connection is unmanaged. */
     for (size_t i = 0; i < s->state->resource_count; i++) {
         const struct cib_resource *r = &s->state->resources[i];
@@ -140,11 +128,9 @@ char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNod
                                option);
     }
     /* The API has a maintenance mode only for resources that are online. */
-    if (r->maintenance && r->condition == CIB_ONLINE && !r->is_instance && r->xml) {
-        g_autofree char *name = obstacle_quote_name(obstacle_resource_name(r));
+    if (r->maintenance && r->condition == CIB_ONLINE && !r->is_instance && r->xml)
         return text_format("it is in maintenance; 'clusport resource maintenance %s off' ends that",
-                           name);
-    }
+                           shell_escaped_name(obstacle_resource_name(r)));
     if (cib_true(obstacle_meta(&s, obstacle_element_of(&s, r), "maintenance"), false))
         return advise_meta(&s, "in maintenance", "maintenance", "false");
     return advise_meta(&s, "unmanaged", "is-managed", "true");

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/macro.h"
+#include "base/quote.h"
 #include "pacemaker/report_instance.h"
 
 /* A group made through ClusPort is an anchor, a primitive that is always started. Its members are primitives that run where
@@ -245,9 +246,10 @@ void plan_delete(struct plan *p)
     const struct cib_group *clone =
         objects_find_stopped_instance(p->adapter->objects, plan_text(p, "object"), &instance);
     if (clone) {
+        g_autofree char *id = g_strndup(instance, strcspn(instance, "@"));
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s is part of a clone; 'pcs resource delete %.*s' deletes it on all nodes",
-                        instance, (int)strcspn(instance, "@"), instance);
+                        "%s is part of a clone; 'pcs resource delete %s' deletes it on all nodes",
+                        instance, shell_escaped(id));
         return;
     }
     const struct cib_object *o = plan_any(p, "object");
@@ -258,7 +260,7 @@ void plan_delete(struct plan *p)
     if (plan_is_multiple(plan_outermost(n))) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s runs on several nodes; 'pcs resource delete %s' deletes it on all", id,
-                        id);
+                        shell_escaped(id));
         return;
     }
     if (o->kind == OBJECT_GROUP && (!plan_is_anchor(n) || has_members(p, id))) {
@@ -285,7 +287,7 @@ void plan_destroy(struct plan *p)
     if (!plan_is_anchor(gone)) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s was not made through ClusPort; 'pcs resource delete %s' deletes it",
-                        g->group->id, g->group->id);
+                        g->group->id, shell_escaped(g->group->id));
         return;
     }
     if (p->stage == 0) {

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker/obstacle.h"
 
@@ -64,27 +65,27 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
     case OBSTACLE_CONSTRAINT:
         return text_format(
             "constraint %s keeps %s away from %s; 'pcs constraint delete %s' removes it", subject,
-            o->resource ? o->resource : r->id, name, subject);
+            o->resource ? o->resource : r->id, name, shell_escaped(subject));
     case OBSTACLE_NO_OWNER: {
         const char *shown = obstacle_resource_name(r);
-        g_autofree char *word = obstacle_quote_name(shown);
         return text_format(
             "%s is not a possible owner of %s; 'clusport resource owners %s NODE...' "
             "changes that",
-            name, shown, word);
+            name, shown, shell_escaped_name(shown));
     }
     case OBSTACLE_NOT_CHOSEN:
         return text_format("no constraint allows it on %s, which symmetric-cluster=false requires; "
                            "'pcs constraint location %s prefers %s=0' does",
-                           name, o->resource ? o->resource : r->group, name);
+                           name, shell_escaped(o->resource ? o->resource : r->group),
+                           shell_escaped(name));
     case OBSTACLE_FAILURES:
         return text_format("%s failed too often on %s; when the cause is gone, run "
                            "'crm_resource --cleanup --resource %s --node %s'",
-                           r->name, name, r->id, name);
+                           r->name, name, shell_escaped(r->id), shell_escaped(name));
     case OBSTACLE_AGENT:
         return text_format("%s cannot run on %s: %s; when the cause is gone, run "
                            "'crm_resource --cleanup --resource %s --node %s'",
-                           r->name, name, subject, r->id, name);
+                           r->name, name, subject, shell_escaped(r->id), shell_escaped(name));
     case OBSTACLE_APART:
         return text_format("%s must not run with %s, which is on %s", r->name, subject, name);
     case OBSTACLE_AWAY:
@@ -182,7 +183,7 @@ void plan_move(struct plan *p)
                 ? "%s runs on several nodes; 'pcs resource move %s --promoted' moves the promoted "
                   "instance"
                 : "%s runs on several nodes; 'pcs resource ban %s NODE' keeps it away from one",
-            g->id, g->id);
+            g->id, shell_escaped(g->id));
         return;
     }
     if (!g->owner) {
@@ -190,7 +191,7 @@ void plan_move(struct plan *p)
             &p->edit, ERR_GROUP_NOT_ONLINE,
             "%s is stopped, and Pacemaker chooses a node when it starts; 'pcs constraint "
             "location %s prefers NODE' says which",
-            g->id, g->id);
+            g->id, shell_escaped(g->id));
         return;
     }
     if (to && to->node == g->owner)
@@ -281,7 +282,7 @@ static void refuse_return(struct plan *p, const char *group, const char *from, c
         cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
                         "%s would go to %s at once, because nothing keeps it on %s; 'pcs resource "
                         "meta %s resource-stickiness=1' does",
-                        group, to, from, group);
+                        group, to, from, shell_escaped(group));
 }
 
 /* `now` is where the group would run, or "". */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/quote.h"
 #include "pacemaker/cleanup.h"
 
 /* A drained node is in standby: Pacemaker moves everything away. plan_pause.c has the node that keeps its groups. */
@@ -154,7 +155,7 @@ static void check_transient_standby(struct plan *p, const struct cib_node *node,
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s is %s standby until it restarts; 'crm_standby --node %s --lifetime "
                         "reboot --delete' ends that",
-                        node->name, is_wanted ? "kept out of" : "in", node->name);
+                        node->name, is_wanted ? "kept out of" : "in", shell_escaped(node->name));
 }
 
 /* ---- the requests ---- */
@@ -197,7 +198,7 @@ void plan_resume(struct plan *p)
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
             "%s is in standby after a failure; 'crm_resource --cleanup --node %s' ends that",
-            o->node->name, o->node->name);
+            o->node->name, shell_escaped(o->node->name));
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_DRAIN_TARGET, NULL);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_CLOSED, NULL);
     plan_open_node(p, o->node);
@@ -220,13 +221,13 @@ static bool may_leave(struct plan *p, const struct cib_node *node)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s does not run Corosync; 'pcs cluster node remove-remote %s' or "
                         "'remove-guest' removes it",
-                        node->name, node->name);
+                        node->name, shell_escaped(node->name));
     if (awaits_fencing(p, node))
         cib_edit_refuse(
             &p->edit, ERR_INVALID_STATE,
             "%s is lost and not fenced yet, so its applications may still run; wait for "
             "that, or if it is off: 'stonith_admin --confirm %s'",
-            node->name, node->name);
+            node->name, shell_escaped(node->name));
     for (size_t i = 0; i < s->node_count; i++) {
         const struct cib_node *other = &s->nodes[i];
         if (other != node && other->kind == CIB_NODE_MEMBER &&
@@ -235,7 +236,7 @@ static bool may_leave(struct plan *p, const struct cib_node *node)
             cib_edit_refuse(&p->edit, ERR_CLUSTER_NODE_DOWN,
                             "%s is down and would not learn of it; start it first, or remove both: "
                             "'pcs cluster node remove %s %s --skip-offline'",
-                            other->name, node->name, other->name);
+                            other->name, shell_escaped(node->name), shell_escaped(other->name));
     }
     return !p->edit.code;
 }

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/macro.h"
+#include "base/quote.h"
 #include "pacemaker/cleanup.h"
 #include "pacemaker/obstacle.h"
 #include "pacemaker/report_instance.h"
@@ -179,15 +180,16 @@ static void refuse_instance(struct plan *p, uint32_t code, const char *name, con
     const char *command = plan_text(p, "command"), *id = cib_attribute(clone, "id"),
                *whole = obstacle_element_name(clone);
     const bool is_start = strcmp(command, "online") == 0;
-    g_autofree char *word = obstacle_quote_name(whole);
     g_autofree char *advice =
-        is_start || !node ? g_strdup_printf("'clusport group %s %s' does that",
-                                            is_start ? "online" : "offline", word)
+        is_start || !node
+            ? g_strdup_printf("'clusport group %s %s' does that", is_start ? "online" : "offline",
+                              shell_escaped_name(whole))
         : strcmp(command, "restart") == 0
             ? g_strdup_printf(
-                  "'crm_resource --restart --resource %s --node %s' restarts it on one node", id,
-                  node)
-            : g_strdup_printf("'pcs resource ban %s %s' keeps it away from one node", id, node);
+                  "'crm_resource --restart --resource %s --node %s' restarts it on one node",
+                  shell_escaped(id), shell_escaped(node))
+            : g_strdup_printf("'pcs resource ban %s %s' keeps it away from one node",
+                              shell_escaped(id), shell_escaped(node));
     cib_edit_refuse(&p->edit, code, "%s is part of %s, which is switched as a whole. %s", name,
                     whole, advice);
 }
@@ -223,7 +225,7 @@ static void switch_stopped_instance(struct plan *p, const json_t *id, const char
             cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND,
                             "Pacemaker decides where %s runs, and no failure keeps it away; "
                             "'clusport resource show %s' shows its note",
-                            obstacle_element_name(g->xml), name);
+                            obstacle_element_name(g->xml), shell_escaped_name(name));
     }
 }
 
@@ -235,7 +237,7 @@ static void refuse_orphan(struct plan *p, const struct cib_resource *r)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s is no longer configured; 'crm_resource --cleanup --resource %s' makes "
                         "Pacemaker look at it again",
-                        r->id, r->id);
+                        r->id, shell_escaped(r->id));
     else if (reason)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED, "Pacemaker leaves %s alone: %s", r->id,
                         reason);
@@ -393,11 +395,11 @@ static void check_blocked_dependents(struct plan *p)
                 : NULL;
         if (!blocked)
             continue;
-        g_autofree char *word = obstacle_quote_name(obstacle_resource_name(blocked));
         cib_edit_refuse(&p->edit, ERR_RESOURCE_FAILED,
                         "%s must stop first, but is blocked; when the cause is gone, 'clusport "
                         "resource online %s' ends that",
-                        obstacle_resource_name(blocked), word);
+                        obstacle_resource_name(blocked),
+                        shell_escaped_name(obstacle_resource_name(blocked)));
     }
 }
 

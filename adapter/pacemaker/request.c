@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "base/log.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker/cleanup.h"
 #include "pacemaker/forecast.h"
@@ -416,7 +417,7 @@ static void refuse_move(struct adapter_request *r)
         reason = text_format("%s is lost and not fenced yet, so Pacemaker starts nothing; wait for "
                              "that, or if it is off: "
                              "'stonith_admin --confirm %s'",
-                             lost->name, lost->name);
+                             lost->name, shell_escaped(lost->name));
     answer_request(
         r, ERR_NODE_CANT_HOST_RESOURCE,
         reason ? reason

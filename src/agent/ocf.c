@@ -25,6 +25,7 @@
 #include "base/descriptors.h"
 #include "base/log.h"
 #include "base/macro.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "base/trust.h"
 
@@ -71,7 +72,8 @@ static char *find_program_obstacle(const char *path)
     _cleanup_free_ char *why = NULL;
 
     if (access(path, X_OK) < 0)
-        return text_format("%s is not executable; to change that: chmod +x %s", path, path);
+        return text_format("%s is not executable; to change that: chmod +x %s", path,
+                           shell_escaped(path));
     return trust_check(path, &why) == -EPERM
                ? text_format("%s is not run: %s", path, why ? why : "")
                : NULL;

@@ -11,6 +11,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/quote.h"
+
 #define LINE_SIZE 4096
 
 static enum log_level max_level = LOG_LEVEL_INFO;
@@ -60,21 +62,20 @@ void log_write(enum log_level level, const char *format, ...)
     const int saved_errno = errno;
     pthread_once(&journal_once, find_systemd_journal);
 
-    char line[LINE_SIZE];
+    char raw[LINE_SIZE], line[LINE_SIZE];
     size_t start = 0;
     if (to_journal)
         start = (size_t)snprintf(line, sizeof(line), "<%d>", (int)level);
 
     va_list args;
     va_start(args, format);
-    int n = vsnprintf(line + start, sizeof(line) - start, format, args);
+    int n = vsnprintf(raw, sizeof(raw), format, args);
     va_end(args);
     if (n >= 0) {
-        size_t size = MIN(start + (size_t)n, sizeof(line) - 1);
-        for (size_t i = start; i < size; i++) {
-            if (line[i] == '\n')
-                line[i] = ' ';
-        }
+        for (char *end = raw; (end = strchr(end, '\n'));)
+            *end = ' ';
+        quote_for_terminal(line + start, sizeof(line) - start, raw, "");
+        size_t size = strlen(line);
         line[size++] = '\n';
         /* One write keeps the lines of several threads apart. */
         ssize_t ignored = write(STDERR_FILENO, line, size);
@@ -92,6 +93,8 @@ const char *log_quote_into(char out[LOG_QUOTE_SIZE], const char *value)
     for (const char *p = value ? value : ""; *p; p++) {
         const bool escape = *p == '"' || *p == '\\';
         if (at + escape + 1 + sizeof(cut) > LOG_QUOTE_SIZE) {
+            for (; at > 1 && (*p & 0xc0) == 0x80; p--) /* no half character of UTF-8 stays */
+                at--;
             memcpy(out + at, cut, sizeof(cut));
             return out;
         }

@@ -8,6 +8,7 @@
 #include "base/guid.h"
 #include "base/log.h"
 #include "base/macro.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "engine/embedded/internal.h"
 #include "engine/transaction.h"
@@ -249,8 +250,8 @@ static void perform_operation(struct embedded *m, const struct action *a)
                               : NULL;
     if (missing) {
         _cleanup_free_ char *why =
-            text_format("%s is not set; to set it: clusport resource set '%s' %s=VALUE", missing,
-                        a->operation.resource_name, missing);
+            text_format("%s is not set; to set it: clusport resource set %s %s=VALUE", missing,
+                        shell_name(a->operation.resource_name, ""), shell_escaped(missing));
         on_agent_result(m, a->id, AGENT_NOT_RUN, why ? why : strerror(ENOMEM));
         return;
     }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/macro.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
 
@@ -56,8 +57,8 @@ char *managed_explain_failure(struct failover *f, const struct managed_resource 
     else
         text =
             text_format("%s; next start at %s, because it failed too often (RestartThreshold); to "
-                        "start it now: clusport resource online '%s'",
-                        failure, at, m->r->o.name);
+                        "start it now: clusport resource online %s",
+                        failure, at, shell_name(m->r->o.name, ""));
     if (!text)
         model_fail(f->model);
     return text;
