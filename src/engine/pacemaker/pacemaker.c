@@ -268,10 +268,14 @@ static void finish_pending_request(struct pacemaker *p, uint64_t number, uint32_
     const struct engine_host *host = &p->options->host;
     if (!pending)
         return;
-    if (!code && pending->next.size > 0 && adapter_send(p->adapter, &pending->next) == 0) {
+    if (!code && pending->next.size > 0) {
+        const int r = adapter_send(p->adapter, &pending->next);
         buffer_clear(&pending->next);
         pending->has_begun = true;
-        return;
+        if (r == 0)
+            return;
+        code = ERR_RPC_S_CALL_FAILED;
+        reason = "only the first half of the request has reached Pacemaker; ask again";
     }
     if (!code && pending->moves_members && model_has_start_order(p->options->model)) {
         pending->has_begun = pending->awaits_order = true;
