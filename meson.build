@@ -67,6 +67,7 @@ endif
 sqlite_dep = dependency('sqlite3', version: '>=3.34', required: has_tests)
 jansson_dep = dependency('jansson', version: '>=2.11', required: has_tests)
 zstd_dep = dependency('libzstd', required: has_tests)
+xxhash_dep = dependency('libxxhash', version: '>=0.8', required: has_tests)
 mnl_dep = dependency('libmnl', required: has_tests)
 microhttpd_dep = dependency('libmicrohttpd', version: '>=0.9.53', required: has_tests)
 unistring_dep = cc.find_library('unistring', has_headers: 'uninorm.h', required: has_tests)
@@ -79,6 +80,7 @@ service_libraries = {
   'sqlite3 3.34': sqlite_dep.found(),
   'jansson 2.11': jansson_dep.found(),
   'libzstd': zstd_dep.found(),
+  'libxxhash 0.8': xxhash_dep.found(),
   'libmnl': mnl_dep.found(),
 }
 cli_libraries = {'jansson 2.11': jansson_dep.found(), 'libunistring': unistring_dep.found()}

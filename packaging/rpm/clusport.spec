@@ -48,6 +48,7 @@ BuildRequires:  pkgconfig(libmnl)
 BuildRequires:  pkgconfig(libquorum)
 BuildRequires:  pkgconfig(libsystemd) >= 247
 BuildRequires:  pkgconfig(libxml-2.0)
+BuildRequires:  pkgconfig(libxxhash) >= 0.8
 BuildRequires:  pkgconfig(libzstd)
 BuildRequires:  pkgconfig(nettle) >= 3.3
 BuildRequires:  pkgconfig(pacemaker-cib) >= 2.1.5

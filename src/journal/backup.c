@@ -2,10 +2,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/text.h"
+#include "journal/entries.h"
 #include "journal/internal.h"
 #include "journal/spare.h"
 
@@ -51,15 +53,76 @@ int journal_remove_others(const char *path)
     return spare_remove(path);
 }
 
-int journal_backup(const char *path, const char *copy)
+int journal_check_all(struct journal *j, uint64_t *ret_lost)
+{
+    uint64_t first = 0;
+    int r = journal_check_objects(j);
+    if (r == 0)
+        r = journal_read_tail(j, NULL, NULL);
+    if (r == 0)
+        r = journal_find_sound_changes(j, &first);
+    if (r == 0)
+        *ret_lost = first > j->span.first ? first - 1 : 0;
+    return r;
+}
+
+int journal_check_pages(struct journal *j)
+{
+    uint64_t is_sound = 0;
+    int r = journal_query_number(j, "SELECT quick_check = 'ok' FROM pragma_quick_check", &is_sound);
+    return r == 0 && !is_sound ? -EUCLEAN : r;
+}
+
+static int drop_lost_changes(struct journal *j, const void *lost, struct journal_span *span)
+{
+    span->first = *(const uint64_t *)lost + 1;
+    int r = journal_run_with(j, STATEMENT_DROP_CHANGES, span->first);
+    return r < 0 ? r : journal_query_number(j, "SELECT sum(size) FROM change", &span->bytes);
+}
+
+/* Makes a copy begin after its damaged changes. Otherwise no backup could be restored until the retention has removed them. */
+static int trim_copy(const char *path, uint64_t lost)
+{
+    struct journal *j = NULL;
+    int r = journal_open(path, &(struct journal_options){0}, &j, NULL);
+    if (r < 0)
+        return r;
+    r = journal_try_transaction(j, true, drop_lost_changes, &lost);
+    if (r == 0)
+        r = journal_check_all(j, &lost);
+    const int closed = journal_close_alone(j);
+    return r < 0 ? r : lost > 0 ? -EUCLEAN : closed;
+}
+
+static int check_copy(const char *path, struct journal_backup *ret)
+{
+    struct journal *j = NULL;
+    int r = journal_open(path, &(struct journal_options){.read_only = true}, &j, NULL);
+    if (r == -EPROTONOSUPPORT) /* a writer will migrate it, or say that it is too new */
+        return 0;
+    if (r == 0)
+        r = journal_check_all(j, &ret->lost);
+    if (r == -EUCLEAN && j)
+        ret->damage = strdup(journal_damage(j));
+    journal_close(j);
+    if (r == 0 && ret->lost > 0)
+        r = trim_copy(path, ret->lost);
+    return r == -ENODATA || r == -EMEDIUMTYPE ? -EUCLEAN : r;
+}
+
+int journal_backup(const char *path, const char *copy, struct journal_backup *ret)
 {
     _cleanup_free_ char *new = text_format("%s-new", copy);
-    if (!new)
-        return -ENOMEM;
+    *ret = (struct journal_backup){0};
+    int r = new ? journal_remove_others(new) : -ENOMEM;
+    if (r < 0)
+        return r;
     _cleanup_close_ int fd = create_private_file(new);
     if (fd < 0)
         return -errno;
-    int r = copy_database(path, new);
+    r = copy_database(path, new);
+    if (r == 0)
+        r = check_copy(new, ret);
     if (r == 0 && fsync(fd) < 0)
         r = -errno;
     if (r == 0)

@@ -25,6 +25,9 @@ static int journal_add_changes(struct journal *j, const struct journal_batch *b)
         if (r == 0)
             r = journal_bind_bytes(j, STATEMENT_ADD_CHANGE, 3, record, size);
         if (r == 0)
+            r = journal_bind_number(j, STATEMENT_ADD_CHANGE, 4,
+                                    journal_checksum_bytes(record, size));
+        if (r == 0)
             r = journal_run(j, STATEMENT_ADD_CHANGE);
         if (r < 0)
             return r;
@@ -42,30 +45,69 @@ static int journal_note_deleted(struct journal *j, const struct journal_row *row
         r = journal_bind_number(j, STATEMENT_ADD_DELETED, 2, (uint64_t)row->type);
     if (r == 0)
         r = journal_bind_text(j, STATEMENT_ADD_DELETED, 3, row->key);
-    return r < 0 ? r : journal_run(j, STATEMENT_ADD_DELETED);
+    if (r == 0)
+        r = journal_run(j, STATEMENT_ADD_DELETED);
+    if (r == 0 && sqlite3_changes(j->db) > 0)
+        j->next_seal.objects +=
+            journal_checksum_row((uint64_t)row->type, row->key, strlen(row->key), "", 0, entry);
+    return r;
+}
+
+static int journal_bind_key(struct journal *j, enum statement s, const struct journal_row *row)
+{
+    int r = journal_bind_number(j, s, 1, (uint64_t)row->type);
+    return r < 0 ? r : journal_bind_text(j, s, 2, row->key);
+}
+
+/* Takes the stored version of a row out of the seal. */
+static int journal_unseal_row(struct journal *j, const struct journal_row *row)
+{
+    sqlite3_stmt *s = j->statements[STATEMENT_GET_CHECKSUM];
+    int r = journal_bind_key(j, STATEMENT_GET_CHECKSUM, row);
+    if (r < 0)
+        return r;
+    const int result = sqlite3_step(s);
+    if (result == SQLITE_ROW)
+        j->next_seal.objects -= (uint64_t)sqlite3_column_int64(s, 0);
+    r = journal_errno(j->db, result);
+    sqlite3_reset(s);
+    return r;
+}
+
+static int journal_put_row(struct journal *j, const struct journal_row *row, uint64_t entry)
+{
+    const uint64_t checksum = journal_checksum_row((uint64_t)row->type, row->key, strlen(row->key),
+                                                   row->json, strlen(row->json), entry);
+    j->next_seal.objects += checksum;
+    int r = journal_bind_key(j, STATEMENT_PUT_OBJECT, row);
+    if (r == 0)
+        r = journal_bind_text(j, STATEMENT_PUT_OBJECT, 3, row->json);
+    if (r == 0)
+        r = journal_bind_number(j, STATEMENT_PUT_OBJECT, 4, entry);
+    if (r == 0)
+        r = journal_bind_number(j, STATEMENT_PUT_OBJECT, 5, checksum);
+    return r < 0 ? r : journal_run(j, STATEMENT_PUT_OBJECT);
+}
+
+static int journal_drop_row(struct journal *j, const struct journal_row *row, uint64_t entry)
+{
+    int r = journal_bind_key(j, STATEMENT_DROP_OBJECT, row);
+    if (r == 0)
+        r = journal_run(j, STATEMENT_DROP_OBJECT);
+    return r == 0 && entry > 0 && sqlite3_changes(j->db) > 0 ? journal_note_deleted(j, row, entry)
+                                                             : r;
 }
 
 static int journal_write_objects(struct journal *j, const struct journal_batch *b, uint64_t entry)
 {
-    for (size_t i = 0; i < b->row_count; i++) {
+    int r = 0;
+    for (size_t i = 0; r == 0 && i < b->row_count; i++) {
         const struct journal_row *row = &b->rows[i];
-        const enum statement s = row->json ? STATEMENT_PUT_OBJECT : STATEMENT_DROP_OBJECT;
-
-        int r = journal_bind_number(j, s, 1, (uint64_t)row->type);
+        r = journal_unseal_row(j, row);
         if (r == 0)
-            r = journal_bind_text(j, s, 2, row->key);
-        if (r == 0 && row->json)
-            r = journal_bind_text(j, s, 3, row->json);
-        if (r == 0 && row->json)
-            r = journal_bind_number(j, s, 4, entry);
-        if (r == 0)
-            r = journal_run(j, s);
-        if (r == 0 && !row->json && entry > 0 && sqlite3_changes(j->db) > 0)
-            r = journal_note_deleted(j, row, entry);
-        if (r < 0)
-            return r;
+            r = row->json ? journal_put_row(j, row, entry) : journal_drop_row(j, row, entry);
     }
-    return 0;
+    return r;
 }
 
 static bool journal_exceeds_limits(const struct journal *j, const struct journal_span *s)
@@ -89,7 +131,7 @@ static int journal_drop_old_changes(struct journal *j, uint64_t added, struct jo
     int result = SQLITE_ROW;
     while (span->first < span->last && journal_exceeds_limits(j, span) &&
            (result = sqlite3_step(sizes)) == SQLITE_ROW) {
-        span->bytes -= (uint64_t)sqlite3_column_int64(sizes, 0);
+        span->bytes -= MIN(span->bytes, (uint64_t)sqlite3_column_int64(sizes, 0));
         span->first++;
     }
     r = journal_errno(j->db, result);
@@ -111,10 +153,6 @@ int journal_store(struct journal *j, const struct journal_batch *b, uint64_t ent
         r = journal_add_changes(j, b);
         if (r == 0)
             r = journal_drop_old_changes(j, b->last_revision - b->first_revision + 1, span);
-        if (r == 0)
-            r = journal_bind_number(j, STATEMENT_SET_BYTES, 1, span->bytes);
-        if (r == 0)
-            r = journal_run(j, STATEMENT_SET_BYTES);
     }
     return r < 0 ? r : journal_write_objects(j, b, entry);
 }
@@ -144,20 +182,28 @@ static int journal_run_transaction(struct journal *j, journal_write_fn write, co
 {
     struct journal_span span = j->span;
 
+    j->next_seal = j->seal;
     int r = journal_run(j, STATEMENT_BEGIN);
     if (r == 0)
         r = journal_release_reserve(j);
     if (r == 0)
         r = write(j, what, &span);
+    if (r == 0)
+        r = journal_store_seal(j, &span);
     if (r == 0 && j->options.reserve)
         r = journal_allocate(j, 0);
     if (r == 0)
         r = journal_commit_transaction(j);
-    if (r == 0)
-        j->span = span;
-    else if (!sqlite3_get_autocommit(j->db))
-        journal_run(j, STATEMENT_ROLLBACK);
-    return r;
+    if (r < 0) {
+        if (!sqlite3_get_autocommit(j->db))
+            journal_run(j, STATEMENT_ROLLBACK);
+        return r;
+    }
+    j->span = span;
+    j->seal = j->next_seal;
+    if (!j->is_sync_off)
+        journal_write_mark(j);
+    return 0;
 }
 
 static int journal_set_sync(struct journal *j, bool sync)

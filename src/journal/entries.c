@@ -2,6 +2,7 @@
 #include "journal/entries.h"
 
 #include <errno.h>
+#include <inttypes.h>
 
 #include "journal/internal.h"
 
@@ -10,33 +11,12 @@ void journal_place_fini(struct journal_place *p)
     buffer_fini(&p->applied_head);
 }
 
-int journal_append_applied_head(struct journal *j, struct buffer *out)
-{
-    sqlite3_stmt *s = j->statements[STATEMENT_GET_APPLIED_HEAD];
-    const int result = sqlite3_step(s);
-    int r = result == SQLITE_DONE ? -EBADMSG : journal_errno(j->db, result);
-
-    if (r == 0) {
-        const void *head = sqlite3_column_blob(s, 0);
-        const size_t size = (size_t)sqlite3_column_bytes(s, 0);
-        if (head)
-            r = buffer_append(out, head, size);
-        else if (size > 0)
-            r = -ENOMEM;
-    }
-    sqlite3_reset(s);
-    return r;
-}
-
 int journal_get_place(struct journal *j, struct journal_place *ret)
 {
     _cleanup_(journal_place_fini) struct journal_place p = {0};
 
-    /* All queries then see the same state of the file. */
-    int r = journal_run(j, STATEMENT_BEGIN_READ);
-    if (r < 0)
-        return r;
-    r = journal_run_number(j, STATEMENT_GET_JOURNAL, &p.journal);
+    const int began = journal_begin_snapshot(j);
+    int r = began < 0 ? began : journal_run_number(j, STATEMENT_GET_JOURNAL, &p.journal);
     if (r == 0)
         r = journal_run_number(j, STATEMENT_GET_HISTORY, &p.history);
     if (r == 0)
@@ -46,10 +26,10 @@ int journal_get_place(struct journal *j, struct journal_place *ret)
     if (r == 0)
         r = journal_run_number(j, STATEMENT_GET_APPLIED, &p.applied);
     if (r == 0)
-        r = journal_append_applied_head(j, &p.applied_head);
+        r = journal_run_bytes(j, STATEMENT_GET_APPLIED_HEAD, &p.applied_head);
     if (r == 0)
         r = journal_run_number(j, STATEMENT_LAST_ENTRY, &p.last);
-    journal_run(j, STATEMENT_ROLLBACK);
+    journal_end_snapshot(j, began);
     if (r < 0)
         return r;
     *ret = p;
@@ -57,8 +37,9 @@ int journal_get_place(struct journal *j, struct journal_place *ret)
     return 0;
 }
 
-/* Returns the current row of READ_TAIL, which is valid until the next one. */
-static int read_tail_entry(sqlite3_stmt *s, struct journal_entry *ret)
+/* Returns the current row of READ_TAIL, which is valid until the next one, and must be the entry with this number. */
+static int read_tail_entry(struct journal *j, sqlite3_stmt *s, uint64_t number,
+                           struct journal_entry *ret)
 {
     *ret = (struct journal_entry){
         .number = (uint64_t)sqlite3_column_int64(s, 0),
@@ -67,7 +48,11 @@ static int read_tail_entry(sqlite3_stmt *s, struct journal_entry *ret)
         .batch = sqlite3_column_blob(s, 2),
         .batch_size = (size_t)sqlite3_column_bytes(s, 2),
     };
-    return (!ret->head && ret->head_size > 0) || (!ret->batch && ret->batch_size > 0) ? -ENOMEM : 0;
+    if ((!ret->head && ret->head_size > 0) || (!ret->batch && ret->batch_size > 0))
+        return -ENOMEM;
+    return ret->number == number && journal_has_checksum(s, 3, journal_checksum_entry(ret))
+               ? 0
+               : journal_note_damage(j, "entry %" PRIu64 " is not as it was stored", number);
 }
 
 int journal_read_tail(struct journal *j,
@@ -77,17 +62,22 @@ int journal_read_tail(struct journal *j,
 {
     sqlite3_stmt *s = j->statements[STATEMENT_READ_TAIL];
     struct journal_entry e;
+    uint64_t number = 0;
     int result = SQLITE_DONE;
 
-    int r = journal_bind_number(j, STATEMENT_READ_TAIL, 1, INT64_MAX);
+    const int began = journal_begin_snapshot(j);
+    int r = began < 0 ? began : journal_run_number(j, STATEMENT_GET_APPLIED, &number);
+    if (r == 0)
+        r = journal_bind_number(j, STATEMENT_READ_TAIL, 1, INT64_MAX);
     while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
-        r = read_tail_entry(s, &e);
-        if (r == 0)
+        r = read_tail_entry(j, s, ++number, &e);
+        if (r == 0 && each)
             r = each(context, e.number, e.head, e.head_size, e.batch, e.batch_size);
     }
     if (r == 0)
         r = journal_errno(j->db, result);
     sqlite3_reset(s);
+    journal_end_snapshot(j, began);
     return r;
 }
 
@@ -104,9 +94,10 @@ int journal_set_applied(struct journal *j, uint64_t number, const void *head, si
         r = journal_bind_bytes(j, STATEMENT_SET_APPLIED_HEAD, 1, head ? head : "", head_size);
     if (r == 0)
         r = journal_run(j, STATEMENT_SET_APPLIED_HEAD);
-    if (r == 0 && number > JOURNAL_KEEP_DELETED)
-        r = journal_run_with(j, STATEMENT_FORGET_DELETED, number - JOURNAL_KEEP_DELETED);
-    return r;
+    if (r < 0 || number <= JOURNAL_KEEP_DELETED)
+        return r;
+    r = journal_unseal_deleted(j, number - JOURNAL_KEEP_DELETED);
+    return r < 0 ? r : journal_run_with(j, STATEMENT_FORGET_DELETED, number - JOURNAL_KEEP_DELETED);
 }
 
 static int apply_entry(struct journal *j, const struct journal_entry *e, struct journal_span *span)
@@ -134,9 +125,7 @@ static int apply_tail(struct journal *j, uint64_t up_to, struct journal_span *sp
         return r;
     r = journal_bind_number(j, STATEMENT_READ_TAIL, 1, up_to);
     while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
-        r = read_tail_entry(s, &e);
-        if (r == 0 && e.number != ++applied)
-            r = -EBADMSG;
+        r = read_tail_entry(j, s, ++applied, &e);
         if (r == 0)
             r = apply_entry(j, &e, span);
     }
@@ -164,6 +153,8 @@ static int append_entries(struct journal *j, const struct journal_entry *entries
             r = journal_bind_bytes(j, STATEMENT_ADD_TAIL, 3, e->batch ? e->batch : "",
                                    e->batch_size);
         if (r == 0)
+            r = journal_bind_number(j, STATEMENT_ADD_TAIL, 4, journal_checksum_entry(e));
+        if (r == 0)
             r = journal_run(j, STATEMENT_ADD_TAIL);
     }
     return r;
@@ -184,7 +175,7 @@ static int journal_write_entries(struct journal *j, const void *what, struct jou
         r = journal_run_with(j, STATEMENT_SET_FOLLOWED, w->followed);
     if (r == 0 && w->history > 0)
         r = journal_run_with(j, STATEMENT_SET_HISTORY, w->history);
-    return r;
+    return r < 0 ? r : journal_seal_place(j);
 }
 
 int journal_write(struct journal *j, const struct journal_write *w)
@@ -192,10 +183,7 @@ int journal_write(struct journal *j, const struct journal_write *w)
     PRE(!j->options.read_only);
     PRE(w->sync || (!w->cut && w->entry_count == 0 && !w->promised && !w->followed && !w->history));
 
-    int r = journal_transact(j, w->sync, journal_write_entries, w);
-    if (r == 0 && w->history > 0)
-        j->history = w->history;
-    return r;
+    return journal_transact(j, w->sync, journal_write_entries, w);
 }
 
 /* SQLite does not write an unchanged value. A promise of a later epoch does no harm, so it is the test. */

@@ -24,7 +24,7 @@ void journal_place_fini(struct journal_place *p);
 /* Overwrites *ret, for which the caller then calls journal_place_fini(). */
 int journal_get_place(struct journal *j, struct journal_place *ret);
 /* Calls each() for the entries of the tail, in order, until a result is not 0. Returns that result, 0 or
- * -errno. */
+ * -errno. If `each` is NULL, it only checks them. */
 int journal_read_tail(struct journal *j,
                       int (*each)(void *context, uint64_t number, const void *head,
                                   size_t head_size, const void *batch, size_t batch_size),
@@ -68,8 +68,8 @@ struct journal_copy;
 int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
                       struct journal_copy **ret);
 /* Appends the next part: up to max_bytes, or one change or row, if that is larger. Appends nothing after the
- * last part. Returns 0, -EBADMSG if the journal is damaged, or -errno. After an error the caller closes the
- * copy. */
+ * last part. At a damaged old change it starts over with a complete copy that begins after it. Returns 0 or -errno. After
+ * an error the caller closes the copy. */
 int journal_copy_next(struct journal_copy *c, size_t max_bytes, struct buffer *part);
 void journal_copy_close(struct journal_copy *c); /* accepts NULL */
 

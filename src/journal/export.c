@@ -14,8 +14,25 @@ struct journal_copy {
     enum copy_part kind;
     bool has_row; /* the current row of the statement did not fit into the last part */
     uint64_t after, revision;
-    struct buffer before; /* last change of the part */
+    uint64_t first_change, next_change; /* revisions; both 0 if the journal has no change */
+    struct buffer before;               /* last change of the part */
 };
+
+/* Makes the next part the first one of a copy with the rows after entry `after`, and the changes from `first_change` on. */
+static int export_start_over(struct journal_copy *c, uint64_t after, uint64_t first_change)
+{
+    struct journal *j = c->j;
+    if (getrandom(&c->id, sizeof(c->id), 0) != sizeof(c->id))
+        return -EIO;
+    c->number = 0;
+    c->kind = COPY_BEGIN;
+    c->has_row = false;
+    c->after = after;
+    c->revision = after > 0 ? first_change - 1 : 0;
+    c->first_change = c->next_change = first_change;
+    int r = journal_bind_number(j, STATEMENT_ROWS_SINCE, 1, after > 0 ? after : (uint64_t)-1);
+    return r < 0 ? r : journal_bind_number(j, STATEMENT_READ_CHANGES, 1, first_change);
+}
 
 /* Begins the snapshot. The copy has only the newer rows and changes if this journal still has all of them. */
 static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revision)
@@ -25,7 +42,7 @@ static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revisio
 
     int r = journal_run(j, STATEMENT_BEGIN_READ);
     if (r == 0)
-        r = journal_refresh(j);
+        r = journal_check_objects(j);
     if (r == 0)
         r = journal_run_number(j, STATEMENT_GET_APPLIED, &applied);
     if (r < 0)
@@ -33,12 +50,20 @@ static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revisio
     const bool lacks_nothing = after >= applied;
     const bool has_deleted = applied - after <= JOURNAL_KEEP_DELETED;
     const bool has_changes = revision <= j->span.last && revision + 1 >= j->span.first;
-    if (after > 0 && (lacks_nothing || (has_deleted && has_changes))) {
-        c->after = after;
-        c->revision = revision;
-    }
-    r = journal_bind_number(j, STATEMENT_ROWS_SINCE, 1, c->after > 0 ? c->after : (uint64_t)-1);
-    return r < 0 ? r : journal_bind_number(j, STATEMENT_READ_CHANGES, 1, c->revision + 1);
+    return after > 0 && (lacks_nothing || (has_deleted && has_changes))
+               ? export_start_over(c, after, revision + 1)
+               : export_start_over(c, 0, j->span.first);
+}
+
+/* Starts a complete copy that begins after the damaged changes, as if the retention had removed them. */
+static int export_skip_damage(struct journal_copy *c)
+{
+    uint64_t first = 0;
+    sqlite3_reset(c->j->statements[STATEMENT_READ_CHANGES]);
+    int r = journal_find_sound_changes(c->j, &first);
+    if (r == 0 && first <= c->first_change) /* the next attempt would fail in the same way */
+        r = -EUCLEAN;
+    return r < 0 ? r : export_start_over(c, 0, first);
 }
 
 int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
@@ -50,8 +75,6 @@ int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
     if (!c)
         return -ENOMEM;
     int r = journal_open(path, &options, &c->j, NULL);
-    if (r == 0 && getrandom(&c->id, sizeof(c->id), 0) != sizeof(c->id))
-        r = -EIO;
     if (r == 0)
         r = export_begin(c, after, revision);
     if (r < 0)
@@ -94,7 +117,9 @@ static int copy_append_change(struct journal_copy *c, sqlite3_stmt *s, struct bu
     const void *record;
     size_t size;
 
-    int r = journal_row_record(s, 0, &record, &size);
+    int r = journal_row_record(s, &record, &size);
+    if (r == 0 && !c->has_row && change_peek_revision(record) != c->next_change++)
+        r = -EUCLEAN;
     if (r == 0)
         r = journal_pack_change(part, record, size, &c->before);
     buffer_clear(&c->before);
@@ -128,6 +153,12 @@ static int copy_append_rows(struct journal_copy *c, enum statement statement,
     }
 }
 
+static int copy_append_changes(struct journal_copy *c, size_t max_size, struct buffer *part)
+{
+    int r = copy_append_rows(c, STATEMENT_READ_CHANGES, copy_append_change, max_size, part);
+    return r > 0 && c->j->span.last > 0 && c->next_change <= c->j->span.last ? -EUCLEAN : r;
+}
+
 static int copy_append_end(struct journal_copy *c, struct buffer *part)
 {
     uint64_t applied = 0;
@@ -136,8 +167,8 @@ static int copy_append_end(struct journal_copy *c, struct buffer *part)
     if (r < 0)
         return r;
     buffer_append_u64(part, applied);
-    buffer_append_u64(part, c->j->history);
-    r = journal_append_applied_head(c->j, part);
+    buffer_append_u64(part, journal_history(c->j));
+    r = journal_run_bytes(c->j, STATEMENT_GET_APPLIED_HEAD, part);
     return r < 0 ? r : 1;
 }
 
@@ -154,7 +185,7 @@ static int copy_append_part(struct journal_copy *c, size_t max_size, struct buff
     case COPY_ROWS:
         return copy_append_rows(c, STATEMENT_ROWS_SINCE, copy_append_row, max_size, part);
     case COPY_CHANGES:
-        return copy_append_rows(c, STATEMENT_READ_CHANGES, copy_append_change, max_size, part);
+        return copy_append_changes(c, max_size, part);
     default:
         return copy_append_end(c, part);
     }
@@ -169,7 +200,9 @@ int journal_copy_next(struct journal_copy *c, size_t max_bytes, struct buffer *p
         int r = copy_append_part(c, max_size, part);
         if (r < 0) {
             part->size = start;
-            return r;
+            if (r != -EUCLEAN || c->kind != COPY_CHANGES || (r = export_skip_damage(c)) < 0)
+                return r;
+            continue;
         }
         if (r > 0)
             c->kind++;

@@ -15,7 +15,7 @@
 /* Number of changes that one statement inserts. A statement for each change would cost more than the change
  * itself. */
 #define INSERTED_ROWS 64
-#define FOUR "(?, ?, ?), (?, ?, ?), (?, ?, ?), (?, ?, ?)"
+#define FOUR "(?, ?, ?, ?), (?, ?, ?, ?), (?, ?, ?, ?), (?, ?, ?, ?)"
 #define SIXTEEN FOUR ", " FOUR ", " FOUR ", " FOUR
 static const char add_changes_sql[] =
     "INSERT INTO copy_change VALUES" SIXTEEN ", " SIXTEEN ", " SIXTEEN ", " SIXTEEN;
@@ -32,9 +32,9 @@ struct journal_import {
 
 static const char create_tables[] =
     "CREATE TABLE copy_object(type INTEGER NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL,"
-    " entry INTEGER NOT NULL DEFAULT 0, PRIMARY KEY(type, key)) WITHOUT ROWID;"
+    " entry INTEGER NOT NULL DEFAULT 0, checksum INTEGER, PRIMARY KEY(type, key)) WITHOUT ROWID;"
     "CREATE TABLE copy_change(revision INTEGER PRIMARY KEY, size INTEGER NOT NULL,"
-    " record BLOB NOT NULL);"
+    " record BLOB NOT NULL, checksum INTEGER);"
     "CREATE TABLE copy_deleted(entry INTEGER NOT NULL, type INTEGER NOT NULL, key TEXT NOT NULL,"
     " PRIMARY KEY(entry, type, key)) WITHOUT ROWID;";
 
@@ -145,11 +145,11 @@ static int import_begin(struct journal *j, uint64_t id, struct reader *in)
     if (r == 0)
         r = journal_try_transaction(j, false, import_execute, create_tables);
     if (r == 0)
-        r = prepare_insert(j, "INSERT INTO copy_change VALUES(?1, ?2, ?3)", &i->add_change);
+        r = prepare_insert(j, "INSERT INTO copy_change VALUES(?1, ?2, ?3, ?4)", &i->add_change);
     if (r == 0)
         r = prepare_insert(j, add_changes_sql, &i->add_changes);
     if (r == 0)
-        r = prepare_insert(j, "INSERT INTO copy_object VALUES(?1, ?2, ?3, ?4)", &i->add_row);
+        r = prepare_insert(j, "INSERT INTO copy_object VALUES(?1, ?2, ?3, ?4, ?5)", &i->add_row);
     if (r == 0)
         r = prepare_insert(j, "INSERT INTO copy_deleted VALUES(?1, ?2, ?3)", &i->add_deleted);
     return r;
@@ -187,6 +187,8 @@ static int import_row(struct journal *j, struct reader *in)
     sqlite3_bind_text64(s, 2, key, key_size, SQLITE_STATIC, SQLITE_UTF8);
     sqlite3_bind_text64(s, 3, json, json_size, SQLITE_STATIC, SQLITE_UTF8);
     sqlite3_bind_int64(s, 4, (sqlite3_int64)entry);
+    sqlite3_bind_int64(
+        s, 5, (sqlite3_int64)journal_checksum_row(type, key, key_size, json, json_size, entry));
     return run_insert(j, s);
 }
 
@@ -210,6 +212,8 @@ static void bind_change(sqlite3_stmt *s, int at, const struct buffer *record)
     sqlite3_bind_int64(s, at + 1, (sqlite3_int64)change_peek_revision(record->data));
     sqlite3_bind_int64(s, at + 2, (sqlite3_int64)record->size);
     sqlite3_bind_blob64(s, at + 3, record->data, record->size, SQLITE_STATIC);
+    sqlite3_bind_int64(s, at + 4,
+                       (sqlite3_int64)journal_checksum_bytes(record->data, record->size));
 }
 
 static int insert_changes(struct journal *j, int count)
@@ -219,7 +223,7 @@ static int insert_changes(struct journal *j, int count)
 
     if (count == INSERTED_ROWS) {
         for (int k = 0; k < INSERTED_ROWS; k++)
-            bind_change(i->add_changes, 3 * k, &i->records[k]);
+            bind_change(i->add_changes, 4 * k, &i->records[k]);
         return run_insert(j, i->add_changes);
     }
     for (int k = 0; r == 0 && k < count; k++) {
@@ -283,11 +287,13 @@ static int import_install_tables(struct journal *j, const void *what, struct jou
     if (r == 0)
         r = journal_run_with(j, STATEMENT_DROP_TAIL, INT64_MAX);
     if (r == 0)
-        r = journal_run_with(j, STATEMENT_SET_BYTES, span->bytes);
+        r = journal_seal_objects(j);
     if (r == 0 &&
         (i->after == 0 || e->applied > i->after)) /* otherwise the copy has no newer entry */
         r = journal_set_applied(j, e->applied, e->head, e->head_size);
-    return r < 0 ? r : journal_run_with(j, STATEMENT_SET_HISTORY, e->history);
+    if (r == 0)
+        r = journal_run_with(j, STATEMENT_SET_HISTORY, e->history);
+    return r < 0 ? r : journal_seal_place(j);
 }
 
 static int import_end(struct journal *j, struct reader *in)
@@ -299,6 +305,9 @@ static int import_end(struct journal *j, struct reader *in)
     if (!e.head || e.applied > INT64_MAX)
         return -EBADMSG;
     int r = import_check_place(j);
+    if (r == 0 &&
+        j->import->after > 0) /* the new seal must not cover a loss among the rows that stay */
+        r = journal_check_objects(j);
     if (r < 0)
         return r;
     sqlite3_finalize(j->import->add_changes);
@@ -310,7 +319,6 @@ static int import_end(struct journal *j, struct reader *in)
     r = journal_try_transaction(j, true, import_install_tables, &e);
     if (r < 0)
         return r;
-    j->history = e.history;
     journal_free_import(j);
     return 1;
 }

@@ -4,56 +4,63 @@
 
 #include <sqlite3.h>
 
+#include "base/macro.h"
 #include "journal/journal.h"
 
 /* With this number of pages in its log SQLite copies them to the database. */
 #define JOURNAL_LOG_PAGES 500
 
-/* STATEMENT(name, SQL): prepared when the journal is opened. */
-#define STATEMENTS                                                                                 \
+/* STATEMENT(name, SQL): prepared when the journal is opened. A read-only journal has only those of the first list. */
+#define READ_STATEMENTS                                                                            \
     STATEMENT(BEGIN_READ, "BEGIN")                                                                 \
-    STATEMENT(BEGIN, "BEGIN IMMEDIATE")                                                            \
-    STATEMENT(COMMIT, "COMMIT")                                                                    \
     STATEMENT(ROLLBACK, "ROLLBACK")                                                                \
-    STATEMENT(ADD_CHANGE, "INSERT INTO change(revision, size, record) VALUES(?1, ?2, ?3)")         \
-    STATEMENT(READ_CHANGES, "SELECT record, revision FROM change WHERE revision >= ?1 "            \
+    STATEMENT(READ_CHANGES, "SELECT record, revision, checksum FROM change WHERE revision >= ?1 "  \
                             "ORDER BY revision")                                                   \
-    STATEMENT(OLDEST_SIZES, "SELECT size FROM change ORDER BY revision LIMIT ?1")                  \
-    STATEMENT(DROP_CHANGES, "DELETE FROM change WHERE revision < ?1")                              \
-    STATEMENT(FIRST_REVISION, "SELECT min(revision) FROM change")                                  \
-    STATEMENT(LAST_REVISION, "SELECT max(revision) FROM change")                                   \
-    STATEMENT(PUT_OBJECT,                                                                          \
-              "INSERT INTO object(type, key, json, entry) VALUES(?1, ?2, ?3, ?4) "                 \
-              "ON CONFLICT(type, key) DO UPDATE SET json = excluded.json, entry = excluded.entry") \
-    STATEMENT(DROP_OBJECT, "DELETE FROM object WHERE type = ?1 AND key = ?2")                      \
     STATEMENT(LOAD_OBJECTS, "SELECT type, key, json FROM object WHERE type BETWEEN ?1 AND ?2 "     \
                             "ORDER BY type, key")                                                  \
+    STATEMENT(CHECK_OBJECTS, "SELECT type, key, json, entry, checksum FROM object")                \
+    STATEMENT(CHECK_BACKWARDS, "SELECT type, key, json, entry, checksum FROM object "              \
+                               "ORDER BY type DESC, key DESC")                                     \
+    STATEMENT(CHECK_DELETED, "SELECT type, key, '', entry, NULL FROM deleted WHERE entry <= ?1")   \
+    STATEMENT(ROWS_SINCE, "SELECT entry, type, key, NULL FROM deleted WHERE entry > ?1 "           \
+                          "UNION ALL SELECT entry, type, key, json FROM object WHERE entry > ?1")  \
+    STATEMENT(GET_SEAL, "SELECT value FROM meta WHERE key = 'checksum'")                           \
+    STATEMENT(GET_HISTORY, "SELECT value FROM meta WHERE key = 'history'")                         \
+    STATEMENT(GET_JOURNAL, "SELECT value FROM meta WHERE key = 'journal'")                         \
+    STATEMENT(GET_PROMISED, "SELECT value FROM meta WHERE key = 'promised'")                       \
+    STATEMENT(GET_FOLLOWED, "SELECT value FROM meta WHERE key = 'followed'")                       \
+    STATEMENT(GET_APPLIED, "SELECT value FROM meta WHERE key = 'applied'")                         \
+    STATEMENT(GET_APPLIED_HEAD, "SELECT value FROM meta WHERE key = 'applied_head'")               \
+    STATEMENT(READ_TAIL, "SELECT number, head, batch, checksum FROM tail WHERE number <= ?1 "      \
+                         "ORDER BY number")                                                        \
+    STATEMENT(LAST_ENTRY, "SELECT max(value, coalesce((SELECT max(number) FROM tail), 0)) "        \
+                          "FROM meta WHERE key = 'applied'")
+#define WRITE_STATEMENTS                                                                           \
+    STATEMENT(BEGIN, "BEGIN IMMEDIATE")                                                            \
+    STATEMENT(COMMIT, "COMMIT")                                                                    \
+    STATEMENT(ADD_CHANGE, "INSERT INTO change(revision, size, record, checksum) "                  \
+                          "VALUES(?1, ?2, ?3, ?4)")                                                \
+    STATEMENT(OLDEST_SIZES, "SELECT size FROM change ORDER BY revision LIMIT ?1")                  \
+    STATEMENT(DROP_CHANGES, "DELETE FROM change WHERE revision < ?1")                              \
+    STATEMENT(GET_CHECKSUM, "SELECT checksum FROM object WHERE type = ?1 AND key = ?2")            \
+    STATEMENT(PUT_OBJECT,                                                                          \
+              "INSERT INTO object(type, key, json, entry, checksum) VALUES(?1, ?2, ?3, ?4, ?5) "   \
+              "ON CONFLICT(type, key) DO UPDATE SET json = excluded.json, "                        \
+              "entry = excluded.entry, checksum = excluded.checksum")                              \
+    STATEMENT(DROP_OBJECT, "DELETE FROM object WHERE type = ?1 AND key = ?2")                      \
     STATEMENT(ADD_DELETED, "INSERT OR IGNORE INTO deleted(entry, type, key) VALUES(?1, ?2, ?3)")   \
     STATEMENT(FORGET_DELETED, "DELETE FROM deleted WHERE entry <= ?1")                             \
-    STATEMENT(GET_BYTES, "SELECT value FROM meta WHERE key = 'change_bytes'")                      \
-    STATEMENT(GET_HISTORY, "SELECT value FROM meta WHERE key = 'history'")                         \
-    STATEMENT(SET_BYTES, "UPDATE meta SET value = ?1 WHERE key = 'change_bytes'")                  \
+    STATEMENT(SET_SEAL, "UPDATE meta SET value = ?1 WHERE key = 'checksum'")                       \
     STATEMENT(SET_HISTORY, "UPDATE meta SET value = ?1 WHERE key = 'history'")                     \
-    STATEMENT(GET_JOURNAL, "SELECT value FROM meta WHERE key = 'journal'")                         \
     STATEMENT(NEW_JOURNAL, "UPDATE meta SET value = random() WHERE key = 'journal'")               \
     STATEMENT(GET_FILE, "SELECT value FROM meta WHERE key = 'file'")                               \
     STATEMENT(SET_FILE, "UPDATE meta SET value = ?1 WHERE key = 'file'")                           \
-    STATEMENT(GET_PROMISED, "SELECT value FROM meta WHERE key = 'promised'")                       \
     STATEMENT(SET_PROMISED, "UPDATE meta SET value = ?1 WHERE key = 'promised'")                   \
-    STATEMENT(GET_FOLLOWED, "SELECT value FROM meta WHERE key = 'followed'")                       \
     STATEMENT(SET_FOLLOWED, "UPDATE meta SET value = ?1 WHERE key = 'followed'")                   \
-    STATEMENT(GET_APPLIED, "SELECT value FROM meta WHERE key = 'applied'")                         \
     STATEMENT(SET_APPLIED, "UPDATE meta SET value = ?1 WHERE key = 'applied'")                     \
     STATEMENT(SET_APPLIED_HEAD, "UPDATE meta SET value = ?1 WHERE key = 'applied_head'")           \
-    STATEMENT(ADD_TAIL, "INSERT INTO tail(number, head, batch) VALUES(?1, ?2, ?3)")                \
-    STATEMENT(READ_TAIL, "SELECT number, head, batch FROM tail WHERE number <= ?1 "                \
-                         "ORDER BY number")                                                        \
+    STATEMENT(ADD_TAIL, "INSERT INTO tail(number, head, batch, checksum) VALUES(?1, ?2, ?3, ?4)")  \
     STATEMENT(DROP_TAIL, "DELETE FROM tail WHERE number <= ?1")                                    \
-    STATEMENT(LAST_ENTRY, "SELECT max(value, coalesce((SELECT max(number) FROM tail), 0)) "        \
-                          "FROM meta WHERE key = 'applied'")                                       \
-    STATEMENT(GET_APPLIED_HEAD, "SELECT value FROM meta WHERE key = 'applied_head'")               \
-    STATEMENT(ROWS_SINCE, "SELECT entry, type, key, NULL FROM deleted WHERE entry > ?1 "           \
-                          "UNION ALL SELECT entry, type, key, json FROM object WHERE entry > ?1")  \
     STATEMENT(COUNT_PAGES, "PRAGMA page_count")                                                    \
     STATEMENT(PAGE_SIZE, "PRAGMA page_size")                                                       \
     STATEMENT(PUT_RESERVE,                                                                         \
@@ -62,15 +69,24 @@
 
 enum statement {
 #define STATEMENT(name, sql) STATEMENT_##name,
-    STATEMENTS
+    READ_STATEMENTS WRITE_STATEMENTS
 #undef STATEMENT
         STATEMENT_COUNT
 };
+#define READ_STATEMENT_COUNT STATEMENT_BEGIN
 
 /* The range of the stored changes. */
 struct journal_span {
     uint64_t first, last; /* 0, 0 without changes */
     uint64_t bytes;
+};
+
+/* Covers what the checksum of one row cannot: rows that are missing or outdated. seal.c stores it with each commit. */
+struct journal_seal {
+    uint64_t commits;     /* number of commits since the file has checksums */
+    uint64_t objects;     /* sum of the checksums of all objects and deleted keys */
+    uint64_t place;       /* checksum of what struct journal_place has */
+    uint64_t id, history; /* as in struct journal_place */
 };
 
 struct journal_import;
@@ -81,17 +97,21 @@ struct journal {
     struct journal_options options;
     int lock_fd;      /* lock of the only writer */
     bool is_sync_off; /* SQLite does not sync commits */
-    bool is_marked;   /* the lock file records that a journal was created here */
+    bool was_created; /* the lock file records that a journal was created here */
+    bool is_unsealed; /* a reader has opened a file from before the checksums */
     /* These are values of the file. The writer keeps them, so that a commit need not query them. */
     struct journal_span span;
-    uint64_t history;
-    uint64_t damaged;
+    struct journal_seal seal;
+    struct journal_seal next_seal; /* the seal as the open transaction has changed it */
+    uint64_t skipped;              /* see journal_damaged_change() */
+    char damage[400];              /* see journal_damage() */
     struct journal_import *import; /* NULL without a running import */
     enum journal_room room;
     uint64_t full_bytes; /* limit of span.bytes while the disk is full */
 };
 
 #define JOURNAL_BUSY_TIMEOUT_MS 5000
+#define JOURNAL_FILE_MODE 0600
 
 /* Opens a database for one thread, with extended result codes. Returns SQLite's result. The caller closes *db after a failure too. */
 int journal_open_sqlite(const char *path, int access, sqlite3 **db);
@@ -105,17 +125,24 @@ int journal_bind_bytes(struct journal *j, enum statement s, int at, const void *
 /* These run and reset a statement that returns no rows, or one number (NULL becomes 0). */
 int journal_run(struct journal *j, enum statement s);
 int journal_run_number(struct journal *j, enum statement s, uint64_t *ret);
+/* Runs and resets a statement that returns one blob, and appends that. */
+int journal_run_bytes(struct journal *j, enum statement s, struct buffer *out);
 int journal_execute(struct journal *j, const char *sql);
+/* Makes the following queries see one state of the file. Returns 1, 0 within a transaction, or -errno; the second function takes
+ * that result. */
+int journal_begin_snapshot(struct journal *j);
+void journal_end_snapshot(struct journal *j, int began);
 /* Syncs the folder of the file. */
 int journal_sync_folder(const char *path);
-/* Reads the span from the file. */
-int journal_refresh(struct journal *j);
-/* Returns the record of the current row of READ_CHANGES. It must be complete and have the revision of the row,
- * which must be `expected` unless that is 0. */
-int journal_row_record(sqlite3_stmt *s, uint64_t expected, const void **ret, size_t *ret_size);
+/* Runs a query that is not prepared, and returns its one number. Returns -ENODATA if it has no row. */
+int journal_query_number(struct journal *j, const char *sql, uint64_t *ret);
+/* Reads the record of the current row of READ_CHANGES. Returns 0, -ENOMEM, or -EUCLEAN if it is damaged. */
+int journal_row_record(sqlite3_stmt *s, const void **ret, size_t *ret_size);
+/* Finds the revision from which on all changes are sound. It is 0 without changes. Returns -EUCLEAN if the last change is
+ * damaged. Reads all changes. */
+int journal_find_sound_changes(struct journal *j, uint64_t *ret_first);
 /* Runs a statement with one parameter. */
 int journal_run_with(struct journal *j, enum statement s, uint64_t number);
-int journal_append_applied_head(struct journal *j, struct buffer *out);
 /* Notes the last applied entry, within a transaction. */
 int journal_set_applied(struct journal *j, uint64_t number, const void *head, size_t head_size);
 /* Number of entries for which a journal keeps the keys of deleted rows, for journals that are behind. */
@@ -142,5 +169,50 @@ int journal_allocate(struct journal *j, uint64_t more);
 void journal_use_reserve(struct journal *j);
 int journal_release_reserve(struct journal *j); /* called within a transaction */
 void journal_check_log(struct journal *j);      /* called after a commit */
+
+/* ---- seal.c ---- */
+
+uint64_t journal_checksum_bytes(const void *data, size_t size);
+/* A deleted key has the checksum of a row with an empty JSON. */
+uint64_t journal_checksum_row(uint64_t type, const void *key, size_t key_size, const void *json,
+                              size_t json_size, uint64_t entry);
+struct journal_entry;
+uint64_t journal_checksum_entry(const struct journal_entry *e);
+/* Returns whether a column has this checksum, or none: then a version without checksums has written the row. */
+bool journal_has_checksum(sqlite3_stmt *s, int column, uint64_t checksum);
+/* Sets the text of journal_damage(). Returns -EUCLEAN. */
+int journal_note_damage(struct journal *j, const char *format, ...) _printf_(2, 3);
+/* Reads the span and the seal from the file, and checks them. */
+int journal_refresh(struct journal *j);
+int journal_guess_span(
+    struct journal *j); /* reads what there is of the span of a damaged journal */
+/* Calls journal_refresh(), and checks all objects and deleted keys. */
+int journal_check_objects(struct journal *j);
+/* These update j->next_seal, within a transaction. The first one follows each change of a value of struct journal_place. */
+int journal_seal_place(struct journal *j);
+int journal_seal_objects(struct journal *j);
+int journal_unseal_deleted(struct journal *j, uint64_t up_to_entry); /* before they are removed */
+/* Gives checksums to all objects and takes the revisions of the span from the changes, as they are. A journal_write_fn. */
+int journal_seal_all(struct journal *j, const void *unused, struct journal_span *span);
+/* Stores the span and j->next_seal, as the last step of a transaction. */
+int journal_store_seal(struct journal *j, const struct journal_span *span);
+
+/* ---- lock_file.c ---- */
+
+/* The state of the journal at its last sync. A log that has lost its end looks like a power failure; only the mark shows that
+ * the lost commits were acknowledged. */
+struct journal_mark {
+    uint64_t revision, commits, id, history; /* all 0 if there is no readable mark */
+};
+
+/* Restricts a file to its owner. Returns 0, also without such a file, or -errno. */
+int journal_restrict_mode(const char *path);
+/* Reads the lock file of the journal at `path`, and sets j->was_created. */
+int journal_read_mark(struct journal *j, const char *path, struct journal_mark *ret);
+/* Returns -EUCLEAN if the journal ends before the mark. */
+int journal_check_mark(struct journal *j, const struct journal_mark *mark);
+/* Records that a journal exists. If the disk is full, the next start does it. */
+int journal_note_created(struct journal *j, const char *path);
+void journal_write_mark(const struct journal *j); /* called after each sync */
 
 #endif

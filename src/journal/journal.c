@@ -6,7 +6,6 @@
 #include <libgen.h>
 #include <linux/fs.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
@@ -15,7 +14,6 @@
 #include "journal/log_index.h"
 #include "journal/spare.h"
 
-#define FILE_MODE 0600
 #define LOG_CHUNK_SIZE (256 * 1024)
 
 /* Step n migrates a file from schema n to n + 1; an empty file has schema 0. New steps are appended. */
@@ -36,13 +34,26 @@ static const char *const schema_steps[] = {
     /* This step changes no table. It marks files with rows for large registry keys, which older versions do not
      * know. */
     "",
+    /* Changes and entries that exist stay without a checksum. journal_migrate() seals the rest. */
+    "ALTER TABLE change ADD COLUMN checksum INTEGER;"
+    "ALTER TABLE object ADD COLUMN checksum INTEGER;"
+    "ALTER TABLE tail ADD COLUMN checksum INTEGER;"
+    "INSERT INTO meta(key, value) VALUES('checksum', x'');",
 };
 #define SCHEMA_READABLE 3 /* readers of this version can read the tables from this schema on */
+#define SCHEMA_SEALED 5   /* the first schema with checksums */
 #define SCHEMA_VERSION ((int)ARRAY_SIZE(schema_steps))
+
+/* A reader cannot migrate a file, so it sees the tables of an older one through these. */
+static const char views_without_checksums[] =
+    "PRAGMA temp_store = MEMORY;"
+    "CREATE TEMP VIEW change AS SELECT revision, record, NULL AS checksum FROM main.change;"
+    "CREATE TEMP VIEW object AS SELECT type, key, json, entry, NULL AS checksum FROM main.object;"
+    "CREATE TEMP VIEW tail AS SELECT number, head, batch, NULL AS checksum FROM main.tail;";
 
 static const char *const statement_sql[STATEMENT_COUNT] = {
 #define STATEMENT(name, sql) [STATEMENT_##name] = sql,
-    STATEMENTS
+    READ_STATEMENTS WRITE_STATEMENTS
 #undef STATEMENT
 };
 
@@ -78,10 +89,12 @@ int journal_errno(sqlite3 *db, int result)
     case SQLITE_READONLY:
     case SQLITE_AUTH:
         return -EACCES;
+    case SQLITE_ERROR: /* our statements are fixed, so the file has other tables than it was given */
     case SQLITE_NOTADB:
     case SQLITE_CORRUPT:
     case SQLITE_SCHEMA:
-        return -EBADMSG;
+    case SQLITE_CONSTRAINT: /* a row has a key that was never given to it */
+        return -EUCLEAN;
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
         return -EBUSY;
@@ -124,24 +137,27 @@ int journal_run_number(struct journal *j, enum statement s, uint64_t *ret)
     if (result == SQLITE_ROW)
         *ret = (uint64_t)sqlite3_column_int64(j->statements[s], 0);
     else if (r == 0)
-        r = -EBADMSG;
+        r = -EUCLEAN;
     sqlite3_reset(j->statements[s]);
     return r;
 }
 
-int journal_refresh(struct journal *j)
+int journal_run_bytes(struct journal *j, enum statement statement, struct buffer *out)
 {
-    struct journal_span span = {0};
+    sqlite3_stmt *s = j->statements[statement];
+    const int result = sqlite3_step(s);
+    int r = result == SQLITE_DONE ? -EUCLEAN : journal_errno(j->db, result);
 
-    int r = journal_run_number(j, STATEMENT_FIRST_REVISION, &span.first);
-    if (r == 0)
-        r = journal_run_number(j, STATEMENT_LAST_REVISION, &span.last);
-    if (r == 0)
-        r = journal_run_number(j, STATEMENT_GET_BYTES, &span.bytes);
-    if (r < 0)
-        return r;
-    j->span = span;
-    return 0;
+    if (r == 0) {
+        const void *data = sqlite3_column_blob(s, 0);
+        const size_t size = (size_t)sqlite3_column_bytes(s, 0);
+        if (data)
+            r = buffer_append(out, data, size);
+        else if (size > 0)
+            r = -ENOMEM;
+    }
+    sqlite3_reset(s);
+    return r;
 }
 
 int journal_execute(struct journal *j, const char *sql)
@@ -149,135 +165,31 @@ int journal_execute(struct journal *j, const char *sql)
     return journal_errno(j->db, sqlite3_exec(j->db, sql, NULL, NULL, NULL));
 }
 
-static int journal_query_int(struct journal *j, const char *sql, int *ret)
+int journal_begin_snapshot(struct journal *j)
+{
+    if (!sqlite3_get_autocommit(j->db))
+        return 0;
+    int r = journal_run(j, STATEMENT_BEGIN_READ);
+    return r < 0 ? r : 1;
+}
+
+void journal_end_snapshot(struct journal *j, int began)
+{
+    if (began > 0)
+        journal_run(j, STATEMENT_ROLLBACK);
+}
+
+int journal_query_number(struct journal *j, const char *sql, uint64_t *ret)
 {
     sqlite3_stmt *s = NULL;
     int result = sqlite3_prepare_v2(j->db, sql, -1, &s, NULL);
     if (result == SQLITE_OK)
         result = sqlite3_step(s);
     if (result == SQLITE_ROW)
-        *ret = sqlite3_column_int(s, 0);
+        *ret = (uint64_t)sqlite3_column_int64(s, 0);
     int r = result == SQLITE_DONE ? -ENODATA : journal_errno(j->db, result);
     sqlite3_finalize(s);
     return r;
-}
-
-/* Reads the schema, which is 0 for an empty file. Returns -EMEDIUMTYPE if the database is not a journal. */
-static int journal_read_schema(struct journal *j, int *ret)
-{
-    int tables = 0, ours = 0;
-
-    int r = journal_query_int(j, "SELECT count(*) FROM sqlite_master", &tables);
-    if (r < 0)
-        return r;
-    if (tables == 0) {
-        *ret = 0;
-        return 0;
-    }
-    r = journal_query_int(j,
-                          "SELECT count(*) FROM sqlite_master WHERE type = 'table'"
-                          " AND name IN ('meta', 'object', 'change')",
-                          &ours);
-    if (r < 0)
-        return r;
-    if (ours < 3)
-        return -EMEDIUMTYPE;
-    r = journal_query_int(j, "SELECT value FROM meta WHERE key = 'schema'", ret);
-    return r == -ENODATA ? -EMEDIUMTYPE : r;
-}
-
-static int journal_migrate_step(struct journal *j, int from)
-{
-    _cleanup_free_ char *set =
-        text_format("UPDATE meta SET value = %d WHERE key = 'schema'", from + 1);
-    if (!set)
-        return -ENOMEM;
-
-    int r = journal_execute(j, "BEGIN IMMEDIATE");
-    if (r == 0)
-        r = journal_execute(j, schema_steps[from]);
-    if (r == 0)
-        r = journal_execute(j, set);
-    if (r == 0)
-        r = journal_execute(j, "COMMIT");
-    if (!sqlite3_get_autocommit(j->db))
-        journal_execute(j, "ROLLBACK");
-    return r;
-}
-
-/* Migrates the file to the current schema. Returns -EPROTONOSUPPORT if its schema is newer, or too old and the
- * file is read-only. */
-static int journal_migrate(struct journal *j, int *ret_schema)
-{
-    int r = journal_read_schema(j, ret_schema);
-    if (r < 0)
-        return r;
-    if (*ret_schema > SCHEMA_VERSION || *ret_schema < 0)
-        return -EPROTONOSUPPORT;
-    if (*ret_schema == 0 && j->is_marked)
-        return -ENOMEDIUM;
-    if (j->options.read_only)
-        return *ret_schema >= SCHEMA_READABLE ? 0 : *ret_schema == 0 ? -ENODATA : -EPROTONOSUPPORT;
-    for (int from = *ret_schema; r == 0 && from < SCHEMA_VERSION; from++)
-        r = journal_migrate_step(j, from);
-    return r;
-}
-
-static int journal_prepare_statements(struct journal *j)
-{
-    for (size_t i = 0; i < STATEMENT_COUNT; i++) {
-        int result = sqlite3_prepare_v3(j->db, statement_sql[i], -1, SQLITE_PREPARE_PERSISTENT,
-                                        &j->statements[i], NULL);
-        if (result != SQLITE_OK)
-            return journal_errno(j->db, result);
-    }
-    return 0;
-}
-
-/* ---- the lock file ---- */
-
-static const char mark[] =
-    "A journal was created beside this file. To start with an empty cluster, remove both.\n";
-
-/* Restricts a file to its owner. It leaves a correct mode alone, because a change fails where a quota is
- * exceeded. Returns 0, also without such a file, or -errno. */
-static int restrict_mode(const char *path)
-{
-    struct stat st;
-    if (stat(path, &st) < 0)
-        return errno == ENOENT ? 0 : -errno;
-    if (!S_ISREG(st.st_mode)) /* a link may lead to a device that all users need */
-        return 0;
-    return (st.st_mode & 07777) != FILE_MODE && chmod(path, FILE_MODE) < 0 ? -errno : 0;
-}
-
-/* Locks a separate file, so that the journal has only one writer. Two writers would give the same revision to different
- * changes, and SQLite locks the database only during a transaction. */
-static int journal_lock_writer(struct journal *j, const char *name)
-{
-    j->lock_fd = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, FILE_MODE);
-    if (j->lock_fd < 0)
-        return -errno;
-    int r = restrict_mode(name);
-    if (r < 0)
-        return r;
-    if (flock(j->lock_fd, LOCK_EX | LOCK_NB) < 0)
-        return errno == EWOULDBLOCK ? -EBUSY : -errno;
-    return 0;
-}
-
-static bool is_empty_file(const char *path)
-{
-    struct stat st;
-    return stat(path, &st) < 0 ? errno == ENOENT : st.st_size == 0;
-}
-
-/* Returns -ENOMEDIUM if a journal was created here and is missing. Called before SQLite opens the files,
- * because SQLite deletes the log of an empty database, which may have the last changes. */
-static int journal_check_mark(struct journal *j, const char *path, const char *lock_name)
-{
-    j->is_marked = !is_empty_file(lock_name);
-    return j->is_marked && is_empty_file(path) ? -ENOMEDIUM : 0;
 }
 
 int journal_sync_folder(const char *path)
@@ -289,14 +201,94 @@ int journal_sync_folder(const char *path)
     return fd < 0 || fsync(fd) < 0 ? -errno : 0;
 }
 
-/* Records in the lock file that a journal exists. If the disk is full, the next start does it. */
-static int journal_put_mark(struct journal *j, const char *path)
+/* ---- the schema ---- */
+
+/* Reads the schema, which is 0 for an empty file. Returns -EMEDIUMTYPE if the database is not a journal. */
+static int journal_read_schema(struct journal *j, int *ret)
 {
-    if (j->is_marked || j->options.read_only)
+    uint64_t tables = 0, ours = 0, schema = 0;
+
+    int r = journal_query_number(j, "SELECT count(*) FROM sqlite_master", &tables);
+    if (r < 0)
+        return r;
+    if (tables == 0) {
+        *ret = 0;
         return 0;
-    const ssize_t size = sizeof(mark) - 1;
-    j->is_marked = pwrite(j->lock_fd, mark, (size_t)size, 0) == size && fsync(j->lock_fd) == 0;
-    return journal_sync_folder(path);
+    }
+    r = journal_query_number(j,
+                             "SELECT count(*) FROM sqlite_master WHERE type = 'table'"
+                             " AND name IN ('meta', 'object', 'change')",
+                             &ours);
+    if (r < 0)
+        return r;
+    if (ours < 3)
+        return -EMEDIUMTYPE;
+    r = journal_query_number(j, "SELECT value FROM meta WHERE key = 'schema'", &schema);
+    *ret = (int)schema;
+    return r == -ENODATA ? -EMEDIUMTYPE : r;
+}
+
+static int journal_prepare_statements(struct journal *j)
+{
+    for (size_t i = 0; i < (j->options.read_only ? READ_STATEMENT_COUNT : STATEMENT_COUNT); i++) {
+        int result = sqlite3_prepare_v3(j->db, statement_sql[i], -1, SQLITE_PREPARE_PERSISTENT,
+                                        &j->statements[i], NULL);
+        if (result != SQLITE_OK)
+            return journal_errno(j->db, result);
+    }
+    return 0;
+}
+
+static int journal_seal_migrated(struct journal *j)
+{
+    struct journal_span span = {0};
+    int r =
+        journal_query_number(j, "SELECT value FROM meta WHERE key = 'change_bytes'", &span.bytes);
+    if (r == 0)
+        r = journal_execute(j, "DELETE FROM meta WHERE key = 'change_bytes'");
+    if (r == 0)
+        r = journal_seal_all(j, NULL, &span);
+    return r < 0 ? r : journal_store_seal(j, &span);
+}
+
+/* Migrates the file in one transaction, and prepares the statements. */
+static int journal_migrate(struct journal *j, int from)
+{
+    _cleanup_free_ char *set =
+        text_format("UPDATE meta SET value = %d WHERE key = 'schema'", SCHEMA_VERSION);
+    int r = set ? journal_execute(j, "BEGIN IMMEDIATE") : -ENOMEM;
+    for (int step = from; r == 0 && step < SCHEMA_VERSION; step++)
+        r = journal_execute(j, schema_steps[step]);
+    if (r == 0)
+        r = journal_execute(j, set);
+    if (r == 0)
+        r = journal_prepare_statements(j);
+    if (r == 0 && from < SCHEMA_SEALED)
+        r = journal_seal_migrated(j);
+    if (r == 0)
+        r = journal_execute(j, "COMMIT");
+    if (!sqlite3_get_autocommit(j->db))
+        journal_execute(j, "ROLLBACK");
+    return r;
+}
+
+/* Makes the statements work on the file. Returns -EPROTONOSUPPORT if its schema is newer, or too old and the file is read-only. */
+static int journal_adopt_schema(struct journal *j, int *ret_schema)
+{
+    int r = journal_read_schema(j, ret_schema);
+    if (r < 0)
+        return r;
+    if (*ret_schema > SCHEMA_VERSION || *ret_schema < 0)
+        return -EPROTONOSUPPORT;
+    if (*ret_schema == 0 && j->was_created)
+        return -ENOMEDIUM;
+    if (!j->options.read_only && *ret_schema < SCHEMA_VERSION)
+        return journal_migrate(j, *ret_schema);
+    if (*ret_schema < SCHEMA_READABLE)
+        return *ret_schema == 0 ? -ENODATA : -EPROTONOSUPPORT;
+    j->is_unsealed = *ret_schema < SCHEMA_SEALED;
+    r = j->is_unsealed ? journal_execute(j, views_without_checksums) : 0;
+    return r < 0 ? r : journal_prepare_statements(j);
 }
 
 /* ---- opening ---- */
@@ -346,14 +338,14 @@ static int restrict_files(const char *path)
     struct stat st;
     if (!log || !index)
         return -ENOMEM;
-    int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
+    int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, JOURNAL_FILE_MODE);
     if (fd >= 0)
         close(fd);
     else if (errno != EEXIST)
         return -errno;
-    int r = restrict_mode(path);
+    int r = journal_restrict_mode(path);
     if (r == 0)
-        r = restrict_mode(log);
+        r = journal_restrict_mode(log);
     if (r < 0)
         return r;
     if (stat(index, &st) == 0 && (st.st_mode & (S_IRWXG | S_IRWXO)) != 0 && unlink(index) < 0)
@@ -361,17 +353,23 @@ static int restrict_files(const char *path)
     return 0;
 }
 
-static int journal_open_database(struct journal *j, const char *path)
+static bool is_empty_file(const char *path)
+{
+    struct stat st;
+    return stat(path, &st) < 0 ? errno == ENOENT : st.st_size == 0;
+}
+
+static int journal_open_database(struct journal *j, const char *path, struct journal_mark *ret_mark)
 {
     const bool read_only = j->options.read_only;
-    _cleanup_free_ char *lock_name = text_format("%s-lock", path);
-    if (!lock_name)
-        return -ENOMEM;
     if (j->options.reserve)
         make_btrfs_write_in_place(path);
-    int r = read_only ? 0 : journal_lock_writer(j, lock_name);
-    if (r == 0)
-        r = journal_check_mark(j, path, lock_name);
+    if (!read_only && (j->lock_fd = journal_lock(path)) < 0)
+        return j->lock_fd;
+    int r = journal_read_mark(j, path, ret_mark);
+    /* SQLite would delete the log of an empty database, which may have the last changes. */
+    if (r == 0 && j->was_created && is_empty_file(path))
+        r = -ENOMEDIUM;
     if (r == 0 && !read_only)
         r = restrict_files(path);
     if (r == 0 && !read_only)
@@ -412,6 +410,18 @@ static int read_file_identity(const char *path, uint64_t *ret)
     return 0;
 }
 
+static int store_file_identity(struct journal *j, const void *file, struct journal_span *span)
+{
+    uint64_t known = 0;
+    (void)span;
+    int r = journal_run_number(j, STATEMENT_GET_FILE, &known);
+    if (r == 0)
+        r = journal_run_with(j, STATEMENT_SET_FILE, *(const uint64_t *)file);
+    if (r == 0 && known != 0)
+        r = journal_run(j, STATEMENT_NEW_JOURNAL);
+    return r < 0 ? r : journal_seal_place(j);
+}
+
 /* Gives a journal that was restored from a copy a new id. It lacks entries that it has confirmed to other nodes
  * since, so they must take it for a different journal. */
 static int renew_id_of_copy(struct journal *j, const char *path)
@@ -420,22 +430,29 @@ static int renew_id_of_copy(struct journal *j, const char *path)
     int r = read_file_identity(path, &file);
     if (r == 0)
         r = journal_run_number(j, STATEMENT_GET_FILE, &known);
-    if (r < 0 || known == file)
-        return r;
-    r = journal_run(j, STATEMENT_BEGIN);
-    if (r == 0)
-        r = journal_run_with(j, STATEMENT_SET_FILE, file);
-    if (r == 0 && known != 0)
-        r = journal_run(j, STATEMENT_NEW_JOURNAL);
-    if (r == 0)
-        r = journal_commit_transaction(j);
-    if (r < 0 && !sqlite3_get_autocommit(j->db))
-        journal_run(j, STATEMENT_ROLLBACK);
-    return r;
+    return r < 0 || known == file ? r
+                                  : journal_try_transaction(j, true, store_file_identity, &file);
 }
 
-static char *describe_open_error(const char *path, int error, int schema, bool read_only)
+static int journal_begin_writing(struct journal *j, const char *path)
 {
+    int r = journal_drop_import(j);
+    if (r == 0)
+        r = renew_id_of_copy(j, path);
+    if (r == 0)
+        r = journal_note_created(j, path);
+    if (r < 0)
+        return r;
+    journal_write_mark(j);
+    if (!j->options.reserve)
+        return 0;
+    journal_use_reserve(j); /* until the reserve is known to exist */
+    return journal_make_room(j);
+}
+
+static char *describe_open_error(const struct journal *j, const char *path, int error, int schema)
+{
+    const bool read_only = j->options.read_only;
     switch (-error) {
     case EACCES:
     case EPERM:
@@ -453,15 +470,12 @@ static char *describe_open_error(const char *path, int error, int schema, bool r
     case EBUSY:
         return text_format("%s: another process uses the journal; is the service running already?",
                            path);
-    case EBADMSG:
-        return text_format("%s: not a database, or damaged; restore a backup, or empty the state "
-                           "folder to start over",
-                           path);
+    case EUCLEAN:
+        return text_format("%s is damaged: %s", path, journal_damage(j));
     case ENOMEDIUM:
-        return text_format(
-            "%s: there was a journal here, and now it is missing or empty; restore a "
-            "backup, or remove %s-lock too to start over",
-            path, path);
+        return text_format("%s: there was a journal here, and now it is missing or empty; to start "
+                           "over, remove %s-lock too",
+                           path, path);
     case EMEDIUMTYPE:
         return text_format("%s: a database, but not a ClusPort journal; name another state folder",
                            path);
@@ -479,39 +493,33 @@ static char *describe_open_error(const char *path, int error, int schema, bool r
 static int journal_open_once(const char *path, const struct journal_options *options,
                              struct journal **ret, char **ret_error)
 {
+    struct journal_mark mark = {0};
     int schema = 0;
-    int r = -ENOMEM;
     struct journal *j = calloc(1, sizeof(*j));
+    if (!j)
+        return -ENOMEM;
 
-    if (j) {
-        j->options = *options;
-        j->lock_fd = -1;
-        r = journal_open_database(j, path);
-        if (r == 0)
-            r = journal_migrate(j, &schema);
-        if (r == 0 && !options->read_only)
-            r = journal_drop_import(j);
-        if (r == 0)
-            r = journal_prepare_statements(j);
-        if (r == 0 && !options->read_only)
-            r = renew_id_of_copy(j, path);
-        if (r == 0)
-            r = journal_refresh(j);
-        if (r == 0)
-            r = journal_run_number(j, STATEMENT_GET_HISTORY, &j->history);
-        if (r == 0)
-            r = journal_put_mark(j, path);
-        if (r == 0 && options->reserve) {
-            journal_use_reserve(j); /* until the reserve is known to exist */
-            r = journal_make_room(j);
-        }
-    }
+    j->options = *options;
+    j->lock_fd = -1;
+    int r = journal_open_database(j, path, &mark);
+    if (r == 0)
+        r = journal_adopt_schema(j, &schema);
+    if (r == -EMEDIUMTYPE && mark.commits > 0)
+        r = journal_note_damage(j, "its tables are missing");
+    if (r == 0)
+        r = options->is_unchecked ? journal_guess_span(j) : journal_refresh(j);
+    if (r == 0 && !options->is_unchecked)
+        r = journal_check_mark(j, &mark);
+    if (r == 0 && !options->read_only)
+        r = journal_begin_writing(j, path);
     if (r == -EDQUOT)
         r = -ENOSPC;
     if (r < 0) {
+        *ret_error = describe_open_error(j, path, r, schema);
+        if (r == -EUCLEAN &&
+            j->db) /* a checkpoint would empty the log, which may have the missing changes */
+            sqlite3_db_config(j->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
         journal_close(j);
-        if (ret_error)
-            *ret_error = describe_open_error(path, r, schema, options->read_only);
         return r;
     }
     *ret = j;

@@ -11,7 +11,10 @@
 
 /* A journal stores objects and changes in one SQLite file (WAL, synchronous=FULL), with one transaction per
  * batch. One thread at a time may use a journal. To read beside the writer, another thread opens it again,
- * read-only. Every function may block on the disk. */
+ * read-only. Every function may block on the disk.
+ *
+ * No function returns damaged data. One that meets damage returns -EUCLEAN, and journal_damage() says what it is. Only damaged
+ * changes are skipped instead. */
 
 struct journal;
 
@@ -19,7 +22,8 @@ struct journal_options {
     uint64_t keep_changes; /* keeps the newest changes, up to this number */
     uint64_t keep_bytes;   /* limit for the total size of the kept changes; 0 is no limit */
     bool read_only;
-    bool reserve; /* keeps room for the engine; see journal_room() */
+    bool is_unchecked; /* with read_only: opens a damaged journal, to salvage what is sound */
+    bool reserve;      /* keeps room for the engine; see journal_room() */
 };
 
 #define JOURNAL_KEEP_CHANGES 1000000
@@ -27,11 +31,19 @@ struct journal_options {
 
 /* Opens a journal, and creates it if necessary. Returns 0 or -errno. After a failure *ret_error (malloc'ed, may be
  * NULL) says what is wrong and what to do. A second writer gets -EBUSY. The lock file `<path>-lock` also records that a
- * journal was created: one that was lost or emptied since is not created again, but gives -ENOMEDIUM. When a writer has
- * opened the journal, its whole content is on disk, even if the writer before was killed between write and sync. */
+ * journal was created: one that was lost or emptied since is not created again, but gives -ENOMEDIUM. One that
+ * ends before its last sync gives -EUCLEAN. When a writer has opened the journal,
+ * its whole content is on disk, even if the writer before was killed between write and sync. */
 int journal_open(const char *path, const struct journal_options *options, struct journal **ret,
                  char **ret_error);
 void journal_close(struct journal *j); /* accepts NULL */
+/* Takes the writer's lock without opening the journal. Returns a descriptor that holds it, -EBUSY or -errno. */
+int journal_lock(const char *path);
+/* Forgets how far the journal at `path` had come, before another one takes its place. */
+void journal_forget_mark(const char *path);
+/* Says what is damaged, after -EUCLEAN. The text fits after "the journal is damaged: ". */
+const char *journal_damage(const struct journal *j);
+#define JOURNAL_UNREADABLE "SQLite cannot read it, or a part of it"
 
 /* The content of one commit. */
 struct journal_batch {
@@ -82,20 +94,39 @@ uint64_t journal_history(const struct journal *j);
 uint64_t journal_first_revision(struct journal *j); /* revision of the oldest change, or 0 */
 uint64_t journal_last_revision(struct journal *j);
 /* Appends encoded changes to out, in order, from revision `from` or from journal_first_revision(),
- * whichever is later: up to max_bytes, but always one if there is any. */
+ * whichever is later: up to max_bytes, but always one if there is any. It skips damaged changes at the beginning,
+ * and ends before a later one. */
 int journal_read(struct journal *j, uint64_t from, size_t max_bytes, struct buffer *out,
                  size_t *ret_count);
-/* Returns the revision of the change for which journal_read() returned -EBADMSG, or 0. */
+/* Returns the last revision that the last journal_read() has skipped, or 0. */
 uint64_t journal_damaged_change(const struct journal *j);
-/* Calls each() for every object until a result is not 0. Returns that result, 0 or -errno. */
+/* Checks all objects, and then calls each() for every one until a result is not 0. Returns that result, 0 or -errno. */
 typedef int (*journal_each_row)(void *context, enum object_type type, const char *key,
                                 const char *json, size_t size);
 int journal_load(struct journal *j, journal_each_row each, void *context);
 
+/* Checks all that the journal stores. Damaged old changes are no error: *ret_lost is the revision of the newest one, or 0. */
+int journal_check_all(struct journal *j, uint64_t *ret_lost);
+/* Checks SQLite's own structures, also those that only a later commit would use. */
+int journal_check_pages(struct journal *j);
+
+/* Gets the objects of a damaged journal. The same object may come twice. A result other than 0 ends the walk. */
+struct journal_salvage {
+    journal_each_row sound;
+    int (*damaged)(void *context, const char *damage);
+    void *context;
+};
+int journal_salvage_objects(struct journal *j, const struct journal_salvage *to);
+
+struct journal_backup {
+    uint64_t lost; /* the copy begins after this damaged change; 0 if there is none */
+    char *damage;  /* after -EUCLEAN: what is damaged, malloc'ed, or NULL */
+};
+
 /* Copies the current content of the journal at `path` to one file, beside the writer. The copy replaces an
- * existing file only when it is complete and on disk. Only its owner can read it. Returns 0, or -ENOSPC, -EIO,
- * -EBADMSG (damaged, or no database) or another -errno, and then nothing has changed. */
-int journal_backup(const char *path, const char *copy);
+ * existing file only when it is complete, checked and on disk. Only its owner can read it. Returns 0, or -ENOSPC, -EIO,
+ * -EUCLEAN (damaged, or no journal) or another -errno, and then nothing has changed. Always sets *ret. */
+int journal_backup(const char *path, const char *copy, struct journal_backup *ret);
 /* Removes the other files of a journal that no process uses, because SQLite would add an old log to a new file. Returns 0 or
  * -errno. */
 int journal_remove_others(const char *path);

@@ -36,7 +36,7 @@ struct model {
     bool checking;                  /* see model_check() */
 
     struct pointer_list loading; /* load.c: objects that wait for model_load_done() */
-    char *damaged;               /* load.c: the object with an invalid row */
+    struct model_damage damage;  /* load.c: the object with an invalid row */
 };
 
 /* list.c */

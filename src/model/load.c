@@ -448,16 +448,21 @@ static const struct loader {
     {MODEL_ROW_REGISTRY_PART, 0, NULL},
 };
 
-const char *model_damaged(const struct model *m)
+const struct model_damage *model_damaged(const struct model *m)
 {
-    return m->damaged;
+    return m->damage.key ? &m->damage : NULL;
 }
 
 static int note_damage(struct model *m, int r, enum object_type type, const char *name,
                        const char *key)
 {
-    if (r == -EBADMSG && !m->damaged)
-        m->damaged = text_format("%s %s (key %s)", object_type_name(type), name, key);
+    if (r != -EBADMSG || m->damage.key)
+        return r;
+    _cleanup_free_ char *text = text_format("%s %s (key %s)", object_type_name(type), name, key);
+    char *copy = text ? strdup(key) : NULL;
+    if (!copy)
+        return -ENOMEM;
+    m->damage = (struct model_damage){.type = type, .key = copy, .name = TAKE_PTR(text)};
     return r;
 }
 
@@ -652,9 +657,8 @@ int load_all(struct model *m)
     for (size_t step = 0; step < ARRAY_SIZE(steps); step++)
         for (size_t i = 0; i < m->loading.count && r == 0; i++) {
             const struct loading *l = m->loading.items[i];
-            r = steps[step](m, l);
-            note_damage(m, r, loaders[l->loader].type, row_get_text(l->json, "name"),
-                        row_get_text(l->json, "id"));
+            r = note_damage(m, steps[step](m, l), loaders[l->loader].type,
+                            row_get_text(l->json, "name"), row_get_text(l->json, "id"));
         }
     if (r == 0 && m->loading.count > 0 && (!m->cluster || !m->root))
         r = -EBADMSG;

@@ -60,7 +60,8 @@ void model_destroy(struct model *m)
     }
     objects_free_removed(m);
     load_forget(m);
-    free(m->damaged);
+    free(m->damage.key);
+    free(m->damage.name);
     list_fini(&m->removed);
     list_fini(&m->touched);
     object_free((struct object *)m->root);

@@ -185,9 +185,13 @@ int model_row_encode(const struct model *m, enum object_type type, const char *k
  * and loads it again. */
 int model_follow(struct model *m, const struct model_row *rows, size_t count, uint64_t revision,
                  int64_t time_ns);
-/* Returns the object that caused -EBADMSG, by its name and key, for people. Returns NULL if an object is
- * missing. */
-const char *model_damaged(const struct model *m);
+struct model_damage {
+    enum object_type type;
+    char *key;  /* key of its row */
+    char *name; /* its type, name and key, for people */
+};
+/* Returns the object that caused -EBADMSG. Returns NULL if the cluster's own objects are missing. */
+const struct model_damage *model_damaged(const struct model *m);
 
 /* Appends all objects as encoded changes with `initial` set. They have the ADDED kind (the cluster:
  * CLUSTER_RENAME), the state as the new value, and the current revision. Their order is: cluster, nodes,

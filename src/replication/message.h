@@ -64,7 +64,7 @@ struct message {
     bool formed;     /* STATE: the journal has been in a cluster, whose voters are listed */
     bool can_lead;   /* STATE */
     bool
-        misses_journal; /* STATE: the sender has met a cluster's journal whose node is absent now */
+        misses_journal; /* STATE: the sender has met a cluster's journal whose node is absent now, or has lost its own */
     struct voters voters;  /* STATE */
     struct entry *entries; /* FOLLOW, ENTRY; the message owns them */
 };

@@ -29,8 +29,10 @@ static int send_state(struct replica *r)
                         .format = REPLICATION_FORMAT,
                         .formed = r->last_head.voters.count > 0,
                         .can_lead = r->can_lead,
-                        .misses_journal = r->last_head.voters.count == 0 && r->elder != 0 &&
-                                          !has_node_id(r->nodes, r->node_count, r->elder),
+                        .misses_journal =
+                            r->last_head.voters.count == 0 &&
+                            (r->disk.has_lost_journal ||
+                             (r->elder != 0 && !has_node_id(r->nodes, r->node_count, r->elder))),
                         .voters = r->last_head.voters};
     for (size_t i = 0; !m.formed && i < r->configured_count; i++)
         m.voters.items[m.voters.count++].node = r->configured[i];

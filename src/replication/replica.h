@@ -25,6 +25,8 @@ struct replica_disk {
     uint64_t revision;      /* revision of the last change */
     struct entry_head head; /* head of entry `published`; no voters if never in a cluster */
     struct entry *pending;  /* the entries after it; replica_create() takes them */
+    /* The node had a journal before this one, which was damaged. It knows that the cluster has a history, so it begins none. */
+    bool has_lost_journal;
 };
 
 /* A write is one transaction with one sync. It stays valid until replica_written(). */

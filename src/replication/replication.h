@@ -84,7 +84,7 @@ struct replication_host {
     /* Delivers another node's question. The service calls reply() with the number, then or later. Slow work runs on
      * a thread. */
     void (*serve)(void *context, uint64_t number, const void *question, size_t size);
-    /* Ends the service: it is unknown whether the last write is on disk, or the service has to read its journal
+    /* Ends the service: it is unknown whether the last write is on disk, the journal is damaged (-EUCLEAN), or the service has to read its journal
      * again. */
     void (*ended)(void *context, int error, enum replication_end end);
 };
@@ -152,7 +152,8 @@ struct replication_corosync_options {
     sd_event *loop;
     struct journal *journal;
     const char *journal_path;
-    const char *module; /* NULL for the installed module */
+    const char *module;    /* NULL for the installed module */
+    bool has_lost_journal; /* see struct replica_disk */
 };
 int replication_corosync_create(const struct replication_corosync_options *options,
                                 const struct replication_host *host, struct replication **ret,

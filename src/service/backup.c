@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -95,7 +96,17 @@ static void run_backup(struct worker_job *job)
         text_format("%s/" STATE_JOURNAL, b->request->service->options->state_dir);
     _cleanup_free_ char *copy = text_format("%s/" STATE_JOURNAL, b->folder);
     int r = journal && copy ? check_backup_folder(b) : -ENOMEM;
-    backup_set_result(b, r < 0 ? r : journal_backup(journal, copy));
+    struct journal_backup made = {0};
+    if (r == 0)
+        r = journal_backup(journal, copy, &made);
+    if (r == -EUCLEAN && !b->reason)
+        b->reason = text_format("the journal is damaged: %s; restart the service, and see its log",
+                                made.damage ? made.damage : JOURNAL_UNREADABLE);
+    if (r == 0 && made.lost > 0)
+        log_warning("change_damaged revision=%" PRIu64 " consequence=%s", made.lost,
+                    log_quote("the backup has all objects, but only the later changes"));
+    free(made.damage);
+    backup_set_result(b, r);
 }
 
 /* Records a boot in the restored journal, because none of its online resources will be running. Only the
@@ -123,10 +134,29 @@ static int forget_boot(const struct backup *b, struct model *m)
     return r;
 }
 
+/* Copies the backup into the state folder, and loads that copy as the service will. */
+static int load_backup(struct backup *b, const char *from, const char *to, struct model **ret)
+{
+    const struct journal_options options = {.keep_changes = JOURNAL_KEEP_CHANGES};
+    struct journal_backup made;
+    int r = journal_backup(from, to, &made);
+    _cleanup_free_ char *damage = made.damage;
+    if (r == 0 && made.lost > 0) {
+        damage = text_format("change %" PRIu64 " is not as it was stored", made.lost);
+        r = -EUCLEAN;
+    }
+    if (r == 0)
+        r = journal_open(to, &options, &b->restored, &b->reason);
+    if (r == 0)
+        r = load_model(b->restored, ret, &damage);
+    if ((r == -EUCLEAN || damage) && !b->reason)
+        b->reason = text_format("the backup is damaged: %s", damage ? damage : JOURNAL_UNREADABLE);
+    return r;
+}
+
 static void run_restore(struct worker_job *job)
 {
     struct backup *b = container_of(job, struct backup, job);
-    const struct journal_options options = {.keep_changes = JOURNAL_KEEP_CHANGES};
     _cleanup_free_ char *from = text_format("%s/" STATE_JOURNAL, b->folder);
     _cleanup_free_ char *to = restored_path(b);
     struct model *m = NULL;
@@ -135,13 +165,7 @@ static void run_restore(struct worker_job *job)
         r = check_backup_file(b, from);
     remove_restored(b);
     if (r == 0)
-        r = journal_backup(from, to);
-    if (r == 0)
-        r = journal_open(to, &options, &b->restored, &b->reason);
-    if (r == 0)
-        r = load_model(b->restored, &m, &b->reason);
-    if (r == 0) /* the service must be able to start with it */
-        r = load_feed(b->restored, m, b->request->service->options->feed_size, NULL, &b->reason);
+        r = load_backup(b, from, to, &m);
     if (r == 0 && !b->request->service->options->use_pacemaker)
         r = forget_boot(b, m);
     model_destroy(m);

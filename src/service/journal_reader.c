@@ -6,12 +6,14 @@
 
 #include "base/macro.h"
 #include "journal/journal.h"
+#include "service/load.h"
 
 struct journal_reader {
     struct worker *worker;
     const struct pipeline *pipeline;
     char *journal_path;
     struct journal *journal; /* used by the worker only, which opens it for the first job */
+    uint64_t logged_damage;  /* revision of the newest damaged change that the worker has logged */
 };
 
 static int journal_reader_open(struct journal_reader *r)
@@ -31,7 +33,13 @@ static void run_journal_read(struct worker_job *w)
         return;
     struct journal *j = job->reader->journal;
     job->result = journal_read(j, job->from, job->max_bytes, &job->records, &(size_t){0});
-    job->first_kept = journal_first_revision(j);
+    const uint64_t damaged = job->result == 0 ? journal_damaged_change(j) : 0;
+    /* For this reader the journal then begins after the damage, so its port reports the loss. */
+    job->first_kept = damaged > 0 ? damaged + 1 : journal_first_revision(j);
+    if (damaged > job->reader->logged_damage) {
+        load_log_damaged_change(damaged);
+        job->reader->logged_damage = damaged;
+    }
 }
 
 static void finish_journal_read(struct worker_job *w)

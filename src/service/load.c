@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <string.h>
 
+#include "base/log.h"
 #include "base/macro.h"
 #include "base/text.h"
 
@@ -16,45 +18,34 @@ static int on_object_loaded(void *context, enum object_type type, const char *ke
     return model_load_object(context, type, key, json, size);
 }
 
+int load_objects(struct journal *j, struct model *m, int64_t last_time_ns)
+{
+    int r = journal_load(j, on_object_loaded, m);
+    return r < 0 ? r : model_load_done(m, journal_last_revision(j), last_time_ns);
+}
+
 /* Reads the time of the last change, or 0 if there is none. */
-static int read_last_time(struct journal *j, int64_t *ret_ns)
+static int read_last_time(struct journal *j, int64_t *ret_ns, char **ret_damage)
 {
     _cleanup_(buffer_fini) struct buffer record = {0};
+    const uint64_t revision = journal_last_revision(j);
     struct change last = {0};
     size_t count = 0;
-    int r = 0;
-    if (journal_first_revision(j) > 0)
-        r = journal_read(j, journal_last_revision(j), 1, &record, &count);
-    if (r == 0 && count > 0)
-        r = change_decode(record.data, record.size, &last);
-    if (r == 0)
-        *ret_ns = last.time_ns;
+    int r = journal_read(j, revision, 1, &record, &count);
+    if (r == 0 && revision > 0 &&
+        (count == 0 || change_decode(record.data, record.size, &last) < 0)) {
+        *ret_damage = strdup("its last change is not as it was stored");
+        return -EUCLEAN;
+    }
+    *ret_ns = last.time_ns;
     return r;
 }
 
-static char *describe_damaged_change(const struct journal *j, uint64_t last)
+static char *describe_invalid_object(const struct model *m)
 {
-    const uint64_t revision = journal_damaged_change(j);
-    if (revision == 0)
-        return NULL;
-    return revision == last
-               ? text_format("the last change is damaged; restore a backup, or empty the state "
-                             "folder to start over")
-               : text_format("change %" PRIu64 " is damaged; restore a backup, or give up the "
-                             "history until then, with sqlite3: DELETE FROM change WHERE revision "
-                             "<= %" PRIu64,
-                             revision, revision);
-}
-
-static char *describe_damaged_object(const struct model *m)
-{
-    const char *object = model_damaged(m);
-    return object ? text_format("the %s is damaged, or an object that it needs is missing; restore "
-                                "a backup, or give it up, with sqlite3: DELETE FROM object WHERE "
-                                "key = '...'",
-                                object)
-                  : text_format("the cluster's own objects are missing; restore a backup, or empty "
-                                "the state folder to start over");
+    const struct model_damage *d = model_damaged(m);
+    return d ? text_format("the %s is invalid, or an object that it needs is missing", d->name)
+             : strdup("the cluster's own objects are missing");
 }
 
 int load_model(struct journal *j, struct model **ret, char **ret_damage)
@@ -63,15 +54,13 @@ int load_model(struct journal *j, struct model **ret, char **ret_damage)
     if (!m)
         return -ENOMEM;
     int64_t last_time_ns = 0;
-    int r = read_last_time(j, &last_time_ns);
-    if (r == -EBADMSG)
-        *ret_damage = describe_damaged_change(j, journal_last_revision(j));
+    int r = read_last_time(j, &last_time_ns, ret_damage);
     if (r == 0) {
-        r = journal_load(j, on_object_loaded, m);
-        if (r == 0)
-            r = model_load_done(m, journal_last_revision(j), last_time_ns);
-        if (r == -EBADMSG)
-            *ret_damage = describe_damaged_object(m);
+        r = load_objects(j, m, last_time_ns);
+        if (r == -EUCLEAN)
+            *ret_damage = strdup(journal_damage(j));
+        else if (r == -EBADMSG)
+            *ret_damage = describe_invalid_object(m);
     }
     if (r < 0) {
         model_destroy(m);
@@ -99,29 +88,47 @@ int load_changes(struct journal *j, const struct model *m, uint32_t feed_size, u
         int r = journal_read(j, from, MIN(READ_SIZE, feed_size / 4), &records, &count);
         if (r < 0)
             return r;
-        if (count == 0)
-            return -EBADMSG;
+        if (count == 0 || journal_damaged_change(j) > 0)
+            return -ENODATA;
         from = revision_after(&records);
-        if (w)
-            r = model_hide_in_changes(m, &records);
+        r = model_hide_in_changes(m, &records);
         if (r < 0)
             return r;
-        if (w)
-            feed_publish(w, records.data, records.size);
+        feed_publish(w, records.data, records.size);
     }
     return 0;
 }
 
-int load_feed(struct journal *j, const struct model *m, uint32_t feed_size, struct feed_writer *w,
-              char **ret_damage)
+int load_feed(struct journal *j, const struct model *m, uint32_t feed_size,
+              struct feed_writer **ret)
 {
-    uint64_t last = journal_last_revision(j), first = journal_first_revision(j);
-    uint64_t max = feed_size / TYPICAL_CHANGE_SIZE;
+    const uint64_t last = journal_last_revision(j), first = journal_first_revision(j);
+    const uint64_t max = feed_size / TYPICAL_CHANGE_SIZE;
     uint64_t from = first == 0 ? last + 1 : MAX(first, last > max ? last - max + 1 : 1);
-    if (w)
+    for (;;) {
+        struct feed_writer *w = NULL;
+        int r = feed_writer_create(feed_size, &w);
+        if (r < 0)
+            return r;
         feed_writer_begin(w, from - 1);
-    int r = load_changes(j, m, feed_size, from, w);
-    if (r == -EBADMSG)
-        *ret_damage = describe_damaged_change(j, last);
-    return r;
+        r = load_changes(j, m, feed_size, from, w);
+        if (r == 0) {
+            *ret = w;
+            return 0;
+        }
+        feed_writer_destroy(w);
+        if (r != -ENODATA || journal_damaged_change(j) < from)
+            return r;
+        /* A feed has no gaps. Readers get the earlier changes from the journal. */
+        load_log_damaged_change(journal_damaged_change(j));
+        from = journal_damaged_change(j) + 1;
+    }
+}
+
+void load_log_damaged_change(uint64_t revision)
+{
+    log_warning(
+        "change_damaged revision=%" PRIu64 " consequence=%s", revision,
+        log_quote(
+            "programs that read this far back are told that events are lost; check the disk"));
 }

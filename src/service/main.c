@@ -9,7 +9,6 @@
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <systemd/sd-daemon.h>
-#include <time.h>
 
 #include "base/child.h"
 #include "base/descriptors.h"
@@ -18,7 +17,9 @@
 #include "service/journal_reader.h"
 #include "service/listen.h"
 #include "service/node_work.h"
+#include "service/recover.h"
 #include "service/service.h"
+#include "service/set_aside.h"
 #include "service/state_folder.h"
 #include "service/status.h"
 
@@ -74,9 +75,25 @@ static void on_pipeline_published(void *context)
     followers_published(context);
 }
 
+/* Makes a node of a cluster start again without its journal. It gets the cluster's from the others. */
+static void give_up_damaged_journal(struct service *s, const char *damage)
+{
+    log_error(
+        "journal_damaged error=%s consequence=%s", log_quote(damage),
+        log_quote("it is set aside, and this node returns as a new one, without a vote; check "
+                  "the disk"));
+    s->must_restart = !s->is_stopping;
+    s->aside_prefix = ASIDE_DAMAGED;
+}
+
 static void on_pipeline_stopped(void *context, int error)
 {
     struct service *s = context;
+    if (error == -EUCLEAN && s->options->use_pacemaker) {
+        give_up_damaged_journal(s, "a part of it is not as it was stored");
+        sd_event_exit(s->loop, EXIT_SUCCESS);
+        return;
+    }
     if (error < 0)
         log_error("ended error=%s", log_quote(strerror(-error)));
     sd_event_exit(s->loop, error < 0 ? EXIT_FAILURE : EXIT_SUCCESS);
@@ -86,7 +103,8 @@ static void on_pipeline_restart(void *context, bool empty)
 {
     struct service *s = context;
     s->must_restart = !s->is_stopping;
-    s->sets_journal_aside = empty;
+    if (empty)
+        s->aside_prefix = ASIDE_SOUND;
     sd_event_exit(s->loop, EXIT_SUCCESS);
 }
 
@@ -318,8 +336,19 @@ static int open_pipeline(struct service *s)
         .serve = node_serve,
         .is_replicated = o->use_pacemaker,
         .group_module = o->corosync,
+        .has_lost_journal = o->use_pacemaker && has_damaged_journal_aside(o->state_dir),
     };
     int r = pipeline_create(&options, &s->pipeline, &error);
+    /* Invalid objects with right checksums would be the same on all nodes, so no node gives them up. */
+    if (o->use_pacemaker && (r == -EUCLEAN || r == -ENOMEDIUM)) {
+        give_up_damaged_journal(s, error);
+        return r;
+    }
+    if (recover_helps_with(r)) {
+        _cleanup_free_ char *advice = recover_advice(o);
+        log_error("start_failed error=%s consequence=%s", log_quote(error), log_quote(advice));
+        return r;
+    }
     if (r == 0)
         r = journal_reader_create(s->loop, path, s->pipeline, &s->reader);
     return r < 0 ? report_start_error(error, r) : 0;
@@ -373,47 +402,6 @@ static void keep_free_memory(void)
     mallopt(M_TRIM_THRESHOLD, 16 << 20);
 }
 
-/* Gives a file of the journal a name with the current time, under which the administrator finds it. */
-static bool set_aside(const char *state_dir, int64_t now, const char *ending,
-                      int (*move)(const char *old, const char *new))
-{
-    _cleanup_free_ char *old = text_format("%s/" STATE_JOURNAL "%s", state_dir, ending);
-    _cleanup_free_ char *new = text_format("%s/set-aside-%" PRId64 ".db%s", state_dir, now, ending);
-    if (old && new && (move(old, new) == 0 || errno == ENOENT))
-        return true;
-    log_error("not_set_aside path=%s error=%s", log_quote(old ? old : ""),
-              log_quote(strerror(errno)));
-    return false;
-}
-
-/* Returns the current time, or the next second that is in the name of no journal that was set aside earlier. */
-static int64_t unused_time(const char *state_dir)
-{
-    for (int64_t now = time(NULL);; now++) {
-        _cleanup_free_ char *path = text_format("%s/set-aside-%" PRId64 ".db", state_dir, now);
-        if (!path || access(path, F_OK) < 0)
-            return now;
-    }
-}
-
-/* Sets the journal aside. A restored journal replaces it in one step, because a service that finds none starts an empty
- * cluster. */
-static void replace_journal(const struct service *s)
-{
-    const char *folder = s->options->state_dir;
-    const int64_t now = unused_time(folder);
-    bool done = set_aside(folder, now, "-wal", rename) && set_aside(folder, now, "-shm", rename) &&
-                set_aside(folder, now, "", s->has_restored_journal ? link : rename);
-    if (!s->has_restored_journal) {
-        set_aside(folder, now, "-lock", rename);
-        return;
-    }
-    _cleanup_free_ char *restored = text_format("%s/" STATE_RESTORED, folder);
-    _cleanup_free_ char *journal = text_format("%s/" STATE_JOURNAL, folder);
-    if (done && (!restored || !journal || rename(restored, journal) < 0))
-        log_error("not_restored error=%s", log_quote(strerror(errno)));
-}
-
 /* Executes the service again in the same process, so that its parent sees no exit. Programs that connect meanwhile wait at
  * the socket. */
 static int start_again(int socket, char *argv[])
@@ -439,6 +427,8 @@ int main(int argc, char *argv[])
         return r < 0 ? 2 : EXIT_SUCCESS;
     if (options.print_status)
         return status_print(options.state_dir) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+    if (options.recovers)
+        return recover_journal(&options) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
     struct service s = {.options = &options, .listen_fd = -1};
     r = service_open(&s);
     int status = r < 0 ? EXIT_FAILURE : sd_event_loop(s.loop);
@@ -447,8 +437,11 @@ int main(int argc, char *argv[])
     _cleanup_close_ int socket = s.must_restart ? fcntl(s.socket_fd, F_DUPFD_CLOEXEC, 3) : -1;
     service_close(&s);
     /* The client of a restore has its answer, so the backup is put in place after a signal too. */
-    if (s.has_restored_journal || (s.must_restart && s.sets_journal_aside))
-        replace_journal(&s);
+    if (s.has_restored_journal)
+        set_journal_aside(options.state_dir, ASIDE_SOUND, true);
+    else if (s.must_restart && s.aside_prefix &&
+             !set_journal_aside(options.state_dir, s.aside_prefix, false))
+        return EXIT_FAILURE;
     if (s.must_restart)
         return start_again(socket, argv) < 0 ? EXIT_FAILURE : status;
     return status < 0 ? EXIT_FAILURE : status;

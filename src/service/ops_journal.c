@@ -75,7 +75,7 @@ static uint32_t fill_service_info(const struct journal_call *c)
     const struct request *r = c->request;
     struct private_ServiceInfo *a = r->args;
     if (c->job.result < 0)
-        return ERR_IO_DEVICE;
+        return c->job.result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_IO_DEVICE;
     a->pid = (uint32_t)getpid();
     a->first_revision = (int64_t)c->job.first_kept;
     a->last_revision = (int64_t)feed_head_revision(pipeline_feed(r->service->pipeline));

@@ -17,7 +17,6 @@
 #include "feed/feed.h"
 #include "journal/journal.h"
 
-#define DEFAULT_STATE_DIR "/var/lib/clusport"
 #define DEFAULT_SOCKET "/run/clusport/clusport.sock"
 #define DEFAULT_CLUSTER_NAME "cluster"
 #define SMALLEST_FEED (64u << 10)
@@ -44,6 +43,7 @@ enum option_code {
     OPTION_REMOTE_USER,
     OPTION_LOG_LEVEL,
     OPTION_PRINT_STATUS,
+    OPTION_RECOVER,
     OPTION_HELP,
     OPTION_VERSION,
 };
@@ -68,6 +68,7 @@ static const struct option long_options[] = {
     {"remote-user", required_argument, NULL, OPTION_REMOTE_USER},
     {"log-level", required_argument, NULL, OPTION_LOG_LEVEL},
     {"print-status", no_argument, NULL, OPTION_PRINT_STATUS},
+    {"recover", no_argument, NULL, OPTION_RECOVER},
     {"help", no_argument, NULL, OPTION_HELP},
     {"version", no_argument, NULL, OPTION_VERSION},
     {0},
@@ -104,6 +105,7 @@ static const char help[] =
     "  --remote-user NAME     the account that clusport-remote runs as (clusport-remote)\n"
     "  --log-level LEVEL      error, warning, info or debug (info)\n"
     "  --print-status         print the objects of the database as JSON lines; needs no service\n"
+    "  --recover              replace a damaged journal with what is sound of it, and exit\n"
     "  --help, --version\n";
 
 static int report_option_error(const char *option, const char *value, const char *problem)
@@ -262,6 +264,9 @@ static int parse_service_option(struct options *o, int option, const char *value
         return parse_log_level(value);
     case OPTION_PRINT_STATUS:
         o->print_status = true;
+        return 0;
+    case OPTION_RECOVER:
+        o->recovers = true;
         return 0;
     case OPTION_HELP:
         fputs(help, stdout);

@@ -9,6 +9,8 @@
 #include "service/access.h"
 
 /* The command line of clusportd. The texts point into argv or into this struct. */
+#define DEFAULT_STATE_DIR "/var/lib/clusport"
+
 struct options {
     const char *state_dir, *socket_path;
     const char *cluster_name, *node_name;
@@ -22,6 +24,7 @@ struct options {
     uint64_t keep_changes, keep_bytes;
     uint32_t feed_size;
     bool print_status;
+    bool recovers;
     char host_name[256];
     char absolute_ocf_path[PATH_MAX];
 };

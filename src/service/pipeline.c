@@ -77,7 +77,11 @@ static void commit_failed(struct pipeline *p, struct batch *lost, int result)
 {
     const uint32_t error = replication_error(result);
     const bool was_test = lost->is_test;
-    if (!p->refusal)
+    if (!p->refusal && result == -EUCLEAN)
+        log_error(
+            "journal_damaged state_dir=%s consequence=%s", log_quote(p->options.engine.state_dir),
+            log_quote("changes are refused; stop the service, and run 'clusportd --recover'"));
+    else if (!p->refusal)
         log_error("commit_failed error=%s state_dir=%s consequence=%s",
                   log_quote(strerror(-result)), log_quote(p->options.engine.state_dir),
                   log_quote("changes are refused until the disk works again; make room there or "
@@ -536,7 +540,7 @@ static void on_node_question(void *context, uint64_t number, const void *questio
     p->options.serve(p->options.context, number, question, size);
 }
 
-/* Restarts or ends the service. END_SERVICE means that the sync of the journal failed. It is unknown whether the changes are
+/* Restarts or ends the service. END_SERVICE means that the journal is damaged, or that its sync failed. Then it is unknown whether the changes are
  * on disk, so the waiting programs get no answer. The next start reads what is there. */
 static void on_replication_ended(void *context, int error, enum replication_end end)
 {
@@ -545,10 +549,11 @@ static void on_replication_ended(void *context, int error, enum replication_end 
         p->options.restart(p->options.context, end == END_AND_START_EMPTY);
         return;
     }
-    log_error("commit_unknown error=%s state_dir=%s consequence=%s", log_quote(strerror(-error)),
-              log_quote(p->options.engine.state_dir),
-              log_quote("the disk did not confirm the last changes; the service ends, and its "
-                        "next start finds out whether they are there"));
+    if (error != -EUCLEAN)
+        log_error("commit_unknown error=%s state_dir=%s consequence=%s",
+                  log_quote(strerror(-error)), log_quote(p->options.engine.state_dir),
+                  log_quote("the disk did not confirm the last changes; the service ends, and its "
+                            "next start finds out whether they are there"));
     p->options.stopped(p->options.context, error);
 }
 
@@ -661,12 +666,11 @@ static int pipeline_open_journal(struct pipeline *p, char **ret_error)
     _cleanup_free_ char *damage = NULL;
     r = load_model(p->journal, &p->model, &damage);
     if (r == 0)
-        r = feed_writer_create(p->options.feed_size, &p->writer);
-    if (r == 0)
-        r = load_feed(p->journal, p->model, p->options.feed_size, p->writer, &damage);
-    if (r < 0)
-        *ret_error = text_format("%s cannot be read: %s", p->options.journal_path,
-                                 damage ? damage : strerror(-r));
+        r = load_feed(p->journal, p->model, p->options.feed_size, &p->writer);
+    if (damage)
+        *ret_error = text_format("%s is damaged: %s", p->options.journal_path, damage);
+    else if (r < 0)
+        *ret_error = text_format("%s cannot be read: %s", p->options.journal_path, strerror(-r));
     return r;
 }
 
@@ -706,7 +710,9 @@ static int open_replication(struct pipeline *p, char **ret_error)
     const struct replication_corosync_options options = {.loop = p->options.loop,
                                                          .journal = p->journal,
                                                          .journal_path = p->options.journal_path,
-                                                         .module = p->options.group_module};
+                                                         .module = p->options.group_module,
+                                                         .has_lost_journal =
+                                                             p->options.has_lost_journal};
     if (!p->options.is_replicated)
         return replication_local_create(p->options.loop, p->journal, &host, &p->replication);
     p->phase = PHASE_FOLLOWING;
@@ -779,7 +785,7 @@ void pipeline_destroy(struct pipeline *p)
     model_destroy(p->model);
     model_destroy(p->forming);
     free(p->refusal_reason);
-    free(p->no_leader_reason);
+    free(p->no_leader_text);
     buffer_fini(&p->early_syncs);
     free(p);
 }

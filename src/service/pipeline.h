@@ -47,10 +47,11 @@ struct pipeline_options {
     struct engine_options engine; /* the pipeline sets its loop, host and model */
     bool is_replicated;           /* the journal is that of a cluster: src/replication/corosync */
     const char *group_module; /* module that connects the services, or NULL for the installed one */
+    bool has_lost_journal;    /* see struct replica_disk */
     void *context;            /* argument of the callbacks */
     void (*ready)(void *context); /* called once, when the node is up and accepts requests */
     void (*published)(void *context);
-    /* Called when pipeline_stop() is done, or when the pipeline cannot continue. */
+    /* Called when pipeline_stop() is done, or when the pipeline cannot continue: with -EUCLEAN if the journal is damaged. */
     void (*stopped)(void *context, int error);
     /* Serves another node's question, as replication_host.serve. pipeline_reply() answers it. */
     void (*serve)(void *context, uint64_t number, const void *question, size_t size);

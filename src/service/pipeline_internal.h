@@ -67,8 +67,9 @@ struct pipeline {
     struct model *forming;
 
     /* pipeline_quorum.c */
-    bool has_quorum;        /* the engine's last report */
-    char *no_leader_reason; /* a sentence for the user, or NULL if there is a leader */
+    bool has_quorum;              /* the engine's last report */
+    const char *no_leader_reason; /* a sentence for the user, or NULL if there is a leader */
+    char *no_leader_text;         /* its memory; NULL also if the sentence could not be copied */
     enum knowledge knowledge;
     struct pipeline_wait check; /* the wait for the leader's answer, while ASKS_LEADER */
     bool is_compared; /* RUNNING: the engine has brought the model up to date with the cluster */

@@ -151,8 +151,10 @@ void pipeline_no_leader(void *context, const char *reason)
     struct pipeline *p = context;
     if (reason && !feed_has_quorum(p->feed)) /* Corosync has reported the loss first */
         log_warning("no_leader reason=%s", log_quote(reason));
-    free(p->no_leader_reason);
-    p->no_leader_reason = reason ? strdup(reason) : NULL;
+    free(p->no_leader_text);
+    p->no_leader_text = reason ? strdup(reason) : NULL;
+    p->no_leader_reason =
+        reason && !p->no_leader_text ? "the cluster has no leader" : p->no_leader_text;
     pipeline_show_quorum(p);
     pipeline_report_ready(p); /* even without a model, so that users can ask for the reason */
 }

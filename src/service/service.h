@@ -38,8 +38,10 @@ struct service {
     int socket_fd;           /* the same descriptor, also after that */
     struct listen_file socket_file;
     bool is_stopping;
-    bool must_restart, sets_journal_aside; /* see pipeline_options.restart */
-    bool is_restoring;         /* a backup is being prepared or put in place: backup.c */
+    bool must_restart; /* see pipeline_options.restart */
+    const char
+        *aside_prefix; /* at the end the journal is set aside with this name, unless it is NULL */
+    bool is_restoring; /* a backup is being prepared or put in place: backup.c */
     bool has_restored_journal; /* at the end a restored journal replaces the current one */
     struct shutdown *shutdown; /* NULL until SIGTERM */
     struct old_libraries old_libraries;

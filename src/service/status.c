@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/macro.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "service/load.h"
 #include "service/state_folder.h"
@@ -49,7 +50,11 @@ static int print_status_line(const struct change *c)
     json_decref(line);
     if (!text)
         return -ENOMEM;
-    int r = printf("%s\n", text) < 0 ? -errno : 0;
+    const size_t size = quote_for_terminal(NULL, 0, text, "") + 1;
+    _cleanup_free_ char *safe = malloc(size);
+    if (safe)
+        quote_for_terminal(safe, size, text, "");
+    int r = !safe ? -ENOMEM : printf("%s\n", safe) < 0 ? -errno : 0;
     free(text);
     return r;
 }
@@ -96,11 +101,13 @@ int status_print(const char *state_dir)
     }
     if (r == 0 && fflush(stdout) != 0)
         r = -errno;
-    if (r < 0)
-        fprintf(stderr, "clusportd: %s%s%s\n", error ? "" : path, error ? "" : ": ",
-                error    ? error
-                : damage ? damage
-                         : strerror(-r));
+    if (r < 0) {
+        char line[2048], safe[sizeof(line)];
+        snprintf(line, sizeof(line), "%s%s: %s", path, damage ? " is damaged" : "",
+                 damage ? damage : strerror(-r));
+        quote_for_terminal(safe, sizeof(safe), error ? error : line, "");
+        fprintf(stderr, "clusportd: %s\n", safe);
+    }
     model_destroy(model);
     journal_close(journal);
     return r;

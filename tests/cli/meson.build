@@ -30,6 +30,10 @@ test('cli-serve-refusals', files('test_serve.py'), args: [meson.project_build_ro
 test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group, net_group], suite: 'plain', timeout: 180)
 
+# The checker of promises would object to the changes that this test destroys.
+test('cli-damage', files('test_damage.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],
+  env: ['CLUSPORT_UNCHECKED=1'], suite: ['system', 'long'], timeout: 180)
+
 # The checker of promises would need more time for the history of an hour than the test.
 test('cli-growth', files('test_growth.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],
   env: ['CLUSPORT_UNCHECKED=1'], suite: ['plain', 'long'], timeout: 180)

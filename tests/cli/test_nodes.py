@@ -14,7 +14,7 @@ import sys
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
-from commands import CLUSPORT, LIMIT, SOURCE, Service, run
+from commands import CLUSPORT, CLUSPORTD, LIMIT, SOURCE, Service, run
 from helpers import until
 
 INVALID_HANDLE = ctypes.c_void_p(-1)
@@ -64,10 +64,11 @@ class Nodes(unittest.TestCase):
 
     @staticmethod
     def rename_history(node):
-        """Gives the same state a new history."""
+        """Gives the same state a new history, by a damage from which all is recovered."""
         with sqlite3.connect(f"{node.state}/clusport.db") as journal:
             journal.execute("UPDATE meta SET value = value + 1 WHERE key = 'history'")
         journal.close()
+        subprocess.run([CLUSPORTD, "--state", node.state, "--recover"], check=True, stdout=subprocess.DEVNULL)
 
     def watch(self, *arguments, socket=None):
         process = subprocess.Popen([CLUSPORT, "--socket", socket or self.both, "watch", "--format", "json", *arguments],

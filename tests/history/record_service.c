@@ -203,7 +203,7 @@ EXPORTED int sqlite3_step(sqlite3_stmt *s)
         note_journal(s);
         records.start = records.written;
         memset(&transaction, 0, sizeof(transaction));
-    } else if (is_statement(s, "SELECT number, head, batch FROM tail")) {
+    } else if (is_statement(s, "SELECT number, head, batch")) {
         transaction.is_applying = true;
     } else if (is_statement(s, "COMMIT")) {
         return commit(s, next);

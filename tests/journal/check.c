@@ -26,7 +26,7 @@ static int check_integrity(struct journal *j)
 static int check_changes(struct journal *j)
 {
     sqlite3_stmt *s = j->statements[STATEMENT_READ_CHANGES];
-    uint64_t expected = 0, bytes = 0, recorded = 0;
+    uint64_t expected = 0, bytes = 0;
     int result;
     int r = journal_bind_number(j, STATEMENT_READ_CHANGES, 1, 0);
 
@@ -48,8 +48,8 @@ static int check_changes(struct journal *j)
         r = journal_errno(j->db, result);
     sqlite3_reset(s);
     if (r == 0)
-        r = journal_run_number(j, STATEMENT_GET_BYTES, &recorded);
-    if (r == 0 && recorded != bytes)
+        r = journal_check_objects(j);
+    if (r == 0 && (j->span.bytes != bytes || (expected > 0 && j->span.last + 1 != expected)))
         r = -EBADMSG;
     return r;
 }

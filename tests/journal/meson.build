@@ -7,6 +7,9 @@ foreach name : ['batch', 'copy', 'entries', 'files', 'journal', 'parts', 'refuse
       dependencies: [journal_dep, sqlite_dep, checked_locks_dep, cmocka_dep]),
     suite: 'unit', timeout: 120)
 endforeach
+test('journal-damage',
+  executable('test_journal_damage', 'test_damage.c', 'fixture.c', dependencies: [journal_dep, support_dep]),
+  suite: ['unit', 'long'], timeout: 120)
 journal_faults_args = []
 foreach function : ['sqlite3_step', 'sqlite3_exec', 'sqlite3_prepare_v2', 'sqlite3_prepare_v3', 'fsync', 'fdatasync', 'syncfs', 'rename']
   journal_faults_args += '-Wl,--wrap=' + function

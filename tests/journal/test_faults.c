@@ -20,6 +20,7 @@
 #include "journal/entries.h"
 #include "journal/internal.h"
 #include "journal/spare.h"
+#include "unseal.h"
 
 static const struct scratch *scratch;
 static struct journal *j;
@@ -160,8 +161,8 @@ static char *describe_journal(void)
         assert_false(sqlite3_stmt_busy(j->statements[i]));
     assert_int_equal(journal_dump(j, 0, &text) | journal_get_place(j, &p), 0);
     buffer_printf(&text, "%d %d %d %d %d %d %d %d", (int)p.promised, (int)p.followed, (int)p.last,
-                  (int)j->span.first, (int)j->span.last, (int)j->span.bytes, (int)j->history,
-                  (int)query("SELECT count(*) FROM deleted"));
+                  (int)j->span.first, (int)j->span.last, (int)j->span.bytes,
+                  (int)journal_history(j), (int)query("SELECT count(*) FROM deleted"));
     buffer_append_zero(&text, 1);
     return (char *)text.data;
 }
@@ -320,19 +321,20 @@ static void test_entries(void **state)
     assert_int_equal(query("SELECT sum(entry) FROM deleted"), 2 + 3);
     assert_int_equal(journal_check(j), 0);
 
-    assert_int_equal(journal_execute(j,
-                                     "INSERT INTO object VALUES(99, '', '', 0), (100, '', '', 0);"
-                                     "UPDATE tail SET number = 5"),
-                     0);
+    prepare_batch(0);
+    put_row(&batch, 99, "", "");
+    put_row(&batch, 100, "", "");
+    assert_int_equal(commit_batch(), 0);
     assert_int_equal(journal_load(j, accept_row, &sum), 0);
     assert_int_equal(sum, OBJECT_GROUP + 99);
     assert_int_equal(journal_load_protocol(j, accept_row, &sum), 0);
     assert_int_equal(sum, OBJECT_GROUP + 99 + 100);
-    assert_int_equal(journal_write(j, &(struct journal_write){.apply = 5}), -EBADMSG);
+    assert_int_equal(journal_execute(j, "UPDATE tail SET number = 5"), 0);
+    assert_int_equal(journal_write(j, &(struct journal_write){.apply = 5}), -EUCLEAN);
     assert_int_equal(journal_execute(j, "DELETE FROM meta WHERE key = 'applied_head'"), 0);
-    assert_int_equal(journal_get_place(j, &p), -EBADMSG);
+    assert_int_equal(journal_get_place(j, &p), -EUCLEAN);
     assert_int_equal(journal_execute(j, "DELETE FROM meta WHERE key = 'promised'"), 0);
-    assert_int_equal(journal_test_disk(j), -EBADMSG);
+    assert_int_equal(journal_test_disk(j), -EUCLEAN);
     prepare_batch(0);
 }
 
@@ -412,7 +414,7 @@ static int open_and_close(void)
 
 static int back_up(void)
 {
-    const int r = journal_backup(scratch->path, beside(".copy"));
+    const int r = journal_backup(scratch->path, beside(".copy"), &(struct journal_backup){0});
     assert_int_equal(access(beside(".copy-new"), F_OK), -1);
     return r;
 }
@@ -426,11 +428,13 @@ static void test_opening_and_backups(void **state)
     assert_int_equal(query("PRAGMA synchronous"), 2);
     assert_int_equal(query("PRAGMA journal_size_limit"), 16000000);
     assert_int_equal(query("PRAGMA busy_timeout"), 5000);
-    assert_int_equal(query("SELECT value FROM meta WHERE key = 'schema'"), 4);
-    assert_int_equal(journal_execute(j, "UPDATE meta SET value = 1 WHERE key = 'file';"
-                                        "UPDATE meta SET value = 3 WHERE key = 'schema'"),
+    assert_int_equal(query("SELECT value FROM meta WHERE key = 'schema'"), 5);
+    assert_int_equal(journal_execute(j,
+                                     UNSEAL_SQL "UPDATE meta SET value = 1 WHERE key = 'file';"
+                                                "UPDATE meta SET value = 3 WHERE key = 'schema'"),
                      0);
     journal_close(TAKE_PTR(j));
+    assert_int_equal(truncate(beside("-lock"), 1), 0); /* that version wrote no mark */
     journal_close(open_journal(scratch->path, &(struct journal_options){.read_only = true}));
     assert_true(fail_each(false, open_and_close) > 15);
     expect_synced("journal.db-wal ");

@@ -72,6 +72,14 @@ static uint64_t id_of_journal(const char *path)
     return p.journal;
 }
 
+static int back_up(const char *path, const char *copy)
+{
+    struct journal_backup made;
+    const int r = journal_backup(path, copy, &made);
+    free(made.damage);
+    return r;
+}
+
 static void test_a_backup_replaces_the_old_one_only_when_it_is_whole(void **state)
 {
     const struct scratch *s = *state;
@@ -81,18 +89,18 @@ static void test_a_backup_replaces_the_old_one_only_when_it_is_whole(void **stat
     assert_int_equal(commit_changes(j, 3, 10), 0);
     create_empty(beside(s, ".copy-new"));
     create_empty(beside(s, ".copy-wal"));
-    assert_int_equal(journal_backup(s->path, copy), 0);
+    assert_int_equal(back_up(s->path, copy), 0);
     assert_int_equal(access(beside(s, ".copy-wal"), F_OK), -1);
     assert_int_equal(stat_of(copy).st_mode & 0777, 0600);
 
-    assert_int_equal(journal_backup(beside(s, "-lock"), copy), -EBADMSG);
-    assert_int_equal(journal_backup(beside(s, ".none"), copy), -ENOENT);
+    assert_int_equal(back_up(beside(s, "-lock"), copy), -EUCLEAN);
+    assert_int_equal(back_up(beside(s, ".none"), copy), -ENOENT);
     assert_int_equal(access(beside(s, ".copy-new"), F_OK), -1);
-    assert_int_equal(journal_backup(s->path, beside(s, ".none/copy")), -ENOENT);
+    assert_int_equal(back_up(s->path, beside(s, ".none/copy")), -ENOENT);
     assert_return_code(mkdir(beside(s, ".folder"), 0700), errno);
-    assert_int_equal(journal_backup(s->path, beside(s, ".folder")), -EISDIR);
+    assert_int_equal(back_up(s->path, beside(s, ".folder")), -EISDIR);
     assert_return_code(mkdir(beside(s, ".other-wal"), 0700), errno);
-    assert_int_equal(journal_backup(s->path, beside(s, ".other")), -EISDIR);
+    assert_int_equal(back_up(s->path, beside(s, ".other")), -EISDIR);
     journal_close(j);
 
     assert_true(id_of_journal(s->path) == id);
@@ -147,7 +155,7 @@ static void test_results_of_sqlite_become_error_numbers(void **state)
         {SQLITE_READONLY, EACCES}, {SQLITE_BUSY, EBUSY},     {SQLITE_LOCKED, EBUSY},
         {SQLITE_TOOBIG, EMSGSIZE}, {SQLITE_MISUSE, EIO},     {SQLITE_IOERR_NOMEM, ENOMEM},
         {SQLITE_IOERR_READ, EIO},  {SQLITE_NOMEM, ENOMEM},   {SQLITE_PERM, EACCES},
-        {SQLITE_AUTH, EACCES},     {SQLITE_SCHEMA, EBADMSG}, {SQLITE_CORRUPT, EBADMSG}};
+        {SQLITE_AUTH, EACCES},     {SQLITE_SCHEMA, EUCLEAN}, {SQLITE_CORRUPT, EUCLEAN}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_int_equal(journal_errno(NULL, cases[i][0]), -cases[i][1]);
@@ -168,7 +176,8 @@ static void test_a_reader_sees_the_retention_and_each_damage(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(damages); i++) {
         _cleanup_(buffer_fini) struct buffer out = {0};
         assert_int_equal(journal_execute(j, damages[i]), 0);
-        assert_int_equal(journal_read(reader, 3, 1, &out, &(size_t){0}), -EBADMSG);
+        assert_int_equal(journal_read(reader, 3, 1, &out, &(size_t){0}), 0);
+        assert_int_equal(change_peek_revision(out.data), 4);
         assert_int_equal(journal_damaged_change(reader), 3);
     }
     journal_close(reader);
@@ -262,7 +271,7 @@ static void test_a_journal_without_one_of_its_tables_is_refused(void **state)
     struct journal *j = open_journal(s->path, NULL);
     assert_int_equal(journal_execute(j, "DROP TABLE tail"), 0);
     journal_close(j);
-    assert_int_equal(journal_open(s->path, &(struct journal_options){0}, &j, NULL), -EIO);
+    assert_int_equal(journal_open(s->path, &(struct journal_options){0}, &j, NULL), -EUCLEAN);
 }
 
 int main(void)

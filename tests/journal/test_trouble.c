@@ -18,6 +18,7 @@
 #include "base/text.h"
 #include "check.h"
 #include "fixture.h"
+#include "unseal.h"
 
 static const struct journal_options reading = {.read_only = true};
 static const struct journal_options writing = {.keep_changes = JOURNAL_KEEP_CHANGES};
@@ -251,8 +252,8 @@ static void test_files_that_are_no_journal(void **state)
     for (int i = 0; i < 1000; i++)
         fputs("not a database\n", f);
     fclose(f);
-    assert_refused(text, &writing, -EBADMSG, "not a database");
-    assert_refused(text, &reading, -EBADMSG, "not a database");
+    assert_refused(text, &writing, -EUCLEAN, "is damaged");
+    assert_refused(text, &reading, -EUCLEAN, "is damaged");
 
     execute(other, "CREATE TABLE meta(a); CREATE TABLE b(c)");
     assert_refused(other, &writing, -EMEDIUMTYPE, "not a ClusPort journal");
@@ -277,8 +278,8 @@ static void test_lost_journal_is_not_replaced_by_an_empty_one(void **state)
     const off_t page = 8192;
     for (off_t size = st.st_size - page; size >= page; size = size * 3 / 4) { /* truncated */
         assert_int_equal(truncate(s->path, size), 0);
-        assert_refused(s->path, &writing, -EBADMSG, "start over");
-        assert_refused(s->path, &reading, -EBADMSG, "start over");
+        assert_refused(s->path, &writing, -EUCLEAN, "is damaged");
+        assert_refused(s->path, &reading, -EUCLEAN, "is damaged");
         assert_int_equal(stat(s->path, &st), 0);
         assert_int_equal(st.st_size, size);
     }
@@ -286,7 +287,7 @@ static void test_lost_journal_is_not_replaced_by_an_empty_one(void **state)
         assert_int_equal(truncate(s->path, size), 0);
         struct journal *none = NULL;
         int r = journal_open(s->path, &writing, &none, NULL);
-        assert_true(r == -EBADMSG || r == -ENOMEDIUM);
+        assert_true(r == -EUCLEAN || r == -ENOMEDIUM);
     }
     assert_int_equal(truncate(s->path, 0), 0);
     assert_refused(s->path, &writing, -ENOMEDIUM, "start over");
@@ -346,7 +347,7 @@ static void test_newer_schema(void **state)
     execute(s->path, "UPDATE meta SET value = 99 WHERE key = 'schema'");
     assert_refused(s->path, &writing, -EPROTONOSUPPORT, "schema 99");
     assert_refused(s->path, &reading, -EPROTONOSUPPORT, "schema 99");
-    execute(s->path, "UPDATE meta SET value = 3 WHERE key = 'schema'");
+    execute(s->path, "UPDATE meta SET value = 5 WHERE key = 'schema'");
     j = open_journal(s->path, NULL);
     assert_changes(j, 1, 3);
     journal_close(j);
@@ -364,7 +365,9 @@ static void test_older_schema(void **state)
     put_row(&b, OBJECT_GROUP, "g", "{}");
     assert_int_equal(journal_commit(j, &b), 0);
     journal_close(j);
-    execute(s->path,
+    _cleanup_free_ char *lock = text_format("%s-lock", s->path);
+    assert_int_equal(unlink(lock), 0);
+    execute(s->path, UNSEAL_SQL
             "DROP TABLE tail; DROP TABLE deleted; ALTER TABLE object RENAME TO newer;"
             "CREATE TABLE object(type INTEGER NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL,"
             " PRIMARY KEY(type, key)) WITHOUT ROWID;"
@@ -406,38 +409,6 @@ static void test_no_permission(void **state)
     waitpid(child, &status, 0);
     assert_true(WIFEXITED(status));
     assert_int_equal(WEXITSTATUS(status), 0);
-}
-
-static void test_damage_is_found(void **state)
-{
-    static const char *const damages[] = {
-        "DELETE FROM change WHERE revision = 5",
-        "UPDATE change SET revision = 1000 WHERE revision = 10",
-        "UPDATE change SET record = x'00' WHERE revision = 5",
-        "UPDATE change SET record = zeroblob(192) WHERE revision = 10",
-        "UPDATE meta SET value = 5 WHERE key = 'change_bytes'",
-    };
-    const struct scratch *s = *state;
-
-    for (size_t i = 0; i < ARRAY_SIZE(damages); i++) {
-        _cleanup_free_ char *path = text_format("%s/%zu.db", s->folder, i);
-        struct journal *j = open_journal(path, NULL);
-        assert_int_equal(commit_changes(j, 10, 1), 0);
-        journal_close(j);
-        execute(path, damages[i]);
-
-        j = open_journal(path, &reading);
-        _cleanup_(buffer_fini) struct buffer out = {0};
-        size_t count = 99;
-        assert_int_equal(journal_check(j), -EBADMSG);
-        if (i < 4) { /* and no reader gets it */
-            buffer_append(&out, "x", 1);
-            assert_int_equal(journal_read(j, 1, SIZE_MAX, &out, &count), -EBADMSG);
-            assert_int_equal(out.size, 1);
-            assert_int_equal(count, 99);
-        }
-        journal_close(j);
-    }
 }
 
 /* Fills the disk, checks that nothing of the failed batch is stored, frees space and continues. */
@@ -574,7 +545,6 @@ int main(void)
         SCRATCH_TEST(test_newer_schema),
         SCRATCH_TEST(test_older_schema),
         SCRATCH_TEST(test_no_permission),
-        SCRATCH_TEST(test_damage_is_found),
         cmocka_unit_test_setup_teardown(test_full_disk, scratch_setup, full_disk_teardown),
         cmocka_unit_test_setup_teardown(test_full_disk_with_a_large_log, scratch_setup,
                                         full_disk_teardown),

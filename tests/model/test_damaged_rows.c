@@ -47,7 +47,7 @@ static int load_with(const struct fixture *f, const char *row, const json_t *jso
     }
     r = r < 0 ? r : model_load_done(m, model_revision(f->m), 0);
     if (ret_damaged)
-        *ret_damaged = model_damaged(m) ? strdup(model_damaged(m)) : NULL;
+        *ret_damaged = model_damaged(m) ? strdup(model_damaged(m)->name) : NULL;
     model_destroy(m);
     return r;
 }

@@ -55,9 +55,10 @@ replication_next = static_library('replication-next', replication_sources,
   c_args: '-DREPLICATION_FORMAT=2', include_directories: include_dir, dependencies: replication_needs)
 clusportd_next = executable('clusportd', objects: clusportd.extract_all_objects(recursive: false), link_with: replication_next,
   dependencies: service_needs)
+stepped_clock = shared_module('stepped-clock', 'stepped_clock.c', name_prefix: '', dependencies: dl_dep)
 # Python loads the library, which a sanitizer does not allow: the plain build only.
 test('replication-faults', files('test_faults.py'), args: meson.project_build_root(),
-  depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: ['plain', 'long'], timeout: 300)
+  depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group, stepped_clock], suite: ['plain', 'long'], timeout: 300)
 test('replication-first-start', files('test_first_start.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-leaders', files('test_leaders.py'), args: meson.project_build_root(),

@@ -195,7 +195,7 @@ static int set_up(void **state)
     }
     journal_close(j);
     assert_true(sd_event_new(&the.loop) >= 0);
-    return copy_create(the.loop, s->path, NULL, MESSAGE, &the.copy);
+    return copy_create(the.loop, s->path, NULL, MESSAGE, NULL, NULL, &the.copy);
 }
 
 static int tear_down(void **state)

@@ -9,15 +9,18 @@ test_faults.py BUILD. CLUSPORT_SEED repeats one case, as far as time lets it; CL
 import itertools
 import json
 import os
+import pathlib
 import random
 import shutil
 import signal
+import sqlite3
 import subprocess
 import sys
 import tempfile
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "../support"))
+from damage import damage_at_random
 from namespaces import enter_namespaces, why_no_namespaces
 from network import Network
 
@@ -41,12 +44,13 @@ class Node:
         self.socket = os.path.join(self.folder, "socket")
         self.journal = os.path.join(self.state, "clusport.db")
         self.log = os.path.join(case.folder, f"log{number}")
+        self.clock = os.path.join(case.folder, f"clock{number}")
         self.copy = None
         self.process = None
         self.program = os.path.join(BUILD, "src/service/clusportd")
         self.group_module = os.path.join(BUILD, "tests/support/net-group.so")
         self.environment = {**ENVIRONMENT, "TEST_NETWORK": case.network_folder, "TEST_NODE": str(number),
-                            "TEST_NODES": str(case.count)}
+                            "TEST_NODES": str(case.count), "TEST_CLOCK": self.clock}
         os.mkdir(self.folder)
         if case.has_disks:
             subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK}", "node", self.folder], check=True)
@@ -93,6 +97,17 @@ class Node:
             os.unlink(os.path.join(self.folder, "filler"))
         except FileNotFoundError:
             pass
+
+    def read_changes(self):
+        """Returns the changes of the database file without its log, or None."""
+        with tempfile.TemporaryDirectory() as folder:
+            journal = sqlite3.connect(shutil.copy(self.journal, folder))
+            try:
+                return journal.execute("SELECT revision, size, hex(record), checksum FROM change").fetchall()
+            except sqlite3.Error:
+                return None
+            finally:
+                journal.close()
 
     def journals(self):
         """Returns the node's view of all journals, or None if it does not answer."""
@@ -141,7 +156,7 @@ class Case:
         self.nodes = [Node(self, i + 1) for i in range(self.count)]
         self.load = None
         self.faults = 0
-        self.has_new_disk = False  # one at a time: it has no vote until all is well
+        self.with_new_disk = None  # one node at a time: it has no vote until all is well
         self.notes = open(os.path.join(self.folder, "faults"), "w")
 
     def note(self, *what):
@@ -153,7 +168,8 @@ class Case:
         pick, node = self.random.random, self.random.choice(self.nodes)
         faults = [self.cut, self.cut, self.network.tell, self.network.tell, self.network.merge, self.network.merge,
                   self.kill, self.kill, self.kill, self.start, self.start, self.start, self.kill_all, self.stop, self.pause,
-                  self.slow, self.hold, self.refuse, self.stop_corosync, self.replace_disk, self.fill_disk]
+                  self.slow, self.hold, self.refuse, self.stop_corosync, self.replace_disk, self.fill_disk,
+                  self.damage, self.step_clock]
         fault = self.random.choice(faults)
         self.faults += 1
         self.note(fault.__name__, node.number)
@@ -205,9 +221,9 @@ class Case:
 
     def replace_disk(self, node):
         """Nothing is on it, or what was there some time ago."""
-        if self.has_new_disk or self.count == 2:  # of two, the survivor alone may have the latest
+        if self.with_new_disk or self.count == 2:  # of two, the survivor alone may have the latest
             return
-        self.has_new_disk = True
+        self.with_new_disk = node
         node.kill()
         shutil.rmtree(node.state, ignore_errors=True)
         node.empty_disk()
@@ -215,6 +231,46 @@ class Case:
             self.note("from a copy")
             shutil.copytree(node.copy, node.state)
         node.start()
+
+    def damage(self, node):
+        """It spares the old changes of a journal that is otherwise sound: their loss is reported, and watchers here expect all."""
+        if self.with_new_disk or self.count == 2:
+            return
+        self.with_new_disk = node
+        node.kill()
+        node.empty_disk()
+        path = node.journal + self.random.choice(["", "-wal"])
+        if os.path.exists(path):
+            sound, changes = pathlib.Path(path).read_bytes(), node.read_changes()
+            self.note(damage_at_random(self.random, path))
+            if node.read_changes() != changes and os.path.getsize(path) == len(sound):
+                pathlib.Path(path).write_bytes(sound)
+        node.start()
+
+    def step_clock(self, node):
+        os.symlink(str(self.random.choice([-1, 1]) * self.random.choice([2, 3600, 400 * 86400])), node.clock + ".new")
+        os.replace(node.clock + ".new", node.clock)
+
+    def break_minority(self):
+        """Some nodes stay dead, cut off or without space. The others are disturbed too, and must continue without them."""
+        broken = self.random.sample(self.nodes, (self.count - 1) // 2)
+        sound = [node for node in self.nodes if node not in broken]
+        ways = {node: self.random.choice(["dead", "cut off", "full"]) for node in broken}
+        self.note("minority", *(f"{node.number}: {way}" for node, way in ways.items()))
+        for node, way in ways.items():
+            {"dead": self.kill, "full": self.fill_disk}.get(way, self.step_clock)(node)
+        self.network.cut([int(ways.get(node) == "cut off") for node in self.nodes])
+        self.network.tell()
+        for _ in range(3):
+            node = self.random.choice(sound)
+            self.random.choice([self.kill, self.stop, self.pause, self.hold, self.step_clock])(node)
+            node.start()
+            end = time.monotonic() + LIMIT
+            while subprocess.run([os.path.join(BUILD, "src/cli/clusport"), "--socket", node.socket, "registry", "set", "Minority",
+                                  "value", "written"], capture_output=True, timeout=LIMIT, env=ENVIRONMENT).returncode != 0:
+                if time.monotonic() > end:
+                    raise Broken(f"the majority does not continue: {node.journals()}")
+                time.sleep(0.1)
 
     def keep_copy(self, node):
         node.kill()
@@ -224,7 +280,7 @@ class Case:
         node.start()
 
     def fill_disk(self, node):
-        if self.has_disks:
+        if self.has_disks and node is not self.with_new_disk:  # a service that cannot create its journal ends
             node.fill_disk()
 
     # ---- all is well again ----
@@ -250,7 +306,10 @@ class Case:
                 raise Broken(f"not all is well after {LIMIT} s: {json.dumps(status)}")
             time.sleep(0.1)
         self.note("well")
-        self.has_new_disk = False
+        if self.with_new_disk:
+            for aside in pathlib.Path(self.with_new_disk.state).glob("damaged-*"):  # the disk is small
+                aside.unlink()
+        self.with_new_disk = None
 
     def are_equal(self):
         """Byte by byte, but for the oldest changes: a node whose disk was full has fewer of them."""
@@ -305,6 +364,7 @@ class Case:
 
     def run(self):
         for node in self.nodes:
+            node.environment["LD_PRELOAD"] = f"{BUILD}/tests/replication/stepped-clock.so {os.environ.get('LD_PRELOAD', '')}"
             node.start()
         self.wait_until_well()
         self.start_load()
@@ -312,6 +372,10 @@ class Case:
             self.keep_copy(self.random.choice(self.nodes))
             for _ in range(self.random.randrange(5, 40)):
                 self.disturb()
+            self.heal()
+            self.wait_until_well()
+        if self.count > 2:
+            self.break_minority()
             self.heal()
             self.wait_until_well()
         return self.finish()
@@ -325,7 +389,7 @@ class Case:
         self.network.close()
         self.notes.close()
         if keep:  # the disks go with this process
-            shutil.copytree(self.folder, self.folder + "-kept", ignore=lambda folder, names: {
+            shutil.copytree(self.folder, self.folder + "-kept", symlinks=True, ignore=lambda folder, names: {
                 n for n in names if n in ("filler", "network", "socket")})
         for node in self.nodes:
             if self.has_disks:

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -146,51 +145,9 @@ static void assert_refused(const char *folder, const char *option, const char *d
                                 NULL};
     char *error;
     assert_int_equal(run_program(argv, NULL, &error), 1);
-    if (!strstr(error, "restore a backup, or ") || !strstr(error, damaged))
+    if ((!option && !strstr(error, "clusportd --recover")) || !strstr(error, damaged))
         fail_msg("\"%s\" does not say what to do", error);
     free(error);
-}
-
-static void edit(const char *database, const char *command)
-{
-    sqlite3 *db;
-    assert_int_equal(sqlite3_open(database, &db), SQLITE_OK);
-    assert_int_equal(sqlite3_exec(db, command, NULL, NULL, NULL), SQLITE_OK);
-    assert_int_equal(sqlite3_close(db), SQLITE_OK);
-}
-
-static void a_damaged_row_is_named(void **state)
-{
-    (void)state;
-    static const struct {
-        const char *damage, *named, *remedy;
-    } rows[] = {
-        {"UPDATE object SET json = 'x' || json WHERE json LIKE '%\"r1\"%'", "the resource ",
-         "DELETE FROM object WHERE json LIKE '%\"r1\"%'"},
-        {"UPDATE object SET json = replace(json, '\"flags\"', '\"x\"') WHERE json LIKE '%\"r2\"%'",
-         "the resource r2 ", "DELETE FROM object WHERE json LIKE '%\"r2\"%'"},
-        {"CREATE TABLE saved AS SELECT record FROM change WHERE revision = 3;"
-         "UPDATE change SET record = x'00' WHERE revision = 3",
-         "change 3 ",
-         "UPDATE change SET record = (SELECT record FROM saved) WHERE revision = 3;"
-         "DROP TABLE saved"},
-    };
-    struct client client = client_of(service_start(NULL));
-    _cleanup_free_ char *folder = state_folder(&client);
-    _cleanup_free_ char *database = text_format("%s/clusport.db", folder);
-    struct rpc_context group = create_group(&client, "kept");
-    create_resource(&client, group, "r1", "ocf:heartbeat:Dummy");
-    create_resource(&client, group, "r2", "ocf:heartbeat:Dummy");
-    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-        service_halt(client.service);
-        edit(database, rows[i].damage);
-        assert_refused(folder, NULL, rows[i].named);
-        edit(database, rows[i].remedy);
-        service_again(client.service);
-        client_connect(&client);
-        assert_int_equal(group_code(&client, "kept"), 0);
-    }
-    client_stop(&client);
 }
 
 static void emptied_database_makes_no_new_cluster(void **state)
@@ -256,7 +213,6 @@ int main(void)
         cmocka_unit_test(folder_with_other_things_is_left_alone),
         cmocka_unit_test(folder_of_another_user_is_refused),
         cmocka_unit_test(removed_folder_takes_no_change),
-        cmocka_unit_test(a_damaged_row_is_named),
         cmocka_unit_test(emptied_database_makes_no_new_cluster),
         cmocka_unit_test(disk_may_become_read_only),
     };

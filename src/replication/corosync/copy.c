@@ -23,6 +23,8 @@ struct copy {
     struct channel *channel;
     char *journal_path;
     uint32_t message_type;
+    void (*damaged)(void *context);
+    void *context;
     struct worker *worker;
     struct worker_job job;
     bool is_reading;
@@ -121,6 +123,8 @@ static void on_copy_part_read(struct worker_job *job)
     } else if (c->result < 0) {
         log_error("copy_failed error=%s", log_quote(strerror(-c->result)));
         start_next_copy(c); /* the receiver asks again when the members change */
+        if (c->result == -EUCLEAN)
+            c->damaged(c->context);
     } else if (c->raw.size == 0) {
         start_next_copy(c);
     } else {
@@ -169,13 +173,16 @@ void copy_stop(struct copy *c)
 }
 
 int copy_create(sd_event *loop, const char *journal_path, struct channel *channel,
-                uint32_t message_type, struct copy **ret)
+                uint32_t message_type, void (*damaged)(void *context), void *context,
+                struct copy **ret)
 {
     struct copy *c = calloc(1, sizeof(*c));
     if (!c)
         return -ENOMEM;
     c->channel = channel;
     c->message_type = message_type;
+    c->damaged = damaged;
+    c->context = context;
     c->job = (struct worker_job){.run = read_copy_part, .done = on_copy_part_read};
     c->journal_path = strdup(journal_path);
     int r = c->journal_path ? worker_create(loop, "copier", 1, &c->worker) : -ENOMEM;

@@ -10,8 +10,10 @@
 
 struct copy;
 
+/* damaged() is called if the journal cannot be copied because it is damaged. */
 int copy_create(sd_event *loop, const char *journal_path, struct channel *channel,
-                uint32_t message_type, struct copy **ret);
+                uint32_t message_type, void (*damaged)(void *context), void *context,
+                struct copy **ret);
 void copy_destroy(struct copy *c); /* accepts NULL */
 
 /* Queues a copy for a node that has everything up to entry `after`, whose last change was `revision`. If the node

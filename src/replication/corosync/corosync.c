@@ -118,6 +118,11 @@ static void on_channel_drained(void *context)
     copy_step(c->copy);
 }
 
+static void on_copy_damaged(void *context)
+{
+    leave_group(context, -EUCLEAN);
+}
+
 /* ---- methods ---- */
 
 static void corosync_store(struct replication *r, struct journal_batch *b, bool seeks_room)
@@ -216,6 +221,7 @@ int corosync_create_replica(struct corosync_replication *c)
         .send = send_to_group, .write = jobs_on_write, .commit = jobs_on_commit, .context = c};
     struct replica_disk disk = {0};
     int r = corosync_read_disk(c->options.journal, &disk);
+    disk.has_lost_journal = c->options.has_lost_journal;
     if (r == 0)
         r = replica_create(&host, channel_self(c->channel), &disk, &c->replica);
     entries_free(disk.pending);
@@ -254,7 +260,8 @@ static int corosync_create_parts(struct corosync_replication *c, const struct gr
     if (r == 0)
         r = channel_create(loop, group, &events, &c->channel);
     if (r == 0)
-        r = copy_create(loop, c->options.journal_path, c->channel, MESSAGE_COPY_PART, &c->copy);
+        r = copy_create(loop, c->options.journal_path, c->channel, MESSAGE_COPY_PART,
+                        on_copy_damaged, c, &c->copy);
     if (r == 0)
         r = leader_init(c);
     return r < 0 ? r : membership_init(c);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/json_write.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "replication/corosync/internal.h"
 
@@ -99,6 +100,10 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     list_missing_voters(c, &info, &missing);
     if (buffer_failed(&missing))
         return NULL;
+    if (info.misses_journal && !*missing.data)
+        return text_format(
+            "the journals of all nodes were damaged, or are new; restore a backup, or "
+            "'clusport recover' begins an empty one");
     if (info.misses_journal)
         return text_format("this node waits for %s, because the cluster's journal is there; start "
                            "clusportd there, "
@@ -114,7 +119,7 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
         return text_format(
             "this node waits for %s to come back or to be fenced; if it is switched off, "
             "'stonith_admin --confirm %s' tells the cluster so",
-            (const char *)missing.data, (const char *)missing.data);
+            (const char *)missing.data, shell_escaped((const char *)missing.data));
     return text_format("this node waits for %s, because a majority of the nodes that have the "
                        "cluster's journal must be there; if they are permanently lost, 'clusport "
                        "recover' continues without them",
@@ -273,7 +278,8 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                   "This node continues alone from revision %" PRIu64
                   ", with a new history. What %s "
                   "had on disk after it is lost, and their journals are no longer used.",
-                  journal_last_revision(c->options.journal), (const char *)missing.data);
+                  journal_last_revision(c->options.journal),
+                  missing.size > 1 ? (const char *)missing.data : "the nodes");
     int e = flags & RECOVER_DO_IT ? corosync_begin_history(c->options.journal,
                                                            channel_self(c->channel), info.promised)
                                   : 0;

@@ -38,7 +38,7 @@ enum {
  *     │ └── the cluster's entries have a newer format ──► OUT_OUTDATED   until ClusPort is upgraded
  *     └──── it has published entries that the cluster lacks ──► OUT_AHEAD   until 'clusport recover --join'
  *
- *   CLOSING: from each of them, while corosync_free() waits for the disk
+ *   CLOSING: from each of them, when the journal is damaged, and while corosync_free() waits for the disk
  *
  * A full disk alone does not take a node out: the journal uses its reserve until a write fails. But a node that is out
  * returns only when its disk has room.

@@ -32,7 +32,10 @@ void leave_group(struct corosync_replication *c, int error)
         return;
     log_warning("replication_interrupted error=%s", log_quote(strerror(-error)));
     channel_set_on(c->channel, false);
-    if (error == -EPROTONOSUPPORT) {
+    if (error == -EUCLEAN) {
+        m->participation = NODE_CLOSING;
+        c->host.ended(c->host.context, error, END_SERVICE);
+    } else if (error == -EPROTONOSUPPORT) {
         m->participation = NODE_OUT_OUTDATED;
     } else if (error == -ENOTRECOVERABLE) {
         m->participation = NODE_OUT_AHEAD;
@@ -54,7 +57,7 @@ static int on_membership_retry(sd_event_source *source, uint64_t usec, void *con
     struct corosync_replication *c = context;
     (void)usec;
     int r = has_running_job(c) ? -EBUSY : corosync_test_disk(c->options.journal);
-    if (r == -ENOTRECOVERABLE) {
+    if (r == -ENOTRECOVERABLE || r == -EUCLEAN) {
         c->host.ended(c->host.context, r, END_SERVICE);
         return 0;
     }

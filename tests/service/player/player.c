@@ -12,6 +12,7 @@
 #include <systemd/sd-daemon.h>
 #include <time.h>
 
+#include "../../journal/unseal.h"
 #include "base/guid.h"
 #include "base/log.h"
 #include "base/worker.h"
@@ -420,6 +421,14 @@ static void play_sql(char **words)
     sqlite3_close(db);
 }
 
+static void play_unseal(char **words)
+{
+    char lock[200];
+    play_sql((char *[]){words[0], (char[]){UNSEAL_SQL}});
+    snprintf(lock, sizeof(lock), "%s-lock", words[0]);
+    unlink(lock);
+}
+
 static void play_shell(char **words)
 {
     char line[500];
@@ -447,6 +456,7 @@ static void play_step(char **words)
         {"logins", play_logins},
         {"trust", play_trust},
         {"sql", play_sql},
+        {"unseal", play_unseal},
         {"options", play_options},
         {"shell", play_shell},
         {"machine", play_machine, true},

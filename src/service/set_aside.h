@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_SET_ASIDE_H
+#define SERVICE_SET_ASIDE_H
+
+#include <stdbool.h>
+
+/* A journal is never deleted. It stays in the state folder, under a name with the current time. */
+
+#define ASIDE_SOUND "set-aside"
+#define ASIDE_DAMAGED "damaged"
+
+/* Renames the journal to PREFIX-TIME.db. With `installs_restored`, STATE_RESTORED takes its place. The service must have closed the
+ * journal. Logs a failure, and returns whether it worked. */
+bool set_journal_aside(const char *state_dir, const char *prefix, bool installs_restored);
+/* Returns whether the folder has a journal that was set aside as damaged. */
+bool has_damaged_journal_aside(const char *state_dir);
+
+#endif

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+#include <dlfcn.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+/* Preloaded into a service, this moves its time of day by the seconds that the symbolic link $TEST_CLOCK has as its target. */
+
+__attribute__((visibility("default"))) int clock_gettime(clockid_t clock, struct timespec *ret)
+{
+    static int (*next)(clockid_t, struct timespec *);
+    if (!__atomic_load_n(&next, __ATOMIC_RELAXED))
+        __atomic_store_n(&next, (__typeof__(next))dlsym(RTLD_NEXT, "clock_gettime"),
+                         __ATOMIC_RELAXED);
+    const int result = __atomic_load_n(&next, __ATOMIC_RELAXED)(clock, ret), saved_errno = errno;
+    const char *link = clock == CLOCK_REALTIME && result == 0 ? getenv("TEST_CLOCK") : NULL;
+    char seconds[32] = "";
+    if (link && readlink(link, seconds, sizeof(seconds) - 1) > 0)
+        ret->tv_sec += strtol(seconds, NULL, 10);
+    errno = saved_errno;
+    return result;
+}
