@@ -127,8 +127,10 @@ struct option {
 };
 
 enum {
-    ACCEPT_DASH = 1,      /* names may begin with one "-" */
-    ACCEPT_PROPERTIES = 2 /* after the first name "--x=1" may be a property */
+    ACCEPT_DASH =
+        1, /* names may begin with one "-", and those of existing groups and resources with two */
+    ACCEPT_PROPERTIES = 2,    /* after the first name "--x=1" may be a property */
+    ACCEPT_PROPERTY_NAMES = 4 /* after the first name "--x" may be the name of a property */
 };
 
 /* Offers the options that all commands have as candidates for the suggestion. */
@@ -298,7 +300,9 @@ struct known_names {
     json_t *by_id;
     json_t *deleted; /* ids that the current transaction has deleted */
     ULONGLONG transaction;
-    size_t max; /* size at which the table is reloaded */
+    json_t *absent; /* ids that the cluster no longer had at the revision absent_at, or NULL */
+    ULONGLONG absent_at;
+    size_t max; /* size at which the table is compared with the cluster */
 };
 void known_names_read(struct known_names *k, HCLUSTER cluster);
 /* Updates the table from an event, before the event is shown. */
@@ -331,17 +335,10 @@ json_t *resource_details(struct cli *cli, const char *name);
 /* ---- look_alike.c ---- */
 /* Returns a malloc'ed form of the name that is equal for all names that look the same. */
 char *name_appearance(const char *name);
-/* Refuses a new name that looks like that of another object of a CLUSTER_ENUM_* type. `former` is the object's current name,
- * or NULL. Returns 0 or an exit code. */
-int refuse_look_alike(struct cli *cli, DWORD type, const char *name, const char *former);
+/* Warns if a new name looks like that of another object of a CLUSTER_ENUM_* type. */
+void warn_of_look_alike(struct cli *cli, DWORD type, const char *name);
 /* Returns an object whose keys are the names that look like another one of that type. */
 json_t *names_that_look_alike(struct cli *cli, DWORD type);
-
-/* ---- old_export.c ---- */
-/* Returns whether this command runs in a script that `clusport export` of release d2f6a1e wrote. */
-bool is_run_by_old_export(void);
-/* Returns the closest value that a common property of a group or resource accepts. Release d2f6a1e had wider ranges. */
-json_int_t nearest_accepted_value(const char *name, json_int_t value);
 
 /* ---- metrics.c ---- */
 /* Starts a thread that counts the cluster's events until the descriptor `end` is readable. Returns whether it runs. */
@@ -360,6 +357,9 @@ char *check_type_properties(struct cli *cli, const char *type, char **pairs, int
 json_t *registry_value_to_json(DWORD type, const BYTE *data, DWORD size);
 /* Returns the digits of a 64-bit number as text; NULL for other values. */
 json_t *registry_value_digits(DWORD type, const BYTE *data, DWORD size);
+/* Returns whether the arguments of `registry set` are exactly KEY VALUE DATA [--type TYPE]. The three leave no room for an
+ * option, so they may begin with "--". argv[0] is the verb. */
+bool registry_set_is_positional(int argc, char **argv);
 
 /* ---- reasons.c ---- */
 /* Both print why a resource, or each resource of a group, waits or has failed. They return whether they printed a reason. */

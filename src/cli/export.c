@@ -107,23 +107,6 @@ static void print_properties(const json_t *properties)
     }
 }
 
-/* Prints common properties. Clusters from the first releases may have values that can no longer be set. */
-static void print_common_properties(struct cli *cli, const char *owner, json_t *properties)
-{
-    const char *name;
-    json_t *value;
-    json_object_foreach(properties, name, value)
-    {
-        const json_int_t is = json_integer_value(value), nearest = nearest_accepted_value(name, is);
-        if (nearest == is)
-            continue;
-        cli_note(cli, "'%s' gets %s=%lld, because its value %lld can no longer be set", owner, name,
-                 (long long)nearest, (long long)is);
-        json_integer_set(value, nearest);
-    }
-    print_properties(properties);
-}
-
 /* Returns whether `create` would refuse the properties: they were set by --unchecked, or by a program. */
 static bool needs_unchecked(struct cli *cli, const char *type, const json_t *properties)
 {
@@ -185,7 +168,7 @@ static void print_resource(struct cli *cli, const char *group, const json_t *ali
         print_quoted("\nclusport resource set ", name);
         fputs(" --common", stdout);
     }
-    print_common_properties(cli, name, json_object_get(r, "common"));
+    print_properties(json_object_get(r, "common"));
     putchar('\n');
 }
 
@@ -223,7 +206,7 @@ static int export_group(struct cli *cli, const char *name, const struct look_ali
                                                        : "clusport group create",
                   name, "");
     print_command("\nclusport group set", name, "");
-    print_common_properties(cli, name, common);
+    print_properties(common);
     putchar('\n');
     json_decref(common);
     json_array_foreach(resources, i, r) print_resource(cli, name, alike->resources, r);
@@ -297,9 +280,9 @@ static const char prologue[] =
 
 static int verb_export(struct cli *cli, int argc, char **argv)
 {
-    int exit_code = cli_take_options(cli, &argc, argv, (struct option[]){{0}}, ACCEPT_DASH);
+    int exit_code = cli_open(cli);
     if (exit_code == 0)
-        exit_code = cli_open(cli);
+        exit_code = cli_take_options(cli, &argc, argv, (struct option[]){{0}}, ACCEPT_DASH);
     if (exit_code != EXIT_DONE)
         return exit_code;
     require_utf8(argc, argv);

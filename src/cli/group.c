@@ -83,8 +83,6 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
     bool forced = false;
     const struct option options[] = {{.name = "--force", .is_given = &forced}, {0}};
     int exit_code = cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "GROUP", &name);
-    if (exit_code == 0 && !forced)
-        exit_code = refuse_look_alike(cli, CLUSTER_ENUM_GROUP, name, NULL);
     if (exit_code != 0)
         return exit_code;
     WCHAR *wide = wide_from_text(name);
@@ -93,6 +91,8 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
     if (!group)
         return cli_last_error(cli, "cannot create group", name);
     CloseClusterGroup(group);
+    if (!forced)
+        warn_of_look_alike(cli, CLUSTER_ENUM_GROUP, name);
     return print_done(cli, "created", name);
 }
 
@@ -249,7 +249,7 @@ const struct command command_group = {
             "start and stop are other words for online and offline.\n"
             "\n"
             "--recursive  takes the group offline and deletes its resources first\n"
-            "--force      accepts a name that looks like another, as with a blank at its end\n"
+            "--force      omits the warning about a name that looks like another\n"
             "--wait       returns when the group has reached the state (exit code 124 after\n"
             "             the timeout, 3 if it has failed and has no restart left)",
     .verbs = verbs,

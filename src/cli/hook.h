@@ -40,7 +40,7 @@ void hook_end(struct hook *h); /* ends the process of --pipe */
 struct position {
     int fd; /* the position file, or -1 */
     const char *path;
-    bool is_new;          /* the file did not exist */
+    bool is_new;          /* the file did not exist, or was empty */
     const char *reader;   /* name under which the cluster keeps the position instead, or NULL */
     bool is_lost;         /* another program may have claimed the reader */
     CLUSPORT_POSITION at; /* position that was saved last */

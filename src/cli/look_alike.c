@@ -50,39 +50,24 @@ char *name_appearance(const char *name)
     return look;
 }
 
-static bool is_same_name(const char *a, const char *b)
+void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
 {
-    WCHAR *wide_a = wide_from_text(a), *wide_b = wide_from_text(b);
-    const bool is_same = lstrcmpiW(wide_a, wide_b) == 0;
-    free(wide_a);
-    free(wide_b);
-    return is_same;
-}
-
-int refuse_look_alike(struct cli *cli, DWORD type, const char *name, const char *former)
-{
-    if (is_run_by_old_export())
-        return EXIT_DONE;
     json_t *names = cluster_names(cli, type), *each;
     char *look = name_appearance(name);
-    int exit_code = EXIT_DONE;
     size_t i;
     json_array_foreach(names, i, each)
     {
         const char *other = json_string_value(each);
         char *other_look = name_appearance(other);
-        if (exit_code == EXIT_DONE && strcmp(look, other_look) == 0 && !is_same_name(name, other) &&
-            !(former && is_same_name(former, other)))
-            exit_code =
-                cli_fail(cli, ERROR_SUCCESS,
-                         "'%s' looks like '%s', which exists: they differ only in blanks, or in "
-                         "letters that look the same; --force accepts the name anyway",
-                         name, other);
+        if (strcmp(look, other_look) == 0 && strcmp(name, other) != 0)
+            cli_note(cli,
+                     "'%s' looks like '%s', which exists too: they differ only in blanks, or in "
+                     "letters that look the same",
+                     name, other);
         free(other_look);
     }
     free(look);
     json_decref(names);
-    return exit_code;
 }
 
 json_t *names_that_look_alike(struct cli *cli, DWORD type)

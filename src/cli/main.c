@@ -154,36 +154,50 @@ static bool has_json_format(int argc, char **argv)
     return false;
 }
 
-/* Removes the options that all commands have from argv, up to "--". Returns 0, an exit code, or -1 for --help. */
-static int take_global_options(struct cli *cli, int *argc, char **argv)
+/* Removes these options from argv, and leaves all others. Returns 0, -1 for --help, or an exit code. */
+static int take_listed_options(struct cli *cli, int *argc, char **argv,
+                               const struct option *options)
 {
-    const char *format = "text";
-    const struct {
-        const char *name, **value;
-    } options[] = {{"--format", &format},
-                   {"--socket", &cli->socket},
-                   {"--state", &cli->state},
-                   {"--host", &cli->host},
-                   {"--cluster", &cli->name}};
     int kept = 1, i;
-    complain_as_json(has_json_format(*argc, argv));
     for (i = 1; i < *argc && strcmp(argv[i], "--") != 0; i++) {
         const char *given = argv[i];
-        size_t o = 0;
+        const struct option *o = options;
         if (strcmp(given, "--help") == 0 || strcmp(given, "-h") == 0)
             return -1;
-        while (o < ARRAY_SIZE(options) &&
-               !is_option(options[o].name, argv, *argc, &i, options[o].value))
+        while (o->name && !is_option(o->name, argv, *argc, &i, o->text))
             o++;
-        if (o == ARRAY_SIZE(options))
+        if (!o->name)
             argv[kept++] = argv[i];
-        else if (!*options[o].value)
+        else if (!*o->text)
             return cli_usage(cli, "%s needs a value", given);
     }
     for (; i < *argc; i++)
         argv[kept++] = argv[i];
     argv[kept] = NULL;
     *argc = kept;
+    return 0;
+}
+
+/* Removes the options that all commands have from argv, up to "--". Returns 0, an exit code, or -1 for --help. */
+static int take_global_options(struct cli *cli, int *argc, char **argv)
+{
+    const char *format = "text";
+    const struct option options[] = {{.name = "--format", .text = &format},
+                                     {.name = "--socket", .text = &cli->socket},
+                                     {.name = "--state", .text = &cli->state},
+                                     {.name = "--host", .text = &cli->host},
+                                     {0}};
+    complain_as_json(has_json_format(*argc, argv));
+    int r = take_listed_options(cli, argc, argv, options);
+    /* --cluster is younger than scripts that store data such as "--cluster=shop". */
+    const bool is_data = r == 0 && *argc > 2 && strcmp(argv[1], "registry") == 0 &&
+                         strcmp(argv[2], "set") == 0 &&
+                         registry_set_is_positional(*argc - 2, argv + 2);
+    if (r == 0 && !is_data)
+        r = take_listed_options(cli, argc, argv,
+                                (struct option[]){{.name = "--cluster", .text = &cli->name}, {0}});
+    if (r != 0)
+        return r;
     if (strcasecmp(format, "json") != 0 && strcasecmp(format, "text") != 0)
         return cli_usage(cli, "--format must be text or json, not '%s'", format);
     cli->json = strcasecmp(format, "json") == 0;

@@ -19,13 +19,12 @@ int verb_object_rename(struct cli *cli, int argc, char **argv)
     if (!o.handle)
         return EXIT_ERROR;
     const bool is_group = o.type == CLI_GROUP;
-    const DWORD kind = is_group ? CLUSTER_ENUM_GROUP : CLUSTER_ENUM_RESOURCE;
-    if (!is_forced && refuse_look_alike(cli, kind, argv[2], o.name) != 0)
-        return EXIT_ERROR;
     WCHAR *wide = wide_from_text(argv[2]);
     const DWORD r =
         is_group ? SetClusterGroupName(o.group, wide) : SetClusterResourceName(o.resource, wide);
     free(wide);
+    if (r == ERROR_SUCCESS && !is_forced)
+        warn_of_look_alike(cli, is_group ? CLUSTER_ENUM_GROUP : CLUSTER_ENUM_RESOURCE, argv[2]);
     return r == ERROR_SUCCESS
                ? print_done(cli, "renamed", argv[2])
                : cli_fail(cli, r, "cannot rename %s '%s'", object_type_word(o.type), o.name);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 #include <string.h>
+#include <unistr.h>
 
-#include "cli.h"
+#include "object.h"
 
 /* This file separates a command's options from its other arguments. */
 
@@ -71,20 +72,34 @@ static int store_value(const struct cli *cli, const struct option *o, const char
     return 0;
 }
 
-/* Returns whether "--x=1" is a property, and not a mistyped option. */
-static bool is_property(const struct option *options, const char *given)
+static bool resembles_option(const struct option *options, const char *given)
 {
-    struct suggestion s = {.given = given};
-    char name[64];
-    const size_t length = strcspn(given, "=");
-    if (!given[length] || length >= sizeof(name))
-        return given[length];
-    memcpy(name, given, length);
-    name[length] = '\0';
-    s.given = name;
+    char *name = or_exit(strndup(given, strcspn(given, "=")));
+    struct suggestion s = {.given = name};
     for (; options->name; options++)
         suggestion_consider(&s, options->name);
-    return !*s.best;
+    free(name);
+    return *s.best;
+}
+
+static bool is_existing_name(const struct cli *cli, enum cli_object_type type, const char *given)
+{
+    if (!cli->cluster || u8_check((const uint8_t *)given, strlen(given)))
+        return false;
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, given);
+    return o.handle;
+}
+
+/* Returns whether an argument that begins with "-" and names no option is a name or a property, and not a typo. */
+static bool is_plain_argument(const struct cli *cli, const struct option *options,
+                              const char *given, unsigned accepted, bool follows_name)
+{
+    if ((accepted & ACCEPT_DASH) && (given[1] != '-' || is_existing_name(cli, CLI_GROUP, given) ||
+                                     is_existing_name(cli, CLI_RESOURCE, given)))
+        return true;
+    return follows_name &&
+           (accepted & (strchr(given, '=') ? ACCEPT_PROPERTIES : ACCEPT_PROPERTY_NAMES)) &&
+           !resembles_option(options, given);
 }
 
 int cli_take_options(const struct cli *cli, int *argc, char **argv, const struct option *options,
@@ -95,10 +110,8 @@ int cli_take_options(const struct cli *cli, int *argc, char **argv, const struct
         const char *value = NULL;
         const struct option *o =
             argv[i][0] == '-' ? find_given_option(options, argv[i], &value) : NULL;
-        const bool has_two_dashes = strncmp(argv[i], "--", 2) == 0;
         if (argv[i][0] != '-' || !argv[i][1] ||
-            (!o && !has_two_dashes && (accepted & ACCEPT_DASH)) ||
-            (!o && kept > 1 && (accepted & ACCEPT_PROPERTIES) && is_property(options, argv[i]))) {
+            (!o && is_plain_argument(cli, options, argv[i], accepted, kept > 1))) {
             argv[kept++] = argv[i];
         } else if (!o) {
             return refuse_option(cli, options, argv[i]);

@@ -5,10 +5,11 @@
 
 static json_t *port_to_json(const CLUSPORT_PORT *p)
 {
-    return or_exit(json_pack("{s:i, s:s, s:i, s:i, s:s, s:i, s:i, s:I, s:I, s:I, s:I}", "pid",
-                             (int)p->dwPid, "program", p->pszProgram, "uid", (int)p->dwUid,
-                             "version", (int)p->dwVersion, "kinds", p->pszKinds, "registrations",
-                             (int)p->dwRegistrations, "waiting", (int)p->dwWaiting, "position",
+    return or_exit(json_pack("{s:I, s:s, s:I, s:I, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "pid",
+                             (json_int_t)p->dwPid, "program", p->pszProgram, "uid",
+                             (json_int_t)p->dwUid, "version", (json_int_t)p->dwVersion, "kinds",
+                             p->pszKinds, "registrations", (json_int_t)p->dwRegistrations,
+                             "waiting", (json_int_t)p->dwWaiting, "position",
                              (json_int_t)p->ullPosition, "lag", (json_int_t)p->ullLag, "delivered",
                              (json_int_t)p->ullDelivered, "lost", (json_int_t)p->ullLost));
 }

@@ -13,10 +13,11 @@
 
 /* The position file has one line of fixed size: a revision and the name of its history, padded with blanks. It is written in
  * place. After a power cut it may hold an older revision; then events are repeated, but none is skipped. Files of 0.2.0 have
- * no history. */
+ * no history, nor have those that people write. */
 
 #define LINE_SIZE 53
-#define HISTORY_AT 21
+#define HISTORY_DIGITS 16
+#define MAX_READ 4096 /* remarks may come before the position */
 
 /* Reads the port's position, and returns whether it differs from the saved one. */
 static bool position_has_moved(const struct position *p, HCHANGE port, CLUSPORT_POSITION *ret)
@@ -90,76 +91,87 @@ int position_save(struct cli *cli, struct position *p, HCHANGE port)
     return EXIT_DONE;
 }
 
-/* Links a new file into its folder. Returns whether the file has a name now. */
-static bool link_position_file(const struct position *p)
-{
-    char file[32];
-    struct stat st;
-    snprintf(file, sizeof(file), "/proc/self/fd/%d", p->fd);
-    return (fstat(p->fd, &st) == 0 && st.st_nlink > 0) ||
-           linkat(AT_FDCWD, file, AT_FDCWD, p->path, AT_SYMLINK_FOLLOW) == 0;
-}
-
 int position_begin(struct cli *cli, struct position *p, HCHANGE port)
 {
     if (p->fd < 0 || !p->is_new)
         return EXIT_DONE;
     int exit_code = position_save(cli, p, port);
-    if (exit_code == EXIT_DONE && !link_position_file(p))
-        return errno == EEXIST
-                   ? cli_fail(cli, 0, "another clusport uses '%s'", p->path)
-                   : cli_fail(cli, 0, "cannot write '%s': %s", p->path, strerror(errno));
-    char *copy = or_exit(strdup(p->path));
-    int folder = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    free(copy);
-    if (exit_code == EXIT_DONE && (fsync(p->fd) < 0 || folder < 0 || fsync(folder) < 0))
+    char *target = realpath(p->path, NULL); /* the path may be a link into another folder */
+    int folder = target ? open(dirname(target), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+    if (exit_code == EXIT_DONE && (folder < 0 || fsync(p->fd) < 0 || fsync(folder) < 0))
         exit_code = cli_fail(cli, 0, "cannot write '%s': %s", p->path, strerror(errno));
     if (folder >= 0)
         close(folder);
+    free(target);
     return exit_code;
 }
 
-/* Returns the file, or -1. A new file has no name until position_begin() has written its line, so an empty file has lost its
- * position. On a file system without O_TMPFILE an empty file may also be unused. */
-static int open_or_create(const char *path, bool *ret_is_new)
+/* Returns the text after a byte order mark. Of UTF-16, which PowerShell writes, it keeps the ASCII characters. */
+static char *decode_position_text(char *text, size_t size)
 {
-    int fd = open(path, O_RDWR | O_CLOEXEC);
-    *ret_is_new = fd < 0 && errno == ENOENT;
-    if (!*ret_is_new)
-        return fd;
-    char *copy = or_exit(strdup(path));
-    fd = open(dirname(copy), O_RDWR | O_TMPFILE | O_CLOEXEC, 0644);
-    free(copy);
-    return fd >= 0 ? fd : open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    text[size] = '\0';
+    if (strncmp(text, "\xff\xfe", 2) != 0 && strncmp(text, "\xfe\xff", 2) != 0)
+        return strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
+    size_t used = 0;
+    for (size_t i = 2; i < size; i++)
+        if (text[i])
+            text[used++] = text[i];
+    text[used] = '\0';
+    return text;
+}
+
+/* Reads the first line that is neither empty nor a remark after '#'. Its first word is the revision. The second one is the
+ * history if it has the form of one; all else is a remark. */
+static bool parse_position(char *text, CLUSPORT_POSITION *ret)
+{
+    for (char *line; (line = strsep(&text, "\r\n"));) {
+        char *rest;
+        uint64_t revision;
+        line[strcspn(line, "#")] = '\0';
+        const char *number = strtok_r(line, " \t", &rest);
+        if (!number)
+            continue;
+        if (!parse_unsigned(number, &revision))
+            return false;
+        ret->ullRevision = revision;
+        const char *history = strtok_r(NULL, " \t", &rest);
+        if (history && strlen(history) == HISTORY_DIGITS &&
+            strspn(history, "0123456789abcdef") == HISTORY_DIGITS)
+            memcpy(ret->szHistory, history, HISTORY_DIGITS + 1);
+        return true;
+    }
+    return false;
 }
 
 int position_open(struct cli *cli, struct position *p, const char *path, CLUSPORT_OPTIONS *port)
 {
-    char line[LINE_SIZE + 1] = "";
-    uint64_t revision;
+    char text[MAX_READ + 1];
+    const bool has_existed = access(path, F_OK) == 0;
     p->path = path;
-    p->fd = open_or_create(path, &p->is_new);
+    p->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
     if (p->fd < 0)
         return cli_fail(cli, 0, "cannot open '%s': %s", path, strerror(errno));
     if (flock(p->fd, LOCK_EX | LOCK_NB) < 0)
         return cli_fail(cli, 0, "another clusport uses '%s'", path);
+    const ssize_t size = pread(p->fd, text, MAX_READ, 0);
+    if (size < 0)
+        return cli_fail(cli, 0, "cannot read '%s': %s", path, strerror(errno));
+    p->is_new = size == 0;
+    if (p->is_new && has_existed) /* scripts prepare the file with touch or mktemp */
+        cli_note(cli,
+                 "'%s' is empty, so this is a first start; if it has lost a position, events since "
+                 "then may be skipped",
+                 path);
     if (p->is_new)
         return EXIT_DONE;
-    if (pread(p->fd, line, LINE_SIZE, 0) <= 0)
+    if (!parse_position(decode_position_text(text, (size_t)size), &p->at))
         return cli_fail(cli, 0,
-                        "'%s' is empty and has lost its position; write the revision of the last "
-                        "handled event into it, or remove it to begin with new events",
+                        "'%s' holds no position; write the revision of the last handled event into "
+                        "it, as a number alone",
                         path);
-    char *history = strlen(line) > HISTORY_AT ? line + HISTORY_AT : "";
-    line[strcspn(line, " \n")] = '\0';
-    if (!parse_unsigned(line, &revision))
-        return cli_fail(cli, 0, "'%s' holds no position; remove it to start over", path);
-    p->at.ullRevision = revision;
-    snprintf(p->at.szHistory, sizeof(p->at.szHistory), "%.*s", (int)strcspn(history, " \n"),
-             history);
     *port = (CLUSPORT_OPTIONS){.cbSize = sizeof(*port),
                                .fSince = TRUE,
-                               .ullSince = revision,
+                               .ullSince = p->at.ullRevision,
                                .pszHistory = p->at.szHistory};
     return EXIT_DONE;
 }

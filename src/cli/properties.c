@@ -308,10 +308,6 @@ static char *put_number_entry(BYTE **list, DWORD *size, WORD format, const char 
         return formatted_text("'%s' does not fit '%s': the highest is %llu", text, name,
                               (unsigned long long)highest);
     number = negative ? 0 - number : number;
-    const uint64_t nearest =
-        is_common ? (uint64_t)nearest_accepted_value(name, (json_int_t)number) : number;
-    if (nearest != number && is_run_by_old_export())
-        number = nearest;
     put_list_entry(list, size, 0x00010000u | format, &number, bytes);
     return NULL;
 }

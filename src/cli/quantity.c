@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,12 +17,12 @@
 #define HOUR_MS (60 * MINUTE_MS)
 #define ROUNDING 1e-6 /* in floating point 2.3 s are slightly less than 2300 ms */
 #define LONGEST_NUMBER 32
+#define DIGITS "0123456789"
 
 bool parse_unsigned(const char *text, uint64_t *ret)
 {
     char *end;
-    text += strspn(text, " \t");
-    const bool is_hex = text[0] == '0' && (text[1] == 'x' || text[1] == 'X');
+    const bool is_hex = strpbrk(text, "xX");
     errno = 0;
     unsigned long long n = strtoull(text, &end, is_hex ? 16 : 10);
     if (errno || end == text || *end || strchr(text, '-'))
@@ -58,22 +59,19 @@ static double take_unit(const char **text)
     return 0;
 }
 
-/* Reads the number at *text and advances *text. "0,5" is a half; "1,500" is refused, because it may also mean 1500. */
+/* Reads the number at *text and advances *text. It takes all forms of strtod(), because programs print "5e-05". "0,5" is a
+ * half; "1,500" is refused, because it may also mean 1500. */
 static bool take_decimal(const char **text, double *ret)
 {
-    char copy[LONGEST_NUMBER], *end;
-    const size_t length = strspn(*text, "0123456789.,");
-    if (length == 0 || length >= sizeof(copy))
-        return false;
-    snprintf(copy, sizeof(copy), "%.*s", (int)length, *text);
-    char *comma = strchr(copy, ',');
-    if (comma && (strlen(comma + 1) == 3 || strlen(comma + 1) == 0))
-        return false;
-    if (comma)
+    char *copy = or_exit(strdup(*text)), *comma = copy + strspn(copy, DIGITS), *end;
+    const size_t decimals = *comma == ',' ? strspn(comma + 1, DIGITS) : 0;
+    if (decimals != 0 && decimals != 3)
         *comma = '.';
     *ret = strtod(copy, &end);
+    const size_t length = (size_t)(end - copy);
+    free(copy);
     *text += length;
-    return !*end;
+    return length > 0 && *ret >= 0 && isfinite(*ret);
 }
 
 /* Reads times such as "90s", "5 min", "0,5h" and "1h 30m". A number without a unit counts in plain_ms. */
@@ -185,9 +183,11 @@ char *read_common_time(const char *name, const char *text, uint64_t *ret)
             "alone counts in %s",
             text, name, p->unit);
     const double units = ms / p->unit_ms;
-    *ret = (uint64_t)(units + ROUNDING);
     if (units >= UINT32_MAX)
-        return formatted_text("'%s' does not fit '%s': it is too long", text, name);
+        return formatted_text("'%s' does not fit '%s': it is too long; the highest is %" PRIu32
+                              " %s",
+                              text, name, UINT32_MAX - 1, p->unit);
+    *ret = (uint64_t)(units + ROUNDING);
     if (units - (double)*ret > ROUNDING)
         return formatted_text("'%s' does not fit '%s', which counts in steps of 1 %s", text, name,
                               p->unit);
@@ -198,8 +198,7 @@ void warn_of_short_time(const struct cli *cli, const char *name, const char *tex
 {
     const struct time_property *p = find_time_property(name);
     uint64_t number;
-    if (p && parse_unsigned(text, &number) && number > 0 && (double)number < p->shortest &&
-        !is_run_by_old_export())
+    if (p && parse_unsigned(text, &number) && number > 0 && (double)number < p->shortest)
         cli_note(cli, "%s=%s is %s %s; for seconds: %s=%ss", p->name, text, text, p->unit, p->name,
                  text);
 }

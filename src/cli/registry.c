@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -166,14 +167,23 @@ static int verb_registry_create(struct cli *cli, int argc, char **argv)
     return print_done(cli, "created", argv[1]);
 }
 
+bool registry_set_is_positional(int argc, char **argv)
+{
+    return (argc == 4 || (argc == 6 && strcmp(argv[4], "--type") == 0)) &&
+           strcmp(argv[1], "--") != 0;
+}
+
 static int verb_registry_set(struct cli *cli, int argc, char **argv)
 {
     const char *type = "sz";
     const struct option options[] = {{.name = "--type", .text = &type}, {0}};
-    /* Three arguments leave no room for an option, so they may begin with "--". */
-    int exit_code = argc == 4 && strcmp(argv[1], "--") != 0
-                        ? 0
-                        : cli_take_options(cli, &argc, argv, options, ACCEPT_DASH);
+    int exit_code = 0;
+    if (registry_set_is_positional(argc, argv)) {
+        type = argc == 6 ? argv[5] : type;
+        argc = 4;
+    } else {
+        exit_code = cli_take_options(cli, &argc, argv, options, ACCEPT_DASH);
+    }
     if (exit_code == 0 && argc != 4)
         exit_code = argc < 4 ? cli_usage(cli, "KEY, VALUE or DATA is missing")
                              : cli_bad_argument(cli, argv[4]);
@@ -189,7 +199,8 @@ static int verb_registry_set(struct cli *cli, int argc, char **argv)
         bool four = type[0] == 'd';
         if (!parse_unsigned(argv[3], &number) || (four && number > UINT32_MAX)) {
             free(text);
-            return cli_usage(cli, "'%s' is not a %s", argv[3], type);
+            return cli_usage(cli, "'%s' is not a %s, which is a whole number from 0 to %" PRIu64,
+                             argv[3], type, four ? UINT32_MAX : UINT64_MAX);
         }
         data = &number;
         size = four ? 4 : 8;

@@ -191,13 +191,16 @@ static int verb_resource_set(struct cli *cli, int argc, char **argv)
     struct setting s = {0};
     const struct option options[] = {{.name = "--common", .is_given = &s.common}, {0}};
     int exit_code = take_setting(cli, &argc, argv, options, &s);
-    if (exit_code == 0 && s.count == 0)
+    /* After an option the list may be empty, as in a script with `--common $PROPERTIES`. */
+    if (exit_code == 0 && s.count == 0 && !s.common && !s.unchecked)
         exit_code = cli_usage(cli, "PROPERTY=VALUE is missing");
     if (exit_code != 0)
         return exit_code;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    if (s.count == 0)
+        cli_note(cli, "no PROPERTY=VALUE is given, so nothing changes");
     char *type = read_resource_type(o.resource);
     DWORD r = ERROR_SUCCESS;
     exit_code = check_setting(cli, &s, type, false);
@@ -211,7 +214,8 @@ static int verb_resource_unset(struct cli *cli, int argc, char **argv)
 {
     bool common = false;
     const struct option options[] = {{.name = "--common", .is_given = &common}, {0}};
-    int exit_code = cli_take_options(cli, &argc, argv, options, ACCEPT_DASH);
+    int exit_code =
+        cli_take_options(cli, &argc, argv, options, ACCEPT_DASH | ACCEPT_PROPERTY_NAMES);
     if (exit_code == 0 && argc < 3)
         exit_code = cli_usage(cli, argc < 2 ? "RESOURCE is missing" : "PROPERTY is missing");
     if (exit_code != 0)
@@ -255,8 +259,14 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     const struct option options[] = {{.name = "--group", .text = &group_name},
                                      {.name = "--type", .text = &type},
                                      {.name = "--force", .is_given = &forced},
+                                     {.name = "--common", .is_given = &s.common},
                                      {0}};
     int exit_code = take_setting(cli, &argc, argv, options, &s);
+    if (exit_code == 0 && s.common &&
+        !s.unchecked) /* the resource would lack its type's required properties */
+        exit_code = cli_usage(
+            cli,
+            "--common needs --unchecked here; or create the resource first, and then use `set`");
     if (exit_code == 0 && !(group_name && type))
         exit_code = cli_usage(cli, group_name ? "--type is missing" : "--group is missing");
     if (exit_code != 0)
@@ -266,10 +276,10 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     if (!group.handle)
         return EXIT_ERROR;
     exit_code = check_setting(cli, &s, type, true);
-    if (exit_code == 0 && !forced)
-        exit_code = refuse_look_alike(cli, CLUSTER_ENUM_RESOURCE, name, NULL);
     if (exit_code == 0)
         exit_code = create_resource_in(cli, group.group, name, type, &s);
+    if (exit_code == 0 && !forced)
+        warn_of_look_alike(cli, CLUSTER_ENUM_RESOURCE, name);
     return exit_code;
 }
 
@@ -496,8 +506,8 @@ const struct command command_resource = {
             "--secret PROPERTY  asks for the value, or reads a line of standard input: every\n"
             "                   user can read the arguments of a program\n"
             "--common           selects the properties of all types, such as RestartDelay\n"
-            "--force            accepts a name that looks like another, as with a blank at\n"
-            "                   its end; or deletes a resource that could not be stopped\n"
+            "--force            omits the warning about a name that looks like another;\n"
+            "                   or deletes a resource that could not be stopped\n"
             "--wait             returns when the resource has reached the state (exit code\n"
             "                   124 after the timeout, 3 if it has failed and has no\n"
             "                   restart left)\n"

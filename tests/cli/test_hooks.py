@@ -260,7 +260,7 @@ class Hooks(CommandTest):
         self.assertIn("another clusport uses", self.refused(1, "watch", "--position", self.position))
         watch.terminate()
         self.ended(watch, -signal.SIGTERM)
-        for text, said in (("no number", "holds no position"), ("", "has lost its position"), ("99999999", "is it another one?")):
+        for text, said in (("no number", "holds no position"), ("99999999", "is it another one?")):
             with open(self.position, "w", encoding="utf-8") as file:
                 file.write(text)
             self.assertIn(said, self.refused(1, "watch", "--position", self.position))

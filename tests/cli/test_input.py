@@ -18,12 +18,17 @@ class Input(CommandTest):
         self.done("resource", "set", "typed", "--common", f"{name}={value}")
         return self.json("resource", "show", "typed")["common"][name]
 
+    def warning(self, *arguments):
+        result = run(*arguments)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        return result.stderr
+
     def test_times_have_units(self):
         self.dummy("typed")
         for value, ms in {"2500": 2500, "60s": 60000, "60 s": 60000, "5m": 300000, "1 min": 60000, "0,5m": 30000, "1.5s": 1500,
-                          "1h 30m": 5400000, "2 Hours": 7200000, "010": 10, "0x10": 16}.items():
+                          "1h 30m": 5400000, "2 Hours": 7200000, "010": 10, "0x10": 16, "+0x10": 16, "1e3": 1000}.items():
             self.assertEqual(self.common("PendingTimeout", value), ms, value)
-        for value in "1,500s", "soon", "5x", "5m 3", "0.5ms", "inf", "1e3", "50d", "s", "":
+        for value in "1,500s", "soon", "5x", "5m 3", "0.5ms", "inf", "50d", "s", "":
             self.assertIn("does not fit", self.refused(2, "resource", "set", "typed", "--common", f"PendingTimeout={value}"))
         result = run("resource", "set", "typed", "--common", "PendingTimeout=60")
         self.assertIn("PendingTimeout=60 is 60 ms; for seconds: PendingTimeout=60s", result.stderr)
@@ -115,21 +120,45 @@ class Input(CommandTest):
         self.done("registry", "set", "", "n", "--text")  # three arguments need no "--"
         self.assertIn("KEY, VALUE or DATA is missing", self.refused(2, "registry", "set", "--", "key", "value"))
 
+    def test_data_and_names_may_begin_with_dashes(self):
+        for data in "--verbose", "--cluster=shop", "--type", "--":
+            for more in (), ("--type", "expand-sz"):
+                self.done("registry", "set", "Shop", "Arguments", data, *more)
+                self.assertEqual(self.json("registry", "get", "Shop", "Arguments")["value"], data)
+        self.done("resource", "rename", self.dummy("dashed"), "--", "--odd")
+        self.done("resource", "set", "--odd", "--unchecked", "--x=1")
+        self.done("resource", "unset", "--odd", "--x")
+        self.done("resource", "rename", "--odd", "dashed")
+        self.assertEqual(self.json("resource", "show", "dashed")["properties"], {})
+        self.assertIn("did you mean '--common'", self.refused(2, "resource", "unset", "dashed", "--comon", "Description"))
+        self.assertIn("nothing changes", self.warning("resource", "set", "dashed", "--common"))
+
+    def test_a_refusal_names_the_limit(self):
+        change = "resource", "set", self.dummy("limited")
+        for arguments, said in (((*change, "--unchecked", *(f"p{i}=1" for i in range(4097))), r"4096 private properties.*\(error 1816\)"),
+                                ((*change, "--unchecked", *(f"p{i}={'x' * 100000}" for i in range(6))), r"1 MiB.*\(error 1816\)"),
+                                ((*change, "--common", "RestartAction=9"), "'RestartAction' .* from 0 to 2"),
+                                (("cluster", "set", "--common", "SameSubnetThreshold=121"), "'SameSubnetThreshold' .* from 1 to 120"),
+                                (("group", "create", "x" * 257), "at most 256 characters"),
+                                (("group", "create", "a\tb"), "control character"),
+                                (("registry", "create", "x" * 256), "1 to 255 characters")):
+            self.assertRegex(self.refused(1, *arguments), said)
+
     def test_names_that_look_alike(self):
         self.done("group", "create", "büro")
         for name in "büro ", "bu\u0308ro", "B\u00dcRO\u200b", "  büro", "bür\u043e":
-            self.assertIn("looks like 'büro'", self.refused(1, "group", "create", name))
-        self.refused(1, "group", "rename", self.group, "büro ")
-        self.done("group", "rename", "büro", "BÜRO  ")  # it may look like itself
+            self.assertIn("looks like 'büro'", self.warning("group", "create", name))
+            self.done("group", "delete", name)
+        self.assertEqual(self.warning("group", "rename", "büro", "BÜRO  "), "")  # it may look like itself
         self.done("group", "rename", "BÜRO  ", "büro")
-        self.done("group", "create", "büro ", "--force")
+        self.assertEqual(self.warning("group", "create", "büro ", "--force"), "")
         self.dummy("a-b")
-        self.assertIn("looks like 'a-b'", self.refused(1, "resource", "create", "a–b", "--group", self.group, "--type",
-                                                       "ocf:heartbeat:Dummy"))
+        self.assertIn("looks like 'a-b'", self.warning("resource", "create", "a–b", "--group", self.group, "--type", "ocf:heartbeat:Dummy"))
+        self.done("resource", "delete", "a–b")
         self.dummy("a b")
         self.assertNotIn("--force", self.done("export", self.group))
-        self.assertIn("looks like 'a b'", self.refused(1, "resource", "rename", "a-b", "a \u00a0b"))
-        self.done("resource", "rename", "a-b", "a  b", "--force")
+        self.assertIn("looks like 'a b'", self.warning("resource", "rename", "a-b", "a \u00a0b"))
+        self.assertEqual(self.warning("resource", "rename", "a \u00a0b", "a  b", "--force"), "")
         self.assertEqual(self.done("export", self.group).count("Dummy' --force"), 2)
         self.done("resource", "rename", "a  b", "a-b")
         self.resources.append("a–b")

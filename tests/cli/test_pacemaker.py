@@ -129,11 +129,10 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(outcome("group", "delete", "web", "--recursive"), (0, "web deleted\n", ""))
 
     def test_owners_and_an_export(self):
-        """A resource always has a possible owner, and an export has only values that can be set."""
+        """A resource always has a possible owner, and an export keeps an unusual value."""
         self.start(groups=[group("web", common={"Priority": "4000"})], resources=[resource("page", "web", "Offline", excluded=["2", "3"])])
         code, script, notes = outcome("export", "web")
-        self.assertEqual((code, "'Priority=3000'" in script, notes),
-                         (0, True, "clusport: export: 'web' gets Priority=3000, because its value 4000 can no longer be set\n"))
+        self.assertEqual((code, "'Priority=4000'" in script, notes), (0, True, ""))
         self.effects["allow"] = lambda _: self.report_web("Offline", "1", excluded=["3"])
         self.done("resource", "owners", "page", "node2")
         self.assertEqual([(request["command"], request["node"]) for request in self.requests], [("allow", "2"), ("exclude", "1")])

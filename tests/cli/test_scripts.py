@@ -7,7 +7,6 @@ import os
 import signal
 import subprocess
 import sys
-import tempfile
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
@@ -45,6 +44,12 @@ class Stored(CommandTest):
         self.service.end(signal.SIGTERM)
         self.service.remove()
 
+    @staticmethod
+    def python(program):
+        return subprocess.run([sys.executable, "-c", program], stdout=subprocess.PIPE, text=True, check=True, timeout=LIMIT,
+                              env=dict(os.environ, PYTHONPATH=os.path.join(SOURCE, "python"),
+                                       LD_LIBRARY_PATH=os.path.join(BUILD, "src/lib"))).stdout
+
     def test_no_wait_still_prints_all(self):
         for options in ((), ("--filter", "registry.value")):
             printed = run("watch", "--since", "3", "--timeout", "0", *options).stdout
@@ -52,10 +57,7 @@ class Stored(CommandTest):
 
     def test_python_gets_all_without_a_wait(self):
         program = "import clusport; print(sum(1 for _ in clusport.watch('registry.value', since=3, timeout=0)))"
-        counted = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True, timeout=LIMIT,
-                                 env=dict(os.environ, PYTHONPATH=os.path.join(SOURCE, "python"),
-                                          LD_LIBRARY_PATH=os.path.join(BUILD, "src/lib")))
-        self.assertEqual(int(counted.stdout), VALUES)
+        self.assertEqual(int(self.python(program)), VALUES)
 
     def test_a_position_moves_without_a_wait(self):
         position = os.path.join(self.service.folder, "position")
@@ -65,6 +67,28 @@ class Stored(CommandTest):
         with open(position, encoding="utf-8") as file:
             self.assertGreater(int(file.read().split()[0]), VALUES)
         self.assertEqual(run("watch", "--position", position, "--timeout", "0").stdout, "")
+
+    def test_position_files_as_people_write_them(self):
+        position = os.path.join(self.service.folder, "position")
+        watch = "watch", "--position", position, "--since", "1", "--count", "1"
+        os.symlink("state/shared", position)
+        self.assertEqual([self.json(*watch)["revision"] for _ in range(2)], [2, 3])
+        for content in (b"5", b"5\r\n", b"\xef\xbb\xbf5\n", b"     5\n", b"5\t\n", b"5 # where the mail hook stopped\n",
+                        b"5 is where the mail hook stopped\n", b"# " + b"mail " * 20 + b"\n\n5\n", "5\r\n".encode("utf-16")):
+            with open(position, "wb") as file:
+                file.write(content)
+            self.assertEqual([self.json(*watch)["revision"] for _ in range(2)], [6, 7], content)
+        os.truncate(position, 0)
+        result = run(*watch)
+        self.assertEqual((result.returncode, "is empty, so this is a first start" in result.stderr), (0, True))
+
+    def test_replayed_events_name_deleted_groups(self):
+        program = ("import clusport; c = clusport.Cluster(); groups = [c.create_group(f'job{i}') for i in range(120)]\n"
+                   "for r in [c.create_resource(g.name, group=g.name, type='Network Name') for g in groups]: r.delete()\n"
+                   "for g in groups: g.delete()")
+        self.python(program)
+        events = self.parse(run("watch", "--since", "0", "--timeout", "0", "--format", "json").stdout)
+        self.assertEqual([event.get("group") for event in events if event["kind"] == "resource.deleted"], [f"job{i}" for i in range(120)])
 
 
 class Export(CommandTest):
@@ -121,31 +145,20 @@ class Export(CommandTest):
         self.assertIn("left out of 'web': it starts after the set of groups 'bases'", self.after_a_set("web"))
         self.assertIn("group create -- '-'", self.done("export", "--", "-"))
 
-    def run_script(self, script, *arguments, **options):
+    def run_script(self, *arguments, **options):
         path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
         return subprocess.run(["sh", *arguments], text=True, capture_output=True, check=False, timeout=LIMIT,
                               env=dict(os.environ, PATH=path), **options)
 
     def test_what_the_release_exported_runs_as_before(self):
-        """Names that look alike, and values that only the release took."""
-        with tempfile.TemporaryDirectory() as folder:
-            file = os.path.join(folder, "web.sh")
-            with open(file, "w", encoding="utf-8") as script:
-                script.write(EXPORTED_BY_THE_RELEASE)
-            self.start()
-            done = self.run_script(file, file)
-            self.assertEqual((done.returncode, done.stderr), (0, ""))
-            self.assertEqual(self.json("group", "show", "web")["common"]["Priority"], 3000)
-            self.assertEqual(self.json("resource", "show", "gr\u00f6\u00dfer")["common"]["IsAlivePollInterval"], 10)
-            exported = self.done("export")
-            self.start()
-            with open(file, encoding="utf-8") as script:
-                done = self.run_script(file, stdin=script)
-            self.assertEqual((done.returncode, done.stderr), (0, ""))
-            self.assertEqual(self.done("export"), exported)
-            # Outside such a script these are refused.
-            self.refused(1, "group", "create", "web\t")
-            self.refused(1, "group", "set", "web", "Priority=4000")
+        """It has names that look alike, and values outside Microsoft's ranges."""
+        self.start()
+        done = self.run_script(input="#!/bin/sh\n" + EXPORTED_BY_THE_RELEASE)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("'web ' looks like 'web'", done.stderr)
+        self.assertEqual(self.json("group", "show", "web")["common"]["Priority"], 4000)
+        self.assertEqual(self.json("resource", "show", "gr\u00f6\u00dfer")["common"]["IsAlivePollInterval"], 5)
+        self.assertIn("'Priority=4000'", self.done("export"))
 
 
 if __name__ == "__main__":

@@ -34,7 +34,7 @@ MISTAKES = [
     Mistake("src/cli/hook.c", "i < TRIES && !done", "i < 1 && !done",
             "an event is lost when the process that reads all events ends"),
     Mistake("src/cli/look_alike.c", "            json_object_set_new(alike, json_string_value(first), json_true());\n", "",
-            "an exported script fails at one of two names that look alike"),
+            "an exported script warns about one of two names that look alike"),
     Mistake("src/cli/metrics.c", "total += delays[i];", "total = delays[i];", "the histogram of delays is not cumulative"),
     Mistake("src/cli/metrics.c", "strncmp(state, \"Online\", 6) == 0 && json_object_del(resource, \"failed\") == 0",
             "strncmp(state, \"Online\", 6) == 0", "each start of a resource counts as a restart after a failure"),
@@ -110,7 +110,6 @@ MISTAKES = [
             "", "each refresh of `clusport top` leaks a cluster handle"),
     Mistake("src/cli/disk_users.c", " && (target[length] == '/' || !target[length]);",
             ";", "the users of /srv/disk2 are named as users of /srv/disk"),
-    Mistake("src/cli/registry.c", "int exit_code = argc == 4 && strcmp(argv[1], \"--\") != 0",
-            "int exit_code = argc == 4",
+    Mistake("src/cli/registry.c", 'strcmp(argv[1], "--") != 0', "true",
             "registry set with -- and a missing argument writes to a key named --"),
 ]
