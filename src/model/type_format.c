@@ -3,6 +3,8 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <math.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -51,15 +53,39 @@ static bool resembles_word(const char *written, const char *word)
 
 /* ---- secrets ---- */
 
+static bool is_one_of_words(const json_t *value, const char *const *words)
+{
+    for (; json_is_string(value) && *words; words++)
+        if (strcasecmp(json_string_value(value), *words) == 0)
+            return true;
+    return false;
+}
+
 static bool is_false_value(const json_t *value)
 {
-    static const char *const words[] = {"", "0", "false", "no", "off"};
+    static const char *const words[] = {"", "0", "false", "no", "off", NULL};
     if (json_is_integer(value))
         return json_integer_value(value) == 0;
-    for (size_t i = 0; json_is_string(value) && i < ARRAY_SIZE(words); i++)
-        if (strcasecmp(json_string_value(value), words[i]) == 0)
-            return true;
-    return json_is_false(value) || json_is_null(value);
+    return is_one_of_words(value, words) || json_is_false(value) || json_is_null(value);
+}
+
+static bool is_true_word(const json_t *value)
+{
+    static const char *const words[] = {"1", "true", "yes", "on", NULL};
+    return is_one_of_words(value, words);
+}
+
+/* Returns whether a key is "secret" or "secrets", perhaps with a typo. Authors also have keys of their own: remarks such as
+ * "_secret", and words with another meaning. */
+static bool is_secret_key(const char *key)
+{
+    static const char *const others[] = {"secur", "socket", "street", "no", "x-"};
+    key += strspn(key, " ");
+    for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+        if (strncasecmp(key, others[i], strlen(others[i])) == 0)
+            return false;
+    return isalpha((unsigned char)*key) &&
+           (resembles_word(key, "secret") || resembles_word(key, "secrets"));
 }
 
 static int add_secret_names(const json_t *value, struct property_table *names)
@@ -82,9 +108,12 @@ static int find_secrets(json_t *value, bool is_marked, struct property_table *na
         r = find_secrets(json_array_get(value, i), is_marked, names);
     json_object_foreach(value, key, item)
     {
-        if (!resembles_word(key, "secret") && !resembles_word(key, "secrets"))
+        if (!is_secret_key(key))
             continue;
-        is_marked |= !json_is_array(item) && !is_false_value(item);
+        /* Beside the list of properties a text names one of them, or is a remark. */
+        const bool is_name =
+            json_object_get(value, "properties") && json_is_string(item) && !is_true_word(item);
+        is_marked |= !json_is_array(item) && !is_name && !is_false_value(item);
         r = r == 0 ? add_secret_names(item, names) : r;
     }
     json_object_foreach(value, key, item)
@@ -105,7 +134,7 @@ int type_format_secrets(const json_t *definition, struct property_table *names)
 
 /* ---- the check ---- */
 
-enum field_kind { TEXT, NUMBER, FLAG, ANY, WORD, LIST, OBJECT };
+enum field_kind { TEXT, NUMBER, FLAG, DEFAULT, WORD, LIST, OBJECT };
 
 struct type_field {
     const char *name;
@@ -132,7 +161,7 @@ static const struct type_field type_fields[] = {{"name", TEXT, NULL},
 static const struct type_field property_fields[] = {{"name", TEXT, NULL},
                                                     {"format", WORD, type_property_formats},
                                                     {"content", WORD, type_contents},
-                                                    {"default", ANY, NULL},
+                                                    {"default", DEFAULT, NULL},
                                                     {"required", FLAG, NULL},
                                                     {"at_once", FLAG, NULL},
                                                     {"secret", FLAG, NULL},
@@ -164,7 +193,8 @@ static void report_name(const struct type_check *c, unsigned line, const char *w
 {
     _cleanup_free_ char *all = strdup("");
     for (const struct type_field *f = fields; f->name; f++) {
-        if (resembles_word(written, f->name)) {
+        if (resembles_word(written, f->name) &&
+            (!is_secret_key(f->name) || is_secret_key(written))) {
             report_mistake(c, line,
                            text_format("\"%s\" is unknown; write \"%s\"", written, f->name));
             return;
@@ -193,13 +223,89 @@ static void check_word(const struct type_check *c, unsigned line, const char *na
     report_mistake(c, line, text_format("\"%s\" must be one of %s", name, all));
 }
 
-static const char *wrong_kind(enum field_kind kind, const json_t *value)
+/* Returns the known word that equals the written one, ignoring letter case and blanks around it, or NULL. */
+static const struct type_word *known_word(const struct type_word *words, const json_t *value)
+{
+    const char *written = text_or_empty(json_string_value(value));
+    written += strspn(written, " ");
+    const size_t length = strcspn(written, " ");
+    if (written[length + strspn(written + length, " ")])
+        return NULL;
+    while (words->name &&
+           !(strlen(words->name) == length && strncasecmp(words->name, written, length) == 0))
+        words++;
+    return words->name ? words : NULL;
+}
+
+/* Returns the value of a key, also of one in another letter case, or NULL. */
+static const json_t *find_field(const json_t *object, const char *name)
+{
+    const char *key;
+    json_t *value, *found = json_object_get(object, name);
+    json_object_foreach((json_t *)object, key, value)
+    {
+        found = !found && strcasecmp(key, name) == 0 ? value : found;
+    }
+    return found;
+}
+
+/* Returns the format of a property, or 0 if it has none. */
+static uint32_t format_of_property(const json_t *property)
+{
+    const struct type_word *format =
+        known_word(type_property_formats, find_field(property, "format"));
+    return format ? format->value : 0;
+}
+
+static bool is_dword(const json_t *value)
+{
+    return json_is_integer(value) && json_integer_value(value) >= 0 &&
+           json_integer_value(value) <= UINT32_MAX;
+}
+
+static bool is_list_of_texts(const json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (!json_is_string(json_array_get(value, i)))
+            return false;
+    return json_is_array(value);
+}
+
+static const char *wrong_default(uint32_t format, const json_t *value)
+{
+    switch (format) {
+    case PROPERTY_DWORD:
+        return is_dword(value) || json_is_boolean(value)
+                   ? NULL
+                   : "a whole number from 0 to 4294967295, without quotes";
+    case PROPERTY_LONG:
+    case PROPERTY_ULARGE_INTEGER:
+        return json_is_integer(value) || json_is_boolean(value) ? NULL
+                                                                : "a whole number without quotes";
+    case PROPERTY_SZ:
+    case PROPERTY_EXPAND_SZ:
+        return json_is_string(value) ? NULL : "a text in quotes";
+    case PROPERTY_MULTI_SZ:
+        return is_list_of_texts(value) ? NULL : "a list of texts in quotes: [...]";
+    case PROPERTY_BINARY:
+        return "left out, because the format is binary";
+    default: /* the format is the mistake */
+        return NULL;
+    }
+}
+
+/* Returns what a value in this object must be instead, or NULL if it is of the right kind. */
+static const char *wrong_kind(enum field_kind kind, const json_t *object, const json_t *value)
 {
     switch (kind) {
     case TEXT:
         return json_is_string(value) ? NULL : "a text in quotes";
     case NUMBER:
-        return json_is_integer(value) ? NULL : "a whole number without quotes";
+        if (!json_is_integer(value))
+            return "a whole number without quotes";
+        return is_dword(value) ? NULL : "a number from 0 to 4294967295";
+    case DEFAULT:
+        return wrong_default(format_of_property(object), value);
     case FLAG:
         return json_is_boolean(value) ? NULL : "true or false, without quotes";
     case LIST:
@@ -224,7 +330,7 @@ static void check_fields(const struct type_check *c, const json_t *object,
         const struct type_field *f = fields;
         while (f->name && strcmp(f->name, name) != 0)
             f++;
-        const char *wanted = f->name ? wrong_kind(f->kind, value) : NULL;
+        const char *wanted = f->name ? wrong_kind(f->kind, object, value) : NULL;
         if (!f->name)
             report_name(c, line, name, fields);
         else if (wanted)
@@ -240,6 +346,23 @@ static void check_fields(const struct type_check *c, const json_t *object,
     }
 }
 
+/* Reports what makes a property unusable although each of its values is right. */
+static void check_property_entry(const struct type_check *c, const json_t *list, size_t index)
+{
+    const json_t *property = json_array_get(list, index);
+    const char *name = json_string_value(find_field(property, "name"));
+    const unsigned line = json_text_line(c->lines, property, 0);
+    if (!name || !*name || !find_field(property, "format"))
+        report_mistake(c, line,
+                       text_format("property %zu needs a \"name\" and a \"format\"", index + 1));
+    for (size_t i = 0; name && i < index; i++)
+        if (text_equal(name, text_or_empty(
+                                 json_string_value(find_field(json_array_get(list, i), "name"))))) {
+            report_mistake(c, line, text_format("the property \"%s\" occurs twice", name));
+            return;
+        }
+}
+
 void type_format_check(const json_t *definition, const struct json_text_lines *lines,
                        type_format_report *report, void *context)
 {
@@ -251,61 +374,102 @@ void type_format_check(const json_t *definition, const struct json_text_lines *l
     json_array_foreach(json_object_get(definition, "properties"), i, property)
     {
         check_fields(&c, property, property_fields);
+        check_property_entry(&c, json_object_get(definition, "properties"), i);
     }
 }
 
 /* ---- corrections ---- */
 
-/* Returns the known word that equals the written one, ignoring letter case and blanks around it, or NULL. */
-static const char *known_word(const struct type_word *words, const char *written)
-{
-    written += strspn(written, " ");
-    const size_t length = strcspn(written, " ");
-    if (written[length + strspn(written + length, " ")])
-        return NULL;
-    while (words->name &&
-           !(strlen(words->name) == length && strncasecmp(words->name, written, length) == 0))
-        words++;
-    return words->name;
-}
+#define EXACT_NUMBERS 0x1p53 /* a double has all whole numbers below this */
 
-/* Returns the whole number for "5000" or 5000.0, or NULL. */
-static json_t *read_misspelt_number(const json_t *value)
+/* Reads the whole number that "5000" or 5000.0 means. */
+static bool read_misspelt_number(const json_t *value, json_int_t *ret)
 {
     char *end = NULL;
     const char *text = json_string_value(value);
     const double number = text ? strtod(text, &end) : json_real_value(value);
-    const bool is_whole = number >= 0 && number <= UINT32_MAX && number == (double)(int64_t)number;
-    if ((text && (!*text || *end)) || (!text && !json_is_real(value)) || !is_whole)
-        return NULL;
-    return json_integer((json_int_t)number);
+    if (text ? end == text || end[strspn(end, " ")] : !json_is_real(value))
+        return false;
+    if (!(fabs(number) < EXACT_NUMBERS) || number != (double)(json_int_t)number)
+        return false;
+    *ret = (json_int_t)number;
+    return true;
+}
+
+/* Returns a new reference to the value that the author has meant, or to the written one. Returns NULL if out of memory. */
+static json_t *meant_default(uint32_t format, json_t *value)
+{
+    json_int_t number;
+    char digits[32];
+    const bool is_text = format == PROPERTY_SZ || format == PROPERTY_EXPAND_SZ;
+    const bool is_number =
+        format == PROPERTY_DWORD || format == PROPERTY_LONG || format == PROPERTY_ULARGE_INTEGER;
+    if (is_number && read_misspelt_number(value, &number))
+        return json_integer(number);
+    if (is_number && (is_true_word(value) || is_false_value(value)) && !json_is_number(value))
+        return json_integer(is_true_word(value));
+    if (is_text && json_is_integer(value)) {
+        snprintf(digits, sizeof(digits), "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+        return json_string(digits);
+    }
+    if (is_text && (json_is_boolean(value) || json_is_null(value)))
+        return json_string(json_is_null(value) ? "" : json_is_true(value) ? "true" : "false");
+    return json_incref(value);
+}
+
+/* Returns as meant_default() does. */
+static json_t *meant_value(const struct type_field *f, const json_t *object, json_t *value)
+{
+    json_int_t number;
+    const struct type_word *word = f->kind == WORD ? known_word(f->words, value) : NULL;
+    if (word)
+        return json_string(word->name);
+    if (f->kind == NUMBER && read_misspelt_number(value, &number) && number >= 0 &&
+        number <= UINT32_MAX)
+        return json_integer(number);
+    if (f->kind == DEFAULT && wrong_kind(f->kind, object, value))
+        return meant_default(format_of_property(object), value);
+    return json_incref(value);
+}
+
+static bool is_valid_value(const struct type_field *f, const json_t *object, const json_t *value)
+{
+    for (size_t i = 0; f->words && i < json_array_size(value); i++)
+        if (!type_word_find(f->words, json_string_value(json_array_get(value, i))))
+            return false;
+    return f->kind == WORD ? type_word_find(f->words, json_string_value(value)) != NULL
+                           : !wrong_kind(f->kind, object, value);
+}
+
+/* Corrects one field. A key in another letter case counts only with a valid value: otherwise it may be the author's own, and
+ * must not make the type unusable. */
+static int correct_field(json_t *object, const struct type_field *f)
+{
+    const char *name;
+    json_t *value;
+    void *next;
+    json_object_foreach_safe(object, next, name, value)
+    {
+        const bool is_exact = strcmp(name, f->name) == 0;
+        if (!is_exact && (strcasecmp(name, f->name) != 0 || json_object_get(object, f->name)))
+            continue;
+        json_auto_t *meant = meant_value(f, object, value);
+        if (meant && !is_exact && !is_valid_value(f, object, meant))
+            continue;
+        if (json_object_set(object, f->name, meant) < 0)
+            return -ENOMEM;
+        if (!is_exact)
+            json_object_del(object, name);
+        return 0;
+    }
+    return 0;
 }
 
 static int correct_fields(json_t *object, const struct type_field *fields)
 {
     int r = 0;
-    for (const struct type_field *f = fields; r == 0 && f->name; f++) {
-        const char *name;
-        json_t *value = NULL, *each;
-        void *next;
-        json_object_foreach_safe(object, next, name, each)
-        {
-            if (strcmp(name, f->name) == 0 || strcasecmp(name, f->name) != 0 ||
-                json_object_get(object, f->name))
-                continue;
-            r = json_object_set(object, f->name, each);
-            json_object_del(object, name);
-        }
-        value = json_object_get(object, f->name);
-        const char *word = f->kind == WORD && json_is_string(value)
-                               ? known_word(f->words, json_string_value(value))
-                               : NULL;
-        json_t *number = f->kind == NUMBER ? read_misspelt_number(value) : NULL;
-        if (word)
-            r = json_object_set_new(object, f->name, json_string(word));
-        else if (number)
-            r = json_object_set_new(object, f->name, number);
-    }
+    for (const struct type_field *f = fields; r == 0 && f->name; f++)
+        r = correct_field(object, f);
     return r;
 }
 
@@ -318,5 +482,5 @@ int type_format_correct(json_t *definition)
     {
         r = r == 0 ? correct_fields(property, property_fields) : r;
     }
-    return r == 0 ? 0 : -ENOMEM;
+    return r;
 }

@@ -22,7 +22,7 @@ extern const struct type_word type_contents[];
 const struct type_word *type_word_find(const struct type_word *words, const char *name);
 
 /* Adds the names of the properties and parameters that the definition marks as secret. A misspelt mark counts
- * too: "secret": "true", "Secret": true. Returns 0 or -ENOMEM. */
+ * too: "secret": "true", "Secret": true; but not "secure" or "_secret". Returns 0 or -ENOMEM. */
 int type_format_secrets(const json_t *definition, struct property_table *names);
 
 /* Calls report() for each wrong name or value, with a text that says how to correct it. */
@@ -30,7 +30,7 @@ typedef void type_format_report(void *context, unsigned line, const char *text);
 void type_format_check(const json_t *definition, const struct json_text_lines *lines,
                        type_format_report *report, void *context);
 
-/* Corrects mistakes with a clear meaning: letter case, blanks around a word, a number in quotes. Returns 0 or
+/* Corrects mistakes with a clear meaning: letter case, blanks around a word, a number in quotes, a default of the wrong kind. Returns 0 or
  * -ENOMEM. */
 int type_format_correct(json_t *definition);
 

@@ -12,6 +12,10 @@
 
 /* Definitions of resource types as people write them. */
 
+#define PROPERTY(format, value)                                                                    \
+    "{\"properties\":[{\"name\":\"P\",\"format\":\"" format "\",\"default\":" value "}]}"
+#define UNNAMED "property 1 needs a \"name\" and a \"format\"\n"
+
 static json_t *parse(const char *text)
 {
     json_t *j = NULL;
@@ -48,15 +52,27 @@ static void each_mistake_is_explained(void **state)
          "\"klass\" is unknown; write \"class\"\n\"subklas\" is unknown; write \"subclass\"\n"},
         {"{\"class\":\"usxx\"}", "\"class\" must be one of unknown, storage, network, user\n"},
         {"{\"properties\":[{\"secret\":\"yes\",\"required\":true}]}",
-         "\"secret\" must be true or false, without quotes; until then it counts as true\n"},
+         "\"secret\" must be true or false, without quotes; until then it counts as "
+         "true\n" UNNAMED},
         {"{\"agnet\":\"x\"}", "\"agnet\" is unknown; write \"agent\"\n"},
-        {"{\"properties\":[{\"name\":\"P\"},{\"colour\":1,\"format\":\"text\"}]}",
+        {"{\"properties\":[{\"name\":\"P\",\"format\":\"sz\"},{\"name\":\"Q\",\"colour\":1,"
+         "\"format\":\"text\"}]}",
          "\"colour\" is unknown; the names are name, format, content, default, required, at_once, "
          "secret, parameter, description\n"
          "\"format\" must be one of sz, dword, multi-sz, binary, expand-sz, long, ularge\n"},
         {"{\"properties\":[{\"secret\":\"no\",\"required\":1}]}",
          "\"secret\" must be true or false, without quotes; it counts as false\n"
-         "\"required\" must be true or false, without quotes\n"},
+         "\"required\" must be true or false, without quotes\n" UNNAMED},
+        {"{\"is_alive_ms\":-1}", "\"is_alive_ms\" must be a number from 0 to 4294967295\n"},
+        {PROPERTY("dword", "\"8080\""),
+         "\"default\" must be a whole number from 0 to 4294967295, without quotes\n"},
+        {PROPERTY("long", "1.5"), "\"default\" must be a whole number without quotes\n"},
+        {PROPERTY("sz", "80"), "\"default\" must be a text in quotes\n"},
+        {PROPERTY("multi-sz", "[1]"), "\"default\" must be a list of texts in quotes: [...]\n"},
+        {PROPERTY("binary", "\"\""),
+         "\"default\" must be left out, because the format is binary\n"},
+        {"{\"properties\":[{\"name\":\"P\",\"format\":\"sz\"},{\"name\":\"p\",\"format\":\"sz\"}]}",
+         "the property \"p\" occurs twice\n"},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -87,6 +103,10 @@ static void misspelt_secrets_are_secret(void **state)
         {"{\"name\":\"A\",\"secret\":false}", ""},
         {"{\"name\":\"A\",\"format\":\"sz\",\"secr\":true}", "A,"},
         {"{\"name\":\"A\",\"scrits\":true}", "A,"},
+        {"{\"name\":\"A\",\"secure\":true,\"_secret\":\"none\",\"socket\":1,\"nosecret\":true}",
+         ""},
+        {"{\"secrets\":\"B\",\"properties\":[{\"name\":\"A\"}]}", "B,"},
+        {"{\"secret\":\"yes\",\"properties\":[{\"name\":\"A\"}]}", "yes,A,"},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -116,6 +136,16 @@ static void clear_mistakes_are_corrected(void **state)
          "{\"is_alive_ms\":4294967295,\"looks_alive_ms\":\"4294967296\"}"},
         {"{\"class\":\"stor\",\"agent\":\"5\"}", "{\"class\":\"stor\",\"agent\":\"5\"}"},
         {"{\"properties\":[{\"Format\":\"DWORD\"}]}", "{\"properties\":[{\"format\":\"dword\"}]}"},
+        {"{\"Class\":\"web\",\"Properties\":1}", "{\"Class\":\"web\",\"Properties\":1}"},
+        {PROPERTY("dword", "\"8080\""), PROPERTY("dword", "8080")},
+        {PROPERTY("dword", "8080.0"), PROPERTY("dword", "8080")},
+        {PROPERTY("dword", "\"yes\""), PROPERTY("dword", "1")},
+        {PROPERTY("dword", "\"many\""), PROPERTY("dword", "\"many\"")},
+        {PROPERTY("long", "\"-5\""), PROPERTY("long", "-5")},
+        {PROPERTY("sz", "8080"), PROPERTY("sz", "\"8080\"")},
+        {PROPERTY("sz", "true"), PROPERTY("sz", "\"true\"")},
+        {PROPERTY("sz", "null"), PROPERTY("sz", "\"\"")},
+        {PROPERTY("sz", "1.10"), PROPERTY("sz", "1.10")},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
