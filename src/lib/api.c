@@ -115,3 +115,9 @@ DWORD api_copy_two_texts(const char *first, LPWSTR first_buffer, LPDWORD first_c
     set_second_size(first_cch, second_cch, second_length);
     return second_error != ERROR_SUCCESS ? second_error : error;
 }
+
+DWORD api_refuse_large_value(void)
+{
+    reason_set("a value has at most 1 MiB, with texts in UTF-16");
+    return ERROR_INVALID_PARAMETER;
+}

@@ -30,6 +30,8 @@ DWORD api_text(LPCWSTR text, char **ret, struct rpc_arena *arena);
 /* Limit for the size of a registry value with the caller's WCHARs. The library refuses a larger value without
  * copying it. */
 #define API_MAX_VALUE ((1u << 20) / 2 * sizeof(WCHAR))
+/* Sets the reason for such a value, and returns the error code. */
+DWORD api_refuse_large_value(void);
 
 /* Reads the ids of the objects in a caller's list. All of them must belong to the first handle's cluster. */
 DWORD api_read_ids(const void *handle, enum lib_handle_kind kind, void *const *list, DWORD count,

@@ -170,8 +170,12 @@ DWORD api_control(const void *handle, enum lib_handle_kind kind, LPCWSTR type_na
         if (!node || node->session != o->session)
             return ERROR_INVALID_HANDLE;
     }
-    if ((!in && in_size > 0) || (!out && out_size > 0) || in_size > MAX_CONTROL_INPUT)
+    if ((!in && in_size > 0) || (!out && out_size > 0))
         return ERROR_INVALID_PARAMETER;
+    if (in_size > MAX_CONTROL_INPUT) {
+        reason_printf("the input of a control code has at most %u MiB", MAX_CONTROL_INPUT >> 20);
+        return ERROR_INVALID_PARAMETER;
+    }
     int r = wide_to_utf8(type_name, &type);
     if (r < 0)
         return error_from_errno(r);

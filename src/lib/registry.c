@@ -244,8 +244,10 @@ DWORD WINAPI ClusterRegSetValue(HKEY hKey, LPCWSTR lpszValueName, DWORD dwType, 
     char *name = NULL;
     if (!key)
         return ERROR_INVALID_HANDLE;
-    if ((!lpData && cbData > 0) || cbData > API_MAX_VALUE)
+    if (!lpData && cbData > 0)
         return ERROR_INVALID_PARAMETER;
+    if (cbData > API_MAX_VALUE)
+        return api_refuse_large_value();
     DWORD error = api_text(lpszValueName, &name, &arena);
     if (error == ERROR_SUCCESS)
         error = error_of_data(translate_to_wire(registry_shape(dwType), lpData, cbData, &data));

@@ -154,8 +154,10 @@ LONG WINAPI ClusterRegBatchAddCommand(HREGBATCH hRegBatch, CLUSTER_REG_COMMAND d
         .kind = dwCommand, .type = dwOptions, .data = lpData, .size = cbData};
     if (!b)
         return ERROR_INVALID_HANDLE;
-    if (!is_batch_command(dwCommand) || (!lpData && cbData > 0) || cbData > API_MAX_VALUE)
+    if (!is_batch_command(dwCommand) || (!lpData && cbData > 0))
         return ERROR_INVALID_PARAMETER;
+    if (cbData > API_MAX_VALUE)
+        return api_refuse_large_value();
     pthread_mutex_lock(&b->lock);
     DWORD error = batch_check_memory(b, batch_add_command(b, &c, wzName));
     pthread_mutex_unlock(&b->lock);

@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/internal.h"
-
-#define MAX_DEPTH 100 /* [MS-CMRP] 3.1.4.2.20; an engine may walk the tree recursively */
-/* Limit for one resource. Its expression must fit into a text on the wire even with the longest names. */
-#define MAX_PROVIDERS 200
+#include "model/size_limits.h"
 
 static int list_append_missing(struct pointer_list *to, const struct pointer_list *from)
 {

@@ -7,8 +7,7 @@
 
 #include "model/schema.h"
 
-/* The first releases accepted more than Microsoft's pages allow. Programs of those releases still set such values, so the
- * model takes them, and only newer programs are held to these ranges. */
+/* Microsoft's pages allow less than the model does. Other values have an effect too, so they only cause a warning. */
 static const struct {
     enum object_type type;
     const char *name;
@@ -47,8 +46,8 @@ static bool complain_of_range(const struct object *o, const struct property *p, 
         (p->number == 0 && ranges[r].takes_zero) ||
         p->number == schema_find(o->type, p->name)->number)
         return false;
-    *ret = text_format("%s takes %" PRIu64 " to %" PRIu64, ranges[r].name, ranges[r].min,
-                       ranges[r].max);
+    *ret = text_format("%s is %" PRIu64 ", but Windows takes only %" PRIu64 " to %" PRIu64,
+                       ranges[r].name, p->number, ranges[r].min, ranges[r].max);
     return true;
 }
 
@@ -71,7 +70,7 @@ static bool parse_dotted_mask(const char *text, uint32_t *ret)
     return true;
 }
 
-/* Returns whether the text is a number of bits or an IPv4 mask. */
+/* Returns whether the text is an IPv4 mask, or a number of bits. Agents ignore blanks after the number. */
 static bool is_netmask(const char *text)
 {
     uint32_t mask;
@@ -80,16 +79,18 @@ static bool is_netmask(const char *text)
         return (host & (host + 1)) == 0;
     }
     const size_t digits = strspn(text, "0123456789");
-    return digits > 0 && digits <= 3 && !text[digits] && strtoul(text, NULL, 10) <= 128;
+    return digits > 0 && digits <= 3 && !text[digits + strspn(text + digits, " \t\n")] &&
+           strtoul(text, NULL, 10) <= 128;
 }
 
-/* Returns whether the text is an address. A mask may follow it, as in the output of `ip`. */
+/* Returns whether the text is an address. A mask may follow it, as in the output of `ip`. That is not checked, because the
+ * agent ignores it if the resource has a mask of its own. */
 static bool is_address(const char *text)
 {
     char address[INET6_ADDRSTRLEN] = "";
     struct in6_addr parsed;
     const size_t length = strcspn(text, "/");
-    if (length >= sizeof(address) || (text[length] && !is_netmask(text + length + 1)))
+    if (length >= sizeof(address))
         return false;
     memcpy(address, text, length);
     return inet_pton(AF_INET, address, &parsed) == 1 || inet_pton(AF_INET6, address, &parsed) == 1;
@@ -107,7 +108,7 @@ static bool complain_of_content(const struct object *o, const struct property *p
     const bool needs_address = content->number == CONTENT_ADDRESS;
     if (needs_address ? is_address(p->data) : is_netmask(p->data))
         return false;
-    *ret = text_format("'%s' is not %s", (char *)p->data,
+    *ret = text_format("%s: '%s' is not %s", p->name, (char *)p->data,
                        needs_address ? "an IP address"
                                      : "a netmask; it must be like 24 or 255.255.255.0");
     return true;
@@ -135,7 +136,7 @@ uint32_t model_check_documented(const struct model *m, const struct object *o,
         if (now && property_equal(now, p))
             continue;
         *ret_reason = TAKE_PTR(complaint);
-        return ERR_INVALID_PARAMETER;
+        return scope == PROPERTIES_COMMON ? ERR_SUCCESS : ERR_INVALID_PARAMETER;
     }
     return ERR_SUCCESS;
 }

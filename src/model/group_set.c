@@ -3,13 +3,13 @@
 
 #include "base/guid.h"
 #include "model/internal.h"
+#include "model/size_limits.h"
 
 /* Groups start after other groups and sets of groups, and sets start after other sets. Sets are no objects of
  * the model, and make no changes: only the engine uses them. Their lists have ids, and ids of deleted groups
  * are skipped, so that nothing has to be updated when a group is deleted. */
 
-#define MAX_SETS 1000
-#define MAX_LIST_SIZE (1000 * GUID_TEXT_SIZE)
+#define MAX_LIST_SIZE (MAX_LISTED_GROUPS * GUID_TEXT_SIZE)
 
 #define MEMBERS "Groups"
 #define STARTS_AFTER "StartsAfter"

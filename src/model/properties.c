@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/schema.h"
+#include "model/size_limits.h"
 
 #include <errno.h>
 #include <stdio.h>
-
-/* The largest property list of an object and scope. A change has such a list twice, and both must fit its
- * record. */
-#define MAX_LIST (1u << 20)
 
 /* ---- effective values; the properties made here borrow their data ---- */
 
@@ -492,8 +489,16 @@ static uint32_t check_private(const struct object *o, const struct property *p)
     return both_text || p->format == known->format ? ERR_SUCCESS : ERR_INVALID_DATA;
 }
 
+#define SMALLEST_PROPERTY                                                                          \
+    24 /* bytes in a list: a name of one letter, an empty value and the end mark */
+
 static uint32_t decode_property_list(const void *list, size_t size, struct property_table *ret)
 {
+    struct reader r = reader_over(list, size);
+    const uint32_t count = reader_u32(&r);
+    if (count > PROPERTY_LIST_MAX &&
+        count <= size / SMALLEST_PROPERTY) /* a larger count is malformed */
+        return ERR_NOT_ENOUGH_QUOTA;
     switch (property_list_decode(list, size, ret)) {
     case 0:
         return ERR_SUCCESS;

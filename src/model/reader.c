@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/internal.h"
+#include "model/size_limits.h"
 
 /* Named readers of the history, each held by one program of the cluster. A reader has a name, a holder and a
  * position. Readers are no objects, and make no changes: saving a position would be a change after that
  * position. */
 
-#define MAX_READERS 1000
 #define MAX_HOLDER 1024
 
 void reader_fini(struct cluster_reader *r)

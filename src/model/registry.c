@@ -1,15 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/internal.h"
+#include "model/size_limits.h"
 
 #include <errno.h>
 
-#define MAX_PATH_DEPTH 512 /* the registry's own limit */
-#define MAX_KEY_PATH 32767 /* half the limit of a text on the wire */
-#define MAX_VALUE_NAME 16383
-#define MAX_KEY_NAME 255
-#define MAX_VALUE (1u << 20)
-#define MAX_REGISTRY                                                                               \
-    (32u << 20) /* the service loads all of it at its start, and every snapshot contains it */
 #define RECORD_COST                                                                                \
     256 /* size of the record of a key or value in a snapshot, without its texts and data */
 

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/internal.h"
+#include "model/size_limits.h"
 
 #include <errno.h>
 
 /* Carries out many changes of the registry as one transaction. All commands are checked before the first one is
  * carried out, so that nothing has to be undone. */
 
-#define MAX_CHANGED                                                                                \
-    (4u << 20) /* size of the old and new values of a batch, which are one message to other nodes */
 #define REG_DWORD 4
 #define REG_QWORD 11
 

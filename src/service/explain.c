@@ -8,6 +8,7 @@
 #include "base/buffer.h"
 #include "base/error.h"
 #include "base/text.h"
+#include "model/schema.h"
 #include "service/state_folder.h"
 
 #define MAX_NAMED 8 /* longer lists end with "..." */
@@ -53,6 +54,10 @@ static void explain_property(struct buffer *b, const struct model *m, const stru
             buffer_printf(b, "'%s' cannot be set", p->name);
         } else if (property_find(&known, p->name)) {
             buffer_printf(b, "'%s' does not take this value", p->name);
+            const struct property_schema *s =
+                scope == PROPERTIES_COMMON ? schema_find(o->type, p->name) : NULL;
+            if (s && code == ERR_INVALID_PARAMETER)
+                buffer_printf(b, "; it must be from %" PRIu64 " to %" PRIu64, s->min, s->max);
         } else {
             buffer_printf(b, "there is no property '%s'; ", p->name);
             explain_unknown_property(b, m, o, scope);
@@ -144,6 +149,7 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
 {
     const struct resource *r = model_resource(m, in->object_id);
     const struct group *g = model_group(m, in->object_id);
+    const struct object *o;
     const char *name = r ? r->o.name : g ? g->o.name : "";
     switch (code) {
     case ERR_OBJECT_ALREADY_EXISTS:
@@ -219,10 +225,10 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
             explain_dependency(b, m, in);
         if (in->kind != COMMAND_SET_COMMON_PROPERTIES && in->kind != COMMAND_SET_PRIVATE_PROPERTIES)
             break;
-        if (in->object_type == OBJECT_RESOURCE && r)
-            explain_property(b, m, &r->o, in, code);
-        else if (in->object_type == OBJECT_GROUP && g)
-            explain_property(b, m, &g->o, in, code);
+        o = in->object_type == OBJECT_CLUSTER ? &model_cluster(m)->o
+                                              : model_object(m, in->object_type, in->object_id);
+        if (o)
+            explain_property(b, m, o, in, code);
         break;
     default:
         break;
@@ -235,7 +241,9 @@ char *explain_refusal(const struct model *m, const struct model_command *in, uin
     if (!model_cluster(m))
         return NULL;
     explain_code(&b, m, in, code);
-    if (b.size == 0 || buffer_append(&b, "", 1) < 0)
+    if (b.size == 0)
+        return explain_limit(in, code);
+    if (buffer_append(&b, "", 1) < 0)
         return NULL;
     return (char *)buffer_take(&b, &(size_t){0});
 }

@@ -9,6 +9,9 @@
  * model. Returns NULL if it has nothing to add to the code. */
 char *explain_refusal(const struct model *m, const struct model_command *in, uint32_t code);
 
+/* Returns a malloc'ed sentence that names the limit which a refused command exceeds, or NULL if the code means no limit. */
+char *explain_limit(const struct model_command *in, uint32_t code);
+
 /* Returns a malloc'ed sentence that says why changes of programs are refused while the engine continues, or NULL. */
 char *explain_no_room(enum journal_room room, const char *state_dir);
 

@@ -1,5 +1,5 @@
 service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', 'control_node.c', 'descriptor.c', 'disk.c', 'disk_signature.c',
-  'explain.c', 'hardware.c', 'journal_reader.c', 'key_view.c', 'listen.c', 'load.c', 'main.c', 'node_work.c', 'old_library.c',
+  'explain.c', 'explain_limit.c', 'hardware.c', 'journal_reader.c', 'key_view.c', 'listen.c', 'load.c', 'main.c', 'node_work.c', 'old_library.c',
   'ops_cluster.c', 'ops_control.c', 'ops_enum_ex.c', 'ops_group.c', 'ops_group_set.c', 'ops_journal.c',
   'ops_network.c', 'ops_node.c',
   'ops_notify.c', 'ops_private.c', 'ops_reader.c', 'ops_registry.c', 'ops_remote.c', 'ops_resource.c', 'ops_resource_type.c',

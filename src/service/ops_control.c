@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/log.h"
 #include "base/text.h"
 #include "service/codes.h"
 #include "service/disk.h"
@@ -392,15 +393,18 @@ static uint32_t resource_private_formats(struct control *c)
                                                                           : ERR_SUCCESS;
 }
 
+/* Refuses a value that can never work, and logs one that is only doubtful. */
 static uint32_t check_documented(struct control *c, enum property_scope scope)
 {
     _cleanup_free_ char *reason = NULL;
-    if (rpc_association_minor(c->request->client->association) < 1)
-        return ERR_SUCCESS;
     uint32_t code =
         model_check_documented(c->model, c->object, scope, c->input->data, c->input->size, &reason);
-    if (reason)
+    if (reason && code)
         request_explain(c->request, "%s", reason);
+    else if (reason &&
+             !model_validate_properties(c->model, c->object, scope, c->input->data, c->input->size))
+        log_warning("unusual_value name=%s reason=%s", log_quote(c->object->name),
+                    log_quote(reason));
     return code;
 }
 
@@ -410,7 +414,8 @@ static uint32_t validate_properties(struct control *c, enum property_scope scope
         return ERR_RPC_X_BAD_STUB_DATA;
     uint32_t code =
         model_validate_properties(c->model, c->object, scope, c->input->data, c->input->size);
-    return code ? code : check_documented(c, scope);
+    /* Readers may validate too, and must not fill the log with warnings. */
+    return code || scope == PROPERTIES_COMMON ? code : check_documented(c, scope);
 }
 
 static uint32_t validate_common(struct control *c)

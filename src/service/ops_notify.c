@@ -199,7 +199,7 @@ static uint32_t check_port_v2(const struct rpc_context *notify, uint32_t version
 OPERATION(AddNotifyV2)
 {
     const bool is_cluster = a->object.kind == RPC_CONTEXT_CLUSTER;
-    if (a->object.kind == RPC_CONTEXT_NOTIFY || (!a->targeted && !is_cluster))
+    if (a->object.kind == RPC_CONTEXT_NOTIFY)
         return ERR_INVALID_HANDLE;
     const uint32_t code = check_port_v2(&a->notify, a->version);
     if (code)
@@ -217,7 +217,7 @@ OPERATION(AddNotifyV2)
         (struct port_registration){.v2_type = a->filter.object_type,
                                    .v2_flags = flags,
                                    .handle_type = a->targeted ? t->type : OBJECT_NONE,
-                                   .object_id = is_cluster ? NULL : t->id,
+                                   .object_id = a->targeted && !is_cluster ? t->id : NULL,
                                    .key = a->notify_key});
 }
 

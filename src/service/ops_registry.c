@@ -390,6 +390,9 @@ OPERATION(ExecuteReadBatch)
         return decoded == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
     uint32_t code =
         b.count <= REGISTRY_BATCH_MAX ? run_read_batch(r, base, &b, &reply) : ERR_NOT_ENOUGH_QUOTA;
+    if (code == ERR_NOT_ENOUGH_QUOTA)
+        request_explain(r, "a batch reads at most %u names and %u MiB", REGISTRY_BATCH_MAX,
+                        MAX_READ >> 20);
     return code ? code : request_set_bytes(r, reply.data, reply.size, &a->reply);
 }
 

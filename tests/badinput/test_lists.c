@@ -323,7 +323,7 @@ static void test_large_lists(void **state)
         }
         assert_int_equal(ClusterGroupControl(empty, NULL, CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES,
                                              data, at, NULL, 0, NULL),
-                         count == 4096 ? ERROR_SUCCESS : ERROR_INVALID_DATA);
+                         count == 4096 ? ERROR_SUCCESS : ERROR_NOT_ENOUGH_QUOTA);
     }
     assert_int_equal(DeleteClusterGroup(empty), ERROR_SUCCESS);
     assert_true(CloseClusterGroup(empty));

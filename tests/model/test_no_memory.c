@@ -175,7 +175,7 @@ static void test_each_allocation_may_fail(void **state)
     }
 }
 
-static void test_an_undocumented_value_never_passes(void **state)
+static void test_an_undocumented_value_is_never_refused(void **state)
 {
     _cleanup_(buffer_fini) struct buffer list = {0};
     const struct fixture *f = *state;
@@ -186,7 +186,7 @@ static void test_an_undocumented_value_never_passes(void **state)
         fail_allocation(n);
         const uint32_t code = model_check_documented(
             f->m, &model_group(f->m, "web")->o, PROPERTIES_COMMON, list.data, list.size, &reason);
-        assert_true(code == ERR_INVALID_PARAMETER ||
+        assert_true(code == ERR_SUCCESS ||
                     (code == ERR_NOT_ENOUGH_MEMORY && allocation_has_failed()));
     }
 }
@@ -195,7 +195,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_allocation_may_fail),
-        STRICT_TEST(test_an_undocumented_value_never_passes),
+        STRICT_TEST(test_an_undocumented_value_is_never_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

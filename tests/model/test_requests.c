@@ -380,7 +380,7 @@ static void test_private_properties_of_a_running_resource(void **state)
     SET(f, ERR_INVALID_DATA, SET_PRIVATE_PROPERTIES, RESOURCE, "a", DWORD_PROPERTY("Text", 1));
 }
 
-/* Returns the reason why newer programs must not set this property, or "". */
+/* Returns the reason why this property is refused or causes a warning, or "". */
 static const char *complaint(const struct fixture *f, const void *object, struct property p)
 {
     static char text[256];
@@ -391,7 +391,7 @@ static const char *complaint(const struct fixture *f, const void *object, struct
     const uint32_t code = model_check_documented(
         f->m, object, p.format == PROPERTY_SZ ? PROPERTIES_PRIVATE : PROPERTIES_COMMON, list.data,
         list.size, &reason);
-    assert_int_equal(code, reason ? ERR_INVALID_PARAMETER : 0);
+    assert_int_equal(code, reason && p.format == PROPERTY_SZ ? ERR_INVALID_PARAMETER : 0);
     snprintf(text, sizeof(text), "%s", reason ? reason : "");
     return text;
 }
@@ -413,7 +413,9 @@ static void test_documented_values(void **state)
         {"255.255.255", false, false},
         {"255.255.255.0.", false, false},
         {"192.0.2.1/24", true, false},
-        {"192.0.2.1/", false, false},
+        {"192.0.2.1/", true, false},
+        {"24 ", false, true},
+        {"24 bits", false, false},
         {"", true, true},
         {"0000:0000:0000:0000:0000:ffff:255.255.255.255", true, false},
         {"0000:0000:0000:0000:0000:ffff:255.255.255.2555", false, false},
@@ -432,15 +434,14 @@ static void test_documented_values(void **state)
                          texts[i].is_mask);
     }
     assert_string_equal(complaint(f, a, (struct property)TEXT_PROPERTY("A", "x")),
-                        "'x' is not an IP address");
+                        "A: 'x' is not an IP address");
     assert_string_equal(complaint(f, a, (struct property)TEXT_PROPERTY("M", "x")),
-                        "'x' is not a netmask; it must be like 24 or 255.255.255.0");
+                        "M: 'x' is not a netmask; it must be like 24 or 255.255.255.0");
     assert_string_equal(complaint(f, g, (struct property)DWORD_PROPERTY("Priority", 3001)),
-                        "Priority takes 0 to 3000");
+                        "Priority is 3001, but Windows takes only 0 to 3000");
     assert_string_equal(complaint(f, a, (struct property)DEFAULT_PROPERTY("Priority")), "");
     assert_string_equal(complaint(f, a, (struct property)DWORD_PROPERTY("Priority", 3001)), "");
-    SET(f, 0, SET_COMMON_PROPERTIES, GROUP, "web",
-        DWORD_PROPERTY("Priority", 3001)); /* as an older program */
+    SET(f, 0, SET_COMMON_PROPERTIES, GROUP, "web", DWORD_PROPERTY("Priority", 3001));
     assert_string_equal(complaint(f, g, (struct property)DWORD_PROPERTY("Priority", 3001)), "");
 }
 

@@ -309,17 +309,27 @@ static void version_2_takes_the_handle_of_the_filters_type(void **state)
     const struct {
         struct rpc_context object;
         uint32_t is_targeted, result;
-    } cases[] = {
-        {watched, 0, ERR_INVALID_HANDLE},          {create.notify, 1, ERR_INVALID_HANDLE},
-        {root_key(*state), 1, ERR_INVALID_HANDLE}, {open_cluster(*state), 1, ERR_INVALID_HANDLE},
-        {set.set, 1, ERR_CALL_NOT_IMPLEMENTED},    {watched, 1, 0}};
+    } cases[] = {{create.notify, 1, ERR_INVALID_HANDLE},
+                 {root_key(*state), 1, ERR_INVALID_HANDLE},
+                 {open_cluster(*state), 1, ERR_INVALID_HANDLE},
+                 {set.set, 1, ERR_CALL_NOT_IMPLEMENTED},
+                 {watched, 1, 0}};
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = create.notify,
                                    .object = cases[i].object, .filter = deleted, .version = 2,
                                    .targeted = cases[i].is_targeted),
                          cases[i].result);
+    struct cmrp_CreateNotifyV2 all = {0}; /* without a target any handle stands for the cluster */
+    CALL(*state, CreateNotifyV2, &all);
+    assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = all.notify, .object = watched,
+                               .filter = deleted, .version = 2),
+                     0);
     assert_int_equal(RESULT_OF(*state, GetNotify, .notify = create.notify), ERR_INVALID_HANDLE);
     assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = other), 0);
+    struct cmrp_GetNotifyV2 first = {.notify = all.notify};
+    CALL(*state, GetNotifyV2, &first);
+    assert_string_equal(first.notifications.entries[0].name, "not watched");
+    close_port(*state, all.notify);
     assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = watched), 0);
     struct cmrp_GetNotifyV2 get = {.notify = create.notify};
     CALL(*state, GetNotifyV2, &get);
