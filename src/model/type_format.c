@@ -437,8 +437,9 @@ static bool is_valid_value(const struct type_field *f, const json_t *object, con
     for (size_t i = 0; f->words && i < json_array_size(value); i++)
         if (!type_word_find(f->words, json_string_value(json_array_get(value, i))))
             return false;
-    return f->kind == WORD ? type_word_find(f->words, json_string_value(value)) != NULL
-                           : !wrong_kind(f->kind, object, value);
+    if (f->words && f->kind == WORD)
+        return type_word_find(f->words, json_string_value(value)) != NULL;
+    return !wrong_kind(f->kind, object, value);
 }
 
 /* Corrects one field. A key in another letter case counts only with a valid value: otherwise it may be the author's own, and
