@@ -14,8 +14,9 @@
 #define READ_STATEMENTS                                                                            \
     STATEMENT(BEGIN_READ, "BEGIN")                                                                 \
     STATEMENT(ROLLBACK, "ROLLBACK")                                                                \
-    STATEMENT(READ_CHANGES, "SELECT record, revision, checksum FROM change WHERE revision >= ?1 "  \
-                            "ORDER BY revision")                                                   \
+    STATEMENT(READ_CHANGES,                                                                        \
+              "SELECT record, coalesce(checksum, revision) FROM change WHERE revision >= ?1 "      \
+              "ORDER BY revision")                                                                 \
     STATEMENT(LOAD_OBJECTS, "SELECT type, key, json FROM object WHERE type BETWEEN ?1 AND ?2 "     \
                             "ORDER BY type, key")                                                  \
     STATEMENT(CHECK_OBJECTS, "SELECT type, key, json, entry, checksum FROM object")                \

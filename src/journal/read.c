@@ -31,12 +31,12 @@ int journal_row_record(sqlite3_stmt *s, const void **ret, size_t *ret_size)
 
     if (!record && size > 0)
         return -ENOMEM;
-    if (size < CHANGE_HEAD_SIZE || change_size(record) != size ||
-        change_peek_revision(record) != (uint64_t)sqlite3_column_int64(s, 1))
+    if (size < CHANGE_HEAD_SIZE || change_size(record) != size)
         return -EUCLEAN;
-    /* A change from before the checksums has only its form to show. */
-    if ((uint64_t)sqlite3_column_int64(s, 2) != journal_checksum_bytes(record, size) &&
-        (sqlite3_column_type(s, 2) != SQLITE_NULL ||
+    /* A change from before the checksums has only its revision and its form to show. */
+    const uint64_t proof = (uint64_t)sqlite3_column_int64(s, 1);
+    if (proof != journal_checksum_bytes(record, size) &&
+        (proof != change_peek_revision(record) ||
          change_decode(record, size, &(struct change){0}) < 0))
         return -EUCLEAN;
     *ret = record;

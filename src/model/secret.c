@@ -176,15 +176,21 @@ static bool may_have_secret(const struct change_value *v)
 }
 
 /* Appends the record to out, without values that have become secret. */
+/* Most changes have neither properties nor a detail. Finding their resource costs more than reading them. */
+static bool may_need_hiding(const void *record, struct change *ret)
+{
+    return change_decode(record, change_size(record), ret) == 0 &&
+           (may_have_secret(&ret->old_value) || may_have_secret(&ret->new_value) ||
+            ret->detail_size > 0);
+}
+
 static int append_hidden(const struct model *m, const void *record, size_t size, struct buffer *out)
 {
     _cleanup_(buffer_fini) struct buffer old_list = {0}, new_list = {0};
     _cleanup_free_ char *detail = NULL;
     struct change c;
 
-    /* Most changes have neither properties nor a detail. Finding their resource costs more than reading them. */
-    if (change_decode(record, size, &c) < 0 ||
-        (!may_have_secret(&c.old_value) && !may_have_secret(&c.new_value) && c.detail_size == 0))
+    if (!may_need_hiding(record, &c))
         return buffer_append(out, record, size);
     const bool is_of_resource = change_kind_info(c.kind)->object == OBJECT_RESOURCE;
     const struct resource *r = is_of_resource ? model_resource(m, c.object_id) : NULL;
@@ -212,9 +218,15 @@ static int append_hidden(const struct model *m, const void *record, size_t size,
 int model_hide_in_changes(const struct model *m, struct buffer *records)
 {
     _cleanup_(buffer_fini) struct buffer hidden = {0};
-    int r = 0;
+    struct change c;
+    size_t at = 0;
 
-    for (size_t at = 0; r == 0 && at < records->size;) {
+    while (at < records->size && !may_need_hiding(records->data + at, &c))
+        at += change_size(records->data + at);
+    if (at == records->size)
+        return 0;
+    int r = buffer_append(&hidden, records->data, at);
+    while (r == 0 && at < records->size) {
         const uint8_t *record = records->data + at;
         const size_t size = change_size(record);
         r = append_hidden(m, record, size, &hidden);

@@ -35,13 +35,12 @@ static int check_changes(struct journal *j)
     while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
         const void *record = sqlite3_column_blob(s, 0);
         const size_t size = (size_t)sqlite3_column_bytes(s, 0);
-        const uint64_t revision = (uint64_t)sqlite3_column_int64(s, 1);
-        struct change c;
+        struct change c = {0};
         r = change_decode(record, size, &c);
-        if (r == 0 && (change_size(record) != size || c.revision != revision ||
-                       (expected > 0 && revision != expected)))
+        if (r == 0 && (journal_row_record(s, &record, &(size_t){0}) < 0 ||
+                       (expected > 0 && c.revision != expected)))
             r = -EBADMSG;
-        expected = revision + 1;
+        expected = c.revision + 1;
         bytes += size;
     }
     if (r == 0)
