@@ -10,6 +10,7 @@ static const struct {
     uint32_t (*handler)(struct model *m, const struct model_command *in);
 } commands[COMMAND_KIND_COUNT] = {
 #include "model/commands.def"
+#include "model/size_limits.h"
 };
 #undef MODEL_COMMAND
 #undef ENGINE_COMMAND
@@ -363,13 +364,6 @@ void object_rename(struct model *m, struct object *o, const char *name)
     check_result(m, map_put(m->by_name[o->type], o->name, o));
     object_touch(m, o);
 }
-
-/* The limit is MAX_PATH less what the API's own buffers need for a NUL and a backslash. */
-#define MAX_NAME 256
-
-/* Limits the number of objects, because the service loads all of them at its start, and every snapshot contains
- * them. The registry has a limit of its own. */
-#define MAX_OBJECTS 16384
 
 static size_t count_objects(const struct model *m)
 {

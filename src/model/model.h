@@ -315,9 +315,9 @@ int model_resource_formats(struct property_table *ret);
 /* Checks a property list as the SET commands do. Returns a Win32 code. */
 uint32_t model_validate_properties(const struct model *m, const struct object *o,
                                    enum property_scope scope, const void *list, size_t size);
-/* Returns ERROR_INVALID_PARAMETER if the list changes a property to a value that its documentation excludes: a
- * common one outside its range, or a private one that is not an address or netmask. *ret_reason then has a text
- * for people, which the caller frees, or NULL. Only newer programs expect this: see documented.c. */
+/* Returns ERROR_INVALID_PARAMETER if the list changes a private property to a text that is not the address or netmask
+ * that its type demands. A common property outside Microsoft's range is accepted. In both cases *ret_reason has a text
+ * for people, which the caller frees, or NULL. */
 uint32_t model_check_documented(const struct model *m, const struct object *o,
                                 enum property_scope scope, const void *list, size_t size,
                                 char **ret_reason);
