@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/quote.h"
 #include "cli.h"
 
 #define RESTART_LIMIT_MS 300000
@@ -93,7 +94,7 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
     if (error == ERROR_SUCCESS && restores)
         wait_for_restored_service(cli, before.szHistory);
     if (error == ERROR_FILE_NOT_FOUND && !restores)
-        cli_note(cli, "Try 'install -d -m 700 %s'.", path);
+        cli_note(cli, "Try 'install -d -m 700 %s'.", shell_escaped(path));
     free(file);
     free(wide);
     free(path);

@@ -182,10 +182,9 @@ char *join_arguments(int count, char **texts); /* with ", " between them */
 char *join_texts(const json_t *array, const char *between);
 char *formatted_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 char *vformatted_text(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
-/* Escapes control characters as JSON does, except those in `keep`. All names, properties and messages are printed through
+/* Returns the result of quote_for_terminal(). All names, properties and messages are printed through
  * this function: other users choose them, and a terminal obeys control characters. */
 char *escape_controls(const char *text, const char *keep);
-size_t control_length(const char *text); /* size of the control character at the start, or 0 */
 void *or_exit(void *p);
 json_t *json_wide(const WCHAR *text);                      /* JSON null for NULL */
 json_t *digits_of_number(uint64_t number, bool is_signed); /* JSON text with the digits */

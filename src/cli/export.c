@@ -3,34 +3,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/quote.h"
 #include "object.h"
 
 /* `clusport export` prints the commands that recreate groups, on this cluster or another. */
 
-static void print_octal(const char *text, size_t length)
-{
-    fputs("'\"$(printf '", stdout);
-    for (size_t i = 0; i < length; i++)
-        printf("\\%03o", (unsigned char)text[i]);
-    fputs("')\"'", stdout);
-}
-
-/* Prints the text in quotes for a shell. printf produces its control characters, because a terminal would obey them. */
 static void print_quoted(const char *before, const char *text)
 {
-    fputs(before, stdout);
-    putchar('\'');
-    for (size_t length; *text; text += length) {
-        size_t control = *text == '\n' ? 0 : control_length(text);
-        length = control ? control : 1;
-        if (*text == '\'')
-            fputs("'\\''", stdout);
-        else if (control)
-            print_octal(text, control);
-        else
-            putchar(*text);
-    }
-    putchar('\'');
+    const size_t size = quote_for_shell(NULL, 0, text, QUOTE_ALWAYS) + 1;
+    char *word = or_exit(malloc(size));
+    quote_for_shell(word, size, text, QUOTE_ALWAYS);
+    printf("%s%s", before, word);
+    free(word);
 }
 
 /* Prints the start of a command, with "--" before names that look like options. */

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/quote.h"
 #include "object.h"
 
 static json_t *ask_names(HGROUP group, DWORD code)
@@ -139,8 +140,8 @@ static int empty_group(struct cli *cli, const struct cli_object *o)
         const int exit_code =
             cli_fail(cli, ERROR_SUCCESS,
                      "'%s' runs on several nodes, and is deleted by Pacemaker's tools: pcs "
-                     "resource delete '%s'",
-                     o->name, id ? id : o->name);
+                     "resource delete %s",
+                     o->name, shell_word(id ? id : o->name));
         json_decref(properties);
         return exit_code;
     }

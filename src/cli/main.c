@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/macro.h"
+#include "base/quote.h"
 #include "cli.h"
 
 static const struct command *const commands[] = {
@@ -280,11 +281,11 @@ int main(int argc, char **argv)
     cli.command = find_command(name);
     if (!cli.command && is_verb(name) && argc > 2 && find_command(argv[2]))
         return cli_usage(&cli, "the command comes before its action: clusport %s %s%s%s", argv[2],
-                         name, argc > 3 ? " " : "", argc > 3 ? argv[3] : "");
+                         name, argc > 3 ? " " : "", argc > 3 ? shell_escaped(argv[3]) : "");
     if (!cli.command && is_verb(name))
         return cli_usage(&cli,
                          "the kind of object is missing; for example: clusport resource %s%s%s",
-                         name, argc > 2 ? " " : "", argc > 2 ? argv[2] : "");
+                         name, argc > 2 ? " " : "", argc > 2 ? shell_escaped(argv[2]) : "");
     if (!cli.command)
         return refuse_command(&cli, name);
 

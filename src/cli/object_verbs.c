@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/quote.h"
 #include "object.h"
 
 /* This file has the verbs that `clusport group` and `clusport resource` share. */
@@ -135,8 +136,8 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
         return cli_fail(
             cli, ERROR_SUCCESS,
             "group '%s' has no resources, so it cannot be online; to create one: clusport "
-            "resource create NAME --group '%s' --type TYPE",
-            name, name);
+            "resource create NAME --group %s --type TYPE",
+            name, shell_word(name));
     if (request != REQUEST_ONLINE)
         warn_of_disk_users(cli, &o);
 

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/quote.h"
 #include "object.h"
 
 static json_t *describe_resource(HRESOURCE resource, const char *name)
@@ -152,7 +153,8 @@ static int print_stored(struct cli *cli, DWORD r, const char *what, const char *
 {
     int exit_code = print_done(cli, what, name);
     if (r == ERROR_RESOURCE_PROPERTIES_STORED && !cli->json)
-        printf("This takes effect at its next start: clusport resource restart '%s'\n", name);
+        printf("This takes effect at its next start: clusport resource restart %s\n",
+               shell_name(name, ""));
     return exit_code;
 }
 

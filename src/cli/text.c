@@ -6,6 +6,7 @@
 #include <string.h>
 #include <wchar.h>
 
+#include "base/quote.h"
 #include "cli.h"
 
 void *or_exit(void *p)
@@ -103,43 +104,11 @@ char *join_texts(const json_t *array, const char *between)
     return text;
 }
 
-size_t control_length(const char *text)
-{
-    const unsigned char *c = (const unsigned char *)text;
-    if (c[0] == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0) /* U+0080 to U+009F */
-        return 2;
-    if (c[0] == 0xd8 && c[1] == 0x9c) /* U+061C */
-        return 2;
-    /* U+200E, U+200F, U+2028 to U+202E and U+2066 to U+2069 change the direction of the text or break its lines. */
-    if (c[0] == 0xe2 && c[1] == 0x80 &&
-        (c[2] == 0x8e || c[2] == 0x8f || (c[2] >= 0xa8 && c[2] <= 0xae)))
-        return 3;
-    if (c[0] == 0xe2 && c[1] == 0x81 && c[2] >= 0xa6 && c[2] <= 0xa9)
-        return 3;
-    return (c[0] > 0 && c[0] < ' ') || c[0] == 0x7f;
-}
-
-/* Returns the code point of a UTF-8 character of `length` bytes. */
-static unsigned code_point_of(const char *text, size_t length)
-{
-    unsigned code = (unsigned char)text[0] & (length == 1 ? 0x7f : 0xffu >> (length + 1));
-    for (size_t i = 1; i < length; i++)
-        code = code << 6 | ((unsigned char)text[i] & 0x3f);
-    return code;
-}
-
 char *escape_controls(const char *text, const char *keep)
 {
-    char *out = or_exit(malloc(strlen(text) * 6 + 1)), *end = out;
-    for (size_t length; *text; text += length) {
-        size_t control = strchr(keep, *text) ? 0 : control_length(text);
-        length = control ? control : 1;
-        if (control)
-            end += sprintf(end, "\\u%04x", code_point_of(text, control));
-        else
-            *end++ = *text;
-    }
-    *end = '\0';
+    const size_t size = strlen(text) * strlen("\\u0000") + 1;
+    char *out = or_exit(malloc(size));
+    quote_for_terminal(out, size, text, keep);
     return out;
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/quote.h"
 #include "cli.h"
 
 #define LONGEST_DEFAULT 24 /* in bytes; a table shortens longer defaults */
@@ -127,8 +128,8 @@ char *check_type_properties(struct cli *cli, const char *type, char **pairs, int
         if (is_new && !complaint && json_is_true(json_object_get(p, "required")) &&
             !json_object_get(p, "default") && !is_property_given(name, pairs, count))
             complaint =
-                formatted_text("%s needs %s=VALUE (%s); `clusport type show '%s'` says more", type,
-                               name, json_text_field(p, "description"), type);
+                formatted_text("%s needs %s=VALUE (%s); `clusport type show %s` says more", type,
+                               name, json_text_field(p, "description"), shell_name(type, ""));
     }
     json_decref(definition);
     return complaint;

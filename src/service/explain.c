@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/error.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "model/schema.h"
 #include "service/state_folder.h"
@@ -70,9 +71,10 @@ static void explain_pending(struct buffer *b, const struct resource *r)
 {
     uint32_t s = r->o.state;
     if (s == RESOURCE_ONLINE_PENDING || s == RESOURCE_OFFLINE_PENDING)
-        buffer_printf(b, "'%s' is %s; to wait for it: clusport wait --for state=%s resource '%s'",
+        buffer_printf(b, "'%s' is %s; to wait for it: clusport wait --for state=%s resource %s",
                       r->o.name, object_state_name(OBJECT_RESOURCE, s),
-                      s == RESOURCE_ONLINE_PENDING ? "online" : "offline", r->o.name);
+                      s == RESOURCE_ONLINE_PENDING ? "online" : "offline",
+                      shell_name(r->o.name, ""));
     else
         buffer_printf(b, "'%s' is %s", r->o.name, object_state_name(OBJECT_RESOURCE, s));
 }
@@ -82,8 +84,8 @@ static void explain_undeletable(struct buffer *b, const struct resource *r)
     if (r->o.state == RESOURCE_FAILED)
         buffer_printf(b,
                       "'%s' may still run, because it could not be stopped; stop it yourself, and "
-                      "then: clusport resource delete '%s' --force",
-                      r->o.name, r->o.name);
+                      "then: clusport resource delete %s",
+                      r->o.name, shell_name(r->o.name, "--force"));
     else
         explain_pending(b, r);
 }
@@ -135,13 +137,15 @@ static void explain_dependency(struct buffer *b, const struct model *m,
 {
     const struct resource *r = model_resource(m, in->object_id);
     const struct resource *on = model_resource(m, in->parent_id);
-    if (r && on && r->group != on->group)
-        buffer_printf(
-            b,
-            "'%s' is in group '%s' and '%s' in '%s'; only resources of one group can depend "
-            "on each other: clusport resource move '%s' --group '%s'",
-            r->o.name, r->group->o.name, on->o.name, on->group->o.name, r->o.name,
-            on->group->o.name);
+    char group[QUOTE_WORD_SIZE + sizeof("--group ")];
+    if (!r || !on || r->group == on->group)
+        return;
+    snprintf(group, sizeof(group), "--group %s", shell_word(on->group->o.name));
+    buffer_printf(b,
+                  "'%s' is in group '%s' and '%s' in '%s'; only resources of one group can depend "
+                  "on each other: clusport resource move %s",
+                  r->o.name, r->group->o.name, on->o.name, on->group->o.name,
+                  shell_name(r->o.name, group));
 }
 
 static void explain_code(struct buffer *b, const struct model *m, const struct model_command *in,
@@ -164,9 +168,9 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
                           name, object_state_name(OBJECT_RESOURCE, r->o.state), r->group->o.name,
                           r->group->o.name);
         else if (r && in->kind == COMMAND_DELETE_RESOURCE)
-            buffer_printf(
-                b, "'%s' is %s; take it offline first: clusport resource offline '%s' --wait", name,
-                object_state_name(OBJECT_RESOURCE, r->o.state), name);
+            buffer_printf(b, "'%s' is %s; take it offline first: clusport resource offline %s",
+                          name, object_state_name(OBJECT_RESOURCE, r->o.state),
+                          shell_name(name, "--wait"));
         else
             buffer_printf(b, "first bring the resource that it will depend on online");
         break;
@@ -180,7 +184,8 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
             break;
         buffer_printf(b, "group '%s' still has: ", name);
         add_names(b, &g->resources);
-        buffer_printf(b, "; to delete them too: clusport group delete '%s' --recursive", name);
+        buffer_printf(b, "; to delete them too: clusport group delete %s",
+                      shell_name(name, "--recursive"));
         break;
     case ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND:
         buffer_printf(b,

@@ -16,7 +16,7 @@ import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
-from commands import BUILD, LIMIT, SOURCE, CommandTest, Service, run
+from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
 from helpers import await_port, outcome, spawn, until
 
 DUMMY = "--type ocf:heartbeat:Dummy"
@@ -610,6 +610,27 @@ class Messages(CommandTest):
         self.done("registry", "set", "k", "v", "".join(map(chr, escaped + plain)))
         self.assertEqual(self.do("registry get k v").split("value: ")[1],
                          "".join(f"\\u{code:04x}" for code in escaped) + "".join(map(chr, plain)) + "\n")
+
+
+class Hints(CommandTest):
+    def test_a_pasted_command_reaches_its_object_and_nothing_else(self):
+        for name in "Bob's disk", "a';touch ran;'", "x\u009b31m\u202e", "--wait":
+            self.done("resource", "create", "--group", self.group, "--type", "ocf:heartbeat:Dummy", "--", name)
+            self.done("resource", "online", "--wait", "--", name)
+            hints = [self.done("resource", "set", "--", name, "fake=1").splitlines()[-1],
+                     self.refused(1, "resource", "delete", "--", name).rsplit(" (error", 1)[0]]
+            for hint in hints:
+                pasted = subprocess.run(hint[hint.rindex("clusport resource "):].replace("clusport", os.path.abspath(CLUSPORT), 1),
+                                        shell=True, cwd=self.service.folder, capture_output=True, text=True, timeout=LIMIT)
+                self.assertEqual(pasted.returncode, 0, (hint, pasted))
+                self.assertNotRegex(hint, "[\u009b\u202e]")
+            self.done("resource", "delete", "--", name)
+        self.assertFalse(os.path.exists(f"{self.service.folder}/ran"))
+        self.done("resource", "create", "x\u009b", "--group", self.group, "--type", "Generic Application", "CommandLine=/no/such/program")
+        self.resources.append("x\u009b")
+        run("resource", "online", "x\u009b", "--wait")
+        with open(self.service.log.name, encoding="utf-8") as log:
+            self.assertRegex(log.read(), r'^[^\u009b]*"x\\u009b"[^\u009b]*$')
 
 
 if __name__ == "__main__":
