@@ -1,6 +1,7 @@
 foreach name : ['embedded', 'following', 'links', 'local_watch', 'pacemaker']
   test('engine-' + name,
     executable('test_engine_' + name, 'test_' + name + '.c', 'engine_fixture.c',
+      link_args: name == 'following' ? '-Wl,--wrap=adapter_send' : [],
       dependencies: [engine_dep, support_dep, cmocka_dep, name == 'links' ? log_record_dep : []]),
     suite: 'unit', timeout: 60)
 endforeach

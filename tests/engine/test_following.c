@@ -71,6 +71,16 @@ static void requests_end_with_the_lead(void **state)
     assert_int_equal(answer_count, 0);
 }
 
+static bool is_sending_refused;
+
+struct adapter_process;
+int __real_adapter_send(struct adapter_process *a, const struct buffer *line),
+    __wrap_adapter_send(struct adapter_process *a, const struct buffer *line);
+int __wrap_adapter_send(struct adapter_process *a, const struct buffer *line)
+{
+    return is_sending_refused ? -1 : __real_adapter_send(a, line);
+}
+
 /* A program asks again after ERROR_NOT_ENOUGH_MEMORY, as if nothing had happened: but the group has moved. */
 static void what_has_begun_is_not_undone(void **state)
 {
@@ -97,6 +107,14 @@ static void what_has_begun_is_not_undone(void **state)
         assert_int_equal(answer_count, i == 0 ? 1 : i);
         assert_int_equal(answer_code, i == 2 ? ERR_RPC_S_CALL_FAILED : ERR_NOT_ENOUGH_MEMORY);
     }
+
+    /* The move succeeds, and the start cannot be sent. */
+    assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
+    is_sending_refused = true;
+    report_and_wait(f, answers[1]);
+    is_sending_refused = false;
+    assert_int_equal(answer_count, 3);
+    assert_int_equal(answer_code, ERR_RPC_S_CALL_FAILED);
 }
 
 static void only_the_latest_watch_counts(void **state)
