@@ -194,6 +194,7 @@ static int journal_run_transaction(struct journal *j, journal_write_fn write, co
         r = journal_allocate(j, 0);
     if (r == 0)
         r = journal_commit_transaction(j);
+    j->has_committed = r == 0;
     if (r < 0) {
         if (!sqlite3_get_autocommit(j->db))
             journal_run(j, STATEMENT_ROLLBACK);

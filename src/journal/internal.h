@@ -96,10 +96,11 @@ struct journal {
     sqlite3 *db;
     sqlite3_stmt *statements[STATEMENT_COUNT];
     struct journal_options options;
-    int lock_fd;      /* lock of the only writer */
-    bool is_sync_off; /* SQLite does not sync commits */
-    bool was_created; /* the lock file records that a journal was created here */
-    bool is_unsealed; /* a reader has opened a file from before the checksums */
+    int lock_fd;        /* lock of the only writer */
+    bool is_sync_off;   /* SQLite does not sync commits */
+    bool was_created;   /* the lock file records that a journal was created here */
+    bool has_committed; /* the last transaction has succeeded */
+    bool is_unsealed;   /* a reader has opened a file from before the checksums */
     /* These are values of the file. The writer keeps them, so that a commit need not query them. */
     struct journal_span span;
     struct journal_seal seal;

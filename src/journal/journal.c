@@ -545,11 +545,29 @@ int journal_open(const char *path, const struct journal_options *options, struct
     return r;
 }
 
+static int write_nothing(_unused_ struct journal *j, _unused_ const void *what,
+                         _unused_ struct journal_span *span)
+{
+    return 0;
+}
+
+/* Makes the database alone the whole journal. The log keeps its blocks, and with them old pages: damage in it would let those before it
+ * hide the newer ones of the database. The first commit after a complete checkpoint makes them all invalid. */
+static void journal_retire_log(struct journal *j)
+{
+    sqlite3_busy_timeout(j->db, 0);
+    if (sqlite3_wal_checkpoint_v2(j->db, "main", SQLITE_CHECKPOINT_RESTART, NULL, NULL) ==
+        SQLITE_OK)
+        journal_try_transaction(j, false, write_nothing, NULL);
+}
+
 void journal_close(struct journal *j)
 {
     if (!j)
         return;
     journal_free_import(j);
+    if (j->options.reserve && j->has_committed)
+        journal_retire_log(j);
     for (size_t i = 0; i < STATEMENT_COUNT; i++)
         sqlite3_finalize(j->statements[i]);
     if (j->options.reserve && j->db) /* so the log keeps its blocks for the next start */

@@ -2,6 +2,9 @@
 #include "journal/internal.h"
 
 #include <errno.h>
+#include <string.h>
+
+#include "base/text.h"
 
 #define SCAN_SIZE (256u << 10)
 
@@ -24,6 +27,18 @@ uint64_t journal_last_revision(struct journal *j)
     return j->span.last;
 }
 
+static bool has_form_of_change(const void *record, size_t size)
+{
+    struct change c;
+    if (change_decode(record, size, &c) < 0)
+        return false;
+    const char *const texts[] = {c.object_id, c.parent_id, c.node_id, c.name, c.type_name};
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+        if (!text_is_utf8(texts[i], strlen(texts[i])))
+            return false;
+    return true;
+}
+
 int journal_row_record(sqlite3_stmt *s, const void **ret, size_t *ret_size)
 {
     const void *record = sqlite3_column_blob(s, 0);
@@ -36,8 +51,7 @@ int journal_row_record(sqlite3_stmt *s, const void **ret, size_t *ret_size)
     /* A change from before the checksums has only its revision and its form to show. */
     const uint64_t proof = (uint64_t)sqlite3_column_int64(s, 1);
     if (proof != journal_checksum_bytes(record, size) &&
-        (proof != change_peek_revision(record) ||
-         change_decode(record, size, &(struct change){0}) < 0))
+        (proof != change_peek_revision(record) || !has_form_of_change(record, size)))
         return -EUCLEAN;
     *ret = record;
     *ret_size = size;
