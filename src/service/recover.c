@@ -90,8 +90,14 @@ static int on_damaged_object(_unused_ void *batch, const char *damage)
 static int copy_sound_objects(struct journal *from, struct journal *to)
 {
     _cleanup_(journal_batch_fini) struct journal_batch b = {0};
-    int r = journal_salvage_objects(
-        from, &(struct journal_salvage){on_sound_object, on_damaged_object, &b});
+    /* No model loads without the registry's root key. A sound one replaces this empty one. */
+    static const char root[] =
+        "{\"id\":\"\",\"name\":\"\",\"state\":4294967295,\"created\":2,\"common\":[],"
+        "\"private\":[],\"values\":[],\"security\":null,\"written_ns\":0}";
+    int r = journal_batch_put(&b, OBJECT_REGISTRY, "", root, strlen(root));
+    if (r == 0)
+        r = journal_salvage_objects(
+            from, &(struct journal_salvage){on_sound_object, on_damaged_object, &b});
     return r < 0 ? r : journal_commit(to, &b);
 }
 

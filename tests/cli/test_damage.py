@@ -104,6 +104,19 @@ class Damage(CommandTest):
         self.service.end(signal.SIGKILL)
         self.assertIsNone(self.try_start())
 
+    def test_the_log_does_not_matter_after_a_clean_stop(self):
+        self.assertEqual(self.service.end(signal.SIGTERM), 0)
+        flip_text(self.journal + "-wal", "later2")
+        self.assertIsNone(self.try_start())
+        self.assertIn("later4", self.names("group"))
+
+    def test_a_recovery_replaces_the_root_of_the_registry(self):
+        self.stop_without_log()
+        flip_text(self.journal, "ClusterInstanceID")
+        self.assertEqual(self.recover().returncode, 0)
+        self.assertIsNone(self.try_start())
+        self.assertEqual(self.names("resource"), {"app", "user"})
+
     def test_an_old_change_is_reported_as_lost(self):
         self.done("group", "delete", "later2")
         self.done("group", "create", "last")
