@@ -23,6 +23,7 @@
 
 #include "base/last_words.h"
 #include "base/macro.h"
+#include "base/quote.h"
 #include "base/signals.h"
 #include "base/words.h"
 
@@ -100,7 +101,7 @@ static void signal_all(int signal, pid_t told)
 
 struct output {
     int fd, log;
-    const char *name;
+    char name[201]; /* name of the resource, quoted for a log */
     char line[LINE_SIZE], last[LINE_SIZE];
     size_t size;
     struct last_words words; /* fills `last` */
@@ -132,12 +133,13 @@ static int open_service_log(const char *folder)
 /* Containers have no log daemon. */
 static void send_to_service(const struct output *o)
 {
-    char text[LINE_SIZE + 300];
+    char line[LINE_SIZE + 300], text[sizeof(line) * sizeof("\\u0000")];
     int log = open_service_log(o->folder);
-    int size = snprintf(text, sizeof(text), "%.200s[%d]: %s\n", o->name, getpid(), o->line);
+    snprintf(line, sizeof(line), "%s[%d]: %s\n", o->name, getpid(), o->line);
+    const size_t size = quote_for_terminal(text, sizeof(text), line, "\t\n");
     if (log < 0)
         return;
-    if (write(log, text, (size_t)size) < 0)
+    if (write(log, text, size) < 0)
         errno = 0; /* there is no other place to report this */
     close(log);
 }
@@ -151,8 +153,8 @@ static void send_line(struct output *o)
     time_t now = time(NULL);
     struct tm t;
     strftime(at, sizeof(at), "%h %e %T", localtime_r(&now, &t));
-    int size = snprintf(text, sizeof(text), "<%d>%s %.200s[%d]: %s", LOG_DAEMON | LOG_INFO, at,
-                        o->name, getpid(), o->line);
+    int size = snprintf(text, sizeof(text), "<%d>%s %s[%d]: %s", LOG_DAEMON | LOG_INFO, at, o->name,
+                        getpid(), o->line);
     if (o->log < 0)
         o->log = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (sendto(o->log, text, (size_t)size, MSG_NOSIGNAL, (const struct sockaddr *)&address,
@@ -382,14 +384,16 @@ static int attend_application(pid_t application, const char *end_file, int signa
 int main(int argc, char *argv[])
 {
     static const int handled[] = {SIGCHLD, SIGHUP, SIGINT, SIGPIPE, SIGQUIT, SIGTERM, SIGUSR1};
-    struct output o = {.log = -1, .name = getenv_or("CLUSPORT_RESOURCE_NAME", NULL)};
+    struct output o = {.log = -1};
     int pipes[2];
     sigset_t set;
     if (argc != 3) {
         fprintf(stderr, "attend PID_FILE END_FILE: for the agent generic-application\n");
         return EXIT_FAILURE;
     }
-    o.name = o.name ? o.name : getenv_or("OCF_RESOURCE_INSTANCE", "application");
+    quote_for_terminal(
+        o.name, sizeof(o.name),
+        getenv_or("CLUSPORT_RESOURCE_NAME", getenv_or("OCF_RESOURCE_INSTANCE", "application")), "");
     o.words = (struct last_words){.line = o.last, .size = sizeof(o.last)};
     o.folder = dirname(strdup(argv[1]));
     sigemptyset(&set);
