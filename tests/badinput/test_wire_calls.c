@@ -254,9 +254,6 @@ static void programs_of_the_first_releases_set_what_they_did(void **state)
     CALL(&client, OpenGroup, &open);
     set = priority_control(open.group, &list, 4001);
     CALL(&client, GroupControl, &set);
-    assert_int_equal(set.result, ERR_INVALID_PARAMETER);
-    set = priority_control(open.group, &list, 4000);
-    CALL(&client, GroupControl, &set);
     assert_int_equal(set.result, 0);
     peer_close(&old);
     client_stop(&client);

@@ -65,5 +65,8 @@ test('replication-leaders', files('test_leaders.py'), args: meson.project_build_
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-trouble', files('test_trouble.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
+# The checker of promises would object to the journals that this test destroys.
+test('replication-damage', files('test_damage.py'), args: meson.project_build_root(), env: ['CLUSPORT_UNCHECKED=1'],
+  depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-upgrade', files('test_upgrade.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, clusportd_next, journal_dump, net_group], suite: 'plain', timeout: 300)
