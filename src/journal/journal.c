@@ -82,6 +82,8 @@ int journal_errno(sqlite3 *db, int result)
              result == SQLITE_IOERR_SHMMAP) &&
             sqlite3_system_errno(db) == ENOSPC)
             return -ENOSPC;
+        if (result == SQLITE_IOERR_SHORT_READ || result == SQLITE_IOERR_CORRUPTFS) /* a cut file */
+            return -EUCLEAN;
         return result == SQLITE_IOERR_NOMEM ? -ENOMEM : -EIO;
     case SQLITE_CANTOPEN:
         return sqlite3_system_errno(db) > 0 ? -sqlite3_system_errno(db) : -EIO;
