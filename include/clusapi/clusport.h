@@ -200,7 +200,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 #define CLUSPORT_STATUS_BEING_CHECKED (1ull << 60)
 /* The resource is online, but its agent reports a problem, or something that it relies on is gone. */
 #define CLUSPORT_STATUS_DEGRADED (1ull << 61)
-/* The resource has failed, and the cluster will restart it automatically. */
+/* The resource has failed, has not reached its RestartThreshold, and the cluster will restart it automatically. */
 #define CLUSPORT_STATUS_RESTARTS (1ull << 62)
 
 /* Windows does not have the read-only property LastCheck either. It is an unsigned 64-bit number: when the agent last

@@ -31,6 +31,7 @@ struct agent_task {
     uint64_t id; /* the caller's id, returned with the result; never used twice */
     enum operation_kind kind;
     uint32_t timeout_ms; /* 0 for the agent's own limit, see agent_start() */
+    bool is_restart;     /* a start that follows a failure */
     char *resource_id, *resource_name;
     struct property_table properties; /* private properties, with their defaults filled in */
 };
@@ -97,11 +98,13 @@ void agent_runner_shut_down(struct agent_runner *r);
  *
  * A failure to ask is no answer. Without an agent, a descriptor or the message bus, and while a unit is
  * "activating", the operation is tried again until its time limit expires. Only a start is given up earlier, after
- * AGENT_START_PATIENCE_MS.
+ * AGENT_START_PATIENCE_MS. The start or poll of an address ends with AGENT_NOT_RUN when its link has had no carrier for
+ * AGENT_CARRIER_PATIENCE_MS. A restart does not wait for that again.
  *
  * Without a timeout_ms, a start or stop has the type's pending_timeout_ms, or the limit of the agent's metadata if
  * that is longer. A check has the limit of the metadata, or else AGENT_CHECK_TIMEOUT_MS. */
 #define AGENT_START_PATIENCE_MS 2000
+#define AGENT_CARRIER_PATIENCE_MS 3000
 #define AGENT_CHECK_TIMEOUT_MS 20000
 int agent_start(struct agent_runner *r, const struct agent_task *task,
                 const struct resource_type *type);

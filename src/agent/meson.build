@@ -1,4 +1,5 @@
 agent_lib = static_library('agent',
+  'address.c', 'by_hand.c', 'container.c', 'prerequisite.c',
   'definition.c', 'environment.c', 'metadata.c', 'ocf.c', 'orphan.c', 'output.c', 'process_find.c',
   'process_table.c', 'runner.c', 'scratch.c', 'silence.c', 'start_note.c', 'systemd.c',
   'unit_order.c', 'vain_start.c', 'watch.c', 'watch_place.c', 'watch_process.c', 'watch_unit.c',

@@ -26,14 +26,16 @@ struct operation {
     char *spec; /* agent without the class's prefix: "heartbeat:Dummy", "nginx" */
     struct parameters parameters;
     uint32_t timeout_ms, interval_ms;
-    uint32_t pending_timeout_ms; /* limit of the resource's type */
-    unsigned check_level;        /* OCF_CHECK_LEVEL */
+    uint32_t pending_timeout_ms;  /* limit of the resource's type */
+    uint32_t carrier_patience_ms; /* how long an address waits for its link */
+    unsigned check_level;         /* OCF_CHECK_LEVEL */
     uint64_t begun_us, deadline_us;
     sd_event_source *deadline, *retry;
     char obstacle[DETAIL_SIZE]; /* why the last attempt failed; "" while an attempt runs */
     bool has_timed_out;
-    bool lacks_systemd; /* the machine has no systemd, so nothing runs and no retry follows */
-    bool has_remark;    /* the agent has given a reason that is shown on success too */
+    bool awaits_carrier; /* the obstacle is the link of an address */
+    bool lacks_systemd;  /* the machine has no systemd, so nothing runs and no retry follows */
+    bool has_remark;     /* the agent has given a reason that is shown on success too */
 };
 
 struct agent_class {

@@ -9,6 +9,7 @@
 #include "agent/metadata.h"
 #include "agent/operation.h"
 #include "agent/orphan.h"
+#include "agent/prerequisite.h"
 #include "agent/scratch.h"
 #include "agent/start_note.h"
 #include "agent/watch.h"
@@ -203,6 +204,28 @@ static uint32_t operation_choose_timeout(const struct operation *o)
 static int on_operation_deadline(sd_event_source *source, uint64_t usec, void *userdata);
 static int on_operation_retry(sd_event_source *source, uint64_t usec, void *userdata);
 
+/* Starts an attempt. The start or poll of an address first waits for its link's carrier, and fails without it: only
+ * some versions of the stock agent look at the link, and they fail at the shortest interruption. */
+static void operation_attempt(struct operation *o)
+{
+    const bool needs_carrier = o->kind != OPERATION_STOP && o->kind != OPERATION_PROBE;
+    char obstacle[DETAIL_SIZE];
+
+    o->obstacle[0] = '\0';
+    o->awaits_carrier = needs_carrier && prerequisite_lacks_carrier(o->spec, &o->parameters,
+                                                                    o->kind == OPERATION_START,
+                                                                    obstacle, sizeof(obstacle));
+    if (o->awaits_carrier) {
+        operation_retry(o, obstacle);
+        if (o->carrier_patience_ms == 0)
+            sd_event_source_set_time_relative(o->retry, 0);
+        return;
+    }
+    int r = o->class->start(o);
+    if (r < 0)
+        operation_retry(o, strerror(-r));
+}
+
 static int operation_launch(struct operation *o)
 {
     sd_event *loop = o->runner->loop;
@@ -221,9 +244,7 @@ static int operation_launch(struct operation *o)
     if (r < 0)
         return r;
     o->runner->running++;
-    r = o->class->start(o);
-    if (r < 0)
-        operation_retry(o, strerror(-r));
+    operation_attempt(o);
     return 0;
 }
 
@@ -284,9 +305,9 @@ void operation_retry(struct operation *o, const char *obstacle)
 static int on_operation_retry(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct operation *o = userdata;
-    bool gives_up =
-        o->metadata || (o->runner->is_shutting_down && o->kind != OPERATION_STOP) ||
-        (o->kind == OPERATION_START && usec >= o->begun_us + AGENT_START_PATIENCE_MS * 1000ull);
+    bool gives_up = o->metadata || (o->runner->is_shutting_down && o->kind != OPERATION_STOP) ||
+                    (o->kind == OPERATION_START && !o->awaits_carrier &&
+                     usec >= o->begun_us + AGENT_START_PATIENCE_MS * 1000ull);
     char obstacle[DETAIL_SIZE];
 
     (void)source;
@@ -299,10 +320,11 @@ static int on_operation_retry(sd_event_source *source, uint64_t usec, void *user
         operation_done(o, AGENT_NOT_RUN, obstacle);
         return 0;
     }
-    o->obstacle[0] = '\0';
-    int r = o->class->start(o);
-    if (r < 0)
-        operation_retry(o, strerror(-r));
+    operation_attempt(o);
+    if (o->awaits_carrier && usec >= o->begun_us + o->carrier_patience_ms * 1000ull) {
+        memcpy(obstacle, o->obstacle, sizeof(obstacle));
+        operation_done(o, AGENT_NOT_RUN, obstacle);
+    }
     return 0;
 }
 
@@ -393,6 +415,7 @@ static int operation_create(struct agent_runner *r, const struct agent_task *tas
     o->id = task->id;
     o->kind = task->kind;
     o->timeout_ms = task->timeout_ms;
+    o->carrier_patience_ms = task->is_restart ? 0 : AGENT_CARRIER_PATIENCE_MS;
     o->pending_timeout_ms = type->pending_timeout_ms;
     o->interval_ms = task->kind == OPERATION_LOOKS_ALIVE ? MAX(type->looks_alive_ms, 1u)
                      : task->kind == OPERATION_IS_ALIVE  ? MAX(type->is_alive_ms, 1u)

@@ -4,6 +4,9 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <limits.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -11,14 +14,18 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <systemd/sd-id128.h>
 #include <unistd.h>
 
+#include "agent/container.h"
 #include "base/disk.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/text.h"
 
-#define BOOT_ID_SIZE 37
+#define KERNEL_BOOT_ID_LENGTH 36
+#define SUFFIX_SIZE 22
+#define BOOT_ID_SIZE (KERNEL_BOOT_ID_LENGTH + SUFFIX_SIZE)
 #define MAX_DEPTH 16
 #define MEMORY_FOLDER "/run/clusport-agents"
 
@@ -35,11 +42,47 @@ static int scratch_read_boot_id(char out[BOOT_ID_SIZE])
 
     if (fd < 0)
         return -errno;
-    n = read(fd, out, BOOT_ID_SIZE - 1);
-    if (n != BOOT_ID_SIZE - 1)
+    n = read(fd, out, KERNEL_BOOT_ID_LENGTH);
+    if (n != KERNEL_BOOT_ID_LENGTH)
         return n < 0 ? -errno : -EBADMSG;
     out[n] = '\0';
     return 0;
+}
+
+/* Returns whether a directory is named after the kernel's boot id alone. `place` follows the state directory's path. */
+static bool has_scratch_without_suffix(const char *state, const char *place)
+{
+    char boot_id[BOOT_ID_SIZE], path[PATH_MAX];
+
+    return scratch_read_boot_id(boot_id) == 0 &&
+           snprintf(path, sizeof(path), "%s%s/%s", state, place, boot_id) < (int)sizeof(path) &&
+           access(path, F_OK) == 0;
+}
+
+/* Writes what follows the kernel's boot id: the time of the start in a container, otherwise "". */
+static void scratch_boot_suffix(const char *state_dir, char ret[SUFFIX_SIZE])
+{
+    const uint64_t started = container_start_ticks();
+    char state[PATH_MAX];
+
+    ret[0] = '\0';
+    if (started == 0 || !realpath(state_dir, state))
+        return;
+    /* An older release may have started applications in this container. They keep their pid files. */
+    if (container_ends_with_service() || !(has_scratch_without_suffix(state, ".agents") ||
+                                           has_scratch_without_suffix(state, "/agents")))
+        snprintf(ret, SUFFIX_SIZE, "-%" PRIu64, started);
+}
+
+const char *scratch_boot_name(const char *state_dir, char name[SCRATCH_BOOT_NAME_SIZE])
+{
+    sd_id128_t boot;
+
+    if (sd_id128_get_boot(&boot) < 0)
+        return NULL;
+    sd_id128_to_string(boot, name);
+    scratch_boot_suffix(state_dir, name + strlen(name));
+    return name;
 }
 
 /* Creates a folder. It may be in a place where others can write, such as /tmp, so one that they have prepared is
@@ -131,6 +174,21 @@ static const char *next_earlier_boot(struct removal *r)
     return NULL;
 }
 
+/* Moves the notes of the addresses and mounts that the cluster has made (agents/clusport/.owned) into this boot's
+ * directory. Those can outlive a container that was killed, and would count as foreign without their notes. */
+static void keep_ownership_notes(struct removal *r, const char *earlier)
+{
+    const int boots = dirfd(r->folder);
+    const int fd = openat(boots, earlier, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    _cleanup_(close_scratch_folder) DIR *from = fd < 0 ? NULL : fdopendir(fd);
+    _cleanup_close_ int to = openat(boots, r->boot_id, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const struct dirent *e;
+
+    while (from && to >= 0 && (e = readdir(from)))
+        if (fnmatch("*.started", e->d_name, 0) == 0)
+            renameat(fd, e->d_name, to, e->d_name);
+}
+
 static void *remove_earlier_boots(void *argument)
 {
     struct removal *r = argument;
@@ -155,10 +213,13 @@ static void begin_removal(const char *folder, const char *boot_id)
         return;
     r->folder = opendir(folder);
     snprintf(r->boot_id, sizeof(r->boot_id), "%s", boot_id);
+    bool has_earlier = false;
+    for (const char *name; r->folder && (name = next_earlier_boot(r)); has_earlier = true)
+        if (strncmp(name, boot_id, KERNEL_BOOT_ID_LENGTH) == 0)
+            keep_ownership_notes(r, name);
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
-    bool runs = r->folder && next_earlier_boot(r) &&
-                pthread_create(&thread, NULL, remove_earlier_boots, r) == 0;
+    bool runs = has_earlier && pthread_create(&thread, NULL, remove_earlier_boots, r) == 0;
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (runs) {
         pthread_detach(thread);
@@ -177,6 +238,7 @@ int scratch_prepare(const char *state_dir, char **ret)
 
     if (r < 0)
         return r;
+    scratch_boot_suffix(state, boot_id + KERNEL_BOOT_ID_LENGTH);
     former = text_format("%s/agents", state);
     former_scratch = text_format("%s/agents/%s", state, boot_id);
     agents = text_format("%s.agents", state);

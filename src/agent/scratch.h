@@ -4,7 +4,8 @@
 
 /* Prepares the folder where agents keep files that must not outlive a boot (HA_RSCTMP). It is STATE_DIR.agents/BOOT,
  * beside the state folder and not in it. Agents give parts of it to the users of their daemons, who must be able to
- * reach them and may not enter the state folder. Folders of earlier boots are removed.
+ * reach them and may not enter the state folder. Folders of earlier boots are removed. In a container BOOT
+ * ends with the time of the container's start.
  *
  * If the folder is on a copy-on-write file system and /run is not, BOOT is a link to a folder in /run. Otherwise no
  * agent could write its pid file on a full disk, and nothing would start.
@@ -14,6 +15,10 @@
  *
  * *ret is malloc'ed. Returns 0 or -errno; -EPERM if another user owns the folder or can write to it. */
 int scratch_prepare(const char *state_dir, char **ret);
+
+/* Writes a name that changes when the machine or its container starts again, and returns it. Returns NULL if it is unknown. */
+#define SCRATCH_BOOT_NAME_SIZE 64
+const char *scratch_boot_name(const char *state_dir, char name[SCRATCH_BOOT_NAME_SIZE]);
 
 /* Writes this service's process id into the file "service" of the folder. Without a log daemon, the output of the
  * agents' programs goes to that process's standard error. */

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/address.h"
 #include "agent/watch_place.h"
 #include "agent/watch_process.h"
 #include "agent/watch_unit.h"
@@ -205,17 +206,28 @@ static void on_mount_change(struct place *p)
                      p->is_there ? WATCHED_BACK : WATCHED_DIED);
 }
 
+/* The kernel lists a mount by its real path. Resolving a path blocks on a file system that hangs, so this is done only for
+ * the mount of a device that is not listed as it is named. */
+static void watch_mount(struct support *s, const char *directory, bool has_device)
+{
+    place_begin(s->watch->places, &s->mount, PLACE_MOUNT, directory, on_mount_change);
+    _cleanup_free_ char *real = has_device && !s->mount.is_there ? realpath(directory, NULL) : NULL;
+    if (!real)
+        return;
+    place_end(&s->mount);
+    place_begin(s->watch->places, &s->mount, PLACE_MOUNT, real, on_mount_change);
+}
+
 static void watch_places(struct support *s, const char *agent, const struct parameters *p)
 {
     const char *address = parameters_find(p, "ip"), *folder = parameters_find(p, "directory");
-    /* An agent such as portblock names the address of another resource, and runs on when that one stops. */
-    const bool is_guess = s->watch->options.observe && !strcasestr(agent, "addr");
+    const bool is_guess = s->watch->options.observe && !address_is_set_by(agent);
 
     if (address && !is_guess && !s->address.name)
         place_begin(s->watch->places, &s->address, PLACE_ADDRESS, address, on_address_change);
     if (folder && strcmp(folder, "/") != 0 &&
         !s->mount.name) /* "/" is the working folder of a daemon */
-        place_begin(s->watch->places, &s->mount, PLACE_MOUNT, folder, on_mount_change);
+        watch_mount(s, folder, parameters_find(p, "device") != NULL);
 }
 
 /* ---- resources ---- */

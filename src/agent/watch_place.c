@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 #include "agent/watch_place.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
 #include <mntent.h>
-#include <net/if.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
+#include "agent/address.h"
 #include "base/log.h"
 #include "base/macro.h"
 
@@ -35,31 +34,7 @@ struct places {
 
 /* ---- addresses ---- */
 
-/* An IPv6 address can be written in several ways, and a mask may follow. */
-static bool address_equals(const struct sockaddr *a, const char *text)
-{
-    struct in6_addr wanted;
-    char address[INET6_ADDRSTRLEN];
-    size_t length = strcspn(text, "/");
-
-    if (length >= sizeof(address))
-        return false;
-    memcpy(address, text, length);
-    address[length] = '\0';
-    if (inet_pton(a->sa_family, address, &wanted) != 1)
-        return false;
-    return a->sa_family == AF_INET
-               ? memcmp(&((const struct sockaddr_in *)a)->sin_addr, &wanted, 4) == 0
-               : memcmp(&((const struct sockaddr_in6 *)a)->sin6_addr, &wanted, 16) == 0;
-}
-
 /* An address on a link that is down is unreachable. */
-static bool is_served(const struct ifaddrs *a)
-{
-    return a->ifa_addr && (a->ifa_flags & IFF_UP) && (a->ifa_flags & IFF_RUNNING) &&
-           (a->ifa_addr->sa_family == AF_INET || a->ifa_addr->sa_family == AF_INET6);
-}
-
 static int look_for_addresses(struct places *all)
 {
     struct ifaddrs *addresses;
@@ -68,8 +43,8 @@ static int look_for_addresses(struct places *all)
         return -errno;
     all->looks++;
     for (const struct ifaddrs *a = addresses; a; a = a->ifa_next)
-        for (struct place *p = is_served(a) ? all->first : NULL; p; p = p->next)
-            if (p->kind == PLACE_ADDRESS && address_equals(a->ifa_addr, p->name))
+        for (struct place *p = address_link_works(a) ? all->first : NULL; p; p = p->next)
+            if (p->kind == PLACE_ADDRESS && address_equals(a, p->name))
                 p->seen = all->looks;
     freeifaddrs(addresses);
     return 0;

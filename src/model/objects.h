@@ -164,6 +164,8 @@ struct resource_type {
 enum restart_action { RESTART_NOT = 0, RESTART_NO_NOTIFY = 1, RESTART_NOTIFY = 2 };
 #define DEFAULT_RESTART_THRESHOLD 3
 #define DEFAULT_RESTART_PERIOD_MS 900000
+#define DEFAULT_RESTART_DELAY_MS 500
+#define DEFAULT_RETRY_PERIOD_MS 3600000
 
 struct resource {
     struct object o;

@@ -23,6 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agent/container.h"
 #include "base/macro.h"
 #include "support/service.h"
 
@@ -64,6 +65,10 @@ void scratch_path(struct agent_fixture *f, const char *name, char out[256])
     assert_non_null(fgets(boot, sizeof(boot), file));
     fclose(file);
     boot[strcspn(boot, "\n")] = '\0';
+    const uint64_t container = container_start_ticks();
+    if (container > 0)
+        snprintf(boot + strlen(boot), sizeof(boot) - strlen(boot), "-%llu",
+                 (unsigned long long)container);
     snprintf(out, 256, "%s.agents/%s/%s", f->state_dir, boot, name);
 }
 

@@ -62,7 +62,7 @@ static void await_program(pid_t pid, const char *name)
 static pid_t start_process(const char *program, const char *instance, const char *scratch)
 {
     _cleanup_free_ char *script =
-        text_format("%s & echo $! >%s.agents/$(cat /proc/sys/kernel/random/boot_id)/child%zu; wait",
+        text_format("%s & echo $! >$(echo %s.agents/*)/child%zu; wait",
                     strcmp(program, "sleep") == 0 ? "sleep 600" : "tail -f /dev/null",
                     the.f->state_dir, the.child_count);
     _cleanup_free_ char *a = text_format("OCF_RESOURCE_INSTANCE=%s", instance),

@@ -186,6 +186,14 @@ void check_now(struct fixture *f, const char *resource)
     end(f, NULL, ERR_SUCCESS);
 }
 
+void prerequisite_back(struct fixture *f, const char *resource)
+{
+    f->manager->answered = 0;
+    fixture_begin(f, REASON_ENGINE);
+    failover_prerequisite_back(f->manager->failover, model_resource(f->m, resource)->o.id);
+    end(f, NULL, ERR_SUCCESS);
+}
+
 bool finish_one(struct fixture *f)
 {
     for (size_t i = 0; i < f->manager->pending_count; i++) {

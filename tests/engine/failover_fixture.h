@@ -50,6 +50,7 @@ void answer(struct fixture *f, size_t nth, int exit_code); /* any of `pending`, 
 /* Answers the operation or timer of that id, whether it is pending or not. */
 void answer_id(struct fixture *f, enum action_kind kind, uint64_t id, int exit_code);
 void check_now(struct fixture *f, const char *resource); /* as when its process has ended */
+void prerequisite_back(struct fixture *f, const char *resource);
 bool finish_one(struct fixture *f); /* the oldest, with success; false when there is none */
 /* Operations as they come, all with success, until there is none. No timer fires. */
 void finish_all(struct fixture *f);

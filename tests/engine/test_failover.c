@@ -211,11 +211,12 @@ static void after_the_threshold_comes_the_retry_period(void **state)
     (void)state;
     struct fixture f;
     one_online(&f);
+    assert_int_equal(set_dword(&f, OBJECT_RESOURCE, "R", "RestartDelay", 700), 0); /* no backoff */
     for (int i = 0; i < 3; i++) {
         fail_once(&f);
         int64_t before = f.now_ns;
         fire_next(&f);
-        assert_int_equal(f.now_ns - before, 500 * MS);
+        assert_int_equal(f.now_ns - before, 700 * MS);
         finish(&f, "R", OPERATION_START, 0);
     }
     forget_log(&f);
@@ -232,7 +233,7 @@ static void after_the_threshold_comes_the_retry_period(void **state)
     finish(&f, "R", OPERATION_STOP, 0);
     before = f.now_ns;
     fire_next(&f); /* the period has expired, and the count starts over */
-    assert_int_equal(f.now_ns - before, 500 * MS);
+    assert_int_equal(f.now_ns - before, 700 * MS);
     failover_fini(&f);
 }
 
@@ -242,14 +243,40 @@ static void rare_failures_do_not_add_up(void **state)
     (void)state;
     struct fixture f;
     one_online(&f);
+    assert_int_equal(set_dword(&f, OBJECT_RESOURCE, "R", "RestartDelay", 700), 0); /* no backoff */
     for (int i = 0; i < 10; i++) {
         fail_once(&f);
         int64_t before = f.now_ns;
         fire_next(&f);
-        assert_int_equal(f.now_ns - before, 500 * MS);
+        assert_int_equal(f.now_ns - before, 700 * MS);
         finish(&f, "R", OPERATION_START, 0);
         f.now_ns += 400000 * MS;
     }
+    failover_fini(&f);
+}
+
+/* A prerequisite can be back before the failed resource has stopped. */
+static void a_prerequisite_ends_the_delay_once(void **state)
+{
+    (void)state;
+    struct fixture f;
+    one_online(&f);
+    assert_int_equal(request(&f, COMMAND_FAIL_RESOURCE, "R"), 0);
+    prerequisite_back(&f, "R");
+    assert_int_equal(pending_timers(&f), 0);
+    finish(&f, "R", OPERATION_STOP, 0);
+    int64_t before = f.now_ns;
+    fire_next(&f);
+    assert_int_equal(f.now_ns, before);
+    finish(&f, "R", OPERATION_START, 1);
+    finish(&f, "R", OPERATION_STOP, 0);
+    fire_next(&f);
+    assert_int_equal(f.now_ns - before, 500 * MS);
+
+    finish(&f, "R", OPERATION_START, 1);
+    finish(&f, "R", OPERATION_STOP, 1); /* it may still run */
+    prerequisite_back(&f, "R");
+    assert_int_equal(pending_timers(&f), 0);
     failover_fini(&f);
 }
 
@@ -705,6 +732,7 @@ int main(void)
         cmocka_unit_test(nothing_is_checked_in_maintenance),
         cmocka_unit_test(after_the_threshold_comes_the_retry_period),
         cmocka_unit_test(rare_failures_do_not_add_up),
+        cmocka_unit_test(a_prerequisite_ends_the_delay_once),
         cmocka_unit_test(restart_action_0_leaves_it_failed),
         cmocka_unit_test(what_could_not_be_stopped_is_not_started),
         cmocka_unit_test(offline_awaits_a_start_under_way),

@@ -86,6 +86,7 @@ void managed_begin_operation(struct failover *f, struct managed_resource *m,
         return;
     a->operation.id = m->operation;
     a->operation.kind = kind;
+    a->operation.is_restart = kind == OPERATION_START && m->reason == REASON_FAILOVER;
     a->operation.timeout_ms = chosen_timeout(m->r, kind);
     a->operation.resource_id = strdup(m->r->o.id);
     a->operation.resource_name = strdup(m->r->o.name);

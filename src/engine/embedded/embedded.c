@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <string.h>
-#include <systemd/sd-id128.h>
 #include <time.h>
 
+#include "agent/scratch.h"
 #include "base/error.h"
 #include "base/guid.h"
 #include "base/log.h"
@@ -37,8 +37,28 @@ static void transaction_begin(struct embedded *m, const struct change_actor *act
     engine_begin(m->options, actor, out);
 }
 
+/* Awaits what a resource lacks, from its failure until its next change. */
+static void follow_failures(struct embedded *m, const struct buffer *changes)
+{
+    for (size_t at = 0; at < changes->size; at += change_size(changes->data + at)) {
+        const enum change_kind kind = change_peek_kind(changes->data + at);
+        struct change c;
+        if ((kind != CHANGE_RESOURCE_STATE && kind != CHANGE_RESOURCE_DELETED) ||
+            change_decode(changes->data + at, changes->size - at, &c) < 0)
+            continue;
+        prerequisites_forget(&m->prerequisites, c.object_id);
+        const struct resource *r = model_resource(m->options->model, c.object_id);
+        _cleanup_(property_table_fini) struct property_table properties = {0};
+        if (r && r->o.state == RESOURCE_FAILED &&
+            model_properties(m->options->model, &r->o, PROPERTIES_PRIVATE, &properties) == 0)
+            prerequisites_await(&m->prerequisites, r->o.id, r->resource_type->definition,
+                                &properties);
+    }
+}
+
 static void transaction_end(struct embedded *m, struct model_output *out)
 {
+    follow_failures(m, &out->changes);
     if (!engine_end(m->options, out, failover_take_actions(m->failover)))
         m->model_is_broken = true;
 }
@@ -147,17 +167,32 @@ static bool is_checked_at_once(const struct embedded *m, const char *resource_id
     return watching == WATCHING_DEFAULT || watching == WATCHING_SELECTED;
 }
 
-static void on_resource_suspect(void *context, const char *resource_id)
+static void report_to_manager(struct embedded *m,
+                              void (*report)(struct failover *f, const char *resource_id),
+                              const char *resource_id)
 {
-    struct embedded *m = context;
     struct change_actor actor = engine_actor(m->options, REASON_ENGINE);
     struct model_output out = {0};
 
-    if (m->model_is_broken || !is_checked_at_once(m, resource_id))
-        return;
     transaction_begin(m, &actor, &out);
-    failover_check(m->failover, resource_id);
+    report(m->failover, resource_id);
     transaction_end(m, &out);
+}
+
+static void on_resource_suspect(void *context, const char *resource_id)
+{
+    struct embedded *m = context;
+
+    if (!m->model_is_broken && is_checked_at_once(m, resource_id))
+        report_to_manager(m, failover_check, resource_id);
+}
+
+static void on_prerequisite_back(void *context, const char *resource_id)
+{
+    struct embedded *m = context;
+
+    if (!m->model_is_broken)
+        report_to_manager(m, failover_prerequisite_back, resource_id);
 }
 
 static void on_agent_progress(void *context, const char *resource_id, const char *line)
@@ -318,6 +353,8 @@ static int embedded_open_parts(struct embedded *m)
 {
     const struct engine_options *options = m->options;
 
+    m->prerequisites =
+        (struct prerequisites){.loop = options->loop, .back = on_prerequisite_back, .context = m};
     m->timers = map_create();
     int r = m->timers ? failover_create(options->model, &m->failover) : -ENOMEM;
     if (r >= 0)
@@ -351,15 +388,13 @@ static int embedded_start(struct engine *e, const struct engine_options *options
         r = types_report(options, embedded_report, m);
     if (r < 0)
         return r;
-    sd_id128_t boot;
-    char boot_text[SD_ID128_STRING_MAX];
-    r = sd_id128_get_boot(&boot);
+    char boot[SCRATCH_BOOT_NAME_SIZE];
     /* The node comes before the links, because an interface belongs to a node. */
-    embedded_report(
-        m, &(struct model_command){.kind = COMMAND_NODE_STARTED,
-                                   .object_id = options->node_id,
-                                   .name = options->node_name,
-                                   .new_id = r < 0 ? NULL : sd_id128_to_string(boot, boot_text)});
+    embedded_report(m,
+                    &(struct model_command){.kind = COMMAND_NODE_STARTED,
+                                            .object_id = options->node_id,
+                                            .name = options->node_name,
+                                            .new_id = scratch_boot_name(options->state_dir, boot)});
     r = links_start(m, &m->links);
     /* A sandbox may hide the kernel's links. Resources can run without them. */
     if (r < 0)
@@ -404,6 +439,7 @@ static void embedded_close_parts(struct embedded *m)
 {
     links_stop(m->links);
     m->links = NULL;
+    prerequisites_fini(&m->prerequisites);
     agent_runner_destroy(m->runner);
     m->runner = NULL;
     for (struct map_entry *e = m->timers ? map_first(m->timers) : NULL; e;

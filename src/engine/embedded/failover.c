@@ -90,7 +90,7 @@ static void managed_set_state(struct failover *f, struct managed_resource *m,
     if (state == RESOURCE_FAILED) {
         m->failed_ms = f->now_ms;
         m->failed_ns = model_time(f->model);
-        m->is_counted = false;
+        m->is_counted = m->has_prerequisite_back = false;
     }
     bool is_failed = state == RESOURCE_FAILED;
     model_record_restarting(f->model, m->r, is_failed && managed_restarts_automatically(f, m));
@@ -307,7 +307,7 @@ void managed_went_online(struct failover *f, struct managed_resource *m, enum ch
     managed_cancel_timer(f, &m->order);
     if (managed_state(m) != RESOURCE_ONLINE) {
         managed_set_state(f, m, RESOURCE_ONLINE, reason);
-        m->online_ms = f->now_ms;
+        managed_begin_time_online(f, m);
     }
     managed_set_poll_timers(f, m);
     managed_check_invariant(m);

@@ -40,6 +40,10 @@ uint32_t failover_apply(struct failover *f, const struct model_command *in);
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,
                              const char *detail);
 void failover_timer(struct failover *f, uint64_t timer);
+/* Restarts a failed resource as soon as it is stopped, because what it lacked is back. Its failures so far no longer
+ * count. One that does not restart automatically stays Failed. */
+void failover_prerequisite_back(struct failover *f, const char *resource_id);
+
 /* Checks a resource now and not at its next poll, because something that it relies on is gone. */
 void failover_check(struct failover *f, const char *resource_id);
 

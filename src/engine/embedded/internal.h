@@ -2,6 +2,7 @@
 #ifndef ENGINE_EMBEDDED_INTERNAL_H
 #define ENGINE_EMBEDDED_INTERNAL_H
 
+#include "agent/prerequisite.h"
 #include "engine/embedded/failover.h"
 
 struct links;
@@ -14,6 +15,7 @@ struct embedded {
     struct agent_runner *runner; /* NULL before the start and after the stop */
     struct failover *failover;
     struct map *timers; /* id → struct failover_timer */
+    struct prerequisites prerequisites;
     struct links *links;
     struct destruction *destructions;
     bool model_is_broken; /* a transaction ran out of memory */

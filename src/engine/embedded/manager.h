@@ -32,9 +32,10 @@ struct managed_resource {
     uint64_t online_ms; /* time when it became Online; 0 if that was before the service started */
     uint64_t failed_ms; /* time of the last failure; failed_ns has it by the wall clock */
     int64_t failed_ns;
-    bool is_counted;     /* this failure counts as a restart of the current RestartPeriod */
-    bool waits_to_start; /* it is OnlinePending, and providers are not online yet */
-    bool waits_to_stop;  /* it is to be stopped, and dependents or an operation still run */
+    bool is_counted;            /* this failure counts as a restart of the current RestartPeriod */
+    bool has_prerequisite_back; /* what it lacked at this failure is back, so it restarts at once */
+    bool waits_to_start;        /* it is OnlinePending, and providers are not online yet */
+    bool waits_to_stop;         /* it is to be stopped, and dependents or an operation still run */
     bool
         needs_stop; /* it failed and has not been stopped successfully since, so it may still run */
     bool is_going_offline;       /* its dependents go offline first; its state still says online */
@@ -103,11 +104,13 @@ void order_follow(struct failover *f); /* starts the groups that no longer have 
 uint32_t order_begin(struct failover *f, const struct group *g);
 
 /* restart.c */
-/* Returns whether the failed resource restarts automatically: at most RestartThreshold times in one RestartPeriod. */
+/* Returns whether the failed resource restarts automatically, and has not reached its RestartThreshold. */
 bool managed_restarts_automatically(const struct failover *f, const struct managed_resource *m);
 /* Sets the timer for the next start. Call it again when the properties change. PRE: the resource has failed and is
  * stopped. */
 void managed_plan_restart(struct failover *f, struct managed_resource *m);
+/* Notes that the resource has become Online. Its backoff is reset once it has stayed so for a RestartPeriod. */
+void managed_begin_time_online(struct failover *f, struct managed_resource *m);
 /* Returns a malloc'ed sentence for people that says why the resource failed and what happens next, or NULL. */
 char *managed_explain_failure(struct failover *f, const struct managed_resource *m);
 void managed_describe_failure(struct failover *f, const struct managed_resource *m);

@@ -1,10 +1,25 @@
 /* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+
 #include "base/macro.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
 
 /* Decides when a failed resource starts again, and explains it to people. */
+
+#define MAX_BACKOFF_MS 120000u
+
+/* Returns whether the delay doubles with each restart. An administrator who has changed one of these properties gets
+ * what they say instead. */
+static bool uses_backoff(const struct managed_resource *m)
+{
+    const struct object *o = &m->r->o;
+    return object_dword(o, "RestartDelay") == DEFAULT_RESTART_DELAY_MS &&
+           object_dword(o, "RestartThreshold") == DEFAULT_RESTART_THRESHOLD &&
+           object_dword(o, "RestartPeriod") == DEFAULT_RESTART_PERIOD_MS &&
+           object_dword(o, "RetryPeriodOnFailure") == DEFAULT_RETRY_PERIOD_MS;
+}
 
 /* Returns the number of restarts in the current RestartPeriod. */
 static uint32_t count_restarts(const struct failover *f, const struct managed_resource *m)
@@ -13,23 +28,39 @@ static uint32_t count_restarts(const struct failover *f, const struct managed_re
     return since_ms > object_dword(&m->r->o, "RestartPeriod") ? 0 : m->r->restart_count;
 }
 
+/* Returns the number of restarts before the current failure. */
+static uint32_t count_earlier_restarts(const struct failover *f, const struct managed_resource *m)
+{
+    return m->is_counted ? m->r->restart_count - 1 : count_restarts(f, m);
+}
+
 /* Returns whether a restart is left: there are at most RestartThreshold in one RestartPeriod. A resource that is
  * down when the service starts is not counted. */
 static bool has_restart_left(const struct failover *f, const struct managed_resource *m)
 {
-    return m->reason == REASON_ENGINE || m->is_counted ||
-           count_restarts(f, m) < object_dword(&m->r->o, "RestartThreshold");
+    return m->reason == REASON_ENGINE || m->has_prerequisite_back ||
+           (m->is_counted && !uses_backoff(m)) ||
+           count_earlier_restarts(f, m) < object_dword(&m->r->o, "RestartThreshold");
+}
+
+static uint32_t backoff_delay(uint32_t restarts)
+{
+    return MIN((uint32_t)DEFAULT_RESTART_DELAY_MS << MIN(restarts, 16u), MAX_BACKOFF_MS);
 }
 
 /* Returns the time from the failure to the next start by the current properties, or NEVER if it needs a request.
- * With one node there is nowhere to fail over to. So after the threshold the delay is RetryPeriodOnFailure, and at
- * least RestartPeriod. */
+ * With one node there is nowhere to fail over to. So after the threshold the backoff continues; without it the delay
+ * is RetryPeriodOnFailure, and at least RestartPeriod. */
 static uint32_t restart_delay(const struct failover *f, const struct managed_resource *m)
 {
     const struct object *o = &m->r->o;
     if (!m->r->want_online || !managed_can_run(m) ||
         (m->reason != REASON_ENGINE && object_dword(o, "RestartAction") == RESTART_NOT))
         return NEVER;
+    if (m->has_prerequisite_back)
+        return 0;
+    if (m->reason != REASON_ENGINE && uses_backoff(m))
+        return backoff_delay(count_earlier_restarts(f, m));
     if (has_restart_left(f, m))
         return object_dword(o, "RestartDelay");
     uint32_t retry_ms = object_dword(o, "RetryPeriodOnFailure");
@@ -54,6 +85,10 @@ char *managed_explain_failure(struct failover *f, const struct managed_resource 
         text = text_format("%s; it will not restart automatically", failure);
     else if (has_restart_left(f, m))
         text = text_format("%s; next start at %s", failure, at);
+    else if (uses_backoff(m))
+        text = text_format("%s; next start at %s, after %" PRIu32 " restarts; to start it now: "
+                           "clusport resource online %s",
+                           failure, at, count_earlier_restarts(f, m), shell_name(m->r->o.name, ""));
     else
         text =
             text_format("%s; next start at %s, because it failed too often (RestartThreshold); to "
@@ -74,13 +109,35 @@ void managed_plan_restart(struct failover *f, struct managed_resource *m)
 {
     uint32_t delay_ms = restart_delay(f, m);
     bool is_restart = managed_restarts_automatically(f, m);
-    if (is_restart && !m->is_counted && m->reason != REASON_ENGINE) {
+    bool is_backoff = delay_ms != NEVER && uses_backoff(m);
+    if ((is_restart || is_backoff) && !m->is_counted && m->reason != REASON_ENGINE &&
+        !m->has_prerequisite_back) {
         uint32_t count = count_restarts(f, m);
         model_record_restarts(f->model, m->r, count + 1,
-                              count == 0 ? f->now_ms : m->r->restart_period_ms);
+                              count == 0 || is_backoff ? f->now_ms : m->r->restart_period_ms);
         m->is_counted = true;
     }
     managed_set_timer(f, m, &m->restart, m->failed_ms, delay_ms);
     model_record_restarting(f->model, m->r, is_restart);
     managed_describe_failure(f, m);
+}
+
+void managed_begin_time_online(struct failover *f, struct managed_resource *m)
+{
+    m->online_ms = f->now_ms;
+    if (uses_backoff(m) && count_restarts(f, m) > 0)
+        model_record_restarts(f->model, m->r, m->r->restart_count, f->now_ms);
+}
+
+void failover_prerequisite_back(struct failover *f, const char *resource_id)
+{
+    const struct resource *r = model_resource(f->model, resource_id);
+    struct managed_resource *m = r ? managed_of(f, r) : NULL;
+    if (!m || managed_state(m) != RESOURCE_FAILED || restart_delay(f, m) == NEVER)
+        return;
+    m->has_prerequisite_back = true;
+    m->is_counted = false;
+    model_record_restarts(f->model, m->r, 0, 0);
+    if (m->restart.id != 0)
+        managed_plan_restart(f, m);
 }
