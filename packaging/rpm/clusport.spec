@@ -198,8 +198,11 @@ LD_LIBRARY_PATH=%{buildroot}%{_libdir} %{buildroot}%{_bindir}/clusport --version
 %endif
 
 %preun
-if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then
-    systemctl stop 'clusport-hook@*' || :
+if [ "$1" -eq 0 ]; then
+    # Removal stops no resource. The first xargs takes the quotes off the options.
+    sed -n 's/^CLUSPORTD_OPTIONS=//p' /etc/default/clusportd /etc/sysconfig/clusportd 2>/dev/null | xargs | xargs %{_sbindir}/clusportd --what-runs || :
+    [ ! -d /run/systemd/system ] || systemctl stop 'clusport-hook@*' || :
+    find /etc/systemd/system -type l -name 'clusport-hook@*.service' -delete 2>/dev/null || :
 fi
 %if 0%{?suse_version}
 %service_del_preun %{units}

@@ -10,6 +10,7 @@
 #include <sys/random.h>
 #include <systemd/sd-daemon.h>
 
+#include "agent/container.h"
 #include "base/child.h"
 #include "base/descriptors.h"
 #include "base/log.h"
@@ -18,6 +19,7 @@
 #include "service/listen.h"
 #include "service/node_work.h"
 #include "service/recover.h"
+#include "service/running.h"
 #include "service/service.h"
 #include "service/set_aside.h"
 #include "service/state_folder.h"
@@ -164,7 +166,8 @@ static void stop_or_shut_down(void *context, bool machine_shuts_down)
     log_info("machine_shuts_down consequence=%s",
              log_quote("resources are taken offline, and come back with the machine"));
     sd_notify(0, "STOPPING=1\nSTATUS=The machine shuts down; resources are taken offline.");
-    shutdown_hold(s->shutdown);
+    if (s->shutdown)
+        shutdown_hold(s->shutdown);
     pipeline_shut_down(s->pipeline);
 }
 
@@ -182,7 +185,10 @@ static int on_service_signal(sd_event_source *source, const struct signalfd_sigi
     s->is_stopping = true;
     s->must_restart = false;
     log_info("stopping signal=%" PRIu32, info->ssi_signo);
-    if (info->ssi_signo != SIGTERM || shutdown_ask(s->loop, stop_or_shut_down, s, &s->shutdown) < 0)
+    if (container_ends_with_service())
+        stop_or_shut_down(s, true);
+    else if (info->ssi_signo != SIGTERM ||
+             shutdown_ask(s->loop, stop_or_shut_down, s, &s->shutdown) < 0)
         stop_or_shut_down(s, false);
     return 0;
 }
@@ -426,7 +432,9 @@ int main(int argc, char *argv[])
     if (r != 0)
         return r < 0 ? 2 : EXIT_SUCCESS;
     if (options.print_status)
-        return status_print(options.state_dir) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        return status_print(&options) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+    if (options.print_running)
+        return running_print(&options) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
     if (options.recovers)
         return recover_journal(&options) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
     struct service s = {.options = &options, .listen_fd = -1};

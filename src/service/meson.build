@@ -4,7 +4,7 @@ service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', '
   'ops_network.c', 'ops_node.c',
   'ops_notify.c', 'ops_private.c', 'ops_reader.c', 'ops_registry.c', 'ops_remote.c', 'ops_resource.c', 'ops_resource_type.c',
   'options.c', 'own_request.c', 'pipeline.c', 'pipeline_follow.c', 'pipeline_quorum.c', 'recover.c', 'request.c', 'rpc_port.c',
-  'set_aside.c', 'shutdown.c', 'state_folder.c', 'status.c')
+  'running.c', 'set_aside.c', 'shutdown.c', 'state_folder.c', 'status.c')
 service_args = ['-DVERSION="@0@"'.format(meson.project_version())]
 service_needs = [base_dep, worker_dep, change_dep, model_dep, journal_dep, feed_dep, port_dep,
   rpc_server_dep, agent_dep, engine_dep, systemd_dep, jansson_dep, threads_dep]

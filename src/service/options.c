@@ -43,6 +43,7 @@ enum option_code {
     OPTION_REMOTE_USER,
     OPTION_LOG_LEVEL,
     OPTION_PRINT_STATUS,
+    OPTION_WHAT_RUNS,
     OPTION_RECOVER,
     OPTION_HELP,
     OPTION_VERSION,
@@ -68,6 +69,7 @@ static const struct option long_options[] = {
     {"remote-user", required_argument, NULL, OPTION_REMOTE_USER},
     {"log-level", required_argument, NULL, OPTION_LOG_LEVEL},
     {"print-status", no_argument, NULL, OPTION_PRINT_STATUS},
+    {"what-runs", no_argument, NULL, OPTION_WHAT_RUNS},
     {"recover", no_argument, NULL, OPTION_RECOVER},
     {"help", no_argument, NULL, OPTION_HELP},
     {"version", no_argument, NULL, OPTION_VERSION},
@@ -105,6 +107,7 @@ static const char help[] =
     "  --remote-user NAME     the account that clusport-remote runs as (clusport-remote)\n"
     "  --log-level LEVEL      error, warning, info or debug (info)\n"
     "  --print-status         print the objects of the database as JSON lines; needs no service\n"
+    "  --what-runs            print the resources that keep running, and how to end them\n"
     "  --recover              replace a damaged journal with what is sound of it, and exit\n"
     "  --help, --version\n";
 
@@ -264,6 +267,9 @@ static int parse_service_option(struct options *o, int option, const char *value
         return parse_log_level(value);
     case OPTION_PRINT_STATUS:
         o->print_status = true;
+        return 0;
+    case OPTION_WHAT_RUNS:
+        o->print_running = true;
         return 0;
     case OPTION_RECOVER:
         o->recovers = true;

@@ -23,7 +23,7 @@ struct options {
     enum access remote_access;            /* the most that users of other machines may do */
     uint64_t keep_changes, keep_bytes;
     uint32_t feed_size;
-    bool print_status;
+    bool print_status, print_running;
     bool recovers;
     char host_name[256];
     char absolute_ocf_path[PATH_MAX];

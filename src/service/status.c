@@ -67,10 +67,12 @@ static void accept_stored_states(struct model *m)
         model_record_verified(m, e->value, true);
 }
 
-static int print_model_status(const struct model *m)
+static int print_model_status(struct model *m, const struct options *o)
 {
     _cleanup_(buffer_fini) struct buffer records = {0};
     size_t count, at = 0;
+    (void)o;
+    accept_stored_states(m);
     int r = model_snapshot(m, &records, &count);
     while (r == 0 && at < records.size) {
         struct change c;
@@ -83,9 +85,10 @@ static int print_model_status(const struct model *m)
     return r;
 }
 
-int status_print(const char *state_dir)
+int status_print_with(const struct options *o,
+                      int (*print)(struct model *m, const struct options *o))
 {
-    _cleanup_free_ char *path = text_format("%s/%s", state_dir, STATE_JOURNAL);
+    _cleanup_free_ char *path = text_format("%s/%s", o->state_dir, STATE_JOURNAL);
     _cleanup_free_ char *error = NULL, *damage = NULL;
     if (!path)
         return -ENOMEM;
@@ -95,10 +98,8 @@ int status_print(const char *state_dir)
     int r = journal_open(path, &options, &journal, &error);
     if (r == 0)
         r = load_model(journal, &model, &damage);
-    if (r == 0) {
-        accept_stored_states(model);
-        r = print_model_status(model);
-    }
+    if (r == 0)
+        r = print(model, o);
     if (r == 0 && fflush(stdout) != 0)
         r = -errno;
     if (r < 0) {
@@ -111,4 +112,9 @@ int status_print(const char *state_dir)
     model_destroy(model);
     journal_close(journal);
     return r;
+}
+
+int status_print(const struct options *o)
+{
+    return status_print_with(o, print_model_status);
 }

@@ -40,3 +40,5 @@ test('agent-exit_codes', files('test_exit_codes.py'), args: meson.project_build_
   depends: shipped_agents, suite: 'plain', timeout: 60)
 test('agent-watching', files('test_watching.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
+test('agent-outages', files('test_outages.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 120)

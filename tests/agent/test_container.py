@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""clusportd as the first process of a container, where nobody else reaps what agents leave: test_container.py BUILD. Root."""
+"""clusportd in a container, which is its machine, and where no other process reaps what agents leave: test_container.py BUILD. Root."""
 
+import glob
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -68,6 +70,82 @@ class Container(CommandTest):
     def number_inside(pid):
         with open(f"/proc/{pid}/status", encoding="ascii") as f:
             return next(line.split()[-1] for line in f if line.startswith("NSpid:"))
+
+
+class Lifecycle(CommandTest):
+    """Each test has a container of its own. The application writes when it has started, and when it was asked to stop."""
+
+    has_own_service = False
+
+    def setUp(self):
+        self.service = ContainerService()
+        self.addCleanup(self.service.remove)
+        self.addCleanup(lambda: self.service.process.kill() or self.service.process.wait())
+
+    def tearDown(self):
+        pass
+
+    def start_site(self):
+        self.service.start()
+        self.done("group", "create", "site")
+        write = f">>{self.service.folder}/said echo"
+        for name, *properties in (["job", f"CommandLine={write} job", "SuccessExitCodes=0"],
+                                  ["app", f"CommandLine=trap '{write} stopped; exit' TERM; {write} started; sleep 1000 & wait"]):
+            self.done("resource", "create", name, "--group", "site", "--type", "Generic Application", *properties)
+        self.done("group", "online", "site", "--wait")
+        self.await_words(2)
+
+    def await_words(self, count):
+        self.done("wait", "--for", "state=online", "group", "site", "--timeout", "30s")
+        subprocess.run(f"until [ $(wc -l <{self.service.folder}/said) -ge {count} ]; do :; done", shell=True, timeout=LIMIT, check=True)
+
+    def said(self):
+        with open(f"{self.service.folder}/said", encoding="ascii") as file:
+            return sorted(file.read().split())
+
+    def assert_no_failure(self):
+        events = self.history("--filter", "resource.state")
+        self.assertNotIn("Failed", [event["new"] for event in events])
+
+    def test_stop_is_a_shutdown_and_start_is_a_boot(self):
+        self.start_site()
+        self.assertEqual(self.service.end(signal.SIGTERM), 0)
+        self.assertEqual(self.said(), ["job", "started", "stopped"])
+        self.service.start()
+        self.await_words(5)
+        self.assertEqual(self.service.end(signal.SIGINT), 0)
+        self.assertEqual(self.said(), ["job", "job", "started", "started", "stopped", "stopped"])
+
+    def test_start_after_a_kill_is_a_boot(self):
+        self.start_site()
+        self.service.end(signal.SIGKILL)
+        with open(glob.glob(self.service.state + ".agents/*")[0] + "/ip-address-1.started", "w", encoding="ascii"):
+            pass
+        self.service.start()
+        self.await_words(4)
+        self.assertEqual(self.said(), ["job", "job", "started", "started"])
+        self.assert_no_failure()
+        self.assertEqual(len(glob.glob(self.service.state + ".agents/*/ip-address-1.started")), 1)
+
+    def test_init_program(self):
+        """This is `docker run --init`."""
+        if not shutil.which("tini"):
+            self.service.start()
+            self.skipTest("tini is not installed")
+        self.service.prefix = [*ContainerService.prefix, "tini", "--"]
+        self.start_site()
+        self.service.end(signal.SIGTERM)
+        self.assertEqual(self.said(), ["job", "started", "stopped"])
+
+    def test_restart_of_the_service_alone_is_no_boot(self):
+        self.service.prefix = [*ContainerService.prefix, "sh", "-c", 'trap \'kill $!; wait $!\' TERM; for run in 1 2; do "$@" & wait $!; done', "sh"]
+        self.start_site()
+        with open(f"/proc/{self.service.process.pid}/task/{self.service.process.pid}/children", encoding="ascii") as children:
+            os.kill(int(children.read()), signal.SIGTERM)
+        subprocess.run(f"until [ $(grep -c 'ready socket=' {self.service.log.name}) = 2 ]; do :; done", shell=True, timeout=LIMIT, check=True)
+        self.await_words(2)
+        self.assertEqual(self.said(), ["job", "started"])
+        self.assert_no_failure()
 
 
 if __name__ == "__main__":

@@ -41,7 +41,7 @@ def install(folder):
 def remove(folder):
     query = "rpm --query --queryformat '%{NAME} ' --package" if IS_RPM else "dpkg-deb --show --showformat '${Package} '"
     names = "".join(shell(f"{query} {file}") for file in package_files(folder))
-    shell(("rpm --erase " if IS_RPM else "dpkg --remove ") + names)
+    return shell(("rpm --erase " if IS_RPM else "dpkg --remove ") + names)
 
 
 def use_folders_of_rhel():
@@ -100,13 +100,18 @@ class Packages(unittest.TestCase):
         self.assertEqual(seen, list(range(1, last + 1)))
         self.assertEqual(example.stdout.readline(), "after changed its state (key 7)\n")
 
-        shell("clusport group offline g --wait")
-        remove(NEW)
+        link = "/etc/systemd/system/multi-user.target.wants/clusport-hook@page.service"
+        os.makedirs(os.path.dirname(link), exist_ok=True)
+        os.symlink("/lib/systemd/system/clusport-hook@.service", link)
+        stop = re.search(r"^ +(kill .*) # app ", remove(NEW), re.M).group(1)
+        self.assertEqual(shell("pgrep -x sleep"), pid, "the removal stopped the application")
+        shell(f"{stop}; while pgrep -x sleep; do :; done")
         self.assertTrue(os.path.exists("/var/lib/clusport/clusport.db"), "removing loses no data")
         self.assertEqual(shell("pgrep -x clusportd || true"), "")
         if not IS_RPM:
             shell("dpkg --purge clusport")
             self.assertFalse(glob.glob("/var/lib/clusport*"))
+        self.assertFalse(os.path.lexists(link))
         m.shut_down()
 
 

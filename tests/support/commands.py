@@ -127,6 +127,12 @@ class CommandTest(unittest.TestCase):
     def lines(self, *arguments):
         return self.parse(self.done(*arguments, "--format", "json"))
 
+    def history(self, *selection):
+        """Returns the events so far."""
+        result = run("watch", "--since", "0", "--timeout", "0", "--format", "json", *selection)
+        self.assertEqual(result.returncode, 124, result.stderr)
+        return self.parse(result.stdout)
+
     @staticmethod
     def parse(lines):
         return [json.loads(line) for line in lines.splitlines()]
