@@ -72,6 +72,8 @@ struct agent_options {
     /* Asks for a check now, because something that a running resource relies on is gone or has changed (watch.h).
      * May be NULL. */
     void (*check)(void *context, const char *resource_id);
+    /* Says just before check() what is gone, if that is certain: "process 4711 is gone". May be NULL. */
+    void (*lost)(void *context, const char *resource_id, const char *what);
     /* Reports a new last line that an agent has printed during a start or stop. May be NULL. */
     void (*said)(void *context, const char *resource_id, const char *line);
     void *check_context;

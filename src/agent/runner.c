@@ -119,6 +119,14 @@ static void on_watch_check(void *context, const char *resource_id, const char *w
         o->check(o->check_context, resource_id);
 }
 
+static void on_watch_report(void *context, const char *resource_id, const char *what)
+{
+    const struct agent_options *o = &((struct agent_runner *)context)->options;
+
+    if (o->lost)
+        o->lost(o->check_context, resource_id, what);
+}
+
 /* Starts watching the resource that an operation has found running. */
 static void watch_running_resource(const struct operation *o)
 {
@@ -473,6 +481,7 @@ static int runner_copy_options(struct agent_runner *r, const struct agent_option
     r->options.node_name = strdup(options->node_name ? options->node_name : "");
     r->options.cluster_name = strdup(options->cluster_name ? options->cluster_name : "");
     r->options.check = options->check;
+    r->options.lost = options->lost;
     r->options.said = options->said;
     r->options.check_context = options->check_context;
     if (!r->options.ocf_path || !r->options.node_name || !r->options.cluster_name)
@@ -514,6 +523,7 @@ int agent_runner_create(sd_event *loop, const struct agent_options *options, age
                                                  .scratch = r->scratch,
                                                  .ocf_path = r->options.ocf_path,
                                                  .check = on_watch_check,
+                                                 .report = on_watch_report,
                                                  .context = r},
                          &r->watch);
     if (error < 0)

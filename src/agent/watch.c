@@ -48,6 +48,7 @@ struct support {
         bool is_lost, is_orderly;
     } parts[PART_COUNT]; /* losses for an observer */
     char reason[128];
+    char *loss; /* what is reported with the next request, or NULL */
     uint64_t asked_us;
     unsigned asked;
 };
@@ -69,6 +70,7 @@ static void support_free(struct support *s)
     watched_unit_destroy(s->unit);
     place_end(&s->address);
     place_end(&s->mount);
+    free(s->loss);
     free(s->resource_id);
     free(s);
 }
@@ -89,6 +91,9 @@ static int on_check_request(sd_event_source *source, uint64_t usec, void *userda
     s->asked_us = now_us;
     memcpy(reason, s->reason, sizeof(reason));
     log_debug("support_gone resource_id=%s what=%s", s->resource_id, log_quote(reason));
+    _cleanup_free_ char *loss = TAKE_PTR(s->loss);
+    if (loss)
+        o->report(o->context, s->resource_id, loss);
     o->check(o->context, s->resource_id, reason); /* s may be freed */
     return 0;
 }
@@ -106,7 +111,7 @@ static void ask_for_check(struct support *s, const char *reason)
     sd_event_source_set_enabled(s->request, SD_EVENT_ONESHOT);
 }
 
-/* ---- losses for an observer ---- */
+/* ---- losses ---- */
 
 static const char *name_of_part(const struct support *s, enum support_part part, char pid[16])
 {
@@ -117,13 +122,23 @@ static const char *name_of_part(const struct support *s, enum support_part part,
                                 : s->address.name;
 }
 
+static const char *describe_part_loss(const struct support *s, enum support_part part,
+                                      char what[PATH_MAX])
+{
+    char pid[16];
+
+    snprintf(what, PATH_MAX, "%s %s is gone", parts[part].name, name_of_part(s, part, pid));
+    text_make_utf8(what);
+    return what;
+}
+
 /* Reports the first part that is lost. Only the end of a process or unit shows whether it was intended. */
 static int on_observation(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct support *s = userdata;
     const struct watch_options *o = &s->watch->options;
     enum support_part part = 0;
-    char pid[16], what[PATH_MAX];
+    char what[PATH_MAX];
 
     (void)source;
     (void)usec;
@@ -133,9 +148,8 @@ static int on_observation(sd_event_source *source, uint64_t usec, void *userdata
         o->observe(o->context, s->resource_id, NULL);
         return 0;
     }
-    snprintf(what, sizeof(what), "%s %s is gone", parts[part].name, name_of_part(s, part, pid));
-    text_make_utf8(what);
-    o->observe(o->context, s->resource_id, &(struct watch_loss){what, s->parts[part].is_orderly});
+    o->observe(o->context, s->resource_id,
+               &(struct watch_loss){describe_part_loss(s, part, what), s->parts[part].is_orderly});
     return 0;
 }
 
@@ -144,7 +158,8 @@ static int on_observation(sd_event_source *source, uint64_t usec, void *userdata
 static void note_part_change(struct support *s, enum support_part part, enum watched_change change)
 {
     const bool is_lost = change != WATCHED_BACK;
-    char pid[16], reason[sizeof(s->reason)];
+    const bool is_guess = part == PART_PROCESS && watched_process_is_guess(s->process);
+    char pid[16], reason[sizeof(s->reason)], what[PATH_MAX];
 
     if (s->watch->options.observe && is_lost != s->parts[part].is_lost) {
         s->parts[part].is_lost = is_lost;
@@ -153,6 +168,8 @@ static void note_part_change(struct support *s, enum support_part part, enum wat
     } else if (!s->watch->options.observe && is_lost) {
         snprintf(reason, sizeof(reason), "%s%s %s", parts[part].before, name_of_part(s, part, pid),
                  parts[part].after);
+        if (s->watch->options.report && !s->loss && !is_guess)
+            s->loss = strdup(describe_part_loss(s, part, what));
         ask_for_check(s, reason);
     }
 }

@@ -47,6 +47,8 @@ struct watch_options {
      * when everything is back. */
     void (*observe)(void *context, const char *resource_id, const struct watch_loss *loss);
     void *context;
+    /* Comes just before check(), unless the lost process was a guess, and says what an observer would get. May be NULL. */
+    void (*report)(void *context, const char *resource_id, const char *what);
 };
 
 /* Copies the options. Returns 0 or -errno. */

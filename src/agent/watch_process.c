@@ -40,6 +40,7 @@ struct watched_process {
     char *pid_file; /* NULL if unknown */
     sd_event_source *end, *moment;
     bool had_moment;
+    bool is_guess;                   /* the last search has only guessed the process */
     struct process_job *job;         /* job that runs for this process, or NULL */
     struct process_job *vain_search; /* the last search, if an observer's watch repeats it */
     uint64_t repeat_us;
@@ -277,6 +278,7 @@ static void finish_process_search(struct worker_job *work)
 
     if (p) {
         keep_defaults(p, s);
+        p->is_guess = s->is_guess;
         p->job = NULL;
     }
     if (p && s->is_guess && has_observer(p))
@@ -376,6 +378,11 @@ pid_t watched_process_pid(const struct watched_process *p)
 pid_t watched_process_last_pid(const struct watched_process *p)
 {
     return p->pid;
+}
+
+bool watched_process_is_guess(const struct watched_process *p)
+{
+    return p->is_guess;
 }
 
 void watched_process_forget_loss(struct watched_process *p)

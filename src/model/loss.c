@@ -4,7 +4,8 @@
 #include "model/internal.h"
 
 /* A loss is something that an online resource relies on, and that its node has seen disappear: "process 4711 is gone". It is
- * part of the resource's detail until it is back, or until Pacemaker reports another state or node.
+ * part of the resource's detail until it is back, or until Pacemaker reports another state or node. On one machine it lasts
+ * until the agent has answered.
  *
  * A node always sends all its losses. So a command that is lost or repeated does no harm: the node compares, and sends again. */
 
@@ -17,8 +18,9 @@ void loss_forget(struct resource *r)
 char *loss_add_to_detail(struct model *m, struct resource *r, const char *detail)
 {
     const bool has_detail = detail && *detail;
-    char *text = text_format("%s%s%s, and Pacemaker has not checked it yet",
-                             has_detail ? detail : "", has_detail ? "; " : "", r->loss);
+    char *text = text_format("%s%s%s, and %s has not checked it yet", has_detail ? detail : "",
+                             has_detail ? "; " : "", r->loss,
+                             m->cluster->is_mirror ? "Pacemaker" : "its agent");
     free(r->plain_detail);
     r->plain_detail = has_detail ? text_copy(m, detail) : NULL;
     return check_memory(m, text);
@@ -46,8 +48,11 @@ bool model_shows_losses(const struct model *m, const struct node *n,
     return true;
 }
 
-static void record_loss(struct model *m, struct resource *r, const char *loss)
+void model_record_loss(struct model *m, const struct resource *resource, const char *loss)
 {
+    struct resource *r = (struct resource *)resource;
+    if (strcmp(loss, text_or_empty(r->loss)) == 0)
+        return;
     _cleanup_free_ char *detail =
         text_copy(m, text_or_empty(r->loss ? r->plain_detail : r->o.detail));
     loss_forget(r);
@@ -68,11 +73,7 @@ uint32_t handle_note_losses(struct model *m, const struct model_command *in)
     if (result < 0)
         return result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
     CHECKED(m);
-    for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
-        struct resource *r = e->value;
-        const char *loss = choose_loss(r, n, &losses);
-        if (strcmp(loss, text_or_empty(r->loss)) != 0)
-            record_loss(m, r, loss);
-    }
+    for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
+        model_record_loss(m, e->value, choose_loss(e->value, n, &losses));
     return ERR_SUCCESS;
 }

@@ -135,6 +135,8 @@ void model_record_maintenance(struct model *m, const struct resource *r, bool is
 void model_record_failure(struct model *m, const struct resource *r, const char *reason,
                           int64_t time_ns);
 void model_forget_failure(struct model *m, const struct resource *r);
+/* Adds a loss to the detail of an online resource, or removes it if `loss` is "". */
+void model_record_loss(struct model *m, const struct resource *r, const char *loss);
 /* Returns whether COMMAND_NOTE_LOSSES with these losses of the node would change nothing. */
 bool model_shows_losses(const struct model *m, const struct node *n,
                         const struct property_table *losses);

@@ -110,7 +110,7 @@ void model_record_failure(struct model *m, const struct resource *r, const char 
                           int64_t time_ns)
 {
     struct resource *own = (struct resource *)r;
-    loss_forget(own); /* Pacemaker has checked it now */
+    loss_forget(own); /* the resource is checked now */
     text_replace(m, &own->failure, reason);
     if (own->failure)
         text_make_utf8(own->failure);

@@ -459,8 +459,13 @@ static void test_ip_address(void **state)
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_OK);
     assert_int_equal(system("ip link set far0 down"), 0); /* as if the cable was pulled */
     await_check(f, 1);
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_OK);
+    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUN);
+    assert_string_equal(f->detail, "the network interface clus0 has no carrier");
+    /* A short interruption is no failure. */
+    assert_int_equal(begin(f, OPERATION_LOOKS_ALIVE, type, 0), 0);
     assert_int_equal(system("ip link set far0 up"), 0);
+    await_result(f);
+    assert_int_equal(f->exit_code, AGENT_OK);
     await_watched(f, "address 192.0.2.7/24");
     assert_int_equal(system("ip addr del 192.0.2.7/24 dev clus0"), 0);
     await_check(f, 2);

@@ -458,6 +458,8 @@ static void play_event(char *const *words, const char *const *rest)
     } else if (strcmp(words[0], "say") == 0) {
         the.agents->said(the.agents->check_context, id, rest[2]);
     } else if (strcmp(words[0], "suspect") == 0) {
+        if (*rest[2])
+            the.agents->lost(the.agents->check_context, id, rest[2]);
         the.agents->check(the.agents->check_context, id);
     } else if (strcmp(words[0], "watched") == 0) {
         report_watch(id);

@@ -46,6 +46,7 @@ static void record_running(struct failover *f, const struct managed_resource *m,
                                             : NULL;
     if ((is_degraded || *detail) && !text)
         model_fail(f->model);
+    model_record_loss(f->model, m->r, "");
     model_record_degraded(f->model, m->r, is_degraded);
     model_record_state(f->model, m->r, RESOURCE_ONLINE, text, REASON_ENGINE);
 }

@@ -290,8 +290,10 @@ static uint32_t apply_property_change(struct failover *f, const struct model_com
 /* Checks the resource at once when the mode ends, because it may have failed meanwhile. */
 static uint32_t apply_maintenance_mode(struct failover *f, const struct model_command *in)
 {
-    uint32_t code = apply_property_change(f, in);
     const struct resource *r = model_resource(f->model, in->object_id);
+    if (r) /* the answer of a running check would be ignored, and leave the note */
+        model_record_loss(f->model, r, "");
+    uint32_t code = apply_property_change(f, in);
     if (code == ERR_SUCCESS && r && !r->in_maintenance)
         failover_check(f, r->o.id);
     return code;

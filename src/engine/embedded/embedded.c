@@ -187,6 +187,19 @@ static void on_resource_suspect(void *context, const char *resource_id)
         report_to_manager(m, failover_check, resource_id);
 }
 
+static void on_resource_loss(void *context, const char *resource_id, const char *what)
+{
+    struct embedded *m = context;
+    struct change_actor actor = engine_actor(m->options, REASON_ENGINE);
+    struct model_output out = {0};
+
+    if (m->model_is_broken || !is_checked_at_once(m, resource_id))
+        return;
+    transaction_begin(m, &actor, &out);
+    failover_note_loss(m->failover, resource_id, what);
+    transaction_end(m, &out);
+}
+
 static void on_prerequisite_back(void *context, const char *resource_id)
 {
     struct embedded *m = context;
@@ -379,6 +392,7 @@ static int embedded_start(struct engine *e, const struct engine_options *options
                                        .node_name = options->node_name,
                                        .cluster_name = options->cluster_name,
                                        .check = on_resource_suspect,
+                                       .lost = on_resource_loss,
                                        .said = on_agent_progress,
                                        .check_context = m};
     int r = embedded_open_parts(m);

@@ -534,13 +534,29 @@ void failover_follow_properties(struct failover *f)
     }
 }
 
-/* Skips a resource whose polling is off, because an administrator works on the application. */
-void failover_check(struct failover *f, const char *resource_id)
+/* Returns the resource if it is online and polled. Its polling is off while an administrator works on the application. */
+static struct managed_resource *find_polled_resource(const struct failover *f,
+                                                     const char *resource_id)
 {
     const struct resource *r = model_resource(f->model, resource_id);
     struct managed_resource *m = r ? managed_of(f, r) : NULL;
     if (!m || managed_state(m) != RESOURCE_ONLINE || is_operating(m, OPERATION_PROBE) ||
         (m->looks_alive.id == 0 && m->is_alive.id == 0))
+        return NULL;
+    return m;
+}
+
+void failover_note_loss(struct failover *f, const char *resource_id, const char *what)
+{
+    const struct managed_resource *m = find_polled_resource(f, resource_id);
+    if (m)
+        model_record_loss(f->model, m->r, what);
+}
+
+void failover_check(struct failover *f, const char *resource_id)
+{
+    struct managed_resource *m = find_polled_resource(f, resource_id);
+    if (!m)
         return;
     if (m->operation != 0)
         m->must_check_again = true;
@@ -618,6 +634,7 @@ void failover_reprobe(struct failover *f, const struct node *n, bool has_booted)
                                            .reason = REASON_ENGINE,
                                            .failed_ms = f->now_ms,
                                            .failed_ns = model_time(f->model)};
+            model_record_loss(f->model, m->r, ""); /* its check has ended with the service */
             model_record_restarting(f->model, m->r,
                                     false); /* until the manager has decided again */
             if (has_booted && !stays_offline)

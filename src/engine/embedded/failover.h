@@ -44,6 +44,8 @@ void failover_timer(struct failover *f, uint64_t timer);
  * count. One that does not restart automatically stays Failed. */
 void failover_prerequisite_back(struct failover *f, const char *resource_id);
 
+/* Tells programs what a resource has lost, until its agent has answered. failover_check() must follow. */
+void failover_note_loss(struct failover *f, const char *resource_id, const char *what);
 /* Checks a resource now and not at its next poll, because something that it relies on is gone. */
 void failover_check(struct failover *f, const char *resource_id);
 
