@@ -117,7 +117,9 @@ static void report_all(const char *measure, enum cpus cpus, struct competitor *c
                                          : NULL);
         if (i == 1 && one)
             l = line_with_target(l, l.ratio <= 1.3, "up to 1.3 x");
-        if (is_peer)
+        if (c[i].side == &side_redis && ours->watchers->count >= 1000)
+            l = line_with_target(l, l.ratio >= 1.4, "1.4 x or more");
+        else if (is_peer)
             l = line_with_target(l, l.median > own, "ClusPort ahead");
         report(&l);
     }

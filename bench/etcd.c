@@ -9,10 +9,12 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include "backlog.h"
 #include "base/buffer.h"
+#include "base/macro.h"
 #include "bench.h"
 
-/* The part of HTTP/2 (RFC 9113) that one unary call at a time needs: frames with a header of 9 bytes,
+/* The part of HTTP/2 (RFC 9113) that one call at a time needs: frames with a header of 9 bytes,
  * one stream per call, uncompressed headers. Received headers are skipped: a call succeeded if a
  * message arrived before the end of the stream. */
 
@@ -37,7 +39,8 @@ struct writer {
     uint32_t stream;
     bool busy, answered;
     uint64_t written;
-    uint8_t in[16384];
+    struct buffer *data; /* gets the content of DATA frames; may be NULL */
+    uint8_t in[FRAME_HEAD + 65536];
     size_t have;
 };
 
@@ -145,13 +148,13 @@ static void put_text(struct buffer *b, const char *text)
     buffer_append(b, text, length);
 }
 
-static void put_headers(struct buffer *b)
+static void put_headers(struct buffer *b, const char *method)
 {
     static const uint8_t post_http[] = {0x83, 0x86}, path = 0x04, authority = 0x01,
                          content_type[] = {0x0f, 0x10}, literal = 0x00;
     buffer_append(b, post_http, 2);
     buffer_append(b, &path, 1);
-    put_text(b, "/etcdserverpb.KV/Put");
+    put_text(b, method);
     buffer_append(b, &authority, 1);
     put_text(b, "127.0.0.1");
     buffer_append(b, content_type, 2);
@@ -161,44 +164,53 @@ static void put_headers(struct buffer *b)
     put_text(b, "trailers");
 }
 
-/* gRPC's prefix, then PutRequest { bytes key = 1; bytes value = 2; }. */
-static void put_message(struct buffer *b, const struct writer *w)
+/* Appends a field of Protocol Buffers with a length below 128. */
+static void put_field(struct buffer *b, unsigned number, const void *data, size_t size)
 {
-    char key[32];
-    uint64_t value[VALUE_SIZE / sizeof(uint64_t)] = {w->written};
-    int length = snprintf(key, sizeof(key), "Writer%03u/Value", w->number);
-    const uint8_t prefix[] = {0, 0, 0, 0, (uint8_t)(2 + length + 2 + VALUE_SIZE)};
-    const uint8_t key_head[] = {0x0a, (uint8_t)length}, value_head[] = {0x12, VALUE_SIZE};
-    buffer_append(b, prefix, sizeof(prefix));
-    buffer_append(b, key_head, 2);
-    buffer_append(b, key, (size_t)length);
-    buffer_append(b, value_head, 2);
-    buffer_append(b, value, VALUE_SIZE);
+    const uint8_t head[] = {(uint8_t)(number << 3 | 2), (uint8_t)size};
+    buffer_append(b, head, sizeof(head));
+    buffer_append(b, data, size);
 }
 
-static void begin_put(struct writer *w)
+/* Starts a call with one message. `flags` has FLAG_END_STREAM if no other is to follow. */
+static void begin_call(struct writer *w, const char *method, const struct buffer *message,
+                       uint8_t flags)
 {
-    _cleanup_(buffer_fini) struct buffer b = {0}, headers = {0}, message = {0};
+    _cleanup_(buffer_fini) struct buffer b = {0}, headers = {0};
+    const uint8_t prefix[] = {0, 0, 0, (uint8_t)(message->size >> 8), (uint8_t)message->size};
     w->stream += 2;
-    w->written++;
     w->busy = true;
     w->answered = false;
-    put_headers(&headers);
-    put_message(&message, w);
+    put_headers(&headers, method);
     put_frame_head(&b, headers.size, FRAME_HEADERS, FLAG_END_HEADERS, w->stream);
     buffer_append(&b, headers.data, headers.size);
-    put_frame_head(&b, message.size, FRAME_DATA, FLAG_END_STREAM, w->stream);
-    buffer_append(&b, message.data, message.size);
+    put_frame_head(&b, sizeof(prefix) + message->size, FRAME_DATA, flags, w->stream);
+    buffer_append(&b, prefix, sizeof(prefix));
+    buffer_append(&b, message->data, message->size);
     send_all(w, &b);
+}
+
+/* Sends PutRequest { bytes key = 1; bytes value = 2; }. */
+static void begin_put(struct writer *w)
+{
+    _cleanup_(buffer_fini) struct buffer message = {0};
+    const uint64_t value[VALUE_SIZE / sizeof(uint64_t)] = {++w->written};
+    char key[32];
+    put_field(&message, 1, key, (size_t)snprintf(key, sizeof(key), "Writer%03u/Value", w->number));
+    put_field(&message, 2, value, VALUE_SIZE);
+    begin_call(w, "/etcdserverpb.KV/Put", &message, FLAG_END_STREAM);
 }
 
 static void say_hello(struct writer *w)
 {
     static const char preface[] = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     static const uint8_t window[] = {0x3f, 0xff, 0x00, 0x00}; /* large enough for the whole run */
+    static const uint8_t stream_window[] = {0x00, 0x04, 0x3f,
+                                            0xff, 0x00, 0x00}; /* INITIAL_WINDOW_SIZE */
     struct buffer b = {0};
     buffer_append(&b, preface, sizeof(preface) - 1);
-    put_frame_head(&b, 0, FRAME_SETTINGS, 0, 0);
+    put_frame_head(&b, sizeof(stream_window), FRAME_SETTINGS, 0, 0);
+    buffer_append(&b, stream_window, sizeof(stream_window));
     put_frame_head(&b, sizeof(window), FRAME_WINDOW_UPDATE, 0, 0);
     buffer_append(&b, window, sizeof(window));
     send_all(w, &b);
@@ -219,6 +231,8 @@ static bool take_frame(struct writer *w, const uint8_t *frame, size_t size)
     switch (type) {
     case FRAME_DATA:
         w->answered = true;
+        if (w->data)
+            buffer_append(w->data, frame + FRAME_HEAD, size);
         break;
     case FRAME_HEADERS:
         if (!(flags & FLAG_END_STREAM))
@@ -312,3 +326,72 @@ void etcd_write(const struct etcd *e, unsigned writers, const _Atomic uint32_t *
         }
     }
 }
+
+/* ---- a watch from an old revision ---- */
+
+#define PUTS_A_TRANSACTION 100u
+
+static struct etcd backlog_server;
+
+static void connect_to_backlog(struct writer *w)
+{
+    *w = (struct writer){.fd = connect_tcp(backlog_server.port), .stream = UINT32_MAX};
+    say_hello(w);
+}
+
+/* Stores the events by TxnRequest { repeated RequestOp success = 2; } with RequestOp { PutRequest request_put = 2; }. That is
+ * etcd's best case: it sends the events of 1,000 revisions to a watch that is behind, ten times a second. */
+static void start_etcd_backlog(unsigned events)
+{
+    static struct writer w;
+    etcd_start(&backlog_server, bench_options.folder, 1);
+    connect_to_backlog(&w);
+    for (unsigned done = 0; done < events; done += PUTS_A_TRANSACTION) {
+        _cleanup_(buffer_fini) struct buffer transaction = {0};
+        for (unsigned i = 0; i < MIN(PUTS_A_TRANSACTION, events - done); i++) {
+            _cleanup_(buffer_fini) struct buffer put = {0}, operation = {0};
+            const uint8_t key[] = {'k', (uint8_t)i};
+            put_field(&put, 1, key, sizeof(key));
+            put_field(&put, 2, BACKLOG_EVENT, strlen(BACKLOG_EVENT));
+            put_field(&operation, 2, put.data, put.size);
+            put_field(&transaction, 2, operation.data, operation.size);
+        }
+        begin_call(&w, "/etcdserverpb.KV/Txn", &transaction, FLAG_END_STREAM);
+        while (receive(&w) == 0)
+            ;
+    }
+    close(w.fd);
+}
+
+/* Sends WatchRequest { WatchCreateRequest create_request = 1; } with the key "k", the end "l" and the revision 1. */
+static void replay_etcd_backlog(unsigned events)
+{
+    static const uint8_t request[] = {0x0a, 8, 0x0a, 1, 'k', 0x12, 1, 'l', 0x18, 1};
+    static struct writer w;
+    const size_t length = strlen(BACKLOG_EVENT);
+    _cleanup_(buffer_fini) struct buffer message = {0}, data = {0};
+    connect_to_backlog(&w);
+    w.data = &data;
+    buffer_append(&message, request, sizeof(request));
+    begin_call(&w, "/etcdserverpb.Watch/Watch", &message, 0);
+    for (unsigned seen = 0; seen < events;) {
+        if (receive(&w) > 0)
+            fail("etcd: the watch has ended");
+        if (data.size < length)
+            continue;
+        const uint8_t *end = data.data + data.size;
+        for (const uint8_t *at = data.data;
+             (at = memmem(at, (size_t)(end - at), BACKLOG_EVENT, length)); at += length)
+            seen++;
+        buffer_drop(&data, data.size - (length - 1)); /* the rest may begin an event */
+    }
+    close(w.fd);
+}
+
+static void stop_etcd_backlog(void)
+{
+    etcd_stop(&backlog_server);
+}
+
+const struct backlog_peer backlog_etcd = {"etcd watch", "etcd", start_etcd_backlog,
+                                          replay_etcd_backlog, stop_etcd_backlog};

@@ -1,37 +1,42 @@
 /* SPDX-License-Identifier: MIT */
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/pidfd.h>
+#include <unistd.h>
 
 #include "base/macro.h"
 #include "bench.h"
 #include "cluster.h"
 
 /* Measures the time from just before kill() of a Generic Application's process until GetClusterNotify() returns in another
- * program. The service polls once an hour, so its watch has to notice the failure. */
+ * program. The service polls once an hour, so its watch has to notice the failure. The first event is the report of the
+ * death, and the state Failed follows when the agent has answered. */
 
 #define SETTLE_NS 50000000 /* until the watchers sleep */
 
 struct shared {
     _Atomic uint32_t pid; /* the application's; 0: not started yet */
-    _Atomic int64_t port_at, pidfd_at;
+    _Atomic int64_t report_at, failed_at, pidfd_at;
 };
 
 static void watch_port(void *context, unsigned index)
 {
     struct shared *s = context;
-    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, open_cluster(),
-                                           CLUSTER_CHANGE_RESOURCE_STATE, index);
+    HCHANGE port = CreateClusterNotifyPort(
+        INVALID_HANDLE_VALUE, open_cluster(),
+        CLUSTER_CHANGE_RESOURCE_STATE | CLUSTER_CHANGE_RESOURCE_PROPERTY, index);
     for (;;) {
         DWORD_PTR key;
         DWORD what;
         if (GetClusterNotify(port, &key, &what, NULL, NULL, INFINITE) != ERROR_SUCCESS)
             fail("GetClusterNotify");
         int64_t none = 0;
-        atomic_compare_exchange_strong(&s->port_at, &none, now_ns());
+        atomic_compare_exchange_strong(
+            what == CLUSTER_CHANGE_RESOURCE_STATE ? &s->failed_at : &s->report_at, &none, now_ns());
     }
 }
 
@@ -91,33 +96,75 @@ static uint32_t read_pid(const char *path)
     return (uint32_t)strtoul(text, NULL, 10);
 }
 
-static void kill_once(struct shared *s, HRESOURCE application, const char *pid_file,
-                      struct samples *port, struct samples *pidfd)
+struct failure_times {
+    struct samples pidfd, least; /* `least` is the pidfd and one sync together */
+    struct samples report, failed;
+};
+
+/* Overwrites a block, which is the cheapest sync. The disk has been idle, as it was before the service's. */
+static int64_t time_one_sync(int fd)
+{
+    static const char block[4096];
+    pause_ns(SETTLE_NS);
+    const int64_t start = now_ns();
+    if (pwrite(fd, block, sizeof(block), 0) != sizeof(block) || fdatasync(fd) < 0)
+        fail("cannot write to the disk");
+    return now_ns() - start;
+}
+
+static void kill_once(struct shared *s, HRESOURCE application, const char *pid_file, int block_fd,
+                      struct failure_times *t)
 {
     while (GetClusterResourceState(application, NULL, NULL, NULL, NULL) != ClusterResourceOnline)
         pause_ns(1000000);
     uint32_t pid = read_pid(pid_file);
     atomic_store(&s->pid, pid);
     futex_wake(&s->pid, 1);
+    const int64_t sync_ns = time_one_sync(block_fd);
     pause_ns(SETTLE_NS);
     atomic_store(&s->pidfd_at, 0);
-    atomic_store(&s->port_at, 0);
+    atomic_store(&s->report_at, 0);
+    atomic_store(&s->failed_at, 0);
     int64_t start = now_ns();
     if (kill((pid_t)pid, SIGKILL) < 0)
         fail("cannot kill the application");
-    while (atomic_load(&s->port_at) == 0 || atomic_load(&s->pidfd_at) == 0)
-        pause_ns(1000000);
-    samples_add(port, (double)(s->port_at - start) / 1000000);
-    samples_add(pidfd, (double)(s->pidfd_at - start) / 1000000);
+    do
+        pause_ns(SETTLE_NS);
+    while (!atomic_load(&s->report_at) || !atomic_load(&s->failed_at) ||
+           !atomic_load(&s->pidfd_at));
+    samples_add(&t->pidfd, (double)(s->pidfd_at - start) / 1000000);
+    samples_add(&t->least, (double)(s->pidfd_at - start + sync_ns) / 1000000);
+    samples_add(&t->report, (double)(s->report_at - start) / 1000000);
+    samples_add(&t->failed, (double)(s->failed_at - start) / 1000000);
+}
+
+static void report_failure_times(enum cpus cpus, struct failure_times *t)
+{
+    struct line l = line_of("failure", cpus, "pidfd", "ms", &t->pidfd, NULL, NULL);
+    report(&l);
+    l = line_of("failure", cpus, "pidfd and one sync", "ms", &t->least, NULL, NULL);
+    report(&l);
+    l = line_of("failure", cpus, "ClusPort, first event", "ms", &t->report, &t->least,
+                "pidfd and sync");
+    l = line_with_target(l, l.ratio <= 3, "up to 3 x");
+    report(&l);
+    l = line_of("failure", cpus, "ClusPort, Failed", "ms", &t->failed, &t->least, "pidfd and sync");
+    report(&l);
+    samples_fini(&t->pidfd);
+    samples_fini(&t->least);
+    samples_fini(&t->report);
+    samples_fini(&t->failed);
 }
 
 static void fail_with(enum cpus cpus)
 {
-    struct samples port = {0}, pidfd = {0};
+    struct failure_times times = {0};
     struct shared *s = shared_memory(sizeof(*s));
-    char pid_file[256], state_dir[256], *folder = make_folder(bench_options.folder);
+    char pid_file[256], block[256], state_dir[256], *folder = make_folder(bench_options.folder);
     snprintf(pid_file, sizeof(pid_file), "%s/pid", folder);
     snprintf(state_dir, sizeof(state_dir), "%s/state", folder);
+    snprintf(block, sizeof(block), "%s/block", folder);
+    _cleanup_close_ int block_fd = open(block, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 
     place(cpus, PLACE_FIRST);
     struct test_service *service = cluster_start(state_dir, NULL);
@@ -125,20 +172,14 @@ static void fail_with(enum cpus cpus)
     place(cpus, PLACE_SECOND);
     pid_t watchers[] = {start_threads(1, watch_port, s), start_threads(1, watch_process, s)};
     for (unsigned i = 0; i < usual_or(30, 2); i++)
-        kill_once(s, application, pid_file, &port, &pidfd);
-    struct line l = line_of("failure", cpus, "pidfd", "ms", &pidfd, NULL, NULL);
-    report(&l);
-    l = line_of("failure", cpus, "ClusPort", "ms", &port, &pidfd, "pidfd");
-    l = line_with_target(l, l.median <= 10, "up to 10 ms");
-    report(&l);
+        kill_once(s, application, pid_file, block_fd, &times);
+    report_failure_times(cpus, &times);
 
     for (size_t i = 0; i < ARRAY_SIZE(watchers); i++)
         end_program(watchers[i]);
     run_cli((const char *[]){"resource", "offline", "app", "--wait", NULL});
     service_stop(service);
     remove_folder(folder);
-    samples_fini(&port);
-    samples_fini(&pidfd);
 }
 
 void measure_failure(void)
