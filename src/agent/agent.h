@@ -110,6 +110,10 @@ void agent_runner_shut_down(struct agent_runner *r);
 #define AGENT_CHECK_TIMEOUT_MS 20000
 int agent_start(struct agent_runner *r, const struct agent_task *task,
                 const struct resource_type *type);
+/* Tells the agent that a stop follows its operation, whose result no longer matters. The empty file
+ * HA_RSCTMP/overtaken-INSTANCE exists from now until the operation ends. An agent that only waits can then return
+ * at once, also an orphan for which the operation waits. Ignores an operation that has ended. */
+void agent_overtake(struct agent_runner *r, uint64_t operation);
 /* Finds an agent such as "ocf:heartbeat:Dummy" or "systemd:nginx". Returns 0, and *ret_path is its file or NULL;
  * -EACCES if it must not be run, and *ret_obstacle says why and what to do; -ENOENT; -EINVAL if spec has another
  * form; or -ENOMEM. Both texts are malloc'ed. */

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "agent/agent.h"
 #include "agent/metadata.h"
@@ -163,6 +166,16 @@ static void log_operation_end(const struct operation *o, int exit_code, const ch
                     log_quote(o->resource_name), o->name, exit_code, log_quote(detail));
 }
 
+static void mark_overtaken(const struct operation *o, bool is_overtaken)
+{
+    _cleanup_free_ char *path = text_format("%s/overtaken-%s", o->runner->scratch, o->resource_id);
+
+    if (path && is_overtaken)
+        mknod(path, S_IFREG | 0600, 0); /* without the file the operation only takes longer */
+    else if (path)
+        unlink(path);
+}
+
 static void operation_finish(struct operation *o, int exit_code, const char *detail)
 {
     struct agent_runner *r = o->runner;
@@ -185,6 +198,7 @@ static void operation_finish(struct operation *o, int exit_code, const char *det
         text_make_utf8(said); /* the text may have been cut within a character */
     }
     log_operation_end(o, exit_code, said);
+    mark_overtaken(o, false);
     if (agent_is_running(exit_code) && o->kind != OPERATION_STOP) {
         watch_running_resource(o);
     } else if (exit_code != AGENT_NOT_RUN) {
@@ -435,6 +449,14 @@ static int operation_create(struct agent_runner *r, const struct agent_task *tas
     return 0;
 }
 
+void agent_overtake(struct agent_runner *r, uint64_t operation)
+{
+    const struct operation *o = map_get_number(r->operations, operation);
+
+    if (o)
+        mark_overtaken(o, true);
+}
+
 int agent_start(struct agent_runner *r, const struct agent_task *task,
                 const struct resource_type *type)
 {
@@ -489,6 +511,16 @@ static int runner_copy_options(struct agent_runner *r, const struct agent_option
     return 0;
 }
 
+/* Applications append to the service's standard error. If that is a file, the service must not write over their lines. */
+static void append_to_standard_error(void)
+{
+    const int flags = fcntl(STDERR_FILENO, F_GETFL);
+    struct stat st;
+
+    if (flags >= 0 && fstat(STDERR_FILENO, &st) == 0 && S_ISREG(st.st_mode))
+        fcntl(STDERR_FILENO, F_SETFL, flags | O_APPEND);
+}
+
 static void agent_runner_destroyp(struct agent_runner **r)
 {
     agent_runner_destroy(*r);
@@ -515,6 +547,7 @@ int agent_runner_create(sd_event *loop, const struct agent_options *options, age
     error = scratch_prepare(options->state_dir, &r->scratch);
     if (error < 0)
         return error;
+    append_to_standard_error();
     scratch_note_service(r->scratch);
     error = orphans_adopt(loop, r->scratch, on_orphan_ended, r, &r->orphans);
     if (error < 0)

@@ -24,6 +24,10 @@ static void take_action(struct fixture *f, const struct action *a)
     struct manager *m = f->manager;
     size_t known = find_id(m, a->id);
     assert_int_not_equal(a->id, 0);
+    if (a->kind == ACTION_OVERTAKE) {
+        assert_true(known < m->pending_count);
+        return;
+    }
     if (a->kind == ACTION_TIMER_CANCEL) {
         assert_true(known < m->pending_count);
         forget(m, known);

@@ -96,6 +96,11 @@ void managed_begin_operation(struct failover *f, struct managed_resource *m,
     failover_fail_on_error(f, copy_settings(f, m->r, &a->operation.properties));
 }
 
+void managed_overtake_operation(struct failover *f, const struct managed_resource *m)
+{
+    add_action(f, ACTION_OVERTAKE, m->operation);
+}
+
 void failover_forget_id(struct failover *f, uint64_t *id)
 {
     map_remove_number(f->waiting, *id);

@@ -337,6 +337,9 @@ static void embedded_perform(struct engine *e, struct engine_action *base)
         case ACTION_OPERATION:
             perform_operation(m, a);
             break;
+        case ACTION_OVERTAKE:
+            agent_overtake(m->runner, a->id);
+            break;
         case ACTION_TIMER:
             perform_timer(m, a);
             break;

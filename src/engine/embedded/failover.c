@@ -37,7 +37,7 @@
  * run: the administrator has to check it. A request for offline or online tries the stop again.
  *
  * Each resource has one operation at a time; polls that come due meanwhile are skipped.
- * An operation is never ended by force. When a later decision overtakes it, its end is
+ * An operation is never ended by force. When a later decision overtakes it, its agent is notified, its end is
  * awaited and its result is ignored (is_superseded).
  *
  * After a start of the service the resources keep their states, and are checked. Only when the
@@ -54,9 +54,11 @@ bool managed_can_run(const struct managed_resource *m)
 
 /* Marks the running operation as overtaken. Its end is still awaited. A running stop stays valid, because a stop
  * follows anyway. */
-static void supersede_operation(struct managed_resource *m)
+static void supersede_operation(struct failover *f, struct managed_resource *m)
 {
     m->is_superseded = m->operation != 0 && m->operation_kind != OPERATION_STOP;
+    if (m->is_superseded)
+        managed_overtake_operation(f, m);
 }
 
 static bool is_state_transition(uint32_t from, enum resource_state to)
@@ -341,7 +343,7 @@ static void managed_take_down(struct failover *f, struct managed_resource *m,
     bool may_run = m->needs_stop || s == RESOURCE_ONLINE || !m->waits_to_start;
     if (s == RESOURCE_FAILED)
         may_run = m->needs_stop;
-    supersede_operation(m);
+    supersede_operation(f, m);
     managed_cancel_timers(f, m);
     m->waits_to_start = false;
     m->waits_to_stop = may_run && !is_stopping;
@@ -407,7 +409,7 @@ void managed_fail(struct failover *f, struct managed_resource *m, enum change_re
                   bool may_run)
 {
     bool is_stopping = is_operating(m, OPERATION_STOP);
-    supersede_operation(m);
+    supersede_operation(f, m);
     managed_cancel_timers(f, m);
     m->waits_to_start = false;
     m->needs_stop = may_run;

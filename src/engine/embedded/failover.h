@@ -15,6 +15,7 @@ enum action_kind {
     ACTION_OPERATION,    /* run an agent's operation; answer with failover_operation_done() */
     ACTION_TIMER,        /* answer with failover_timer() after delay_ms */
     ACTION_TIMER_CANCEL, /* the timer's answer is no longer needed */
+    ACTION_OVERTAKE,     /* the operation's result will be ignored; its answer is still needed */
 };
 
 struct action {

@@ -91,6 +91,7 @@ void managed_begin_operation(struct failover *f, struct managed_resource *m,
 void managed_set_timer(struct failover *f, struct managed_resource *m, struct countdown *t,
                        uint64_t begun_ms, uint32_t delay_ms);
 void managed_set_poll_timers(struct failover *f, struct managed_resource *m);
+void managed_overtake_operation(struct failover *f, const struct managed_resource *m);
 void managed_cancel_timer(struct failover *f, struct countdown *t);
 void managed_cancel_timers(struct failover *f, struct managed_resource *m);
 void failover_forget_id(struct failover *f,
