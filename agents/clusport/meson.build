@@ -1,6 +1,6 @@
 copy = [find_program('cp'), '--remove-destination', '@INPUT@', '@OUTPUT@'] # fs.copyfile() needs Meson 0.64
 # Agents find it beside them. Tools that list agents leave out names with a dot.
-shipped_agents = [executable('.attend', 'attend.c', dependencies: base_dep, install: true,
+shipped_agents = [executable('.attend', attend_sources, dependencies: base_dep, install: true,
   install_dir: prefix / 'lib/ocf/resource.d/clusport')]
 shipped_agents += custom_target('agent-owned', input: '.owned', output: '.owned', command: copy, install: true,
   install_dir: prefix / 'lib/ocf/resource.d/clusport')

@@ -69,25 +69,26 @@ static bool continues_sentence(const char *before, const char *text)
            islower((unsigned char)*text);
 }
 
-void last_words_add(struct last_words *w, const char *line)
+bool last_words_add(struct last_words *w, const char *line)
 {
     const char *text = line + strspn(line, " \t");
     if (!*text) {
         if (w->part == TRACE_BLOCK)
             w->part = TRACE_NONE;
-        return;
+        return false;
     }
     if (follow_trace(w, text, text > line) && w->line[0])
-        return;
+        return false;
     const size_t length = strlen(w->line);
     if (is_fatal(text)) {
         w->lines_kept = LINES_AFTER_FATAL;
     } else if (w->lines_kept > 0) {
         w->lines_kept--;
-        return;
+        return false;
     } else if (continues_sentence(w->line, line)) {
         snprintf(w->line + length, w->size - length, " %s", line);
-        return;
+        return true;
     }
     snprintf(w->line, w->size, "%s", line);
+    return true;
 }

@@ -2,6 +2,7 @@
 #ifndef BASE_LAST_WORDS_H
 #define BASE_LAST_WORDS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* Finds the line in a program's output that says what went wrong. This is the last line, except for stack traces of Java,
@@ -20,7 +21,7 @@ struct last_words {
     unsigned lines_kept; /* number of further lines that do not replace a fatal error */
 };
 
-/* Takes the next line of the output, without its line end. */
-void last_words_add(struct last_words *w, const char *line);
+/* Takes the next line of the output, without its line end. Returns whether it is now in w->line. */
+bool last_words_add(struct last_words *w, const char *line);
 
 #endif

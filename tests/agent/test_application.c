@@ -187,7 +187,7 @@ static void test_application_with_a_noisy_worker(void **state)
 
     path_in(f, "worker", path);
     snprintf(command, sizeof(command),
-             "setsid nice -n 19 sh -c 'trap : TERM; echo $$ >%s; while :; do echo y; done' & read "
+             "setsid sh -c 'trap : TERM; echo $$ >%s; while :; do echo y; done' & read "
              "x <%s.go; exit 3",
              path, path);
     set(f, "CommandLine", command);
@@ -261,10 +261,8 @@ static void test_application_has_last_words(void **state)
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
     kill(application_pid(f), SIGKILL);
     await_check(f, 0);
-    while (run(f, OPERATION_LOOKS_ALIVE, type) == AGENT_NOT_RUNNING &&
-           strcmp(f->detail, "the application ended by signal 9 (Killed): ready") != 0)
-        ;
-    assert_string_equal(f->detail, "the application ended by signal 9 (Killed): ready");
+    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUNNING);
+    assert_string_equal(f->detail, "the application ended by signal 9 (Killed)");
     /* Its output is only for users who may read the cluster. */
     struct stat st;
     memcpy(strrchr(found_path, '.'), ".end", 5);
@@ -338,7 +336,8 @@ static void test_application_that_cannot_run(void **state)
     assert_string_equal(f->detail, "no command line is set");
     set(f, "CommandLine", "/no/such/program");
     assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the command was not found: /no/such/program");
+    assert_non_null(strstr(f->detail, "the command ended at once with exit code 127: "));
+    assert_non_null(strstr(f->detail, "/no/such/program: "));
     set(f, "CommandLine", "sh -c 'exit 3'");
     assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
     assert_string_equal(f->detail, "the command ended at once with exit code 3");

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MIT */
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "attend.h"
+
+#define READ_SIZE 4096
+#define RECENT_MS 3000     /* an older line may have nothing to do with the end */
+#define UNRELATED_MS 10000 /* after this time even a fatal error gives way to the next line */
+#define MAX_CHARACTER 4    /* bytes of UTF-8 */
+
+void lines_init(struct lines *l, int fd, bool is_logged)
+{
+    *l = (struct lines){.fd = fd, .is_logged = is_logged};
+    l->words = (struct last_words){.line = l->last, .size = sizeof(l->last)};
+}
+
+static void lines_complete(struct lines *l)
+{
+    const int64_t now = attend_now_ms();
+
+    l->line[l->size] = '\0';
+    if (now - l->last_ms > UNRELATED_MS)
+        l->words.lines_kept = 0;
+    if (last_words_add(&l->words, l->line))
+        l->last_ms = now;
+    if (l->size > 0 && l->is_logged)
+        log_queue_add(l->line);
+    l->size = 0;
+}
+
+/* Returns the number of bytes read, or 0. */
+static int lines_read_part(struct lines *l)
+{
+    unsigned char data[READ_SIZE];
+    const ssize_t n = l->fd < 0 ? 0 : read(l->fd, data, sizeof(data));
+
+    if (n == 0)
+        l->fd = -1;
+    for (ssize_t i = 0; i < n; i++) {
+        const bool begins_character = (data[i] & 0xc0) != 0x80;
+        if (data[i] == '\n' || l->size >= LINE_SIZE - (begins_character ? MAX_CHARACTER : 1))
+            lines_complete(l);
+        if (data[i] != '\n')
+            l->line[l->size++] = (char)(data[i] < ' ' ? ' ' : data[i]);
+    }
+    return n > 0 ? (int)n : 0;
+}
+
+void lines_read(struct lines *l)
+{
+    lines_read_part(l);
+}
+
+void lines_drain(struct lines *l)
+{
+    int left = 0;
+
+    ioctl(l->fd, FIONREAD, &left);
+    for (int n; left > 0 && (n = lines_read_part(l)) > 0;)
+        left -= n;
+    if (l->size > 0)
+        lines_complete(l);
+}
+
+void lines_describe_end(const struct lines *l, int status, char *ret, size_t size)
+{
+    const int64_t age_ms = attend_now_ms() - l->last_ms;
+    const bool is_recent = age_ms <= RECENT_MS;
+    char age[64] = "";
+
+    if (WIFSIGNALED(status)) {
+        /* A program can announce an abort, but not a SIGKILL. */
+        const bool is_quoted = *l->last && is_recent && WTERMSIG(status) != SIGKILL;
+        snprintf(ret, size, "by signal %d (%s)%s%s", WTERMSIG(status), strsignal(WTERMSIG(status)),
+                 is_quoted ? ": " : "", is_quoted ? l->last : "");
+        return;
+    }
+    if (*l->last && !is_recent)
+        snprintf(age, sizeof(age),
+                 "its last output was %lld s earlier: ", (long long)age_ms / 1000);
+    snprintf(ret, size, "with exit code %d%s%s%s", WEXITSTATUS(status), *l->last ? ": " : "", age,
+             l->last);
+}
