@@ -24,6 +24,7 @@
 #define LINES_AT_ONCE 512 /* signals are handled in between */
 #define HUNG_MS 5000
 #define RETRY_MS 200
+#define HUNG_RETRY_MS 1000
 #define LINGER_MS 60000 /* time for which the last lines wait for a log that hangs or is missing */
 
 enum log_target {
@@ -237,7 +238,20 @@ int log_queue_send(struct pollfd *ret)
     if ((r < 0 && r != -EAGAIN) || (queue.count == 0 && !is_target_a_daemon()))
         close_log_target();
     *ret = (struct pollfd){.fd = queue.count > 0 ? queue.fd : -1, .events = POLLOUT};
-    return queue.count > 0 ? RETRY_MS : -1;
+    return queue.count == 0 ? -1 : log_queue_is_hung() ? HUNG_RETRY_MS : RETRY_MS;
+}
+
+/* Tells the log of clusportd how many lines a log daemon has not accepted. */
+static void log_queue_give_up(void)
+{
+    queue.lost += queue.count;
+    queue.count = queue.first = queue.sent = 0;
+    buffer_clear(&queue.lines);
+    log_queue_report_loss();
+    close_log_target();
+    open_service_log();
+    if (queue.count > 0 && queue.fd >= 0)
+        send_log_line((const char *)queue.lines.data);
 }
 
 void log_queue_finish(const struct command *c)
@@ -259,5 +273,6 @@ void log_queue_finish(const struct command *c)
         if (command_read_signal(c) != 0)
             break;
     }
+    log_queue_give_up();
     _exit(EXIT_SUCCESS);
 }

@@ -57,8 +57,9 @@ static int attend_application(const struct command *c, const char *end_file, str
         is_stopping |= signal == SIGTERM;
         if (signal == SIGTERM && result < 0) {
             /* The main process is not reaped yet, so its id names no other process or group. */
-            kill(stops_group ? -c->pid : c->pid, command_stop_signal());
-            kill(-c->pid, SIGCONT);
+            const pid_t receiver = stops_group ? -c->pid : c->pid;
+            kill(receiver, command_stop_signal());
+            kill(receiver, SIGCONT);
         } else if (signal == SIGTERM) {
             stop_remaining_processes(0);
         }

@@ -32,6 +32,10 @@ endforeach
 test('agent-generic_service', find_program('test_generic_service'), suite: 'plain')
 test('agent-real_services', files('test_real_services.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd], suite: 'plain', timeout: 180)
+foreach name : ['application_life', 'application_log']
+  test('agent-' + name, files('test_' + name + '.py'), args: meson.project_build_root(),
+    depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 300)
+endforeach
 test('agent-container', files('test_container.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
 test('agent-reasons', files('test_reasons.py'), args: meson.project_build_root(),
