@@ -15,7 +15,7 @@
 #include "base/macro.h"
 #include "base/quote.h"
 
-/* Lines go to /dev/log, or without a log daemon to the standard error of clusportd. They wait in a queue while the
+/* Lines go to /dev/log, or without a log daemon to the log of clusportd or Pacemaker. They wait in a queue while the
  * log is slow or restarts. If the queue is full, the application waits, as it would for any reader of a pipe. If the
  * log has also accepted nothing for HUNG_MS, further lines are dropped, and a line in their place counts them. */
 
@@ -91,19 +91,19 @@ static pid_t find_service_process(void)
     return is_service ? pid : 0;
 }
 
+/* Opens the log of the program that runs the agent: the standard error of clusportd, or Pacemaker's file. */
 static void open_service_log(void)
 {
     const pid_t pid = find_service_process();
     char path[64];
 
-    if (pid == 0)
-        return;
     snprintf(path, sizeof(path), "/proc/%d/fd/%d", pid, STDERR_FILENO);
-    queue.fd = open(path, O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-    if (queue.fd >= 0) {
+    queue.fd = open(pid ? path : getenv_or("PCMK_logfile", ""),
+                    O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    if (queue.fd >= 0)
         queue.target = TARGET_SERVICE_FILE;
+    if (queue.fd >= 0 || pid == 0)
         return;
-    }
     /* A socket cannot be opened by a path. */
     _cleanup_close_ int process = pidfd_open(pid, 0);
     queue.fd = pidfd_getfd(process, STDERR_FILENO, 0);
@@ -241,7 +241,7 @@ int log_queue_send(struct pollfd *ret)
     return queue.count == 0 ? -1 : log_queue_is_hung() ? HUNG_RETRY_MS : RETRY_MS;
 }
 
-/* Tells the log of clusportd how many lines a log daemon has not accepted. */
+/* Reports to the service's log how many lines a log daemon has not accepted. */
 static void log_queue_give_up(void)
 {
     queue.lost += queue.count;

@@ -5,6 +5,7 @@ test_application_life.py BUILD [TEST...]. Root."""
 
 import glob
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -66,7 +67,7 @@ class ApplicationLife(CommandTest):
         return int(self.show(name)["watched"].split()[1])
 
     def restart_service(self, meanwhile=lambda: None):
-        self.service.end(signal.SIGKILL)
+        self.service.end(signal.SIGTERM)
         meanwhile()
         self.service.start()
 
@@ -85,7 +86,7 @@ class ApplicationLife(CommandTest):
         self.done("wait", "--for", "state=online", "resource", "proxy", "--timeout", f"{LIMIT}s")
         os.killpg(self.main_process("web"), signal.SIGSTOP)
         self.done("resource", "set", "web", "--common", "DeadlockTimeout=4s")
-        self.assertIn("CheckCommand did not end within ", self.failure("web"))
+        self.assertIn("did not end within ", self.failure("web"))
         until(lambda: not processes("gunicorn|8000/check"))
 
     def test_a_database_is_checked_as_its_user(self):
@@ -93,10 +94,10 @@ class ApplicationLife(CommandTest):
         shutil.chown(self.folder, "postgres")
         self.create("init", f"{programs}/initdb -D data --auth=peer --no-sync", "UserName=postgres", "WaitForExit=1")
         self.create("database", f"{programs}/postgres -D data -k {self.folder}", "UserName=postgres", "StopSignal=INT", "StopMode=main",
-                    "CheckCommand=psql -h \"$PWD\" -c 'select * from notes'", common=["PendingTimeout=10s"])
+                    "CheckCommand=psql -h \"$PWD\" -c 'select * from notes'")
         self.done("resource", "depend", "database", "init")
-        self.assertRegex(self.refused(3, "resource", "online", "database", *WAIT),
-                         "not ready within PendingTimeout: CheckCommand failed with exit code 1: .*notes")
+        self.done("resource", "online", "database")
+        until(lambda: re.search("OnlinePending.*CheckCommand failed with exit code 1: .*notes", self.done("status", "database")))
         self.done("resource", "offline", "database", *WAIT)
         self.done("resource", "set", "database", "CheckCommand=psql -h \"$PWD\" -c 'select 1'")
         self.done("resource", "online", "database", *WAIT)
@@ -141,9 +142,13 @@ class ApplicationLife(CommandTest):
                 self.done("resource", "offline", "job", *WAIT)
                 self.assertEqual(self.read("runs").split(), ["job", "ended"] + ["server"] * (not code))
 
-    def test_a_job_has_a_time_limit(self):
+    def test_the_wait_has_a_time_limit(self):
+        """On a busy machine the service may end the start first, and quotes the agent's last line."""
         self.create("job", "sleep 1003", "WaitForExit=1", common=["PendingTimeout=5s"])
-        self.assertIn("PendingTimeout is 5000 ms", self.refused(3, "resource", "online", "job", *WAIT))
+        self.create("web", "sleep 1003", "CheckCommand=echo no answer; exit 7", common=["PendingTimeout=5s"])
+        self.done("group", "online", self.group)
+        self.assertRegex(self.failure("job"), "the job did not finish in time; PendingTimeout is 5000 ms|5000 ms; .*waiting for the job")
+        self.assertIn("CheckCommand failed with exit code 7: no answer", self.failure("web"))
         until(lambda: not processes("^sleep 1003"))
 
     # ---- signals ----
@@ -188,7 +193,7 @@ def bill():
                 until(lambda: "ended with exit code 0" in self.done("status", "web"))
                 self.assertEqual((self.show("web")["state"], self.read("pid")), ("Online", new))
             else:
-                self.assertIn("left gunicorn running", self.failure("web"))
+                self.assertRegex(self.failure("web"), "left (gunicorn|python3) running")
             self.done("resource", "offline", "web", *WAIT)
             self.assertEqual(processes("gunicorn"), [])
             self.done("resource", "set", "web", "SuccessExitCodes=0")

@@ -13,7 +13,7 @@ import sys
 import unittest
 
 sys.path[:0] = [os.path.join(os.path.dirname(__file__), folder) for folder in ("../support", "../cli")]
-from commands import LIMIT, CommandTest, reap_orphans
+from commands import BUILD, LIMIT, CommandTest, reap_orphans
 from helpers import until
 from namespaces import enter_namespaces
 
@@ -105,6 +105,14 @@ class ApplicationLog(CommandTest):
                 self.assertEqual(numbers(read_until(reader, f"line {LINES}.")), list(range(1, LINES + 1)))
                 self.log_to(self.service.log)
                 self.done("resource", "offline", self.group, *WAIT)
+
+    def test_file_of_pacemaker(self):
+        folder = self.service.folder
+        open(folder + "/pacemaker.log", "wb").close()
+        subprocess.run([BUILD + "/agents/clusport/.attend", folder + "/pid", folder + "/end"], check=True,
+                       env=os.environ | {"OCF_RESKEY_command_line": "echo line 1.", "PCMK_logfile": folder + "/pacemaker.log"})
+        with open(folder + "/pacemaker.log", encoding="ascii") as log:
+            self.assertEqual(numbers(log.read()), [1])
 
     def test_file_of_a_service_that_restarts(self):
         """The file is not opened for appending. The last line is long, comes from a child, and has no line end."""
