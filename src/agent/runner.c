@@ -169,10 +169,11 @@ static void log_operation_end(const struct operation *o, int exit_code, const ch
 static void mark_overtaken(const struct operation *o, bool is_overtaken)
 {
     _cleanup_free_ char *path = text_format("%s/overtaken-%s", o->runner->scratch, o->resource_id);
+    /* Without the file the operation only takes longer. */
+    _cleanup_close_ int fd =
+        path && is_overtaken ? open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600) : -1;
 
-    if (path && is_overtaken)
-        mknod(path, S_IFREG | 0600, 0); /* without the file the operation only takes longer */
-    else if (path)
+    if (path && !is_overtaken)
         unlink(path);
 }
 

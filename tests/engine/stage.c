@@ -125,6 +125,12 @@ WRAP(void, agent_runner_shut_down, struct agent_runner *r)
     report("the agents know of the shutdown");
 }
 
+WRAP(void, agent_overtake, struct agent_runner *r, uint64_t operation)
+{
+    (void)operation;
+    assert_non_null(r);
+}
+
 WRAP(char *, agent_describe_watch, const struct agent_runner *r, const char *resource_id)
 {
     assert_non_null(r);

@@ -11,7 +11,8 @@ import sys
 OLDEST = {"GLIBC": (2, 31), "LIBSYSTEMD": (247,)}
 # glibc gave these older functions a new version, most of them when it merged its libraries.
 RENEWED = re.compile(r"__libc_start_main|__isoc23_.*|dl(open|close|sym|error|addr)|[fl]?stat(at)?(64)?|timer_.*|sem_.*|pthread_.*|fmod")
-SUBSTITUTED = {"pidfd_open", "pidfd_send_signal", "posix_spawn_file_actions_addclosefrom_np", "sd_event_source_set_ratelimit"}
+SUBSTITUTED = {"pidfd_getfd", "pidfd_open", "pidfd_send_signal", "posix_spawn_file_actions_addclosefrom_np",
+               "sd_event_source_set_ratelimit"}
 
 with open(f"{sys.argv[1]}/meson-info/intro-targets.json", encoding="utf-8") as file:
     programs = [path for target in json.load(file) for path in target["filename"] if target["installed"] and os.path.exists(path)
