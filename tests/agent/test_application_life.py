@@ -242,6 +242,15 @@ def bill():
         until(lambda: processes("^sleep 1006"))
         os.killpg(group, signal.SIGKILL)
 
+    def test_a_reader_of_the_pid_file_is_spared(self):
+        self.create("app", "sleep 1000")
+        pid_file = f"{glob.glob(self.service.state + '.agents/*')[0]}/generic-application-{self.show('app')['id']}.pid"
+        with subprocess.Popen(["sh", "-c", "cat; :", pid_file], stdin=subprocess.PIPE) as reader:
+            until(lambda: processes("^cat$"))
+            self.done("resource", "online", "app", *WAIT)
+            self.done("resource", "offline", "app", *WAIT)
+        self.assertEqual(reader.returncode, 0)
+
     # ---- reasons and command lines ----
 
     def test_an_old_line_is_no_reason(self):
