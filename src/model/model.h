@@ -6,6 +6,7 @@
 
 #include "base/buffer.h"
 #include "base/map.h"
+#include "base/secret_name.h"
 #include "change/change.h"
 #include "model/objects.h"
 
@@ -294,7 +295,6 @@ int model_properties(const struct model *m, const struct object *o, enum propert
  *
  * A secret is a private property that its type marks, or a value with a name like a password's, in the registry
  * too. No change record contains it, because every reader sees all of them. */
-bool name_is_secret(const char *name);
 bool model_is_secret(const struct object *o, const char *property);
 /* Empties the values of secrets. */
 void model_blank_secrets(const struct object *o, struct property_table *t);
