@@ -194,6 +194,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 /* ---- resources ---- */
 
 /* Windows does not have these bits of a resource's read-only common property StatusInformation. */
+/* The resource is online, and a private property has another value than at its start. This bit is never set on a
+ * Pacemaker cluster, which applies such a change automatically. */
+#define CLUSPORT_STATUS_NEEDS_RESTART (1ull << 58)
 /* The resource is a promoted instance of a promotable clone. */
 #define CLUSPORT_STATUS_PROMOTED (1ull << 59)
 /* The state is the last known one, which is being checked after a start of the service. */

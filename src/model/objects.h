@@ -201,6 +201,7 @@ struct resource {
 };
 
 /* The bits of a resource's StatusInformation: CLUSPORT_STATUS_* of clusport.h. */
+#define STATUS_NEEDS_RESTART (1ull << 58)
 #define STATUS_PROMOTED (1ull << 59)
 #define STATUS_BEING_CHECKED (1ull << 60)
 #define STATUS_DEGRADED (1ull << 61)

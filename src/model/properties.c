@@ -140,9 +140,42 @@ static int set_status_information(uint64_t bits, struct property_table *ret)
                                                 .number = bits});
 }
 
+/* Returns whether the running resource has another value of this private property. A property that its type has gained
+ * since the start had its default then. */
+static bool differs_from_start(const struct resource *r, const char *name)
+{
+    const struct property *now = effective_private(&r->o, name);
+    const struct property *then = property_find(&r->started_with, name);
+    if (!then)
+        then = property_find(&r->resource_type->schema, name);
+    return !property_find(&r->resource_type->at_once, name) &&
+           !(now && then && property_equal(now, then));
+}
+
+/* Counts the private properties whose values wait for a restart. *ret_first is the name of one of them, if there is any. */
+static size_t count_unapplied(const struct resource *r, const char **ret_first)
+{
+    size_t count = 0;
+    if (r->o.state != RESOURCE_ONLINE || !r->may_run)
+        return 0;
+    for (size_t i = 0; i < r->started_with.count; i++) {
+        const char *name = r->started_with.items[i].name;
+        if (differs_from_start(r, name) && count++ == 0)
+            *ret_first = name;
+    }
+    for (size_t i = 0; i < r->o.private_.count; i++) {
+        const char *name = r->o.private_.items[i].name;
+        if (!property_find(&r->started_with, name) && differs_from_start(r, name) && count++ == 0)
+            *ret_first = name;
+    }
+    return count;
+}
+
 static uint64_t status_of_resource(const struct resource *r)
 {
+    const char *changed;
     return (r->verified ? 0 : STATUS_BEING_CHECKED) |
+           (count_unapplied(r, &changed) > 0 ? STATUS_NEEDS_RESTART : 0) |
            (r->degraded || r->loss ? STATUS_DEGRADED : 0) | (r->restarts ? STATUS_RESTARTS : 0) |
            (r->is_promoted ? STATUS_PROMOTED : 0);
 }
@@ -225,7 +258,7 @@ static char *describe_absence(const struct model *m, const struct resource *r)
                       : "its start has not begun yet");
 }
 
-char *object_status(const struct model *m, const struct object *o)
+static char *describe_state(const struct model *m, const struct object *o)
 {
     const struct resource *r = o->type == OBJECT_RESOURCE ? (const struct resource *)o : NULL;
     char at[32];
@@ -237,6 +270,21 @@ char *object_status(const struct model *m, const struct object *o)
         return TAKE_PTR(wait);
     text_time(r->failure_time_ns, at);
     return text_format("%s%slast failure at %s: %s", wait, *wait ? "; " : "", at, r->failure);
+}
+
+char *object_status(const struct model *m, const struct object *o)
+{
+    const char *changed = NULL;
+    const size_t count =
+        o->type == OBJECT_RESOURCE ? count_unapplied((const struct resource *)o, &changed) : 0;
+    _cleanup_free_ char *state = describe_state(m, o);
+    char others[32] = "";
+    if (!state || count == 0)
+        return TAKE_PTR(state);
+    if (count > 1)
+        snprintf(others, sizeof(others), " and %zu more", count - 1);
+    return text_format("needs a restart to apply %s%s%s%s", changed, others, *state ? "; " : "",
+                       state);
 }
 
 static int set_status_text(const struct model *m, const struct object *o,
