@@ -242,6 +242,12 @@ json_t *ask_properties(void *object, DWORD code);
 void add_properties(json_t *to, const char *key, void *object, DWORD code);
 /* Returns the properties of both codes in one object. */
 json_t *ask_all_properties(void *object, DWORD common, DWORD read_only);
+/* Returns an object whose keys are the names in the answer to a *_FMTS code. A value is false for a binary property, which
+ * only programs can set. */
+json_t *formats_to_json(const void *list, DWORD size);
+json_t *ask_formats(void *object, DWORD code);
+/* Returns whether the object has a key that is the NAME of `item`, ignoring case. `item` is NAME or NAME=VALUE. */
+bool has_property_of(const json_t *properties, const char *item);
 /* A property change applies to a group, a resource or the cluster. */
 struct property_change {
     void *handle;
@@ -249,12 +255,11 @@ struct property_change {
     bool are_common;
     char **items; /* NAME=VALUE for properties_set(), NAME for properties_unset() */
     int count;
-    DWORD result; /* the service's answer */
 };
 /* Both print `failure` and the reason if the service refuses the change, and suggest names for mistyped ones. They return an exit
  * code. properties_unset() restores the defaults, and removes properties that have none. */
-int properties_set(struct cli *cli, struct property_change *change, const char *failure);
-int properties_unset(struct cli *cli, struct property_change *change, const char *failure);
+int properties_set(struct cli *cli, const struct property_change *change, const char *failure);
+int properties_unset(struct cli *cli, const struct property_change *change, const char *failure);
 /* Returns one malloc'ed line of standard input without its end, or NULL. A terminal does not echo the line; Ctrl-C restores
  * the echo. */
 char *read_hidden_line(const char *name);
@@ -263,6 +268,19 @@ char *read_hidden_line(const char *name);
 const char *state_name(const char *object, DWORD state);
 /* Returns the name of a CLUSTER_CHANGE flag, such as "RESOURCE_STATE", or NULL. */
 const char *flag_name(DWORD flag);
+
+/* ---- property_scope.c ---- */
+/* A command can name private and common properties of a resource or the cluster together. */
+struct scoped_items {
+    char **items; /* NAME=VALUE, or NAME to unset; the private ones come first */
+    int count, private_count;
+};
+/* Reorders the items: those with a name among the keys of `common` come last. */
+struct scoped_items sort_by_scope(char **items, int count, const json_t *common);
+/* Sets or unsets the items, and changes nothing if one of them is invalid. `object` is CLUS_OBJECT_RESOURCE or
+ * CLUS_OBJECT_CLUSTER. Returns an exit code. */
+int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+                        bool unsets, const char *failure);
 
 /* ---- status.c ---- */
 /* Returns the object that `status --format json` prints; its objects are of one revision. On failure it returns NULL and
@@ -347,6 +365,16 @@ void metrics_stop(void); /* waits for the thread */
 char *metrics_text(bool is_openmetrics);
 
 /* ---- type.c ---- */
+/* Returns the type's definition. On failure it returns NULL, and the last error says why. */
+json_t *read_type_definition(struct cli *cli, const char *type);
+/* Returns the definition's entry for the NAME of `item`, or NULL. `item` is NAME or NAME=VALUE. */
+const json_t *find_type_property(const json_t *definition, const char *item);
+/* Returns the properties in a type's answer to a control code, as `convert` reads them. The object is empty on failure. */
+json_t *ask_type(struct cli *cli, const char *type, DWORD code,
+                 json_t *(*convert)(const void *list, DWORD size));
+/* Returns an object whose keys are the common properties that cannot be mistaken for private ones of a resource: neither
+ * its type nor `own`, which may be NULL, has such a name. It is empty if the type accepts any name. */
+json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own);
 /* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs or, with is_new, requires more. Returns
  * NULL if it accepts them or if its properties are unknown. */
 char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count,

@@ -53,16 +53,30 @@ static int check_watched_names(struct cli *cli, const char *names)
     return exit_code;
 }
 
+static int refuse_cluster_property(struct cli *cli, json_t *common, const char *item)
+{
+    char *given = or_exit(strndup(item, strcspn(item, "=")));
+    struct suggestion s = {.given = given};
+    const char *name;
+    json_t *value;
+    suggestion_consider(&s, WATCH_RESOURCES);
+    json_object_foreach(common, name, value) suggestion_consider(&s, name);
+    char *suggested = suggestion_text(&s);
+    const int exit_code = cli_usage(
+        cli, "there is no property '%s'; `clusport cluster show` lists them%s", given, suggested);
+    free(suggested);
+    free(given);
+    return exit_code;
+}
+
 /* Accepts only WatchResources: the service would store any other private property without an effect. */
-static int check_private_properties(struct cli *cli, char **pairs, int count)
+static int check_private_properties(struct cli *cli, json_t *common, char **pairs, int count)
 {
     const size_t length = strlen(WATCH_RESOURCES);
     for (int i = 0; i < count; i++) {
         if (strncasecmp(pairs[i], WATCH_RESOURCES, length) != 0 ||
             (pairs[i][length] && pairs[i][length] != '='))
-            return cli_usage(cli,
-                             "there is no property '%.*s'; all properties except %s need --common",
-                             (int)strcspn(pairs[i], "="), pairs[i], WATCH_RESOURCES);
+            return refuse_cluster_property(cli, common, pairs[i]);
         int exit_code = pairs[i][length] ? check_watched_names(cli, pairs[i] + length + 1) : 0;
         if (exit_code != 0)
             return exit_code;
@@ -77,22 +91,18 @@ static int change_cluster_properties(struct cli *cli, int argc, char **argv, boo
     int exit_code = cli_take_options(cli, &argc, argv, options, unsets ? 0 : ACCEPT_PROPERTIES);
     if (exit_code == 0 && argc < 2)
         exit_code = cli_usage(cli, unsets ? "PROPERTY is missing" : "PROPERTY=VALUE is missing");
-    if (exit_code == 0 && !common)
-        exit_code = check_private_properties(cli, argv + 1, argc - 1);
     if (exit_code != 0)
         return exit_code;
-    struct property_change change = {.handle = cli->cluster,
-                                     .formats_code =
-                                         common ? CLUSCTL_CLUSTER_GET_COMMON_PROPERTY_FMTS
-                                                : CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTY_FMTS,
-                                     .set_code = common ? CLUSCTL_CLUSTER_SET_COMMON_PROPERTIES
-                                                        : CLUSCTL_CLUSTER_SET_PRIVATE_PROPERTIES,
-                                     .are_common = common,
-                                     .items = argv + 1,
-                                     .count = argc - 1};
-    const char *failure = "cannot change the cluster";
-    exit_code =
-        unsets ? properties_unset(cli, &change, failure) : properties_set(cli, &change, failure);
+    struct scoped_items s = {.items = argv + 1, .count = argc - 1};
+    if (!common) {
+        json_t *names = ask_formats(cli->cluster, CLUSCTL_CLUSTER_GET_COMMON_PROPERTY_FMTS);
+        s = sort_by_scope(s.items, s.count, names);
+        exit_code = check_private_properties(cli, names, s.items, s.private_count);
+        json_decref(names);
+    }
+    if (exit_code == 0)
+        exit_code = change_scoped_items(cli, cli->cluster, CLUS_OBJECT_CLUSTER, &s, unsets,
+                                        "cannot change the cluster");
     return exit_code == EXIT_DONE
                ? print_done_as(cli, argv[0], "the cluster's properties", "are changed")
                : exit_code;
@@ -133,6 +143,6 @@ const struct command command_cluster = {
             "                      recovered as soon as something that they rely on is\n"
             "                      gone. By default all on one machine, and on Pacemaker\n"
             "                      the groups that were made through ClusPort\n"
-            "--common              selects the properties that Windows clusters have",
+            "--common              accepts only the properties that Windows clusters have",
     .verbs = verbs,
 };

@@ -239,6 +239,40 @@ json_t *digits_of_properties(const void *list, DWORD size)
     return NULL;
 }
 
+static json_t *format_is_settable(const struct property_entry *e)
+{
+    WORD format = 0;
+    memcpy(&format, e->data, e->length < 2 ? e->length : 2);
+    return json_boolean(format != CLUSPROP_FORMAT_BINARY);
+}
+
+json_t *formats_to_json(const void *list, DWORD size)
+{
+    return convert_properties(list, size, format_is_settable);
+}
+
+json_t *ask_formats(void *object, DWORD code)
+{
+    DWORD size = 0, error;
+    void *answer = ask_object(object, code, &size, &error);
+    json_t *formats = formats_to_json(answer, size);
+    free(answer);
+    return formats;
+}
+
+bool has_property_of(const json_t *properties, const char *item)
+{
+    const size_t length = strcspn(item, "=");
+    const char *name;
+    json_t *value;
+    json_object_foreach((json_t *)properties, name, value)
+    {
+        if (strlen(name) == length && strncasecmp(name, item, length) == 0)
+            return true;
+    }
+    return false;
+}
+
 /* Returns the format of a property in a *_FMTS answer. An unknown property is a text. */
 static WORD find_property_format(const void *formats, DWORD size, const char *wanted)
 {
@@ -459,17 +493,11 @@ char *read_hidden_line(const char *name)
     return line;
 }
 
-static json_t *no_value(const struct property_entry *e)
-{
-    (void)e;
-    return or_exit(json_true());
-}
-
 /* Suggests a property for each name that the formats do not have. */
 static void hint_at_properties(const struct cli *cli, char **pairs, int count, const void *formats,
                                DWORD formats_size)
 {
-    json_t *known = convert_properties(formats, formats_size, no_value), *ignored;
+    json_t *known = formats_to_json(formats, formats_size), *ignored;
     const char *name;
     for (int i = 0; i < count; i++) {
         char *given = or_exit(strndup(pairs[i], strcspn(pairs[i], "=")));
@@ -499,17 +527,17 @@ static void warn_of_short_times(const struct cli *cli, char **pairs, int count)
 }
 
 /* Sends the list and frees it. Returns an exit code. */
-static int store_property_list(struct cli *cli, struct property_change *change, BYTE *list,
+static int store_property_list(struct cli *cli, const struct property_change *change, BYTE *list,
                                DWORD size, const char *failure)
 {
-    change->result = control_by_code(change->handle, change->set_code, list, size, NULL, 0, NULL);
+    const DWORD r = control_by_code(change->handle, change->set_code, list, size, NULL, 0, NULL);
     free(list);
-    return change->result == ERROR_SUCCESS || change->result == ERROR_RESOURCE_PROPERTIES_STORED
+    return r == ERROR_SUCCESS || r == ERROR_RESOURCE_PROPERTIES_STORED
                ? EXIT_DONE
-               : cli_fail(cli, change->result, "%s", failure);
+               : cli_fail(cli, r, "%s", failure);
 }
 
-int properties_set(struct cli *cli, struct property_change *change, const char *failure)
+int properties_set(struct cli *cli, const struct property_change *change, const char *failure)
 {
     DWORD formats_size = 0, error, size;
     char *complaint = NULL;
@@ -527,7 +555,7 @@ int properties_set(struct cli *cli, struct property_change *change, const char *
     return exit_code;
 }
 
-int properties_unset(struct cli *cli, struct property_change *change, const char *failure)
+int properties_unset(struct cli *cli, const struct property_change *change, const char *failure)
 {
     DWORD formats_size = 0, error, size;
     void *formats = ask_object(change->handle, change->formats_code, &formats_size, &error);

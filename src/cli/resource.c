@@ -102,8 +102,7 @@ static int verb_resource_show(struct cli *cli, int argc, char **argv)
 }
 
 struct setting {
-    char **pairs; /* NAME=VALUE */
-    int count;
+    struct scoped_items given;
     bool common, unchecked;
     struct value_list secrets;
 };
@@ -142,49 +141,55 @@ static int take_setting(struct cli *cli, int *argc, char **argv, const struct op
         exit_code = read_secrets(cli, argc, argv, ret);
     if (exit_code == 0)
         require_utf8(*argc, argv);
-    ret->pairs = argv + 2;
-    ret->count = *argc - 2;
+    ret->given = (struct scoped_items){.items = argv + 2, .count = *argc - 2};
     return exit_code;
 }
 
-/* Returns 0, or an exit code if the type does not accept the properties. */
-static int check_setting(struct cli *cli, const struct setting *s, const char *type, bool is_new)
+/* Decides which of the given properties are common. `resource` is NULL for a new one. */
+static void choose_scopes(struct cli *cli, struct setting *s, const char *type, HRESOURCE resource)
 {
-    char *complaint = s->common || s->unchecked
-                          ? NULL
-                          : check_type_properties(cli, type, s->pairs, s->count, is_new);
+    s->given.private_count = s->common ? 0 : s->given.count;
+    if (s->common || s->unchecked)
+        return;
+    json_t *own =
+        resource ? ask_formats(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS) : NULL;
+    json_t *common = unambiguous_common_names(cli, type, own);
+    s->given = sort_by_scope(s->given.items, s->given.count, common);
+    json_decref(common);
+    json_decref(own);
+}
+
+/* Returns 0, or an exit code if the type does not accept the private properties. `resource` is NULL for a new one. */
+static int check_setting(struct cli *cli, struct setting *s, const char *type, HRESOURCE resource)
+{
+    choose_scopes(cli, s, type, resource);
+    char *complaint =
+        s->common || s->unchecked
+            ? NULL
+            : check_type_properties(cli, type, s->given.items, s->given.private_count, !resource);
     int exit_code = complaint ? cli_usage(cli, "%s", complaint) : 0;
     free(complaint);
     return exit_code;
 }
 
-static int print_stored(struct cli *cli, DWORD r, const char *what, const char *name)
+static int print_stored(struct cli *cli, const struct cli_object *o, const struct setting *s,
+                        const char *what)
 {
-    int exit_code = print_done(cli, what, name);
-    if (r == ERROR_RESOURCE_PROPERTIES_STORED && !cli->json)
+    int exit_code = print_done(cli, what, o->name);
+    if (!cli->json && s->given.private_count > 0 && needs_restart(o->resource))
         printf("This takes effect at its next start: clusport resource restart %s\n",
-               shell_name(name, ""));
+               shell_name(o->name, ""));
     return exit_code;
 }
 
-/* Sets or unsets the properties. *ret_result is the service's answer, if the change was sent. Returns an exit code. */
+/* Sets or unsets the properties. Returns an exit code. */
 static int change_resource_properties(struct cli *cli, const struct cli_object *o,
-                                      const struct setting *s, bool unsets, DWORD *ret_result)
+                                      const struct setting *s, bool unsets)
 {
-    struct property_change change = {
-        .handle = o->handle,
-        .formats_code = s->common ? CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS
-                                  : CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS,
-        .set_code = s->common ? CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES
-                              : CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES,
-        .are_common = s->common,
-        .items = s->pairs,
-        .count = s->count};
     char *failure = formatted_text("cannot change the properties of '%s'", o->name);
     const int exit_code =
-        unsets ? properties_unset(cli, &change, failure) : properties_set(cli, &change, failure);
+        change_scoped_items(cli, o->handle, CLUS_OBJECT_RESOURCE, &s->given, unsets, failure);
     free(failure);
-    *ret_result = change.result;
     return exit_code;
 }
 
@@ -203,22 +208,21 @@ static int verb_resource_set(struct cli *cli, int argc, char **argv)
     const struct option options[] = {{.name = "--common", .is_given = &s.common}, {0}};
     int exit_code = take_setting(cli, &argc, argv, options, &s);
     /* After an option the list may be empty, as in a script with `--common $PROPERTIES`. */
-    if (exit_code == 0 && s.count == 0 && !s.common && !s.unchecked)
+    if (exit_code == 0 && s.given.count == 0 && !s.common && !s.unchecked)
         exit_code = cli_usage(cli, "PROPERTY=VALUE is missing");
     if (exit_code != 0)
         return exit_code;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    if (s.count == 0)
+    if (s.given.count == 0)
         cli_note(cli, "no PROPERTY=VALUE is given, so nothing changes");
     char *type = read_resource_type(o.resource);
-    DWORD r = ERROR_SUCCESS;
-    exit_code = check_setting(cli, &s, type, false);
+    exit_code = check_setting(cli, &s, type, o.resource);
     if (exit_code == 0)
-        exit_code = change_resource_properties(cli, &o, &s, false, &r);
+        exit_code = change_resource_properties(cli, &o, &s, false);
     free(type);
-    return exit_code == EXIT_DONE ? print_stored(cli, r, "set", argv[1]) : exit_code;
+    return exit_code == EXIT_DONE ? print_stored(cli, &o, &s, "set") : exit_code;
 }
 
 static int verb_resource_unset(struct cli *cli, int argc, char **argv)
@@ -234,10 +238,12 @@ static int verb_resource_unset(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    const struct setting s = {.pairs = argv + 2, .count = argc - 2, .common = common};
-    DWORD r;
-    exit_code = change_resource_properties(cli, &o, &s, true, &r);
-    return exit_code == EXIT_DONE ? print_stored(cli, r, "unset", o.name) : exit_code;
+    struct setting s = {.given = {.items = argv + 2, .count = argc - 2}, .common = common};
+    char *type = read_resource_type(o.resource);
+    choose_scopes(cli, &s, type, o.resource);
+    free(type);
+    exit_code = change_resource_properties(cli, &o, &s, true);
+    return exit_code == EXIT_DONE ? print_stored(cli, &o, &s, "unset") : exit_code;
 }
 
 /* Creates the resource, and deletes it again if its properties are refused. */
@@ -255,8 +261,7 @@ static int create_resource_in(struct cli *cli, HGROUP group, const char *name, c
         return cli_last_error(cli, "cannot use type", type);
     if (!o.handle)
         return cli_last_error(cli, "cannot create resource", name);
-    DWORD r = ERROR_SUCCESS;
-    int exit_code = s->count ? change_resource_properties(cli, &o, s, false, &r) : EXIT_DONE;
+    int exit_code = s->given.count ? change_resource_properties(cli, &o, s, false) : EXIT_DONE;
     if (exit_code != EXIT_DONE)
         DeleteClusterResource(o.resource);
     return exit_code == EXIT_DONE ? print_done(cli, "created", name) : exit_code;
@@ -275,9 +280,8 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     int exit_code = take_setting(cli, &argc, argv, options, &s);
     if (exit_code == 0 && s.common &&
         !s.unchecked) /* the resource would lack its type's required properties */
-        exit_code = cli_usage(
-            cli,
-            "--common needs --unchecked here; or create the resource first, and then use `set`");
+        exit_code = cli_usage(cli, "--common needs --unchecked here; without either, both kinds of "
+                                   "properties are accepted");
     if (exit_code == 0 && !(group_name && type))
         exit_code = cli_usage(cli, group_name ? "--type is missing" : "--group is missing");
     if (exit_code != 0)
@@ -286,7 +290,7 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object group = cli_object_open(cli, CLI_GROUP, group_name);
     if (!group.handle)
         return EXIT_ERROR;
-    exit_code = check_setting(cli, &s, type, true);
+    exit_code = check_setting(cli, &s, type, NULL);
     if (exit_code == 0)
         exit_code = create_resource_in(cli, group.group, name, type, &s);
     if (exit_code == 0 && !forced)
@@ -516,7 +520,8 @@ const struct command command_resource = {
             "\n"
             "--secret PROPERTY  asks for the value, or reads a line of standard input: every\n"
             "                   user can read the arguments of a program\n"
-            "--common           selects the properties of all types, such as RestartDelay\n"
+            "--common           selects the properties of all types, such as RestartDelay. It\n"
+            "                   is needed only if the name could mean a private property\n"
             "--force            omits the warning about a name that looks like another;\n"
             "                   or deletes a resource that could not be stopped\n"
             "--wait             returns when the resource has reached the state (exit code\n"

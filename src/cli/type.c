@@ -9,8 +9,7 @@
 
 #define LONGEST_DEFAULT 24 /* in bytes; a table shortens longer defaults */
 
-/* Returns the type's definition. On failure it returns NULL, and the last error says why. */
-static json_t *read_type_definition(struct cli *cli, const char *type)
+json_t *read_type_definition(struct cli *cli, const char *type)
 {
     WCHAR *name = wide_from_text(type);
     char *text = NULL;
@@ -29,14 +28,15 @@ static json_t *read_type_definition(struct cli *cli, const char *type)
 
 /* ---- checking properties ---- */
 
-static const json_t *find_property(const json_t *properties, const char *name, size_t length)
+const json_t *find_type_property(const json_t *definition, const char *item)
 {
+    const size_t length = strcspn(item, "=");
     size_t i;
     json_t *p;
-    json_array_foreach(properties, i, p)
+    json_array_foreach(json_object_get(definition, "properties"), i, p)
     {
         const char *known = json_text_field(p, "name");
-        if (strlen(known) == length && strncasecmp(known, name, length) == 0)
+        if (strlen(known) == length && strncasecmp(known, item, length) == 0)
             return p;
     }
     return NULL;
@@ -64,17 +64,53 @@ static bool is_property_given(const char *name, char **pairs, int count)
     return false;
 }
 
+json_t *ask_type(struct cli *cli, const char *type, DWORD code,
+                 json_t *(*convert)(const void *list, DWORD size))
+{
+    WCHAR *name = wide_from_text(type);
+    void *list = NULL;
+    DWORD size = 8192, r;
+    do {
+        free(list);
+        list = or_exit(malloc(size));
+        r = ClusterResourceTypeControl(cli->cluster, name, NULL, code, NULL, 0, list, size, &size);
+    } while (r == ERROR_MORE_DATA);
+    json_t *properties = convert(list, r == ERROR_SUCCESS ? size : 0);
+    free(list);
+    free(name);
+    return properties;
+}
+
 /* Returns an object whose keys are the properties that resources of all types have. */
 static json_t *common_properties(struct cli *cli, const char *type)
 {
-    WCHAR *name = wide_from_text(type);
-    BYTE formats[16384];
-    DWORD size = 0,
-          r = ClusterResourceTypeControl(cli->cluster, name, NULL,
-                                         CLUSCTL_RESOURCE_TYPE_GET_COMMON_RESOURCE_PROPERTY_FMTS,
-                                         NULL, 0, formats, sizeof(formats), &size);
-    free(name);
-    return r == ERROR_SUCCESS ? properties_to_json(formats, size) : or_exit(json_object());
+    /* An agent becomes a type with its first resource, so until then another type answers for it. */
+    const DWORD code = CLUSCTL_RESOURCE_TYPE_GET_COMMON_RESOURCE_PROPERTY_FMTS;
+    json_t *common = ask_type(cli, type, code, formats_to_json);
+    if (json_object_size(common) > 0)
+        return common;
+    json_decref(common);
+    json_t *types = cluster_names(cli, CLUSTER_ENUM_RESTYPE);
+    const char *other = json_string_value(json_array_get(types, 0));
+    common = ask_type(cli, other ? other : type, code, formats_to_json);
+    json_decref(types);
+    return common;
+}
+
+json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own)
+{
+    json_t *definition = read_type_definition(cli, type), *value;
+    json_t *common = json_object_get(definition, "properties") ? common_properties(cli, type)
+                                                               : or_exit(json_object());
+    const char *name;
+    void *next;
+    json_object_foreach_safe(common, next, name, value)
+    {
+        if (find_type_property(definition, name) || has_property_of(own, name))
+            json_object_del(common, name);
+    }
+    json_decref(definition);
+    return common;
 }
 
 static char *refuse_property(struct cli *cli, const char *type, const json_t *properties,
@@ -94,11 +130,11 @@ static char *refuse_property(struct cli *cli, const char *type, const json_t *pr
     char *names = property_names(properties), *suggested = suggestion_text(&s);
     char *complaint =
         is_common
-            ? formatted_text("all types have '%s', so it needs --common: clusport resource set "
-                             "RESOURCE --common %s=VALUE",
-                             name, name)
-            : formatted_text("%s has no property '%s'; it has %s. Common properties, such as "
-                             "RestartDelay, need --common; --unchecked sets it anyway%s",
+            ? formatted_text("'%s' is both a common and a private property of this resource; "
+                             "--common selects the first, --unchecked the second",
+                             name)
+            : formatted_text("%s has no property '%s'; it has %s, and the common ones, such as "
+                             "RestartDelay; --unchecked sets it anyway%s",
                              type, name, names, suggested);
     json_decref(common);
     free(suggested);
@@ -116,7 +152,7 @@ char *check_type_properties(struct cli *cli, const char *type, char **pairs, int
         size_t length = strcspn(pairs[i], "=");
         if (!pairs[i][length])
             complaint = formatted_text("a property is NAME=VALUE, not '%s'", pairs[i]);
-        if (complaint || find_property(properties, pairs[i], length))
+        if (complaint || find_type_property(definition, pairs[i]))
             continue;
         char *name = or_exit(strndup(pairs[i], length));
         complaint = refuse_property(cli, type, properties, name);
