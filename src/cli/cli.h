@@ -24,6 +24,7 @@ enum cli_exit {
 };
 
 #define NO_STATE ((DWORD)-1)
+#define CORE_GROUP "Cluster Group" /* is created with the cluster, and usually stays empty */
 
 enum cli_object_type { CLI_GROUP, CLI_RESOURCE, CLI_NODE };
 struct cli_object; /* see object.h */

@@ -32,6 +32,12 @@ _clusport_properties() { # TYPE SUFFIX: prints its properties, each with the suf
     _clusport_ask type show "$1" --format json | sed -n "s/^ \{6\}\"name\": \"\(.*\)\",\{0,1\}\$/\1$2/p"
 }
 
+_clusport_settable() { # RESOURCE SUFFIX: prints its type's properties, and the common ones if the type lists its own
+    local own
+    own=$(_clusport_properties "$(_clusport_type_of "$1")" "$2")
+    [ -z "$own" ] || { echo "$own"; _clusport_common resource "$1" "$2"; }
+}
+
 _clusport_common() { # COMMAND NAME SUFFIX: prints the object's common properties
     _clusport_ask "$1" show "$2" --format json | sed -n "/^  \"common\": {/,/^  }/s/^ \{4\}\"\(.*\)\": .*/\1$3/p"
 }
@@ -82,12 +88,14 @@ _clusport() {
             ;;
         resource)
             if [ -z "$verb" ]; then choices=$'list\nshow\ncreate\ndelete\nset\nunset\nrename\nmove\ndepend\nundepend\nowners\nonline\noffline\nrestart\nfail\nmaintenance'
-            elif [ -n "$type" ]; then choices=$(_clusport_properties "$type" =)
+            elif [ -n "$type" ]; then
+                choices=$(_clusport_properties "$type" =)
+                [ -z "$choices" ] || choices+=$'\nDescription=\nIsAlivePollInterval=\nLooksAlivePollInterval=\nPendingTimeout=\nRestartAction=\nRestartDelay=\nRestartPeriod=\nRestartThreshold=\nRetryPeriodOnFailure='
             elif [ -z "$name" ] && [ "$verb" != create ]; then choices=$(_clusport_names resource)
             elif [ "$verb" = set ] && [ -n "$common" ]; then choices=$(_clusport_common resource "$name" =)
             elif [ "$verb" = unset ] && [ -n "$common" ]; then choices=$(_clusport_common resource "$name" '')
-            elif [ "$verb" = set ]; then choices=$(_clusport_properties "$(_clusport_type_of "$name")" =)
-            elif [ "$verb" = unset ]; then choices=$(_clusport_properties "$(_clusport_type_of "$name")" '')
+            elif [ "$verb" = set ]; then choices=$(_clusport_settable "$name" =)
+            elif [ "$verb" = unset ]; then choices=$(_clusport_settable "$name" '')
             elif [ "$verb" = owners ]; then choices=$(_clusport_names node)
             elif [ "$verb" = depend ] || [ "$verb" = undepend ]; then choices=$(_clusport_names resource); fi
             ;;
@@ -120,7 +128,7 @@ _clusport() {
         registry) choices+=$'\n--type' ;;
         cluster) choices+=$'\n--common' ;;
         serve) choices+=$'\n--listen' ;;
-        group | resource) choices+=$'\n--wait\n--timeout\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--force\n--recursive' ;;
+        group | resource) choices+=$'\n--wait\n--timeout\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive' ;;
         esac
         ;;
     esac

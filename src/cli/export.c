@@ -4,221 +4,179 @@
 #include <string.h>
 
 #include "base/quote.h"
-#include "object.h"
+#include "export_values.h"
 
-/* `clusport export` prints the commands that recreate groups, on this cluster or another. */
+/* `clusport export` prints the commands that create or update groups, on this cluster or another. People keep the script in
+ * version control, so it has no times and no ids, and each of its commands can be repeated. */
 
-static void print_quoted(const char *before, const char *text)
+struct script {
+    struct cli *cli;
+    FILE *commands;       /* in memory, because the head of the script depends on them */
+    bool has_line_feed;   /* a word uses $nl */
+    json_t *secrets;      /* descriptions of the secrets among the values */
+    json_t *alike_groups; /* names that look like others, and so need --force */
+    json_t *alike_resources;
+};
+
+/* Writes a line feed as $nl, because an editor may change the line ends of the file. */
+static void put_script_word(struct script *s, const char *before, const char *text)
 {
     const size_t size = quote_for_shell(NULL, 0, text, QUOTE_ALWAYS) + 1;
     char *word = or_exit(malloc(size));
     quote_for_shell(word, size, text, QUOTE_ALWAYS);
-    printf("%s%s", before, word);
+    fputs(before, s->commands);
+    for (const char *c = word; *c; c++) {
+        s->has_line_feed = s->has_line_feed || *c == '\n';
+        if (*c == '\n')
+            fputs("'\"$nl\"'", s->commands);
+        else
+            fputc(*c, s->commands);
+    }
     free(word);
 }
 
-/* Prints the start of a command, with "--" before names that look like options. */
-static void print_command(const char *command, const char *name, const char *other)
+/* Writes the remaining arguments, which may be NULL. The comment sign hides the CR of a Windows line end from the shell. */
+static void end_command(struct script *s, const json_t *words)
 {
-    fputs(command, stdout);
-    print_quoted(*name == '-' || *other == '-' ? " -- " : " ", name);
+    size_t i;
+    json_t *word;
+    json_array_foreach(words, i, word) put_script_word(s, " ", json_string_value(word));
+    fputs(" #\n", s->commands);
+}
+
+/* Writes the start of a command, with "--" before names that look like options. */
+static void begin_command(struct script *s, const char *command, const char *name,
+                          const char *other)
+{
+    fprintf(s->commands, "clusport %s", command);
+    put_script_word(s, *name == '-' || *other == '-' ? " -- " : " ", name);
     if (*other)
-        print_quoted(" ", other);
+        put_script_word(s, " ", other);
 }
 
-/* Returns one text of a list, malloc'ed, and quoted if necessary. */
-static char *quoted_word(const char *word)
+static void put_dependency(struct script *s, const char *command, const char *name,
+                           const char *provider)
 {
-    if (*word && !strpbrk(word, " \t\n'\"\\"))
-        return or_exit(strdup(word));
-    char *quoted = or_exit(malloc(strlen(word) * 4 + 3)), *end = quoted;
-    *end++ = '\'';
-    for (; *word; word++) {
-        if (*word == '\'')
-            end = stpcpy(end, "'\\'"); /* closes the quotes, adds a quote, and reopens them */
-        *end++ = *word;
-    }
-    *end++ = '\'';
-    *end = '\0';
-    return quoted;
-}
-
-/* Returns NAME=VALUE, malloc'ed, or NULL if the value is empty. */
-static char *property_assignment(const char *name, const json_t *value)
-{
-    char *whole = or_exit(strdup("")), *longer = NULL;
-    if (json_is_array(value)) { /* blanks separate several texts */
-        size_t i;
-        json_t *one;
-        json_array_foreach(value, i, one)
-        {
-            char *word = quoted_word(json_string_value(one));
-            longer = join_two(whole, i ? " " : "", word);
-            free(word);
-            free(whole);
-            whole = longer;
-        }
-    } else {
-        free(whole);
-        whole = json_is_string(value) ? or_exit(strdup(json_string_value(value)))
-                                      : or_exit(json_dumps(value, JSON_ENCODE_ANY));
-    }
-    char *pair = *whole ? join_two(name, "=", whole) : NULL;
-    free(whole);
-    return pair;
-}
-
-/* Returns whether only Pacemaker clusters have this property. */
-static bool is_pacemaker_property(const char *property)
-{
-    return strncmp(property, "Pacemaker.", 10) == 0;
-}
-
-static void print_properties(const json_t *properties)
-{
-    const char *name;
-    json_t *value;
-    json_object_foreach((json_t *)properties, name, value)
-    {
-        /* `create` already has the type, the script must start nothing, and another cluster has other nodes. */
-        char *pair = strcmp(name, "Type") != 0 && strcmp(name, "PersistentState") != 0 &&
-                             strcmp(name, "DefaultOwner") != 0 && !is_pacemaker_property(name)
-                         ? property_assignment(name, value)
-                         : NULL;
-        if (pair)
-            print_quoted(" ", pair);
-        free(pair);
-    }
+    begin_command(s, command, name, provider);
+    end_command(s, NULL);
 }
 
 /* Returns whether `create` would refuse the properties: they were set by --unchecked, or by a program. */
-static bool needs_unchecked(struct cli *cli, const char *type, const json_t *properties)
+static bool needs_unchecked(struct cli *cli, const char *type, const json_t *values)
 {
-    const char *name;
-    json_t *value;
-    char **pairs = or_exit(calloc(json_object_size(properties) + 1, sizeof(*pairs)));
-    int count = 0;
-    json_object_foreach((json_t *)properties, name, value)
-    {
-        pairs[count] = is_pacemaker_property(name) ? NULL : property_assignment(name, value);
-        count += pairs[count] != NULL;
-    }
-    char *complaint = check_type_properties(cli, type, pairs, count, true);
+    const size_t count = json_array_size(values);
+    char **pairs = or_exit(calloc(count + 1, sizeof(*pairs)));
+    for (size_t i = 0; i < count; i++)
+        pairs[i] = (char *)json_string_value(json_array_get(values, i));
+    char *complaint = check_type_properties(cli, type, pairs, (int)count, true);
     const bool is_refused = complaint != NULL;
     free(complaint);
-    while (count > 0)
-        free(pairs[--count]);
     free(pairs);
     return is_refused;
 }
 
-/* Names the omitted properties on standard error, where the administrator sees them, and not in the script. */
-static void report_left_out(struct cli *cli, const char *owner, const json_t *properties)
+/* Returns whether the resource still exists. */
+static bool put_resource(struct script *s, const char *group, const json_t *r)
 {
-    const char *name;
-    json_t *value;
-    json_object_foreach((json_t *)properties, name, value)
+    const char *name = json_text_field(r, "name"), *type = json_text_field(r, "type");
+    _cleanup_object_ struct cli_object o = cli_object_open(s->cli, CLI_RESOURCE, name);
+    if (!o.handle)
+        return false;
+    json_t *values = export_private_values(s->cli, &o, type, s->secrets);
+    const bool has_dash = *name == '-' || *group == '-';
+    fputs("clusport resource create --or-update", s->commands);
+    if (!has_dash)
+        put_script_word(s, " ", name);
+    put_script_word(s, has_dash ? " --group=" : " --group ", group);
+    put_script_word(s, has_dash ? " --type=" : " --type ", type);
+    fputs(json_object_get(s->alike_resources, name) ? " --force" : "", s->commands);
+    fputs(needs_unchecked(s->cli, type, values) ? " --unchecked" : "", s->commands);
+    if (has_dash)
+        put_script_word(s, " -- ", name);
+    end_command(s, values);
+    json_decref(values);
+    values = export_common_values(s->cli, &o, type);
+    if (json_array_size(values) > 0) {
+        begin_command(s, "resource set --common", name, "");
+        end_command(s, values);
+    }
+    json_decref(values);
+    return true;
+}
+
+static void put_resource_dependencies(struct script *s, const json_t *r)
+{
+    const char *command = "resource depend --or-update", *name = json_text_field(r, "name");
+    const char *expression = json_text_field(r, "depends_on_expression");
+    size_t i;
+    json_t *provider;
+    if (*expression)
+        put_dependency(s, command, name, expression);
+    else
+        json_array_foreach(json_object_get(r, "depends_on"), i, provider)
+            put_dependency(s, command, name, json_string_value(provider));
+}
+
+/* Writes the resources, and then their dependencies. Returns whether all of them could be read. */
+static bool put_resources(struct script *s, const char *group, const json_t *names)
+{
+    json_t *resources = or_exit(json_array()), *r;
+    size_t i;
+    json_array_foreach(names, i, r)
     {
-        if (is_pacemaker_property(name) && strcmp(name, "Pacemaker.id") != 0)
-            cli_note(cli, "left out of '%s': %s=%s", owner, name,
-                     json_is_string(value) ? json_string_value(value) : "...");
+        json_t *details = resource_details(s->cli, json_string_value(r));
+        if (details && put_resource(s, group, details))
+            json_array_append(resources, details);
+        json_decref(details);
     }
+    json_array_foreach(resources, i, r) put_resource_dependencies(s, r);
+    const bool has_all = json_array_size(resources) == json_array_size(names);
+    json_decref(resources);
+    return has_all;
 }
 
-static void print_resource(struct cli *cli, const char *group, const json_t *alike, const json_t *r)
+/* Returns an exit code: EXIT_FALSE if the group is left out. With `is_implied` the script creates the group only if it has
+ * resources or settings. */
+static int export_group(struct script *s, const char *name, bool is_implied)
 {
-    const char *name = json_string_value(json_object_get(r, "name"));
-    const char *type = json_string_value(json_object_get(r, "type"));
-    const char *force = json_object_get(alike, name) ? " --force" : "";
-    const char *unchecked = needs_unchecked(cli, type ? type : "", json_object_get(r, "properties"))
-                                ? " --unchecked"
-                                : "";
-    if (*name == '-' || *group == '-') {
-        print_quoted("clusport resource create --group=", group);
-        print_quoted(" --type=", type ? type : "");
-        printf("%s%s", force, unchecked);
-        print_quoted(" -- ", name);
-    } else {
-        print_quoted("clusport resource create ", name);
-        print_quoted(" --group ", group);
-        print_quoted(" --type ", type ? type : "");
-        printf("%s%s", force, unchecked);
-    }
-    print_properties(json_object_get(r, "properties"));
-    report_left_out(cli, name, json_object_get(r, "properties"));
-    if (*name == '-') {
-        print_quoted("\nclusport resource set --common -- ", name);
-    } else {
-        print_quoted("\nclusport resource set ", name);
-        fputs(" --common", stdout);
-    }
-    print_properties(json_object_get(r, "common"));
-    putchar('\n');
-}
-
-/* These names look like others of their kind, so `create` accepts them only with --force. */
-struct look_alikes {
-    json_t *groups, *resources;
-};
-
-/* Returns an exit code: EXIT_FALSE if the group is left out. */
-static int export_group(struct cli *cli, const char *name, const struct look_alikes *alike)
-{
-    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, name);
+    _cleanup_object_ struct cli_object o = cli_object_open(s->cli, CLI_GROUP, name);
     if (!o.handle)
         return EXIT_ERROR;
     char *kind = pacemaker_kind(o.group);
     if (kind) {
         free(kind);
-        cli_note(cli, "left out: '%s' was configured by Pacemaker's tools; cibadmin --query has it",
+        cli_note(s->cli,
+                 "left out: '%s' was configured by Pacemaker's tools; cibadmin --query has it",
                  name);
         return EXIT_FALSE;
     }
     json_t *properties = ask_properties(o.group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
-    report_left_out(cli, name, properties);
+    export_report_settings(s->cli, name, properties);
     json_decref(properties);
-    json_t *names = cli_object_resource_names(&o), *resources = or_exit(json_array()), *r, *on;
-    json_t *common = ask_properties(o.group, CLUSCTL_GROUP_GET_COMMON_PROPERTIES);
-    size_t i, k;
-    json_array_foreach(names, i, r)
-    {
-        json_t *details = resource_details(cli, json_string_value(r));
-        if (details)
-            json_array_append_new(resources, details);
+    json_t *names = cli_object_resource_names(&o), *common = export_common_values(s->cli, &o, NULL);
+    if (!is_implied || json_array_size(names) > 0 || json_array_size(common) > 0) {
+        fputs("#\n", s->commands); /* an empty line with a CR would be a command */
+        begin_command(s,
+                      json_object_get(s->alike_groups, name) ? "group create --or-update --force"
+                                                             : "group create --or-update",
+                      name, "");
+        end_command(s, NULL);
     }
-    print_command(json_object_get(alike->groups, name) ? "clusport group create --force"
-                                                       : "clusport group create",
-                  name, "");
-    print_command("\nclusport group set", name, "");
-    print_properties(common);
-    putchar('\n');
+    if (json_array_size(common) > 0) {
+        begin_command(s, "group set", name, "");
+        end_command(s, common);
+    }
+    const bool has_all = put_resources(s, name, names);
     json_decref(common);
-    json_array_foreach(resources, i, r) print_resource(cli, name, alike->resources, r);
-    json_array_foreach(resources, i, r)
-    {
-        const char *dependent = json_string_value(json_object_get(r, "name"));
-        const char *expression = json_string_value(json_object_get(r, "depends_on_expression"));
-        if (expression) {
-            print_command("clusport resource depend", dependent, expression);
-            putchar('\n');
-            continue;
-        }
-        json_array_foreach(json_object_get(r, "depends_on"), k, on)
-        {
-            print_command("clusport resource depend", dependent, json_string_value(on));
-            putchar('\n');
-        }
-    }
-    bool all = json_array_size(resources) == json_array_size(names);
     json_decref(names);
-    json_decref(resources);
-    return all ? EXIT_DONE : EXIT_ERROR;
+    return has_all ? EXIT_DONE : EXIT_ERROR;
 }
 
-/* Prints the group's dependencies, after all groups are created. Omits those on groups that are not exported: another
+/* Writes the group's dependencies, after all groups are created. Omits those on groups that are not exported: another
  * cluster may lack them. */
-static void export_order(struct cli *cli, const char *name, const json_t *exported)
+static void export_order(struct script *s, const char *name, const json_t *exported)
 {
+    struct cli *cli = s->cli;
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_GROUP, name);
     if (!o.handle)
         return;
@@ -239,28 +197,53 @@ static void export_order(struct cli *cli, const char *name, const json_t *export
             cli_note(cli, "left out of '%s': it starts after '%s'", name, json_string_value(one));
             continue;
         }
-        print_command("clusport group depend", name, json_string_value(one));
-        putchar('\n');
+        put_dependency(s, "group depend --or-update", name, json_string_value(one));
     }
     json_decref(before);
 }
 
-#define MARK "Made by \"clusport export\""
+/* Returns an exit code. */
+static int export_groups(struct script *s, const json_t *names, bool are_all)
+{
+    json_t *exported = or_exit(json_array()), *name;
+    int exit_code = EXIT_DONE;
+    size_t i;
+    json_array_foreach(names, i, name)
+    {
+        /* Every cluster has this group. */
+        const bool is_implied = are_all && strcmp(json_string_value(name), CORE_GROUP) == 0;
+        int r = export_group(s, json_string_value(name), is_implied);
+        if (r == EXIT_FALSE) /* without GROUP, a group that cannot be exported is no error */
+            r = are_all ? EXIT_DONE : EXIT_ERROR;
+        else
+            json_array_append(exported, name);
+        exit_code = exit_code ? exit_code : r;
+    }
+    json_array_foreach(exported, i, name) export_order(s, json_string_value(name), exported);
+    json_decref(exported);
+    return exit_code;
+}
 
-/* Editors may end some or all lines with CR LF or with CR alone, and may put a byte order mark first. If its file has a CR, the
- * script runs a cleaned copy of itself. If it has no file, it checks the line end between the two quotes and names the cause.
- * - The script cannot begin with a comment: with CR alone the whole file is one line for the shell. The '#' at the end of the
- *   prologue hides the rest of that line.
- * - A byte order mark becomes part of the first word, so the first command may fail.
- * - $0 is not the script if the shell reads standard input, so the prologue looks for MARK in it. */
-static const char prologue[] =
-    ": '" MARK ". To run it: sh FILE' 2>/dev/null || :; cr=$(printf '\\r'); "
-    "if grep -qs '" MARK "' \"$0\" && grep -q \"$cr\" \"$0\"; then "
-    "sed '1s/^\\xef\\xbb\\xbf//; s/\\r$//' \"$0\" | tr '\\r' '\\n' | sh; exit; fi; case '\n"
-    "' in *$cr*) "
-    "echo 'This script has the line ends of Windows or old Macs. Run it from a file: sh FILE' >&2; "
-    "exit 1 ;; esac #\n"
-    "set -e\n";
+/* Prints the lines before the commands. After a byte order mark the shell takes the first line for a command that it cannot
+ * find. So that line has only plain words, and precedes `set -e`. */
+static void print_script_head(const struct script *s)
+{
+    puts("# Written by clusport export. To create or update these groups: sh FILE");
+    if (json_array_size(s->secrets) > 0) {
+        char *names = join_texts(s->secrets, ", "), *safe = escape_controls(names, "");
+        printf("# WARNING: this file contains secrets: %s\n", safe);
+        cli_note(s->cli,
+                 "warning: the script contains secrets: %s; remove them before you share "
+                 "or commit it",
+                 names);
+        free(safe);
+        free(names);
+    }
+    puts("# End each command with \" #\", so that it also runs with Windows line ends.\n"
+         "set -e #");
+    if (s->has_line_feed)
+        puts("nl=$(printf '\\n.'); nl=${nl%.} # a line feed");
+}
 
 static int verb_export(struct cli *cli, int argc, char **argv)
 {
@@ -270,7 +253,7 @@ static int verb_export(struct cli *cli, int argc, char **argv)
     if (exit_code != EXIT_DONE)
         return exit_code;
     require_utf8(argc, argv);
-    json_t *names = or_exit(json_array()), *name;
+    json_t *names = or_exit(json_array());
     for (int i = 1; i < argc; i++)
         json_array_append_new(names, or_exit(json_string(argv[i])));
     if (argc == 1) {
@@ -279,26 +262,22 @@ static int verb_export(struct cli *cli, int argc, char **argv)
         if (!names)
             return cli_last_error(cli, "cannot list", "groups");
     }
-    size_t i;
-    const struct look_alikes alike = {names_that_look_alike(cli, CLUSTER_ENUM_GROUP),
-                                      names_that_look_alike(cli, CLUSTER_ENUM_RESOURCE)};
-    fputs(prologue, stdout);
-    json_t *exported = or_exit(json_array());
-    json_array_foreach(names, i, name)
-    {
-        /* Every cluster has this group. */
-        const bool is_there = argc == 1 && strcmp(json_string_value(name), "Cluster Group") == 0;
-        int r = is_there ? EXIT_DONE : export_group(cli, json_string_value(name), &alike);
-        if (r == EXIT_FALSE) /* without GROUP, a group that cannot be exported is no error */
-            r = argc == 1 ? EXIT_DONE : EXIT_ERROR;
-        else
-            json_array_append(exported, name);
-        exit_code = exit_code ? exit_code : r;
-    }
-    json_array_foreach(exported, i, name) export_order(cli, json_string_value(name), exported);
-    json_decref(exported);
-    json_decref(alike.groups);
-    json_decref(alike.resources);
+    char *commands = NULL;
+    size_t size = 0;
+    struct script s = {.cli = cli,
+                       .commands = or_exit(open_memstream(&commands, &size)),
+                       .secrets = or_exit(json_array()),
+                       .alike_groups = names_that_look_alike(cli, CLUSTER_ENUM_GROUP),
+                       .alike_resources = names_that_look_alike(cli, CLUSTER_ENUM_RESOURCE)};
+    exit_code = export_groups(&s, names, argc == 1);
+    if (ferror(s.commands) || fclose(s.commands) != 0)
+        or_exit(NULL);
+    print_script_head(&s);
+    fputs(or_exit(commands), stdout);
+    free(commands);
+    json_decref(s.secrets);
+    json_decref(s.alike_groups);
+    json_decref(s.alike_resources);
     json_decref(names);
     return fflush(stdout) == 0 ? exit_code : EXIT_ERROR;
 }
@@ -306,10 +285,12 @@ static int verb_export(struct cli *cli, int argc, char **argv)
 const struct command command_export = {
     .name = "export",
     .arguments = "[GROUP...]",
-    .summary = "prints the commands that recreate groups, here or elsewhere",
+    .summary = "prints a script that creates or updates groups, here or elsewhere",
     .help = "clusport export web > web.sh; CLUSPORT_CLUSTER=other sh web.sh\n"
-            "Without GROUP it exports all groups. The script starts nothing: `clusport group\n"
-            "online` does that. Groups that Pacemaker's own tools have configured are left\n"
-            "out and named on standard error.",
+            "Without GROUP it exports all groups. The script names what differs from the\n"
+            "defaults. A second run sets that again, and resets nothing. The script starts\n"
+            "nothing: `clusport group online` does that. A warning names the secrets in it.\n"
+            "Groups that Pacemaker's own tools have configured are left out and named on\n"
+            "standard error.",
     .run = verb_export,
 };

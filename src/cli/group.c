@@ -78,14 +78,34 @@ static int verb_group_show(struct cli *cli, int argc, char **argv)
     return print_object(cli, j);
 }
 
+/* Accepts an existing group for `create --or-update`, unless it is of a kind that `create` does not make. */
+static int keep_existing_group(struct cli *cli, const struct cli_object *o)
+{
+    char *kind = pacemaker_kind(o->group);
+    const int exit_code =
+        kind ? cli_fail(cli, ERROR_SUCCESS,
+                        "'%s' exists as a %s that Pacemaker's tools have configured; choose "
+                        "another name",
+                        o->name, kind)
+             : print_done(cli, "unchanged", o->name);
+    free(kind);
+    return exit_code;
+}
+
 static int verb_group_create(struct cli *cli, int argc, char **argv)
 {
     const char *name;
-    bool forced = false;
-    const struct option options[] = {{.name = "--force", .is_given = &forced}, {0}};
+    bool forced = false, may_exist = false;
+    const struct option options[] = {{.name = "--force", .is_given = &forced},
+                                     {.name = "--or-update", .is_given = &may_exist},
+                                     {0}};
     int exit_code = cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "GROUP", &name);
     if (exit_code != 0)
         return exit_code;
+    _cleanup_object_ struct cli_object existing =
+        may_exist ? cli_object_find(cli->cluster, CLI_GROUP, name) : (struct cli_object){0};
+    if (existing.handle)
+        return keep_existing_group(cli, &existing);
     WCHAR *wide = wide_from_text(name);
     HGROUP group = CreateClusterGroup(cli->cluster, wide);
     free(wide);
@@ -223,10 +243,17 @@ static int verb_group_owners(struct cli *cli, int argc, char **argv)
     return exit_code;
 }
 
+static int verb_group_depend(struct cli *cli, int argc, char **argv)
+{
+    bool may_exist = false;
+    const int exit_code = take_dependency(cli, &argc, argv, &may_exist);
+    return exit_code ? exit_code : add_object_dependency(cli, argv, may_exist);
+}
+
 static const struct verb verbs[] = {
     {"list", "", verb_group_list},
     {"show", "GROUP", verb_group_show},
-    {"create", "GROUP [--force]", verb_group_create},
+    {"create", "GROUP [--or-update] [--force]", verb_group_create},
     {"delete", "GROUP [--recursive]", verb_group_delete},
     {"rename", "GROUP NEW-NAME [--force]", verb_object_rename},
     {"set", "GROUP PROPERTY=VALUE...", verb_group_set},
@@ -234,7 +261,7 @@ static const struct verb verbs[] = {
     {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online},
     {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline},
     {"move", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_group_move},
-    {"depend", "GROUP EARLIER-GROUP", verb_object_depend},
+    {"depend", "GROUP EARLIER-GROUP [--or-update]", verb_group_depend},
     {"undepend", "GROUP EARLIER-GROUP", verb_object_undepend},
     {NULL},
 };
@@ -250,6 +277,7 @@ const struct command command_group = {
             "start and stop are other words for online and offline.\n"
             "\n"
             "--recursive  takes the group offline and deletes its resources first\n"
+            "--or-update  accepts a group or dependency that exists\n"
             "--force      omits the warning about a name that looks like another\n"
             "--wait       returns when the group has reached the state (exit code 124 after\n"
             "             the timeout, 3 if it has failed and has no restart left)",

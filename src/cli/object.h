@@ -39,7 +39,9 @@ json_t *cli_object_resource_names(const struct cli_object *o);
 
 /* ---- object_verbs.c: groups and resources share these verbs; cli->command->object_type says which is meant ---- */
 int verb_object_rename(struct cli *cli, int argc, char **argv);
-int verb_object_depend(struct cli *cli, int argc, char **argv);
+/* Parses the arguments of `depend`, and leaves the two names in argv[1] and argv[2]. Returns 0 or an exit code. */
+int take_dependency(struct cli *cli, int *argc, char **argv, bool *ret_may_exist);
+int add_object_dependency(struct cli *cli, char **argv, bool may_exist);
 int verb_object_undepend(struct cli *cli, int argc, char **argv);
 int verb_object_online(struct cli *cli, int argc, char **argv);
 int verb_object_offline(struct cli *cli, int argc, char **argv);

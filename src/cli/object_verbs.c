@@ -33,7 +33,7 @@ int verb_object_rename(struct cli *cli, int argc, char **argv)
 
 /* ---- dependencies ---- */
 
-static int change_dependency(struct cli *cli, char **argv, bool adds)
+static int change_dependency(struct cli *cli, char **argv, bool adds, bool may_exist)
 {
     _cleanup_object_ struct cli_object o = cli_object_open(cli, cli->command->object_type, argv[1]);
     if (!o.handle)
@@ -48,20 +48,34 @@ static int change_dependency(struct cli *cli, char **argv, bool adds)
     else
         r = adds ? AddClusterResourceDependency(o.resource, provider.resource)
                  : RemoveClusterResourceDependency(o.resource, provider.resource);
-    return r == ERROR_SUCCESS
+    return r == ERROR_SUCCESS || (may_exist && r == ERROR_DEPENDENCY_ALREADY_EXISTS)
                ? print_done_as(cli, adds ? "depends" : "depends no more", o.name,
                                adds ? "depends on %s" : "no longer depends on %s", argv[2])
                : cli_fail(cli, r, "cannot change the dependency of '%s' on '%s'", o.name, argv[2]);
 }
 
-int verb_object_depend(struct cli *cli, int argc, char **argv)
+int take_dependency(struct cli *cli, int *argc, char **argv, bool *ret_may_exist)
 {
-    return change_dependency(cli, argv, true);
+    const struct option options[] = {{.name = "--or-update", .is_given = ret_may_exist}, {0}};
+    const int exit_code = cli_take_options(cli, argc, argv, options, ACCEPT_DASH);
+    if (exit_code != 0 || *argc == 3)
+        return exit_code;
+    if (*argc > 3)
+        return cli_bad_argument(cli, argv[3]);
+    const char *word = cli->verb->arguments; /* the usage begins with the two names */
+    if (*argc == 2)
+        word += strcspn(word, " ") + 1;
+    return cli_usage(cli, "%.*s is missing", (int)strcspn(word, " "), word);
+}
+
+int add_object_dependency(struct cli *cli, char **argv, bool may_exist)
+{
+    return change_dependency(cli, argv, true, may_exist);
 }
 
 int verb_object_undepend(struct cli *cli, int argc, char **argv)
 {
-    return change_dependency(cli, argv, false);
+    return change_dependency(cli, argv, false, false);
 }
 
 /* ---- states ---- */

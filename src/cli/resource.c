@@ -267,14 +267,71 @@ static int create_resource_in(struct cli *cli, HGROUP group, const char *name, c
     return exit_code == EXIT_DONE ? print_done(cli, "created", name) : exit_code;
 }
 
+/* Refuses an existing resource that has another type or group than `create --or-update` names. Returns 0 or an exit code. */
+static int check_same_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
+                               const char *type)
+{
+    json_t *now = describe_resource(o->resource, o->name);
+    json_t *group_name = ask_text(group, CLUSCTL_GROUP_GET_NAME);
+    WCHAR *wanted_type = wide_from_text(type),
+          *own_type = wide_from_text(json_text_field(now, "type"));
+    int exit_code = 0;
+    if (lstrcmpiW(wanted_type, own_type) != 0)
+        exit_code = cli_fail(cli, ERROR_SUCCESS,
+                             "resource '%s' exists with the type '%s', not '%s'; a type cannot be "
+                             "changed, so delete the resource first",
+                             o->name, json_text_field(now, "type"), type);
+    else if (!json_is_string(group_name))
+        exit_code = cli_fail(cli, ERROR_GROUP_NOT_AVAILABLE, "cannot update '%s'", o->name);
+    else if (!json_equal(group_name, json_object_get(now, "group")))
+        exit_code = cli_fail(cli, ERROR_SUCCESS,
+                             "resource '%s' exists in group '%s', not in '%s'; to move it: "
+                             "clusport resource move --group=%s %s",
+                             o->name, json_text_field(now, "group"), json_string_value(group_name),
+                             shell_word(json_string_value(group_name)), shell_name(o->name, ""));
+    free(own_type);
+    free(wanted_type);
+    json_decref(group_name);
+    json_decref(now);
+    return exit_code;
+}
+
+static json_t *read_settable_properties(HRESOURCE resource)
+{
+    return or_exit(json_pack("[o, o]",
+                             ask_properties(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES),
+                             ask_properties(resource, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES)));
+}
+
+/* Sets the given properties of an existing resource, and leaves all others as they are. */
+static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
+                           const char *type, struct setting *s)
+{
+    int exit_code = check_same_resource(cli, o, group, type);
+    if (exit_code == 0)
+        exit_code = check_setting(cli, s, type, o->resource);
+    if (exit_code != 0)
+        return exit_code;
+    json_t *before = read_settable_properties(o->resource);
+    exit_code = s->given.count ? change_resource_properties(cli, o, s, false) : EXIT_DONE;
+    json_t *after = read_settable_properties(o->resource);
+    if (exit_code == EXIT_DONE)
+        exit_code = json_equal(before, after) ? print_done(cli, "unchanged", o->name)
+                                              : print_stored(cli, o, s, "updated");
+    json_decref(after);
+    json_decref(before);
+    return exit_code;
+}
+
 static int verb_resource_create(struct cli *cli, int argc, char **argv)
 {
     const char *group_name = NULL, *type = NULL;
-    bool forced = false;
+    bool forced = false, may_exist = false;
     struct setting s = {0};
     const struct option options[] = {{.name = "--group", .text = &group_name},
                                      {.name = "--type", .text = &type},
                                      {.name = "--force", .is_given = &forced},
+                                     {.name = "--or-update", .is_given = &may_exist},
                                      {.name = "--common", .is_given = &s.common},
                                      {0}};
     int exit_code = take_setting(cli, &argc, argv, options, &s);
@@ -290,6 +347,10 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object group = cli_object_open(cli, CLI_GROUP, group_name);
     if (!group.handle)
         return EXIT_ERROR;
+    _cleanup_object_ struct cli_object existing =
+        may_exist ? cli_object_find(cli->cluster, CLI_RESOURCE, name) : (struct cli_object){0};
+    if (existing.handle)
+        return update_resource(cli, &existing, group.group, type, &s);
     exit_code = check_setting(cli, &s, type, NULL);
     if (exit_code == 0)
         exit_code = create_resource_in(cli, group.group, name, type, &s);
@@ -390,9 +451,13 @@ static bool is_resource(struct cli *cli, const char *name)
 
 static int verb_resource_depend(struct cli *cli, int argc, char **argv)
 {
+    bool may_exist = false;
+    const int exit_code = take_dependency(cli, &argc, argv, &may_exist);
+    if (exit_code != 0)
+        return exit_code;
     if (strchr("([", argv[2][0]) && argv[2][0] && !is_resource(cli, argv[2]))
         return set_expression(cli, argv);
-    return verb_object_depend(cli, argc, argv);
+    return add_object_dependency(cli, argv, may_exist);
 }
 
 /* Restarts with one request, so that the resource does not stay offline if this program is killed. */
@@ -492,14 +557,14 @@ static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"list", "", verb_resource_list},
     {"show", "RESOURCE", verb_resource_show},
-    {"create", "RESOURCE --group GROUP --type TYPE [--force] [PROPERTY=VALUE...]",
+    {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
      verb_resource_create},
     {"delete", "RESOURCE [--force]", verb_resource_delete},
     {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set},
     {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset},
     {"rename", "RESOURCE NEW-NAME [--force]", verb_object_rename},
     {"move", "RESOURCE --group GROUP", verb_resource_move},
-    {"depend", "RESOURCE PROVIDER|EXPRESSION", verb_resource_depend},
+    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend},
     {"undepend", "RESOURCE PROVIDER", verb_object_undepend},
     {"owners", "RESOURCE NODE...", verb_resource_owners},
     {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online},
@@ -522,6 +587,8 @@ const struct command command_resource = {
             "                   user can read the arguments of a program\n"
             "--common           selects the properties of all types, such as RestartDelay. It\n"
             "                   is needed only if the name could mean a private property\n"
+            "--or-update        accepts a resource or dependency that exists, sets the given\n"
+            "                   properties, and leaves the others as they are\n"
             "--force            omits the warning about a name that looks like another;\n"
             "                   or deletes a resource that could not be stopped\n"
             "--wait             returns when the resource has reached the state (exit code\n"

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_EXPORT_VALUES_H
+#define CLI_EXPORT_VALUES_H
+
+#include "object.h"
+
+/* These functions choose the properties that `clusport export` writes. They return an array of NAME=VALUE strings, without
+ * the values that a new object has anyway. Properties that the script cannot set are named on standard error. */
+
+/* `type` is that of a resource, or NULL for a group. */
+json_t *export_common_values(struct cli *cli, const struct cli_object *o, const char *type);
+/* Appends "PROPERTY of 'RESOURCE'" to `secrets` for each secret among the values. */
+json_t *export_private_values(struct cli *cli, const struct cli_object *o, const char *type,
+                              json_t *secrets);
+/* Names the settings among an object's private properties that only Pacemaker has. */
+void export_report_settings(struct cli *cli, const char *owner, const json_t *properties);
+
+#endif
