@@ -290,6 +290,12 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
 /* Appends '?' to each state in a status for people, if the states are only the last known ones. */
 void mark_stale_states(json_t *status);
 
+/* ---- status_summary.c ---- */
+/* Returns the number of resources in each state as a malloc'ed "2 failed, 23 online". */
+char *status_counts(const json_t *status);
+/* Prints a line for each object that needs attention. `cluster` is NULL if the service does not answer. */
+void print_status_problems(HCLUSTER cluster, const json_t *status);
+
 /* ---- outages.c ---- */
 /* A thread with its own port reports on standard error when the service is unreachable, and when it is back. */
 struct outage_reports {

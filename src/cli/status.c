@@ -282,30 +282,59 @@ static void print_answering_node(const struct cli *cli)
     free(node);
 }
 
-static int print_summary(struct cli *cli, json_t *summary)
+/* Prints the summary, the problems, and how current the status is. */
+static void print_status_head(const struct cli *cli, const json_t *summary)
 {
-    if (cli->json)
-        return print_object(cli, summary);
-    mark_stale_states(summary);
     const json_t *quorate = json_object_get(summary, "quorate");
-    char *name = escape_controls(json_text_field(summary, "cluster"), "");
-    printf("cluster %s at revision %lld%s\n", name,
-           (long long)json_integer_value(json_object_get(summary, "revision")),
-           json_is_true(quorate)    ? ", with quorum"
-           : json_is_false(quorate) ? ", WITHOUT QUORUM: this node carries out nothing until it is "
-                                      "regained"
-           : json_is_true(json_object_get(summary, "stale"))
-               ? ", as it was when the service last ran (stale)"
-               : "");
-    if (json_is_true(json_object_get(summary, "stale")))
-        puts("States with a '?' are the last known ones.");
+    const bool is_stale = json_is_true(json_object_get(summary, "stale"));
+    char *name = escape_controls(json_text_field(summary, "cluster"), ""),
+         *counts = status_counts(summary);
+    printf("Cluster %s: %s%s\n", name, counts,
+           json_is_false(quorate) ? " (last known); WITHOUT QUORUM: this node carries out nothing "
+                                    "until it is regained"
+           : is_stale             ? " (last known)"
+                                  : "");
+    free(counts);
     free(name);
-    print_answering_node(cli);
+    print_status_problems(cli->cluster, summary);
     if (*json_text_field(summary, "warning")) {
         char *warning = escape_controls(json_text_field(summary, "warning"), "");
         printf("warning: %s\n", warning);
         free(warning);
     }
+    printf("at revision %lld%s\n",
+           (long long)json_integer_value(json_object_get(summary, "revision")),
+           json_is_true(quorate)                 ? ", with quorum"
+           : is_stale && !json_is_false(quorate) ? ", as it was when the service last ran (stale)"
+                                                 : "");
+    if (is_stale)
+        puts("States with a '?' are the last known ones.");
+}
+
+/* Removes the core group while it has no resources: it is then always Offline, which looks like a problem. */
+static void hide_empty_core_group(json_t *summary)
+{
+    json_t *groups = json_object_get(summary, "groups"), *row;
+    size_t i;
+    json_array_foreach(json_object_get(summary, "resources"), i, row)
+    {
+        if (strcmp(json_text_field(row, "group"), CORE_GROUP) == 0)
+            return;
+    }
+    json_array_foreach(groups, i, row)
+    {
+        if (strcmp(json_text_field(row, "name"), CORE_GROUP) == 0)
+            json_array_remove(groups, i);
+    }
+}
+
+static int print_summary(struct cli *cli, json_t *summary)
+{
+    if (cli->json)
+        return print_object(cli, summary);
+    print_status_head(cli, summary);
+    mark_stale_states(summary);
+    print_answering_node(cli);
     print_watching(summary);
     print_journals(cli, summary);
     print_status_table(
@@ -423,6 +452,8 @@ static int verb_status(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, error, "cannot read the status");
     if (!summary)
         return EXIT_ERROR;
+    if (!cli->json && (argc < 2 || strcasecmp(argv[1], CORE_GROUP) != 0))
+        hide_empty_core_group(summary);
     if (argc == 2 && filter_status(summary, argv[1]) == 0) {
         json_decref(summary);
         return cli_fail(cli, 0, "there is no group, resource, node or network '%s'", argv[1]);
@@ -435,10 +466,11 @@ const struct command command_status = {
     .name = "status",
     .arguments = "[NAME] [--state DIR]",
     .summary = "the cluster at a glance",
-    .help = "Shows all objects at one revision, or only the one with this NAME and those that\n"
-            "belong to it. Without quorum the states are the last known ones, and are marked\n"
-            "with '?'. If the service does not answer, they come from the database in DIR,\n"
-            "are marked in the same way, and the exit code is 1. For the default socket DIR\n"
-            "is " DEFAULT_STATE ".",
+    .help = "Begins with the number of resources in each state, and with the problems. Then\n"
+            "it shows all objects at one revision, or only the one with this NAME and those\n"
+            "that belong to it. Without quorum the states are the last known ones, and are\n"
+            "marked with '?'. If the service does not answer, they come from the database in\n"
+            "DIR, are marked in the same way, and the exit code is 1. For the default socket\n"
+            "DIR is " DEFAULT_STATE ".",
     .run = verb_status,
 };

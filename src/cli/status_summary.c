@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/macro.h"
+#include "object.h"
+
+/* This file prints the start of `clusport status`: the number of resources in each state, and the problems. */
+
+#define MAX_PROBLEMS 10 /* the tables have the others */
+
+static bool row_has_state(const json_t *row, const char *state)
+{
+    return strcmp(json_text_field(row, "state"), state) == 0;
+}
+
+char *status_counts(const json_t *status)
+{
+    static const char *const states[][2] = {
+        {"Failed", "failed"},   {"OnlinePending", "starting"},    {"OfflinePending", "stopping"},
+        {"Pending", "pending"}, {"Initializing", "initializing"}, {"Offline", "offline"},
+        {"Online", "online"}};
+    char *text = or_exit(strdup(""));
+    for (size_t k = 0; k < ARRAY_SIZE(states); k++) {
+        size_t i, count = 0;
+        json_t *row;
+        json_array_foreach(json_object_get(status, "resources"), i, row) count +=
+            row_has_state(row, states[k][0]);
+        char *piece = formatted_text("%zu %s", count, states[k][1]);
+        if (count > 0)
+            append_piece(&text, ", ", piece);
+        free(piece);
+    }
+    if (!*text)
+        append_piece(&text, "", "no resources");
+    return text;
+}
+
+/* Returns whether a resource with a note is online with a problem, or offline against the last request. */
+static bool is_note_a_problem(HCLUSTER cluster, const json_t *row)
+{
+    const char *note = json_text_field(row, "detail");
+    if (!cluster || !*note)
+        return false;
+    if (row_has_state(row, "Online")) {
+        const json_int_t bits =
+            read_number_property(cluster, CLI_RESOURCE, row, "StatusInformation");
+        return bits > 0 &&
+               bits & (json_int_t)(CLUSPORT_STATUS_DEGRADED | CLUSPORT_STATUS_NEEDS_RESTART);
+    }
+    if (!row_has_state(row, "Offline") ||
+        strncmp(note, "last failure at ", strlen("last failure at ")) == 0)
+        return false;
+    _cleanup_object_ struct cli_object o =
+        cli_object_find(cluster, CLI_RESOURCE, json_text_field(row, "name"));
+    json_t *common = ask_properties(o.handle, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES);
+    const bool is_wanted = json_integer_value(json_object_get(common, "PersistentState")) != 0;
+    json_decref(common);
+    return is_wanted;
+}
+
+static bool has_failed_resource(const json_t *status, const json_t *group)
+{
+    size_t i;
+    json_t *row;
+    json_array_foreach(json_object_get(status, "resources"), i, row)
+    {
+        if (row_has_state(row, "Failed") &&
+            json_equal(json_object_get(row, "group"), json_object_get(group, "name")))
+            return true;
+    }
+    return false;
+}
+
+static void add_problem(json_t *problems, const json_t *status, const char *type, const json_t *row)
+{
+    const char *note = json_text_field(row, "detail");
+    json_array_append_new(
+        problems, or_exit(json_sprintf("%s '%s' is %s%s%s%s", type, json_text_field(row, "name"),
+                                       json_text_field(row, "state"),
+                                       json_is_true(json_object_get(status, "stale")) ? "?" : "",
+                                       *note ? ": " : "", note)));
+}
+
+/* Returns a sentence for each problem, the worst ones first. */
+static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
+{
+    json_t *problems = or_exit(json_array()), *row;
+    const json_t *resources = json_object_get(status, "resources");
+    size_t i;
+    json_array_foreach(json_object_get(status, "nodes"), i, row)
+    {
+        if (!row_has_state(row, "Up"))
+            add_problem(problems, status, "node", row);
+    }
+    json_array_foreach(resources, i, row)
+    {
+        if (row_has_state(row, "Failed"))
+            add_problem(problems, status, "resource", row);
+    }
+    json_array_foreach(json_object_get(status, "groups"), i, row)
+    {
+        if (row_has_state(row, "Failed") && !has_failed_resource(status, row))
+            add_problem(problems, status, "group", row);
+    }
+    json_array_foreach(resources, i, row)
+    {
+        if (is_note_a_problem(cluster, row))
+            add_problem(problems, status, "resource", row);
+    }
+    return problems;
+}
+
+void print_status_problems(HCLUSTER cluster, const json_t *status)
+{
+    json_t *problems = collect_problems(cluster, status);
+    const size_t count = json_array_size(problems);
+    for (size_t i = 0; i < MIN(count, (size_t)MAX_PROBLEMS); i++) {
+        char *local = with_local_times(json_string_value(json_array_get(problems, i))),
+             *safe = escape_controls(local, "");
+        print_wrapped(safe, printf("  "), 4);
+        putchar('\n');
+        free(safe);
+        free(local);
+    }
+    if (count > MAX_PROBLEMS)
+        printf("  and %zu more\n", count - MAX_PROBLEMS);
+    json_decref(problems);
+}
