@@ -50,11 +50,12 @@ class Event:
     new: Change
     revision: int  #: the next watch can begin with since=revision; 0 if the event has none
     time: Optional[datetime]  #: UTC; None for an initial event
-    reason: str  #: "request", "failure", "failover", "dependency", "admin" or "engine"
+    reason: str  #: "request", "failure", "failover", "dependency", "admin" or "engine"; a restart is "failover" too
     detail: str  #: a sentence on the cause of the state and on what happens next, or ""
     program: str  #: the program or remote user that requested the change
     initial: bool  #: the event is no change, but the state at the beginning of the watch
     lost: range  #: the revisions of lost changes
+    uid: Optional[int] = None  #: the local user who requested the change; None for other changes
 
     def __str__(self) -> str:
         clock = self.time.astimezone().strftime("%H:%M:%S") if self.time else "-"
@@ -96,7 +97,8 @@ def to_event(n: Any, names: Mapping[str, str]) -> Event:
         new=_change(kind, object_type, n.new_state, n.new, names),
         revision=n.revision, time=datetime.fromtimestamp(n.time / 1e9, timezone.utc) if is_change else None,
         reason=n.reason.decode(), detail=n.detail, program=n.program, initial=bool(n.initial),
-        lost=range(n.lost_first, n.lost_last + 1) if n.lost_count else range(0))
+        lost=range(n.lost_first, n.lost_last + 1) if n.lost_count else range(0),
+        uid=n.uid if is_change and n.pid and n.program != "clusportd" else None)
 
 
 def kinds() -> list[str]:

@@ -339,6 +339,18 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names);
 /* Returns the event's values as a malloc'ed text, such as "Offline → Online" or "was Offline"; "" if there are none. */
 char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names);
 
+/* ---- actor.c ---- */
+/* These facts about a cluster decide how the origin of its events is worded. */
+struct actor_context {
+    bool is_elsewhere;      /* this machine's accounts say nothing about the cluster's */
+    bool is_single_machine; /* the cluster has nowhere to fail over to */
+};
+struct actor_context actor_context_of(const struct cli *cli);
+/* Adds "user" to the actor of an event in JSON, if a user has asked for the change. */
+void event_add_user(json_t *event, const CLUSPORT_NOTIFICATION *n, bool is_elsewhere);
+/* Returns the origin of a change as a malloc'ed text, such as "request by alice" or "restart". */
+char *actor_text(const CLUSPORT_NOTIFICATION *n, const struct actor_context *c);
+
 /* ---- enums.c ---- */
 /* Returns an array with the result of describe() for each object of a CLUSTER_ENUM_* type. describe() returns NULL for an
  * object that was deleted meanwhile. On failure the result is NULL, and the last error says why. */

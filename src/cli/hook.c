@@ -50,6 +50,7 @@ static void set_hook_environment(const struct hook *h, const json_t *event)
     for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
         setenv_json(all[i].variable, json_object_get(event, all[i].key));
     setenv_json("CLUSPORT_REASON", json_object_get(json_object_get(event, "actor"), "reason"));
+    setenv_json("CLUSPORT_USER", json_object_get(json_object_get(event, "actor"), "user"));
     alert_set_variables(&h->alert, event);
 }
 

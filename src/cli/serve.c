@@ -131,12 +131,15 @@ static void event_stream_free(void *argument)
     readers--;
 }
 
+static bool is_cluster_elsewhere; /* set before the first listener starts */
+
 /* Formats a server-sent event. The port's own events have a type, so that a page need not inspect each event. They have no
  * id: a browser continues after the event before them. */
 static char *event_text(struct event_stream *r, const CLUSPORT_NOTIFICATION *n)
 {
     known_names_learn(&r->names, n);
     json_t *event = event_to_json(n, r->names.by_id);
+    event_add_user(event, n, is_cluster_elsewhere);
     char *data = json_text(event, JSON_COMPACT), *text = NULL;
     int length =
         n->ullRevision
@@ -438,6 +441,7 @@ static int verb_serve(struct cli *cli, int argc, char **argv)
     sigaddset(&ending, SIGINT);
     sigprocmask(SIG_BLOCK, &ending, NULL);
     end = eventfd(0, EFD_CLOEXEC);
+    is_cluster_elsewhere = cli->host || cli->name;
     if (end < 0 || !metrics_start(cli, end))
         return cli_fail(cli, 0, "cannot start: %s", strerror(errno));
 

@@ -28,6 +28,7 @@ struct watch_arguments {
     struct hook hook;
     const char *position; /* path of the position file */
     const char *reader;   /* name for --once-per-cluster */
+    struct actor_context actors;
 };
 
 static int list_kinds(struct cli *cli)
@@ -171,16 +172,13 @@ static char *event_object_name(const CLUSPORT_NOTIFICATION *n)
     return whole;
 }
 
-static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const json_t *names)
+static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const json_t *names,
+                       const struct actor_context *actors)
 {
-    if (cli->json)
-        return print_line(cli, event_to_json(n, names));
-
     char *clock = n->ullRevision && !n->fInitial ? local_time_text((time_t)(n->llTime / 1000000000))
                                                  : or_exit(strdup("-"));
     char *name = escape_and_free(event_object_name(n)),
-         *values = escape_and_free(event_values(n, names)),
-         *program = escape_and_free(text_from_wide(n->pszActorProgram));
+         *values = escape_and_free(event_values(n, names));
     const char *color = n->dwNewState != NO_STATE
                             ? color_of_state(cli, state_name(n->pszObject, n->dwNewState))
                             : "";
@@ -192,17 +190,13 @@ static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const js
     column = print_wrapped(values, column, EVENT_INDENT);
     fputs(*color ? COLOR_END(cli) : "", stdout);
     if (n->ullRevision && !n->fInitial) {
-        char *why;
-        bool by_other = *program && strcmp(program, "clusportd") != 0;
-        if (asprintf(&why, " (%s%s%s)", n->pszReason, by_other ? " by " : "",
-                     by_other ? program : "") < 0)
-            or_exit(NULL);
+        char *actor = escape_and_free(actor_text(n, actors)), *why = join_two(" (", actor, ")");
+        free(actor);
         print_wrapped(why, column, EVENT_INDENT);
         free(why);
     }
     putchar('\n');
     free(clock);
-    free(program);
     free(values);
     free(name);
     return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
@@ -222,12 +216,14 @@ static int handle_watched_event(struct cli *cli, struct watch_arguments *o,
     sigaddset(&ending, SIGHUP);
     sigprocmask(SIG_BLOCK, &ending, &before);
     int exit_code;
-    if (o->hook.command) {
+    if (o->hook.command || cli->json) {
         json_t *event = event_to_json(n, names);
-        exit_code = hook_run(cli, &o->hook, event);
+        event_add_user(event, n, o->actors.is_elsewhere);
+        exit_code =
+            o->hook.command ? hook_run(cli, &o->hook, event) : print_line(cli, json_incref(event));
         json_decref(event);
     } else {
-        exit_code = print_event(cli, n, names);
+        exit_code = print_event(cli, n, names, &o->actors);
     }
     if (exit_code == EXIT_DONE)
         exit_code = position_save(cli, position, port);
@@ -389,6 +385,8 @@ static int verb_watch(struct cli *cli, int argc, char **argv)
 
     struct position position = {.fd = -1, .reader = o.reader};
     exit_code = cli_open(cli);
+    if (exit_code == EXIT_DONE)
+        o.actors = actor_context_of(cli);
     if (exit_code == EXIT_DONE && o.has_since_time)
         exit_code = find_revision_before(cli, o.since_time, &o.port.ullSince);
     if (exit_code == EXIT_DONE && o.position)
