@@ -189,7 +189,9 @@ struct resource {
      * and unknown in a mirror. */
     int64_t checked_ns;
     char *progress; /* last line of the agent during a start or stop, or NULL; not stored */
-    char *failure;  /* reason of the last failure, for people, or NULL */
+    /* The client whose request the resource is carrying out, or NULL. This is not stored. */
+    struct change_actor *requester;
+    char *failure; /* reason of the last failure, for people, or NULL */
     int64_t failure_time_ns;
     char *loss;                 /* what is gone although the resource is online, or NULL: loss.c */
     char *plain_detail;         /* detail without the loss while there is one; may be NULL */

@@ -3,6 +3,37 @@
 
 /* Records the reports of engines. Their objects are const, because only the model writes them. */
 
+struct change_actor *model_copy_actor(const struct change_actor *actor)
+{
+    const char *node = text_or_empty(actor->node), *program = text_or_empty(actor->program);
+    const size_t node_size = strlen(node) + 1, program_size = strlen(program) + 1;
+    struct change_actor *copy = malloc(sizeof(*copy) + node_size + program_size);
+    if (!copy)
+        return NULL;
+    char *strings = (char *)(copy + 1);
+    *copy = *actor;
+    copy->node = memcpy(strings, node, node_size);
+    copy->program = memcpy(strings + node_size, program, program_size);
+    return copy;
+}
+
+/* Returns the actor of a resource's new state. A start or stop ends in a later transaction than the request, so the resource
+ * remembers the client until its state changes for another reason. */
+static const struct change_actor *choose_state_actor(struct model *m, struct resource *r,
+                                                     enum resource_state state,
+                                                     enum change_reason reason)
+{
+    const bool is_request = m->actor->reason == REASON_REQUEST;
+    if (reason == REASON_REQUEST && !is_request)
+        return r->requester ? r->requester : m->actor;
+    if (reason == REASON_REQUEST || state != r->o.state) {
+        free(r->requester);
+        r->requester =
+            reason == REASON_REQUEST ? check_memory(m, model_copy_actor(m->actor)) : NULL;
+    }
+    return m->actor;
+}
+
 void model_record_state(struct model *m, const struct resource *r, enum resource_state state,
                         const char *detail, enum change_reason reason)
 {
@@ -16,11 +47,14 @@ void model_record_state(struct model *m, const struct resource *r, enum resource
     }
     _cleanup_free_ char *with_loss =
         r->loss ? loss_add_to_detail(m, (struct resource *)r, detail) : NULL;
-    if (!object_set_state(m, o, state, with_loss ? with_loss : detail, reason))
-        return;
-    group_refresh(m, r->group, reason);
-    if (text_equal(m->cluster->quorum_resource_id, o->id))
-        emit_quorum(m, value_number(old_state), value_number(state), reason);
+    const struct change_actor *of_transaction = m->actor;
+    m->actor = choose_state_actor(m, (struct resource *)r, state, reason);
+    if (object_set_state(m, o, state, with_loss ? with_loss : detail, reason)) {
+        group_refresh(m, r->group, reason);
+        if (text_equal(m->cluster->quorum_resource_id, o->id))
+            emit_quorum(m, value_number(old_state), value_number(state), reason);
+    }
+    m->actor = of_transaction;
 }
 
 void model_report_group_states(struct model *m)
