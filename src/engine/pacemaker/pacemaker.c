@@ -56,10 +56,11 @@ struct watched_node {
 
 struct pending_request {
     uint64_t number;
-    struct buffer next; /* request to send after this one has succeeded; may be empty */
-    bool has_begun;     /* a part of the request is done */
-    bool moves_members; /* the start order must be rewritten afterwards */
-    bool awaits_order;  /* only the start order remains to be written */
+    struct change_actor *actor; /* the client; NULL if the request changes only the start order */
+    struct buffer next;         /* request to send after this one has succeeded; may be empty */
+    bool has_begun;             /* a part of the request is done */
+    bool moves_members;         /* the start order must be rewritten afterwards */
+    bool awaits_order;          /* only the start order remains to be written */
 };
 
 static struct pacemaker *pacemaker_of(struct engine *e)
@@ -69,8 +70,10 @@ static struct pacemaker *pacemaker_of(struct engine *e)
 
 static void pending_request_free(struct pending_request *p)
 {
-    if (p)
-        buffer_fini(&p->next);
+    if (!p)
+        return;
+    buffer_fini(&p->next);
+    free(p->actor);
     free(p);
 }
 
@@ -213,6 +216,20 @@ static void reset_failover_count(struct pacemaker *p, const struct model_command
     p->model_is_broken = !engine_end(p->options, &out, NULL);
 }
 
+/* Returns the client that waits for the adapter, or NULL if there is none or several. A report does not name its request. */
+static const struct change_actor *sole_requester(const struct pacemaker *p)
+{
+    const struct change_actor *found = NULL;
+    for (struct map_entry *e = map_first(p->pending); e; e = map_next(p->pending, e)) {
+        const struct change_actor *a = ((struct pending_request *)e->value)->actor;
+        if (!a || (found && (found->uid != a->uid || found->pid != a->pid ||
+                             strcmp(found->program, a->program) != 0)))
+            return NULL;
+        found = a;
+    }
+    return found;
+}
+
 static void handle_state_report(struct pacemaker *p, const json_t *line)
 {
     const json_t *by = json_object_get(line, "actor");
@@ -229,7 +246,10 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
         form_reported_cluster(p, line);
     if (p->model_is_broken)
         return;
-    if (*reported_text(by, "program")) {
+    const struct change_actor *client = actor.reason == REASON_REQUEST ? sole_requester(p) : NULL;
+    if (client) {
+        actor = *client;
+    } else if (*reported_text(by, "program")) {
         actor.node = reported_text(by, "node");
         actor.program = reported_text(by, "program");
         actor.pid = 0;
@@ -481,7 +501,9 @@ static uint32_t pacemaker_request(struct engine *e, uint64_t number, const struc
         return request_order_change(p, number, in);
     struct pending_request *pending = calloc(1, sizeof(*pending));
     _cleanup_(buffer_fini) struct buffer line = {0};
-    uint32_t code = pending ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+    if (pending)
+        pending->actor = model_copy_actor(&in->actor);
+    uint32_t code = pending && pending->actor ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
     if (!code && !p->is_available)
         code = ERR_CLUSTER_NODE_NOT_READY;
     if (!code && in->kind == COMMAND_CREATE_RESOURCE)
