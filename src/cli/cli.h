@@ -394,6 +394,8 @@ json_t *ask_type(struct cli *cli, const char *type, DWORD code,
 /* Returns an object whose keys are the common properties that cannot be mistaken for private ones of a resource: neither
  * its type nor `own`, which may be NULL, has such a name. It is empty if the type accepts any name. */
 json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own);
+/* Prints a note for each name of a common property if the type accepts any name, and so takes it for a private one. */
+void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int count);
 /* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs or, with is_new, requires more. Returns
  * NULL if it accepts them or if its properties are unknown. */
 char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count,

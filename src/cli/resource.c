@@ -155,6 +155,8 @@ static void choose_scopes(struct cli *cli, struct setting *s, const char *type, 
         resource ? ask_formats(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS) : NULL;
     json_t *common = unambiguous_common_names(cli, type, own);
     s->given = sort_by_scope(s->given.items, s->given.count, common);
+    if (json_object_size(common) == 0)
+        warn_of_common_names(cli, type, s->given.items, s->given.count);
     json_decref(common);
     json_decref(own);
 }

@@ -113,6 +113,22 @@ json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t
     return common;
 }
 
+void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int count)
+{
+    json_t *definition = read_type_definition(cli, type);
+    json_t *common = definition && !json_object_get(definition, "properties")
+                         ? common_properties(cli, type)
+                         : NULL;
+    for (int i = 0; i < count; i++)
+        if (has_property_of(common, pairs[i]))
+            cli_note(cli,
+                     "%s accepts any property, so '%.*s' means a private one; for the common one: "
+                     "clusport resource set --common",
+                     type, (int)strcspn(pairs[i], "="), pairs[i]);
+    json_decref(common);
+    json_decref(definition);
+}
+
 static char *refuse_property(struct cli *cli, const char *type, const json_t *properties,
                              const char *name)
 {
