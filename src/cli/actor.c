@@ -41,14 +41,12 @@ static const char *local_account_name(DWORD uid)
 }
 
 /* Returns the malloc'ed name of the user who has asked for the change, or NULL. A change that Pacemaker reports has no pid,
- * and its uid is only that of the service. A client in another pid namespace has no pid either, but its reason is a request. */
+ * and its uid is only that of the service. */
 static char *requesting_user(const CLUSPORT_NOTIFICATION *n, bool is_elsewhere)
 {
-    const bool is_own = wcscmp(n->pszActorProgram, L"clusportd") == 0 ||
-                        wcscmp(n->pszActorProgram, L"clusport-pacemaker") == 0;
     if (n->dwActorUid == REMOTE_UID)
         return text_from_wide(n->pszActorProgram);
-    if (is_own || (n->dwActorPid == 0 && strcmp(n->pszReason, "request") != 0))
+    if (n->dwActorPid == 0 || wcscmp(n->pszActorProgram, L"clusportd") == 0)
         return NULL;
     if (is_elsewhere && n->dwActorUid != 0)
         return formatted_text("uid %u", (unsigned)n->dwActorUid);
