@@ -282,13 +282,15 @@ static void print_answering_node(const struct cli *cli)
     free(node);
 }
 
-/* Prints the summary, the problems, and how current the status is. */
-static void print_status_head(const struct cli *cli, const json_t *summary)
+/* Prints the summary, the problems, and how current the status is. `only` is the NAME of the command, or NULL. */
+static void print_status_head(const struct cli *cli, const json_t *summary, const char *only)
 {
     const json_t *quorate = json_object_get(summary, "quorate");
     const bool is_stale = json_is_true(json_object_get(summary, "stale"));
-    char *name = escape_controls(json_text_field(summary, "cluster"), ""),
-         *counts = status_counts(summary);
+    char *subject =
+        join_two(json_text_field(summary, "cluster"), only ? ", " : "", only ? only : "");
+    char *name = escape_controls(subject, ""), *counts = status_counts(summary);
+    free(subject);
     printf("Cluster %s: %s%s\n", name, counts,
            json_is_false(quorate) ? " (last known); WITHOUT QUORUM: this node carries out nothing "
                                     "until it is regained"
@@ -328,11 +330,11 @@ static void hide_empty_core_group(json_t *summary)
     }
 }
 
-static int print_summary(struct cli *cli, json_t *summary)
+static int print_summary(struct cli *cli, json_t *summary, const char *only)
 {
     if (cli->json)
         return print_object(cli, summary);
-    print_status_head(cli, summary);
+    print_status_head(cli, summary, only);
     mark_stale_states(summary);
     print_answering_node(cli);
     print_watching(summary);
@@ -458,7 +460,7 @@ static int verb_status(struct cli *cli, int argc, char **argv)
         json_decref(summary);
         return cli_fail(cli, 0, "there is no group, resource, node or network '%s'", argv[1]);
     }
-    exit_code = print_summary(cli, summary);
+    exit_code = print_summary(cli, summary, argc == 2 ? argv[1] : NULL);
     return connected == EXIT_DONE ? exit_code : EXIT_ERROR;
 }
 
