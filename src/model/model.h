@@ -137,6 +137,8 @@ void model_record_maintenance(struct model *m, const struct resource *r, bool is
  * people. */
 void model_record_failure(struct model *m, const struct resource *r, const char *reason,
                           int64_t time_ns);
+/* Records a failure that the transaction's actor has asked for. */
+void model_record_simulated_failure(struct model *m, const struct resource *r);
 void model_forget_failure(struct model *m, const struct resource *r);
 /* Adds a loss to the detail of an online resource, or removes it if `loss` is "". */
 void model_record_loss(struct model *m, const struct resource *r, const char *loss);

@@ -153,6 +153,18 @@ void model_record_failure(struct model *m, const struct resource *r, const char 
     object_touch(m, &own->o);
 }
 
+void model_record_simulated_failure(struct model *m, const struct resource *r)
+{
+    /* The model cannot look up accounts. The program of a remote user is that user's name. */
+    const struct change_actor *by = m->actor;
+    _cleanup_free_ char *reason =
+        by->uid == 0            ? strdup("failure simulated by root")
+        : by->uid == UINT32_MAX ? text_format("failure simulated by %s", text_or_empty(by->program))
+                                : text_format("failure simulated by uid %u", (unsigned)by->uid);
+    if (check_memory(m, reason))
+        model_record_failure(m, r, reason, 0);
+}
+
 void model_forget_failure(struct model *m, const struct resource *r)
 {
     struct resource *own = (struct resource *)r;

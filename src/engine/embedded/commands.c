@@ -64,7 +64,7 @@ static uint32_t handle_fail_resource(struct failover *f, const struct model_comm
         return ERR_RESOURCE_NOT_FOUND;
     if (r->o.state == RESOURCE_OFFLINE || r->o.state == RESOURCE_FAILED)
         return ERR_INVALID_STATE;
-    model_record_failure(f->model, r, "a program asked for it", 0);
+    model_record_simulated_failure(f->model, r);
     managed_fail(f, managed_of(f, r), in->actor.reason, true);
     return ERR_SUCCESS;
 }
