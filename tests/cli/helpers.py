@@ -3,11 +3,14 @@
 
 import json
 import os
+import pwd
 import subprocess
 import tempfile
 import time
 
 from commands import BUILD, CLUSPORT, LIMIT, run
+
+USER = pwd.getpwuid(os.getuid()).pw_name
 
 
 def until(condition):

@@ -4,6 +4,7 @@ count_handles = shared_module('count-handles', 'count_handles.c', name_prefix: '
 # The sanitizers run those of the suite 'system' again.
 cli_tests = {
   'cli': ['test_cli.py', 'system'],
+  'cli-changes': ['test_changes.py', 'plain'],
   'cli-guides': ['test_guides.py', 'plain'],
   'cli-hooks': ['test_hooks.py', 'plain'],
   'cli-input': ['test_input.py', 'plain'],

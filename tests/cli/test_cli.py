@@ -16,7 +16,7 @@ import urllib.request
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, run
-from helpers import await_port, spawn, until
+from helpers import USER, await_port, spawn, until
 
 
 class CommandLine(CommandTest):
@@ -36,7 +36,7 @@ class CommandLine(CommandTest):
         for arguments, wanted in {
                 ("group", "depends"): "there is no 'depends'; there are: list, show, create,",
                 ("group",): "missing action; choose one of: list, show,",
-                ("group", "depend", "web"): "EARLIER-GROUP is missing\nUsage: clusport group depend GROUP EARLIER-GROUP\n",
+                ("group", "depend", "web"): "EARLIER-GROUP is missing\nUsage: clusport group depend GROUP EARLIER-GROUP [--or-update]\n",
                 ("node", "show"): "NODE is missing",
                 ("group", "list", "web"): "'web' is not understood",
                 ("network", "show", "Cluster", "Network"): "names with blanks need quotes",
@@ -292,7 +292,6 @@ class CommandLine(CommandTest):
         self.refused(1, "resource", "show", "typed")
         self.resources.append("typed")
         self.done(*create, "Device=/dev/sdb", "FSType=xfs")
-        self.assertIn("--common", self.refused(2, "resource", "set", "typed", "RestartDelay=5"))
         self.done("resource", "set", "typed", "--unchecked", "Owner=us")
         self.done("resource", "set", "typed", "--common", "RestartDelay=5")
         self.done("resource", "unset", "typed", "FSType", "Owner")
@@ -358,11 +357,11 @@ class CommandLine(CommandTest):
         self.done("group", "create", "later")
         self.addCleanup(self.done, "group", "delete", "later")
         self.done("group", "depend", "later", self.group)
-        self.assertIn(f"clusport group depend 'later' '{self.group}'\n", self.done("export"))
+        self.assertIn(f"clusport group depend --or-update 'later' '{self.group}' #\n", self.done("export"))
         self.done("group", "create", "--", "-odd")
         self.addCleanup(self.done, "group", "delete", "--", "-odd")
         self.done("group", "depend", "--", "later", "-odd")
-        self.assertIn("clusport group depend -- 'later' '-odd'\n", self.done("export"))
+        self.assertIn("clusport group depend --or-update -- 'later' '-odd' #\n", self.done("export"))
         self.assertIn(f"left out of 'later': it starts after '{self.group}'", run("export", "later").stderr)
         self.done("group", "set", self.group, "Priority=3000", "AntiAffinityClassNames='big disks' \"it's\" web")
         commands = self.done("export", self.group)
@@ -446,7 +445,7 @@ class CommandLine(CommandTest):
         self.done("resource", "set", name, "fake=a")
         self.done("resource", "set", name, "fake=b")
         lines = run("watch", "--since", str(since), "--timeout", "0").stdout.splitlines()
-        self.assertEqual([re.sub("^[0-9:]+ +[0-9]+ ", "", line).replace(" (request by clusport)", "").split(None, 2)
+        self.assertEqual([re.sub("^[0-9:]+ +[0-9]+ ", "", line).replace(f" (request by {USER})", "").split(None, 2)
                           for line in lines],
                          [["registry.name", "Told", "Told"], ["registry.value", "Told\\v", "1"],
                           ["registry.value", "Told\\v", "1 → 2"], ["resource.added", name, "Offline"],
@@ -502,6 +501,8 @@ class CommandLine(CommandTest):
         self.assertEqual(self.completions("resource", "create", "x", "--type", "Physical\\ Disk", "Dev"), ["Device="])
         self.assertEqual(self.completions("resource", "set", self.dummy("complete me"), "st"), ["state="])
         self.assertEqual(self.completions("resource", "set", "complete\\ me", "--common", "Pend"), ["PendingTimeout="])
+        self.assertEqual(self.completions("resource", "unset", "complete\\ me", "Pend"), ["PendingTimeout"])
+        self.assertEqual(self.completions("resource", "create", "x", "--type", "Physical\\ Disk", "Pend"), ["PendingTimeout="])
         self.assertEqual(self.completions("group", "set", self.group, "Prio"), ["Priority="])
 
     def test_numbers_are_not_cut(self):

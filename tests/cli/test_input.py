@@ -164,7 +164,7 @@ class Input(CommandTest):
         self.resources.append("a–b")
         self.done("resource", "create", "a–b", "--group", self.group, "--type", "ocf:heartbeat:Dummy", "--force")
         commands = self.done("export", "büro", "büro ")
-        self.assertEqual(commands.count("group create --force"), 2)
+        self.assertEqual(commands.count("group create --or-update --force"), 2)
         for name in "büro", "büro ":
             self.done("group", "delete", name)
         self.run_script(commands, "utf-8")
@@ -181,21 +181,16 @@ class Input(CommandTest):
 
     def test_exported_scripts_as_editors_save_them(self):
         self.dummy("page")
-        self.done("resource", "set", "page", "--common", "Description=two\nlines")
+        self.done("resource", "set", "page", "--common", "Description=two\nlines\r\n")
         commands = self.done("export", self.group)
-        head, _, last = commands.partition("\nclusport resource create")
-        mixed = head + "\nclusport resource create" + last.replace("\n", "\r\n")
-        for text in commands, commands.replace("\n", "\r\n"), commands.replace("\n", "\r"), mixed:
+        windows = commands.replace("\n", "\r\n")
+        for text in commands, commands.rstrip(), windows, windows.rstrip(), commands.replace("\n", "\r\n", 4):
             for encoding in "utf-8", "utf-8-sig":
                 self.done("group", "delete", self.group, "--recursive")
                 self.run_script(text, encoding)
                 self.assertEqual(self.done("export", self.group), commands)
-        with self.assertRaises(subprocess.CalledProcessError):  # the group exists
-            self.run_script(commands.replace("\n", "\r"), "utf-8")
-        for end in "\r\n", "\r":
-            result = subprocess.run(["/bin/sh"], input=commands.replace("\n", end).encode(), capture_output=True)
-            self.assertEqual(result.returncode, 1)
-            self.assertIn(b"line ends of Windows or old Macs", result.stderr)
+        with self.assertRaises(subprocess.CalledProcessError):  # an error still ends it
+            self.run_script(windows.replace("set -e #", "set -e #\r\nfalse #"), "utf-8-sig")
 
     def test_text_that_is_not_utf8(self):
         latin1 = os.fsdecode(b"B\xfcro")

@@ -17,7 +17,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
-from helpers import await_port, outcome, spawn, until
+from helpers import USER, await_port, outcome, spawn, until
 
 DUMMY = "--type ocf:heartbeat:Dummy"
 
@@ -55,7 +55,7 @@ resource move a | resource: --group is missing
 resource maintenance a maybe | resource: the mode must be on or off, not 'maybe'
 cluster set | cluster: PROPERTY=VALUE is missing
 cluster unset | cluster: PROPERTY is missing
-cluster set Color=red | cluster: there is no property 'Color'; all properties except WatchResources need --common
+cluster set Color=red | cluster: there is no property 'Color'; `clusport cluster show` lists them
 cluster set WatchResources=none WatchResourcesToo=x | cluster: there is no property 'WatchResourcesToo'
 cluster unset Color | cluster: there is no property 'Color'
 cluster set WatchResources=ON | cluster: WatchResources takes names
@@ -254,7 +254,8 @@ class Messages(CommandTest):
         self.service.end(signal.SIGTERM)
         code, text, _ = outcome("status", "--state", self.service.state)
         self.assertEqual(code, 1)
-        self.assertRegex(text, r"^cluster testcluster at revision \d+, as it was .*\nStates with a '\?'(?s:.*)\nr +Offline\? +ocf:\S+ +g\b")
+        self.assertRegex(text, r"^Cluster testcluster: 1 offline \(last known\)\n  node 'node1' is Down\?\nat revision \d+, as it was .*\n"
+                               r"States with a '\?'(?s:.*)\nr +Offline\? +ocf:\S+ +g\b")
         code, text, errors = outcome("status", "--state", "/nonexistent")
         self.assertEqual((code, text, "/nonexistent/clusport.db" in errors), (1, "", True))
 
@@ -301,7 +302,7 @@ class Messages(CommandTest):
                          "RESOURCE  STATE    TYPE                 GROUP  OWNER\nr         Offline  ocf:heartbeat:Dummy  g      node1\n"
                          "s         Offline  ocf:heartbeat:Dummy  g      node1\nNODE   ID  STATE\nnode1  1   Up\n")
         self.assertRegex(self.do("resource show S"), r"^name: s\nstate: Offline\ntype: ocf:heartbeat:Dummy\ngroup: g\nowner: node1\n"
-                         r"detail: \nwatched: \nid: [0-9a-f-]{36}\ndepends_on: r\npossible_owners: node1\nproperties:\ncommon:\n  Deadlock")
+                         r"detail: \nneeds_restart: no\nwatched: \nid: [0-9a-f-]{36}\ndepends_on: r\npossible_owners: node1\nproperties:\ncommon:\n  Deadlock")
         self.assertRegex(self.do("group show G"), r"^name: g\nstate: Offline\nowner: node1\nresources: r, s\npreferred_owners: .*\n"
                          r"starts_after: \nproperties:\ncommon:\n(?s:.*)  Description: web\n  FailbackWindowEnd: 4294967295 \(any time\)\n")
         node, cluster = self.json("node", "show", "node1"), self.json("cluster", "show")
@@ -327,15 +328,15 @@ class Messages(CommandTest):
         for value, line in {"r g": "only for these resources: r g", "none": "at the next check only"}.items():
             self.done("cluster", "set", "watchresources=" + value)  # in any letter case
             self.assertEqual(self.json("status")["watch_resources"], value)
-            self.assertIn(line, self.done("status").splitlines()[1])
+            self.assertIn(line, self.done("status").splitlines()[2])
         self.do("cluster unset WatchResources")
-        self.assertEqual((self.json("cluster", "show")["properties"], self.done("status").splitlines()[1]), ({}, ""))
+        self.assertEqual((self.json("cluster", "show")["properties"], self.done("status").splitlines()[2]), ({}, ""))
 
     def test_formats_of_properties(self):
         create = "resource", "create", "f", "--group", "g", "--type", "Formats"
         for pair, message in {"Count=x": "which is a whole number", "Count=5m": "which is a whole number", "Bytes=00": "is binary",
                               "List='a": "a closing quote is missing", "Pin=": "needs Pin=VALUE (digits)",
-                              "Signed=4294967296": "the highest is 4294967295", "RestartDelay=1": "so it needs --common"}.items():
+                              "Signed=4294967296": "the highest is 4294967295"}.items():
             self.assertIn(message, self.refused(2, *create, pair, *(["Pin=1"] if pair != "Pin=" else [])))
         since = str(self.json("status")["revision"])
         self.done(*create, "Pin=1", "Big=18446744073709551615", "Signed=-5", "Count=0x10", "List=a 'b c'", "Path=%HOME%")
@@ -519,25 +520,22 @@ class Messages(CommandTest):
 
     def test_an_export_as_a_whole(self):
         self.do("group create -h1", "group depend g 'Cluster Group'", "resource rename r -r",
-                "resource create f --group=-h1 --type Formats --unchecked Short=1", "resource create s --group g --type Formats Pin=1")
+                "resource create f --group=-h1 --type Formats --unchecked Short=1", "resource create s --group g --type Formats Pin=1",
+                "resource set -r RestartDelay=1s")
         words = ["a\tb", "c\nd", 'e"', "f\\", "g'", "h"]
         self.done("resource", "set", "s", "List=" + shlex.join(words), "Path=\x85'")
         code, script, _ = outcome("export")
-        script = script.split("set -e\n")[1]
-        commands = [re.sub(r" '\w+=.*", " ...", line) for line in script.replace("c\nd", "").splitlines()]
-        self.assertEqual((code, commands), (0, [
-            "clusport group create 'g'", "clusport group set 'g' ...",
-            "clusport resource create --group='g' --type='ocf:heartbeat:Dummy' -- '-r'", "clusport resource set --common -- '-r' ...",
-            "clusport resource create 's' --group 'g' --type 'Formats' ...", "clusport resource set 's' --common ...",
-            "clusport group create -- '-h1'", "clusport group set -- '-h1' ...",
-            "clusport resource create --group='-h1' --type='Formats' --unchecked -- 'f' ...", "clusport resource set 'f' --common ...",
-            "clusport group depend 'g' 'Cluster Group'"]))
-        self.assertNotRegex(script, "'(DefaultOwner|Type|Description)=")
+        commands = [re.sub(r" '\w+=.* #", " ... #", line) for line in script.splitlines() if line.startswith("clusport")]
+        self.assertEqual((code, commands), (0, [f"clusport {line} #" for line in (
+            "group create --or-update 'g'", "resource create --or-update --group='g' --type='ocf:heartbeat:Dummy' -- '-r'",
+            "resource set --common -- '-r' ...", "resource create --or-update 's' --group 'g' --type 'Formats' ...",
+            "group create --or-update -- '-h1'", "resource create --or-update --group='-h1' --type='Formats' --unchecked -- 'f' ...",
+            "group depend --or-update 'g' 'Cluster Group'")]))
         shell = subprocess.run(["sh"], input="clusport() { printf '%s\\0' \"$@\"; }\n" + script, capture_output=True, text=True, timeout=LIMIT)
         given = dict(word.split("=", 1) for word in shell.stdout.split("\0") if word.startswith(("List=", "Path=\x85")))
         self.assertEqual((shlex.split(given["List"]), given["Path"]), (words, "\x85'"))
         code, script, _ = outcome("export", "none", "Cluster Group")
-        self.assertEqual((code, script.count("group create 'Cluster Group'")), (1, 1))
+        self.assertEqual((code, script.count("group create --or-update 'Cluster Group'")), (1, 1))
 
     def test_a_backup_is_restored(self):
         folder = os.path.join(self.service.folder, "backup")
@@ -560,8 +558,8 @@ class Messages(CommandTest):
         self.do("registry create k", "group create h", "registry set k v 1", "group create i", "resource online r --wait")
         watch = f"watch --since {since} --count 2 "
         self.assertRegex(self.do(watch + "--object registry --object group/none --limit 2147483647ms"),
-                         rf"^\d\d:\d\d:\d\d {since + 1:6}  registry.name {{14}}k {{20}}k \(request by clusport\)\n"
-                         r".* registry.value {13}k\\v {18}1 \(request by clusport\)\n$")
+                         rf"^\d\d:\d\d:\d\d {since + 1:6}  registry.name {{14}}k {{20}}k \(request by {USER}\)\n"
+                         rf".* registry.value {{13}}k\\v {{18}}1 \(request by {USER}\)\n$")
         self.assertEqual([line.split()[3] for line in self.do(watch + "--object group/i --object group/h").splitlines()], ["h", "i"])
         self.assertNotIn("clusportd", self.do("watch --since 0 --count 3"))
         self.assertEqual(outcome(*(watch + "--object resource-type/r --object registry/ --timeout 0").split())[:2], (124, ""))

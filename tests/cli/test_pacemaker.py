@@ -6,19 +6,21 @@ import json
 import os
 import re
 import signal
+import subprocess
 import sys
 import unittest
 import urllib.request
 
 sys.path[:0] = [os.path.join(os.path.dirname(__file__), folder) for folder in ("../support", "../replication")]
-from commands import BUILD, LIMIT, SOURCE, CommandTest, Service, run
-from helpers import await_port, outcome, spawn, until
+from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
+from helpers import USER, await_port, outcome, spawn, until
 from network import Network
 from scripted_adapter import NODES, PacemakerTest, group, guid, resource
 
 WEB = {"groups": [group("web")], "resources": [resource("page", "web")]}
 CLONE = group("dbs", kind="clone", settings={"kind": "clone"})
 ERROR_IO_PENDING, ERROR_INVALID_STATE, ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP = 997, 5023, 5896
+ERROR_DEPENDENCY_ALREADY_EXISTS = 5003
 
 
 class Pacemaker(PacemakerTest):
@@ -137,6 +139,44 @@ class Pacemaker(PacemakerTest):
         self.done("resource", "owners", "page", "node2")
         self.assertEqual([(request["command"], request["node"]) for request in self.requests], [("allow", "2"), ("exclude", "1")])
 
+    def test_an_export_runs_again(self):
+        page = resource("page", "web", parameters={"fake": "a"}, depends=[guid("disk")], common={"RestartThreshold": "3", "RestartDelay": "7"})
+        self.start(groups=[group("web"), CLONE], resources=[resource("disk", "web"), page])
+        script = self.done("export", "web")
+        self.assertNotIn("RestartThreshold", script)
+        self.effects["depend"] = lambda _: ERROR_DEPENDENCY_ALREADY_EXISTS
+        subprocess.run(["sh"], input=script.replace("fake=a", "fake=b"), text=True, check=True, stdout=subprocess.DEVNULL, timeout=LIMIT,
+                       env={**os.environ, "PATH": os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]})
+        self.assertEqual([request["parameters"] for request in self.requests if request.get("parameters")], [{"fake": "b"}])
+        self.assertNotIn("create", " ".join(request["command"] for request in self.requests))
+        self.assertIn("exists as a clone", self.refused(1, "group", "create", "dbs", "--or-update"))
+
+    def test_origins_of_events(self):
+        self.start(**WEB)
+        since = str(self.json("status")["revision"])
+
+        def report(state, reason, **more):
+            self.report(resources=[resource("page", "web", state)], reason=reason, **more)
+        adapter = {"node": "node1", "program": "clusport"}
+        self.effects["offline"] = lambda _: report("Offline", "request", actor=adapter)
+        self.done("resource", "offline", "page")
+        report("OnlinePending", "request", actor=adapter)  # no client waits for it
+        report("Online", "admin", actor={"node": "node2", "program": "cibadmin"})
+        report("Offline", "failover")
+        self.assertEqual(re.findall(r"\((.*)\)", self.done("watch", "--since", since, "--filter", "resource.state", "--count", "4")),
+                         [f"request by {USER}", "request by clusport", "admin by cibadmin", "failover"])
+
+    def test_the_status_begins_with_the_problems(self):
+        self.start(nodes=[*NODES[:2], {**NODES[2], "state": "Down"}], groups=[group("web"), group("odd", "Failed")],
+                   resources=[resource("page", "web", detail="promoted"), resource("weak", "web", degraded=True, detail="slow"),
+                              resource("idle", "web", "Offline", wanted=False, detail="ended 2 programs"),
+                              resource("late", "web", "Offline", detail="no room"), resource("bad", "web", "Failed", detail="no disk")])
+        self.assertEqual(self.done("status").split("at revision")[0].splitlines(), [
+            "Cluster prod: 1 failed, 2 offline, 2 online", "  node 'node3' is Down", "  resource 'bad' is Failed: no disk",
+            "  group 'odd' is Failed", "  resource 'weak' is Online: slow", "  resource 'late' is Offline: no room"])
+        self.report(resources=[resource(f"r{i}", "web", "Failed") for i in range(7)])
+        self.assertIn("\n  and 2 more\nat revision", until(lambda: "8 failed" in (text := self.done("status")) and text))
+
     def test_failures_and_restarts_are_counted(self):
         self.start(**WEB)
         serve = spawn(self, "serve", "--listen", "127.0.0.1:0")
@@ -245,7 +285,7 @@ class Pacemaker(PacemakerTest):
                    resources=[resource(page, web, "Failed", detail="resource" + evil, settings={"key" + odd: evil})])
         self.done("cluster", "set", "WatchResources=" + page)
         status = self.done("status")
-        for part in (r"cluster c\u202e at", f"\nwarning: cluster{shown}\n", "these resources: p\\u202e\n", f"  node{shown}\n", f"  group{shown}\n",
+        for part in (r"Cluster c\u202e: 1 failed", f"\nwarning: cluster{shown}\n", "these resources: p\\u202e\n", f"  node{shown}\n", f"  group{shown}\n",
                      f"  resource{shown}\n"):
             self.assertIn(part, status)
         for command, code in ((("status",), 0), (("top", "-1"), 0), (("watch", "--since", "0", "--timeout", "0"), 124), (("export",), 0),
@@ -264,8 +304,8 @@ class Pacemaker(PacemakerTest):
             until(lambda: stream.readline() == b"event: quorum-lost\n")
         until(lambda: self.json("status")["quorate"] is False)
         self.assertIs(self.json("status")["stale"], True)
-        self.assertRegex(self.done("status"), r"^cluster prod at revision \d+, WITHOUT QUORUM.*\nStates with a '\?' .*\naway: Corosync"
-                                              r"(?s:.*)\nnode1  Up\?\n(?s:.*)\npage +Online\? ")
+        self.assertRegex(self.done("status"), r"^Cluster prod: 1 online \(last known\); WITHOUT QUORUM.*\nat revision \d+\n"
+                                              r"States with a '\?' .*\naway: Corosync(?s:.*)\nnode1  Up\?\n(?s:.*)\npage +Online\? ")
         self.assertRegex(self.done("top", "-1"), r"^cluster prod: WITHOUT QUORUM(?s:.*)\n  page +Online\? ")
         metrics = self.metrics()
         self.assertLessEqual({"clusport_up 1", "clusport_quorate 0", "clusport_stale 1", "clusport_maintenance 0"}, set(metrics))

@@ -4,6 +4,7 @@
 
 import ctypes
 import os
+import shlex
 import signal
 import subprocess
 import sys
@@ -143,12 +144,59 @@ class Export(CommandTest):
                        env=dict(os.environ, PATH=path), timeout=LIMIT)
         self.assertEqual(self.done("export"), script)
         self.assertIn("left out of 'web': it starts after the set of groups 'bases'", self.after_a_set("web"))
-        self.assertIn("group create -- '-'", self.done("export", "--", "-"))
+        self.assertIn("group create --or-update -- '-'", self.done("export", "--", "-"))
 
     def run_script(self, *arguments, **options):
         path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
         return subprocess.run(["sh", *arguments], text=True, capture_output=True, check=False, timeout=LIMIT,
                               env=dict(os.environ, PATH=path), **options)
+
+    def shop(self):
+        self.start()
+        for line in ("group create db", "group create web", "group set web Priority=3000", "group depend web db",
+                     "resource create disk --group web --type ocf:heartbeat:Dummy fake=dummy",
+                     "resource create app --group web --type 'Generic Application' 'CommandLine=sleep 1000' CurrentDirectory= RestartDelay=2s",
+                     "resource depend app disk"):
+            self.done(*shlex.split(line))
+        return self.done("export")
+
+    def test_only_what_differs_from_the_defaults(self):
+        self.assertEqual([line for line in self.shop().splitlines() if line[0] != "#"], ["set -e #", *(f"clusport {line} #" for line in (
+            "group create --or-update 'db'", "group create --or-update 'web'", "group set 'web' 'Priority=3000'",
+            "resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' 'fake=dummy'",
+            "resource create --or-update 'app' --group 'web' --type 'Generic Application' 'CommandLine=sleep 1000' 'CurrentDirectory='",
+            "resource set --common 'app' 'RestartDelay=2000'", "resource depend --or-update 'app' 'disk'",
+            "group depend --or-update 'web' 'db'"))])
+        self.assertEqual(run("export").stderr, "")
+        self.done("resource", "set", "app", "Environment=KEY=hunter2")
+        self.done("resource", "create", "mail", "--group", "Cluster Group", "--type", "Network Name", "--unchecked", "Password=hunter2")
+        result = run("export")
+        for text in result.stdout.splitlines()[1], result.stderr:
+            self.assertIn("contains secrets: Password of 'mail', Environment of 'app'", text)
+            self.assertNotIn("hunter2", text)
+
+    def test_a_run_that_broke_off_is_repeated(self):
+        script = self.shop()
+        lines = script.splitlines(True)
+        for count in range(lines.index("set -e #\n") + 2, len(lines) + 1):
+            for group in "web", "db":
+                self.done("group", "delete", group, "--recursive")
+            for text in "".join(lines[:count]), script:
+                result = self.run_script(input=text)
+                self.assertEqual((result.returncode, result.stderr), (0, ""))
+            self.assertEqual(self.done("export"), script)
+
+    def test_a_second_run_resets_nothing(self):
+        script = self.shop()
+        self.done("resource", "set", "app", "StopSignal=INT", "RestartThreshold=9")
+        by_hand = self.done("export")
+        self.assertRegex(self.run_script(input=script.replace("sleep 1000", "sleep 1001")).stdout, r"\ndisk unchanged\napp updated\n")
+        self.assertEqual(self.done("export"), by_hand.replace("sleep 1000", "sleep 1001"))
+        update = "resource", "create", "app", "--or-update", "StopSignal=HUP"
+        self.assertIn("exists in group 'web', not in 'db'", self.refused(1, *update, "--group", "db", "--type", "Generic Application"))
+        self.assertIn("exists with the type 'Generic Application'", self.refused(1, *update, "--group", "web", "--type", "Network Name"))
+        self.assertEqual(self.json("resource", "show", "app")["properties"]["StopSignal"], "INT")
+        self.assertEqual(self.done(*update, "--group", "WEB", "--type", "generic application"), "app updated\n")
 
     def test_what_the_release_exported_runs_as_before(self):
         """It has names that look alike, and values outside Microsoft's ranges."""

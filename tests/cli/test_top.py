@@ -22,7 +22,7 @@ import pyte
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, LIMIT, CommandTest, run
-from helpers import Handles, spawn, until
+from helpers import USER, Handles, spawn, until
 
 WIDE = "データベース"
 
@@ -303,20 +303,21 @@ class Top(CommandTest):
         detail = self.fail_for_a_reason()
         for columns, indent in (130, None), (80, 4):
             t = self.terminal(24, columns, command=(CLUSPORT, "status", "bad"))
-            lines = t.shows(detail.split()[-1])
-            column = lines[2].index("NOTE")
-            self.assertEqual([lines[3][column:], *(line[indent or column:] for line in lines[4:] if line)],
+            lines = t.until(lambda lines: detail.split()[-1] in "".join(lines).partition("NOTE")[2])
+            lines = lines[["NOTE" in line for line in lines].index(True):]
+            column = lines[0].index("NOTE")
+            self.assertEqual([lines[1][column:], *(line[indent or column:] for line in lines[2:] if line)],
                              [line.strip() for line in textwrap.wrap(detail, columns, initial_indent=" " * column,
                                                                      subsequent_indent=" " * (indent or column))])
-            self.assertEqual((t.color_of("bad", "Failed"), t.color_of("bad", "Generic")), ("red", "default"))
+            self.assertEqual((t.color_of("Generic", "Failed"), t.color_of("bad", "Generic")), ("red", "default"))
         t = self.terminal(60, 80, command=(CLUSPORT, "resource", "show", "bad"))
         self.assertEqual((t.color_of("state", "Failed"), t.color_of("type", "Generic")), ("red", "default"))
         t = self.terminal(command=(CLUSPORT, "status", "bad"), env=dict(os.environ, NO_COLOR="1"))
-        self.assertEqual(t.color_of("bad", "Failed"), "default")
+        self.assertEqual(t.color_of("Generic", "Failed"), "default")
         t = self.terminal(command=(CLUSPORT, "watch", "--since", since, "--filter", "resource.state"))
         lines = t.shows(detail.split()[-1])
         self.assertRegex(lines[0], r"^\d\d:\d\d:\d\d +\d+  resource.state bad {10}Offline → OnlinePending \(request by$")
-        self.assertEqual(lines[1], " " * 17 + "clusport)")
+        self.assertEqual(lines[1], " " * 17 + USER + ")")
         self.assertEqual((t.color_of("Offline", "OnlinePending"), t.color_of("Offline", "request")), ("brown", "default"))
         for columns, room in (99, 14), (100, 26):
             t = self.terminal(4, columns, command=(CLUSPORT, "watch", "--since", since, "--count", "1", "--filter", "resource.state"))

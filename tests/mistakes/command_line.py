@@ -25,7 +25,7 @@ MISTAKES = [
             "the name of a changed registry value is shown as an object's parent"),
     Mistake("src/cli/event.c", "n->ullRevision && !n->fInitial", "n->ullRevision",
             "`clusport watch --initial` names an author of what only is there"),
-    Mistake("src/cli/export.c", "strcmp(name, \"PersistentState\") != 0 &&", "",
+    Mistake("src/cli/export_values.c", "    json_object_del(values, \"PersistentState\");\n", "",
             "an exported group starts halfway through its creation"),
     Mistake("src/cli/export.c", "*name == '-' || *other == '-' ? \" -- \"", "*name == '-' ? \" -- \"",
             "an exported dependency on a name that begins with '-' is taken for an option"),

@@ -14,8 +14,9 @@ import time
 HERE = os.path.dirname(os.path.realpath(__file__))
 SOURCE = os.path.dirname(os.path.dirname(HERE))
 LIMIT = 60
-# Sentences for people may change, and the rest is of the moment, of the machine or of the program that asks.
-OF_THE_MOMENT = {"detail", "description", "StatusDescription", "warning",
+# Sentences for people may change, as may the wording of an export, which test_data.py runs. The rest is of the moment,
+# of the machine or of the program that asks.
+OF_THE_MOMENT = {"detail", "description", "StatusDescription", "warning", "export",
                  "pid", "time", "since", "uptime", "last_check", "program", "revision", "first_revision", "last_revision",
                  "head_revision", "first_kept", "state_sequence", "ports", "version", "commit", "LastCheck"}
 

@@ -116,7 +116,7 @@ class Data(unittest.TestCase):
                 script = subprocess.run(["sh", "-e"], input="\n".join(said["export"]), capture_output=True, text=True, env={
                     **other.environment, "PATH": os.path.join(BUILD, "src/cli") + ":" + os.environ["PATH"]})
                 self.assertEqual(script.returncode, 0, PROMISE.format(name) + script.stderr)
-                self.expect_nothing(name, missing(said["export"], other.run("export")[1].splitlines()))
+                self.expect_nothing(name, missing(*(each.run("export")[1].splitlines() for each in (service, other))))
 
                 code, _, error = other.run("backup", "--restore", path)
                 self.assertEqual(code, 0, PROMISE.format(name) + error)

@@ -146,6 +146,7 @@ class Python(CommandTest):
                          [(name, "Offline", "OnlinePending"), (name, "OnlinePending", "Online")])
         self.assertEqual((seen[0].group, seen[0].node, seen[0].reason, seen[0].program),
                          (self.group, "node1", "request", "clusport"))
+        self.assertEqual([e.uid for e in seen], [os.getuid()] * 2)
         self.assertRegex(str(seen[1]), r"^\d\d:\d\d:\d\d resource.state events-r: OnlinePending → Online")
         self.assertEqual([e.new for e in clusport.watch("resource.*", initial=True, timeout=0) if e.name == name],
                          ["Online"])

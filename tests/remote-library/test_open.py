@@ -78,7 +78,7 @@ def connections():
 class Test(unittest.TestCase):
     def opens(self, name, **environment):
         result = run_status(name, **environment)
-        self.assertIn("cluster testcluster at revision", result.stdout, result.stderr)
+        self.assertIn("Cluster testcluster: ", result.stdout, result.stderr)
 
     def fails(self, code, text, name, **environment):
         result = run_status(name, **environment)
