@@ -96,7 +96,7 @@ class ByName(CommandTest):
                      for options in '' '--socket /run/other' '--cluster node4'; do echo "$(clusport $options status | head -c 13)"; done"""
         result = subprocess.run(["unshare", "--mount", "sh", "-ec", script], capture_output=True, text=True, timeout=LIMIT,
                                 env=dict(os.environ, CLUSPORT_SOCKET=""))
-        self.assertEqual(result.stdout.splitlines(), ["1", "cluster local", "", ""], result.stderr)
+        self.assertEqual(result.stdout.splitlines(), ["1", "Cluster local", "", ""], result.stderr)
 
     def test_errors_say_what_is_missing(self):
         def refusal(*arguments, code=1, **environment):

@@ -9,7 +9,7 @@ import sys
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
-from commands import CommandTest, Service, run
+from commands import SOURCE, CommandTest, Service, run
 from helpers import USER, until
 
 
@@ -19,9 +19,14 @@ class Changes(CommandTest):
     def setUp(self):
         self.service = Service()
         self.addCleanup(self.service.remove)
-        self.service.start()
+        with open(f"{self.service.folder}/open.json", "w", encoding="utf-8") as file:
+            file.write('{"name": "Open", "agent": "ocf:none:none"}')
+        self.start()
         self.done("group", "create", "web")
         self.done("resource", "create", "app", "--group", "web", "--type", "Generic Application", "RestartDelay=0", "CommandLine=sleep 1000")
+
+    def start(self):
+        self.service.start(options=("--types", f"{self.service.folder}:{SOURCE}/types"))
 
     def tearDown(self):
         self.done("group", "offline", "web", "--wait")
@@ -54,7 +59,7 @@ class Changes(CommandTest):
         self.assertIn("both a common and a private", self.refused(2, "resource", "set", "app", "RestartDelay=1"))
         self.done("resource", "unset", "app", "RestartDelay")
         self.assertEqual(self.values("RestartDelay"), (None, 0))
-        said = run("resource", "create", "open", "--group", "web", "--type", "systemd:none", "RestartDelay=1").stderr
+        said = run("resource", "create", "open", "--group", "web", "--type", "Open", "RestartDelay=1").stderr
         self.assertIn("means a private one", said)
         self.assertEqual(self.values("RestartDelay", "open"), ("1", 500))
 
@@ -67,7 +72,7 @@ class Changes(CommandTest):
         self.assertIn("clusport resource restart 'app'", self.done("resource", "set", "app", "CommandLine=sleep 1002"))
         self.assertEqual(self.head(), waits)
         self.service.end(signal.SIGTERM)
-        self.service.start()
+        self.start()
         self.done("wait", "--for", "online", "resource", "app")
         self.assertEqual(self.head(), waits)
         self.assertEqual(self.done("resource", "set", "app", "CommandLine=sleep 1001", "RestartThreshold=9"), "app set\n")

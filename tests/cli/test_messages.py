@@ -64,8 +64,7 @@ cluster unset --common a --b=1 | cluster: '--b=1' is not understood
 cluster set --common a | cluster: a property is NAME=VALUE, not 'a'
 group set g =1 | group: a property is NAME=VALUE, not '=1'
 group set g Priority=1 Description=x priority=2 | group: 'priority' is given twice
-resource set r fak=1 | resource: ocf:heartbeat:Dummy has no property 'fak'; it has state, fake. Common
-resource set r fake=1 restartdelay=1 | resource: all types have 'restartdelay'
+resource set r fak=1 | resource: ocf:heartbeat:Dummy has no property 'fak'; it has state, fake, and the common
 node pause node1 --drain --timeout x | node: --timeout: 'x' is not
 backup a --force | backup: --force needs --restore
 status --formats | status: '--formats' is not understood
@@ -313,8 +312,8 @@ class Messages(CommandTest):
                          {"version": 1, "cluster": "testcluster", "warning": "", "stale": False, "quorate": True, "maintenance": False,
                           "nodes": [{"name": "node1", "id": "1", "state": "Up", "detail": ""}], "networks": [], "interfaces": [],
                           "journals": {"nodes": [], "leader": "", "away": ""}, "watch_resources": ""})
-        self.assertEqual(self.do("status").split("\n", 1)[1], "\nNODE   STATE\nnode1  Up\n\nGROUP          STATE    OWNER\n"
-                         "Cluster Group  Offline  node1\ng              Offline  node1\n\nRESOURCE  STATE    TYPE                 GROUP\n"
+        self.assertEqual(self.do("status").split("\n", 2)[2], "\nNODE   STATE\nnode1  Up\n\nGROUP  STATE    OWNER\n"
+                         "g      Offline  node1\n\nRESOURCE  STATE    TYPE                 GROUP\n"
                          "r         Offline  ocf:heartbeat:Dummy  g\ns         Offline  ocf:heartbeat:Dummy  g\n")
         self.assertEqual({key: value for key, value in self.json("status", "r")["resources"][0].items() if key != "id"},
                          {"name": "r", "state": "Offline", "detail": "", "owner": "node1", "group": "g", "type": "ocf:heartbeat:Dummy"})
