@@ -89,6 +89,8 @@ def _change(kind: str, object_type: str, state: int, value: Any, names: Mapping[
 def to_event(n: Any, names: Mapping[str, str]) -> Event:
     kind, object_type = n.kind.decode(), n.object.decode()
     is_change = bool(n.revision) and not n.initial
+    # A client outside the service's pid namespace has a uid, but neither a pid nor a program.
+    is_by_user = n.program != "clusportd" if n.pid else not n.program and n.reason == b"request"
     return Event(
         kind=kind, name=n.name, id=n.id, type=n.type,
         group=names.get(n.parent, "") if object_type == "resource" else "",
@@ -98,7 +100,7 @@ def to_event(n: Any, names: Mapping[str, str]) -> Event:
         revision=n.revision, time=datetime.fromtimestamp(n.time / 1e9, timezone.utc) if is_change else None,
         reason=n.reason.decode(), detail=n.detail, program=n.program, initial=bool(n.initial),
         lost=range(n.lost_first, n.lost_last + 1) if n.lost_count else range(0),
-        uid=n.uid if is_change and n.pid and n.program != "clusportd" else None)
+        uid=n.uid if is_by_user else None)
 
 
 def kinds() -> list[str]:

@@ -46,7 +46,9 @@ static char *requesting_user(const CLUSPORT_NOTIFICATION *n, bool is_elsewhere)
 {
     if (n->dwActorUid == REMOTE_UID)
         return text_from_wide(n->pszActorProgram);
-    if (n->dwActorPid == 0 || wcscmp(n->pszActorProgram, L"clusportd") == 0)
+    /* A client outside the service's pid namespace has a uid, but neither a pid nor a program. */
+    const bool is_outside = !*n->pszActorProgram && strcmp(n->pszReason, "request") == 0;
+    if ((n->dwActorPid == 0 && !is_outside) || wcscmp(n->pszActorProgram, L"clusportd") == 0)
         return NULL;
     if (is_elsewhere && n->dwActorUid != 0)
         return formatted_text("uid %u", (unsigned)n->dwActorUid);

@@ -282,14 +282,21 @@ class Cluster(Site):
         ask("resource", "set", "app", "--common", "RestartThreshold=5", "Description=it's new")
         ask("resource", "depend", "app", "disk")
         script = ask("export")
-        subprocess.run(["sh"], input=script, check=True, text=True, env={
-            **self.environment("node1"), "PATH": os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]})
+
+        def apply(text):
+            subprocess.run(["sh"], input=text, check=True, text=True, env={
+                **self.environment("node1"), "PATH": os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]})
+        apply(script)
         self.addCleanup(self.clusport, "node1", "group", "delete", "site", "--recursive")
 
         def site(text):
             return [line for line in text.splitlines() if "'site'" in line or "'app'" in line]
         self.assertEqual(site(self.clusport("node1", "export")), site(script))
         self.clusport("node1", "group", "online", "site", "--wait")
+        states, edited = self.states("node1", "resource/app"), script.replace("RestartThreshold=5", "RestartThreshold=6")
+        apply(edited)
+        self.assertEqual((site(self.clusport("node1", "export")), self.states("node1", "resource/app")), (site(edited), states))
+        self.assertEqual(self.events("node1", "resource/app", "resource.common-property")[-1]["actor"]["user"], "root")
         self.clusport("node1", "group", "offline", "site", "--wait")
 
     # ---- what programs can rely on with every engine ----
