@@ -163,6 +163,22 @@ static bool is_really_running(const struct cib_resource *r)
     return r->role != CIB_STOPPED && r->condition != CIB_FAILED;
 }
 
+static bool is_move_of_group(const xmlNode *constraint, const char *group)
+{
+    const char *id = cib_attribute(constraint, "id");
+    return id && g_str_has_prefix(id, CIB_MOVE) && cib_has(constraint, "rsc", group);
+}
+
+/* Returns the first constraint of a move of the group, or NULL. */
+static xmlNode *find_move_of_group(const xmlNode *constraints, const char *group)
+{
+    CIB_FOREACH (n, constraints, NULL) {
+        if (is_move_of_group(n, group))
+            return n;
+    }
+    return NULL;
+}
+
 void plan_move(struct plan *p)
 {
     const struct cib_object *o = plan_object(p, "group", OBJECT_GROUP);
@@ -194,7 +210,7 @@ void plan_move(struct plan *p)
             g->id, shell_escaped(g->id));
         return;
     }
-    if (to && to->node == g->owner)
+    if (to && to->node == g->owner && !find_move_of_group(plan_constraints(p), g->id))
         return;
     check_destination(p, g, to ? to->node : NULL);
     RESOURCES_FOREACH(r, p->adapter)
@@ -223,6 +239,11 @@ xmlDoc *plan_preview_move(const struct plan *p)
     if (cib)
         xmlDocSetRootElement(doc, cib);
     if (into && added) {
+        /* This move replaces earlier ones, whose constraints would compete with it. */
+        for (xmlNode *old; (old = find_move_of_group(into, cib_attribute(added, "rsc")));) {
+            xmlUnlinkNode(old);
+            xmlFreeNode(old);
+        }
         xmlAddChild(into, added);
         return doc;
     }
@@ -358,8 +379,7 @@ void plan_cancel(struct plan *p)
 {
     const struct cib_object *o = plan_object(p, "group", OBJECT_GROUP);
     CIB_FOREACH (n, o ? plan_constraints(p) : NULL, NULL) {
-        const char *id = cib_attribute(n, "id");
-        if (id && strncmp(id, CIB_MOVE, strlen(CIB_MOVE)) == 0 && cib_has(n, "rsc", o->group->id))
+        if (is_move_of_group(n, o->group->id))
             cib_edit_remove(&p->edit, n);
     }
     if (p->edit.remove.size == 0)

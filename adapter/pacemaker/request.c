@@ -485,7 +485,10 @@ static void await_arrival(struct adapter_request *r)
 {
     r->wait = WAIT_ARRIVAL;
     r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
-    end_moves(r, "the group was asked to move to another node meanwhile");
+    const struct cib_object *to = adapter_find(r->adapter, json_field_text(r->in, "node"));
+    g_autofree char *reason = g_strdup_printf("overtaken by a later request to move it to %s",
+                                              to && to->node ? to->node->name : "another node");
+    end_moves(r, reason);
 }
 
 /* Cancels a move. Without its constraint the group stays where it is by now. */

@@ -183,8 +183,9 @@ static uint32_t encode_group_command(const struct model *m, uint64_t number,
     uint32_t code = destination_of(m, in, &destination);
     if (code)
         return code;
+    /* A pending group may be leaving its owner, which only the adapter knows. */
     if (in->kind == COMMAND_MOVE_GROUP)
-        return destination && destination == g->owner
+        return destination && destination == g->owner && g->o.state != GROUP_PENDING
                    ? ERR_SUCCESS
                    : encode_move_group(g, destination, number, line);
     if (!destination && in->kind == COMMAND_ONLINE_GROUP && !may_start(g))
