@@ -365,6 +365,7 @@ json_t *group_provider_groups(HGROUP group); /* names of the groups after which 
 json_t *group_provider_sets(HGROUP group);   /* names of the group sets after which it starts */
 /* Returns "clone", "group" and so on, malloc'ed, if Pacemaker's own tools have configured the group; otherwise NULL. */
 char *pacemaker_kind(HGROUP group);
+bool runs_on_several_nodes(HGROUP group); /* true for a clone or bundle */
 /* Returns the object that `resource show` prints, or NULL after printing the error. */
 json_t *resource_details(struct cli *cli, const char *name);
 
@@ -415,7 +416,7 @@ bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *
 bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name);
 /* Returns the reasons why a resource or group waits or has failed as one malloc'ed text, "" if there is none. */
 char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name);
-/* Returns whether the resource depends on one that has failed and is not started again soon. */
+/* Returns whether the resource depends on one that is down and is not started again soon. */
 bool lacks_provider(struct cli *cli, const char *resource);
 
 /* ---- drain.c ---- */
@@ -424,7 +425,7 @@ json_t *groups_to_drain(struct cli *cli, const char *node);
 /* Prints that the node is paused, and the resources that still run there. */
 int print_paused_node(struct cli *cli, const char *node);
 /* Waits until these groups have left the node and run elsewhere, and reports the progress. Returns EXIT_FALSE if one of them
- * runs nowhere. */
+ * runs nowhere, or the node is resumed before that. */
 int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD timeout_ms);
 
 /* ---- disk_users.c ---- */
@@ -433,13 +434,15 @@ void warn_of_disk_users(struct cli *cli, const struct cli_object *o);
 
 /* ---- wait.c ---- */
 /* Waits after a request until the object is in that state, and prints the result. Returns EXIT_FALSE if the object has
- * failed or is gone. */
-int wait_for_state(struct cli *cli, enum cli_object_type type, const char *name, const char *state,
+ * failed or is gone, or a later request has overtaken this one. */
+int wait_for_state(struct cli *cli, const struct cli_object *o, const char *state,
                    DWORD timeout_ms);
 
 /* Works as wait_for_state(), but prints nothing on success. */
-int wait_for_state_silently(struct cli *cli, enum cli_object_type type, const char *name,
-                            const char *state, DWORD timeout_ms);
+int wait_for_state_silently(struct cli *cli, const struct cli_object *o, const char *state,
+                            DWORD timeout_ms);
+/* Prints what wait_for_state() prints on success. */
+int print_reached_state(struct cli *cli, const struct cli_object *o, const char *state);
 
 struct deadline {
     bool none;

@@ -83,6 +83,7 @@ struct drain {
     json_t *running; /* names of the resources that still run there */
     json_t *pending; /* names of groups that have left and not arrived */
     json_t *lost;    /* names of groups that run nowhere */
+    bool is_resumed;
 };
 
 static void drain_free_lists(struct drain *d)
@@ -112,6 +113,11 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
         json_array_foreach(d->groups, k, name) if (into && strcmp(json_text_field(row, "name"),
                                                                   json_string_value(name)) == 0)
             json_array_append(into, name);
+    }
+    json_array_foreach(json_object_get(status, "nodes"), i, row)
+    {
+        if (strcmp(json_text_field(row, "name"), d->node) == 0)
+            d->is_resumed = strcmp(json_text_field(row, "state"), "Up") == 0;
     }
     json_decref(status);
     return ERROR_SUCCESS;
@@ -161,6 +167,12 @@ int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD time
         if (r == ERROR_SUCCESS && json_array_size(d.running) == 0 &&
             json_array_size(d.pending) == 0) {
             exit_code = report_drain(cli, &d);
+            break;
+        }
+        if (r == ERROR_SUCCESS && d.is_resumed) {
+            cli_fail(cli, ERROR_SUCCESS,
+                     "'%s' is not drained: overtaken by a later request to resume it", node);
+            exit_code = EXIT_FALSE;
             break;
         }
         char *now = r == ERROR_SUCCESS ? describe_drain(&d) : error_text(r);

@@ -37,6 +37,14 @@ char *pacemaker_kind(HGROUP group)
     return copy;
 }
 
+bool runs_on_several_nodes(HGROUP group)
+{
+    char *kind = pacemaker_kind(group);
+    const bool does = kind && (strcmp(kind, "clone") == 0 || strcmp(kind, "bundle") == 0);
+    free(kind);
+    return does;
+}
+
 static json_t *describe_group(const struct cli_object *o)
 {
     WCHAR node[256] = L"";
@@ -151,10 +159,7 @@ static int delete_resources(struct cli *cli, const struct cli_object *group)
 /* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could stop them, but not delete them. */
 static int empty_group(struct cli *cli, const struct cli_object *o)
 {
-    char *kind = pacemaker_kind(o->group);
-    const bool is_on_several = kind && (strcmp(kind, "clone") == 0 || strcmp(kind, "bundle") == 0);
-    free(kind);
-    if (is_on_several) {
+    if (runs_on_several_nodes(o->group)) {
         json_t *properties = ask_properties(o->group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
         const char *id = json_string_value(json_object_get(properties, "Pacemaker.id"));
         const int exit_code =
@@ -174,9 +179,8 @@ static int empty_group(struct cli *cli, const struct cli_object *o)
     r = OfflineClusterGroup(o->group);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         return cli_fail(cli, r, "cannot take group '%s' offline", o->name);
-    const int exit_code = r == ERROR_IO_PENDING ? wait_for_state_silently(cli, CLI_GROUP, o->name,
-                                                                          "Offline", INFINITE)
-                                                : EXIT_DONE;
+    const int exit_code =
+        r == ERROR_IO_PENDING ? wait_for_state_silently(cli, o, "Offline", INFINITE) : EXIT_DONE;
     return exit_code == EXIT_DONE ? delete_resources(cli, o) : exit_code;
 }
 
@@ -280,7 +284,8 @@ const struct command command_group = {
             "--or-update  accepts a group or dependency that exists\n"
             "--force      omits the warning about a name that looks like another\n"
             "--wait       returns when the group has reached the state (exit code 124 after\n"
-            "             the timeout, 3 if it has failed and has no restart left)",
+            "             the timeout, 3 if it has failed and has no restart left, or a\n"
+            "             later request has overtaken this one)",
     .verbs = verbs,
     .object_type = CLI_GROUP,
 };

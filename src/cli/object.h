@@ -46,6 +46,26 @@ int verb_object_undepend(struct cli *cli, int argc, char **argv);
 int verb_object_online(struct cli *cli, int argc, char **argv);
 int verb_object_offline(struct cli *cli, int argc, char **argv);
 int verb_group_move(struct cli *cli, int argc, char **argv);
+int verb_resource_restart(struct cli *cli, int argc, char **argv);
+
+/* ---- overtaken.c ---- */
+/* A request for online or offline whose result a command waits for. */
+struct sent_request {
+    enum cli_object_type type;
+    json_t *id; /* id of the resource or group, which may get another name meanwhile */
+    bool wants_online;
+    json_t *members;    /* names of the resources at the time of the request, as keys */
+    bool has_instances; /* the group is a clone or bundle */
+    bool was_wanted;    /* the group's PersistentState has shown the request */
+};
+
+struct sent_request sent_request_begin(const struct cli_object *o, bool wants_online);
+const char *sent_request_id(const struct sent_request *r);
+/* Returns what the request that has overtaken r asks for, such as "take it offline", malloc'ed. Returns NULL if there is none. */
+char *sent_request_find_later(struct cli *cli, struct sent_request *r);
+void sent_request_fini(struct sent_request *r);
+/* Returns whether the last request for a resource or group was that for online, or for offline. False on failure. */
+bool has_persistent_state(const struct cli_object *o, bool is_online);
 
 /* Returns a common property of a group, or a read-only one of a resource; -1 if it has none or is gone. */
 json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type, const json_t *row,

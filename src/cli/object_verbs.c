@@ -125,6 +125,34 @@ static bool has_any_resource(const struct cli_object *o)
     return has_some;
 }
 
+/* Prints an error if the group is not on the requested node, which may be closed. Returns whether it has printed one. */
+static bool report_other_owner(struct cli *cli, const struct cli_object *group,
+                               const struct cli_object *node)
+{
+    WCHAR owner[256] = L"";
+    DWORD size = ARRAY_SIZE(owner);
+    if (!node->handle || GetClusterGroupState(group->group, owner, &size) < 0 || !*owner)
+        return false;
+    json_t *requested = ask_text(node->node, CLUSCTL_NODE_GET_NAME), *found = json_wide(owner);
+    const bool differs = json_string_length(requested) > 0 && !json_equal(requested, found);
+    if (differs)
+        cli_fail(cli, ERROR_SUCCESS,
+                 "group '%s' is not on '%s': a later request or a failover has moved it to '%s'",
+                 group->name, node->name, json_string_value(found));
+    json_decref(requested);
+    json_decref(found);
+    return differs;
+}
+
+static int wait_until_online(struct cli *cli, const struct cli_object *o,
+                             const struct cli_object *node, DWORD timeout_ms)
+{
+    const int exit_code = wait_for_state_silently(cli, o, "Online", timeout_ms);
+    if (exit_code != EXIT_DONE)
+        return exit_code;
+    return report_other_owner(cli, o, node) ? EXIT_FALSE : print_reached_state(cli, o, "Online");
+}
+
 static int change_object_state(struct cli *cli, int argc, char **argv, enum state_request request)
 {
     const enum cli_object_type type = cli->command->object_type;
@@ -158,9 +186,12 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
     const DWORD r = send_after_earlier_request(&o, request, node.node, waits ? timeout : 0);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         return cli_fail(cli, r, "cannot %s %s '%s'", argv[0], object_type_word(type), name);
-    if (waits && request != REQUEST_MOVE)
-        return wait_for_state(cli, type, name, request == REQUEST_ONLINE ? "Online" : "Offline",
-                              timeout);
+    if (waits && request == REQUEST_OFFLINE)
+        return wait_for_state(cli, &o, "Offline", timeout);
+    if (waits && request == REQUEST_ONLINE)
+        return wait_until_online(cli, &o, &node, timeout);
+    if (waits && report_other_owner(cli, &o, &node))
+        return EXIT_FALSE;
     /* A move can succeed although resources fail on the new node. It counts as failed if the whole group has failed. */
     const bool has_failed = waits && cli_object_state(&o) == ClusterGroupFailed;
     if (waits && print_failure_reasons(cli, type, name) && has_failed)
@@ -186,4 +217,29 @@ int verb_object_offline(struct cli *cli, int argc, char **argv)
 int verb_group_move(struct cli *cli, int argc, char **argv)
 {
     return change_object_state(cli, argc, argv, REQUEST_MOVE);
+}
+
+/* Restarts with one request, so that the resource does not stay offline if this program is killed. */
+int verb_resource_restart(struct cli *cli, int argc, char **argv)
+{
+    const char *name;
+    bool wait; /* accepted out of habit: a restart always waits */
+    DWORD timeout = INFINITE;
+    const struct option options[] = {
+        {.name = "--wait", .is_given = &wait}, {.name = "--timeout", .duration_ms = &timeout}, {0}};
+    int exit_code = cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "RESOURCE", &name);
+    if (exit_code != 0)
+        return exit_code;
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
+    if (!o.handle)
+        return EXIT_ERROR;
+    warn_of_disk_users(cli, &o);
+    const bool was_taken_offline = has_persistent_state(&o, false);
+    DWORD r = RestartClusterResource(o.resource, 0);
+    /* That request does not start a resource that is offline, or that an earlier request takes offline. */
+    if (r == ERROR_SUCCESS || (r == ERROR_IO_PENDING && was_taken_offline))
+        r = send_after_earlier_request(&o, REQUEST_ONLINE, NULL, timeout);
+    if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
+        return cli_fail(cli, r, "cannot restart resource '%s'", name);
+    return wait_for_state(cli, &o, "Online", timeout);
 }

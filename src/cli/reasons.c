@@ -108,8 +108,12 @@ static bool has_alternatives(HRESOURCE r)
     return has_or;
 }
 
-static bool has_failed_without_restart(HRESOURCE r)
+/* Returns whether the resource has failed and has no restart left, or was taken offline. */
+static bool stays_down(const struct cli_object *o)
 {
+    HRESOURCE r = o->resource;
+    if (cli_object_state(o) == ClusterResourceOffline)
+        return has_persistent_state(o, false);
     json_t *p = ask_properties(r, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
     const json_int_t status = json_integer_value(json_object_get(p, "StatusInformation"));
     json_decref(p);
@@ -133,8 +137,7 @@ bool lacks_provider(struct cli *cli, const char *resource)
         const char *name = json_string_value(each);
         _cleanup_object_ struct cli_object provider =
             cli_object_find(cli->cluster, CLI_RESOURCE, name);
-        lacking += provider.handle &&
-                   (has_failed_without_restart(provider.resource) || lacks_provider(cli, name));
+        lacking += provider.handle && (stays_down(&provider) || lacks_provider(cli, name));
     }
     const bool lacks =
         lacking > 0 && (lacking == json_array_size(providers) || !has_alternatives(r));

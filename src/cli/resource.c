@@ -362,14 +362,15 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
 }
 
 /* Deletes the resource. A failed one may still be stopping; then this waits for the stop. */
-static DWORD delete_when_stopped(struct cli *cli, HRESOURCE resource, const char *name)
+static DWORD delete_when_stopped(struct cli *cli, const struct cli_object *o)
 {
+    HRESOURCE resource = o->resource;
     DWORD r = DeleteClusterResource(resource);
     if (r != ERROR_INVALID_STATE ||
         GetClusterResourceState(resource, NULL, NULL, NULL, NULL) != ClusterResourceFailed)
         return r;
     if (OfflineClusterResource(resource) == ERROR_IO_PENDING)
-        wait_for_state_silently(cli, CLI_RESOURCE, name, "Offline", INFINITE);
+        wait_for_state_silently(cli, o, "Offline", INFINITE);
     return DeleteClusterResource(resource);
 }
 
@@ -383,8 +384,7 @@ static int verb_resource_delete(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
     if (!o.handle)
         return EXIT_ERROR;
-    DWORD r = forced ? ClusportForceDeleteResource(o.resource)
-                     : delete_when_stopped(cli, o.resource, name);
+    DWORD r = forced ? ClusportForceDeleteResource(o.resource) : delete_when_stopped(cli, &o);
     return r == ERROR_SUCCESS ? print_done(cli, "deleted", name)
                               : cli_fail(cli, r, "cannot delete resource '%s'", name);
 }
@@ -460,29 +460,6 @@ static int verb_resource_depend(struct cli *cli, int argc, char **argv)
     if (strchr("([", argv[2][0]) && argv[2][0] && !is_resource(cli, argv[2]))
         return set_expression(cli, argv);
     return add_object_dependency(cli, argv, may_exist);
-}
-
-/* Restarts with one request, so that the resource does not stay offline if this program is killed. */
-static int verb_resource_restart(struct cli *cli, int argc, char **argv)
-{
-    const char *name;
-    bool wait; /* accepted out of habit: a restart always waits */
-    DWORD timeout = INFINITE;
-    const struct option options[] = {
-        {.name = "--wait", .is_given = &wait}, {.name = "--timeout", .duration_ms = &timeout}, {0}};
-    int exit_code = cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "RESOURCE", &name);
-    if (exit_code != 0)
-        return exit_code;
-    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
-    if (!o.handle)
-        return EXIT_ERROR;
-    warn_of_disk_users(cli, &o);
-    DWORD r = RestartClusterResource(o.resource, 0);
-    if (r == ERROR_SUCCESS) /* the resource was not online */
-        r = OnlineClusterResource(o.resource);
-    if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
-        return cli_fail(cli, r, "cannot restart resource '%s'", name);
-    return wait_for_state(cli, CLI_RESOURCE, name, "Online", timeout);
 }
 
 static int verb_resource_fail(struct cli *cli, int argc, char **argv)
@@ -595,7 +572,7 @@ const struct command command_resource = {
             "                   or deletes a resource that could not be stopped\n"
             "--wait             returns when the resource has reached the state (exit code\n"
             "                   124 after the timeout, 3 if it has failed and has no\n"
-            "                   restart left)\n"
+            "                   restart left, or a later request has overtaken this one)\n"
             "\n"
             "depend: the resource needs PROVIDER too. EXPRESSION replaces all dependencies:\n"
             "with '([ip1] or [ip2])' one of the two is enough.\n"

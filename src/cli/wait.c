@@ -44,8 +44,15 @@ struct target {
     const char *name;
     enum goal goal;
     const char *state;
-    bool ends_at_failure; /* after a request, Failed ends the wait */
+    bool ends_at_failure;         /* after a request, Failed ends the wait */
+    struct sent_request *request; /* NULL for `clusport wait` */
 };
+
+/* Returns the name or id by which the target is found. */
+static const char *target_key(const struct target *t)
+{
+    return t->request ? sent_request_id(t->request) : t->name;
+}
 
 static const struct {
     DWORD not_found;
@@ -69,7 +76,7 @@ static bool parse_object_type(const char *word, enum cli_object_type *ret)
 /* Reads the number of the target's state. Returns a Win32 error code. */
 static DWORD read_target_state(struct cli *cli, const struct target *t, DWORD *ret_state)
 {
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, t->type, t->name);
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, t->type, target_key(t));
     *ret_state = o.handle ? cli_object_state(&o) : NO_STATE;
     return *ret_state == NO_STATE ? GetLastError() : ERROR_SUCCESS;
 }
@@ -97,6 +104,7 @@ enum {
     NOT_YET = -1,
     CHECK_AGAIN = -2, /* an event may never come */
     UNREACHABLE = -3, /* GetLastError() says why */
+    OVERTAKEN = 256,  /* the wait has ended, and has printed why */
 };
 
 /* Returns whether the states are current. Without quorum they are only the last known ones. */
@@ -132,7 +140,7 @@ static int check_target(struct cli *cli, const struct target *t)
     bool has_failed = t->ends_at_failure && strcmp(name, "Failed") == 0;
     if (!is_reached && !has_failed)
         return NOT_YET;
-    json_int_t status = read_status_bits(cli, t->type, t->name);
+    json_int_t status = read_status_bits(cli, t->type, target_key(t));
     if (status & (json_int_t)CLUSPORT_STATUS_BEING_CHECKED)
         return CHECK_AGAIN;
     if (is_reached)
@@ -149,7 +157,7 @@ static bool is_reached_by(const struct target *t, const CLUSPORT_NOTIFICATION *n
         strcmp(n->pszObject, object_type_word(t->type)) != 0 ||
         strcasecmp(state_name(object_type_word(t->type), n->dwNewState), t->state) != 0)
         return false;
-    WCHAR *name = wide_from_text(t->name);
+    WCHAR *name = wide_from_text(target_key(t));
     bool same = lstrcmpiW(name, n->pszName) == 0 || lstrcmpiW(name, n->pszObjectId) == 0;
     free(name);
     return same;
@@ -163,7 +171,7 @@ static bool is_reached_by(const struct target *t, const CLUSPORT_NOTIFICATION *n
 /* A long wait reports what it waits for, and ends if it cannot succeed. */
 struct progress {
     struct deadline next_check, next_report;
-    bool was_in_vain;
+    bool was_in_vain, was_overtaken;
     char *reported;
 };
 
@@ -182,24 +190,46 @@ static void report_progress(struct progress *p, char *text)
 static void report_outage_of_wait(struct progress *p)
 {
     p->next_check = deadline_after(CHECK_REASONS_MS);
-    p->was_in_vain = false;
+    p->was_in_vain = p->was_overtaken = false;
     report_progress(p, error_text(GetLastError()));
 }
 
-/* Reports the progress. Returns whether the wait is in vain, because a provider has failed and has no restart left. Two
- * checks must agree: at the first one the request may not have reached Pacemaker. */
-static bool check_wait_progress(struct cli *cli, const struct target *t, struct progress *p)
+static void report_overtaken(struct cli *cli, const struct target *t, const char *later)
 {
-    if (deadline_left(&p->next_check) > 0)
-        return false;
+    cli_fail(cli, ERROR_SUCCESS, "%s '%s' is not %s: overtaken by a later request to %s",
+             object_type_word(t->type), t->name, t->state, later);
+}
+
+/* Returns whether a later request has overtaken the target's, and prints that. Two checks must agree, because a restart on
+ * Pacemaker looks like a request for offline for a moment. */
+static bool check_overtaken(struct cli *cli, const struct target *t, struct progress *p)
+{
+    char *later = t->request && knows_states(cli) ? sent_request_find_later(cli, t->request) : NULL;
+    const bool ends = later && p->was_overtaken;
+    p->was_overtaken = later != NULL;
+    if (ends)
+        report_overtaken(cli, t, later);
+    free(later);
+    return ends;
+}
+
+/* Reports the progress. Returns OVERTAKEN, or EXIT_FALSE if the wait is in vain because a provider stays down, or else the
+ * given verdict. Two checks must agree: at the first one the request may not have reached Pacemaker. */
+static int check_wait_progress(struct cli *cli, const struct target *t, struct progress *p,
+                               int verdict)
+{
     p->next_check = deadline_after(CHECK_REASONS_MS);
+    if (check_overtaken(cli, t, p))
+        return OVERTAKEN;
+    if (p->was_overtaken)
+        return verdict;
     const bool is_in_vain = t->ends_at_failure && strcasecmp(t->state, "Online") == 0 &&
-                            t->type == CLI_RESOURCE && lacks_provider(cli, t->name);
+                            t->type == CLI_RESOURCE && lacks_provider(cli, target_key(t));
     const bool ends = is_in_vain && p->was_in_vain;
     p->was_in_vain = is_in_vain;
     if (!ends && deadline_left(&p->next_report) == 0)
         report_progress(p, explain_wait(cli, t->type, t->name));
-    return ends;
+    return ends ? EXIT_FALSE : verdict;
 }
 
 /* Waits for the condition. The port is created before the first check, so that no change is missed. */
@@ -215,6 +245,8 @@ static int wait_for_target(struct cli *cli, const struct target *t, DWORD timeou
         return cli_fail(cli, r, "cannot wait");
 
     int verdict = check_target(cli, t);
+    if (verdict < 0)
+        check_overtaken(cli, t, &progress);
     while (verdict < 0) {
         CLUSPORT_NOTIFICATION *n = NULL;
         DWORD left = deadline_left(&deadline), until_check = deadline_left(&progress.next_check);
@@ -232,8 +264,8 @@ static int wait_for_target(struct cli *cli, const struct target *t, DWORD timeou
         ClusportFreeNotification(n);
         if (verdict == UNREACHABLE)
             report_outage_of_wait(&progress);
-        else if (verdict < 0 && check_wait_progress(cli, t, &progress))
-            verdict = EXIT_FALSE;
+        else if (verdict < 0 && deadline_left(&progress.next_check) == 0)
+            verdict = check_wait_progress(cli, t, &progress, verdict);
     }
     free(progress.reported);
     CloseClusterNotifyPort(port);
@@ -266,32 +298,46 @@ static int report_wait_result(struct cli *cli, const struct target *t, int verdi
         if (t->goal == GOAL_STATE && !print_wait_reasons(cli, t->type, t->name))
             print_failure_reasons(cli, t->type, t->name);
     }
-    if (verdict == EXIT_FALSE && read_target_state(cli, t, &state) != ERROR_SUCCESS)
+    const bool is_gone =
+        verdict == EXIT_FALSE && read_target_state(cli, t, &state) != ERROR_SUCCESS;
+    if (is_gone && t->request)
+        report_overtaken(cli, t, "delete it");
+    else if (is_gone)
         cli_fail(cli, ERROR_SUCCESS, "%s '%s' does not exist", object_type_word(t->type), t->name);
     else if (verdict == EXIT_FALSE &&
              !print_failure_reasons(cli, t->type, t->name)) /* the object was restarted meanwhile */
         cli_fail(cli, ERROR_SUCCESS, "%s '%s' failed", object_type_word(t->type), t->name);
-    return verdict;
+    return verdict == OVERTAKEN ? EXIT_FALSE : verdict;
 }
 
-int wait_for_state_silently(struct cli *cli, enum cli_object_type type, const char *name,
-                            const char *state, DWORD timeout_ms)
+int wait_for_state_silently(struct cli *cli, const struct cli_object *o, const char *state,
+                            DWORD timeout_ms)
 {
-    struct target t = {
-        .type = type, .name = name, .goal = GOAL_STATE, .state = state, .ends_at_failure = true};
+    _cleanup_(sent_request_fini) struct sent_request request =
+        sent_request_begin(o, strcasecmp(state, "Online") == 0);
+    const struct target t = {.type = o->type,
+                             .name = o->name,
+                             .goal = GOAL_STATE,
+                             .state = state,
+                             .ends_at_failure = true,
+                             .request = &request};
     int verdict = wait_for_target(cli, &t, timeout_ms);
     return verdict == EXIT_DONE ? verdict : report_wait_result(cli, &t, verdict);
 }
 
-int wait_for_state(struct cli *cli, enum cli_object_type type, const char *name, const char *state,
-                   DWORD timeout_ms)
+int print_reached_state(struct cli *cli, const struct cli_object *o, const char *state)
 {
-    int exit_code = wait_for_state_silently(cli, type, name, state, timeout_ms);
-    const struct target t = {.type = type, .name = name, .goal = GOAL_STATE, .state = state};
+    const struct target t = {.type = o->type, .name = o->name, .goal = GOAL_STATE, .state = state};
     /* A disk that went offline may have ended programs. */
-    if (exit_code == EXIT_DONE && strcasecmp(state, "Offline") == 0)
-        print_wait_reasons(cli, type, name);
-    return exit_code == EXIT_DONE ? report_wait_result(cli, &t, EXIT_DONE) : exit_code;
+    if (strcasecmp(state, "Offline") == 0)
+        print_wait_reasons(cli, o->type, o->name);
+    return report_wait_result(cli, &t, EXIT_DONE);
+}
+
+int wait_for_state(struct cli *cli, const struct cli_object *o, const char *state, DWORD timeout_ms)
+{
+    const int exit_code = wait_for_state_silently(cli, o, state, timeout_ms);
+    return exit_code == EXIT_DONE ? print_reached_state(cli, o, state) : exit_code;
 }
 
 /* ---- the service itself ---- */

@@ -116,6 +116,29 @@ class Pacemaker(PacemakerTest):
         waiters = [spawn(self, kind, "online", name, "--wait", "--timeout", timeout) for kind, name, timeout, _ in cases]
         self.assertEqual([waiter.wait(LIMIT) for waiter in waiters], [case[3] for case in cases], [waiter.stderr.read() for waiter in waiters])
 
+    def test_requests_that_others_overtake(self):
+        """Pacemaker's own tools switch a resource without its dependents."""
+        self.start(groups=[group("web", "PartialOnline"), group("far", "Online", "3"), {**CLONE, "state": "Offline", "wanted": False}],
+                   resources=[resource("page", "web"), resource("disk", "web", "Offline", wanted=False),
+                              resource("top", "web", "Offline", depends=[guid("disk")]), resource("away", "far", node="3")])
+        cases = {"resource offline page": (3, "later request to bring it online"), "resource online disk": (3, "later request to take it offline"),
+                 "group offline web": (3, "to bring resource 'page' online"), "group online web": (3, "to take resource 'disk' offline"),
+                 "resource online top": (3, "waits until 'disk' is online"), "group move far --node node2": (3, "has moved it to 'node3'"),
+                 "group online far --node node2": (3, "has moved it to 'node3'"), "group online dbs --timeout 2500ms": (124, "not Online in time")}
+        self.report(resources=[resource("db@node1", "dbs", "Offline", "", wanted=False, instance=True)])
+        self.done("wait", "--for", "exists", "resource", "db@node1")
+        for waiter, (code, text) in [(spawn(self, *line.split(), "--wait"), result) for line, result in cases.items()]:
+            self.assertIn(text, waiter.communicate(timeout=LIMIT)[1])
+            self.assertEqual(waiter.returncode, code, text)
+
+    def test_a_resume_overtakes_a_drain(self):
+        self.start(**WEB)
+        drain = self.begin_drain()
+        await_port(drain)
+        self.report(nodes=[NODES[0]])
+        self.assertIn("overtaken by a later request to resume it", drain.communicate(timeout=LIMIT)[1])
+        self.assertEqual(drain.returncode, 3)
+
     def test_refusals_of_pacemaker(self):
         self.start(groups=[group("web"), group("pods", kind="bundle", settings={"kind": "bundle"})], resources=WEB["resources"])
         self.assertIn("pcs resource delete 'pods'", self.refused(1, "group", "delete", "pods", "--recursive"))
@@ -230,6 +253,7 @@ class Pacemaker(PacemakerTest):
 
     def test_moves_and_owners(self):
         self.start(**WEB)
+        self.effects["move"] = lambda _: self.report_web("Online", "2")
         self.assertEqual(outcome("group", "move", "web", "--node", "node2", "--wait"), (0, "web moved\n", ""))
         self.assertIn("cannot open node 'node9'", self.refused(1, "group", "move", "web", "--node", "node9"))
         self.assertEqual(self.done("group", "owners", "web", "node3", "node1"), "web prefers node3, node1\n")

@@ -3,6 +3,7 @@
 """`clusport watch` and `clusport wait`, against a real service with real agents."""
 
 import contextlib
+import fcntl
 import json
 import os
 import signal
@@ -149,6 +150,77 @@ class WatchAndWait(CommandTest):
         os.remove(script + ".tried")
         self.done("resource", "set", name, "--common", "RestartThreshold=0")
         self.assertIn("Online gave exit code 1", self.refused(3, "resource", "online", name, "--wait", "--timeout", "30s"))
+
+    def held(self, name, action):
+        """Creates a resource whose action, Online or Offline, lasts until the returned function is called."""
+        script = os.path.join(self.service.folder, name)
+        with open(script, "w", encoding="ascii") as f:
+            f.write(f'#!/bin/sh\n[ "$1" != {action} ] || flock {script} true\n')
+        os.chmod(script, 0o755)
+        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
+        self.resources.append(name)
+        lock = open(script, encoding="ascii")
+        self.addCleanup(lock.close)
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        return lock.close
+
+    def begin(self, *arguments):
+        waiter = spawn(self, *arguments, "--wait")
+        await_port(waiter)
+        return waiter
+
+    def assert_overtaken(self, waiter, by):
+        output, errors = waiter.communicate(timeout=LIMIT)
+        self.assertEqual((waiter.returncode, output), (3, ""), errors)
+        self.assertIn(f": overtaken by a later request to {by}\n", errors)
+
+    def test_offline_overtakes_a_restart(self):
+        release = self.held("restarted", "Offline")
+        self.done("resource", "online", "restarted", "--wait")
+        restart = self.begin("resource", "restart", "restarted")
+        self.done("resource", "offline", "restarted")
+        self.assert_overtaken(restart, "take it offline")
+        # A restart after the request for offline wins.
+        restart = spawn(self, "resource", "restart", "restarted")
+        self.refused(1, "resource", "restart", "restarted", "--timeout", "200ms")
+        release()
+        self.assertEqual(restart.communicate(timeout=LIMIT)[0], "restarted Online\n")
+
+    def test_requests_overtake_a_start(self):
+        release = self.held("slow", "Online")
+        whole = self.begin("group", "online", self.group)
+        one = self.begin("resource", "online", "slow")
+        self.done("group", "offline", self.group)
+        self.assert_overtaken(whole, "take it offline")
+        self.assert_overtaken(one, "take it offline")
+        release()
+
+    def test_requests_for_resources_overtake_a_group(self):
+        release = self.held("last", "Online")
+        self.done("resource", "depend", self.dummy("dropped"), "last")
+        whole = self.begin("group", "online", self.group)
+        one = self.begin("resource", "online", "dropped")
+        renamed = self.begin("resource", "online", "last")
+        one.send_signal(signal.SIGSTOP)
+        self.done("resource", "offline", "dropped")
+        self.done("resource", "delete", "dropped")
+        one.send_signal(signal.SIGCONT)
+        self.assert_overtaken(one, "delete it")
+        self.dummy("added")
+        self.done("resource", "rename", "last", "first")
+        self.resources[0] = "first"
+        release()
+        self.assertEqual(renamed.wait(LIMIT), 0)
+        self.assert_overtaken(whole, "add resource 'added'")
+
+    def test_online_overtakes_a_stop(self):
+        release = self.held("lingering", "Offline")
+        self.dummy("back")
+        self.done("group", "online", self.group, "--wait")
+        whole = self.begin("group", "offline", self.group)
+        self.done("resource", "online", "back", "--wait")
+        release()
+        self.assert_overtaken(whole, "bring resource 'back' online")
 
     def test_watch_ends_with_its_reader(self):
         watch = subprocess.Popen([CLUSPORT, "watch", "--initial"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)

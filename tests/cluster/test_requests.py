@@ -5,7 +5,7 @@
 import json
 import subprocess
 
-from nodes import CLUSPORT, LIMIT, Nodes, main
+from nodes import CLUSPORT, LIMIT, Nodes, main, primitive
 
 DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"'
 TEXTS = ["two\nlines\r", "a\tb", "value++", "value+=2", 'Müller & "Söhne" <x>', "bell\a", "#default", " \\n %41 '&<\" ü "]
@@ -59,6 +59,28 @@ class Requests(Nodes):
                                      [f"{byte:02x}" for byte in (text + "\n").encode()])
         self.assertEqual(self.shown("texts")["properties"]["fake"], TEXTS[-1])
         self.assertIn(self.place("texts"), self.nodes)
+
+    def test_later_requests_overtake(self):
+        self.create(primitive("slow", "ocf:pacemaker:Dummy", op_sleep=3), "primitive")
+        self.wait(self.nodes, "state=online", "group", "slow")
+
+        def begin(*arguments):
+            waiter = subprocess.Popen([CLUSPORT, *arguments, "--wait"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                                      env=self.environment("node1"))
+            self.addCleanup(waiter.__exit__, None, None, None)
+            self.addCleanup(waiter.kill)
+            self.wait(["node2"], "state=pending", "group", "slow")
+            return waiter
+
+        home = self.place("slow")
+        move = begin("group", "move", "slow", "--node", self.others(home)[0])
+        self.clusport("node2", "group", "move", "slow", "--node", home, "--wait")
+        self.assertIn(f"overtaken by a later request to move it to {home}", move.communicate(timeout=LIMIT)[0])
+        self.assertEqual(self.place("slow"), home)
+        restart = begin("resource", "restart", "slow")
+        self.clusport("node2", "resource", "offline", "slow", "--wait")
+        said = restart.communicate(timeout=LIMIT)[0]
+        self.assertEqual((restart.returncode, "overtaken by a later request to take it offline" in said), (3, True), said)
 
     def test_paused_node_starts_nothing(self):
         self.configure("constraints", '<rsc_location id="likes" rsc-pattern="^p-" node="node2" score="100"/>')
