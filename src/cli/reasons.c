@@ -70,18 +70,33 @@ static json_t *provider_names(struct cli *cli, const char *resource)
     return cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_DEPENDS);
 }
 
-/* If a resource waits for providers, the failed ones are named too. */
-bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name)
+/* Prints the reasons of a resource and, if it waits, those of its providers. Skips the resources in `seen`, because many
+ * paths may lead to one provider. */
+static bool print_reasons_with_providers(struct cli *cli, const char *resource, json_t *seen)
 {
-    bool is_printed = print_reasons(cli, collect_reasons(cli, type, name, true));
-    if (is_printed || type != CLI_RESOURCE || !print_wait_reasons(cli, type, name))
-        return is_printed;
-    json_t *providers = provider_names(cli, name), *each;
+    if (json_object_get(seen, resource))
+        return false;
+    json_object_set_new(seen, resource, json_true());
+    if (print_reasons(cli, collect_reasons(cli, CLI_RESOURCE, resource, true)))
+        return true;
+    if (!print_wait_reasons(cli, CLI_RESOURCE, resource))
+        return false;
+    json_t *providers = provider_names(cli, resource), *each;
     size_t i;
     json_array_foreach(providers, i, each)
-        print_failure_reasons(cli, type, json_string_value(each));
+        print_reasons_with_providers(cli, json_string_value(each), seen);
     json_decref(providers);
     return true;
+}
+
+bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name)
+{
+    if (type != CLI_RESOURCE)
+        return print_reasons(cli, collect_reasons(cli, type, name, true));
+    json_t *seen = or_exit(json_object());
+    const bool is_printed = print_reasons_with_providers(cli, name, seen);
+    json_decref(seen);
+    return is_printed;
 }
 
 char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name)
@@ -121,26 +136,40 @@ static bool stays_down(const struct cli_object *o)
            !(status & (json_int_t)(CLUSPORT_STATUS_BEING_CHECKED | CLUSPORT_STATUS_RESTARTS));
 }
 
+static bool lacks_provider_of(struct cli *cli, const struct cli_object *o, json_t *known);
+
+/* Returns whether a provider will not come online. `known` has the earlier results by name, because many paths may lead to
+ * one provider. */
+static bool is_provider_lost(struct cli *cli, const char *name, json_t *known)
+{
+    if (!json_object_get(known, name)) {
+        _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+        json_object_set_new(known, name, json_false());
+        if (o.handle && (stays_down(&o) || lacks_provider_of(cli, &o, known)))
+            json_object_set_new(known, name, json_true());
+    }
+    return json_is_true(json_object_get(known, name));
+}
+
+static bool lacks_provider_of(struct cli *cli, const struct cli_object *o, json_t *known)
+{
+    if (cli_object_state(o) == ClusterResourceOnline)
+        return false;
+    json_t *providers = cli_object_related_names(o, CLUSTER_RESOURCE_ENUM_DEPENDS), *each;
+    size_t i, lacking = 0;
+    json_array_foreach(providers, i, each) lacking +=
+        is_provider_lost(cli, json_string_value(each), known);
+    const bool lacks =
+        lacking > 0 && (lacking == json_array_size(providers) || !has_alternatives(o->resource));
+    json_decref(providers);
+    return lacks;
+}
+
 bool lacks_provider(struct cli *cli, const char *resource)
 {
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
-    HRESOURCE r = o.resource;
-    if (!r)
-        return false;
-    json_t *providers = GetClusterResourceState(r, NULL, NULL, NULL, NULL) == ClusterResourceOnline
-                            ? or_exit(json_array())
-                            : cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_DEPENDS),
-           *each;
-    size_t i, lacking = 0;
-    json_array_foreach(providers, i, each)
-    {
-        const char *name = json_string_value(each);
-        _cleanup_object_ struct cli_object provider =
-            cli_object_find(cli->cluster, CLI_RESOURCE, name);
-        lacking += provider.handle && (stays_down(&provider) || lacks_provider(cli, name));
-    }
-    const bool lacks =
-        lacking > 0 && (lacking == json_array_size(providers) || !has_alternatives(r));
-    json_decref(providers);
+    json_t *known = or_exit(json_object());
+    const bool lacks = o.handle && lacks_provider_of(cli, &o, known);
+    json_decref(known);
     return lacks;
 }

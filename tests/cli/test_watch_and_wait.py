@@ -222,6 +222,19 @@ class WatchAndWait(CommandTest):
         release()
         self.assert_overtaken(whole, "bring resource 'back' online")
 
+    def test_a_wait_visits_each_provider_once(self):
+        """There are 2^24 paths from the top to the resource that fails."""
+        self.done("resource", "create", "base", "--group", self.group, "--type", "Generic Application", "CommandLine=false")
+        self.done("resource", "set", "base", "--common", "RestartThreshold=0")
+        self.resources.append("base")
+        below = ["base"]
+        for tier in range(25):
+            expression = " and ".join(f"[{name}]" for name in below)
+            below = [self.dummy(f"tier{tier}{side}") for side in "ab"]
+            for name in below:
+                self.done("resource", "depend", name, expression)
+        self.assertEqual(self.refused(3, "resource", "online", below[0], "--wait").count("resource 'base' failed"), 1)
+
     def test_watch_ends_with_its_reader(self):
         watch = subprocess.Popen([CLUSPORT, "watch", "--initial"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         self.assertTrue(watch.stdout.readline())
