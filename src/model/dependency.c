@@ -4,14 +4,10 @@
 
 static int list_append_missing(struct pointer_list *to, const struct pointer_list *from)
 {
-    for (size_t i = 0; i < from->count; i++) {
-        if (list_contains(to, from->items[i]))
-            continue;
-        int r = list_append(to, from->items[i]);
-        if (r < 0)
-            return r;
-    }
-    return 0;
+    int r = 0;
+    for (size_t i = 0; i < from->count && r == 0; i++)
+        r = list_append_once(to, from->items[i]);
+    return r;
 }
 
 int dependency_closure(const struct resource *r, enum dependency_direction direction,
@@ -26,6 +22,15 @@ int dependency_closure(const struct resource *r, enum dependency_direction direc
             result = list_append_missing(ret, &each->dependents);
     }
     return result;
+}
+
+int dependency_reaches(const struct resource *from, const struct resource *to)
+{
+    _cleanup_(list_fini) struct pointer_list above = {0};
+    if (from == to || to->dependents.count == 0)
+        return from == to;
+    const int r = dependency_closure(from, PROVIDERS, &above);
+    return r < 0 ? r : list_contains(&above, to);
 }
 
 size_t dependency_alternatives(const struct resource *r, size_t first)
@@ -129,25 +134,22 @@ void dependency_unlink(struct model *m, struct resource *r, struct resource *pro
     resource_set_dependencies(m, r, &d);
 }
 
-/* Returns the length of the longest path from r in one direction. Each step replaces a set of resources by
- * their neighbours, because following every path would take forever in a tree with many diamonds. */
-static int dependency_depth(struct resource *r, enum dependency_direction direction, unsigned *ret)
+/* Returns the number of resources on the longest path from r in one direction. `known` has the results so far, because
+ * following every path would take forever in a tree with many diamonds. The recursion ends at MAX_DEPTH. */
+static unsigned find_longest_path(struct model *m, const struct resource *r,
+                                  enum dependency_direction direction, unsigned level,
+                                  struct map *known)
 {
-    _cleanup_(list_fini) struct pointer_list level = {0};
-    int result = list_append(&level, r);
-    unsigned steps = 0;
-    for (; result == 0 && level.count > 0 && steps <= MAX_DEPTH; steps++) {
-        struct pointer_list next = {0};
-        for (size_t i = 0; i < level.count && result == 0; i++) {
-            const struct resource *each = level.items[i];
-            result = list_append_missing(&next, direction == PROVIDERS ? &each->providers
-                                                                       : &each->dependents);
-        }
-        list_fini(&level);
-        level = next;
+    const struct pointer_list *next = direction == PROVIDERS ? &r->providers : &r->dependents;
+    uintptr_t longest = (uintptr_t)map_get_number(known, (uintptr_t)r);
+    if (longest > 0)
+        return (unsigned)longest;
+    for (size_t i = 0; i < next->count && level < MAX_DEPTH && !m->failed; i++) {
+        const unsigned length = find_longest_path(m, next->items[i], direction, level + 1, known);
+        longest = MAX(longest, (uintptr_t)length);
     }
-    *ret = steps;
-    return result;
+    check_result(m, map_put_number(known, (uintptr_t)r, (void *)++longest));
+    return (unsigned)longest;
 }
 
 static bool is_down(const struct resource *r)
@@ -162,14 +164,13 @@ static uint32_t check_provider(struct model *m, struct resource *r, struct resou
         return ERR_INVALID_PARAMETER;
     if (text_equal(m->cluster->quorum_resource_id, r->o.id))
         return ERR_DEPENDENCY_NOT_ALLOWED;
-    _cleanup_(list_fini) struct pointer_list above = {0};
-    unsigned up = 0, down = 0;
-    check_result(m, dependency_closure(provider, PROVIDERS, &above));
-    check_result(m, dependency_depth(provider, PROVIDERS, &up));
-    check_result(m, dependency_depth(r, DEPENDENTS, &down));
+    _cleanup_(map_destroyp) struct map *above = check_memory(m, map_create());
+    _cleanup_(map_destroyp) struct map *below = check_memory(m, map_create());
+    const unsigned up = m->failed ? 0 : find_longest_path(m, provider, PROVIDERS, 0, above);
+    const unsigned down = m->failed ? 0 : find_longest_path(m, r, DEPENDENTS, 0, below);
     if (m->failed)
         return ERR_NOT_ENOUGH_MEMORY;
-    if (list_contains(&above, r))
+    if (map_get_number(above, (uintptr_t)r))
         return ERR_CIRCULAR_DEPENDENCY;
     if (up + down > MAX_DEPTH)
         return ERR_DEPENDENCY_TREE_TOO_COMPLEX;
@@ -261,9 +262,10 @@ void model_record_dependencies(struct model *m, const struct resource *r, struct
 {
     for (size_t i = d->providers.count; i > 0; i--) {
         struct resource *provider = d->providers.items[i - 1];
-        _cleanup_(list_fini) struct pointer_list above = {0};
-        check_result(m, dependency_closure(provider, PROVIDERS, &above));
-        if (r->group != provider->group || list_contains(&above, r))
+        const int is_circular =
+            list_contains(&r->providers, provider) ? 0 : dependency_reaches(provider, r);
+        check_result(m, MIN(is_circular, 0));
+        if (r->group != provider->group || is_circular > 0)
             dependencies_remove_provider(d, provider);
     }
     if (!m->failed)

@@ -84,20 +84,71 @@ static bool is_global(const struct group_set *s)
     return group_set_number(s, "IsGlobal") != 0;
 }
 
+/* ---- the index ---- */
+
+/* Lets a walk over the start order find sets without a search. Each change of the sets drops it. */
+struct set_index {
+    struct map *by_id, *by_member;
+    struct pointer_list globals;
+};
+
+void group_set_drop_index(struct cluster *c)
+{
+    struct set_index *x = TAKE_PTR(c->set_index);
+    if (!x)
+        return;
+    map_destroy(x->by_id);
+    map_destroy(x->by_member);
+    list_fini(&x->globals);
+    free(x);
+}
+
+static int set_index_add(struct set_index *x, struct group_set *s)
+{
+    const struct property *members = group_set_members(s);
+    int r = map_put(x->by_id, s->id, s);
+    for (const char *id = NULL; r != -ENOMEM && (id = id_list_next(members, id));)
+        r = map_put(x->by_member, id, s);
+    return r == -ENOMEM ? r : is_global(s) ? list_append(&x->globals, s) : 0;
+}
+
+/* Builds the index if there is none. Returns 0 or -ENOMEM. */
+static int set_index_build(struct cluster *c)
+{
+    if (c->set_index)
+        return 0;
+    struct set_index *x = c->set_index = calloc(1, sizeof(*x));
+    int r = x && (x->by_id = map_create()) && (x->by_member = map_create()) ? 0 : -ENOMEM;
+    for (size_t i = 0; i < c->set_count && r == 0; i++)
+        r = set_index_add(x, &c->sets[i]);
+    if (r < 0)
+        group_set_drop_index(c);
+    return r;
+}
+
+int group_set_of(const struct model *m, const struct group *g, const struct group_set **ret)
+{
+    const int r = set_index_build(m->cluster);
+    if (r == 0)
+        *ret = map_get(m->cluster->set_index->by_member, g->o.id);
+    return r;
+}
+
 /* ---- the groups and sets before a group ---- */
 
 static int order_list_add(struct pointer_list *l, const void *item)
 {
-    return !item || list_contains(l, item) ? 0 : list_append(l, (void *)item);
+    return item ? list_append_once(l, (void *)item) : 0;
 }
 
 static int start_order_add_ids(const struct model *m, const struct property *list,
                                struct start_order *o)
 {
-    int r = 0;
+    int r = set_index_build(m->cluster);
     for (const char *id = NULL; r == 0 && (id = id_list_next(list, id));) {
         const struct group *g = object_find(m, OBJECT_GROUP, id);
-        r = g ? order_list_add(&o->groups, g) : order_list_add(&o->sets, model_group_set(m, id));
+        r = g ? order_list_add(&o->groups, g)
+              : order_list_add(&o->sets, map_get(m->cluster->set_index->by_id, id));
     }
     return r;
 }
@@ -106,31 +157,42 @@ static int start_order_add_ids(const struct model *m, const struct property *lis
 static int start_order_add_before_set(const struct model *m, const struct group_set *s,
                                       struct start_order *o)
 {
-    const struct cluster *c = m->cluster;
     int r = start_order_add_ids(m, group_set_starts_after(s), o);
-    for (size_t i = 0; i < c->set_count && r == 0 && !is_global(s); i++)
-        if (is_global(&c->sets[i]))
-            r = order_list_add(&o->sets, &c->sets[i]);
+    if (r < 0 || is_global(s))
+        return r;
+    const struct pointer_list *globals = &m->cluster->set_index->globals;
+    for (size_t i = 0; i < globals->count && r == 0; i++)
+        r = order_list_add(&o->sets, globals->items[i]);
     return r;
+}
+
+/* Adds what starts directly before g. Skips what starts before g's set if that is in `done`, and adds it there. */
+static int start_order_add_before_group(const struct model *m, const struct group *g,
+                                        struct pointer_list *done, struct start_order *o)
+{
+    const struct group_set *own = NULL;
+    int r = start_order_add_ids(m, group_starts_after(g), o);
+    if (r == 0)
+        r = group_set_of(m, g, &own);
+    if (r < 0 || !own || list_contains(done, own))
+        return r;
+    r = order_list_add(done, own);
+    return r < 0 ? r : start_order_add_before_set(m, own, o);
 }
 
 int start_order_of(const struct model *m, const struct group *g, struct start_order *ret)
 {
-    const struct cluster *c = m->cluster;
-    const struct group_set *own = NULL;
-    int r = start_order_add_ids(m, group_starts_after(g), ret);
-    for (size_t i = 0; i < c->set_count && !own; i++)
-        if (id_list_has(group_set_members(&c->sets[i]), g->o.id))
-            own = &c->sets[i];
-    return own && r == 0 ? start_order_add_before_set(m, own, ret) : r;
+    _cleanup_(list_fini) struct pointer_list done = {0};
+    return start_order_add_before_group(m, g, &done, ret);
 }
 
 /* Adds all groups and sets that start before those in o. */
 static int start_order_add_earlier(const struct model *m, struct start_order *o)
 {
+    _cleanup_(list_fini) struct pointer_list done = {0};
     int r = 0;
     for (size_t i = 0, k = 0; r == 0 && (i < o->groups.count || k < o->sets.count);)
-        r = i < o->groups.count ? start_order_of(m, o->groups.items[i++], o)
+        r = i < o->groups.count ? start_order_add_before_group(m, o->groups.items[i++], &done, o)
                                 : start_order_add_ids(m, group_set_members(o->sets.items[k++]), o);
     return r;
 }
@@ -215,8 +277,12 @@ static uint32_t store_order_list(struct model *m, const struct order_list_owner 
     buffer_append(&before, present ? present->data : "", present ? present->size : 0);
     if (buffer_failed(&before) || buffer_failed(ids) || set_order_list(t, name, ids) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
+    if (member)
+        group_set_drop_index(m->cluster);
     const bool circular = g ? starts_after_itself(m, g) : set_starts_after_itself(m, o->set);
     if (circular || m->checking) {
+        if (member)
+            group_set_drop_index(m->cluster);
         if (is_first)
             property_remove(t, name);
         else
@@ -313,6 +379,7 @@ uint32_t handle_create_group_set(struct model *m, const struct model_command *in
     if (c->set_count >= MAX_SETS)
         return ERR_NOT_ENOUGH_QUOTA;
     CHECKED(m);
+    group_set_drop_index(c);
     struct group_set *sets =
         check_memory(m, reallocarray(c->sets, c->set_count + 1, sizeof(*sets)));
     if (!sets)
@@ -335,6 +402,7 @@ uint32_t handle_delete_group_set(struct model *m, const struct model_command *in
     if (!s)
         return ERR_GROUPSET_NOT_FOUND;
     CHECKED(m);
+    group_set_drop_index(c);
     group_set_fini(s);
     const size_t at = (size_t)(s - c->sets);
     memmove(s, s + 1, (--c->set_count - at) * sizeof(*s));
@@ -361,7 +429,9 @@ static uint32_t check_is_global(struct model *m, struct group_set *s, const stru
         return ERR_SUCCESS;
     if (property_set(&s->values, wanted) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
+    group_set_drop_index(m->cluster);
     const bool circular = set_starts_after_itself(m, s);
+    group_set_drop_index(m->cluster);
     check_result(m, property_set_dword(&s->values, "IsGlobal", was_global));
     return circular ? ERR_CIRCULAR_DEPENDENCY : ERR_SUCCESS;
 }
@@ -386,6 +456,7 @@ uint32_t handle_set_group_set(struct model *m, const struct model_command *in)
     if (code != ERR_SUCCESS)
         return code;
     CHECKED(m);
+    group_set_drop_index(m->cluster);
     for (size_t i = 0; i < values.count; i++)
         check_result(m, property_set(&s->values, &values.items[i]));
     object_touch(m, &m->cluster->o);

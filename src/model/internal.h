@@ -115,6 +115,7 @@ void load_forget(struct model *m);
 
 /* group_set.c */
 void group_set_fini(struct group_set *s);
+void group_set_drop_index(struct cluster *c); /* called when the sets change */
 
 /* expression.c: parses an expression as expression_parse() does, for objects that find() returns by name or id,
  * or NULL. */
@@ -126,6 +127,8 @@ uint32_t expression_read(const struct model *m, expression_find *find, const cha
 void reader_fini(struct cluster_reader *r);
 
 /* dependency.c */
+/* Returns 1 if `from` is `to` or depends on it, also indirectly; otherwise 0 or -ENOMEM. */
+int dependency_reaches(const struct resource *from, const struct resource *to);
 void dependency_unlink(struct model *m, struct resource *r, struct resource *provider);
 
 /* registry_part.c */

@@ -3,6 +3,13 @@
 
 #include <errno.h>
 
+#define UNINDEXED_ITEMS 32 /* searching this many is faster than building an index */
+
+static void list_drop_index(struct pointer_list *l)
+{
+    map_destroy(TAKE_PTR(l->index));
+}
+
 static int list_reserve(struct pointer_list *l)
 {
     if (l->count < l->capacity)
@@ -21,8 +28,34 @@ int list_append(struct pointer_list *l, void *item)
     int r = list_reserve(l);
     if (r < 0)
         return r;
+    list_drop_index(l);
     l->items[l->count++] = item;
     return 0;
+}
+
+/* Adds the items that the index lacks. */
+static int list_update_index(struct pointer_list *l)
+{
+    if (!l->index && !(l->index = map_create()))
+        return -ENOMEM;
+    int r = 0;
+    for (size_t i = map_count(l->index); i < l->count && r == 0; i++)
+        r = map_put_number(l->index, (uintptr_t)l->items[i], l);
+    return r;
+}
+
+int list_append_once(struct pointer_list *l, void *item)
+{
+    if (list_contains(l, item))
+        return 0;
+    int r = list_reserve(l);
+    if (r < 0)
+        return r;
+    l->items[l->count++] = item;
+    r = l->count > UNINDEXED_ITEMS ? list_update_index(l) : 0;
+    if (r < 0)
+        list_drop_index(l);
+    return r == -ENOMEM ? r : 0; /* a list with duplicates works without an index */
 }
 
 /* Inserts an object in the order of creation, even if it was moved or loaded later. So the lists have the same
@@ -32,6 +65,7 @@ int list_insert_object(struct pointer_list *l, void *object)
     int r = list_reserve(l);
     if (r < 0)
         return r;
+    list_drop_index(l);
     size_t at = l->count;
     while (at > 0 &&
            ((struct object *)l->items[at - 1])->created > ((struct object *)object)->created)
@@ -44,6 +78,8 @@ int list_insert_object(struct pointer_list *l, void *object)
 
 bool list_contains(const struct pointer_list *l, const void *item)
 {
+    if (l->index)
+        return map_get_number(l->index, (uintptr_t)item);
     for (size_t i = 0; i < l->count; i++)
         if (l->items[i] == item)
             return true;
@@ -52,6 +88,7 @@ bool list_contains(const struct pointer_list *l, const void *item)
 
 void list_remove(struct pointer_list *l, const void *item)
 {
+    list_drop_index(l);
     for (size_t i = 0; i < l->count; i++) {
         if (l->items[i] != item)
             continue;
@@ -63,6 +100,7 @@ void list_remove(struct pointer_list *l, const void *item)
 
 void list_fini(struct pointer_list *l)
 {
+    list_drop_index(l);
     free(l->items);
     *l = (struct pointer_list){0};
 }

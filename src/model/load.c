@@ -203,6 +203,7 @@ static int load_readers(struct cluster *c, const json_t *list)
 static int load_sets(struct cluster *c, const json_t *list)
 {
     const size_t count = json_array_size(list);
+    group_set_drop_index(c);
     while (c->set_count > 0)
         group_set_fini(&c->sets[--c->set_count]);
     free(c->sets);
@@ -600,11 +601,10 @@ static int unlink_providers(struct model *m, const struct loading *l)
 
 static int link_provider(struct resource *r, struct resource *p)
 {
-    _cleanup_(list_fini) struct pointer_list above = {0};
     if (!p || p->group != r->group || list_contains(&r->providers, p))
         return -EBADMSG;
-    int result = dependency_closure(p, PROVIDERS, &above);
-    if (result == 0 && list_contains(&above, r))
+    int result = dependency_reaches(p, r);
+    if (result > 0)
         result = -EBADMSG;
     if (result == 0)
         result = list_append(&r->providers, p);

@@ -226,6 +226,7 @@ static void cluster_free_fields(struct cluster *c)
     for (size_t i = 0; i < c->set_count; i++)
         group_set_fini(&c->sets[i]);
     free(c->sets);
+    group_set_drop_index(c);
 }
 
 static void resource_type_free_fields(struct resource_type *t)

@@ -230,6 +230,8 @@ const struct property *group_starts_after(const struct group *g);
 /* Returns a numeric setting of the set, its default if it is not set, or 0 for an unknown name. */
 uint32_t group_set_number(const struct group_set *s, const char *name);
 int group_set_properties(const struct group_set *s, struct property_table *ret); /* 0, -ENOMEM */
+/* Finds the set of a group, or NULL. Returns 0 or -ENOMEM. */
+int group_set_of(const struct model *m, const struct group *g, const struct group_set **ret);
 /* The groups and sets that start before a group. start_order_of() finds those of the group and its set.
  * start_order_closure() also finds those before them, and the groups of all sets. Both return 0 or -ENOMEM. */
 struct start_order {

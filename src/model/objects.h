@@ -77,9 +77,13 @@ struct pointer_list { /* a list of borrowed objects; all zeroes is an empty list
     void **items;
     size_t count;
     size_t capacity;
+    struct map *index; /* the items by their addresses, or NULL: list_append_once() */
 };
 
 int list_append(struct pointer_list *l, void *item); /* 0, -ENOMEM */
+/* Appends the item unless the list has it. This and list_contains() take constant time in a list that only this function
+ * fills, so walks use it for what they have visited. Returns 0 or -ENOMEM. */
+int list_append_once(struct pointer_list *l, void *item);
 bool list_contains(const struct pointer_list *l, const void *item);
 void list_fini(struct pointer_list *l);
 
@@ -114,7 +118,8 @@ struct cluster {
     size_t reader_count;
     struct group_set *sets;
     size_t set_count;
-    bool has_start_order; /* a group may start after another one */
+    struct set_index *set_index; /* NULL until a walk over the start order needs it: group_set.c */
+    bool has_start_order;        /* a group may start after another one */
 };
 
 struct node {

@@ -92,7 +92,7 @@ static int list_stopping(const struct resource *r, struct pointer_list *ret)
         for (size_t k = 0; k < dependents->count && result == 0; k++)
             if (!list_contains(ret, dependents->items[k]) &&
                 !can_run_without(dependents->items[k], ret))
-                result = list_append(ret, dependents->items[k]);
+                result = list_append_once(ret, dependents->items[k]);
     }
     return result;
 }
@@ -365,7 +365,7 @@ static int list_groups(const struct model *m, const struct start_order *order,
         const struct property *members = group_set_members(order->sets.items[i]);
         for (const char *id = NULL; r == 0 && (id = id_list_next(members, id));) {
             void *each = (void *)model_group(m, id);
-            r = each && !list_contains(ret, each) ? list_append(ret, each) : 0;
+            r = each ? list_append_once(ret, each) : 0;
         }
     }
     return r;
