@@ -146,7 +146,7 @@ static void handle_operation_result(struct failover *f, uint64_t operation, int 
         handle_probe_result(f, m, exit_code, detail);
         break;
     }
-    order_follow(f);
+    order_follow_group(f, m->r->group);
 }
 
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,

@@ -29,6 +29,7 @@ struct managed_resource {
     struct countdown restart, looks_alive, is_alive;
     struct countdown order; /* time until its group may start: order.c */
     bool awaits_priority;   /* only groups of a higher Priority keep it from starting */
+    const void *awaited;    /* the group or set that has to come online first, or NULL */
     uint64_t online_ms; /* time when it became Online; 0 if that was before the service started */
     uint64_t failed_ms; /* time of the last failure; failed_ns has it by the wall clock */
     int64_t failed_ns;
@@ -52,6 +53,9 @@ struct failover {
     bool is_shutting_down;   /* nothing may start */
     bool has_released;       /* failover_start_released() has work */
     uint32_t first_priority; /* after a boot, groups of a lower priority wait; 0 if none waits */
+    bool has_held_back;      /* order.c may keep a resource from starting */
+    const struct managed_resource *priority_holder; /* a resource that kept first_priority up */
+    struct map *set_delays; /* address of a set → struct start_delay, while many resources ask */
     struct engine_action *first, *last; /* actions that the engine has not taken yet */
 };
 
@@ -101,6 +105,9 @@ void failover_forget_id(struct failover *f,
 /* Returns whether the resource's group may start now. If not, the start is tried again when that changes. */
 bool order_lets_start(struct failover *f, struct managed_resource *m);
 void order_follow(struct failover *f); /* starts the groups that no longer have to wait */
+/* Does the same after an agent's answer, which has changed only the resources of g. */
+void order_follow_group(struct failover *f, const struct group *g);
+void order_start_all_ready(struct failover *f); /* calls managed_start_if_ready() for all */
 /* Starts the groups that have to start before g. Returns a Win32 code. */
 uint32_t order_begin(struct failover *f, const struct group *g);
 

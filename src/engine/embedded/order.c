@@ -6,18 +6,23 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
+#include "model/size_limits.h"
 
 /* Delays groups that start after others (src/model/group_set.c). Only their start waits: a running group stays when
  * an earlier one stops. A group does not wait for one that is not wanted online.
  *
  * When the machine has booted, groups also start in the order of their Priority. Those of a lower one wait until no
- * resource of a higher one is starting. */
+ * resource of a higher one is starting.
+ *
+ * A command may change anything, so all waiting resources are checked after it. After an agent's answer only those are
+ * checked that wait for its group or that group's set. */
 
 /* Says how long a group has to wait, and for which group or set. */
 struct start_delay {
     uint64_t begun_ms;
     uint32_t delay_ms; /* 0 for no delay; NEVER until the other group is online */
     const char *name;
+    const void *awaited; /* the group or set, if the delay is NEVER */
 };
 
 /* Returns whether g has begun to start. Probes after a boot do not count. */
@@ -51,12 +56,14 @@ static int compare_online_times(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-static struct start_delay delay_of_set(const struct failover *f, const struct group_set *s)
+static struct start_delay compute_delay_of_set(const struct failover *f, const struct group_set *s)
 {
-    const struct start_delay endless = {.delay_ms = NEVER, .name = s->name};
+    const struct start_delay endless = {.delay_ms = NEVER, .name = s->name, .awaited = s};
     const uint64_t delay_ms = 1000ull * group_set_number(s, "StartupDelay");
+    const struct property *members = group_set_members(s);
+    const bool needs_all = group_set_number(s, "StartupCount") >= MAX_LISTED_GROUPS;
     size_t count = 0, all = 0, online = 0;
-    for (const char *id = NULL; (id = id_list_next(group_set_members(s), id));)
+    for (const char *id = NULL; (id = id_list_next(members, id));)
         count++;
     _cleanup_free_ uint64_t *since_ms =
         calloc(count + 1, sizeof(*since_ms)); /* when each group became online */
@@ -64,10 +71,12 @@ static struct start_delay delay_of_set(const struct failover *f, const struct gr
         model_fail(f->model);
         return endless;
     }
-    for (const char *id = NULL; (id = id_list_next(group_set_members(s), id));) {
+    for (const char *id = NULL; (id = id_list_next(members, id));) {
         const struct group *g = model_group(f->model, id);
         all += g != NULL;
         online += g && is_group_online(f, g, &since_ms[online]);
+        if (needs_all && online < all)
+            return endless;
     }
     const size_t needed = MIN(all, (size_t)group_set_number(s, "StartupCount"));
     if (online < needed)
@@ -81,6 +90,39 @@ static struct start_delay delay_of_set(const struct failover *f, const struct gr
     return (struct start_delay){.begun_ms = ready_ms,
                                 .delay_ms = (uint32_t)MIN(delay_ms, (uint64_t)NEVER - 1),
                                 .name = s->name};
+}
+
+/* Lets all resources share the delay of each set until forget_set_delays(). No group may become online or wanted between
+ * the first question and then. */
+static void share_set_delays(struct failover *f)
+{
+    f->set_delays = map_create();
+    if (!f->set_delays)
+        model_fail(f->model);
+}
+
+static void forget_set_delays(struct failover *f)
+{
+    struct map *all = TAKE_PTR(f->set_delays);
+    for (struct map_entry *e = all ? map_first(all) : NULL; e; e = map_next(all, e))
+        free(e->value);
+    map_destroy(all);
+}
+
+static struct start_delay delay_of_set(const struct failover *f, const struct group_set *s)
+{
+    struct start_delay *shared = f->set_delays ? map_get_number(f->set_delays, (uintptr_t)s) : NULL;
+    const struct start_delay d = shared ? *shared : compute_delay_of_set(f, s);
+    if (shared || !f->set_delays)
+        return d;
+    shared = malloc(sizeof(*shared));
+    if (shared && map_put_number(f->set_delays, (uintptr_t)s, shared) == 0) {
+        *shared = d;
+    } else {
+        free(shared);
+        model_fail(f->model);
+    }
+    return d;
 }
 
 static struct start_delay delay_of_group(struct failover *f, const struct group *g)
@@ -97,7 +139,8 @@ static struct start_delay delay_of_group(struct failover *f, const struct group 
     for (size_t i = 0; i < order.groups.count && longest.delay_ms != NEVER; i++) {
         const struct group *before = order.groups.items[i];
         if (!is_group_online(f, before, &since_ms))
-            longest = (struct start_delay){.delay_ms = NEVER, .name = before->o.name};
+            longest =
+                (struct start_delay){.delay_ms = NEVER, .name = before->o.name, .awaited = before};
     }
     return longest;
 }
@@ -109,16 +152,27 @@ static uint32_t priority_of(const struct managed_resource *m)
     return object_dword(&m->r->group->o, "Priority");
 }
 
-/* Returns the highest priority of the resources that are starting or wait only for their priority. A group that
- * starts after others does not keep them waiting. */
-static uint32_t highest_priority(const struct failover *f)
+/* Returns whether the resource is starting or waits only for its priority. A group that starts after others does not keep
+ * them waiting. */
+static bool holds_its_priority(const struct managed_resource *m)
 {
+    return managed_state(m) == RESOURCE_ONLINE_PENDING && (m->operation != 0 || m->awaits_priority);
+}
+
+/* Returns the highest priority that a resource holds. Notes the last such resource, which tends to finish last: while it
+ * starts, no search is needed. */
+static uint32_t highest_priority(struct failover *f)
+{
+    const struct managed_resource *holder = f->priority_holder;
+    if (holder && holds_its_priority(holder) && priority_of(holder) >= f->first_priority)
+        return f->first_priority;
     uint32_t highest = 0;
     for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e)) {
         const struct managed_resource *m = e->value;
-        if (managed_state(m) == RESOURCE_ONLINE_PENDING &&
-            (m->operation != 0 || m->awaits_priority))
-            highest = MAX(highest, priority_of(m));
+        if (holds_its_priority(m) && priority_of(m) >= highest) {
+            highest = priority_of(m);
+            f->priority_holder = m;
+        }
     }
     return highest;
 }
@@ -133,10 +187,12 @@ bool order_lets_start(struct failover *f, struct managed_resource *m)
     managed_set_timer(f, m, &m->order, d.begun_ms, d.delay_ms == 0 ? NEVER : d.delay_ms);
     m->awaits_priority = d.delay_ms == 0 && priority_of(m) < f->first_priority &&
                          m->reason != REASON_REQUEST && !group_has_begun(f, m->r->group);
+    m->awaited = d.awaited;
     if (d.delay_ms == 0 && !m->awaits_priority) {
         model_record_state(f->model, m->r, RESOURCE_ONLINE_PENDING, NULL, m->reason);
         return true;
     }
+    f->has_held_back = true;
     _cleanup_free_ char *detail = m->awaits_priority
                                       ? strdup("it starts after groups of a higher Priority")
                                       : text_format("it starts after '%s'", d.name);
@@ -146,21 +202,56 @@ bool order_lets_start(struct failover *f, struct managed_resource *m)
     return false;
 }
 
-static void start_waiting_resources(struct failover *f)
+void order_start_all_ready(struct failover *f)
 {
+    f->has_held_back = false;
+    share_set_delays(f);
     for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e))
         managed_start_if_ready(f, e->value);
+    forget_set_delays(f);
+}
+
+static void lower_first_priority(struct failover *f)
+{
+    for (uint32_t next;
+         f->first_priority > 0 && (next = highest_priority(f)) < f->first_priority;) {
+        f->first_priority = next;
+        order_start_all_ready(f);
+    }
 }
 
 void order_follow(struct failover *f)
 {
-    if (model_has_start_order(f->model) || f->first_priority > 0)
-        start_waiting_resources(f);
-    for (uint32_t next;
-         f->first_priority > 0 && (next = highest_priority(f)) < f->first_priority;) {
-        f->first_priority = next;
-        start_waiting_resources(f);
+    f->priority_holder = NULL; /* a command may have deleted it */
+    if (f->has_held_back)
+        order_start_all_ready(f);
+    lower_first_priority(f);
+}
+
+/* Starts the resources that have waited for g, which is online, or for its set. */
+static void start_after_group(struct failover *f, const struct group *g)
+{
+    const struct group_set *s = NULL;
+    failover_fail_on_error(f, group_set_of(f->model, g, &s));
+    share_set_delays(f);
+    const bool is_set_ready = s && delay_of_set(f, s).delay_ms != NEVER;
+    for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e)) {
+        struct managed_resource *m = e->value;
+        if (m->awaited == g || (is_set_ready && m->awaited == s))
+            managed_start_if_ready(f, m);
     }
+    forget_set_delays(f);
+}
+
+void order_follow_group(struct failover *f, const struct group *g)
+{
+    if (f->has_held_back && group_has_begun(f, g))
+        for (size_t i = 0; i < g->resources.count; i++)
+            managed_start_if_ready(f, managed_of(f, g->resources.items[i]));
+    if (f->has_held_back && model_has_start_order(f->model) &&
+        is_group_online(f, g, &(uint64_t){0}))
+        start_after_group(f, g);
+    lower_first_priority(f);
 }
 
 uint32_t order_begin(struct failover *f, const struct group *g)
@@ -183,6 +274,8 @@ uint32_t order_begin(struct failover *f, const struct group *g)
         for (size_t k = 0; k < each->resources.count; k++)
             failover_fail_on_error(f, list_append(&resources, each->resources.items[k]));
     }
+    share_set_delays(f);
     failover_bring_online(f, &resources, REASON_DEPENDENCY);
+    forget_set_delays(f);
     return ERR_SUCCESS;
 }
