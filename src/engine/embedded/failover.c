@@ -364,8 +364,7 @@ void failover_start_released(struct failover *f)
     if (!f->has_released)
         return;
     f->has_released = false;
-    for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e))
-        managed_start_if_ready(f, e->value);
+    order_start_all_ready(f);
 }
 
 static void take_dependents_down(struct failover *f, struct managed_resource *m)
@@ -387,7 +386,7 @@ void managed_take_offline(struct failover *f, const struct resource *r, enum cha
         for (size_t d = 0; d < m->r->dependents.count; d++)
             if (!list_contains(&all, m->r->dependents.items[d]) &&
                 !can_stay_without(f, dependent_of(f, m, d), &all))
-                failover_fail_on_error(f, list_append(&all, m->r->dependents.items[d]));
+                failover_fail_on_error(f, list_append_once(&all, m->r->dependents.items[d]));
     }
     for (size_t i = all.count; i > 0; i--) {
         struct managed_resource *m = managed_of(f, all.items[i - 1]);
