@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -28,8 +29,11 @@ struct agent_runner {
     char *scratch;
     agent_done_fn done;
     void *context;
-    struct map *operations;    /* id → struct operation */
-    struct operation *waiting; /* operations that wait for their turn, in order */
+    struct map *operations;         /* id → struct operation */
+    struct operation *waiting;      /* operations that wait for their turn, in order */
+    struct operation **waiting_end; /* link at the end of that list */
+    sd_event_source *next_turn;     /* launches more operations when the loop has served others */
+    unsigned launched;              /* operations launched since the last turn */
     unsigned running;
     struct map *metadata; /* spec of an OCF agent → struct agent_metadata */
     struct orphans *orphans;
@@ -44,6 +48,7 @@ struct agent_metadata {
     char *xml;                  /* NULL if the agent gave none */
 };
 
+#define LAUNCHES_PER_TURN 4 /* each blocks the loop until the agent's program runs */
 #define RETRY_US 500000
 #define METADATA_TIMEOUT_MS 5000
 #define ACCURACY_US 10000
@@ -267,8 +272,15 @@ static int operation_launch(struct operation *o)
     if (r < 0)
         return r;
     o->runner->running++;
+    o->runner->launched++;
+    sd_event_source_set_enabled(o->runner->next_turn, SD_EVENT_ONESHOT);
     operation_attempt(o);
     return 0;
+}
+
+static bool runner_has_capacity(const struct agent_runner *r)
+{
+    return r->running < AGENT_MAX_AT_ONCE && r->launched < LAUNCHES_PER_TURN;
 }
 
 /* Returns whether the limit of operations allows another, the agent's metadata is read, and no orphan works on the
@@ -278,19 +290,21 @@ static bool operation_may_launch(const struct operation *o)
     const struct agent_runner *r = o->runner;
     const struct agent_metadata *m = o->class->has_metadata ? map_get(r->metadata, o->spec) : NULL;
 
-    return r->running < AGENT_MAX_AT_ONCE && !(m && m->question) &&
+    return runner_has_capacity(r) && !(m && m->question) &&
            !orphans_hold(r->orphans, o->resource_id);
 }
 
 /* Launches the waiting operations, and ends those that cannot be launched. Only the loop calls it. */
 static void launch_waiting_operations(struct agent_runner *r)
 {
-    for (struct operation **at = &r->waiting, *o; (o = *at);) {
+    for (struct operation **at = &r->waiting, *o; runner_has_capacity(r) && (o = *at);) {
         if (!operation_may_launch(o)) {
             at = &o->next;
             continue;
         }
         *at = o->next;
+        if (!*at)
+            r->waiting_end = at;
         o->next = NULL;
         int error = operation_launch(o);
         if (error >= 0)
@@ -298,6 +312,30 @@ static void launch_waiting_operations(struct agent_runner *r)
         operation_finish(o, AGENT_NOT_RUN, strerror(-error));
         at = &r->waiting; /* the runner's owner may have added operations */
     }
+}
+
+static int on_runner_turn(_unused_ sd_event_source *source, _unused_ int fd,
+                          _unused_ uint32_t events, void *userdata)
+{
+    struct agent_runner *r = userdata;
+
+    r->launched = 0;
+    launch_waiting_operations(r);
+    return 0;
+}
+
+/* The turn is a descriptor that is always readable. A deferred source would keep its place ahead of all clients. */
+static int runner_add_turn(struct agent_runner *r)
+{
+    _cleanup_close_ int fd = eventfd(1, EFD_CLOEXEC);
+    int error =
+        fd < 0 ? -errno : sd_event_add_io(r->loop, &r->next_turn, fd, EPOLLIN, on_runner_turn, r);
+
+    if (error < 0)
+        return error;
+    sd_event_source_set_io_fd_own(r->next_turn, true);
+    TAKE_FD(fd);
+    return sd_event_source_set_enabled(r->next_turn, SD_EVENT_OFF);
 }
 
 static void on_orphan_ended(void *context)
@@ -462,7 +500,6 @@ int agent_start(struct agent_runner *r, const struct agent_task *task,
                 const struct resource_type *type)
 {
     _cleanup_(operation_freep) struct operation *o = NULL;
-    struct operation **last = &r->waiting;
 
     int error = operation_create(r, task, type, &o);
     if (error >= 0)
@@ -478,9 +515,8 @@ int agent_start(struct agent_runner *r, const struct agent_task *task,
             return error;
         }
     } else {
-        while (*last)
-            last = &(*last)->next;
-        *last = o;
+        *r->waiting_end = o;
+        r->waiting_end = &o->next;
     }
     (void)TAKE_PTR(o);
     return 0;
@@ -542,7 +578,10 @@ int agent_runner_create(sd_event *loop, const struct agent_options *options, age
     r->metadata = map_create();
     if (!r->operations || !r->metadata)
         return -ENOMEM;
-    error = runner_copy_options(r, options);
+    r->waiting_end = &r->waiting;
+    error = runner_add_turn(r);
+    if (error >= 0)
+        error = runner_copy_options(r, options);
     if (error < 0)
         return error;
     error = scratch_prepare(options->state_dir, &r->scratch);
@@ -579,6 +618,7 @@ void agent_runner_destroy(struct agent_runner *r)
          e = map_next(r->operations, e))
         operation_free(e->value);
     map_destroy(r->operations);
+    sd_event_source_disable_unref(r->next_turn);
     watch_destroy(r->watch);
     for (struct map_entry *e = r->metadata ? map_first(r->metadata) : NULL; e;
          e = map_next(r->metadata, e)) {

@@ -169,6 +169,8 @@ static void test_more_than_may_run_at_once(void **state)
     act(f, "run:" WAITS);
     for (unsigned i = 0; i < AGENT_MAX_AT_ONCE; i++)
         assert_int_equal(begin(f, OPERATION_PROBE, TALKER, i ? 60000 : 2000), 0);
+    while (count_scratch_files(f, "operation-*") < AGENT_MAX_AT_ONCE)
+        assert_true(sd_event_run(f->loop, 30000000) > 0);
     act(f, "none");
     for (unsigned i = 0; i < 2; i++) /* their time begins with their turn */
         assert_int_equal(begin(f, OPERATION_STOP, TALKER, 1000), 0);

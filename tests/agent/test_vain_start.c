@@ -11,6 +11,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -106,16 +107,28 @@ static void watch_agent(const char *program, const char *monitor_script)
         0);
 }
 
+static nlink_t count_threads(void)
+{
+    struct stat st;
+    assert_int_equal(stat("/proc/self/task", &st), 0);
+    return st.st_nlink;
+}
+
 /* The monitor is asked after exactly so many looks, and answers. */
 static void await_monitor(uint64_t looks)
 {
     const unsigned before = the.monitors;
+    const nlink_t threads = count_threads();
     clock_run_ms(looks * LOOK_MS - 1);
     assert_int_equal(the.monitors, before);
     clock_run_ms(1);
     assert_int_equal(the.monitors, before + 1);
     while (kill(the.monitor, 0) == 0) /* until it is reaped */
         assert_true(sd_event_run(the.f->loop, 30000000) > 0);
+    while (count_threads() > threads) /* until the search for its processes has ended */
+        sched_yield();
+    while (sd_event_run(the.f->loop, 0) > 0)
+        ;
 }
 
 static void test_only_the_answer_not_running_counts(void **state)
