@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/macro.h"
 #include "cli.h"
 
 /* This file reports which resources still run on a node that is being drained, and whether its groups arrive elsewhere. */
@@ -79,7 +80,7 @@ int print_paused_node(struct cli *cli, const char *node)
 
 struct drain {
     const char *node;
-    json_t *groups;  /* names of the groups that ran on the node */
+    json_t *groups;  /* names of the groups that ran on the node, as keys */
     json_t *running; /* names of the resources that still run there */
     json_t *pending; /* names of groups that have left and not arrived */
     json_t *lost;    /* names of groups that run nowhere */
@@ -96,8 +97,8 @@ static void drain_free_lists(struct drain *d)
 static DWORD drain_refresh(struct cli *cli, struct drain *d)
 {
     DWORD error = ERROR_SUCCESS;
-    json_t *status = cluster_status(cli->cluster, &error), *row, *name;
-    size_t i, k;
+    json_t *status = cluster_status(cli->cluster, &error), *row;
+    size_t i;
     if (!status)
         return error;
     drain_free_lists(d);
@@ -110,9 +111,8 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
         json_t *into = strcmp(state, "Pending") == 0                                   ? d->pending
                        : strcmp(state, "Offline") == 0 || strcmp(state, "Failed") == 0 ? d->lost
                                                                                        : NULL;
-        json_array_foreach(d->groups, k, name) if (into && strcmp(json_text_field(row, "name"),
-                                                                  json_string_value(name)) == 0)
-            json_array_append(into, name);
+        if (into && json_object_get(d->groups, json_text_field(row, "name")))
+            json_array_append(into, json_object_get(row, "name"));
     }
     json_array_foreach(json_object_get(status, "nodes"), i, row)
     {
@@ -148,11 +148,23 @@ static int report_drain(struct cli *cli, const struct drain *d)
     return json_array_size(d->lost) > 0 ? EXIT_FALSE : print_done(cli, "drained", d->node);
 }
 
+/* Waits for an event, and discards those that wait behind it: one reading of the status serves them all. */
+static DWORD await_drain_events(HCHANGE port, DWORD timeout_ms)
+{
+    CLUSPORT_NOTIFICATION *n = NULL;
+    DWORD r = ClusportGetNotification(port, timeout_ms, &n);
+    for (; r == ERROR_SUCCESS; r = ClusportGetNotification(port, 0, &n))
+        ClusportFreeNotification(n);
+    return r == WAIT_TIMEOUT ? ERROR_SUCCESS : r;
+}
+
 int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD timeout_ms)
 {
     struct deadline deadline = deadline_after(timeout_ms),
                     next_report = deadline_after(FIRST_REPORT_MS);
-    struct drain d = {.node = node, .groups = groups};
+    struct drain d = {.node = node, .groups = or_exit(json_object())};
+    for (size_t i = 0; i < json_array_size(groups); i++)
+        json_object_set_new(d.groups, json_string_value(json_array_get(groups, i)), json_true());
     CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = "resource.state,group.state"};
     HCHANGE port = NULL;
     char *reported = or_exit(strdup(""));
@@ -187,15 +199,13 @@ int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD time
             reported = or_exit(strdup(now));
         }
         free(now);
-        CLUSPORT_NOTIFICATION *n = NULL;
-        r = exit_code < 0
-                ? ClusportGetNotification(port, left < FIRST_REPORT_MS ? left : FIRST_REPORT_MS, &n)
-                : ERROR_SUCCESS;
-        if (r != ERROR_SUCCESS && r != WAIT_TIMEOUT)
+        r = exit_code < 0 ? await_drain_events(port, MIN(left, (DWORD)FIRST_REPORT_MS))
+                          : ERROR_SUCCESS;
+        if (r != ERROR_SUCCESS)
             exit_code = cli_fail(cli, r, "cannot continue waiting");
-        ClusportFreeNotification(n);
     }
     drain_free_lists(&d);
+    json_decref(d.groups);
     free(reported);
     if (port)
         CloseClusterNotifyPort(port);

@@ -125,35 +125,37 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
     return print_done(cli, "created", name);
 }
 
-/* Deletes the group's resources in several rounds: a provider can be deleted only after its dependents. */
+/* Deletes the named resources that are not in `seen`, each after its dependents. Returns the last error. */
+static DWORD delete_with_dependents(struct cli *cli, json_t *names, json_t *seen)
+{
+    DWORD error = ERROR_SUCCESS;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        if (json_object_get(seen, name))
+            continue;
+        json_object_set_new(seen, name, json_true());
+        _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+        DWORD r = o.handle ? ERROR_SUCCESS : GetLastError();
+        if (o.handle) {
+            json_t *dependents = cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_PROVIDES);
+            r = delete_with_dependents(cli, dependents, seen);
+            json_decref(dependents);
+        }
+        if (r == ERROR_SUCCESS)
+            r = DeleteClusterResource(o.resource);
+        if (r != ERROR_SUCCESS && (r != ERROR_DEPENDENT_RESOURCE_EXISTS || error == ERROR_SUCCESS))
+            error = r;
+    }
+    return error;
+}
+
 static int delete_resources(struct cli *cli, const struct cli_object *group)
 {
-    json_t *names = cli_object_resource_names(group);
-    size_t left = json_array_size(names);
-    while (left > 0) {
-        size_t i, before = left;
-        json_t *name;
-        DWORD error = ERROR_SUCCESS;
-        json_array_foreach(names, i, name)
-        {
-            _cleanup_object_ struct cli_object o =
-                cli_object_find(cli->cluster, CLI_RESOURCE, json_string_value(name));
-            const DWORD result = o.handle ? DeleteClusterResource(o.resource) : GetLastError();
-            if (result != ERROR_SUCCESS && result != ERROR_DEPENDENT_RESOURCE_EXISTS)
-                error = result;
-        }
-        json_decref(names);
-        if (error != ERROR_SUCCESS)
-            return cli_fail(cli, error, "cannot delete all resources");
-        names = cli_object_resource_names(group);
-        left = json_array_size(names);
-        if (left == before)
-            break;
-    }
+    json_t *names = cli_object_resource_names(group), *seen = or_exit(json_object());
+    const DWORD error = delete_with_dependents(cli, names, seen);
+    json_decref(seen);
     json_decref(names);
-    return left == 0
-               ? EXIT_DONE
-               : cli_fail(cli, ERROR_DEPENDENT_RESOURCE_EXISTS, "cannot delete all resources");
+    return error == ERROR_SUCCESS ? EXIT_DONE : cli_fail(cli, error, "cannot delete all resources");
 }
 
 /* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could stop them, but not delete them. */

@@ -393,15 +393,16 @@ static int verb_resource_delete(struct cli *cli, int argc, char **argv)
 static char *added_names(json_t *before, json_t *after)
 {
     char *text = or_exit(strdup(""));
-    size_t i, k;
-    json_t *name, *old;
+    size_t i;
+    json_t *name, *old = or_exit(json_object());
+    json_array_foreach(before, i, name)
+        json_object_set_new(old, json_string_value(name), json_true());
     json_array_foreach(after, i, name)
     {
-        bool is_new = true;
-        json_array_foreach(before, k, old) is_new = is_new && !json_equal(name, old);
-        if (is_new)
+        if (!json_object_get(old, json_string_value(name)))
             append_piece(&text, ", ", json_string_value(name));
     }
+    json_decref(old);
     json_decref(after);
     return text;
 }
