@@ -55,6 +55,7 @@ struct failover {
     uint32_t first_priority; /* after a boot, groups of a lower priority wait; 0 if none waits */
     bool has_held_back;      /* order.c may keep a resource from starting */
     const struct managed_resource *priority_holder; /* a resource that kept first_priority up */
+    const struct group *set_holder; /* a group that kept its set from being online */
     struct map *set_delays; /* address of a set → struct start_delay, while many resources ask */
     struct engine_action *first, *last; /* actions that the engine has not taken yet */
 };

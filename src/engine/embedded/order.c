@@ -6,7 +6,6 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
-#include "model/size_limits.h"
 
 /* Delays groups that start after others (src/model/group_set.c). Only their start waits: a running group stays when
  * an earlier one stops. A group does not wait for one that is not wanted online.
@@ -56,12 +55,11 @@ static int compare_online_times(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-static struct start_delay compute_delay_of_set(const struct failover *f, const struct group_set *s)
+static struct start_delay compute_delay_of_set(struct failover *f, const struct group_set *s)
 {
     const struct start_delay endless = {.delay_ms = NEVER, .name = s->name, .awaited = s};
     const uint64_t delay_ms = 1000ull * group_set_number(s, "StartupDelay");
     const struct property *members = group_set_members(s);
-    const bool needs_all = group_set_number(s, "StartupCount") >= MAX_LISTED_GROUPS;
     size_t count = 0, all = 0, online = 0;
     for (const char *id = NULL; (id = id_list_next(members, id));)
         count++;
@@ -71,14 +69,18 @@ static struct start_delay compute_delay_of_set(const struct failover *f, const s
         model_fail(f->model);
         return endless;
     }
+    const struct group *last_missing = NULL;
     for (const char *id = NULL; (id = id_list_next(members, id));) {
         const struct group *g = model_group(f->model, id);
         all += g != NULL;
-        online += g && is_group_online(f, g, &since_ms[online]);
-        if (needs_all && online < all)
-            return endless;
+        if (g && is_group_online(f, g, &since_ms[online]))
+            online++;
+        else if (g)
+            last_missing = g;
     }
     const size_t needed = MIN(all, (size_t)group_set_number(s, "StartupCount"));
+    if (needed == all && last_missing)
+        f->set_holder = last_missing;
     if (online < needed)
         return endless;
     if (needed == 0 || group_set_number(s, "StartupSetting") != GROUP_SET_DELAYS)
@@ -109,7 +111,7 @@ static void forget_set_delays(struct failover *f)
     map_destroy(all);
 }
 
-static struct start_delay delay_of_set(const struct failover *f, const struct group_set *s)
+static struct start_delay delay_of_set(struct failover *f, const struct group_set *s)
 {
     struct start_delay *shared = f->set_delays ? map_get_number(f->set_delays, (uintptr_t)s) : NULL;
     const struct start_delay d = shared ? *shared : compute_delay_of_set(f, s);
@@ -222,10 +224,21 @@ static void lower_first_priority(struct failover *f)
 
 void order_follow(struct failover *f)
 {
-    f->priority_holder = NULL; /* a command may have deleted it */
+    /* A command may have deleted these. */
+    f->priority_holder = NULL;
+    f->set_holder = NULL;
     if (f->has_held_back)
         order_start_all_ready(f);
     lower_first_priority(f);
+}
+
+/* Returns whether the set is known to lack a group. The last missing one tends to finish last, so few answers need a search. */
+static bool is_set_held(struct failover *f, const struct group_set *s)
+{
+    const struct group_set *of_holder = NULL;
+    if (f->set_holder)
+        failover_fail_on_error(f, group_set_of(f->model, f->set_holder, &of_holder));
+    return of_holder == s && !is_group_online(f, f->set_holder, &(uint64_t){0});
 }
 
 /* Starts the resources that have waited for g, which is online, or for its set. */
@@ -234,7 +247,7 @@ static void start_after_group(struct failover *f, const struct group *g)
     const struct group_set *s = NULL;
     failover_fail_on_error(f, group_set_of(f->model, g, &s));
     share_set_delays(f);
-    const bool is_set_ready = s && delay_of_set(f, s).delay_ms != NEVER;
+    const bool is_set_ready = s && !is_set_held(f, s) && delay_of_set(f, s).delay_ms != NEVER;
     for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e)) {
         struct managed_resource *m = e->value;
         if (m->awaited == g || (is_set_ready && m->awaited == s))
