@@ -132,15 +132,16 @@ int dependency_reaches(const struct resource *from, const struct resource *to);
 void dependency_unlink(struct model *m, struct resource *r, struct resource *provider);
 
 /* registry_part.c */
-size_t registry_part_next(const struct model *m,
-                          const struct registry_key *k); /* returns the part for a new value */
+/* Returns the part for a new value with this name and size. */
+size_t registry_part_next(const struct model *m, const struct registry_key *k, const char *name,
+                          size_t size);
 int registry_part_add(struct registry_key *k,
                       size_t part); /* adds the map's last value to the part; 0, -ENOMEM */
 void registry_part_remove(struct registry_key *k,
                           /* Called before the value leaves the map. */
                           const struct registry_value *v);
-/* Redistributes the values if necessary, before one is set or removed. */
-void registry_part_arrange(struct model *m, struct registry_key *k);
+/* Redistributes the values if necessary, when one of the part `changed` is set or removed. */
+void registry_part_arrange(struct model *m, struct registry_key *k, size_t changed);
 /* Marks the row of one part to be stored, or of all parts. The first part is in the key's own row. */
 void registry_part_touch(struct model *m, const struct registry_key *k, size_t part);
 void registry_part_touch_all(struct model *m, const struct registry_key *k);

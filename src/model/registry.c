@@ -358,13 +358,15 @@ void registry_set(struct model *m, const char *path, const struct registry_comma
                   old ? value_registry(old->type, old->data, old->size) : value_none(),
                   value_registry(in->type, in->data, in->size));
     const size_t rest = k->size - value_cost(k, old);
-    registry_part_arrange(m, k);
-    check_result(m,
-                 registry_put(k, in->name, in->type, in->data, in->size, registry_part_next(m, k)));
+    registry_part_arrange(m, k, 0);
+    const size_t part = registry_part_next(m, k, in->name, in->size);
+    check_result(m, registry_put(k, in->name, in->type, in->data, in->size, part));
     const struct registry_value *v = map_get(k->values, in->name);
     if (v)
         registry_part_touch(m, k, v->part);
     registry_key_resize(m, k, rest + value_cost(k, v));
+    if (v)
+        registry_part_arrange(m, k, v->part);
     k->written_ns = m->time_ns;
     object_touch(m, &k->o);
 }
@@ -403,7 +405,7 @@ void registry_unset(struct model *m, const char *path, const char *name)
     emit_registry(m, CHANGE_REGISTRY_VALUE, k, v->name, value_registry(v->type, v->data, v->size),
                   value_none());
     registry_key_resize(m, k, k->size - value_cost(k, v));
-    registry_part_arrange(m, k);
+    registry_part_arrange(m, k, v->part);
     registry_part_touch(m, k, v->part);
     registry_part_remove(k, v);
     map_remove(k->values, v->name);

@@ -5,13 +5,16 @@
 #include "model/internal.h"
 
 /* Distributes the values of a key among rows of the journal. Each change of a value writes a whole row, so a
- * row has a limited number of values. The first values are in the key's own row, part 0, and the others in rows
- * of parts. Values keep the order in which they were set, so those of a part are neighbours.
+ * row has a limited number of values and bytes, or one large value. The first values are in the key's own row,
+ * part 0, and the others in rows of parts. Each change writes part 0 too, so it has no large value. Values keep the order in which they were set, so those of a part are neighbours.
  *
  * In a cluster all values are in the key's own row, because nodes with an older release do not know the rows of
  * parts. */
 
 #define PART_VALUES 128
+#define PART_BYTES (32u << 10)
+/* Values grow in their part. This allowance keeps a change from redistributing them each time. */
+#define MAX_PART_BYTES (4 * PART_BYTES)
 
 static void registry_part_forget(struct registry_key *k)
 {
@@ -65,11 +68,44 @@ static bool is_in_cluster(const struct model *m)
     return m->cluster && m->cluster->is_mirror;
 }
 
-size_t registry_part_next(const struct model *m, const struct registry_key *k)
+/* The content of a part. */
+struct part_fill {
+    size_t values, bytes;
+};
+
+static size_t size_in_part(const char *name, size_t data_size)
 {
-    if (k->part_count == 0 || is_in_cluster(m))
+    return strlen(name) + data_size;
+}
+
+static struct part_fill measure_part(const struct registry_key *k, size_t part)
+{
+    struct part_fill fill = {0};
+    for (const struct map_entry *e = registry_part_first(k, part); e;
+         e = registry_part_following(k, e)) {
+        const struct registry_value *v = e->value;
+        fill.values++;
+        fill.bytes += size_in_part(v->name, v->size);
+    }
+    return fill;
+}
+
+static bool part_can_take(size_t part, struct part_fill fill, size_t size)
+{
+    return (part > 0 && fill.values == 0) ||
+           (fill.values < PART_VALUES && fill.bytes + size <= PART_BYTES);
+}
+
+size_t registry_part_next(const struct model *m, const struct registry_key *k, const char *name,
+                          size_t size)
+{
+    if (is_in_cluster(m))
         return 0;
-    return k->last_part_size < PART_VALUES ? k->part_count - 1 : k->part_count;
+    const size_t last = k->part_count > 0 ? k->part_count - 1 : 0;
+    return k->last_part_size < PART_VALUES &&
+                   part_can_take(last, measure_part(k, last), size_in_part(name, size))
+               ? last
+               : last + 1;
 }
 
 void registry_part_touch(struct model *m, const struct registry_key *k, size_t part)
@@ -85,43 +121,57 @@ void registry_part_touch_all(struct model *m, const struct registry_key *k)
         registry_part_touch(m, k, part);
 }
 
-static bool has_large_first_part(const struct registry_key *k)
+static bool is_part_overfull(const struct registry_key *k, size_t part)
 {
-    size_t count = 0;
-    for (const struct map_entry *e = registry_part_first(k, 0); e;
-         e = registry_part_following(k, e))
-        if (++count > 2 * PART_VALUES)
-            return true;
-    return false;
+    const struct part_fill fill = measure_part(k, part);
+    return fill.values > 2 * PART_VALUES ||
+           (fill.bytes > MAX_PART_BYTES && (fill.values > 1 || part == 0));
 }
 
-/* Returns whether there are too many parts with few values, which is so after many deletions. */
+/* Returns whether there are too many parts with few values, which is so after many deletions. Two neighbours of a new
+ * distribution have more than PART_BYTES, unless the first one is full of values. */
 static bool has_sparse_parts(const struct registry_key *k)
 {
-    return k->part_count > 16 + 2 * (map_count(k->values) / PART_VALUES);
+    return k->part_count > 16 + 2 * (map_count(k->values) / PART_VALUES + 2 * k->size / PART_BYTES);
 }
 
-/* Redistributes the values if an older release has stored them, if the cluster was a single machine, or after
- * many deletions. */
-void registry_part_arrange(struct model *m, struct registry_key *k)
+/* Gives each value its part. Returns the content of the last one, and its number in *ret_last. */
+static struct part_fill number_parts(struct registry_key *k, bool is_whole, size_t *ret_last)
+{
+    struct part_fill fill = {0};
+    size_t part = 0;
+    for (struct map_entry *e = map_first(k->values); e; e = map_next(k->values, e)) {
+        struct registry_value *v = e->value;
+        const size_t size = size_in_part(v->name, v->size);
+        if (!is_whole && !part_can_take(part, fill, size)) {
+            part++;
+            fill = (struct part_fill){0};
+        }
+        v->part = part;
+        fill.values++;
+        fill.bytes += size;
+    }
+    *ret_last = part;
+    return fill;
+}
+
+/* Redistributes the values if an older release has stored them, if the cluster was a single machine, if values have grown,
+ * or after many deletions. */
+void registry_part_arrange(struct model *m, struct registry_key *k, size_t changed)
 {
     const bool is_whole = is_in_cluster(m);
-    if (is_whole ? k->part_count <= 1 : !has_large_first_part(k) && !has_sparse_parts(k))
+    if (is_whole ? k->part_count <= 1
+                 : !is_part_overfull(k, 0) && !is_part_overfull(k, changed) && !has_sparse_parts(k))
         return;
     registry_part_touch_all(m, k);
     registry_part_forget(k);
-    size_t index = 0;
-    for (struct map_entry *e = map_first(k->values); e; e = map_next(k->values, e)) {
-        struct registry_value *v = e->value;
-        v->part = is_whole ? 0 : index / PART_VALUES;
-        index++;
-    }
-    const size_t count = is_whole ? 1 : MAX((index + PART_VALUES - 1) / PART_VALUES, (size_t)1);
-    k->parts = check_memory(m, calloc(count, sizeof(*k->parts)));
+    size_t last;
+    const struct part_fill fill = number_parts(k, is_whole, &last);
+    k->parts = check_memory(m, calloc(last + 1, sizeof(*k->parts)));
     if (!k->parts)
         return;
-    k->part_count = count;
-    k->last_part_size = index - (count - 1) * PART_VALUES;
+    k->part_count = last + 1;
+    k->last_part_size = fill.values;
     for (struct map_entry *e = map_first(k->values); e; e = map_next(k->values, e)) {
         const size_t part = ((const struct registry_value *)e->value)->part;
         if (!k->parts[part])

@@ -164,11 +164,55 @@ static void test_rows_are_joined_after_deletions_and_in_a_cluster(void **state)
     fixture_fini(&f);
 }
 
+static void set_zeroes(struct fixture *f, unsigned name, size_t size)
+{
+    static const char zeroes[200000];
+    char text[16];
+    snprintf(text, sizeof(text), "v%u", name);
+    struct model_command in = {.kind = COMMAND_SET_VALUE,
+                               .object_id = "Large",
+                               .name = text,
+                               .number = 3,
+                               .data = zeroes,
+                               .size = size};
+    assert_int_equal(fixture_step(f, &in), 0);
+}
+
+/* Values 0 and 3 are large from the start, and 1 and 5 grow. */
+static void test_small_values_share_no_row_with_large_ones(void **state)
+{
+    static const size_t sizes[] = {200000, 1, 1, 200000, 1, 1, 1};
+    struct fixture f;
+    (void)state;
+    fixture_start(&f);
+    f.quiet = true;
+    assert_int_equal(request(&f, COMMAND_CREATE_KEY, "Large"), 0);
+    for (unsigned i = 0; i < ARRAY_SIZE(sizes); i++)
+        set_zeroes(&f, i, sizes[i]);
+    for (int round = 0; round < 2; round++) {
+        fixture_reload(&f);
+        const struct registry_key *k = model_key(f.m, "Large");
+        const struct registry_value *before = &(struct registry_value){0};
+        unsigned i = 0;
+        for (const struct map_entry *e = map_first(k->values); e; e = map_next(k->values, e), i++) {
+            const struct registry_value *v = e->value;
+            assert_int_equal(v->name[1] - '0', i);
+            assert_true(v->part > before->part || (v->size <= 1 && before->size <= 1));
+            before = v;
+        }
+        assert_int_equal(i, ARRAY_SIZE(sizes));
+        set_zeroes(&f, 1, 200000);
+        set_zeroes(&f, 5, 200000);
+    }
+    fixture_fini(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_values_come_and_go),
         cmocka_unit_test(test_one_row_becomes_many),
+        cmocka_unit_test(test_small_values_share_no_row_with_large_ones),
         cmocka_unit_test(test_rows_are_joined_after_deletions_and_in_a_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
