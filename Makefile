@@ -52,8 +52,13 @@ deb:             ## Debian packages into ./build-deb
 	@tools/deb build-deb
 
 bench: build-tests ## how fast it is, beside Redis, NATS, D-Bus and etcd; BENCH="delivery durable" for some only
+ifneq ($(strip $(BENCH)),growth)
 	@tools/setup bench
-	@$(BUILD)/bench/bench --folder $(BUILD) --json $(BUILD)/bench.json $(BENCH)
+	@$(BUILD)/bench/bench --folder $(BUILD) --json $(BUILD)/bench.json $(filter-out growth,$(BENCH))
+endif
+ifneq ($(filter growth,$(or $(BENCH),growth)),)
+	@bench/growth.py $(BUILD)
+endif
 
 clean:           ## remove what was built
 	rm -rf build build-*
