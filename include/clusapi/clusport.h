@@ -235,6 +235,15 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
 /* Returns the revision of the last change that the program's node has. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRevision(HCLUSTER hCluster, ULONGLONG *pullRevision);
 
+/* Finds the revision after which a port has to begin, by ullSince of CLUSPORT_OPTIONS, to get all changes since a time. All
+ * stored changes up to it are older. Later ones can be older too, if a clock was set back or changes are damaged.
+ *   llTime        nanoseconds since 1970
+ *   pullRevision  out: the revision; 0 if no stored change is known to be older
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pullRevision is NULL), or the service's error. A service from before this
+ * function gives RPC_S_PROCNUM_OUT_OF_RANGE. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportFindRevision(HCLUSTER hCluster, LONGLONG llTime,
+                                                   ULONGLONG *pullRevision);
+
 /* Waits until the program's node has all changes that the cluster had committed at the time of the call. Later reads
  * are at least that new, whichever node made the changes. A program that stays on one node does not need it after its
  * own changes.

@@ -269,6 +269,14 @@ uint64_t change_peek_revision(const void *data)
     return le64toh(revision);
 }
 
+int64_t change_peek_time(const void *data)
+{
+    uint64_t time_ns;
+    memcpy(&time_ns, (const uint8_t *)data + offsetof(struct record_head, time_ns),
+           sizeof(time_ns));
+    return (int64_t)le64toh(time_ns);
+}
+
 enum change_kind change_peek_kind(const void *data)
 {
     const uint8_t *head = data;

@@ -10,7 +10,8 @@
  * journal shrinks after its limit was lowered, and no commit takes noticeably longer. */
 #define MAX_DROP 1024
 
-static int journal_add_changes(struct journal *j, const struct journal_batch *b)
+static int journal_add_changes(struct journal *j, const struct journal_batch *b,
+                               struct journal_span *span)
 {
     uint64_t revision = b->first_revision;
 
@@ -29,6 +30,8 @@ static int journal_add_changes(struct journal *j, const struct journal_batch *b)
                                     journal_checksum_bytes(record, size));
         if (r == 0)
             r = journal_run(j, STATEMENT_ADD_CHANGE);
+        if (r == 0)
+            r = journal_note_time(j, span, record);
         if (r < 0)
             return r;
         at += size;
@@ -150,7 +153,7 @@ int journal_store(struct journal *j, const struct journal_batch *b, uint64_t ent
         span->first = span->first == 0 ? b->first_revision : span->first;
         span->last = b->last_revision;
         span->bytes += b->changes.size;
-        r = journal_add_changes(j, b);
+        r = journal_add_changes(j, b, span);
         if (r == 0)
             r = journal_drop_old_changes(j, b->last_revision - b->first_revision + 1, span);
     }

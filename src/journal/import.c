@@ -256,6 +256,8 @@ static int import_changes(struct journal *j, const void *what, struct journal_sp
         for (; r == 0 && count < INSERTED_ROWS && reader_left(&in) > 0; count++) {
             r = unpack_change(i, &in, before, &i->records[count]);
             before = &i->records[count];
+            if (r == 0)
+                r = journal_note_time(j, &i->span, before->data);
         }
         if (r == 0)
             r = insert_changes(j, count);
@@ -280,6 +282,7 @@ static int import_install_tables(struct journal *j, const void *what, struct jou
         span->first = span->first == 0 ? i->span.first : span->first;
         span->last = i->span.last;
         span->bytes += i->span.bytes;
+        span->last_ns = i->span.last_ns;
     }
     int r = journal_execute(j, i->after == 0 ? replace_tables : add_to_tables);
     if (r == 0 && i->after > 0)

@@ -34,6 +34,7 @@
     STATEMENT(GET_APPLIED_HEAD, "SELECT value FROM meta WHERE key = 'applied_head'")               \
     STATEMENT(READ_TAIL, "SELECT number, head, batch, checksum FROM tail WHERE number <= ?1 "      \
                          "ORDER BY number")                                                        \
+    STATEMENT(READ_RUNS, "SELECT value FROM meta WHERE key GLOB 'run *' ORDER BY key")             \
     STATEMENT(LAST_ENTRY, "SELECT max(value, coalesce((SELECT max(number) FROM tail), 0)) "        \
                           "FROM meta WHERE key = 'applied'")
 #define WRITE_STATEMENTS                                                                           \
@@ -62,6 +63,8 @@
     STATEMENT(SET_APPLIED_HEAD, "UPDATE meta SET value = ?1 WHERE key = 'applied_head'")           \
     STATEMENT(ADD_TAIL, "INSERT INTO tail(number, head, batch, checksum) VALUES(?1, ?2, ?3, ?4)")  \
     STATEMENT(DROP_TAIL, "DELETE FROM tail WHERE number <= ?1")                                    \
+    STATEMENT(ADD_RUN, "INSERT OR IGNORE INTO meta VALUES(printf('run %020d', ?1), ?1)")           \
+    STATEMENT(DROP_RUNS, "DELETE FROM meta WHERE key GLOB 'run *' AND value < ?1")                 \
     STATEMENT(COUNT_PAGES, "PRAGMA page_count")                                                    \
     STATEMENT(PAGE_SIZE, "PRAGMA page_size")                                                       \
     STATEMENT(PUT_RESERVE,                                                                         \
@@ -80,6 +83,8 @@ enum statement {
 struct journal_span {
     uint64_t first, last; /* 0, 0 without changes */
     uint64_t bytes;
+    bool has_last_ns; /* this process has written the last change */
+    int64_t last_ns;  /* time of that change */
 };
 
 /* Covers what the checksum of one row cannot: rows that are missing or outdated. seal.c stores it with each commit. */
@@ -198,6 +203,13 @@ int journal_unseal_deleted(struct journal *j, uint64_t up_to_entry); /* before t
 int journal_seal_all(struct journal *j, const void *unused, struct journal_span *span);
 /* Stores the span and j->next_seal, as the last step of a transaction. */
 int journal_store_seal(struct journal *j, const struct journal_span *span);
+
+/* ---- time_index.c ---- */
+
+/* Notes the time of a change that is appended to the span, within a transaction. */
+int journal_note_time(struct journal *j, struct journal_span *span, const void *record);
+/* Reads all changes once, if a version without the index has written them. */
+int journal_index_times(struct journal *j);
 
 /* ---- lock_file.c ---- */
 

@@ -38,7 +38,8 @@ static const char *const schema_steps[] = {
     "ALTER TABLE change ADD COLUMN checksum INTEGER;"
     "ALTER TABLE object ADD COLUMN checksum INTEGER;"
     "ALTER TABLE tail ADD COLUMN checksum INTEGER;"
-    "INSERT INTO meta(key, value) VALUES('checksum', x'');",
+    "INSERT INTO meta(key, value) VALUES('checksum', x'');"
+    "INSERT OR IGNORE INTO meta SELECT 'has_runs', 1 WHERE NOT EXISTS (SELECT 1 FROM change);",
 };
 #define SCHEMA_READABLE 3 /* readers of this version can read the tables from this schema on */
 #define SCHEMA_SEALED 5   /* the first schema with checksums */
@@ -444,6 +445,10 @@ static int journal_begin_writing(struct journal *j, const char *path)
     if (r == 0)
         r = journal_note_created(j, path);
     if (r < 0)
+        return r;
+    /* Without the index a search by time is only slow, and the next start tries again. */
+    r = journal_index_times(j);
+    if (r < 0 && r != -ENOSPC && r != -EDQUOT)
         return r;
     journal_write_mark(j);
     if (!j->options.reserve)

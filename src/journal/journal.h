@@ -98,6 +98,9 @@ uint64_t journal_last_revision(struct journal *j);
  * and ends before a later one. */
 int journal_read(struct journal *j, uint64_t from, size_t max_bytes, struct buffer *out,
                  size_t *ret_count);
+/* Finds a revision up to which all stored changes are older than time_ns, or 0. It is the last such one, unless changes are
+ * damaged or the journal has no index of times yet. Returns 0 or -errno. */
+int journal_find_time(struct journal *j, int64_t time_ns, uint64_t *ret);
 /* Returns the last revision that the last journal_read() has skipped, or 0. */
 uint64_t journal_damaged_change(const struct journal *j);
 /* Checks all objects, and then calls each() for every one until a result is not 0. Returns that result, 0 or -errno. */

@@ -52,6 +52,23 @@ DWORD WINAPI ClusportSync(HCLUSTER hCluster, ULONGLONG *pullRevision)
     return error;
 }
 
+DWORD WINAPI ClusportFindRevision(HCLUSTER hCluster, LONGLONG llTime, ULONGLONG *pullRevision)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct private_FindRevision a = {.time = llTime};
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    if (!pullRevision)
+        return ERR_INVALID_PARAMETER;
+    uint32_t error = object_ask(cluster, &private_op_FindRevision, &a, &arena);
+    if (error == 0)
+        *pullRevision = (ULONGLONG)a.revision;
+    return error;
+}
+
 DWORD WINAPI ClusportGetQuorum(HCLUSTER hCluster, BOOL *pfQuorate)
 {
     API_CALL;

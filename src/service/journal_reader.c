@@ -42,6 +42,14 @@ static void run_journal_read(struct worker_job *w)
     }
 }
 
+static void run_time_search(struct worker_job *w)
+{
+    struct journal_reader_job *job = container_of(w, struct journal_reader_job, job);
+    job->result = journal_reader_open(job->reader);
+    if (job->result == 0)
+        job->result = journal_find_time(job->reader->journal, job->time_ns, &job->older);
+}
+
 static void finish_journal_read(struct worker_job *w)
 {
     struct journal_reader_job *job = container_of(w, struct journal_reader_job, job);
@@ -67,13 +75,24 @@ int journal_reader_create(sd_event *loop, const char *journal_path, const struct
     return 0;
 }
 
-void journal_reader_read(struct journal_reader *r, struct journal_reader_job *job)
+static void journal_reader_submit(struct journal_reader *r, struct journal_reader_job *job,
+                                  void (*run)(struct worker_job *w))
 {
     job->reader = r;
     job->result = -ECANCELED;
     job->first_kept = 0;
-    job->job = (struct worker_job){.run = run_journal_read, .done = finish_journal_read};
+    job->job = (struct worker_job){.run = run, .done = finish_journal_read};
     worker_submit(r->worker, &job->job);
+}
+
+void journal_reader_read(struct journal_reader *r, struct journal_reader_job *job)
+{
+    journal_reader_submit(r, job, run_journal_read);
+}
+
+void journal_reader_find_time(struct journal_reader *r, struct journal_reader_job *job)
+{
+    journal_reader_submit(r, job, run_time_search);
 }
 
 void journal_reader_destroy(struct journal_reader *r)

@@ -98,6 +98,29 @@ PRIVATE_OPERATION(ServiceInfo)
     return journal_call_start(r, INT64_MAX, 0, on_first_revision_read);
 }
 
+static void on_revision_found(struct journal_reader_job *job)
+{
+    const struct journal_call *c = container_of(job, struct journal_call, job);
+    struct private_FindRevision *a = c->request->args;
+    /* The journal may have changes that are not published yet. */
+    const uint64_t head = feed_head_revision(pipeline_feed(c->request->service->pipeline));
+    a->revision = (int64_t)MIN(job->older, head);
+    request_reply(c->request, job->result == 0         ? ERR_SUCCESS
+                              : job->result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY
+                                                       : ERR_IO_DEVICE);
+}
+
+PRIVATE_OPERATION(FindRevision)
+{
+    struct journal_call *c = request_alloc(r, sizeof(*c));
+    if (!c)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *c =
+        (struct journal_call){.job = {.time_ns = a->time, .done = on_revision_found}, .request = r};
+    journal_reader_find_time(r->service->reader, &c->job);
+    return REQUEST_PENDING;
+}
+
 /* ---- clients that follow the history ---- */
 
 /* Replies at once, also without quorum and while the model is reloaded. */

@@ -11,6 +11,9 @@
 #include "base/text.h"
 #include "check.h"
 #include "fixture.h"
+#include "journal/entries.h"
+#include "journal/internal.h"
+#include "unseal.h"
 
 /* By it programs know that they are at another journal, where revisions mean something else. */
 static void test_history(void **state)
@@ -206,10 +209,80 @@ static void test_retention_is_bounded(void **state)
     journal_close(j);
 }
 
+#define TIMED_CHANGES 60
+
+/* The clock is set back twice, and stands still in between. */
+static int64_t time_of_change(uint64_t revision)
+{
+    return (int64_t)(revision <= 20   ? 100 + revision
+                     : revision <= 45 ? 90 + revision / 2 * 2
+                                      : 2 * revision + 30);
+}
+
+static void assert_times_are_found(struct journal *j)
+{
+    const uint64_t first = journal_first_revision(j);
+    for (int64_t time_ns = 99; time_ns < 153; time_ns++) {
+        uint64_t newer = first, found = 99;
+        while (newer <= TIMED_CHANGES && time_of_change(newer) < time_ns)
+            newer++;
+        assert_int_equal(journal_find_time(j, time_ns, &found), 0);
+        assert_int_equal(found, newer == first ? 0 : newer - 1);
+    }
+}
+
+/* Finds times in a journal that has dropped old changes, in its copy on another node, and after a migration. */
+static void test_finding_times(void **state)
+{
+    const struct scratch *s = *state;
+    const struct journal_options options = {.keep_changes = 50};
+    struct journal *j = open_journal(s->path, &options);
+    for (uint64_t revision = 1; revision <= TIMED_CHANGES; revision++) {
+        _cleanup_(journal_batch_fini) struct journal_batch b = {.first_revision = revision,
+                                                                .last_revision = revision};
+        const struct change c = {.revision = revision,
+                                 .transaction = revision,
+                                 .last = true,
+                                 .time_ns = time_of_change(revision),
+                                 .kind = CHANGE_CLUSTER_MEMBERSHIP};
+        assert_int_equal(change_encode(&c, &b.changes), 0);
+        assert_int_equal(journal_commit(j, &b), 0);
+        if (revision == 20) {
+            journal_close(j);
+            j = open_journal(s->path, &options);
+        }
+    }
+    assert_times_are_found(j);
+
+    _cleanup_free_ char *other = text_format("%s-other", s->path);
+    struct journal *to = open_journal(other, &options);
+    struct journal_copy *copy = NULL;
+    int r = journal_copy_open(s->path, 0, 0, &copy);
+    while (r == 0) {
+        _cleanup_(buffer_fini) struct buffer part = {0};
+        assert_int_equal(journal_copy_next(copy, 1000, &part), 0);
+        r = journal_copy_import(to, part.data, part.size);
+    }
+    assert_int_equal(r, 1);
+    journal_copy_close(copy);
+    assert_times_are_found(to);
+    journal_close(to);
+
+    assert_int_equal(journal_execute(j, UNSEAL_SQL), 0);
+    journal_close(j);
+    journal_forget_mark(s->path);
+    j = open_journal(s->path, &options);
+    struct journal *reader = open_journal(s->path, &(struct journal_options){.read_only = true});
+    assert_times_are_found(reader);
+    journal_close(reader);
+    journal_close(j);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_empty, scratch_setup, scratch_teardown),
+        cmocka_unit_test_setup_teardown(test_finding_times, scratch_setup, scratch_teardown),
         cmocka_unit_test_setup_teardown(test_history, scratch_setup, scratch_teardown),
         cmocka_unit_test_setup_teardown(test_objects_and_changes_stay, scratch_setup,
                                         scratch_teardown),

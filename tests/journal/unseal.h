@@ -7,7 +7,7 @@
     "ALTER TABLE change RENAME COLUMN checksum TO unused;"                                         \
     "ALTER TABLE object RENAME COLUMN checksum TO unused;"                                         \
     "ALTER TABLE tail RENAME COLUMN checksum TO unused;"                                           \
-    "DELETE FROM meta WHERE key = 'checksum';"                                                     \
+    "DELETE FROM meta WHERE key IN ('checksum', 'has_runs') OR key GLOB 'run *';"                  \
     "INSERT INTO meta SELECT 'change_bytes', coalesce(sum(size), 0) FROM change;"                  \
     "UPDATE meta SET value = 4 WHERE key = 'schema';"
 

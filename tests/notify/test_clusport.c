@@ -565,6 +565,9 @@ static void test_readers(void **state)
     ULONGLONG now = 0, at = 0;
     remove_group(make_group(c, L"to have some changes"));
     assert_int_equal(ClusportSync(c->cluster, &now), ERROR_SUCCESS);
+    ULONGLONG older = 0;
+    assert_int_equal(ClusportFindRevision(c->cluster, INT64_MAX, &older), ERROR_SUCCESS);
+    assert_int_equal(older, now);
     assert_true(now > 3);
     assert_int_equal(ClusportSaveReader(c->cluster, L"audit", 2), ERROR_SHARING_VIOLATION);
     assert_int_equal(ClusportClaimReader(c->cluster, L"audit", 1, &at), ERROR_SUCCESS);
