@@ -113,9 +113,9 @@ char *shell_line_with_exec(const char *line)
         "! . : [[ { alias bg break builtin case cd command continue declare eval exec exit export "
         "fg for getopts hash if jobs let local read readonly return set shift source times trap "
         "type ulimit umask unalias unset until wait while ";
-    /* These builtins differ a little from the programs of the same names. Released versions ran the builtin in a line
-     * with one of the characters below, and otherwise the program. */
-    static const char also_programs[] = "[ echo false kill printf pwd test time true ";
+    /* These builtins differ a little from the programs of the same names, and setsid forks if it leads a session. Released
+     * versions kept the shell in a line with one of the characters below, and otherwise ran the program. */
+    static const char also_programs[] = "[ echo false kill printf pwd setsid test time true ";
     const char *name = find_command_name(line);
 
     if (!name || is_word_in_list(name, shell_only) ||

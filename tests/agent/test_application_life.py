@@ -280,7 +280,8 @@ def bill():
                            ("# it's; first\nA=1 \\\n ./p a#b; # and & last\n", "main 1 a#b"), ("./p $((1 | 2))", "main 3"),
                            ("cd / && cd - && ./p; :", "child"), ("(./p); :", "child"), ("echo a | ./p", "child a"), ("./p & wait", "child"),
                            ("./p <<E\nhere\nE\n:", "child here"), ("./p a\n./p b; :", "child b"), ("eval './p; :'", "child"),
-                           ("! ./none 2>said", "./none"), ("{ ./p; :; }", "child"), ("command ./p x 2>&1", " x"), (": >said", "")):
+                           ("! ./none 2>said", "./none"), ("{ ./p; :; }", "child"), ("command ./p x 2>&1", " x"), (": >said", ""),
+                           ("setsid ./p y 2>&1; ", "main y")):
             with self.subTest(line):
                 self.done("resource", "set", "job", "CommandLine=" + line)
                 self.done("resource", "online", "job", *WAIT)
