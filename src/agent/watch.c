@@ -158,7 +158,9 @@ static int on_observation(sd_event_source *source, uint64_t usec, void *userdata
 static void note_part_change(struct support *s, enum support_part part, enum watched_change change)
 {
     const bool is_lost = change != WATCHED_BACK;
-    const bool is_guess = part == PART_PROCESS && watched_process_is_guess(s->process);
+    /* An orderly end may be that of a job, which its agent accepts. */
+    const bool is_doubtful =
+        part == PART_PROCESS && (change == WATCHED_STOPPED || watched_process_is_guess(s->process));
     char pid[16], reason[sizeof(s->reason)], what[PATH_MAX];
 
     if (s->watch->options.observe && is_lost != s->parts[part].is_lost) {
@@ -168,7 +170,7 @@ static void note_part_change(struct support *s, enum support_part part, enum wat
     } else if (!s->watch->options.observe && is_lost) {
         snprintf(reason, sizeof(reason), "%s%s %s", parts[part].before, name_of_part(s, part, pid),
                  parts[part].after);
-        if (s->watch->options.report && !s->loss && !is_guess)
+        if (s->watch->options.report && !s->loss && !is_doubtful)
             s->loss = strdup(describe_part_loss(s, part, what));
         ask_for_check(s, reason);
     }

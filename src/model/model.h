@@ -140,6 +140,8 @@ void model_record_failure(struct model *m, const struct resource *r, const char 
 /* Records a failure that the transaction's actor has asked for. */
 void model_record_simulated_failure(struct model *m, const struct resource *r);
 void model_forget_failure(struct model *m, const struct resource *r);
+/* Returns whether the resource starts or runs with other private properties than it has now. */
+bool resource_needs_restart(const struct resource *r);
 /* Adds a loss to the detail of an online resource, or removes it if `loss` is "". */
 void model_record_loss(struct model *m, const struct resource *r, const char *loss);
 /* Returns whether COMMAND_NOTE_LOSSES with these losses of the node would change nothing. */

@@ -156,7 +156,7 @@ static bool differs_from_start(const struct resource *r, const char *name)
 static size_t count_unapplied(const struct resource *r, const char **ret_first)
 {
     size_t count = 0;
-    if (r->o.state != RESOURCE_ONLINE || !r->may_run)
+    if ((r->o.state != RESOURCE_ONLINE && r->o.state != RESOURCE_ONLINE_PENDING) || !r->may_run)
         return 0;
     for (size_t i = 0; i < r->started_with.count; i++) {
         const char *name = r->started_with.items[i].name;
@@ -171,11 +171,16 @@ static size_t count_unapplied(const struct resource *r, const char **ret_first)
     return count;
 }
 
-static uint64_t status_of_resource(const struct resource *r)
+bool resource_needs_restart(const struct resource *r)
 {
     const char *changed;
+    return count_unapplied(r, &changed) > 0;
+}
+
+static uint64_t status_of_resource(const struct resource *r)
+{
     return (r->verified ? 0 : STATUS_BEING_CHECKED) |
-           (count_unapplied(r, &changed) > 0 ? STATUS_NEEDS_RESTART : 0) |
+           (resource_needs_restart(r) ? STATUS_NEEDS_RESTART : 0) |
            (r->degraded || r->loss ? STATUS_DEGRADED : 0) | (r->restarts ? STATUS_RESTARTS : 0) |
            (r->is_promoted ? STATUS_PROMOTED : 0);
 }

@@ -14,7 +14,7 @@ import unittest
 import urllib.request
 
 sys.path[:0] = [os.path.join(os.path.dirname(__file__), folder) for folder in ("../support", "../cli")]
-from commands import LIMIT, CommandTest, reap_orphans
+from commands import LIMIT, CommandTest, reap_orphans, run
 from helpers import until
 from namespaces import enter_namespaces
 
@@ -141,6 +141,22 @@ class ApplicationLife(CommandTest):
                     until(lambda: "server" in self.read("runs"))
                 self.done("resource", "offline", "job", *WAIT)
                 self.assertEqual(self.read("runs").split(), ["job", "ended"] + ["server"] * (not code))
+
+    def test_a_finished_job_is_no_death(self):
+        self.create("job", "true", "WaitForExit=1")
+        self.done("resource", "online", "job", *WAIT)
+        until(lambda: "done its work" in self.show("job")["detail"])
+        events = run("watch", "--since", "0", "--timeout", "0", "resource/job").stdout
+        self.assertIn("done its work", events)
+        self.assertNotIn("is gone", events)
+
+    def test_a_restart_ends_the_wait_for_a_wrong_check(self):
+        self.create("web", "sleep 1003", "CheckCommand=false", common=["PendingTimeout=1h"])
+        self.done("resource", "online", "web")
+        until(lambda: processes("^sleep 1003"))
+        self.assertIn("resource restart", self.done("resource", "set", "web", "CheckCommand=true"))
+        self.done("resource", "restart", "web", *WAIT)
+        self.assertNotIn("fail", self.done("status", "web"))
 
     def test_the_wait_has_a_time_limit(self):
         """On a busy machine the service may end the start first, and quotes the agent's last line."""
