@@ -267,6 +267,13 @@ static char *describe_state(const struct model *m, const struct object *o)
 {
     const struct resource *r = o->type == OBJECT_RESOURCE ? (const struct resource *)o : NULL;
     char at[32];
+    for (size_t i = 0; r && o->state == RESOURCE_FAILED && r->restarts && *object_note(o) &&
+                       i < r->dependents.count;
+         i++) {
+        const struct object *dependent = r->dependents.items[i];
+        if (dependent->state == RESOURCE_OFFLINE_PENDING)
+            return text_format("waits until '%s' is offline; %s", dependent->name, object_note(o));
+    }
     if (!r || *object_note(o))
         return strdup(object_note(o));
     _cleanup_free_ char *wait =

@@ -57,6 +57,14 @@ static bool is_agent_answer(int exit_code)
     return exit_code != AGENT_TIMED_OUT && exit_code != AGENT_NOT_RUN;
 }
 
+static void record_failed_check(struct failover *f, const struct managed_resource *m, int exit_code,
+                                const char *detail)
+{
+    record_agent_failure(
+        f, m, exit_code == AGENT_NOT_RUNNING ? "it no longer runs" : "its check has failed",
+        exit_code, detail);
+}
+
 static void handle_probe_result(struct failover *f, struct managed_resource *m, int exit_code,
                                 const char *detail)
 {
@@ -76,7 +84,7 @@ static void handle_probe_result(struct failover *f, struct managed_resource *m, 
     } else if (managed_state(m) == RESOURCE_ONLINE_PENDING && is_stopped) {
         managed_found_not_started(f, m);
     } else if (is_wanted) {
-        record_agent_failure(f, m, "it no longer runs", exit_code, detail);
+        record_failed_check(f, m, exit_code, detail);
         managed_fail(f, m, REASON_FAILURE, true);
     } else if (is_stopped) {
         managed_stopped(f, m);
@@ -98,7 +106,7 @@ static void handle_check_result(struct failover *f, struct managed_resource *m, 
     } else if (agent_is_running(exit_code)) {
         record_running(f, m, exit_code, detail);
     } else {
-        record_agent_failure(f, m, "it no longer runs", exit_code, detail);
+        record_failed_check(f, m, exit_code, detail);
         managed_fail(f, m, REASON_FAILURE, true);
     }
 }

@@ -195,6 +195,8 @@ bool order_lets_start(struct failover *f, struct managed_resource *m)
         return true;
     }
     f->has_held_back = true;
+    if (m->awaits_priority && f->first_priority == NEVER)
+        return false; /* order_follow() asks again, when it knows whether any group comes first */
     _cleanup_free_ char *detail = m->awaits_priority
                                       ? strdup("it starts after groups of a higher Priority")
                                       : text_format("it starts after '%s'", d.name);
