@@ -239,10 +239,25 @@ static void print_script_head(const struct script *s)
         free(safe);
         free(names);
     }
-    puts("# End each command with \" #\", so that it also runs with Windows line ends.\n"
+    puts("# End each line with \" #\", so that it also runs with Windows line ends.\n"
          "set -e #");
     if (s->has_line_feed)
         puts("nl=$(printf '\\n.'); nl=${nl%.} # a line feed");
+}
+
+static void note_omitted_sets(struct cli *cli)
+{
+    HGROUPSETENUM sets = ClusterGroupSetOpenEnum(cli->cluster);
+    WCHAR wide[1024];
+    for (DWORD i = 0, size = ARRAY_SIZE(wide);
+         sets && ClusterGroupSetEnum(sets, i, wide, &size) == ERROR_SUCCESS;
+         i++, size = ARRAY_SIZE(wide)) {
+        char *name = text_from_wide(wide);
+        cli_note(cli, "left out: the set of groups '%s', which only a program can make", name);
+        free(name);
+    }
+    if (sets)
+        ClusterGroupSetCloseEnum(sets);
 }
 
 static int verb_export(struct cli *cli, int argc, char **argv)
@@ -270,6 +285,8 @@ static int verb_export(struct cli *cli, int argc, char **argv)
                        .alike_groups = names_that_look_alike(cli, CLUSTER_ENUM_GROUP),
                        .alike_resources = names_that_look_alike(cli, CLUSTER_ENUM_RESOURCE)};
     exit_code = export_groups(&s, names, argc == 1);
+    if (argc == 1)
+        note_omitted_sets(cli);
     if (ferror(s.commands) || fclose(s.commands) != 0)
         or_exit(NULL);
     print_script_head(&s);

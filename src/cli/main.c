@@ -289,6 +289,9 @@ int main(int argc, char **argv)
     if (!cli.command)
         return refuse_command(&cli, name);
 
+    if (*argv[argc - 1] && strchr(argv[argc - 1], '\0')[-1] == '\r')
+        cli_note(&cli, "warning: the last argument ends with a carriage return; in a script with "
+                       "Windows line ends, end each line with \" #\"");
     r = cli_choose_cluster(&cli);
     if (r)
         return r;

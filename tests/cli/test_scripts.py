@@ -175,6 +175,12 @@ class Export(CommandTest):
             self.assertIn("contains secrets: Password of 'mail', Environment of 'app'", text)
             self.assertNotIn("hunter2", text)
 
+    def test_what_a_script_would_lose_is_named(self):
+        script = self.shop() + "clusport resource set app CurrentDirectory=/tmp\n"
+        self.assertIn("ends with a carriage return", self.run_script(input=script.replace("\n", "\r\n")).stderr)
+        self.after_a_set("db")
+        self.assertIn("left out: the set of groups 'bases'", run("export").stderr)
+
     def test_a_run_that_broke_off_is_repeated(self):
         script = self.shop()
         lines = script.splitlines(True)
