@@ -14,8 +14,8 @@
  *                 parameter "unit"
  *   "check_level" the OCF_CHECK_LEVEL of IsAlive checks, 0 if absent. Agents give the levels
  *                 meanings of their own, and some need further settings for them
- *   "properties"  [{"name", "format", "content", "default", "required", "secret", "at_once", "parameter"},
- *                 ...]; one without "parameter" is not passed to the agent. Without "properties" each
+ *   "properties"  [{"name", "format", "content", "choices", "default", "required", "secret", "at_once", "parameter"},
+ *                 ...]; "choices" has the valid values, with spaces between them. One without "parameter" is not passed to the agent. Without "properties" each
  *                 private property is the parameter of its name
  *   "parameters"  {"name": "value", ...}, the same for every resource
  *   "secrets"     ["name", ...], the parameters that the agent's metadata marks

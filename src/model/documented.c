@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -96,6 +97,30 @@ static bool is_address(const char *text)
     return inet_pton(AF_INET, address, &parsed) == 1 || inet_pton(AF_INET6, address, &parsed) == 1;
 }
 
+static bool is_among_choices(const char *text, const char *choices)
+{
+    while (*choices) {
+        const size_t length = strcspn(choices, " ");
+        if (length == strlen(text) && strncmp(choices, text, length) == 0)
+            return true;
+        choices += length + strspn(choices + length, " ");
+    }
+    return false;
+}
+
+static bool complain_of_choice(const struct property *p, const char *choices, char **ret)
+{
+    char number[16];
+    snprintf(number, sizeof(number), "%u", (unsigned)p->number);
+    const char *text = p->format == PROPERTY_DWORD               ? number
+                       : p->format == PROPERTY_SZ && p->size > 1 ? (const char *)p->data
+                                                                 : NULL;
+    if (!text || is_among_choices(text, choices))
+        return false;
+    *ret = text_format("%s: '%s' is not one of: %s", p->name, text, choices);
+    return true;
+}
+
 /* Returns whether a private property lacks the content that its type demands. Sets *ret as complain_of_range() does. */
 static bool complain_of_content(const struct object *o, const struct property *p, char **ret)
 {
@@ -103,6 +128,8 @@ static bool complain_of_content(const struct object *o, const struct property *p
         o->type == OBJECT_RESOURCE
             ? property_find(&((const struct resource *)o)->resource_type->content, p->name)
             : NULL;
+    if (content && content->format == PROPERTY_SZ)
+        return complain_of_choice(p, (const char *)content->data, ret);
     if (!content || p->format != PROPERTY_SZ || p->size <= 1)
         return false;
     const bool needs_address = content->number == CONTENT_ADDRESS;

@@ -161,7 +161,7 @@ struct resource_type {
     struct property_table required;
     /* Names of the properties that also apply to a running resource. */
     struct property_table at_once;
-    struct property_table content; /* an enum property_content for each text that has one */
+    struct property_table content; /* an enum property_content, or the choices as a text */
     struct property_table secret;  /* names of the private properties that readers do not see */
 };
 

@@ -82,6 +82,7 @@ static int type_read_property(struct resource_type *t, const json_t *j)
         type_word_find(type_property_formats, json_string_value(json_object_get(j, "format")));
     const struct type_word *content =
         type_word_find(type_contents, json_string_value(json_object_get(j, "content")));
+    const char *choices = json_string_value(json_object_get(j, "choices"));
     const char *parameter = json_string_value(json_object_get(j, "parameter"));
     if (!name || !*name || !format || property_find(&t->schema, name))
         return -EBADMSG;
@@ -99,6 +100,8 @@ static int type_read_property(struct resource_type *t, const json_t *j)
         r = property_set(&t->at_once, &p);
     if (r == 0 && content)
         r = property_set_dword(&t->content, name, content->value);
+    if (r == 0 && choices)
+        r = property_set_text(&t->content, name, choices);
     if (r == 0 &&
         (name_is_secret(parameter) || (parameter && property_find(&t->secret, parameter))))
         r = property_set(&t->secret, &p);

@@ -158,6 +158,16 @@ class ApplicationLife(CommandTest):
         self.done("resource", "restart", "web", *WAIT)
         self.assertNotIn("fail", self.done("status", "web"))
 
+    def test_a_failed_provider_names_the_dependent_that_delays_it(self):
+        self.create("db", "sleep 1004", common=["RestartAction=2"])
+        self.create("web", "trap 'until [ -e go ]; do sleep 0.05; done; exit' TERM; sleep 1005 & wait")
+        self.done("resource", "depend", "web", "db")
+        self.done("resource", "online", "web", *WAIT)
+        os.kill(self.main_process("db"), signal.SIGKILL)
+        until(lambda: "waits until 'web' is offline; it no longer runs" in self.show("db")["detail"])
+        self.write("go")
+        self.done("wait", "--for", "online", "resource", "web", "--timeout", f"{LIMIT}s")
+
     def test_the_wait_has_a_time_limit(self):
         """On a busy machine the service may end the start first, and quotes the agent's last line."""
         self.create("job", "sleep 1003", "WaitForExit=1", common=["PendingTimeout=5s"])
@@ -281,9 +291,9 @@ def bill():
         self.assertIn("with exit code 0: usage: shop FILE;", self.failure("usage"))
 
     def test_wrong_values(self):
-        for name, setting, said in (("a", "StopMode=mixed", "group or main, not 'mixed'"), ("b", "WaitForExit=2", "0 or 1, not '2'")):
-            self.create(name, "true", setting)
-            self.assertIn(said, self.refused(3, "resource", "online", name, *WAIT))
+        self.create("app", "true")
+        for setting, said in (("StopMode=mai", "'mai' is not one of: group main"), ("WaitForExit=2", "'2' is not one of: 0 1")):
+            self.assertIn(said, self.refused(1, "resource", "set", "app", setting))
 
     def test_command_lines(self):
         """The program notes whether it is the main process, which leads the session, and what it has got."""
