@@ -146,9 +146,9 @@ class ApplicationLife(CommandTest):
         self.create("job", "true", "WaitForExit=1")
         self.done("resource", "online", "job", *WAIT)
         until(lambda: "done its work" in self.show("job")["detail"])
-        events = run("watch", "--since", "0", "--timeout", "0", "resource/job").stdout
-        self.assertIn("done its work", events)
-        self.assertNotIn("is gone", events)
+        events = run("watch", "--since", "0", "--timeout", "0").stdout
+        self.assertRegex(events, " job .*done its work")
+        self.assertNotRegex(events, " job .*is gone")
 
     def test_a_restart_ends_the_wait_for_a_wrong_check(self):
         self.create("web", "sleep 1003", "CheckCommand=false", common=["PendingTimeout=1h"])
@@ -159,7 +159,8 @@ class ApplicationLife(CommandTest):
         self.assertNotIn("fail", self.done("status", "web"))
 
     def test_a_failed_provider_names_the_dependent_that_delays_it(self):
-        self.create("db", "sleep 1004", common=["RestartAction=2"])
+        self.create("db", "sleep 1004")
+        self.done("resource", "unset", "db", "--common", "RestartAction")
         self.create("web", "trap 'until [ -e go ]; do sleep 0.05; done; exit' TERM; sleep 1005 & wait")
         self.done("resource", "depend", "web", "db")
         self.done("resource", "online", "web", *WAIT)

@@ -57,7 +57,8 @@ static void each_mistake_is_explained(void **state)
         {"{\"agnet\":\"x\"}", "\"agnet\" is unknown; write \"agent\"\n"},
         {"{\"properties\":[{\"name\":\"P\",\"format\":\"sz\"},{\"name\":\"Q\",\"colour\":1,"
          "\"format\":\"text\"}]}",
-         "\"colour\" is unknown; the names are name, format, content, default, required, at_once, "
+         "\"colour\" is unknown; the names are name, format, content, choices, default, required, "
+         "at_once, "
          "secret, parameter, description\n"
          "\"format\" must be one of sz, dword, multi-sz, binary, expand-sz, long, ularge\n"},
         {"{\"properties\":[{\"secret\":\"no\",\"required\":1}]}",
