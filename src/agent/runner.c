@@ -33,7 +33,7 @@ struct agent_runner {
     struct operation *waiting;      /* operations that wait for their turn, in order */
     struct operation **waiting_end; /* link at the end of that list */
     sd_event_source *next_turn;     /* launches more operations when the loop has served others */
-    unsigned launched;              /* operations launched since the last turn */
+    bool has_launched; /* one per turn: a launch blocks the loop until the agent's program runs */
     unsigned running;
     struct map *metadata; /* spec of an OCF agent → struct agent_metadata */
     struct orphans *orphans;
@@ -48,7 +48,6 @@ struct agent_metadata {
     char *xml;                  /* NULL if the agent gave none */
 };
 
-#define LAUNCHES_PER_TURN 4 /* each blocks the loop until the agent's program runs */
 #define RETRY_US 500000
 #define METADATA_TIMEOUT_MS 5000
 #define ACCURACY_US 10000
@@ -272,7 +271,7 @@ static int operation_launch(struct operation *o)
     if (r < 0)
         return r;
     o->runner->running++;
-    o->runner->launched++;
+    o->runner->has_launched = true;
     sd_event_source_set_enabled(o->runner->next_turn, SD_EVENT_ONESHOT);
     operation_attempt(o);
     return 0;
@@ -280,7 +279,7 @@ static int operation_launch(struct operation *o)
 
 static bool runner_has_capacity(const struct agent_runner *r)
 {
-    return r->running < AGENT_MAX_AT_ONCE && r->launched < LAUNCHES_PER_TURN;
+    return r->running < AGENT_MAX_AT_ONCE && !r->has_launched;
 }
 
 /* Returns whether the limit of operations allows another, the agent's metadata is read, and no orphan works on the
@@ -319,7 +318,7 @@ static int on_runner_turn(_unused_ sd_event_source *source, _unused_ int fd,
 {
     struct agent_runner *r = userdata;
 
-    r->launched = 0;
+    r->has_launched = false;
     launch_waiting_operations(r);
     return 0;
 }
