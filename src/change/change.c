@@ -277,6 +277,13 @@ int64_t change_peek_time(const void *data)
     return (int64_t)le64toh(time_ns);
 }
 
+bool change_peek_bytes(const void *data)
+{
+    struct record_head h;
+    memcpy(&h, data, sizeof(h));
+    return h.old_size > 0 || h.new_size > 0;
+}
+
 enum change_kind change_peek_kind(const void *data)
 {
     const uint8_t *head = data;

@@ -105,6 +105,7 @@ size_t change_size(const void *data);
 /* These read single fields, so that a reader can skip a record without decoding it. */
 uint64_t change_peek_revision(const void *data);
 int64_t change_peek_time(const void *data);
+bool change_peek_bytes(const void *data); /* whether a value or the detail has any bytes */
 enum change_kind change_peek_kind(const void *data);
 void change_put_revision(void *data, uint64_t revision, uint64_t transaction, bool last);
 

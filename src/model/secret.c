@@ -139,15 +139,15 @@ static bool may_have_secret(const struct change_value *v)
     return v->kind == VALUE_PROPERTIES || v->kind == VALUE_REGISTRY;
 }
 
-/* Appends the record to out, without values that have become secret. */
 /* Most changes have neither properties nor a detail. Finding their resource costs more than reading them. */
 static bool may_need_hiding(const void *record, struct change *ret)
 {
-    return change_decode(record, change_size(record), ret) == 0 &&
+    return change_peek_bytes(record) && change_decode(record, change_size(record), ret) == 0 &&
            (may_have_secret(&ret->old_value) || may_have_secret(&ret->new_value) ||
             ret->detail_size > 0);
 }
 
+/* Appends the record to out, without values that have become secret. */
 static int append_hidden(const struct model *m, const void *record, size_t size, struct buffer *out)
 {
     _cleanup_(buffer_fini) struct buffer old_list = {0}, new_list = {0};

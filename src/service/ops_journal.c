@@ -16,8 +16,6 @@
 struct journal_call {
     struct journal_reader_job job;
     struct request *request;
-    /* In the call's arena, so that changes count against the client's quota while they are being read. */
-    void *records;
 };
 
 /* Starts to read from the journal on the reader's thread. Returns REQUEST_PENDING or a Win32 code. */
@@ -25,36 +23,30 @@ static uint32_t journal_call_start(struct request *r, uint64_t from, uint32_t ma
                                    void (*done)(struct journal_reader_job *job))
 {
     struct journal_call *c = request_alloc(r, sizeof(*c));
-    void *records = c ? request_alloc(r, max_bytes) : NULL;
-    if (!records)
+    /* The unused room makes the changes count against the client's quota while they are being read. */
+    if (!c || !request_alloc(r, max_bytes))
         return ERR_NOT_ENOUGH_MEMORY;
     *c = (struct journal_call){.job = {.from = from, .max_bytes = max_bytes, .done = done},
-                               .request = r,
-                               .records = records};
+                               .request = r};
     journal_reader_read(r->service->reader, &c->job);
     return REQUEST_PENDING;
 }
 
-static uint32_t journal_call_copy_changes(const struct journal_call *c, struct rpc_bytes *ret)
+static uint32_t error_of_job(const struct journal_reader_job *job)
 {
-    const struct buffer *records = &c->job.records;
-    if (c->job.result < 0)
-        return c->job.result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_IO_DEVICE;
-    if (records->size > c->job.max_bytes) /* a single large change */
-        return request_set_bytes(c->request, records->data, records->size, ret);
-    if (records->size > 0)
-        memcpy(c->records, records->data, records->size);
-    *ret = (struct rpc_bytes){.data = c->records, .size = (uint32_t)records->size};
-    return ERR_SUCCESS;
+    return job->result == 0         ? ERR_SUCCESS
+           : job->result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY
+                                    : ERR_IO_DEVICE;
 }
 
 static void journal_call_reply(struct journal_call *c, int64_t *ret_first_kept,
                                struct rpc_bytes *ret_changes)
 {
-    const uint32_t code = journal_call_copy_changes(c, ret_changes);
+    _cleanup_(buffer_fini) struct buffer records = c->job.records; /* the reply frees c */
+    if (c->job.result == 0)
+        *ret_changes = (struct rpc_bytes){.data = records.data, .size = (uint32_t)records.size};
     *ret_first_kept = (int64_t)c->job.first_kept;
-    buffer_fini(&c->job.records);
-    request_reply(c->request, code);
+    request_reply(c->request, error_of_job(&c->job));
 }
 
 static void on_journal_read(struct journal_reader_job *job)
@@ -75,7 +67,7 @@ static uint32_t fill_service_info(const struct journal_call *c)
     const struct request *r = c->request;
     struct private_ServiceInfo *a = r->args;
     if (c->job.result < 0)
-        return c->job.result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_IO_DEVICE;
+        return error_of_job(&c->job);
     a->pid = (uint32_t)getpid();
     a->first_revision = (int64_t)c->job.first_kept;
     a->last_revision = (int64_t)feed_head_revision(pipeline_feed(r->service->pipeline));
@@ -105,9 +97,7 @@ static void on_revision_found(struct journal_reader_job *job)
     /* The journal may have changes that are not published yet. */
     const uint64_t head = feed_head_revision(pipeline_feed(c->request->service->pipeline));
     a->revision = (int64_t)MIN(job->older, head);
-    request_reply(c->request, job->result == 0         ? ERR_SUCCESS
-                              : job->result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY
-                                                       : ERR_IO_DEVICE);
+    request_reply(c->request, error_of_job(job));
 }
 
 PRIVATE_OPERATION(FindRevision)
