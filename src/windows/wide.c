@@ -108,7 +108,15 @@ int wide_to_utf8(const WCHAR *s, char **ret)
 
 int wide_append_bytes(struct buffer *b, const char *utf8, size_t bytes, bool repair)
 {
-    for (size_t i = 0; i < bytes;) {
+    size_t i = 0;
+
+    if (buffer_reserve(b, MIN(bytes, SIZE_MAX / sizeof(WCHAR)) * sizeof(WCHAR)) < 0)
+        return -ENOMEM;
+    /* Most texts are ASCII. */
+    for (; i < bytes && (signed char)utf8[i] >= 0; i++)
+        memcpy(b->data + b->size + i * sizeof(WCHAR), &(WCHAR){(WCHAR)utf8[i]}, sizeof(WCHAR));
+    b->size += i * sizeof(WCHAR);
+    while (i < bytes) {
         WCHAR units[2];
         uint32_t c;
         size_t used = utf8_decode(utf8 + i, bytes - i, &c);
