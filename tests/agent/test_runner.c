@@ -82,6 +82,12 @@ static size_t count_scratch_files(struct agent_fixture *f, const char *pattern)
     return count;
 }
 
+static void take_events(struct agent_fixture *f)
+{
+    while (sd_event_run(f->loop, 0) > 0)
+        ;
+}
+
 /* Begins an operation with this script, and waits until it has written the file "pid". */
 static pid_t begin_script(struct agent_fixture *f, enum operation_kind kind, uint32_t timeout_ms,
                           const char *script)
@@ -89,14 +95,9 @@ static pid_t begin_script(struct agent_fixture *f, enum operation_kind kind, uin
     _cleanup_free_ char *text = text_format("run:%s", script);
     remove_scratch_file(f, "pid");
     act(f, text);
+    take_events(f); /* each launch needs a turn of its own */
     assert_int_equal(begin(f, kind, TALKER, timeout_ms), 0);
     return read_pid(f, "pid");
-}
-
-static void take_events(struct agent_fixture *f)
-{
-    while (sd_event_run(f->loop, 0) > 0)
-        ;
 }
 
 /* ---- time limits ---- */
@@ -258,6 +259,7 @@ static void test_agent_that_comes_late(void **state)
 {
     struct agent_fixture *f = *state;
     assert_int_equal(begin(f, OPERATION_START, OWN, 20000), 0);
+    take_events(f);
     clock_run_ms(1400);
     fail_allocation(1); /* an attempt that cannot begin is repeated too */
     clock_run_ms(500);
