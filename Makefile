@@ -135,6 +135,7 @@ promises: build-tests ## add what is new to the interface that later releases ke
 	@tests/promises/interface $(BUILD) --update
 
 check-deb: deb   ## installs, upgrades and purges them, also on a bare Debian (root)
+	@tools/setup check-deb
 	@lintian --allow-root --fail-on error,warning build-deb/*.deb
 	@tests/packages/run build-deb $(PREVIOUS)
 	@tests/packages/bare build-deb
