@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "agent/output.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -17,10 +19,37 @@
 #define MAX_READ ((size_t)256 << 10)
 #define MAX_LINES 200 /* lines logged for one operation; the rest is only counted */
 #define EXIT_REASON "ocf-exit-reason:"
+/* packaging/selinux/clusport.cil labels a directory of this name, and its files inherit the label. */
+#define OUTPUT_DIRECTORY "agent-output"
+#define FORMER_PREFIX "output-"
 
 static char *output_path(const char *scratch, const char *resource, const char *operation)
 {
-    return text_format("%s/output-%s-%s", scratch, resource, operation);
+    return text_format("%s/" OUTPUT_DIRECTORY "/%s-%s", scratch, resource, operation);
+}
+
+static int make_output_directory(const char *scratch)
+{
+    _cleanup_free_ char *path = text_format("%s/" OUTPUT_DIRECTORY, scratch);
+    if (!path)
+        return -ENOMEM;
+    return mkdir(path, 0700) == 0 || errno == EEXIST ? 0 : -errno;
+}
+
+void output_prepare(const char *scratch)
+{
+    DIR *d = make_output_directory(scratch) == 0 ? opendir(scratch) : NULL;
+    char to[sizeof(OUTPUT_DIRECTORY "/") + NAME_MAX];
+
+    if (!d)
+        return;
+    for (const struct dirent *e; (e = readdir(d));) {
+        if (e->d_type == DT_DIR || strncmp(e->d_name, FORMER_PREFIX, strlen(FORMER_PREFIX)) != 0)
+            continue;
+        snprintf(to, sizeof(to), OUTPUT_DIRECTORY "/%s", e->d_name + strlen(FORMER_PREFIX));
+        renameat(dirfd(d), e->d_name, dirfd(d), to);
+    }
+    closedir(d);
 }
 
 int output_open(const char *scratch, const char *resource, const char *operation)
@@ -29,7 +58,10 @@ int output_open(const char *scratch, const char *resource, const char *operation
     if (!path)
         return -ENOMEM;
     /* With O_APPEND a program that continues to write after the file was emptied leaves no hole. */
-    int fd = open(path, O_WRONLY | O_APPEND | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
+    const int flags = O_WRONLY | O_APPEND | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC;
+    int fd = open(path, flags, 0600);
+    if (fd < 0 && errno == ENOENT && make_output_directory(scratch) == 0)
+        fd = open(path, flags, 0600);
     if (fd < 0 && errno != EMFILE && errno != ENFILE)
         fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
     return fd < 0 ? -errno : fd;

@@ -8,11 +8,15 @@
 
 #include "base/buffer.h"
 
-/* The output of agents goes into files in the scratch folder, one for each resource and operation. An agent can
- * continue when the service ends, and a program that outlives its agent may write to the inherited output for years. */
+/* The output of agents goes into files in a directory of the scratch folder, one for each resource and operation. An
+ * agent can continue when the service ends, and a program that outlives its agent may write to the inherited output
+ * for years. */
 
 #define OUTPUT_LINE_SIZE 512
 
+/* Creates the directory, and moves into it the files that older releases kept in the scratch folder itself. Running
+ * applications still write to those, so they must still be limited. A failure loses only output. */
+void output_prepare(const char *scratch);
 /* Opens the file for the agent, or /dev/null if there is no place for a file. Returns the descriptor or -errno. */
 int output_open(const char *scratch, const char *resource, const char *operation);
 /* Cuts a file that has grown too large down to its last lines. Writers continue behind them. Returns the size that

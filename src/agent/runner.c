@@ -13,6 +13,7 @@
 #include "agent/metadata.h"
 #include "agent/operation.h"
 #include "agent/orphan.h"
+#include "agent/output.h"
 #include "agent/prerequisite.h"
 #include "agent/scratch.h"
 #include "agent/start_note.h"
@@ -588,6 +589,7 @@ int agent_runner_create(sd_event *loop, const struct agent_options *options, age
         return error;
     append_to_standard_error();
     scratch_note_service(r->scratch);
+    output_prepare(r->scratch);
     error = orphans_adopt(loop, r->scratch, on_orphan_ended, r, &r->orphans);
     if (error < 0)
         return error;

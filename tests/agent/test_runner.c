@@ -387,7 +387,7 @@ static void test_reason_is_improved_and_has_no_secret(void **state)
 
 static void append_output(struct agent_fixture *f, const char *operation, const char *text)
 {
-    _cleanup_free_ char *name = text_format("output-" RESOURCE_ID "-%s", operation);
+    _cleanup_free_ char *name = text_format("agent-output/" RESOURCE_ID "-%s", operation);
     char path[256];
     scratch_path(f, name, path);
     _cleanup_close_ int fd = open(path, O_WRONLY | O_APPEND | O_CLOEXEC);
@@ -424,7 +424,7 @@ static void test_output_does_not_fill_the_disk(void **state)
 {
     struct agent_fixture *f = *state;
     char path[256];
-    scratch_path(f, "output-" RESOURCE_ID "-start", path);
+    scratch_path(f, "agent-output/" RESOURCE_ID "-start", path);
     const pid_t pid = begin_script(f, OPERATION_START, 60000, SHOWS_PID WAITS);
     assert_return_code(truncate(path, 2 << 20), errno);
     clock_run_ms(OUTPUT_MS);

@@ -412,7 +412,7 @@ static void test_files_of_output(void **state)
 {
     const struct agent_fixture *f = *state;
     _cleanup_(buffer_fini) struct buffer text = {0};
-    _cleanup_free_ char *link = text_format("%s/output-r-stop", f->folder);
+    _cleanup_free_ char *link = text_format("%s/agent-output/r-stop", f->folder);
     _cleanup_close_ int first = output_open(f->folder, "r", "start");
     struct stat st;
     assert_int_equal(write(first, "old", 3), 3);
@@ -421,7 +421,7 @@ static void test_files_of_output(void **state)
     assert_int_equal(write(second, "new", 3), 3);
 
     /* An agent runs without its file, and a link in the file's place is not followed. */
-    assert_int_equal(symlink("output-r-start", link), 0);
+    assert_int_equal(symlink("r-start", link), 0);
     _cleanup_close_ int third = output_open(f->folder, "r", "stop");
     assert_true(fstat(third, &st) == 0 && S_ISCHR(st.st_mode));
     assert_int_equal(output_read(f->folder, "r", "stop", &text), 0);
@@ -430,6 +430,19 @@ static void test_files_of_output(void **state)
     assert_int_equal(ftruncate(first, 2 << 20), 0); /* it has no end of a line */
     output_limit(f->folder, "r", "start");
     assert_int_equal(output_limit(f->folder, "r", "start"), 0);
+}
+
+/* An application that an older release has started writes to a file in the scratch folder itself. */
+static void test_output_of_older_release_stays_limited(void **state)
+{
+    const struct agent_fixture *f = *state;
+    _cleanup_free_ char *path = text_format("%s/output-old-start", f->folder);
+    _cleanup_close_ int fd = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+    struct stat st;
+    output_prepare(f->folder);
+    assert_int_equal(ftruncate(fd, 2 << 20), 0);
+    assert_int_equal(output_limit(f->folder, "old", "start"), 2 << 20);
+    assert_true(fstat(fd, &st) == 0 && st.st_size == 0);
 }
 
 static void test_logged_output(void **state)
@@ -550,6 +563,7 @@ int main(void)
         CASE(test_limits_of_control_codes),
         CASE(test_agents_in_several_folders),
         CASE(test_files_of_output),
+        CASE(test_output_of_older_release_stays_limited),
         CASE(test_logged_output),
         CASE(test_what_stock_agents_miss),
     };
