@@ -239,6 +239,9 @@ static int set_from_entry(struct property_table *t, char *name, const struct lis
 
     if (e->syntax >> 16 != TYPE_VALUE)
         return -EBADMSG;
+    if (e->length == 0 && property_number_size(p.format) > 0)
+        p.format =
+            PROPERTY_BINARY; /* the value asks for the default, which no number can express */
     switch (p.format) {
     case PROPERTY_SZ:
     case PROPERTY_EXPAND_SZ:

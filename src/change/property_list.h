@@ -56,6 +56,13 @@ bool property_remove(struct property_table *t, const char *name);
 bool property_equal(const struct property *a,
                     const struct property *b); /* compares format and value */
 
+/* Returns whether a value asks for the default. An empty BINARY, SZ or EXPAND_SZ does, whatever the property's own format. */
+static inline bool property_asks_for_default(const struct property *p)
+{
+    return p->size == 0 && (p->format == PROPERTY_BINARY || p->format == PROPERTY_SZ ||
+                            p->format == PROPERTY_EXPAND_SZ);
+}
+
 /* Appends the value alone, as in a list and in the registry. Returns 0, -EILSEQ or -ENOMEM. */
 int property_value_encode(const struct property *p, struct buffer *out);
 /* Appends the list. An EXPAND_SZ has two values, as from Windows. Returns 0, -EILSEQ or -ENOMEM. */
@@ -67,8 +74,8 @@ int property_list_encode_one(const char *name, enum property_format format, cons
 #define PROPERTY_LIST_MAX 4096
 
 /* Decodes a list and checks every length. The last end mark may be missing, and a second value of a property is skipped. An
- * empty value of a BINARY or SZ format has size 0, and asks for the default. Returns 0, -EBADMSG, -ENOMEM, or -ENOBUFS if
- * the list is longer than size. */
+ * empty value of a BINARY or SZ format has size 0, and asks for the default; an empty number becomes such a BINARY. Returns 0,
+ * -EBADMSG, -ENOMEM, or -ENOBUFS if the list is longer than size. */
 int property_list_decode(const void *data, size_t size, struct property_table *ret);
 /* Appends a list with the format of each property as a WORD, which the *_FMTS control codes return. */
 int property_formats_encode(const struct property_table *t, struct buffer *out);

@@ -410,14 +410,21 @@ uint32_t handle_delete_group_set(struct model *m, const struct model_command *in
     return ERR_SUCCESS;
 }
 
-static uint32_t check_group_set_property(const struct property *p)
+/* Checks a value, and replaces an empty one by the default. */
+static uint32_t resolve_group_set_property(struct property *p)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(settings); i++)
-        if (text_equal(settings[i].name, p->name))
-            return p->format == PROPERTY_DWORD && p->number >= settings[i].min &&
-                           p->number <= settings[i].max
-                       ? ERR_SUCCESS
-                       : ERR_INVALID_PARAMETER;
+    for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
+        if (!text_equal(settings[i].name, p->name))
+            continue;
+        if (property_asks_for_default(p)) {
+            p->format = PROPERTY_DWORD;
+            p->number = settings[i].number;
+        }
+        return p->format == PROPERTY_DWORD && p->number >= settings[i].min &&
+                       p->number <= settings[i].max
+                   ? ERR_SUCCESS
+                   : ERR_INVALID_PARAMETER;
+    }
     return ERR_INVALID_PARAMETER;
 }
 
@@ -448,7 +455,7 @@ uint32_t handle_set_group_set(struct model *m, const struct model_command *in)
                : r == -ENOBUFS ? ERR_INSUFFICIENT_BUFFER
                                : ERR_INVALID_DATA;
     for (size_t i = 0; i < values.count; i++) {
-        uint32_t code = check_group_set_property(&values.items[i]);
+        uint32_t code = resolve_group_set_property(&values.items[i]);
         if (code != ERR_SUCCESS)
             return code;
     }

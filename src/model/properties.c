@@ -504,14 +504,6 @@ int model_properties(const struct model *m, const struct object *o, enum propert
 
 /* ---- setting ---- */
 
-/* Returns whether a value asks for the default. An empty value of these formats does, whatever the property's
- * own format. */
-static bool asks_for_default(const struct property *p)
-{
-    return p->size == 0 && (p->format == PROPERTY_BINARY || p->format == PROPERTY_SZ ||
-                            p->format == PROPERTY_EXPAND_SZ);
-}
-
 static bool is_read_only_common(const struct model *m, const struct object *o, const char *name)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
@@ -525,7 +517,7 @@ static uint32_t check_common(const struct model *m, const struct object *o,
     if (!s || s->read_only)
         return is_read_only_common(m, o, p->name) ? ERR_RESOURCE_PROPERTY_UNCHANGEABLE
                                                   : ERR_INVALID_PARAMETER;
-    if (asks_for_default(p) || s->format == ANY_FORMAT)
+    if (property_asks_for_default(p) || s->format == ANY_FORMAT)
         return ERR_SUCCESS;
     if (p->format != s->format)
         return ERR_INVALID_DATA;
@@ -542,7 +534,7 @@ static uint32_t check_private(const struct object *o, const struct property *p)
 {
     const struct property_table *schema = private_schema(o);
     const struct property *known = schema ? property_find(schema, p->name) : NULL;
-    if (!known || asks_for_default(p))
+    if (!known || property_asks_for_default(p))
         return ERR_SUCCESS;
     bool both_text = (known->format == PROPERTY_SZ || known->format == PROPERTY_EXPAND_SZ) &&
                      (p->format == PROPERTY_SZ || p->format == PROPERTY_EXPAND_SZ);
@@ -580,7 +572,7 @@ static uint32_t check_list_size(const struct model *m, const struct object *o,
     int r = model_properties(m, o, scope, &after);
     for (size_t i = 0; i < values->count && r == 0; i++) {
         const struct property *p = &values->items[i];
-        if (asks_for_default(p))
+        if (property_asks_for_default(p))
             property_remove(&after, p->name);
         else
             r = property_set(&after, p);
@@ -640,8 +632,8 @@ static uint32_t code_for_missing_object(enum object_type type)
 static void store_common(struct object *o, const struct property *p, struct model *m)
 {
     if (text_equal(p->name, PERSISTENT_STATE))
-        model_record_wanted(m, o, !asks_for_default(p) && p->number != 0);
-    else if (asks_for_default(p))
+        model_record_wanted(m, o, !property_asks_for_default(p) && p->number != 0);
+    else if (property_asks_for_default(p))
         property_remove(&o->common, p->name);
     else
         check_result(m, property_set(&o->common, p));
@@ -649,7 +641,7 @@ static void store_common(struct object *o, const struct property *p, struct mode
 
 static void store_private(struct object *o, const struct property *p, struct model *m)
 {
-    if (asks_for_default(p))
+    if (property_asks_for_default(p))
         property_remove(&o->private_, p->name);
     else
         check_result(m, property_set(&o->private_, p));
@@ -662,7 +654,7 @@ static void set_common_property(struct model *m, struct object *o, const struct 
 {
     const struct property_schema *s = schema_find(o->type, p->name);
     struct property before = effective_common(o, s);
-    struct property after = asks_for_default(p) ? default_common(o, s) : *p;
+    struct property after = property_asks_for_default(p) ? default_common(o, s) : *p;
     bool is_type = o->type == OBJECT_RESOURCE && text_equal(s->name, RESOURCE_TYPE_NAME);
     if (is_type || property_equal(&before, &after)) /* the type of a resource never changes */
         return;
@@ -678,8 +670,8 @@ static void set_private_property(struct model *m, struct object *o, const struct
                                  struct property_table *new_values)
 {
     const struct property *before = effective_private(o, p->name);
-    if (asks_for_default(p) ? !property_find(&o->private_, p->name)
-                            : before && property_equal(before, p))
+    if (property_asks_for_default(p) ? !property_find(&o->private_, p->name)
+                                     : before && property_equal(before, p))
         return;
     size_t noted = old_values->count;
     if (before)

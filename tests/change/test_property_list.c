@@ -224,7 +224,6 @@ static void test_values_that_cannot_be(void **state)
     } bad[] = {
         {0, "", 0},                        /* no value at all */
         {0x00010002, "\1\2\3", 3},         /* DWORD of 3 bytes */
-        {0x00010002, "", 0},               /* DWORD of none */
         {0x00010006, "\1\2\3\4", 4},       /* 64 bits of 4 bytes */
         {0x0001000B, "\1\2\3\4", 4},       /* WORD of 4 bytes */
         {0x00010003, "a\0b", 3},           /* half a code unit */
@@ -257,6 +256,8 @@ static void test_values_at_the_edge(void **state)
     } good[] = {
         {0x00010003, "", 0, "", 0},               /* asks for the default */
         {0x00010001, "", 0, "", 0},               /* the same */
+        {0x00010002, "", 0, "", 0},               /* the same as a DWORD */
+        {0x00010006, "", 0, "", 0},               /* the same as a ULARGE_INTEGER */
         {0x00010003, "\0\0", 2, "", 1},           /* an empty text */
         {0x00010003, "a\0\0\0b\0", 6, "a", 2},    /* nothing after the NUL counts */
         {0x00010003, "a\0b\0", 4, "ab", 3},       /* without a NUL */

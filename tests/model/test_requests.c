@@ -197,6 +197,9 @@ static void test_settings_and_number_of_sets(void **state)
         SET(f, n >= 1 && n <= 4 ? 0 : ERR_INVALID_PARAMETER, SET_GROUP_SET, NONE, "S",
             DWORD_PROPERTY("StartupSetting", n));
     assert_int_equal(group_set_number(model_group_set(f->m, "S"), "StartupSetting"), 4);
+    SET(f, 0, SET_GROUP_SET, NONE, "S", {.name = "StartupSetting", .format = PROPERTY_BINARY});
+    assert_int_equal(group_set_number(model_group_set(f->m, "S"), "StartupSetting"), 1);
+    SET(f, 0, SET_GROUP_SET, NONE, "S", DWORD_PROPERTY("StartupSetting", 4));
     SET(f, ERR_INVALID_PARAMETER, SET_GROUP_SET, NONE, "S", DWORD_PROPERTY("IsGlobal", 2));
     SET(f, ERR_INVALID_PARAMETER, SET_GROUP_SET, NONE, "S", TEXT_PROPERTY("StartupDelay", "1"));
     SET(f, ERR_INVALID_PARAMETER, SET_GROUP_SET, NONE, "S", DWORD_PROPERTY("Unknown", 1));
