@@ -45,7 +45,7 @@ def build(source, folder, *flags):
     """With the flags that docs/WINDOWS-PROGRAMS.md has, and the import libraries of wine/build."""
     program = f"{folder}/{source.stem}.exe"
     subprocess.run([COMPILER, "-Wall", "-Wextra", "-Werror", "-DUNICODE", "-D_UNICODE", "-D__USE_MINGW_ANSI_STDIO=0",
-                    *flags, source, "-o", program, f"-L{os.environ['WINEPREFIX']}/..", "-lclusapi", "-lresutils"], check=True)
+                    *flags, source, "-o", program, f"-L{os.environ['WINEPREFIX']}/..", "-lclusapi", "-lresutils", "-loleaut32"], check=True)
     return program
 
 
@@ -100,6 +100,14 @@ class Windows(commands.CommandTest):
         program = self.start("threads")
         said, _ = program.communicate()
         self.assertEqual((said, program.returncode), ("0 failed\n", 0))
+
+    def test_function_for_go(self):
+        """Follows docs/WINE.md, whose commands do nothing if Wine has the DLL."""
+        section = (SOURCE / "docs/WINE.md").read_text().split("## Programs in Go")[1]
+        subprocess.run(["sh", "-ec", re.search(r"```sh\n(.*?)```", section, re.S)[1]], check=True)
+        program = self.start("imports", "bcryptprimitives.dll")
+        said, _ = program.communicate("ProcessPrng")
+        self.assertEqual((said, program.returncode), ("", 0))
 
     def test_imports(self):
         for dll in "clusapi", "resutils":
