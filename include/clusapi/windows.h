@@ -176,6 +176,76 @@ CLUSAPI_FUNCTION int WINAPI WideCharToMultiByte(UINT CodePage, DWORD dwFlags, LP
                                                 int cbMultiByte, LPCSTR lpDefaultChar,
                                                 LPBOOL lpUsedDefaultChar);
 
+/* ---- comparing strings ---- */
+
+typedef DWORD LCID;
+#define LOCALE_NEUTRAL 0x0000
+#define LOCALE_INVARIANT 0x007f
+#define LOCALE_USER_DEFAULT 0x0400
+#define LOCALE_SYSTEM_DEFAULT 0x0800
+#define NORM_IGNORECASE 0x00000001
+#define LINGUISTIC_IGNORECASE 0x00000010
+#define SORT_STRINGSORT 0x00001000
+#define CSTR_LESS_THAN 1
+#define CSTR_EQUAL 2
+#define CSTR_GREATER_THAN 3
+
+/* Compares two strings. Differs: the order is that of the code points, as with lstrcmpW, and not that of a language.
+ *   Locale                is ignored
+ *   dwCmpFlags            NORM_IGNORECASE and LINGUISTIC_IGNORECASE ignore case; SORT_STRINGSORT has no effect
+ *   cchCount1, cchCount2  the length in WCHARs, or a negative number if the string ends in a NUL
+ * Returns CSTR_LESS_THAN, CSTR_EQUAL or CSTR_GREATER_THAN, or 0 on failure: ERROR_INVALID_PARAMETER (another flag, or a
+ * NULL whose length is not 0). */
+CLUSAPI_FUNCTION int WINAPI CompareStringW(LCID Locale, DWORD dwCmpFlags, LPCWSTR lpString1,
+                                           int cchCount1, LPCWSTR lpString2, int cchCount2);
+#define CompareString CompareStringW
+#define CompareStringOrdinal(string1, count1, string2, count2, ignore_case)                        \
+    CompareStringW(LOCALE_INVARIANT, (ignore_case) ? NORM_IGNORECASE : 0, string1, count1,         \
+                   string2, count2)
+
+/* ---- strings of COM ----
+ *
+ * A BSTR points to WCHARs that end in a NUL, and may contain others. The UINT before them is their size in bytes,
+ * without the last NUL. NULL counts as an empty string. */
+
+typedef WCHAR OLECHAR, *BSTR, *LPOLESTR;
+typedef const OLECHAR *LPCOLESTR;
+typedef BSTR *LPBSTR;
+#define OLESTR(string) L##string
+
+/* Returns a copy of `ui` WCHARs, which are zeroes if strIn is NULL. Returns NULL if out of memory. */
+static inline BSTR SysAllocStringLen(const OLECHAR *strIn, UINT ui)
+{
+    const size_t bytes = ui * sizeof(OLECHAR);
+    UINT *prefix = ui < INT32_MAX / sizeof(OLECHAR)
+                       ? (UINT *)calloc(1, sizeof(UINT) + bytes + sizeof(OLECHAR))
+                       : NULL;
+    if (!prefix)
+        return NULL;
+    *prefix = (UINT)bytes;
+    if (strIn)
+        memcpy(prefix + 1, strIn, bytes);
+    return (BSTR)(void *)(prefix + 1);
+}
+/* Returns a copy of a string. Returns NULL for NULL, or if out of memory. */
+static inline BSTR SysAllocString(const OLECHAR *psz)
+{
+    return psz ? SysAllocStringLen(psz, (UINT)lstrlenW(psz)) : NULL;
+}
+static inline void SysFreeString(BSTR bstrString)
+{
+    if (bstrString)
+        free((UINT *)(void *)bstrString - 1);
+}
+static inline UINT SysStringByteLen(BSTR bstr)
+{
+    return bstr ? ((UINT *)(void *)bstr)[-1] : 0;
+}
+static inline UINT SysStringLen(BSTR pbstr)
+{
+    return SysStringByteLen(pbstr) / (UINT)sizeof(OLECHAR);
+}
+
 /* ---- events and waiting ---- */
 
 #define MAXIMUM_WAIT_OBJECTS 64
@@ -458,7 +528,19 @@ typedef CHAR *PCHAR;
 #define _wtoi(text) ((int)wcstol((text), NULL, 10))
 #define _wtol(text) ((LONG)wcstol((text), NULL, 10))
 #define __int64 long long
-#if !defined(__cplusplus) && !defined(NOMINMAX) && !defined(max)
+#if defined(__cplusplus) && __cplusplus >= 201103L && !defined(NOMINMAX) && !defined(min) &&       \
+    !defined(max)
+extern "C++" { /* macros would break the headers of the C++ library */
+template <class A, class B, class Both = decltype(true ? A() : B())> constexpr Both min(A a, B b)
+{
+    return (Both)a < (Both)b ? (Both)a : (Both)b;
+}
+template <class A, class B, class Both = decltype(true ? A() : B())> constexpr Both max(A a, B b)
+{
+    return (Both)a > (Both)b ? (Both)a : (Both)b;
+}
+}
+#elif !defined(__cplusplus) && !defined(NOMINMAX) && !defined(max)
 #define min(a, b) ((a) < (b) ? (a) : (b))
 #define max(a, b) ((a) > (b) ? (a) : (b))
 #endif

@@ -10,23 +10,28 @@
 #include "windows/last_error.h"
 #include "windows/wide.h"
 
-/* Reads the next character. An invalid unit counts as a character of its own, so that all WCHAR arrays have a
- * defined order. */
-static uint32_t next_character(const WCHAR **s)
+/* Reads the next character of a string that ends before `end`. An invalid unit counts as a character of its own, so
+ * that all WCHAR arrays have a defined order. */
+static uint32_t next_character(const WCHAR **s, const WCHAR *end)
 {
     uint32_t c;
 
-    if (wide_next(s, &c) < 0)
+    /* The last unit cannot be the first half of a pair. */
+    if (end - *s == 1 || **s == 0 || wide_next(s, &c) < 0)
         c = (uint32_t) * (*s)++;
     return c;
 }
 
-static int compare_wide(const WCHAR *a, const WCHAR *b, bool fold)
+/* Returns -1, 0 or 1. The strings may contain NULs. */
+static int compare_counted(const WCHAR *a, size_t a_length, const WCHAR *b, size_t b_length,
+                           bool fold)
 {
-    if (!a || !b)
-        return (a != NULL) - (b != NULL);
-    for (;;) {
-        uint32_t x = next_character(&a), y = next_character(&b);
+    if (a_length == 0 || b_length == 0)
+        return (a_length > 0) - (b_length > 0);
+    const WCHAR *a_end = a + a_length, *b_end = b + b_length;
+
+    while (a < a_end && b < b_end) {
+        uint32_t x = next_character(&a, a_end), y = next_character(&b, b_end);
 
         if (fold) {
             x = text_fold_codepoint(x);
@@ -34,9 +39,32 @@ static int compare_wide(const WCHAR *a, const WCHAR *b, bool fold)
         }
         if (x != y)
             return x < y ? -1 : 1;
-        if (x == 0)
-            return 0;
     }
+    return (a < a_end) - (b < b_end);
+}
+
+static int compare_wide(const WCHAR *a, const WCHAR *b, bool fold)
+{
+    if (!a || !b)
+        return (a != NULL) - (b != NULL);
+    return compare_counted(a, wide_length(a), b, wide_length(b), fold);
+}
+
+int WINAPI CompareStringW(LCID Locale, DWORD dwCmpFlags, LPCWSTR lpString1, int cchCount1,
+                          LPCWSTR lpString2, int cchCount2)
+{
+    const DWORD ignore_case = NORM_IGNORECASE | LINGUISTIC_IGNORECASE;
+
+    (void)Locale;
+    if ((dwCmpFlags & ~(ignore_case | SORT_STRINGSORT)) || (!lpString1 && cchCount1 != 0) ||
+        (!lpString2 && cchCount2 != 0)) {
+        SetLastError(ERROR_INVALID_PARAMETER);
+        return 0;
+    }
+    const size_t length1 = cchCount1 < 0 ? wide_length(lpString1) : (size_t)cchCount1;
+    const size_t length2 = cchCount2 < 0 ? wide_length(lpString2) : (size_t)cchCount2;
+    return CSTR_EQUAL +
+           compare_counted(lpString1, length1, lpString2, length2, dwCmpFlags & ignore_case);
 }
 
 int WINAPI lstrcmpW(LPCWSTR lpString1, LPCWSTR lpString2)

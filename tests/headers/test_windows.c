@@ -593,6 +593,39 @@ static void test_output(void **state)
     }
 }
 
+static void test_comparing_counted_strings(void **state)
+{
+    const WCHAR unterminated[] = {'a', 0xd83d}; /* the first half of a pair */
+
+    (void)state;
+    assert_int_equal(CompareString(LOCALE_SYSTEM_DEFAULT, 0, L"Ä", -1, L"ä", -1), CSTR_LESS_THAN);
+    assert_int_equal(CompareString(0, NORM_IGNORECASE, L"Äb", -1, L"äBc", 2), CSTR_EQUAL);
+    assert_int_equal(CompareStringOrdinal(L"abc", -1, L"AB", -1, TRUE), CSTR_GREATER_THAN);
+    assert_int_equal(CompareString(0, 0, L"a\0b", 3, L"a\0c", 3), CSTR_LESS_THAN);
+    assert_int_equal(CompareString(0, 0, unterminated, 2, unterminated, 2), CSTR_EQUAL);
+    assert_int_equal(CompareString(0, 0, NULL, 0, L"", -1), CSTR_EQUAL);
+    assert_int_equal(CompareString(0, 0, NULL, -1, L"", -1), 0);
+    SetLastError(0);
+    assert_int_equal(CompareString(0, 0x4, L"a", -1, L"a", -1), 0);
+    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+}
+
+static void test_strings_of_com(void **state)
+{
+    BSTR whole = SysAllocString(OLESTR("abc")), counted = SysAllocStringLen(L"a\0bc", 3);
+
+    (void)state;
+    assert_int_equal(SysStringLen(whole), 3);
+    assert_int_equal(SysStringByteLen(counted), 3 * sizeof(WCHAR));
+    assert_memory_equal(counted, L"a\0b", 4 * sizeof(WCHAR));
+    assert_int_equal(SysStringLen(NULL), 0);
+    assert_null(SysAllocString(NULL));
+    assert_null(SysAllocStringLen(NULL, UINT32_MAX));
+    SysFreeString(whole);
+    SysFreeString(counted);
+    SysFreeString(NULL);
+}
+
 static void test_strsafe(void **state)
 {
     WCHAR text[6];
@@ -636,6 +669,8 @@ int main(void)
         cmocka_unit_test(test_code_pages),
         cmocka_unit_test(test_formats),
         cmocka_unit_test(test_output),
+        cmocka_unit_test(test_comparing_counted_strings),
+        cmocka_unit_test(test_strings_of_com),
         cmocka_unit_test(test_strsafe),
     };
 

@@ -5,6 +5,7 @@ that docs/WINDOWS-PROGRAMS.md has, and run against a real service. test_programs
 
 import concurrent.futures
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -92,6 +93,9 @@ class Programs(unittest.TestCase):
             for line in "RestartDelay = 500", 'Description = "the page, 2"', "found: the page, 2, 2":
                 self.assertIn(line + "\n", said)
 
+    def test_defaults(self):
+        self.check("defaults", "set: 0, 700\nempty: 0, 500\n")
+
     def test_notification(self):
         for language in COMPILERS:
             with self.subTest(language=language):
@@ -115,16 +119,18 @@ class Programs(unittest.TestCase):
         self.watch(self.start(sys.executable, f"{FOLDER}/watch.py"), lambda program: None)
 
     def test_csharp(self):
-        """With the library whose WCHARs .NET has, and with the other one."""
+        """Uses the documented configuration, with the library whose WCHARs .NET has and with the other one."""
         if not shutil.which("mcs") or not shutil.which("mono"):
             self.skipTest("mono is not installed: tools/setup")
-        for library, flags in ("libclusapi-w16.so.0", []), ("libclusapi.so.0", ["-define:WCHAR32"]):
-            folder = f"{self.service.folder}/{library}"
+        with open(f"{SOURCE}/docs/WINDOWS-PROGRAMS.md", encoding="utf-8") as file:
+            documented = re.search(r"```xml\n(.*?)```", file.read(), re.S)[1]
+        for width, flags, configuration in (16, [], documented), (32, ["-define:WCHAR32"], documented.replace("-w16", "")):
+            folder = f"{self.service.folder}/mono{width}"
             os.mkdir(folder)
             subprocess.run(["mcs", *flags, f"-out:{folder}/watch.exe", f"{FOLDER}/watch.cs"], check=True)
             with open(f"{folder}/watch.exe.config", "w", encoding="utf-8") as file:
-                file.write(f'<configuration><dllmap dll="clusapi.dll" target="{library}"/></configuration>\n')
-            with self.subTest(library=library):
+                file.write(configuration)
+            with self.subTest(width=width):
                 self.watch(self.start("mono", f"{folder}/watch.exe", LC_ALL="C.UTF-8"), lambda program: None)
 
 

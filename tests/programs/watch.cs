@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 //
 // Watches the groups of a cluster until one is deleted, as a .NET program does on Windows. Mono finds the library by a
-// <dllmap> in watch.exe.config.
+// <dllmap> in watch.exe.config, however the program spells its name.
 
 using System;
 using System.Runtime.InteropServices;
@@ -14,14 +14,20 @@ static class Watch
     [DllImport("clusapi.dll", CharSet = CharSet.Unicode, SetLastError = true)]
     static extern IntPtr OpenCluster(string name);
 
-    [DllImport("clusapi.dll")]
+    [DllImport("ClusApi.dll")]
     static extern bool CloseCluster(IntPtr cluster);
 
     [DllImport("clusapi.dll", SetLastError = true)]
     static extern IntPtr CreateClusterNotifyPort(IntPtr port, IntPtr cluster, uint filter, UIntPtr key);
 
-    [DllImport("clusapi.dll")]
+    [DllImport("CLUSAPI")]
     static extern bool CloseClusterNotifyPort(IntPtr port);
+
+    [DllImport("ResUtils.dll")]
+    static extern bool ResUtilResourcesEqual(IntPtr one, IntPtr other);
+
+    [DllImport("resutils", EntryPoint = "ResUtilResourcesEqual")]
+    static extern bool AreEqual(IntPtr one, IntPtr other);
 
 #if WCHAR32 // .NET has no texts of 32-bit characters, so they are bytes
     [DllImport("clusapi.dll")]
@@ -61,6 +67,8 @@ static class Watch
             Console.WriteLine("error {0}", Marshal.GetLastWin32Error());
             return 1;
         }
+        if (ResUtilResourcesEqual(IntPtr.Zero, IntPtr.Zero) != AreEqual(IntPtr.Zero, IntPtr.Zero))
+            return 1;
         Console.WriteLine("waiting");
         while (change != GroupDeleted) {
             UIntPtr key;
