@@ -27,7 +27,7 @@ lib_sources = windows_sources + files(
   'session_call.c',
   'session_connect.c',
   'session_copy.c',
-  'session_journal.c',
+  'session_journal.c', 'session_majority.c',
   'session_watch.c',
   'this_machine.c',
 )

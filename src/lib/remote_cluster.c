@@ -56,6 +56,7 @@ void remote_cluster_destroy(struct remote_cluster *c)
     address_list_fini(&c->given_names);
     address_list_fini(&c->node_names);
     address_list_fini(&c->resolved);
+    address_list_fini(&c->worked);
     free(c);
 }
 
@@ -181,6 +182,7 @@ uint32_t remote_cluster_find_first_addresses(struct remote_cluster *c,
     }
     if (c->resolved.count == 0)
         return explain_failed_lookup(c, first_result);
+    c->given_count = c->resolved.count;
     if (looked_up == names->count)
         c->resolved_at_ms = session_now_ms();
     return address_list_add_all(addresses, &c->resolved) < 0 ? ERR_NOT_ENOUGH_MEMORY : 0;
@@ -194,6 +196,7 @@ void remote_cluster_resolve(struct remote_cluster *c, int cancel_fd, struct addr
         return;
     for (size_t i = 0; i < c->given_names.count; i++)
         look_up_host(&c->given_names.items[i], deadline_ms, cancel_fd, &found);
+    const size_t given_count = found.count;
     for (size_t i = 0; i < c->node_names.count; i++)
         look_up_host(&c->node_names.items[i], deadline_ms, cancel_fd, &found);
     c->resolved_at_ms = session_now_ms();
@@ -201,6 +204,7 @@ void remote_cluster_resolve(struct remote_cluster *c, int cancel_fd, struct addr
         return;
     address_list_fini(&c->resolved);
     c->resolved = found;
+    c->given_count = given_count;
     address_list_add_all(addresses,
                          &c->resolved); /* after a failure the next lookup adds the rest */
 }
@@ -292,28 +296,51 @@ static void shuffle_addresses(struct address_list *l)
     }
 }
 
-/* The next connection is needed when the connected node is lost, so that node comes last. The others are in random order,
- * so that its programs do not all turn to the same one. */
+/* Appends those of the first `count` addresses of `from` that the connected node does not have. Returns 0 or -ENOMEM. */
+static int add_addresses_of_others(struct address_list *to, const struct address_list *from,
+                                   size_t count, const struct learned_nodes *l)
+{
+    int r = 0;
+    for (size_t i = 0; i < count && r == 0; i++)
+        if (!address_list_has(&l->of_connected, from->items[i].path))
+            r = address_list_add(to, from->items[i].path, from->items[i].host);
+    return r;
+}
+
+/* Puts the addresses in order for the next connection. Addresses that have worked or that the user gave come first, because
+ * a node also names those of networks that this machine cannot reach. Within both parts the connected node comes last,
+ * because the list is needed when that node is lost. The others are in random order, so that its programs do not all turn to
+ * the same one. Returns 0 or -ENOMEM. */
+static int order_next_addresses(struct learned_nodes *l, const struct service_address *current,
+                                struct address_list *next)
+{
+    const struct remote_cluster *c = l->cluster;
+    if (address_list_add(&l->of_connected, current->path, current->host) < 0 ||
+        add_addresses_of_others(next, &c->worked, c->worked.count, l) < 0 ||
+        add_addresses_of_others(next, &c->resolved, c->given_count, l) < 0 ||
+        add_addresses_of_others(&l->of_others, &c->resolved, c->resolved.count, l) < 0)
+        return -ENOMEM;
+    shuffle_addresses(next);
+    shuffle_addresses(&l->of_others);
+    if (address_list_add_all(next, &c->worked) < 0 || address_list_add_all(next, &l->of_others) < 0)
+        return -ENOMEM;
+    return address_list_add_all(next, &l->of_connected);
+}
+
 void remote_cluster_learn_nodes(struct remote_cluster *c, struct rpc_client *client,
                                 size_t connected, struct address_list *addresses)
 {
     const struct service_address *current = &addresses->items[connected];
     _cleanup_(learned_nodes_fini) struct learned_nodes l = {.cluster = c};
+    _cleanup_(address_list_fini) struct address_list next = {0};
     l.port = (uint16_t)strtoul(strrchr(current->path, ':') + 1, NULL, 10);
-    if (!read_learned_nodes(&l, client))
-        return;
-    int r = address_list_add(&l.of_connected, current->path, current->host);
-    for (size_t i = 0; i < c->resolved.count && r == 0; i++)
-        if (!address_list_has(&l.of_connected, c->resolved.items[i].path))
-            r = address_list_add(&l.of_others, c->resolved.items[i].path,
-                                 c->resolved.items[i].host);
-    shuffle_addresses(&l.of_others);
-    if (r < 0 || address_list_add_all(&l.of_others, &l.of_connected) < 0)
+    if (address_list_add(&c->worked, current->path, current->host) < 0 ||
+        !read_learned_nodes(&l, client) || order_next_addresses(&l, current, &next) < 0)
         return;
     address_list_fini(addresses);
     address_list_fini(&c->node_names);
-    *addresses = l.of_others;
+    *addresses = next;
     c->node_names = l.names;
-    l.of_others = l.names = (struct address_list){0};
+    next = l.names = (struct address_list){0};
     c->resolved_at_ms = 0;
 }

@@ -19,7 +19,9 @@ struct remote_cluster {
     struct address_list given_names; /* the nodes in the file of clusters, or else `name` */
     struct address_list node_names;  /* names that the last connected node sent */
     struct address_list resolved;    /* addresses of both lists at the last lookup */
+    size_t given_count; /* this many of `resolved`, at its start, belong to `given_names` */
     int64_t resolved_at_ms;
+    struct address_list worked; /* addresses to which the session has been connected */
 };
 
 /* Reads the file of clusters. It asks neither DNS nor Kerberos. */

@@ -184,6 +184,7 @@ static struct rpc_client *detach_locked(struct session *s, uint64_t generation)
     if (!s->client || s->generation != generation)
         return NULL;
     s->lost_at_ms = session_now_ms();
+    s->has_hung = rpc_client_unresponsive(s->client);
     return TAKE_PTR(s->client);
 }
 
@@ -195,6 +196,23 @@ void session_detach(struct session *s, uint64_t generation)
     close_client(old);
 }
 
+/* Makes a connection the current one. Takes *identity, and the client of `found`. */
+static void adopt_connection_locked(struct session *s, struct attempt_result *found,
+                                    struct identity **identity)
+{
+    memcpy(s->address, found->address, sizeof(s->address));
+    s->client = TAKE_PTR(found->client);
+    s->generation++;
+    if (!s->history || strcmp(s->history->name, found->history->name) != 0) {
+        found->history->before = s->history;
+        found->history->from = s->generation;
+        s->history = TAKE_PTR(found->history);
+    }
+    free(s->identity);
+    s->identity = TAKE_PTR(*identity);
+    session_majority_reset_locked(s, found);
+}
+
 /* Connects the session. The caller holds the lock, which is released during the attempt. The caller closes
  * *ret_surplus later. */
 static uint32_t connect_locked(struct session *s, struct rpc_client **ret_surplus)
@@ -202,31 +220,45 @@ static uint32_t connect_locked(struct session *s, struct rpc_client **ret_surplu
     s->connecting = true;
     s->attempts++;
     int cancel_fd = own_fd_get(&s->stopped);
+    const enum node_search search = s->has_hung ? SEARCH_LAST_NODE_LAST : SEARCH_ANY_NODE;
     pthread_mutex_unlock(&s->lock);
     struct attempt_result found = {0};
     struct identity *identity = identity_now();
-    uint32_t error = session_find_service(s, cancel_fd, &found);
+    uint32_t error = session_find_service(s, search, cancel_fd, &found);
     pthread_mutex_lock(&s->lock);
     s->connecting = false;
     s->connect_error = s->ending ? ERR_RPC_S_SERVER_UNAVAILABLE : error;
     snprintf(s->connect_reason, sizeof(s->connect_reason), "%s", ClusportGetReason());
-    if (error == 0 && !s->ending) {
-        memcpy(s->address, found.address, sizeof(s->address));
-        s->client = TAKE_PTR(found.client);
-        s->generation++;
-        if (!s->history || strcmp(s->history->name, found.history->name) != 0) {
-            found.history->before = s->history;
-            found.history->from = s->generation;
-            s->history = TAKE_PTR(found.history);
-        }
-        free(s->identity);
-        s->identity = TAKE_PTR(identity);
-    }
+    if (error == 0 && !s->ending)
+        adopt_connection_locked(s, &found, &identity);
     free(identity);
     free(found.history);
     pthread_cond_broadcast(&s->settled);
     *ret_surplus = found.client;
     return s->connect_error;
+}
+
+void session_change_node(struct session *s, uint64_t generation)
+{
+    _cleanup_(attempt_result_fini) struct attempt_result found = {0};
+    _cleanup_free_ struct identity *identity = identity_now();
+    struct rpc_client *old = NULL;
+    pthread_mutex_lock(&s->lock);
+    if (s->generation == generation && !s->connecting && !s->ending) {
+        s->connecting = true;
+        const int cancel_fd = own_fd_get(&s->stopped);
+        pthread_mutex_unlock(&s->lock);
+        const uint32_t error = session_find_service(s, SEARCH_BETTER_NODE, cancel_fd, &found);
+        pthread_mutex_lock(&s->lock);
+        s->connecting = false;
+        if (error == 0 && !s->ending) {
+            old = detach_locked(s, generation);
+            adopt_connection_locked(s, &found, &identity);
+        }
+        pthread_cond_broadcast(&s->settled);
+    }
+    pthread_mutex_unlock(&s->lock);
+    close_client(old);
 }
 
 uint32_t session_attach(struct session *s, struct rpc_client **ret, uint64_t *ret_generation)
@@ -238,7 +270,7 @@ uint32_t session_attach(struct session *s, struct rpc_client **ret, uint64_t *re
         old = detach_locked(s, s->generation);
     bool waited = s->connecting;
     uint64_t before = s->attempts;
-    while (s->connecting)
+    while (s->connecting && !s->client) /* a connection stays in use during session_change_node() */
         pthread_cond_wait(&s->settled, &s->lock);
     /* The result of an attempt that began before this call may be about an old service, which has since been
      * replaced. So only its time-out counts, because otherwise each thread in turn would wait for an

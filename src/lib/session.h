@@ -13,7 +13,8 @@
  * ports have references to it, so a port continues to work after CloseCluster(). Cluster handles of the same
  * user share a connected session, so that a program can open any number of them.
  *
- * The library reconnects automatically, through any socket or any node of a remote cluster, to the same history. If only
+ * The library reconnects automatically, through any socket or any node of a remote cluster, to the same history. It also
+ * leaves a node without quorum for one that has it. If only
  * another history answers for a certain time, it has replaced the old one, and the session continues with it.
  * The library then looks for its objects there, and ports report the new history. Each connection has a number,
  * its generation, which begins with 1. Context handles and the feed belong to a connection. They store its

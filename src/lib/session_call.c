@@ -137,7 +137,10 @@ uint32_t session_call(struct session *s, const struct session_call *c)
     size_t size = c->op ? c->op->args_size : 0;
     /* A copy, because an attempt changes the arguments. */
     _cleanup_free_ void *asked = malloc(size + 1);
+    const uint32_t node_error = c->once ? 0 : session_majority_check(s);
     reason_set("");
+    if (node_error != 0)
+        return node_error;
     if (!asked)
         return ERR_NOT_ENOUGH_MEMORY;
     for (bool first = true;; first = false) {

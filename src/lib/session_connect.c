@@ -65,13 +65,15 @@ static uint32_t connect_to_address(const struct session *s, size_t index, int ca
                : error;
 }
 
-/* Returns whether the node has no quorum, so that another node with the same history is a better choice. An
- * older service does not know this operation. */
-static bool service_is_away(struct rpc_client *client)
+/* An older service does not know this operation, and counts as having quorum. */
+uint32_t service_check_quorum(struct rpc_client *client)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct private_IsAway a = {0};
-    return rpc_client_call(client, &rpc_private, &private_op_IsAway, &a, &arena) == 0 && a.is_away;
+    const uint32_t error = rpc_client_call(client, &rpc_private, &private_op_IsAway, &a, &arena);
+    if (error == ERR_TIMEOUT)
+        return error;
+    return error == 0 && a.is_away ? ERR_CLUSTER_NODE_NOT_READY : 0;
 }
 
 /* Returns whether another history has replaced the session's. That is so if it was the only one to answer in
@@ -93,6 +95,7 @@ static bool history_is_replaced(struct session *s, const struct attempt_result *
 
 /* One pass over the addresses. */
 struct connect_round {
+    enum node_search search;
     struct attempt_result own;   /* the best service with the session's history */
     struct attempt_result other; /* the first service with another history */
     bool has_failure;
@@ -128,7 +131,13 @@ static void try_address_in_round(struct session *s, size_t index, int cancel_fd,
         return;
     }
     const bool is_own = !s->history || strcmp(s->history->name, f.history->name) == 0;
-    r->is_decided = is_own && (s->addresses.count == 1 || !service_is_away(f.client));
+    const bool has_choice = s->addresses.count > 1 || r->search == SEARCH_BETTER_NODE;
+    f.has_quorum = has_choice && service_check_quorum(f.client) == 0;
+    if (r->search == SEARCH_BETTER_NODE && !f.has_quorum) {
+        attempt_result_fini(&f);
+        return;
+    }
+    r->is_decided = is_own && (f.has_quorum || !has_choice);
     if (r->is_decided)
         attempt_result_fini(&r->own);
     struct attempt_result *place = is_own ? &r->own : &r->other;
@@ -138,23 +147,41 @@ static void try_address_in_round(struct session *s, size_t index, int cancel_fd,
         attempt_result_fini(&f);
 }
 
+/* Returns the index of the address of the current or last connection, or SIZE_MAX. */
+static size_t find_last_address(const struct session *s)
+{
+    if (!s->remote)
+        return s->first_address;
+    for (size_t i = 0; i < s->addresses.count; i++)
+        if (strcmp(s->addresses.items[i].path, s->address) == 0)
+            return i;
+    return SIZE_MAX;
+}
+
 /* Known addresses come first, so that a program reaches the next node even if DNS was lost with its own. */
 static void try_all_addresses(struct session *s, int cancel_fd, struct connect_round *r)
 {
     const size_t known = s->addresses.count, first = s->first_address;
+    const size_t avoided = r->search == SEARCH_ANY_NODE ? SIZE_MAX : find_last_address(s);
     for (size_t i = 0; i < known && !r->is_decided; i++)
-        try_address_in_round(s, (first + i) % known, cancel_fd, r);
+        if ((first + i) % known != avoided)
+            try_address_in_round(s, (first + i) % known, cancel_fd, r);
     if (s->remote && !r->is_decided)
         remote_cluster_resolve(s->remote, cancel_fd, &s->addresses);
     for (size_t i = known; i < s->addresses.count && !r->is_decided; i++)
         try_address_in_round(s, i, cancel_fd, r);
+    if (r->search == SEARCH_LAST_NODE_LAST && avoided != SIZE_MAX && !r->is_decided)
+        try_address_in_round(s, avoided, cancel_fd, r);
 }
 
-uint32_t session_find_service(struct session *s, int cancel_fd, struct attempt_result *ret)
+uint32_t session_find_service(struct session *s, enum node_search search, int cancel_fd,
+                              struct attempt_result *ret)
 {
-    struct connect_round r = {.error = ERR_RPC_S_SERVER_UNAVAILABLE};
+    struct connect_round r = {.search = search, .error = ERR_RPC_S_SERVER_UNAVAILABLE};
     try_all_addresses(s, cancel_fd, &r);
-    if (!r.own.client && history_is_replaced(s, &r.other, !r.has_failure)) {
+    /* A node without quorum may be unusable only for a while, like one that does not answer. */
+    const bool all_answered = !r.has_failure && search != SEARCH_BETTER_NODE;
+    if (!r.own.client && history_is_replaced(s, &r.other, all_answered)) {
         r.own = r.other;
         r.other = (struct attempt_result){0};
     }
@@ -165,10 +192,14 @@ uint32_t session_find_service(struct session *s, int cancel_fd, struct attempt_r
     free(TAKE_PTR(s->other));
     *ret = r.own;
     s->first_address = s->remote ? 0 : ret->index;
+    ret->has_other_nodes = s->addresses.count > 1;
     if (s->remote) {
+        const size_t tried = s->addresses.count;
         snprintf(ret->address, sizeof(ret->address), "%.*s", SESSION_ADDRESS_SIZE - 1,
                  s->addresses.items[ret->index].path);
         remote_cluster_learn_nodes(s->remote, ret->client, ret->index, &s->addresses);
+        ret->has_other_nodes = s->remote->node_names.count != 1; /* 0 if the nodes are unknown */
+        ret->may_have_better_node = !ret->has_quorum && (tried == 1 || s->addresses.count > tried);
     }
     return 0;
 }

@@ -17,6 +17,16 @@ struct history {
     char name[];   /* the journal's identity */
 };
 
+/* The state of session_majority.c. It is under the session's lock. */
+struct majority_search {
+    bool has_other_nodes; /* the session knows more than the connected node */
+    bool is_checking;     /* a thread checks the node or searches, without the lock */
+    int64_t due_ms;       /* time of the next check */
+    int pause_ms;         /* last pause after a failed check; 0 while the node is usable */
+    bool has_thread;
+    pthread_t thread;
+};
+
 struct session {
     pthread_mutex_t lock;
     pthread_cond_t settled; /* signalled when `connecting` becomes false; uses CLOCK_MONOTONIC */
@@ -45,6 +55,8 @@ struct session {
     uint32_t connect_error;    /* result of the last attempt */
     char connect_reason[REASON_SIZE];
     int64_t lost_at_ms; /* valid while `client` is NULL */
+    bool has_hung;      /* the last connection ended with a call that timed out */
+    struct majority_search majority;
     struct feed *feed;
     uint64_t feed_generation;
     struct feed_copy *copy;            /* NULL if the service has always sent its feed */
@@ -68,6 +80,8 @@ struct rpc_client *session_present_client(struct session *s);
 bool session_unresponsive(struct session *s);
 /* Closes the connection with this generation, if it is still the current one. */
 void session_detach(struct session *s, uint64_t generation);
+/* Replaces the connection with this generation by one to another node that has quorum, if there is such a node. */
+void session_change_node(struct session *s, uint64_t generation);
 int64_t session_now_ms(void); /* CLOCK_MONOTONIC */
 
 static inline void session_client_unrefp(struct rpc_client **c)
@@ -83,13 +97,35 @@ struct attempt_result {
     struct history *history;
     size_t index;                       /* index of the address in the session's list */
     char address[SESSION_ADDRESS_SIZE]; /* see session_address() */
+    bool has_quorum;                    /* false also if the node was not asked */
+    bool has_other_nodes;
+    bool
+        may_have_better_node; /* the node may lack quorum, and has named addresses that were not tried */
+};
+
+enum node_search {
+    SEARCH_ANY_NODE,
+    SEARCH_LAST_NODE_LAST, /* the node of the last connection hangs */
+    SEARCH_BETTER_NODE,    /* the session is connected, and only another node with quorum counts */
 };
 
 void attempt_result_fini(struct attempt_result *f);
 /* Tries all addresses. It prefers the first node that has the session's history and is up to date, and otherwise takes
  * the first node with that history. If there is none, it returns the first error other than RPC_S_SERVER_UNAVAILABLE, and
  * sets the thread's reason. The caller has set s->connecting, and holds no lock. */
-uint32_t session_find_service(struct session *s, int cancel_fd, struct attempt_result *ret);
+uint32_t session_find_service(struct session *s, enum node_search search, int cancel_fd,
+                              struct attempt_result *ret);
+/* Returns ERROR_CLUSTER_NODE_NOT_READY if the node has no quorum, ERROR_TIMEOUT if its service hangs, and otherwise 0. */
+uint32_t service_check_quorum(struct rpc_client *client);
+
+/* ---- session_majority.c ---- */
+
+/* Leaves an unusable node before a call, unless the session has a thread for that. Returns ERROR_TIMEOUT if the node
+ * hangs and no other one is better, and otherwise 0. */
+uint32_t session_majority_check(struct session *s);
+/* Starts that thread if the session needs it. The caller has blocked all signals. session_watch_stop() joins it. */
+void session_majority_start(struct session *s);
+void session_majority_reset_locked(struct session *s, const struct attempt_result *connected);
 
 /* ---- session_copy.c: the feed of a service that cannot send its own; the caller holds no lock ---- */
 

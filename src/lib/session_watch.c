@@ -161,6 +161,7 @@ static void *watch_thread(void *argument)
     uint64_t generation = s->watched_from;
     pthread_mutex_unlock(&s->lock);
     for (;;) {
+        session_majority_start(s);
         if (wait_for_hang_up(s, generation))
             return NULL;
         if (connect_again(s, &generation) || report_connection(s, generation))
@@ -207,5 +208,7 @@ void session_watch_stop(struct session *s)
     pthread_mutex_unlock(&s->lock);
     if (runs)
         pthread_join(s->watcher, NULL);
+    if (s->majority.has_thread)
+        pthread_join(s->majority.thread, NULL);
     own_fd_close(&s->stopped);
 }
