@@ -69,7 +69,7 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
     if (exit_code != EXIT_DONE)
         return exit_code;
     /* RestoreClusterDatabase() has no handle, and would restore this machine's own cluster. */
-    if (restores && is_reached_by_tcp(cli->cluster))
+    if (restores && (is_reached_by_tcp(cli->cluster) || cli_has_several_hosts(cli)))
         return cli_fail(cli, ERROR_SUCCESS,
                         "--restore works only on the node that has the backup; run it there, or "
                         "with --host NODE");
@@ -87,7 +87,7 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
     exit_code = error != ERROR_SUCCESS ? cli_fail(cli, error, "nothing was done")
                 : restores             ? print_done(cli, "restored; the service starts again", file)
                                        : print_done(cli, "saved", file);
-    char *node = answering_node(cli->cluster);
+    char *node = answering_node(cli);
     if (node && error != ERROR_ACCESS_DENIED)
         cli_note(cli, "the folder is on the node %s", node);
     free(node);

@@ -75,13 +75,15 @@ bool is_reached_by_tcp(HCLUSTER cluster);
 bool is_outage(const struct cli *cli, DWORD error);
 /* Returns whether the open cluster is reached by TCP or ssh. This machine's files and processes then say nothing about it. */
 bool cli_is_elsewhere(const struct cli *cli);
-/* Returns the node that answers by TCP as a malloc'ed "node2 (10.0.0.2:12588)", or NULL if the handle uses a socket. */
-char *answering_node(HCLUSTER cluster);
+/* Returns the answering node as a malloc'ed "node2 (10.0.0.2:12588)", or "node2" if it is one of several hosts. Returns
+ * NULL for any other socket. */
+char *answering_node(const struct cli *cli);
 
 #define DEFAULT_SOCKET "/run/clusport/clusport.sock"
 /* Returns the sockets where the library looks for a service, with ':' between them. */
 const char *cli_socket(void);
-/* Forwards the socket of cli->host by ssh and points CLUSPORT_SOCKET to it (host.c). Returns 0 or an exit code. */
+bool cli_has_several_hosts(const struct cli *cli);
+/* Forwards the socket of each host in cli->host by ssh and points CLUSPORT_SOCKET to them (host.c). Returns 0 or an exit code. */
 int cli_connect_host(const struct cli *cli);
 
 /* ---- complain.c: messages on standard error ---- */

@@ -41,6 +41,11 @@ int cli_open(struct cli *cli)
         return 0;
     if (cli->name)
         return cli_fail(cli, GetLastError(), "cannot open the cluster '%s'", cli->name);
+    if (cli->host && GetLastError() == RPC_S_SERVER_UNAVAILABLE)
+        return cli_fail(
+            cli, RPC_S_SERVER_UNAVAILABLE,
+            "cannot open the cluster at %s, where sshd must allow the forwarding of sockets",
+            cli->host);
     return cli_fail(cli, GetLastError(), "cannot open the cluster at %s",
                     cli->host ? cli->host : cli_socket());
 }
@@ -56,14 +61,16 @@ bool cli_is_elsewhere(const struct cli *cli)
     return cli->host || is_reached_by_tcp(cli->cluster);
 }
 
-char *answering_node(HCLUSTER cluster)
+char *answering_node(const struct cli *cli)
 {
+    HCLUSTER cluster = cli->cluster;
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
     char address[128] = "";
     DWORD size = sizeof(address);
-    if (!is_reached_by_tcp(cluster))
+    if (!is_reached_by_tcp(cluster) && !cli_has_several_hosts(cli))
         return NULL;
     ClusportGetServiceInfo(cluster, &info);
     ClusportGetAddress(cluster, address, &size);
-    return formatted_text("%ls (%s)", info.szNodeName, address);
+    return *address ? formatted_text("%ls (%s)", info.szNodeName, address)
+                    : text_from_wide(info.szNodeName);
 }

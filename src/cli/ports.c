@@ -29,7 +29,7 @@ static int verb_ports(struct cli *cli, int argc, char **argv)
     for (DWORD i = 0; i < count; i++)
         json_array_append_new(rows, port_to_json(&ports[i]));
     ClusportFreePorts(ports);
-    char *node = answering_node(cli->cluster);
+    char *node = answering_node(cli);
     if (node)
         cli_note(cli, "only the programs on the node %s are listed", node);
     free(node);

@@ -272,10 +272,10 @@ static void print_watching(const json_t *summary)
     free(names);
 }
 
-/* Names the node whose view the status is, if the cluster was reached by its name. */
+/* Names the node whose view the status is, if the user has not chosen one. */
 static void print_answering_node(const struct cli *cli)
 {
-    char *node = answering_node(cli->cluster), *safe = node ? escape_controls(node, "") : NULL;
+    char *node = answering_node(cli), *safe = node ? escape_controls(node, "") : NULL;
     if (safe)
         printf("as seen by the node %s\n", safe);
     free(safe);
