@@ -95,6 +95,26 @@ static void assert_reason(const char *expected)
     assert_beginning(text, expected);
 }
 
+static bool suggests_recovery(const char *nodes, bool misses_journal)
+{
+    set_nodes(nodes);
+    info.misses_journal = misses_journal;
+    _cleanup_free_ char *text = corosync_explain_no_leader(&c);
+    assert_beginning(text, "this node waits for");
+    return strstr(text, "recover");
+}
+
+static void test_no_recovery_is_suggested_beside_a_majority(void **state)
+{
+    (void)state;
+    assert_false(suggests_recovery("Vvv", false));
+    assert_false(suggests_recovery("Vv", false));
+    assert_false(suggests_recovery("Mmm", false));
+    assert_false(suggests_recovery("Mmm", true));
+    assert_true(suggests_recovery("VFv", false));
+    assert_true(suggests_recovery("MMm", true));
+}
+
 static void test_why_there_is_no_leader(void **state)
 {
     static const char *const cases[][2] = {
@@ -277,6 +297,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_why_there_is_no_leader),
+        cmocka_unit_test(test_no_recovery_is_suggested_beside_a_majority),
         cmocka_unit_test(test_description),
         cmocka_unit_test(test_whether_a_node_may_be_evicted),
         cmocka_unit_test(test_recovery),

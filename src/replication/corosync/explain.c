@@ -67,6 +67,23 @@ static void list_missing_voters(const struct corosync_replication *c,
     buffer_append(out, "", 1);
 }
 
+#define CHECK_OTHER_NODES                                                                          \
+    "the cluster may be working without this node, so check the network and 'clusport status' "    \
+    "there; for nodes that are permanently lost, see 'man clusport'"
+
+/* Returns whether the absent nodes may be a working cluster. Half of the nodes suffice, because one of two can continue alone. */
+static bool may_have_majority_elsewhere(const struct corosync_replication *c)
+{
+    return 2 * c->membership.member_count <= c->membership.configured_count;
+}
+
+/* Returns `recovery`, unless a recovery might split a working cluster: this node cannot tell lost nodes from a cut network. */
+static const char *advise_on_missing_nodes(const struct corosync_replication *c,
+                                           const char *recovery)
+{
+    return may_have_majority_elsewhere(c) ? CHECK_OTHER_NODES : recovery;
+}
+
 char *corosync_explain_no_leader(const struct corosync_replication *c)
 {
     struct replica_info info = {0};
@@ -104,26 +121,28 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
         return text_format(
             "the journals of all nodes were damaged, or are new; restore a backup, or "
             "'clusport recover' begins an empty one");
+    const char *names = (const char *)missing.data;
     if (info.misses_journal)
-        return text_format("this node waits for %s, because the cluster's journal is there; start "
-                           "clusportd there, "
-                           "or 'clusport recover' begins without it",
-                           (const char *)missing.data);
+        return text_format(
+            "this node waits for %s, because the cluster's journal is there; %s", names,
+            advise_on_missing_nodes(
+                c, "start clusportd there, or 'clusport recover' begins without it"));
     if (info.voter_count == 0)
         return text_format(
             "this node waits for %s, because a majority of the configured nodes must be "
-            "there at the first start; start clusportd there, or 'clusport recover' "
-            "begins without them",
-            (const char *)missing.data);
+            "there at the first start; %s",
+            names, CHECK_OTHER_NODES);
     if (info.awaits_fencing)
         return text_format(
             "this node waits for %s to come back or to be fenced; if it is switched off, "
             "'stonith_admin --confirm %s' tells the cluster so",
-            (const char *)missing.data, shell_escaped((const char *)missing.data));
-    return text_format("this node waits for %s, because a majority of the nodes that have the "
-                       "cluster's journal must be there; if they are permanently lost, 'clusport "
-                       "recover' continues without them",
-                       (const char *)missing.data);
+            names, shell_escaped(names));
+    return text_format(
+        "this node waits for %s, because a majority of the nodes that have the "
+        "cluster's journal must be there; %s",
+        names,
+        advise_on_missing_nodes(
+            c, "if they are permanently lost, 'clusport recover' continues without them"));
 }
 
 static const char *member_state_name(const struct replica_member *m)
@@ -280,6 +299,9 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                   "had on disk after it is lost, and their journals are no longer used.",
                   journal_last_revision(c->options.journal),
                   missing.size > 1 ? (const char *)missing.data : "the nodes");
+    if (may_have_majority_elsewhere(c))
+        buffer_printf(text, " Make sure that they are switched off: if only the network is cut, "
+                            "they may be working, and this splits the cluster.");
     int e = flags & RECOVER_DO_IT ? corosync_begin_history(c->options.journal,
                                                            channel_self(c->channel), info.promised)
                                   : 0;
