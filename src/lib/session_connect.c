@@ -131,7 +131,7 @@ static void try_address_in_round(struct session *s, size_t index, int cancel_fd,
         return;
     }
     const bool is_own = !s->history || strcmp(s->history->name, f.history->name) == 0;
-    const bool has_choice = s->addresses.count > 1 || r->search == SEARCH_BETTER_NODE;
+    const bool has_choice = (is_own && s->addresses.count > 1) || r->search == SEARCH_BETTER_NODE;
     f.has_quorum = has_choice && service_check_quorum(f.client) == 0;
     if (r->search == SEARCH_BETTER_NODE && !f.has_quorum) {
         attempt_result_fini(&f);

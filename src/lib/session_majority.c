@@ -28,7 +28,7 @@ static uint32_t check_connected_node(struct session *s, struct rpc_client *clien
 }
 
 /* Searches for a better node if the check is due and the connected node is unusable. If `waits_first` is true, the first
- * failed check only starts a pause. Returns ERROR_TIMEOUT if the node hangs and the session stays there, and otherwise 0. */
+ * check without quorum only starts a pause. Returns ERROR_TIMEOUT if the node hangs and the session stays there, and otherwise 0. */
 static uint32_t leave_unusable_node(struct session *s, bool waits_first)
 {
     struct majority_search *m = &s->majority;
@@ -44,7 +44,7 @@ static uint32_t leave_unusable_node(struct session *s, bool waits_first)
     _cleanup_(session_client_unrefp) struct rpc_client *client = session_present_client(s);
     const uint32_t error = client ? check_connected_node(s, client) : 0;
     const bool is_unusable = error == ERR_CLUSTER_NODE_NOT_READY || error == ERR_TIMEOUT;
-    if (is_unusable && (pause_ms > 0 || !waits_first))
+    if (is_unusable && (pause_ms > 0 || !waits_first || error == ERR_TIMEOUT))
         session_change_node(s, generation);
 
     pthread_mutex_lock(&s->lock);

@@ -115,8 +115,9 @@ class Remote(CommandTest):
         files = {
             "server": f"HostKey {folder}/host\nAuthorizedKeysFile {folder}/user.pub\nStrictModes no\nUsePAM no\n"
                       f"PermitRootLogin yes\nSetEnv HOME={folder}\n",  # the user's .bashrc may take long
-            "serve": f"#!/bin/sh\necho $$ >{folder}/pid\nexec setsid /usr/sbin/sshd -i -f {folder}/server\n",
-            "client": f"ProxyCommand {folder}/serve\nIdentityFile {folder}/user\nStrictHostKeyChecking no\n"
+            "serve": f"#!/bin/sh\n[ ! -e {folder}/$1.down ] || exit\necho $$ | tee {folder}/pid >{folder}/$1.pid\n"
+                     f"exec setsid /usr/sbin/sshd -i -f {folder}/server\n",
+            "client": f"ProxyCommand {folder}/serve %h\nIdentityFile {folder}/user\nStrictHostKeyChecking no\n"
                       f"UserKnownHostsFile {folder}/known\n{configuration}",
             "ssh": f'#!/bin/sh\nexec /usr/bin/ssh -F {folder}/client "$@"\n',
         }
@@ -164,6 +165,49 @@ class Remote(CommandTest):
         refused = run("--host", "node1", "--socket", "/nowhere", "status")
         self.assertEqual(refused.returncode, 1)
         self.assertIn("cannot open the cluster at node1", refused.stderr)
+
+    def test_several_hosts(self):
+        """The second host is down at the start, and is the only one at the end."""
+        folder = os.path.dirname(self.use_ssh(""))
+        remote = ["--host", "node1,node2,node3", "--socket", self.service.socket]
+
+        def switch_off(host):
+            open(f"{folder}/{host}.down", "w").close()
+            with open(f"{folder}/{host}.pid") as file:
+                os.killpg(int(file.read()), signal.SIGKILL)
+
+        def only_the_second():
+            os.unlink(f"{folder}/node2.down")
+            switch_off("node3")
+
+        open(f"{folder}/node2.down", "w").close()
+        result = run(*remote, "status")
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertIn("as seen by the node", result.stdout)
+        self.assertIn("cannot reach 'node2' by ssh", result.stderr)
+        self.assertIn("with --host NODE", run(*remote, "recover").stderr)
+        self.assertIn("with --host NODE", run(*remote, "backup", "--restore", "/backup").stderr)
+        self.watch_through(remote, (lambda: switch_off("node1"), only_the_second))
+        self.assertIn("none of the hosts", run("--host", "node1,node3", "status").stderr)
+        for hosts in "node1,", ",node1", "node1,,node2", "node1, node2":
+            self.assertIn("only a comma", self.refused(2, "--host", hosts, "status"))
+
+    def test_an_account_that_cannot_run_commands(self):
+        folder = os.path.dirname(self.use_ssh(""))
+        remote = ["--host", "node1", "--socket", self.service.socket]
+        with open(f"{folder}/server") as file:
+            settings = file.read()
+
+        def force(command):
+            with open(f"{folder}/server", "w") as file:
+                file.write(f"{settings}ForceCommand {command}\n")
+
+        for command in "/usr/sbin/nologin", "false", "true", "internal-sftp":
+            force(command)
+            self.assertIn("the account cannot run commands", self.refused(1, *remote, "status"))
+        for command in 'printf welcome; eval "$SSH_ORIGINAL_COMMAND"', "echo welcome; cat":
+            force(command)
+            self.assertIn("with quorum", self.done(*remote, "status"))
 
 
 if __name__ == "__main__":

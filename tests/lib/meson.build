@@ -15,12 +15,14 @@ test('lib-addresses', executable('test_addresses', 'test_addresses.c', '../../sr
 
 session_sources = []
 foreach name : ['lib/addresses', 'lib/result', 'lib/session', 'lib/session_call', 'lib/session_connect', 'lib/session_copy',
-                'lib/session_journal', 'lib/session_watch', 'windows/error', 'windows/memory', 'windows/wide']
+                'lib/session_journal', 'lib/session_majority', 'lib/session_watch', 'windows/error',
+                'windows/memory', 'windows/wide']
   session_sources += '../../src/' + name + '.c'
 endforeach
 test('lib-session_steps', executable('test_session_steps', 'test_session_steps.c', 'scripted_nodes.c', session_sources,
   c_args: '-DCLUSAPI_NO_WCHAR_CHECK',
-  link_args: ['-Wl,--wrap=clock_gettime', '-Wl,--wrap=poll', '-Wl,--wrap=pthread_cond_timedwait', '-Wl,--wrap=pthread_cond_wait'],
+  link_args: ['-Wl,--wrap=clock_gettime', '-Wl,--wrap=poll', '-Wl,--wrap=pthread_cond_timedwait', '-Wl,--wrap=pthread_cond_wait',
+              '-Wl,--wrap=session_majority_start'],
   include_directories: [clusapi_include, include_directories('..')],
   dependencies: [feed_dep, change_dep, rpc_dep, base_dep, cmocka_dep, threads_dep]), suite: 'unit', timeout: 30)
 

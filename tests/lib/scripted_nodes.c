@@ -83,6 +83,13 @@ int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
     return __real_poll(fds, 1, -1);
 }
 
+/* A second thread would move the scripted clock at random. Without it, calls check the node. */
+void __wrap_session_majority_start(struct session *s);
+void __wrap_session_majority_start(struct session *s)
+{
+    (void)s;
+}
+
 /* ---- DNS and Kerberos ---- */
 
 bool is_this_machine(const char *name)

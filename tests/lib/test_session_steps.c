@@ -173,6 +173,46 @@ static void test_another_history_must_be_alone_for_a_time(void **state)
     assert_ptr_equal(session_history_of(s, 4), session_history(s));
 }
 
+static void test_a_call_leaves_a_node_without_quorum(void **state)
+{
+    static const struct {
+        const char *nodes;
+        int64_t later_ms;
+        const char *steps;
+        char node;
+    } checks[] = {
+        {"w11", 999, "", 'a'},
+        {"111", 1, "IsAway ", 'a'},
+        {"ww-", 1000, "IsAway b IsAway c*2 ", 'a'},
+        {"ww-", 1000, "IsAway b IsAway c*2 ", 'a'},
+        {"ww1", 1999, "", 'a'},
+        {"ww1", 1, "IsAway b IsAway c IsAway ", 'c'},
+        /* Another history must be the only one with quorum for a minute. */
+        {"2ww", 1000, "IsAway a IsAway b IsAway ", 'c'},
+        {"2w1", 30000, "IsAway ", 'c'},
+        {"2ww", 30000, "IsAway a IsAway b IsAway ", 'c'},
+        {"2ww", 60000, "IsAway a IsAway b IsAway ", 'a'},
+    };
+    struct session *s = open_session(NULL, "a:b:c");
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {
+        script.nodes = checks[i].nodes;
+        script.now_ms += checks[i].later_ms;
+        assert_int_equal(session_majority_check(s), 0);
+        expect_transcript(steps, checks[i].steps);
+        assert_int_equal(s->client->node, checks[i].node);
+        assert_int_equal(script.clients, 1);
+    }
+}
+
+static void test_a_node_that_has_hung_is_tried_last(void **state)
+{
+    struct session *s = open_session(NULL, "a:b");
+    (void)state;
+    s->client->is_unresponsive = true;
+    expect_attempts(s, (struct attempt[]){{"1-", "b*2 a IsAway ", 0, "a"}, {0}});
+}
+
 static struct latecomer {
     pthread_t thread;
     uint32_t error;
@@ -626,6 +666,8 @@ int main(void)
         TEST(test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent),
         TEST(test_a_service_that_does_not_tell_its_history_is_not_used),
         TEST(test_another_history_must_be_alone_for_a_time),
+        TEST(test_a_call_leaves_a_node_without_quorum),
+        TEST(test_a_node_that_has_hung_is_tried_last),
         TEST(test_threads_share_the_result_of_an_attempt),
         TEST(test_a_failed_open_names_the_likeliest_cause),
         TEST(test_a_remote_session_is_shared_by_name_port_and_user),

@@ -14,7 +14,7 @@ MISTAKES = [
             "alert agents hear of no failure"),
     Mistake("src/cli/alert.c", "setenv_number(\"CRM_alert_rc\", failed.result);", "setenv_number(\"CRM_alert_rc\", 0);",
             "alert agents take a failure for a success"),
-    Mistake("src/cli/backup.c", "restores && is_reached_by_tcp(cli->cluster)", "false",
+    Mistake("src/cli/backup.c", "restores && (is_reached_by_tcp(cli->cluster) ||", "restores && (false ||",
             "`clusport --cluster NAME backup --restore` restores the local cluster"),
     Mistake("src/cli/cluster.c", "bool common = false;", "bool common = true;", "WatchResources cannot be set"),
     Mistake("src/cli/connection.c", "unsetenv(\"CLUSPORT_CLUSTER\");", ";",
