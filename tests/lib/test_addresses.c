@@ -317,12 +317,12 @@ static void test_each_learned_node_proves_the_right_name(void **state)
         const char *name, *told, *addresses, *names;
     } cases[] = {
         {"shop", "a 10.0.0.1 ::1\nb.x !bad 10.0.0.2",
-         "10.0.0.2:9=shop 10.0.0.1:9=shop [::1]:9=shop 10.0.0.7:9=old ", "a:9=shop b:9=shop "},
-        {"a", "A.x 10.0.0.1\nb 10.0.0.2", "10.0.0.2:9=b 10.0.0.1:9=a 10.0.0.7:9=old ",
+         "10.0.0.7:9=old 10.0.0.2:9=shop 10.0.0.1:9=shop [::1]:9=shop ", "a:9=shop b:9=shop "},
+        {"a", "A.x 10.0.0.1\nb 10.0.0.2", "10.0.0.7:9=old 10.0.0.2:9=b 10.0.0.1:9=a ",
          "a:9=a b:9=b "},
-        {"b.x.y", "a.z 10.0.0.7\nb 10.0.0.2", "10.0.0.2:9=b.x.y 10.0.0.7:9=a.z ",
+        {"b.x.y", "a.z 10.0.0.7\nb 10.0.0.2", "10.0.0.7:9=old 10.0.0.2:9=b.x.y ",
          "a.z:9=a.z b.x.y:9=b.x.y "},
-        {"ab", "a 10.0.0.7\nabc\nac\nab:1 10.0.0.3\n \n! 10.0.0.4", "10.0.0.7:9=ab ",
+        {"ab", "a 10.0.0.7\nabc\nac\nab:1 10.0.0.3\n \n! 10.0.0.4", "10.0.0.7:9=old ",
          "a:9=ab abc:9=ab ac:9=ab "},
         {"shop", NULL, "[::5]:8=old 10.0.0.7:9=old ", ""},
     };
@@ -350,12 +350,19 @@ static void test_programs_turn_to_each_other_node(void **state)
     told = "a ::1\nb ::2\nc ::3\nd ::4";
     assert_int_equal(address_list_add(&l, "[::1]:9", "shop"), 0);
     for (int i = 0; i < 500; i++) {
-        remote_cluster_learn_nodes(c, NULL, l.count - 1, &l);
+        remote_cluster_learn_nodes(c, NULL, 0, &l);
         assert_int_equal(l.count, 4);
-        assert_string_equal(l.items[3].path, "[::1]:9");
+        assert_string_equal(l.items[0].path, "[::1]:9");
         assert_int_equal(address_list_add(&orders, shown(&l), ""), 0);
     }
     assert_int_equal(orders.count, 6);
+
+    /* Both addresses that have worked stay before the others, and the connected one is the second. */
+    const struct service_address second = l.items[3];
+    told = "z ::9\nb ::2\nc ::3\nd ::4\na ::1";
+    remote_cluster_learn_nodes(c, NULL, 3, &l);
+    assert_string_equal(l.items[0].path, "[::1]:9");
+    assert_string_equal(l.items[1].path, second.path);
     remote_cluster_destroy(c);
 }
 
