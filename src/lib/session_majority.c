@@ -14,6 +14,7 @@
  * session without ports has no threads, and checks before a call. */
 
 #define CHECK_INTERVAL_MS 1000
+#define GRACE_MS 3000         /* before the first search of a session with ports */
 #define LONGEST_PAUSE_MS 8000 /* between two searches that find no better node */
 
 /* Returns 0 if the node has quorum, ERROR_CLUSTER_NODE_NOT_READY if it has none, or the error of the call. */
@@ -51,7 +52,8 @@ static uint32_t leave_unusable_node(struct session *s, bool waits_first)
     const bool has_stayed = s->generation == generation;
     m->is_checking = false;
     if (has_stayed && is_unusable) {
-        m->pause_ms = MIN(MAX(2 * pause_ms, CHECK_INTERVAL_MS), LONGEST_PAUSE_MS);
+        m->pause_ms =
+            MIN(MAX(2 * pause_ms, waits_first ? GRACE_MS : CHECK_INTERVAL_MS), LONGEST_PAUSE_MS);
         m->due_ms =
             session_now_ms() + m->pause_ms + (s->remote ? random_below(SESSION_SPREAD_MS) : 0);
     } else if (has_stayed) {

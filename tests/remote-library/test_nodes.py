@@ -147,7 +147,7 @@ class Nodes(unittest.TestCase):
         since = clusters[0].status().revision
         self.cut(0, 1, 2)
         self.see_loss_of_quorum(watches)
-        self.assertIsNone(watches[0].next(6))  # a search has failed by now
+        self.assertIsNone(watches[0].next(8))  # a search has failed by now
         self.assertIs(self.node_of(clusters[0]), self.nodes[0])
         self.assertEqual([cluster.status().quorate for cluster in clusters], [False, False])
         self.network.cut([0, 1, 1])
