@@ -3,6 +3,7 @@
 """The installed units below a real systemd: a keytab and the socket are all that is needed, and the sandbox lets it work."""
 
 import os
+import pathlib
 import re
 import shutil
 import socket
@@ -76,6 +77,16 @@ class Units(unittest.TestCase):
         self.assertEqual(machine.systemctl("reload", "clusport-remote").returncode, 0)
         self.log_in()
         self.assertEqual(status_of(before.call(GET_CLUSTER_NAME)), 0)
+
+    def test_ipv4_works_where_ipv6_sockets_exclude_it(self):
+        setting = pathlib.Path("/proc/sys/net/ipv6/bindv6only")  # of the test's own network
+        if not setting.exists():
+            self.skipTest("this machine has no IPv6")
+        setting.write_text("1")
+        self.addCleanup(setting.write_text, "0")
+        self.machine.start("clusport-remote.socket")
+        self.log_in()
+        self.assertTrue(realm.is_listening((self.node.address, 135)))
 
     def test_another_program_has_port_135(self):
         with socket.create_server(("0.0.0.0", 135)):
