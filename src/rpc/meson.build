@@ -8,7 +8,7 @@ rpc_dep = declare_dependency(link_with: rpc_lib, include_directories: include_di
 
 rpc_server_lib = static_library('rpc-server',
   'server.c', 'server_account.c', 'server_association.c', 'server_call.c', 'server_connection.c',
-  'server_dispose.c', 'server_poll.c',
+  'server_dispose.c', 'server_poll.c', 'verification_trailer.c',
   include_directories: include_dir, dependencies: [base_dep, systemd_dep])
 rpc_server_dep = declare_dependency(link_with: rpc_server_lib, include_directories: include_dir,
   dependencies: [rpc_dep, systemd_dep])

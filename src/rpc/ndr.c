@@ -402,13 +402,23 @@ int ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void
     return buffer_failed(out) ? -ENOMEM : n.error;    /* a failed buffer may cause other errors */
 }
 
-int ndr_decode(const struct rpc_op *op, enum rpc_direction direction, const void *data, size_t size,
-               struct rpc_arena *arena, void *args)
+int ndr_decode_and_measure(const struct rpc_op *op, enum rpc_direction direction, const void *data,
+                           size_t size, struct rpc_arena *arena, void *args, size_t *ret_used)
 {
     struct ndr n = {.in = reader_over(data, size), .arena = arena};
 
     ndr_walk_params(&n, op, direction, args);
+    if (n.error == 0)
+        *ret_used = n.in.at;
     return n.error;
+}
+
+int ndr_decode(const struct rpc_op *op, enum rpc_direction direction, const void *data, size_t size,
+               struct rpc_arena *arena, void *args)
+{
+    size_t used;
+
+    return ndr_decode_and_measure(op, direction, data, size, arena, args, &used);
 }
 
 /* A reason is read from the end of the stub: its text, its length, and this number, which is no operation's result. */

@@ -154,6 +154,9 @@ int ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void
  * parameter are ignored. Returns 0, -EBADMSG, or -ENOMEM, also at the arena's limit. */
 int ndr_decode(const struct rpc_op *op, enum rpc_direction direction, const void *data, size_t size,
                struct rpc_arena *arena, void *args);
+/* Works like ndr_decode(), and also returns the offset at which the last parameter ends. */
+int ndr_decode_and_measure(const struct rpc_op *op, enum rpc_direction direction, const void *data,
+                           size_t size, struct rpc_arena *arena, void *args, size_t *ret_used);
 
 /* A reply may end with a sentence for the user that explains its code. Other clients ignore it, as they do all bytes after
  * the last parameter. */

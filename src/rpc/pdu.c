@@ -65,7 +65,7 @@ static struct reader pdu_body(const void *fragment, const struct pdu_header *h)
     return r;
 }
 
-static enum pdu_transfer transfer_decode(struct reader *r)
+enum pdu_transfer pdu_read_transfer(struct reader *r)
 {
     const uint8_t *uuid = reader_bytes(r, 16);
     uint32_t version = reader_u32(r);
@@ -94,7 +94,7 @@ static void context_decode(struct reader *r, struct pdu_context *c)
     c->minor = reader_u16(r);
     c->transfer = PDU_TRANSFER_OTHER;
     for (unsigned i = 0; i < transfers; i++) {
-        enum pdu_transfer t = transfer_decode(r);
+        enum pdu_transfer t = pdu_read_transfer(r);
 
         if (t == PDU_TRANSFER_NDR32 || c->transfer == PDU_TRANSFER_OTHER)
             c->transfer = t;

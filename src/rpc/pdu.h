@@ -88,6 +88,7 @@ struct pdu_bind_ack {
     } results[PDU_MAX_CONTEXTS];
 };
 
+enum pdu_transfer pdu_read_transfer(struct reader *r); /* reads the id of a transfer syntax */
 int pdu_bind_decode(const void *fragment, const struct pdu_header *h, struct pdu_bind *ret);
 int pdu_bind_ack_decode(const void *fragment, const struct pdu_header *h, struct pdu_bind_ack *ret);
 /* Appends a bind that offers each context with NDR32. */

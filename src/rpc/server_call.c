@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "rpc/server_internal.h"
+#include "rpc/verification_trailer.h"
 
 struct rpc_call *call_create(struct connection *c, const struct pdu_header *h,
                              const struct pdu_stub *stub)
@@ -98,11 +99,26 @@ static bool resolve_contexts(struct rpc_call *call)
     return true;
 }
 
+/* Decodes the parameters, and checks the bytes behind them. Returns the fault for a bad request, or 0. */
+static uint32_t call_decode_stub(struct rpc_call *call)
+{
+    const struct buffer *stub = &call->stub;
+    const struct verified_request request = {call->service->interface, call->id, call->opnum};
+    size_t used;
+    const int r = ndr_decode_and_measure(call->op, RPC_IN, stub->data, stub->size, &call->arena,
+                                         call->args, &used);
+
+    if (r < 0)
+        return r == -ENOMEM ? NCA_REMOTE_NO_MEMORY : NCA_BAD_STUB_DATA;
+    if (used < stub->size &&
+        !verification_trailer_allows(stub->data + used, stub->size - used, &request))
+        return NCA_ACCESS_DENIED;
+    return 0;
+}
+
 /* Decodes the request. Returns the fault for a bad one, or 0. */
 static uint32_t call_decode(struct rpc_call *call)
 {
-    int r;
-
     if (!call->service)
         return NCA_UNKNOWN_INTERFACE;
     call->op = rpc_interface_op(call->service->interface, call->opnum);
@@ -111,10 +127,10 @@ static uint32_t call_decode(struct rpc_call *call)
     call->args = rpc_arena_alloc(&call->arena, call->op->args_size);
     if (!call->args || call->is_too_long)
         return NCA_REMOTE_NO_MEMORY;
-    r = ndr_decode(call->op, RPC_IN, call->stub.data, call->stub.size, &call->arena, call->args);
+    const uint32_t fault = call_decode_stub(call);
     call_free_stub(call);
-    if (r < 0)
-        return r == -ENOMEM ? NCA_REMOTE_NO_MEMORY : NCA_BAD_STUB_DATA;
+    if (fault != 0)
+        return fault;
     return resolve_contexts(call) ? 0 : NCA_CONTEXT_MISMATCH;
 }
 

@@ -330,6 +330,27 @@ class Calls(RemoteTest):
         self.assertEqual(c.answered_context, 1)
         self.assertEqual(self.refusal(c.call, GET_CLUSTER_NAME).code, UNKNOWN_INTERFACE)
 
+    def test_verification_trailer(self):
+        def command(number, body):
+            return struct.pack("<HH", number, len(body)) + body
+
+        def header(call_id, opnum):
+            return command(must | last | 3, struct.pack("<IIIHH", REQUEST, 0x10, call_id, 7, opnum))
+
+        signature, last, must = bytes.fromhex("8ae3137102f43671"), 0x4000, 0x8000
+        client = self.connect(is_own=False, interfaces={7: CMRP}).log_in()
+        bitmask, unknown = command(must | 1, struct.pack("<I", 1)), command(must | last | 0x7F, bytes(4))
+        client.call(GET_CLUSTER_NAME, bytes(4) + signature + bitmask + command(0x7F, bytes(8)) + command(must | 2, CMRP + NDR32) +
+                    header(client.call_id + 1, GET_CLUSTER_NAME), 7)
+        self.assertEqual(self.refusal(client.call, GET_CLUSTER_NAME, signature + header(client.call_id + 1, OPEN_CLUSTER), 7).code, DENIED)
+        for wrong in (unknown, bitmask + unknown, header(1, GET_CLUSTER_NAME), command(last | 2, PRIVATE + NDR32), command(last | 2, CMRP + CMRP),
+                      command(last | 2, CMRP), command(last | 1, b""), command(last | 0x7F, bytes(3)), bitmask, unknown[:-1], b""):
+            with self.subTest(wrong):
+                self.assertEqual(self.refusal(client.call, CREATE_GROUP, string("unverified") + signature + wrong, 7).code, DENIED)
+        self.assertNotIn("unverified", self.node.clusport("group", "list"))
+        # The same bytes in a parameter are data.
+        client.call(OPEN_GROUP, struct.pack("<III", 9, 0, 9) + signature + command(must | last | 0x7F, b"a\0b\0") + bytes(2), 7)
+
     def test_later_alter_context(self):
         c = self.connect(is_own=False, interfaces={0: PRIVATE}).log_in()
         c.send(pdu(ALTER, bind_body({7: CMRP})))
