@@ -82,6 +82,12 @@ int seal_fragment(struct seal *s, const uint8_t *fragment, size_t size, struct b
  * next one that the other end has sealed; then the connection is unusable. */
 int unseal_fragment(struct seal *s, uint8_t *fragment, size_t size);
 
+/* Returns whether the machine is in FIPS mode, which does not approve the cipher of cipher.h. Then neither end uses it. */
+bool kerberos_is_fips_mode(void);
+#define KERBEROS_FIPS_REFUSAL                                                                      \
+    "is in FIPS mode, which does not approve the cipher of ClusPort's library; use ssh instead: "  \
+    "clusport --host NODE, or a forwarded socket"
+
 /* Writes the most specific text that GSSAPI has for a failed call. */
 void kerberos_describe_status(OM_uint32 major, OM_uint32 minor, char *out, size_t size);
 

@@ -176,6 +176,12 @@ enum leg_outcome acceptor_take_leg(struct acceptor *a, struct seal *seal, gss_bu
     char text[LOG_QUOTE_SIZE];
     OM_uint32 major, minor, flags = 0;
 
+    if (a->is_fips_mode && seal->id == KERBEROS_OWN_ID) {
+        result->refusal = "the node " KERBEROS_FIPS_REFUSAL;
+        log_limited("login_failed client=%s cause=fips_mode advice=%s", peer,
+                    log_quote(result->refusal));
+        return LEG_FAILED;
+    }
     if (seal->context == GSS_C_NO_CONTEXT && !acceptor_load_credentials(a)) {
         result->refusal = NO_KEY_REFUSAL;
         return LEG_FAILED;

@@ -8,6 +8,7 @@
  * restart. */
 struct acceptor {
     const char *keytab;
+    bool is_fips_mode;
     gss_cred_id_t credentials; /* GSS_C_NO_CREDENTIAL until the keytab could be read */
 };
 

@@ -33,6 +33,7 @@ int remote_create(sd_event *loop, const struct remote_options *options, struct r
     remote->options = *options;
     remote->loop = loop;
     remote->acceptor.keytab = options->keytab;
+    remote->acceptor.is_fips_mode = kerberos_is_fips_mode();
     remote->max_connections = count_possible_connections();
     remote->max_strangers = MIN(remote->max_connections / 2, (size_t)MAX_STRANGERS);
     remote->connections = map_create();
