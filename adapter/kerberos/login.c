@@ -10,13 +10,20 @@
 #include "base/macro.h"
 #include "kerberos/kerberos.h"
 #include "rpc/kerberos_module.h"
+#include "tickets.h"
 
 /* The client's side of a login; rpc/kerberos_module.h describes the functions. */
 
 _Static_assert(REMOTE_DEFAULT_PORT == KERBEROS_PORT, "the library knows the port");
 _Static_assert(REMOTE_FAULT_TEXT_OFFSET == KERBEROS_FAULT_SIZE, "the library finds the text");
 
-#define STATUS_SIZE 256
+#define EMPTY_STORE "MEMORY:clusport-empty" /* a cache or a keytab */
+#define THREAD_KEYRING "KEYRING:thread:"
+
+/* Opening a cluster renews a keytab's ticket at half of its life, as GSSAPI does. A later login uses it almost to its end,
+ * so that a KDC that was lost with a node does not delay the change to the next node. */
+#define OPENING_MARGIN_S UINT32_MAX
+#define LOGIN_MARGIN_S 10
 
 struct kerberos_login {
     struct seal seal;
@@ -49,24 +56,32 @@ static bool is_principal_of_address(const char *service)
     return strspn(host, "0123456789.") == length || memchr(host, ':', length);
 }
 
-/* Explains why the user has no ticket for `service`, which is NULL if the user has none at all. */
-static uint32_t explain_missing_ticket(struct gss_status s, const struct kerberos_user *user,
-                                       const char *service, char *reason)
+static bool is_kdc_unreachable(krb5_error_code code)
 {
-    const krb5_error_code code = (krb5_error_code)s.minor;
-    const char *keytab = secure_getenv("KRB5_CLIENT_KTNAME");
-    char status[STATUS_SIZE];
+    return code == KRB5_KDC_UNREACH || code == KRB5_REALM_UNKNOWN ||
+           code == KRB5_REALM_CANT_RESOLVE;
+}
 
-    kerberos_describe_status(s.major, s.minor, status, sizeof(status));
-    if (code == KRB5_KDC_UNREACH || code == KRB5_REALM_UNKNOWN || code == KRB5_REALM_CANT_RESOLVE) {
+/* Explains why the user has no ticket for `service`, which is NULL if the user has none at all. */
+static uint32_t explain_missing_ticket(krb5_error_code code, const char *status,
+                                       const struct kerberos_user *user, const char *service,
+                                       char *reason)
+{
+    const char *keytab = tickets_named_keytab();
+
+    if (is_kdc_unreachable(code)) {
         snprintf(reason, KERBEROS_REASON_SIZE,
                  "no KDC answers (%s); check the realm's servers in /etc/krb5.conf", status);
         return ERR_RPC_S_SERVER_UNAVAILABLE;
     }
-    if (!service && keytab && *keytab)
+    if (!service && keytab)
         explain_client_keytab(keytab, status, reason);
-    else if (GSS_ROUTINE_ERROR(s.major) == GSS_S_CREDENTIALS_EXPIRED ||
-             code == KRB5KRB_AP_ERR_TKT_EXPIRED)
+    else if (!service && strncmp(user->cache, THREAD_KEYRING, strlen(THREAD_KEYRING)) == 0)
+        snprintf(reason, KERBEROS_REASON_SIZE,
+                 "the library logs in on its own threads, which cannot read the cache %.300s; use "
+                 "KEYRING:process: or MEMORY: instead",
+                 user->cache);
+    else if (code == KRB5KRB_AP_ERR_TKT_EXPIRED)
         snprintf(reason, KERBEROS_REASON_SIZE,
                  "your Kerberos ticket in %.300s has expired; get a new one with kinit",
                  user->cache);
@@ -92,9 +107,42 @@ static uint32_t explain_missing_ticket(struct gss_status s, const struct kerbero
     return ERR_ACCESS_DENIED;
 }
 
+static uint32_t explain_gss_failure(struct gss_status s, const struct kerberos_user *user,
+                                    const char *service, char *reason)
+{
+    const bool has_expired = GSS_ROUTINE_ERROR(s.major) == GSS_S_CREDENTIALS_EXPIRED;
+    char status[KERBEROS_STATUS_SIZE];
+
+    kerberos_describe_status(s.major, s.minor, status, sizeof(status));
+    return explain_missing_ticket(has_expired ? KRB5KRB_AP_ERR_TKT_EXPIRED
+                                              : (krb5_error_code)s.minor,
+                                  status, user, service, reason);
+}
+
+/* Explains why the user's keys in the keytab give no ticket. */
+static uint32_t explain_failed_refresh(const struct tickets *t, krb5_error_code code,
+                                       const struct kerberos_user *user, char *reason)
+{
+    char keytab[MAX_KEYTAB_NAME_LEN] = "";
+
+    if (is_kdc_unreachable(code))
+        return explain_missing_ticket(code, t->status, user, NULL, reason);
+    krb5_kt_get_name(t->k, t->keytab, keytab, sizeof(keytab));
+    if (t->retry_s > 0)
+        snprintf(reason, KERBEROS_REASON_SIZE,
+                 "the KDC refuses the key of %.200s in the keytab %.300s; export the key again. To "
+                 "keep the account from being locked, the old key is not tried for %u seconds",
+                 user->principal, keytab, t->retry_s);
+    else
+        snprintf(reason, KERBEROS_REASON_SIZE,
+                 "the keytab %.150s puts no ticket of %.150s into the cache %.150s: %s", keytab,
+                 user->principal, t->cache_name, t->status);
+    return ERR_ACCESS_DENIED;
+}
+
 static uint32_t explain_setup_failure(struct gss_status s, char *reason)
 {
-    char status[STATUS_SIZE];
+    char status[KERBEROS_STATUS_SIZE];
 
     kerberos_describe_status(s.major, s.minor, status, sizeof(status));
     snprintf(reason, KERBEROS_REASON_SIZE, "Kerberos cannot be used (%s); check /etc/krb5.conf",
@@ -120,6 +168,10 @@ static uint32_t kerberos_find_cache(struct kerberos_user *user, char reason[KERB
     const char *name = NULL;
     struct gss_status s;
 
+    if (kerberos_is_fips_mode()) {
+        snprintf(reason, KERBEROS_REASON_SIZE, "this machine " KERBEROS_FIPS_REFUSAL);
+        return ERR_ACCESS_DENIED;
+    }
     s.major = gss_krb5_ccache_name(&s.minor, NULL, &name);
     if (GSS_ERROR(s.major) || !name)
         return explain_setup_failure(s, reason);
@@ -134,40 +186,83 @@ static uint32_t kerberos_find_cache(struct kerberos_user *user, char reason[KERB
     return 0;
 }
 
+/* GSSAPI gets an empty keytab, because only tickets.c may try the real one. */
 static struct gss_status acquire_tickets(const char *cache, gss_name_t principal,
                                          gss_cred_id_t *ret)
 {
-    gss_key_value_element_desc element = {"ccache", cache};
-    const gss_key_value_set_desc store = {1, &element};
+    gss_key_value_element_desc elements[] = {{"ccache", cache}, {"client_keytab", EMPTY_STORE}};
+    const gss_key_value_set_desc store = {ARRAY_SIZE(elements), elements};
     OM_uint32 seconds_left = 0;
     struct gss_status s;
 
     s.major = gss_acquire_cred_from(&s.minor, principal, GSS_C_INDEFINITE, gss_mech_set_krb5,
-                                    GSS_C_INITIATE, &store, ret, NULL, &seconds_left);
+                                    GSS_C_INITIATE, &store, ret, NULL, NULL);
+    /* With gssproxy, only this function returns the lifetime. */
+    if (!GSS_ERROR(s.major))
+        s.major = gss_inquire_cred(&s.minor, *ret, NULL, &seconds_left, NULL, NULL);
     if (!GSS_ERROR(s.major) && seconds_left == 0)
         s.major = GSS_S_CREDENTIALS_EXPIRED;
     return s;
 }
 
-static uint32_t kerberos_find_principal(struct kerberos_user *user,
-                                        char reason[KERBEROS_REASON_SIZE])
+/* Sets user->principal to the owner of the tickets in `cache`. */
+static uint32_t find_owner_of_tickets(const char *cache, struct kerberos_user *user, char *reason)
 {
     gss_cred_id_t credentials = GSS_C_NO_CREDENTIAL;
     gss_name_t name = GSS_C_NO_NAME;
     gss_buffer_desc text = GSS_C_EMPTY_BUFFER;
-    struct gss_status s = acquire_tickets(user->cache, GSS_C_NO_NAME, &credentials);
+    struct gss_status s = acquire_tickets(cache, GSS_C_NO_NAME, &credentials);
 
     if (!GSS_ERROR(s.major))
         s.major = gss_inquire_cred(&s.minor, credentials, &name, NULL, NULL, NULL);
     if (!GSS_ERROR(s.major))
         s.major = gss_display_name(&s.minor, name, &text, NULL);
     const uint32_t error =
-        GSS_ERROR(s.major) ? explain_missing_ticket(s, user, NULL, reason)
+        GSS_ERROR(s.major) ? explain_gss_failure(s, user, NULL, reason)
                            : copy_kerberos_name(text.value, text.length, user->principal, reason);
     gss_release_buffer(&s.minor, &text);
     gss_release_name(&s.minor, &name);
     gss_release_cred(&s.minor, &credentials);
     return error;
+}
+
+static uint32_t start_kerberos(struct tickets *t, char *reason)
+{
+    const krb5_error_code code = tickets_init(t);
+
+    return code == 0
+               ? 0
+               : explain_setup_failure((struct gss_status){GSS_S_FAILURE, (OM_uint32)code}, reason);
+}
+
+/* Opens the user's cache, and fills it from the keytab if the user has one. */
+static uint32_t prepare_user_cache(struct tickets *t, const struct kerberos_user *user,
+                                   uint32_t margin_s, char *reason)
+{
+    krb5_error_code code = tickets_open_cache(t, user);
+
+    if (code != 0) {
+        snprintf(reason, KERBEROS_REASON_SIZE, "the Kerberos cache %.300s cannot be used: %s",
+                 user->cache, t->status);
+        return ERR_ACCESS_DENIED;
+    }
+    code = tickets_refresh_from_keytab(t, user, margin_s);
+    return code == 0 ? 0 : explain_failed_refresh(t, code, user, reason);
+}
+
+static uint32_t kerberos_find_principal(struct kerberos_user *user,
+                                        char reason[KERBEROS_REASON_SIZE])
+{
+    _cleanup_(tickets_fini) struct tickets t = {0};
+    const uint32_t error = start_kerberos(&t, reason);
+
+    if (error != 0)
+        return error;
+    if (tickets_find_keytab_user(&t, user))
+        return prepare_user_cache(&t, user, OPENING_MARGIN_S, reason);
+    /* A service whose keytab is unusable must not continue with the tickets of somebody else. */
+    return find_owner_of_tickets(
+        tickets_is_cache_incidental(&t, user->cache) ? EMPTY_STORE : user->cache, user, reason);
 }
 
 /* Imports a complete principal. GSSAPI would let DNS rewrite the host of a host-based name, and whoever answers for DNS
@@ -181,37 +276,15 @@ static struct gss_status import_principal(const char *principal, gss_name_t *ret
     return s;
 }
 
-/* Returns the name of the cache with the user's tickets if it is one of a collection, whose primary cache changes with
- * each kinit of another user. Returns NULL if there is none; krb5_free_string() releases the name. */
-static char *find_cache_in_collection(krb5_context k, const struct kerberos_user *user)
-{
-    krb5_principal principal = NULL;
-    krb5_ccache cache = NULL;
-    char *name = NULL;
-
-    if (krb5_cc_set_default_name(k, user->cache) == 0 &&
-        krb5_parse_name(k, user->principal, &principal) == 0 &&
-        krb5_cc_cache_match(k, principal, &cache) == 0) {
-        /* The search also covers all caches in this process's memory. */
-        if (strcmp(krb5_cc_get_type(k, cache), "MEMORY") != 0)
-            krb5_cc_get_full_name(k, cache, &name);
-        krb5_cc_close(k, cache);
-    }
-    krb5_free_principal(k, principal);
-    return name;
-}
-
-static struct gss_status acquire_tickets_of_user(krb5_context k, const struct kerberos_user *user,
-                                                 gss_cred_id_t *ret)
+static struct gss_status
+acquire_tickets_of_user(const char *cache, const struct kerberos_user *user, gss_cred_id_t *ret)
 {
     gss_name_t name = GSS_C_NO_NAME;
     struct gss_status s = import_principal(user->principal, &name);
-    char *cache = find_cache_in_collection(k, user);
     OM_uint32 minor;
 
     if (!GSS_ERROR(s.major))
-        s = acquire_tickets(cache ? cache : user->cache, name, ret);
-    krb5_free_string(k, cache);
+        s = acquire_tickets(cache, name, ret);
     gss_release_name(&minor, &name);
     return s;
 }
@@ -264,20 +337,24 @@ static uint32_t append_first_token(struct kerberos_login *l, const struct kerber
                                    const char *host, struct buffer *bind, char *reason)
 {
     char service[KERBEROS_NAME_SIZE];
-    krb5_context k;
-    const krb5_error_code code = krb5_init_context(&k);
+    _cleanup_(tickets_fini) struct tickets t = {0};
+    uint32_t error = start_kerberos(&t, reason);
 
-    if (code != 0)
-        return explain_setup_failure((struct gss_status){GSS_S_FAILURE, (OM_uint32)code}, reason);
-    format_service_principal(k, host, service);
-    struct gss_status s = acquire_tickets_of_user(k, user, &l->credentials);
-    krb5_free_context(k);
+    if (error == 0)
+        error = prepare_user_cache(&t, user, LOGIN_MARGIN_S, reason);
+    if (error != 0)
+        return error;
+    struct gss_status s = acquire_tickets_of_user(t.cache_name, user, &l->credentials);
     if (GSS_ERROR(s.major))
-        return explain_missing_ticket(s, user, NULL, reason);
+        return explain_gss_failure(s, user, NULL, reason);
+    format_service_principal(t.k, host, service);
+    const krb5_error_code code = tickets_fetch_for_service(&t, service);
+    if (code != 0)
+        return explain_missing_ticket(code, t.status, user, service, reason);
     s = import_principal(service, &l->service);
     if (!GSS_ERROR(s.major))
         s = append_next_token(l, GSS_C_NO_BUFFER, bind, NULL);
-    return GSS_ERROR(s.major) ? explain_missing_ticket(s, user, service, reason) : 0;
+    return GSS_ERROR(s.major) ? explain_gss_failure(s, user, service, reason) : 0;
 }
 
 static uint32_t kerberos_begin_login(const struct kerberos_user *user, const char *host,
@@ -303,7 +380,7 @@ static uint32_t kerberos_finish_login(struct kerberos_login *l, uint8_t *bind_ac
                                       char reason[KERBEROS_REASON_SIZE])
 {
     struct gss_status s = {GSS_S_DEFECTIVE_TOKEN, 0};
-    char status[STATUS_SIZE];
+    char status[KERBEROS_STATUS_SIZE];
     struct pdu_header h;
     struct verifier v;
     OM_uint32 flags = 0;
@@ -342,4 +419,19 @@ __attribute__((visibility("default"))) const struct kerberos_module clusport_ker
     .seal = kerberos_seal,
     .unseal = kerberos_unseal,
     .end_login = kerberos_end_login,
+};
+
+static bool kerberos_replace_ticket(const struct kerberos_user *user, const char *host)
+{
+    _cleanup_(tickets_fini) struct tickets t = {0};
+    char service[KERBEROS_NAME_SIZE];
+
+    if (tickets_init(&t) != 0 || tickets_open_cache(&t, user) != 0)
+        return false;
+    format_service_principal(t.k, host, service);
+    return tickets_replace_for_service(&t, user, service);
+}
+
+__attribute__((visibility("default"))) const struct kerberos_renewal clusport_kerberos_renewal_1 = {
+    .replace_ticket = kerberos_replace_ticket,
 };

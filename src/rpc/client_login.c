@@ -17,8 +17,14 @@
 
 /* The limits are short, because another node may answer instead. The first allows for one lost packet. */
 #define CONNECT_TIMEOUT_MS 2000
-#define KDC_TIMEOUT_S 5
 #define LOGIN_TIMEOUT_S 5
+#define RENEWAL_TIMEOUT_S 5
+
+/* Kerberos waits 10 seconds for a KDC that hangs before it asks the next one, and does so for each request of a login: up
+ * to three with a keytab. It gives up by itself after about 30 seconds, so this limit is mostly for DNS. */
+#define KDC_TIMEOUT_S 60
+/* The node limits the time from the connection to the end of the login, so a longer wait for the KDC needs a new one. */
+#define IDLE_CONNECTION_MS 500
 
 #define PDU_TYPE_OFFSET 2
 #define PDU_FLAGS_OFFSET 3
@@ -26,6 +32,7 @@
 _Static_assert(RPC_LOGIN_REASON_SIZE >= KERBEROS_REASON_SIZE, "the module writes into it");
 
 static _Atomic(const struct kerberos_module *) loaded_module;
+static _Atomic(const struct kerberos_renewal *) loaded_renewal; /* NULL with an older module */
 
 /* The module is never unloaded: an abandoned job may still run in it. */
 static const struct kerberos_module *load_kerberos_module(char *reason)
@@ -37,11 +44,13 @@ static const struct kerberos_module *load_kerberos_module(char *reason)
         return module;
     void *file = dlopen(path && *path ? path : KERBEROS_MODULE_PATH, RTLD_NOW | RTLD_LOCAL);
     module = file ? dlsym(file, KERBEROS_MODULE_SYMBOL) : NULL;
-    if (module)
+    if (module) {
+        atomic_store(&loaded_renewal, dlsym(file, KERBEROS_RENEWAL_SYMBOL));
         atomic_store(&loaded_module, module);
-    else
+    } else {
         snprintf(reason, RPC_LOGIN_REASON_SIZE,
                  "other machines need ClusPort's Kerberos module; install it (%s)", dlerror());
+    }
     return module;
 }
 
@@ -122,6 +131,28 @@ static void run_begin_login(struct slow_job *job)
     t->error = t->kerberos->begin_login(&t->user, t->host, &t->bind, &t->login, t->reason);
 }
 
+static void run_replace_ticket(struct slow_job *job)
+{
+    struct ticket_job *t = container_of(job, struct ticket_job, job);
+    const struct kerberos_renewal *renewal = atomic_load(&loaded_renewal);
+
+    t->error = renewal && renewal->replace_ticket(&t->user, t->host) ? 0 : ERR_ACCESS_DENIED;
+}
+
+/* Returns whether the KDC has given a new ticket in place of the one that a node has refused. */
+static bool replace_refused_ticket(const struct rpc_client_options *o)
+{
+    _cleanup_(ticket_job_destroyp) struct ticket_job *t = NULL;
+
+    if (ticket_job_create(run_replace_ticket, o->login->reason, &t) != 0)
+        return false;
+    t->user = *o->login->user;
+    snprintf(t->host, sizeof(t->host), "%s", o->login->host);
+    if (slow_job_run(&t->job, RENEWAL_TIMEOUT_S * 1000, o->cancel_fd) < 0)
+        t = NULL;
+    return t && t->error == 0;
+}
+
 uint32_t rpc_find_kerberos_user(struct kerberos_user *ret, char reason[RPC_LOGIN_REASON_SIZE])
 {
     _cleanup_(ticket_job_destroyp) struct ticket_job *t = NULL;
@@ -153,8 +184,13 @@ _printf_(3, 4) static uint32_t
     return error;
 }
 
+/* Replaces an earlier connection, if there is one. */
 static uint32_t connect_to_node(struct client_connection *c, const struct rpc_client_options *o)
 {
+    if (c->transport)
+        c->transport->methods->destroy(c->transport);
+    c->transport = NULL;
+    buffer_fini(&c->input);
     const int r =
         rpc_transport_tcp_connect(o->path, CONNECT_TIMEOUT_MS, o->cancel_fd, &c->transport);
 
@@ -267,12 +303,15 @@ static uint32_t prepare_login_legs(struct client_connection *c, const struct rpc
     alter->data[PDU_TYPE_OFFSET] = PDU_ALTER_CONTEXT;
     (*t)->user = *o->login->user;
     snprintf((*t)->host, sizeof((*t)->host), "%s", o->login->host);
+    const int64_t idle_deadline_ms = client_deadline(IDLE_CONNECTION_MS);
     const uint32_t error = ticket_job_run(t, o->cancel_fd, o->login->reason);
     o->login->is_kdc_silent = error == ERR_RPC_S_SERVER_UNAVAILABLE;
-    return error;
+    return error == 0 && client_is_past(idle_deadline_ms) ? connect_to_node(c, o) : error;
 }
 
-uint32_t client_log_in(struct client_connection *c, const struct rpc_client_options *o)
+/* Sets *is_ticket_refused if the node refuses the first leg. */
+static uint32_t try_login(struct client_connection *c, const struct rpc_client_options *o,
+                          bool *is_ticket_refused)
 {
     _cleanup_(ticket_job_destroyp) struct ticket_job *t = NULL;
     _cleanup_(buffer_fini) struct buffer alter = {0};
@@ -287,8 +326,10 @@ uint32_t client_log_in(struct client_connection *c, const struct rpc_client_opti
         return error;
     const int64_t deadline_ms = client_deadline(LOGIN_TIMEOUT_S * 1000);
     error = exchange_login_leg(c, o, &t->bind, deadline_ms, &h);
-    if (error == 0)
-        error = read_bind_answer(c, o, &h, t, &alter);
+    if (error != 0)
+        return error;
+    *is_ticket_refused = h.type == PDU_BIND_NAK;
+    error = read_bind_answer(c, o, &h, t, &alter);
     if (error != 0)
         return error;
     client_drop_fragment(c);
@@ -301,4 +342,15 @@ uint32_t client_log_in(struct client_connection *c, const struct rpc_client_opti
     const int r =
         rpc_transport_tcp_seal(c->transport, t->kerberos, TAKE_PTR(t->login), o->timeout_ms);
     return r < 0 ? ERR_RPC_S_SERVER_UNAVAILABLE : 0;
+}
+
+/* After a change of the service's key the cache would offer the outdated ticket for hours. */
+uint32_t client_log_in(struct client_connection *c, const struct rpc_client_options *o)
+{
+    bool is_ticket_refused = false;
+    const uint32_t error = try_login(c, o, &is_ticket_refused);
+
+    if (!is_ticket_refused || !replace_refused_ticket(o))
+        return error;
+    return try_login(c, o, &is_ticket_refused);
 }

@@ -44,4 +44,13 @@ struct kerberos_module {
     void (*end_login)(struct kerberos_login *l); /* accepts NULL */
 };
 
+/* Later functions have a symbol of their own, which the module of an older release lacks. */
+#define KERBEROS_RENEWAL_SYMBOL "clusport_kerberos_renewal_1"
+
+struct kerberos_renewal {
+    /* Replaces the user's ticket for the service of `host`, which a node has refused. Returns whether it did. It may wait
+     * for a KDC, and asks that less often when it is called repeatedly. */
+    bool (*replace_ticket)(const struct kerberos_user *user, const char *host);
+};
+
 #endif

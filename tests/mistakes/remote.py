@@ -11,6 +11,8 @@ FIRST_TESTS = {
 }
 
 MISTAKES = [
+    Mistake("adapter/kerberos/tickets.c", "kdc_backoff_extend(b, is_wrong_key_code(b->code));", "(void)0;", "an outdated keytab locks its account"),
+    Mistake("adapter/kerberos/tickets.c", "KRB5_NT_SRV_INST;", "KRB5_NT_PRINCIPAL;", "the KDC gives no referral"),
     Mistake("src/remote/followers.c", "stream_set_serve(&remote->streams);", "", "calls wait until the last follower has an event"),
     Mistake("src/kerberos/seal.c", "GSS_S_COMPLETE &&\n           was_encrypted;", "GSS_S_COMPLETE;",
             "a call that is signed but not encrypted is accepted"),

@@ -5,7 +5,7 @@ endif
 remote_library_parts = [clusapi_lib, kerberos_module, clusport_remote, clusportd, clusport, shipped_agents]
 
 # Python loads the library, which a sanitizer does not allow: the plain build only.
-foreach name : ['open', 'nodes', 'following']
+foreach name : ['open', 'nodes', 'following', 'realm']
   test('remote-library-' + name, files('test_' + name + '.py'), args: meson.project_build_root(),
     depends: [remote_library_parts, net_group], suite: 'plain', timeout: 240)
 endforeach

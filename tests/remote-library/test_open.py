@@ -97,12 +97,11 @@ class Test(unittest.TestCase):
         self.addCleanup(watch.close)
         return watch
 
-    def listen(self, port, kind=socket.SOCK_STREAM):
-        server = socket.socket(type=kind)
+    def listen(self, port):
+        server = socket.socket()
         self.addCleanup(server.close)
         server.bind(("127.0.0.1", port))
-        if kind == socket.SOCK_STREAM:
-            server.listen()
+        server.listen()
         return server
 
 
@@ -203,21 +202,16 @@ class Errors(Test):
 
     def test_nothing_waits_for_long(self):
         """All cases run at the same time. Without the library's limits each would take half a minute or more."""
-        self.listen(8888, socket.SOCK_DGRAM)
-        self.listen(8888)
         self.listen(7000)
         subprocess.run("ip link add hole type veth peer name end && ip link set hole up && ip link set end up &&"
                        "ip address add 10.9.0.1/24 dev hole && ip neighbour add 10.9.0.2 lladdr 2:0:0:0:0:1 dev hole",
                        shell=True, check=True)
-        kdc = {port: REALM.write(f"kdc{port}.conf", REALM.configuration().replace("kdc = 127.0.0.1", f"kdc = 127.0.0.1:{port}"))
-               for port in (8888, 8889)}
+        closed_kdc = REALM.write("closed.conf", REALM.configuration().replace("kdc = 127.0.0.1", "kdc = 127.0.0.1:8889"))
         fresh, short = REALM.kinit("alice", name="fresh"), REALM.kinit("alice", "-l", "1s", name="short")
         began = time.monotonic()
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             for case in [pool.submit(self.fails, UNAVAILABLE, *arguments, **environment) for *arguments, environment in (
-                    ("no KDC answers within 5 seconds, or DNS does not", "shop",
-                     {"KRB5_CONFIG": kdc[8888], "KRB5CCNAME": fresh, **listed("shop node1 127.0.0.1:7000 127.0.0.1:8888")}),
-                    ("no KDC answers", "testcluster", {"KRB5_CONFIG": kdc[8889], "KRB5CCNAME": fresh}),
+                    ("no KDC answers", "shop", {"KRB5_CONFIG": closed_kdc, "KRB5CCNAME": fresh, **listed("shop node1 127.0.0.1:7000")}),
                     ("DNS does not answer for the name 'silent'", "silent", {"RES_OPTIONS": "timeout:30"}),
                     ("does not answer the login within 5 seconds; clusportd or", "testcluster:7000", {}),
                     ("shop at 10.9.0.2:12588 does not answer", "shop", listed("shop 10.9.0.2")))]:
