@@ -205,16 +205,59 @@ static struct gss_status acquire_tickets(const char *cache, gss_name_t principal
     return s;
 }
 
-/* Sets user->principal to the owner of the tickets in `cache`. */
-static uint32_t find_owner_of_tickets(const char *cache, struct kerberos_user *user, char *reason)
+static bool is_gssproxy_enabled(void)
 {
-    gss_cred_id_t credentials = GSS_C_NO_CREDENTIAL;
+    const char *value = secure_getenv("GSS_USE_PROXY");
+
+    return value && (strcmp(value, "1") == 0 || strcasecmp(value, "yes") == 0 ||
+                     strcasecmp(value, "on") == 0 || strcasecmp(value, "true") == 0);
+}
+
+/* gssproxy tries its keytab at each request, and hides why that fails. So each failure counts as a wrong key. */
+static uint32_t acquire_through_gssproxy(const char *cache, gss_name_t principal,
+                                         gss_cred_id_t *ret, char *reason)
+{
+    struct kdc_backoff *b = kdc_backoff_lock(cache, "gssproxy");
+
+    if (!b)
+        return ERR_NOT_ENOUGH_MEMORY;
+    const bool is_due = kdc_backoff_seconds_left(b) == 0;
+    const bool is_acquired = is_due && !GSS_ERROR(acquire_tickets(cache, principal, ret).major);
+    if (is_acquired)
+        kdc_backoff_reset(b);
+    else if (is_due)
+        kdc_backoff_extend(b, true);
+    const unsigned left_s = kdc_backoff_seconds_left(b);
+    kdc_backoff_unlock(b);
+    if (is_acquired)
+        return 0;
+    snprintf(reason, KERBEROS_REASON_SIZE,
+             "you have no Kerberos ticket, and gssproxy gives none; check that it runs, its keytab "
+             "and the KDC. To "
+             "keep the account from being locked, it is not asked for %u seconds",
+             left_s);
+    return ERR_ACCESS_DENIED;
+}
+
+/* `principal` may be GSS_C_NO_NAME. The caller releases *ret after a failure too. */
+static uint32_t acquire_credentials(const struct tickets *t, const char *cache,
+                                    gss_name_t principal, const struct kerberos_user *user,
+                                    gss_cred_id_t *ret, char *reason)
+{
+    if (is_gssproxy_enabled() && !tickets_has_tgt(t, cache))
+        return acquire_through_gssproxy(cache, principal, ret, reason);
+    const struct gss_status s = acquire_tickets(cache, principal, ret);
+    return GSS_ERROR(s.major) ? explain_gss_failure(s, user, NULL, reason) : 0;
+}
+
+static uint32_t copy_owner_of_credentials(gss_cred_id_t credentials, struct kerberos_user *user,
+                                          char *reason)
+{
     gss_name_t name = GSS_C_NO_NAME;
     gss_buffer_desc text = GSS_C_EMPTY_BUFFER;
-    struct gss_status s = acquire_tickets(cache, GSS_C_NO_NAME, &credentials);
+    struct gss_status s;
 
-    if (!GSS_ERROR(s.major))
-        s.major = gss_inquire_cred(&s.minor, credentials, &name, NULL, NULL, NULL);
+    s.major = gss_inquire_cred(&s.minor, credentials, &name, NULL, NULL, NULL);
     if (!GSS_ERROR(s.major))
         s.major = gss_display_name(&s.minor, name, &text, NULL);
     const uint32_t error =
@@ -222,7 +265,20 @@ static uint32_t find_owner_of_tickets(const char *cache, struct kerberos_user *u
                            : copy_kerberos_name(text.value, text.length, user->principal, reason);
     gss_release_buffer(&s.minor, &text);
     gss_release_name(&s.minor, &name);
-    gss_release_cred(&s.minor, &credentials);
+    return error;
+}
+
+/* Sets user->principal to the owner of the tickets in `cache`. */
+static uint32_t find_owner_of_tickets(const struct tickets *t, const char *cache,
+                                      struct kerberos_user *user, char *reason)
+{
+    gss_cred_id_t credentials = GSS_C_NO_CREDENTIAL;
+    uint32_t error = acquire_credentials(t, cache, GSS_C_NO_NAME, user, &credentials, reason);
+    OM_uint32 minor;
+
+    if (error == 0)
+        error = copy_owner_of_credentials(credentials, user, reason);
+    gss_release_cred(&minor, &credentials);
     return error;
 }
 
@@ -262,7 +318,7 @@ static uint32_t kerberos_find_principal(struct kerberos_user *user,
         return prepare_user_cache(&t, user, OPENING_MARGIN_S, reason);
     /* A service whose keytab is unusable must not continue with the tickets of somebody else. */
     return find_owner_of_tickets(
-        tickets_is_cache_incidental(&t, user->cache) ? EMPTY_STORE : user->cache, user, reason);
+        &t, tickets_is_cache_incidental(&t, user->cache) ? EMPTY_STORE : user->cache, user, reason);
 }
 
 /* Imports a complete principal. GSSAPI would let DNS rewrite the host of a host-based name, and whoever answers for DNS
@@ -276,17 +332,18 @@ static struct gss_status import_principal(const char *principal, gss_name_t *ret
     return s;
 }
 
-static struct gss_status
-acquire_tickets_of_user(const char *cache, const struct kerberos_user *user, gss_cred_id_t *ret)
+static uint32_t acquire_credentials_of_user(const struct tickets *t,
+                                            const struct kerberos_user *user, gss_cred_id_t *ret,
+                                            char *reason)
 {
     gss_name_t name = GSS_C_NO_NAME;
     struct gss_status s = import_principal(user->principal, &name);
-    OM_uint32 minor;
+    const uint32_t error = GSS_ERROR(s.major)
+                               ? explain_gss_failure(s, user, NULL, reason)
+                               : acquire_credentials(t, t->cache_name, name, user, ret, reason);
 
-    if (!GSS_ERROR(s.major))
-        s = acquire_tickets(cache, name, ret);
-    gss_release_name(&minor, &name);
-    return s;
+    gss_release_name(&s.minor, &name);
+    return error;
 }
 
 /* Takes the realm from [domain_realm] of krb5.conf. An empty one makes the user's own KDC find it. */
@@ -342,16 +399,15 @@ static uint32_t append_first_token(struct kerberos_login *l, const struct kerber
 
     if (error == 0)
         error = prepare_user_cache(&t, user, LOGIN_MARGIN_S, reason);
+    if (error == 0)
+        error = acquire_credentials_of_user(&t, user, &l->credentials, reason);
     if (error != 0)
         return error;
-    struct gss_status s = acquire_tickets_of_user(t.cache_name, user, &l->credentials);
-    if (GSS_ERROR(s.major))
-        return explain_gss_failure(s, user, NULL, reason);
     format_service_principal(t.k, host, service);
     const krb5_error_code code = tickets_fetch_for_service(&t, service);
     if (code != 0)
         return explain_missing_ticket(code, t.status, user, service, reason);
-    s = import_principal(service, &l->service);
+    struct gss_status s = import_principal(service, &l->service);
     if (!GSS_ERROR(s.major))
         s = append_next_token(l, GSS_C_NO_BUFFER, bind, NULL);
     return GSS_ERROR(s.major) ? explain_gss_failure(s, user, service, reason) : 0;

@@ -216,6 +216,19 @@ static enum tgt_state read_tgt_state(const struct tickets *t, uint32_t margin_s)
     return state;
 }
 
+bool tickets_has_tgt(const struct tickets *t, const char *cache)
+{
+    struct tickets owner = {.k = t->k, .client = read_cache_owner(t->k, cache)};
+    bool has_tgt = false;
+
+    if (owner.client && krb5_cc_resolve(t->k, cache, &owner.cache) == 0) {
+        has_tgt = read_tgt_state(&owner, 0) != TGT_MISSING;
+        krb5_cc_close(t->k, owner.cache);
+    }
+    krb5_free_principal(t->k, owner.client);
+    return has_tgt;
+}
+
 static krb5_error_code request_tgt(struct tickets *t)
 {
     krb5_get_init_creds_opt *options;

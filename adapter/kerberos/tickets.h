@@ -31,6 +31,8 @@ const char *tickets_named_keytab(void);
 bool tickets_is_cache_incidental(const struct tickets *t, const char *cache);
 /* Sets user->principal if the user is one of the client keytab, and returns whether it is. */
 bool tickets_find_keytab_user(const struct tickets *t, struct kerberos_user *user);
+/* Returns whether the cache has a valid ticket-granting ticket, of any user. */
+bool tickets_has_tgt(const struct tickets *t, const char *cache);
 
 /* Chooses the cache for user->principal. The functions below need it. */
 krb5_error_code tickets_open_cache(struct tickets *t, const struct kerberos_user *user);

@@ -179,14 +179,24 @@ class Sites(Test):
     def test_gssproxy_has_the_keytab(self):
         if not shutil.which("gssproxy"):
             self.skipTest("this test needs gssproxy; tools/setup installs it")
-        path, directory = REALM.path("gssproxy.sock"), REALM.path("gssproxy.d")
+        path, directory, keytab = (REALM.path("gssproxy." + suffix) for suffix in ("sock", "d", "keytab"))
+        REALM.admin("modprinc +requires_preauth alice", f"ktadd -norandkey -k {keytab} alice")
         settings = REALM.write("gssproxy.conf", f"[gssproxy]\n[service/test]\nmechs = krb5\neuid = 0\nsocket = {path}\ncred_usage = initiate\n"
-                               f"cred_store = client_keytab:{REALM.path('bob.keytab')}\ncred_store = ccache:{REALM.ccache('gssproxy')}\n")
+                               f"cred_store = client_keytab:{keytab}\ncred_store = ccache:{REALM.ccache('gssproxy')}\n")
         os.mkdir(directory)
         self.start_server(["unshare", "--mount", "sh", "-ec", 'mount -t tmpfs pid-file /run; exec "$@"', "sh",
                            "gssproxy", "-i", "-c", settings, "-C", directory, "-s", path + ".default"], path)
+        proxy = {"GSS_USE_PROXY": "yes", "GSSPROXY_SOCKET": path}
         for name in "testcluster", "testcluster", NODE.host:  # only the last has a realm in [domain_realm]
-            self.assert_opens(name, GSS_USE_PROXY="yes", GSSPROXY_SOCKET=path, KRB5CCNAME=REALM.ccache("proxied"))
+            self.assert_opens(name, KRB5CCNAME=REALM.ccache("proxied"), **proxy)
+
+        REALM.admin("cpw -pw changed alice")
+        self.addCleanup(REALM.admin, f"cpw -pw {realm.PASSWORD} alice")
+        os.remove(REALM.path("gssproxy.ccache"))
+        program = "import clusport\nfor _ in range(30):\n try: clusport.Cluster(name='testcluster')\n except clusport.Error as e: print(e)"
+        self.assertEqual(run(sys.executable, "-c", program, KRB5CCNAME="MEMORY:x", **proxy).count("gssproxy gives none"), 30)
+        self.assertIn(count_in_kdc_log("PREAUTH_FAILED: alice@"), range(1, 5))
+        self.assert_opens(KRB5CCNAME=REALM.ccache("bob"), **proxy)
 
     def test_a_keyring_of_one_thread_is_explained(self):
         self.assertIn("cannot read the cache KEYRING:thread:own; use KEYRING:process:", status(KRB5CCNAME="KEYRING:thread:own"))
