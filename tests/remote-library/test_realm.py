@@ -177,7 +177,8 @@ class Sites(Test):
         self.assert_opens(host, **user)
 
     def test_gssproxy_has_the_keytab(self):
-        if not shutil.which("gssproxy"):
+        plugins = [path for path in pathlib.Path("/etc/gss/mech.d").glob("*.conf") if "proxymech.so" in path.read_text()]
+        if not plugins or not shutil.which("gssproxy"):
             self.skipTest("this test needs gssproxy; tools/setup installs it")
         path, directory, keytab = (REALM.path("gssproxy." + suffix) for suffix in ("sock", "d", "keytab"))
         REALM.admin("modprinc +requires_preauth alice", f"ktadd -norandkey -k {keytab} alice")
@@ -186,7 +187,7 @@ class Sites(Test):
         os.mkdir(directory)
         self.start_server(["unshare", "--mount", "sh", "-ec", 'mount -t tmpfs pid-file /run; exec "$@"', "sh",
                            "gssproxy", "-i", "-c", settings, "-C", directory, "-s", path + ".default"], path)
-        proxy = {"GSS_USE_PROXY": "yes", "GSSPROXY_SOCKET": path}
+        proxy = {"GSS_USE_PROXY": "yes", "GSSPROXY_SOCKET": path, "GSS_MECH_CONFIG": str(plugins[0])}
         for name in "testcluster", "testcluster", NODE.host:  # only the last has a realm in [domain_realm]
             self.assert_opens(name, KRB5CCNAME=REALM.ccache("proxied"), **proxy)
 

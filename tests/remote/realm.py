@@ -82,6 +82,8 @@ class Realm:
                    f"[logging]\nkdc = FILE:{self.path('kdc.log')}\n")
         os.environ.update(KRB5_CONFIG=self.path("krb5.conf"), KRB5_KDC_PROFILE=self.path("kdc.conf"),
                           KRB5CCNAME=self.ccache("alice"), CLUSPORT_TEST_REALM=self.folder)
+        # GSSAPI would load the machine's plugins. It never frees that of gssproxy, which LeakSanitizer reports.
+        os.environ["GSS_MECH_CONFIG"] = self.write("mech", "")
         subprocess.run(["kdb5_util", "create", "-s", "-P", PASSWORD], check=True, capture_output=True)
         users = "alice", "bob", "carol", "dave"
         hosts = [name + suffix for name in (CLUSTER, *(f"node{n}" for n in NODES)) for suffix in ("", "." + DOMAIN)]
