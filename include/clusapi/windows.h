@@ -528,19 +528,7 @@ typedef CHAR *PCHAR;
 #define _wtoi(text) ((int)wcstol((text), NULL, 10))
 #define _wtol(text) ((LONG)wcstol((text), NULL, 10))
 #define __int64 long long
-#if defined(__cplusplus) && __cplusplus >= 201103L && !defined(NOMINMAX) && !defined(min) &&       \
-    !defined(max)
-extern "C++" { /* macros would break the headers of the C++ library */
-template <class A, class B, class Both = decltype(true ? A() : B())> constexpr Both min(A a, B b)
-{
-    return (Both)a < (Both)b ? (Both)a : (Both)b;
-}
-template <class A, class B, class Both = decltype(true ? A() : B())> constexpr Both max(A a, B b)
-{
-    return (Both)a > (Both)b ? (Both)a : (Both)b;
-}
-}
-#elif !defined(__cplusplus) && !defined(NOMINMAX) && !defined(max)
+#if !defined(__cplusplus) && !defined(NOMINMAX) && !defined(max)
 #define min(a, b) ((a) < (b) ? (a) : (b))
 #define max(a, b) ((a) > (b) ? (a) : (b))
 #endif

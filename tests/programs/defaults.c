@@ -47,7 +47,7 @@ static DWORD SetRestartDelay(HRESOURCE hResource, DWORD dwValue, DWORD cbValue)
     List.Name.cbLength = sizeof(List.Name.sz);
     lstrcpyW(List.Name.sz, L"RestartDelay");
     List.Value.Syntax.dw = CLUSPROP_SYNTAX_LIST_VALUE_DWORD;
-    List.Value.cbLength = min(cbValue, sizeof(DWORD));
+    List.Value.cbLength = cbValue < sizeof(DWORD) ? cbValue : sizeof(DWORD);
     List.Value.dw = dwValue;
     return ClusterResourceControl(hResource, NULL, CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES, &List,
                                   sizeof(List), NULL, 0, NULL);
