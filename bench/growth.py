@@ -210,7 +210,9 @@ def main() -> None:
     marked = 0
     for shape in options.shapes or SHAPES:
         unit, size, _ = SHAPES[shape]
-        usual, large = (measure(os.path.abspath(options.build), shape, each) for each in (size, 10 * size))
+        # Short runs vary most, so the usual size gets the median of three.
+        *runs, large = (measure(os.path.abspath(options.build), shape, each) for each in (size, size, size, 10 * size))
+        usual = {line: sorted(run[line] for run in runs)[1] for line in large}
         print(f"\n{f'{shape}: {size:,} and {10 * size:,} {unit}':48}{'CPU time, ms':>17}{'ratio':>7}{'memory':>8}{'MB':>4}")
         for line, cost in large.items():
             cpu, *memory = (b / a for a, b in zip(usual[line], cost))
