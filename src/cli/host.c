@@ -15,7 +15,8 @@
  * program ends, ssh and `cat` read end of file, and the shell removes the folder. */
 
 /* The arguments of this script are the folder, the remote socket, the host, and a fourth that is not empty if there are
- * several hosts. Then a silent host must not delay the others for long, and a host that is down is tried again. */
+ * several hosts. Then a silent host must not delay the others for long, and a host that is down is tried again. After
+ * a refused login `cat` waits for ten minutes or for this program's end, because many refusals get a machine banned. */
 static const char forward[] =
     "trap : INT TERM HUP\n"
     "options=\n"
@@ -29,6 +30,7 @@ static const char forward[] =
     "        -L \"$1/service:$2\" -- \"$3\" 'echo clusport-ready; cat >/dev/null'\n"
     "    status=$?\n"
     "    exec 2>/dev/null\n"
+    "    ! grep -q 'Permission denied' \"$1/errors\" || timeout 600 cat >/dev/null\n"
     /* The subshell takes the SIGPIPE if this program has ended. */
     "    [ $status = 255 ] || [ ! -S \"$1/service\" ] || (echo clusport-no-command)\n"
     "    exec >/dev/null\n"
@@ -37,6 +39,7 @@ static const char forward[] =
     "    elif [ -n \"$4\" ]; then sleep 5\n" /* ssh has never connected */
     "    else break; fi\n"
     "    options='-o BatchMode=yes'\n"
+    "    [ ! -d \"$1\" ] || exec 2>\"$1/errors\"\n"
     "done\n"
     "rm -rf \"$1\"\n";
 

@@ -15,6 +15,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import CLUSPORT, SOURCE, CommandTest, run
+from helpers import spawn, until
 
 
 class Remote(CommandTest):
@@ -108,6 +109,8 @@ class Remote(CommandTest):
         folder = os.path.join(self.service.folder, "ssh")
         os.mkdir(folder)
         self.addCleanup(shutil.rmtree, folder)
+        # Each connection removes its own folder after the command's end.
+        self.addCleanup(until, lambda: not any(name.startswith("clusport-") for name in os.listdir(folder)))
         if os.geteuid() == 0:
             os.makedirs("/run/sshd", 0o755, exist_ok=True)
         for key in "host", "user":
@@ -165,6 +168,11 @@ class Remote(CommandTest):
         refused = run("--host", "node1", "--socket", "/nowhere", "status")
         self.assertEqual(refused.returncode, 1)
         self.assertIn("cannot open the cluster at node1", refused.stderr)
+
+    def test_a_refused_login_pauses_the_attempts(self):
+        self.use_ssh("BatchMode yes\n")
+        watch = spawn(self, "--host", "node1,no-such-user@node2", "--socket", self.service.socket, "watch", start_new_session=True)
+        until(lambda: subprocess.run(["pgrep", "-s", str(watch.pid), "-x", "timeout"], capture_output=True, check=False).stdout)
 
     def test_several_hosts(self):
         """The second host is down at the start, and is the only one at the end."""
