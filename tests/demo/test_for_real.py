@@ -68,7 +68,7 @@ class ForReal(unittest.TestCase):
         while not os.path.exists(FAILURES):
             self.assertLess(time.monotonic(), deadline, shell("clusport status"))
         with open(FAILURES) as file:
-            self.assertRegex(file.read(), r"Z server failed: it no longer runs: nginx.service is failed")
+            self.assertRegex(file.read(), r"Z server failed: its check has failed: nginx.service is failed")
         shell("clusport wait --for state=online resource server --timeout 30s")
         self.assertIn("200 OK", shell(get))
         m.shut_down()
