@@ -27,7 +27,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     CHECK(shutdown(ends[1], SHUT_WR) == 0);
     c.transport = rpc_transport_unix(ends[0], NULL);
     char refusal[RPC_REFUSAL_SIZE];
-    if (client_bind(&c, 0, -1, refusal) == 0) {
+    if (client_bind(&c, 0, client_deadline(c.timeout_ms), -1, refusal) == 0) {
         uint8_t *args = rpc_arena_alloc(&arena, op->args_size);
         uint32_t error = client_exchange(
             &c, &(struct client_request){.opnum = op->opnum, .stub = &stub}, &answer, &sent);

@@ -130,6 +130,14 @@ static uint32_t try_session_call(struct session *s, const struct session_call *c
     return error != 0 ? error : rpc_op_status(c->op, c->args);
 }
 
+static void explain_unknown_outcome(uint32_t error, const char *reason)
+{
+    reason_printf("the request may have been carried out, or may still be: %s",
+                  reason && *reason      ? reason
+                  : error == ERR_TIMEOUT ? "the service did not answer in time"
+                                         : "the connection broke during the call");
+}
+
 uint32_t session_call(struct session *s, const struct session_call *c)
 {
     struct retry_state patience = {0};
@@ -159,6 +167,8 @@ uint32_t session_call(struct session *s, const struct session_call *c)
             session_catch_up(s, generation);
         if (sent && c->arena && c->arena->reason)
             reason_set(c->arena->reason);
+        if (sent && !repeatable && (error == ERR_TIMEOUT || error == ERR_RPC_S_CALL_FAILED))
+            explain_unknown_outcome(error, c->arena ? c->arena->reason : NULL);
         if (repeatable && is_reloading(error) && !c->once && wait_before_retry(s, &patience))
             continue;
         if (error != ERR_RPC_S_SERVER_UNAVAILABLE && error != ERR_RPC_S_CALL_FAILED)

@@ -9,6 +9,8 @@
 
 /* The choice among the addresses of a session. Only one thread at a time runs here, because s->connecting is set. */
 
+#define FIRST_ANSWER_MS 5000 /* as long as a login over the network may take */
+
 void attempt_result_fini(struct attempt_result *f)
 {
     rpc_client_close(f->client);
@@ -35,12 +37,13 @@ static uint32_t read_history(struct attempt_result *f)
 }
 
 /* Connects to one address. After a failure login->reason says why, for a socket too. */
-static uint32_t try_address(const struct session *s, size_t index, int cancel_fd,
-                            struct rpc_login *login, struct attempt_result *ret)
+static uint32_t try_address(const struct session *s, size_t index, unsigned bind_timeout_ms,
+                            int cancel_fd, struct rpc_login *login, struct attempt_result *ret)
 {
     const struct service_address *address = &s->addresses.items[index];
     const struct rpc_client_options options = {.path = address->path,
                                                .timeout_ms = s->timeout_ms,
+                                               .bind_timeout_ms = bind_timeout_ms,
                                                .cancel_fd = cancel_fd,
                                                .refusal = login->reason,
                                                .login = s->remote ? login : NULL};
@@ -56,12 +59,13 @@ static uint32_t try_address(const struct session *s, size_t index, int cancel_fd
 
 /* Connects to one address, and tries a socket a second time if the service is unavailable. A restarting service closes
  * its connections but keeps its socket, on which the next connection waits. */
-static uint32_t connect_to_address(const struct session *s, size_t index, int cancel_fd,
-                                   struct rpc_login *login, struct attempt_result *ret)
+static uint32_t connect_to_address(const struct session *s, size_t index, unsigned bind_timeout_ms,
+                                   int cancel_fd, struct rpc_login *login,
+                                   struct attempt_result *ret)
 {
-    uint32_t error = try_address(s, index, cancel_fd, login, ret);
+    uint32_t error = try_address(s, index, bind_timeout_ms, cancel_fd, login, ret);
     return error == ERR_RPC_S_SERVER_UNAVAILABLE && !s->remote
-               ? try_address(s, index, cancel_fd, login, ret)
+               ? try_address(s, index, bind_timeout_ms, cancel_fd, login, ret)
                : error;
 }
 
@@ -96,6 +100,7 @@ static bool history_is_replaced(struct session *s, const struct attempt_result *
 /* One pass over the addresses. */
 struct connect_round {
     enum node_search search;
+    unsigned bind_timeout_ms;    /* 0 if a service may take as long as for a call */
     struct attempt_result own;   /* the best service with the session's history */
     struct attempt_result other; /* the first service with another history */
     bool has_failure;
@@ -121,7 +126,7 @@ static void try_address_in_round(struct session *s, size_t index, int cancel_fd,
 {
     struct rpc_login login;
     struct attempt_result f;
-    const uint32_t error = connect_to_address(s, index, cancel_fd, &login, &f);
+    const uint32_t error = connect_to_address(s, index, r->bind_timeout_ms, cancel_fd, &login, &f);
     if (error != 0) {
         note_failed_address(r, error, &login);
         /* The next round begins with the next address, for which the user may still have a ticket. */
@@ -177,8 +182,18 @@ static void try_all_addresses(struct session *s, int cancel_fd, struct connect_r
 uint32_t session_find_service(struct session *s, enum node_search search, int cancel_fd,
                               struct attempt_result *ret)
 {
-    struct connect_round r = {.search = search, .error = ERR_RPC_S_SERVER_UNAVAILABLE};
+    const struct connect_round patient = {.search = search, .error = ERR_RPC_S_SERVER_UNAVAILABLE};
+    struct connect_round r = patient;
+    /* A service that hangs must not keep a program from the other nodes. If none answers at once, each gets its full time. */
+    if (!s->remote && s->addresses.count > 1 &&
+        (s->timeout_ms == 0 || s->timeout_ms > FIRST_ANSWER_MS))
+        r.bind_timeout_ms = FIRST_ANSWER_MS;
     try_all_addresses(s, cancel_fd, &r);
+    if (r.bind_timeout_ms > 0 && r.error == ERR_TIMEOUT && !r.own.client && !r.other.client &&
+        search != SEARCH_BETTER_NODE) {
+        r = patient;
+        try_all_addresses(s, cancel_fd, &r);
+    }
     /* A node without quorum may be unusable only for a while, like one that does not answer. */
     const bool all_answered = !r.has_failure && search != SEARCH_BETTER_NODE;
     if (!r.own.client && history_is_replaced(s, &r.other, all_answered)) {

@@ -93,7 +93,11 @@ static uint32_t connect_and_bind(struct client_connection *c, const struct rpc_c
     if (r < 0)
         return error_of_connecting(r);
     const uint32_t error = check_service(c->transport, o);
-    return error == 0 ? client_bind(c, group, o->cancel_fd, o->refusal) : error;
+    if (error != 0)
+        return error;
+    return client_bind(c, group,
+                       client_deadline(o->bind_timeout_ms ? o->bind_timeout_ms : o->timeout_ms),
+                       o->cancel_fd, o->refusal);
 }
 
 static uint32_t client_connection_open(const struct rpc_client_options *o, uint32_t group,

@@ -250,10 +250,10 @@ static bool has_answered(const struct client_connection *c)
     return poll(&fd, 1, 0) > 0 && (fd.revents & POLLIN);
 }
 
-uint32_t client_bind(struct client_connection *c, uint32_t group, int cancel_fd, char *refusal)
+uint32_t client_bind(struct client_connection *c, uint32_t group, int64_t deadline_ms,
+                     int cancel_fd, char *refusal)
 {
     _cleanup_(buffer_fini) struct buffer pdu = {0};
-    const int64_t deadline_ms = client_deadline(c->timeout_ms);
     struct pdu_header h;
     bool sent;
 

@@ -52,7 +52,8 @@ struct client_answer {
 
 /* Binds the interfaces, in a new association if group is 0. cancel_fd and refusal are those of rpc_client_options.
  * Returns a Win32 code. */
-uint32_t client_bind(struct client_connection *c, uint32_t group, int cancel_fd, char *refusal);
+uint32_t client_bind(struct client_connection *c, uint32_t group, int64_t deadline_ms,
+                     int cancel_fd, char *refusal);
 /* Sends a request and waits for its answer. Returns 0, or a Win32 code after which the connection is unusable.
  * *ret_sent is true if the service may have seen the request. */
 uint32_t client_exchange(struct client_connection *c, const struct client_request *request,

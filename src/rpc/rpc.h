@@ -217,7 +217,8 @@ uint32_t rpc_find_kerberos_user(struct kerberos_user *ret, char reason[RPC_LOGIN
 struct rpc_client_options {
     const char *path;    /* path of the service's socket; with `login` a numeric "ADDRESS:PORT" */
     unsigned timeout_ms; /* limit for each call and for connecting locally; 0 if there is none */
-    int cancel_fd;       /* connecting ends when it is readable or hangs up; -1 if there is none */
+    unsigned bind_timeout_ms; /* a shorter limit for the first answer of a local service, or 0 */
+    int cancel_fd; /* connecting ends when it is readable or hangs up; -1 if there is none */
     /* RPC_REFUSAL_SIZE bytes for the reason of a local ERROR_ACCESS_DENIED, which is "" if unknown. May be NULL. */
     char *refusal;
     const struct rpc_transport_type *transports; /* NULL for the usual ones */

@@ -109,7 +109,7 @@ static void test_sockets_are_tried_from_the_last_good_one_on(void **state)
         {"www", "a IsAway b IsAway c IsAway ", 0, "a"},
         {"2w-", "a b IsAway c*2 ", 0, "b"},
         {"-dt", "b c a*2 ", ERR_ACCESS_DENIED, "b fails"},
-        {"--t", "b*2 c a*2 ", ERR_TIMEOUT, "c fails"},
+        {"--t", "b*2 c a*2 b*2 c a*2 ", ERR_TIMEOUT, "c fails"},
         {"-q-", "b*2 c*2 a*2 ", UNAVAILABLE, "c fails"},
         {"232", "b c a ", UNAVAILABLE, ""},
         {"122", "b c a IsAway ", 0, "a"},
@@ -377,7 +377,10 @@ static void test_which_calls_are_repeated(void **state)
         script.failure = cases[i].failure;
         reason_set("of an earlier call");
         assert_int_equal(call_operation(script.failure.op, cases[i].once), cases[i].error);
-        assert_string_equal(ClusportGetReason(), "");
+        if (script.failure.op == command && cases[i].error == CALL_FAILED)
+            assert_non_null(strstr(ClusportGetReason(), "may have been carried out"));
+        else
+            assert_string_equal(ClusportGetReason(), "");
         expect_transcript(steps, cases[i].steps);
         expect_transcript(pauses, cases[i].pauses);
     }

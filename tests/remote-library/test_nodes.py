@@ -180,6 +180,16 @@ class Nodes(unittest.TestCase):
         self.cut(1, 0, 0)
         self.assert_follows_majority(clusters, watches, since)
 
+    def test_a_new_program_passes_a_service_that_hangs(self):
+        """A call may take an hour here, so the test would time out if the first socket got that long."""
+        with mock.patch.dict(os.environ, CLUSPORT_CALL_TIMEOUT="1"), clusport.Cluster(self.nodes[0].socket) as first:
+            first.set_value("Nodes", "step", "before")
+            self.addCleanup(self.kill, self.nodes[0])
+            self.nodes[0].service.send_signal(signal.SIGSTOP)
+            self.assertRaisesRegex(clusport.Error, "may have been carried out", first.create_group, "late")
+        with mock.patch.dict(os.environ, CLUSPORT_CALL_TIMEOUT="3600"), clusport.Cluster(**self.ways()[1]) as cluster:
+            self.assertEqual(len(cluster.status().nodes), 3)
+
     def test_the_address_that_has_worked_comes_first(self):
         """The error is about the first address that was tried. The nodes have named all of theirs."""
         with clusport.Cluster(name="testcluster.cluster.test") as cluster:
