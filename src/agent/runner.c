@@ -175,9 +175,11 @@ static void mark_overtaken(const struct operation *o, bool is_overtaken)
 {
     _cleanup_free_ char *path = text_format("%s/overtaken-%s", o->runner->scratch, o->resource_id);
     /* Without the file the operation only takes longer. */
-    _cleanup_close_ int fd =
+    const int fd =
         path && is_overtaken ? open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600) : -1;
 
+    if (fd >= 0)
+        close(fd);
     if (path && !is_overtaken)
         unlink(path);
 }
