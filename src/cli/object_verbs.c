@@ -236,7 +236,7 @@ int verb_resource_restart(struct cli *cli, int argc, char **argv)
     warn_of_disk_users(cli, &o);
     const bool was_taken_offline = has_persistent_state(&o, false);
     DWORD r = RestartClusterResource(o.resource, 0);
-    /* That request does not start a resource that is offline, or that an earlier request takes offline. */
+    /* A restart does not start a resource that is offline, or that an earlier request takes offline. */
     if (r == ERROR_SUCCESS || (r == ERROR_IO_PENDING && was_taken_offline))
         r = send_after_earlier_request(&o, REQUEST_ONLINE, NULL, timeout);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
