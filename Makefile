@@ -25,8 +25,8 @@ demo:            ## the notification loop, live (root: with a disk too)
 
 demo-cluster:    ## a failover, live: three Pacemaker nodes on this machine, one loses its power (root)
 	@tools/setup pacemaker
-	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport shipped_agents adapter/pacemaker/clusport-pacemaker \
-		adapter/corosync/clusport-corosync.so
+	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport shipped_agents src/pacemaker-adapter/clusport-pacemaker \
+		src/replication/clusport-corosync.so
 	@tools/demo-cluster $(BUILD)
 
 check:           ## the quick tests: three minutes, no servers, no root

@@ -122,12 +122,10 @@ if builds['clusportd']
   subdir('src/agent')
   subdir('src/engine')
   subdir('src/service')
-  subdir('types')
   subdir('agents')
 endif
 if builds['Kerberos module']
   subdir('src/kerberos')
-  subdir('adapter/kerberos')
 endif
 if builds['clusport-remote']
   subdir('src/remote')
@@ -136,8 +134,7 @@ if builds['clusport']
   subdir('src/cli')
 endif
 if builds['clusport-pacemaker'] or has_tests # Some tests of the adapter need only libxml2.
-  subdir('adapter/corosync')
-  subdir('adapter/pacemaker')
+  subdir('src/pacemaker-adapter')
 endif
 subdir('examples')
 subdir('python')
@@ -147,7 +144,7 @@ if builds['clusportd']
 else
   meson.add_install_script('packaging/after-install', skip_if_destdir: true)
 endif
-subdir('monitoring')
+subdir('packaging/monitoring')
 if has_tests
   # Optimizing the tests' own code would take longer than running it.
   cmocka_dep = declare_dependency(dependencies: dependency('cmocka'),

@@ -1,4 +1,8 @@
 attend_sources = files('attend/check.c', 'attend/lines.c', 'attend/log.c', 'attend/main.c', 'attend/processes.c',
-  'attend/shell_line.c')
+  'attend/shell_line.c', '../src/agent/error_line.c')
 # The same layout in the build tree, provider/agent, so that --ocf-path can name it.
 subdir('clusport')
+
+install_data('types/file-share.json', 'types/generic-application.json', 'types/generic-script.json',
+  'types/generic-service.json', 'types/ip-address.json', 'types/network-name.json', 'types/physical-disk.json',
+  install_dir: pkgdatadir / 'types')

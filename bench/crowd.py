@@ -126,7 +126,7 @@ def main() -> None:
     if not folder:
         os.execv(sys.executable, [sys.executable, f"{SOURCE}/tests/remote/realm.py", build, "--no-node", sys.executable, *sys.argv])
     LIBC.prctl(36, 1)  # PR_SET_CHILD_SUBREAPER: the programs outlive their parent for a moment
-    os.environ.update(CLUSPORT_KERBEROS_MODULE=f"{build}/adapter/kerberos/clusport-kerberos.so", CLUSPORT_SOCKET="/nonexistent",
+    os.environ.update(CLUSPORT_KERBEROS_MODULE=f"{build}/src/kerberos/clusport-kerberos.so", CLUSPORT_SOCKET="/nonexistent",
                       SECOND_CCACHE=f"FILE:{folder}/bob.ccache")
     subprocess.run(["openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-subj", "/CN=localhost",
                     "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost", "-keyout", f"{folder}/key", "-out", f"{folder}/certificate"],

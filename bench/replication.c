@@ -151,7 +151,7 @@ static FILE *in_node(const struct lab *l, unsigned node, const char *arguments, 
     char *line = NULL;
     if (asprintf(&line, "exec '%s' --name %s node%u '%s' '%s' %s", source_path("tools/lab"),
                  l->name, node, built_path("bench/round_trip"),
-                 built_path("adapter/corosync/clusport-corosync.so"), arguments) < 0)
+                 built_path("src/replication/clusport-corosync.so"), arguments) < 0)
         fail("no memory");
     FILE *f = popen(line, mode);
     free(line);

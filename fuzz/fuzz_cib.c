@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "fuzz.h"
 
-#include "pacemaker/cib_state.h"
-#include "pacemaker/cib_xml.h"
+#include "pacemaker-adapter/cib/state.h"
+#include "pacemaker-adapter/cib/xml.h"
 
 /* A CIB, or after a NUL also a patch of it, which is announced and never applied. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -2,7 +2,7 @@
 #include "fuzz.h"
 
 #include "lib/descriptor_size.h"
-#include "service/descriptor.h"
+#include "service/security_descriptor.h"
 
 /* The first byte chooses parts, and a security descriptor follows. The parts of a valid descriptor are valid too. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -4,7 +4,7 @@
 #include <libxml/parser.h>
 
 #include "engine/pacemaker/mirror.h"
-#include "pacemaker/report.h"
+#include "pacemaker-adapter/report/report.h"
 
 /* One or two CIBs, a NUL between them: the cluster that a service shows, and how it changes. */
 

@@ -14,7 +14,7 @@
 #include "replication/replica.h"
 #include "rpc/pdu.h"
 #include "rpc/rpc_interface.h"
-#include "service/descriptor.h"
+#include "service/security_descriptor.h"
 
 /* make_seeds FOLDER: what the encoders write, as FOLDER/TARGET/NAME. Seeds of bugs are put beside
  * them by hand. */

@@ -24,7 +24,7 @@ fuzz_targets = {
   'translate': [base_dep, files('../src/lib/control_translate.c', '../src/windows/wide.c')],
   'cib': [cib_state_dep, []],
   'resutils': [[resutils_w16_dep, clusapi_w16_dep, base_dep], []],
-  'descriptor': [base_dep, files('../src/service/descriptor.c', '../src/lib/descriptor_size.c')],
+  'descriptor': [base_dep, files('../src/service/security_descriptor.c', '../src/lib/descriptor_size.c')],
 }
 if has_adapter
   fuzz_targets += {'report': [report_dep, []]}
@@ -42,5 +42,5 @@ foreach name, needs : fuzz_targets
   endif
 endforeach
 
-executable('make_seeds', 'make_seeds.c', fuzz_fixture, files('../src/service/descriptor.c'), build_by_default: false,
+executable('make_seeds', 'make_seeds.c', fuzz_fixture, files('../src/service/security_descriptor.c'), build_by_default: false,
   dependencies: [engine_dep, rpc_dep, port_dep, journal_dep, replication_dep])

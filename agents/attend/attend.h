@@ -9,7 +9,7 @@
 #include <sys/types.h>
 #include <time.h>
 
-#include "base/last_words.h"
+#include "agent/error_line.h"
 
 /* `attend` runs commands for the agent generic-application, whose parameters come in the environment:
  *

@@ -15,8 +15,8 @@
 
 #include "attend.h"
 #include "base/macro.h"
+#include "base/shell_words.h"
 #include "base/signals.h"
-#include "base/words.h"
 
 #define CANNOT_RUN 126
 

@@ -9,8 +9,8 @@
 
 #include "base/buffer.h"
 #include "base/macro.h"
+#include "base/shell_words.h"
 #include "base/text.h"
-#include "base/words.h"
 #include "model/json_text.h"
 #include "model/model.h"
 #include "model/type_format.h"

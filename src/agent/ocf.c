@@ -14,20 +14,20 @@
 #include <sys/wait.h>
 #include <time.h>
 
+#include "agent/dead_start.h"
+#include "agent/default_reason.h"
 #include "agent/environment.h"
 #include "agent/operation.h"
 #include "agent/orphan.h"
 #include "agent/output.h"
 #include "agent/scratch.h"
-#include "agent/silence.h"
-#include "agent/vain_start.h"
 #include "base/child.h"
-#include "base/descriptors.h"
+#include "base/fd_limit.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/quote.h"
+#include "base/safe_path.h"
 #include "base/text.h"
-#include "base/trust.h"
 
 /* An OCF agent is a program that is called with the operation's name. Its parameters are in its environment. It
  * leads a session of its own, so that its time limit reaches all processes that it has started, except daemons. */

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/last_words.h"
+#include "agent/error_line.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/text.h"

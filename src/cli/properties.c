@@ -7,7 +7,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "base/words.h"
+#include "base/shell_words.h"
 #include "cli.h"
 
 /* Calls the control function for the kind of handle that the code names. */

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/slips.h"
+#include "base/edit_distance.h"
 #include "cli.h"
 
 /* This file finds the known word that a mistyped one was meant to be. */

@@ -11,8 +11,8 @@
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/paths.h"
+#include "base/safe_path.h"
 #include "base/text.h"
-#include "base/trust.h"
 #include "model/json_text.h"
 #include "model/type_format.h"
 

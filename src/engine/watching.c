@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/shell_words.h"
 #include "base/text.h"
-#include "base/words.h"
 
 enum watching watching_of(const struct model *m, const char *resource_id)
 {

@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "journal/cow_reserve.h"
 #include "journal/entries.h"
 #include "journal/internal.h"
-#include "journal/spare.h"
 
 /* Copies the database in one read transaction, without the pages of deleted rows. */
 static int copy_database(const char *from, const char *to)

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "journal/spare.h"
+#include "journal/cow_reserve.h"
 
 /* One commit removes up to this number of old changes, plus twice the number that it adds. So the
  * journal shrinks after its limit was lowered, and no commit takes noticeably longer. */

@@ -11,8 +11,8 @@
 
 #include "base/disk.h"
 #include "base/text.h"
+#include "journal/cow_reserve.h"
 #include "journal/log_index.h"
-#include "journal/spare.h"
 
 #define LOG_CHUNK_SIZE (256 * 1024)
 

@@ -5,7 +5,7 @@
 #include <strings.h>
 
 /* Objects have keys in the registry, FOLDER\ID, as on Windows. The service shows their properties there
- * (src/service/key_view.c), and sets the properties when programs write these values. Other values and subkeys
+ * (src/service/ops/key_view.c), and sets the properties when programs write these values. Other values and subkeys
  * of programs are stored as in any key, and are deleted with the object.
  *
  * In version 0.2.0 only Groups and Resources were such folders. Programs made keys of their own in the others,

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/edit_distance.h"
 #include "base/macro.h"
-#include "base/slips.h"
 #include "base/text.h"
 #include "model/internal.h"
 #include "model/model.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 #include <systemd/sd-daemon.h>
 
-#include "base/descriptors.h"
+#include "base/fd_limit.h"
 #include "base/log.h"
 #include "remote/listener.h"
 

@@ -6,8 +6,8 @@
 #include "remote/acceptor.h"
 #include "remote/followers.h"
 #include "remote/options.h"
-#include "remote/strangers.h"
 #include "remote/stream.h"
+#include "remote/unauthenticated.h"
 
 /* clusport-remote reads what other machines send, so that clusportd, which runs as root, does not have to. For each TCP
  * connection whose user has logged in it opens one to the service, says whose it is, and passes the fragments on. It

@@ -5,3 +5,13 @@ replication_needs = [zstd_dep, base_dep, worker_dep, change_dep, model_dep, jour
 replication_lib = static_library('replication', replication_sources,
   include_directories: include_dir, dependencies: replication_needs)
 replication_dep = declare_dependency(link_with: replication_lib, dependencies: replication_needs)
+
+# clusportd loads this module to connect the services of a cluster. Without Corosync's libraries all else is built.
+cpg_dep = dependency('libcpg', required: false)
+cmap_dep = dependency('libcmap', required: false)
+has_corosync = (builds['clusport-pacemaker'] or has_tests) and cpg_dep.found() and cmap_dep.found()
+if has_corosync
+  corosync_module = shared_module('clusport-corosync', 'corosync/group_cpg.c', name_prefix: '',
+    include_directories: include_dir, dependencies: [cpg_dep, cmap_dep],
+    install: true, install_dir: pkglibexecdir)
+endif

@@ -4,7 +4,7 @@
 
 #include "base/buffer.h"
 
-/* The interface of clusport-kerberos.so (adapter/kerberos/). The library loads this module at the first name of another
+/* The interface of clusport-kerberos.so (src/kerberos/client/). The library loads this module at the first name of another
  * machine, so that programs on a node need no Kerberos library.
  *
  * A program may load the module long after its library, when both files have been upgraded. So this interface never

@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "base/safe_path.h"
 #include "base/text.h"
-#include "base/trust.h"
 #include "service/batch.h"
 #include "service/load.h"
 #include "service/request.h"

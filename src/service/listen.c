@@ -14,8 +14,8 @@
 #include <systemd/sd-daemon.h>
 
 #include "base/macro.h"
+#include "base/safe_path.h"
 #include "base/text.h"
-#include "base/trust.h"
 
 #define WAITING_CONNECTIONS 1024
 /* Every process can connect, so that the service can answer why it refuses one. */

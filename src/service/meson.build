@@ -1,9 +1,9 @@
-service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', 'control_node.c', 'descriptor.c', 'disk.c', 'disk_signature.c',
-  'explain.c', 'explain_limit.c', 'hardware.c', 'journal_reader.c', 'key_view.c', 'listen.c', 'load.c', 'main.c', 'node_work.c', 'old_library.c',
-  'ops_cluster.c', 'ops_control.c', 'ops_enum_ex.c', 'ops_group.c', 'ops_group_set.c', 'ops_journal.c',
-  'ops_network.c', 'ops_node.c',
-  'ops_notify.c', 'ops_private.c', 'ops_reader.c', 'ops_registry.c', 'ops_remote.c', 'ops_resource.c', 'ops_resource_type.c',
-  'options.c', 'own_request.c', 'pipeline.c', 'pipeline_follow.c', 'pipeline_quorum.c', 'recover.c', 'request.c', 'rpc_port.c',
+service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', 'ops/control_node.c', 'security_descriptor.c', 'node/disk.c', 'node/disk_signature.c',
+  'explain.c', 'explain_limit.c', 'node/hardware.c', 'journal_reader.c', 'ops/key_view.c', 'listen.c', 'load.c', 'main.c', 'node/node_work.c', 'old_library.c',
+  'ops/cluster.c', 'ops/control.c', 'ops/enum_ex.c', 'ops/group.c', 'ops/group_set.c', 'ops/journal.c',
+  'ops/network.c', 'ops/node.c',
+  'ops/notify.c', 'ops/private.c', 'ops/reader.c', 'ops/registry.c', 'ops/remote.c', 'ops/resource.c', 'ops/resource_type.c',
+  'options.c', 'own_request.c', 'pipeline.c', 'pipeline_follow.c', 'pipeline_quorum.c', 'recover.c', 'request.c', 'ops/rpc_port.c',
   'running.c', 'set_aside.c', 'shutdown.c', 'state_folder.c', 'status.c')
 service_args = ['-DVERSION="@0@"'.format(meson.project_version())]
 service_needs = [base_dep, worker_dep, change_dep, model_dep, journal_dep, feed_dep, port_dep,

@@ -7,7 +7,7 @@
 
 #include "base/macro.h"
 #include "base/text.h"
-#include "service/codes.h"
+#include "service/ops/codes.h"
 
 static void service_client_close(void *data)
 {

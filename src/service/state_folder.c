@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "base/macro.h"
+#include "base/safe_path.h"
 #include "base/text.h"
-#include "base/trust.h"
 #include "service/listen.h"
 
 /* The folder holds passwords, and a process that can open its files can lock them and so stop the

@@ -5,6 +5,7 @@ log_record_dep = declare_dependency(sources: files('log_record.c'), link_args: '
 
 foreach name, more : {
   'child': [no_memory_dep],
+  'error_line': [],
   'ocf': [],
   'runner': [frozen_clock_dep, log_record_dep, no_memory_dep, declare_dependency(link_args: '-Wl,--wrap=clock_gettime')],
   'scratch': [log_record_dep, declare_dependency(link_args: '-Wl,--wrap=disk_writes_in_place')],

@@ -19,7 +19,7 @@ const char *shipped(const char *file)
     FILE *f;
     size_t n;
 
-    snprintf(path, sizeof(path), "types/%s.json", file);
+    snprintf(path, sizeof(path), "agents/types/%s.json", file);
     f = fopen(source_path(path), "re");
     assert_non_null(f);
     n = fread(definition, 1, sizeof(definition) - 1, f);

@@ -4,7 +4,7 @@
 
 #include "fixture.h"
 
-/* Returns the definition of a shipped type from its file in types/. It is valid until the next call. */
+/* Returns the definition of a shipped type from its file in agents/types/. It is valid until the next call. */
 const char *shipped(const char *file);
 void set(struct agent_fixture *f, const char *name, const char *value); /* a private property */
 void path_in(struct agent_fixture *f, const char *name, char out[256]);

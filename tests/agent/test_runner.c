@@ -19,7 +19,7 @@
 
 #include "agent/operation.h"
 #include "agent/start_note.h"
-#include "base/descriptors.h"
+#include "base/fd_limit.h"
 #include "base/macro.h"
 #include "base/no_memory.h"
 #include "base/text.h"

@@ -13,11 +13,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agent/dead_start.h"
+#include "agent/default_reason.h"
 #include "agent/environment.h"
 #include "agent/metadata.h"
-#include "agent/silence.h"
 #include "agent/start_note.h"
-#include "agent/vain_start.h"
 #include "base/macro.h"
 #include "base/no_memory.h"
 #include "base/text.h"

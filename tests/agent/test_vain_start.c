@@ -15,8 +15,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agent/dead_start.h"
 #include "agent/process_table.h"
-#include "agent/vain_start.h"
 #include "base/child.h"
 #include "base/text.h"
 #include "fixture.h"

@@ -14,8 +14,8 @@
 #include <cmocka.h>
 
 #include "base/macro.h"
+#include "base/safe_path.h"
 #include "base/text.h"
-#include "base/trust.h"
 
 #define STRANGER 54321
 #define DISTRUSTS 3 /* an exit code */

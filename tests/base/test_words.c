@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
+#include "base/edit_distance.h"
 #include "base/macro.h"
-#include "base/slips.h"
-#include "base/words.h"
+#include "base/shell_words.h"
 
 /* Checks the words of a line. In `words` each is followed by '|'. */
 static void expect(const char *line, int result, const char *words)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A real service with the engine for Pacemaker. The test takes the place of the adapter (adapter/pacemaker/README.md)."""
+"""A real service with the engine for Pacemaker. The test takes the place of the adapter (src/pacemaker-adapter/README.md)."""
 
 import json
 import os

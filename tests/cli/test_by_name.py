@@ -27,7 +27,7 @@ class ByName(CommandTest):
     def setUpClass(cls):
         cls.realm = realm.Realm()
         cls.addClassCleanup(cls.realm.close)
-        os.environ.update(CLUSPORT_KERBEROS_MODULE=os.path.abspath(f"{BUILD}/adapter/kerberos/clusport-kerberos.so"),
+        os.environ.update(CLUSPORT_KERBEROS_MODULE=os.path.abspath(f"{BUILD}/src/kerberos/clusport-kerberos.so"),
                           CLUSPORT_CLUSTERS_FILE=cls.realm.write("clusters", "# name, nodes\ntestcluster node2 node3\n"),
                           PATH=os.path.abspath(os.path.dirname(CLUSPORT)) + ":" + os.environ["PATH"])
         cls.local = Service()

@@ -26,7 +26,7 @@ class Changes(CommandTest):
         self.done("resource", "create", "app", "--group", "web", "--type", "Generic Application", "RestartDelay=0", "CommandLine=sleep 1000")
 
     def start(self):
-        self.service.start(options=("--types", f"{self.service.folder}:{SOURCE}/types"))
+        self.service.start(options=("--types", f"{self.service.folder}:{SOURCE}/agents/types"))
 
     def tearDown(self):
         self.done("group", "offline", "web", "--wait")

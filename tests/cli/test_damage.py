@@ -50,7 +50,7 @@ class Damage(CommandTest):
         with said.open("w") as log:
             process = self.service.process = subprocess.Popen(
                 [CLUSPORTD, "--state", self.service.state, "--socket", self.service.socket, "--node-name", "node1", "--networks", "",
-                 "--types", f"{SOURCE}/types", "--ocf-path", f"{BUILD}/agents:/usr/lib/ocf/resource.d"], stderr=log)
+                 "--types", f"{SOURCE}/agents/types", "--ocf-path", f"{BUILD}/agents:/usr/lib/ocf/resource.d"], stderr=log)
         until(lambda: process.poll() is not None or "ready socket=" in said.read_text())
         self.assertIn(process.poll(), (None, 1))
         return said.read_text() if process.poll() else None

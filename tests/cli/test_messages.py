@@ -193,7 +193,7 @@ class Messages(CommandTest):
         self.service = Service()
         self.addCleanup(self.service.remove)
         self.types = os.path.join(self.service.folder, "types")
-        shutil.copytree(f"{SOURCE}/types", self.types)
+        shutil.copytree(f"{SOURCE}/agents/types", self.types)
         with open(f"{self.types}/formats.json", "w", encoding="utf-8") as file:
             json.dump(TYPE, file)
         self.service.start(options=("--types", self.types))

@@ -220,7 +220,7 @@ class Serve(CommandTest):
         self.dummy("named")
         _, text = Gateway(self).get("/metrics")
         known = set(re.findall(r"^# TYPE (\w+)", text, re.M))
-        for file in ("monitoring/clusport.rules.yml", "monitoring/clusport-dashboard.json", "docs/man/clusport-serve.1"):
+        for file in ("packaging/monitoring/clusport.rules.yml", "packaging/monitoring/clusport-dashboard.json", "docs/man/clusport-serve.1"):
             with open(os.path.join(SOURCE, file)) as content:
                 named = set(re.findall(r"\bclusport_\w+", content.read()))
             self.assertTrue(named)
@@ -279,7 +279,7 @@ class Serve(CommandTest):
 
     def test_page_and_headers(self):
         gateway = Gateway(self)
-        with gateway.open("/") as response, open(os.path.join(SOURCE, "src/cli/page.html"), "rb") as page:
+        with gateway.open("/") as response, open(os.path.join(SOURCE, "src/cli/serve/page.html"), "rb") as page:
             self.assertEqual(response.read(), page.read())
             self.assertEqual([response.getheader(name) for name in ("Content-Type", "Cache-Control", "X-Content-Type-Options", "Allow")],
                              ["text/html; charset=utf-8", "no-store", "nosniff", None])

@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <sys/resource.h>
 
-#include "base/descriptors.h"
+#include "base/fd_limit.h"
 #include "base/no_memory.h"
 #include "engine/pacemaker/adapter.h"
 

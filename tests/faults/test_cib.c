@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "faults/driver.h"
-#include "pacemaker/cib_state.h"
+#include "pacemaker-adapter/cib/state.h"
 
 /* A CIB is read whole or not at all, whichever allocation fails. The XML parser can do without some
  * of its own, and does not always say what it missed. */

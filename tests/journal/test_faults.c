@@ -17,9 +17,9 @@
 #include "check.h"
 #include "dump.h"
 #include "fixture.h"
+#include "journal/cow_reserve.h"
 #include "journal/entries.h"
 #include "journal/internal.h"
-#include "journal/spare.h"
 #include "unseal.h"
 
 static const struct scratch *scratch;

@@ -20,7 +20,7 @@
 #include "base/text.h"
 #include "check.h"
 #include "fixture.h"
-#include "journal/spare.h"
+#include "journal/cow_reserve.h"
 
 /* These tests check how much the engine can still store on a full disk, and how far SQLite's log grows. */
 

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "pacemaker/cib_xml.h"
-#include "pacemaker/report.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/report/report.h"
 #include "state_text.h"
 
 /* check_updates FILE...: takes operations and attributes out of each CIB and puts them back, one at a time. The state that

@@ -2,7 +2,7 @@
 #ifndef TESTS_PACEMAKER_CLUSTER_FIXTURE_H
 #define TESTS_PACEMAKER_CLUSTER_FIXTURE_H
 
-#include "pacemaker/plan.h"
+#include "pacemaker-adapter/plan/plan.h"
 
 /* A cluster of three nodes without the nodes: the CIB is a file, which libcib changes as on a real
  * cluster, and crm_simulate decides and does what Pacemaker would do. Objects have their names as

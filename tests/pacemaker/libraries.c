@@ -13,7 +13,7 @@
 #include <crm/lrmd.h>
 #include <crm/stonith-ng.h>
 
-#include "pacemaker/adapter.h"
+#include "pacemaker-adapter/adapter.h"
 
 /* Linked with the whole adapter, this replaces its connections to Pacemaker and Corosync, and its clock. stage.py plays the
  * other side: each call of the adapter is a line of JSON on $TEST_CALLS, which stage.py answers, and each line on $TEST_EVENTS

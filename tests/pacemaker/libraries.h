@@ -2,7 +2,7 @@
 #ifndef TESTS_PACEMAKER_LIBRARIES_H
 #define TESTS_PACEMAKER_LIBRARIES_H
 
-#include "pacemaker/report_config.h"
+#include "pacemaker-adapter/report/config.h"
 
 /* Sends a call, which json_pack() makes of the arguments, to stage.py. The result is valid until the next call. */
 const json_t *call_stage(const char *format, ...);

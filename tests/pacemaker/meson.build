@@ -18,11 +18,11 @@ if has_adapter
     executable('test_pacemaker_report', 'test_report.c', 'history.c', dependencies: [translation_dep, cmocka_dep]),
     suite: 'unit', timeout: 60)
   test('pacemaker-proof',
-    executable('test_pacemaker_proof', 'test_proof.c', '../../adapter/pacemaker/proof.c',
+    executable('test_pacemaker_proof', 'test_proof.c', '../../src/pacemaker-adapter/fencing_proof.c',
       c_args: '-DLOOK_MS=1', dependencies: [adapter_deps, cmocka_dep]),
     suite: 'unit', timeout: 60)
   test('pacemaker-output',
-    executable('test_pacemaker_output', 'test_output.c', '../../adapter/pacemaker/output.c',
+    executable('test_pacemaker_output', 'test_output.c', '../../src/pacemaker-adapter/output.c',
       dependencies: [adapter_deps, cmocka_dep]),
     suite: 'unit', timeout: 60)
   test('pacemaker-author',
@@ -35,7 +35,7 @@ if has_adapter
       '../../fuzz/seeds/cib/maintenance.xml', '../../fuzz/seeds/cib/migration.xml',
       '../../fuzz/seeds/cib/options.xml', '../../fuzz/seeds/cib/promotion.xml'),
     suite: 'unit', timeout: 60)
-  requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c', '../../adapter/pacemaker/request.c',
+  requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c', '../../src/pacemaker-adapter/request.c',
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
   foreach name : ['requests', 'moves', 'obstacle', 'edits']

@@ -6,8 +6,8 @@
 
 #include <libxml/parser.h>
 
-#include "pacemaker/cib_xml.h"
-#include "pacemaker/obstacle.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
 
 /* print_reasons FILE...: prints for compare-reasons the resources of each CIB that should run, whether they do, and
  * what would keep them from starting. */

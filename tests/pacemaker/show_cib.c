@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "base/macro.h"
-#include "pacemaker/report.h"
+#include "pacemaker-adapter/report/report.h"
 
 /* Takes the adapter's place for a service: reports the CIB in the file $CIB_file, and no change of it. */
 

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "pacemaker/cib_state.h"
+#include "pacemaker-adapter/cib/state.h"
 
 /* A line for each node, resource and group, and what belongs to it; tabs between the columns. */
 void print_state(FILE *to, const struct cluster_state *s);

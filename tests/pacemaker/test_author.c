@@ -7,9 +7,9 @@
 #include <cmocka.h>
 
 #include "base/text.h"
-#include "pacemaker/author.h"
-#include "pacemaker/report.h"
-#include "pacemaker/report_config.h"
+#include "pacemaker-adapter/author.h"
+#include "pacemaker-adapter/report/config.h"
+#include "pacemaker-adapter/report/report.h"
 
 /* These are libcib's announcements, as recorded with Pacemaker 2.1.5 and 3.0.0; the name of a program is between the two parts. 2.1.7
  * to 2.1.9 write the user's name where 2.1.5 has the program. */

@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "base/text.h"
-#include "pacemaker/cib_xml.h"
+#include "pacemaker-adapter/cib/xml.h"
 
 /* Times are UTC: "2026-12-23 06:40:00". "": never. */
 static int64_t seconds_of(const char *text)

@@ -13,7 +13,7 @@
 #include "base/buffer.h"
 #include "base/text.h"
 #include "history.h"
-#include "pacemaker/cib_state.h"
+#include "pacemaker-adapter/cib/state.h"
 
 /* The CIBs in fuzz/seeds/cib, which crm_mon reads the same way. `make check-cluster` compares more. */
 

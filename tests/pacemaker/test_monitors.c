@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/cib_xml.h"
-#include "pacemaker/monitors.h"
+#include "pacemaker-adapter/cib/monitors.h"
+#include "pacemaker-adapter/cib/xml.h"
 
 /* Tests which resources may run on a node, and with which monitor, according to its history. */
 

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/text.h"
-#include "pacemaker/obstacle.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
 
 /* Why a resource does not run. Pacemaker's scheduler proves each case: it does not start the resource, and starts it once the
  * reason that was given is gone. */

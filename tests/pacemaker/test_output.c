@@ -9,7 +9,7 @@
 #include <cmocka.h>
 #include <glib.h>
 
-#include "pacemaker/output.h"
+#include "pacemaker-adapter/output.h"
 
 static void on_drained(void *context)
 {

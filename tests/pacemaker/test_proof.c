@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker/proof.h"
+#include "pacemaker-adapter/fencing_proof.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,7 +11,7 @@
 #include <glib.h>
 #include <libxml/parser.h>
 
-#include "pacemaker/output.h"
+#include "pacemaker-adapter/output.h"
 
 /* When a node counts as fenced. A mistake here lets two nodes go on alone. The test replaces fencer.c. */
 

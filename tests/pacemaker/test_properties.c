@@ -4,8 +4,8 @@
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/request.h"
 #include "model/fixture.h"
-#include "pacemaker/properties.h"
-#include "pacemaker/report.h"
+#include "pacemaker-adapter/properties.h"
+#include "pacemaker-adapter/report/report.h"
 
 /* Properties on their whole way: from a CIB through the adapter's report into the model, and from a command through the engine's
  * request to the options that the adapter writes. */

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "history.h"
-#include "pacemaker/report.h"
+#include "pacemaker-adapter/report/report.h"
 
 /* Tests the reports while a cluster of two nodes changes. The CIB alone says less: a lost node leaves no trace there of
  * what ran on it, and nothing says whether Pacemaker will start again what failed. */

@@ -180,7 +180,7 @@ def read_options(version):
     texts = {"clusport": version.run("--help").stdout}
     for command in re.findall(r"^  (\w+) ", texts["clusport"].split("Options:")[0], re.M):
         texts[f"clusport {command}"] = version.run(command, "--help").stdout
-    for program in "src/service/clusportd", "adapter/pacemaker/clusport-pacemaker":
+    for program in "src/service/clusportd", "src/pacemaker-adapter/clusport-pacemaker":
         texts[program] = subprocess.run([version.path(program), "--help"], capture_output=True, text=True, check=False).stdout
     return {name: dict.fromkeys(re.findall(r"--[a-z][a-z-]+", text), "an option") for name, text in texts.items()}
 

@@ -158,7 +158,7 @@ def with_service(service_version, version, *runs):
     for name, text in type_files().items():
         with open(f"{types}/{name}.json", "w", encoding="utf-8") as file:
             file.write(text)
-    service.start(options=["--types", f"{types}:{service.source}/types"])
+    service.start(options=["--types", f"{types}:{service.source}/agents/types"])
     try:
         return [result for run in runs for result in run(version, service.folder)]
     finally:

@@ -10,7 +10,7 @@ SOURCE = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file
 BUILD = os.path.abspath(sys.argv[1])
 sys.path[:0] = [os.path.join(SOURCE, folder) for folder in ("tests/remote", "tests/replication", "python")]
 os.environ.update(LD_LIBRARY_PATH=f"{BUILD}/src/lib", PYTHONPATH=f"{SOURCE}/python", CLUSPORT_SOCKET="/nonexistent",
-                  CLUSPORT_KERBEROS_MODULE=f"{BUILD}/adapter/kerberos/clusport-kerberos.so",
+                  CLUSPORT_KERBEROS_MODULE=f"{BUILD}/src/kerberos/clusport-kerberos.so",
                   CLUSPORT_CLUSTERS_FILE="/nonexistent")
 import realm
 

@@ -194,7 +194,7 @@ class Node:
     def start_service(self):
         self.service = self.spawn("service.log", [
             os.path.join(self.build, "src/service/clusportd"), "--state", os.path.join(self.folder, "state"), "--socket", self.socket,
-            "--cluster-name", CLUSTER, "--node-name", self.name, "--types", os.path.join(SOURCE, "types"), "--networks", "",
+            "--cluster-name", CLUSTER, "--node-name", self.name, "--types", os.path.join(SOURCE, "agents/types"), "--networks", "",
             "--ocf-path", os.path.join(self.build, "agents") + ":/usr/lib/ocf/resource.d",
             "--admin-group", "clusport-admin", "--read-group", "clusport-read", *self.service_options])
         wait_until(lambda: self.service.poll() is not None or is_listening(self.socket), "clusportd")

@@ -38,7 +38,7 @@ def setUpModule():
     os.mkdir(REALM.path("samba"))
     settings = REALM.write("smb.conf", "[global]\n" + "".join(f"{name} = {REALM.path('samba')}\n" for name in folders))
     COMMON = ["-s", settings, f"-Ualice%{realm.PASSWORD}", "--use-kerberos=required", f"--realm={realm.REALM}"]
-    TYPES = shutil.copytree(os.path.join(realm.SOURCE, "types"), REALM.path("types"))
+    TYPES = shutil.copytree(os.path.join(realm.SOURCE, "agents/types"), REALM.path("types"))
     REALM.write("types/pool.json", json.dumps({"name": "Storage Pool", "agent": "ocf:heartbeat:Dummy"}))
 
 

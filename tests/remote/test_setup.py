@@ -180,7 +180,7 @@ class Setup(RemoteTest):
                                     timeout=realm.LIMIT, env={**common, **environment})
             self.assertRegex(result.stderr, text)
 
-        common = dict(os.environ, CLUSPORT_KERBEROS_MODULE=f"{self.node.build}/adapter/kerberos/clusport-kerberos.so",
+        common = dict(os.environ, CLUSPORT_KERBEROS_MODULE=f"{self.node.build}/src/kerberos/clusport-kerberos.so",
                       CLUSPORT_SOCKET="/nonexistent", CLUSPORT_CLUSTERS_FILE=self.realm.write("clusters", "locked node1\nunknown node1\n"),
                       KRB5CCNAME=self.realm.kinit("alice", name="fresh"), KRB5_CLIENT_KTNAME="")
         assert_said("you have no Kerberos ticket; get one", KRB5CCNAME="MEMORY:".ljust(511, "x"))

@@ -38,7 +38,7 @@ test('replication-nodes',
   suite: 'unit', timeout: 120)
 if has_corosync
   test('replication-cpg',
-    executable('test_replication_cpg', 'test_cpg.c', '../../adapter/corosync/group_cpg.c',
+    executable('test_replication_cpg', 'test_cpg.c', '../../src/replication/corosync/group_cpg.c',
       dependencies: [replication_dep, cmocka_dep, cpg_dep.partial_dependency(compile_args: true)]),
     suite: 'unit')
   # Real Corosync nodes, without Pacemaker.

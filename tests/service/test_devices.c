@@ -16,8 +16,8 @@
 
 #include "base/no_memory.h"
 #include "base/text.h"
-#include "service/disk.h"
-#include "service/disk_internal.h"
+#include "service/node/disk.h"
+#include "service/node/disk_internal.h"
 #include "service/service.h"
 
 #define MAJOR 240 /* is for local use; no device is opened */

@@ -21,7 +21,7 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "feed/feed.h"
-#include "service/codes.h"
+#include "service/ops/codes.h"
 #include "support/connect.h"
 
 #define MAXIMUM_ALLOWED 0x02000000u
@@ -33,7 +33,7 @@ static void run_service(struct client *client, const char *const extra[], int *r
                         char **ret_error)
 {
     const char *argv[16] = {built_path("src/service/clusportd"), "--networks", "", "--types",
-                            source_path("types")};
+                            source_path("agents/types")};
     size_t n = 5;
     for (size_t i = 0; extra[i]; i++)
         argv[n++] = extra[i];
@@ -370,7 +370,7 @@ static pid_t start_with_socket(const char *state_dir, int fd, const char *path)
     else
         dup2(fd, 3);
     execl(built_path("src/service/clusportd"), "clusportd", "--state", state_dir, "--networks", "",
-          "--socket", path, "--types", source_path("types"), NULL);
+          "--socket", path, "--types", source_path("agents/types"), NULL);
     _exit(1);
 }
 

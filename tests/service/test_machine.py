@@ -17,7 +17,7 @@ from commands import BUILD, CLUSPORT, CLUSPORTD, SOURCE, run
 
 OVERRIDE = f"""[Service]
 ExecStart=
-ExecStart={CLUSPORTD} --types {SOURCE}/types --ocf-path {BUILD}/agents:/usr/lib/ocf/resource.d --networks ''
+ExecStart={CLUSPORTD} --types {SOURCE}/agents/types --ocf-path {BUILD}/agents:/usr/lib/ocf/resource.d --networks ''
 TimeoutStopSec=2
 WatchdogSec=2
 TimeoutAbortSec=1

@@ -40,7 +40,7 @@ class Service:
     def start(self, cluster="testcluster", node="node1", options=()):
         self.process = subprocess.Popen(
             [*self.prefix, os.path.join(self.build, "src/service/clusportd"), "--state", self.state,
-             "--socket", self.socket, "--cluster-name", cluster, "--node-name", node, "--types", os.path.join(self.source, "types"),
+             "--socket", self.socket, "--cluster-name", cluster, "--node-name", node, "--types", os.path.join(self.source, "agents/types"),
              "--networks", "", "--ocf-path", os.path.join(self.build, "agents") + ":/usr/lib/ocf/resource.d", *options],
             stdout=self.log, stderr=self.log)
         result = run("wait", "--for", "service", "--timeout", "30s")

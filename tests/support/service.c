@@ -79,7 +79,7 @@ bool service_is_remote(void)
 static void add_args(struct test_service *s, const char *const extra_args[])
 {
     static char ocf_path[1024], types[1024];
-    snprintf(types, sizeof(types), "%s:%s", source_path("types"),
+    snprintf(types, sizeof(types), "%s:%s", source_path("agents/types"),
              source_path("tests/support/types"));
     snprintf(ocf_path, sizeof(ocf_path), "%s:%s:/usr/lib/ocf/resource.d", built_path("agents"),
              source_path("tests/agent/ocf"));

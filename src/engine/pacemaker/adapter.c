@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 
 #include "base/child.h"
-#include "base/descriptors.h"
+#include "base/fd_limit.h"
 #include "base/log.h"
 #include "model/json_text.h"
 

@@ -7,7 +7,7 @@
 
 #include "base/buffer.h"
 
-/* Runs the adapter, the process that talks to Pacemaker (adapter/pacemaker/README.md). When it ends, it is restarted after a
+/* Runs the adapter, the process that talks to Pacemaker (src/pacemaker-adapter/README.md). When it ends, it is restarted after a
  * growing delay. */
 
 struct adapter_process;

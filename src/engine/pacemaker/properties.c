@@ -12,8 +12,8 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/map.h"
+#include "base/shell_words.h"
 #include "base/text.h"
-#include "base/words.h"
 #include "model/json_text.h"
 #include "model/schema.h"
 

@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: MIT */
+#include "agent/dead_start.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/pidfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "agent/agent.h"
+#include "base/buffer.h"
+#include "base/child.h"
+#include "base/macro.h"
+#include "base/text.h"
+
+#define LOOK_US 500000u
+#define LOOKS 3 /* the agent sleeps at this many checks in a row before its monitor is asked */
+#define LOOKS_AFTER_ANSWER 10 /* the same, after the monitor has found a program */
+#define MAX_DEPTH 8           /* depth of the tree of an agent's processes */
+#define MAX_ENVIRONMENT (64 << 10)
+
+struct vain_start {
+    struct vain_start_options o;
+    int looks_left;
+    pid_t monitor; /* 0 if none runs */
+    sd_event_source *look;
+    sd_event_source
+        *answer; /* waits for the monitor, and then for the search; NULL in between checks */
+};
+
+/* ---- the agent ---- */
+
+static bool read_proc_file(const char *path, struct buffer *ret)
+{
+    _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+    char part[4096];
+    ssize_t n = fd < 0 ? -1 : 1;
+
+    while (n > 0 && ret->size < MAX_ENVIRONMENT) {
+        n = read(fd, part, sizeof(part));
+        if (n > 0 && buffer_append(ret, part, (size_t)n) < 0)
+            return false;
+    }
+    return n >= 0 && buffer_append(ret, "", 1) == 0;
+}
+
+/* Returns whether the process waits only for `sleep`. */
+static bool only_sleeps(pid_t pid, int depth)
+{
+    _cleanup_(buffer_fini) struct buffer children = {0}, name = {0};
+    char path[64];
+    bool has_children = false;
+
+    snprintf(path, sizeof(path), "/proc/%d/task/%d/children", (int)pid, (int)pid);
+    if (depth > MAX_DEPTH || !read_proc_file(path, &children))
+        return false;
+    for (char *at = (char *)children.data, *end; *at; at = end) {
+        pid_t child = (pid_t)strtol(at, &end, 10);
+        if (end == at)
+            break;
+        if (!only_sleeps(child, depth + 1))
+            return false;
+        has_children = true;
+    }
+    if (has_children)
+        return true;
+    snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
+    return read_proc_file(path, &name) && text_equal((char *)name.data, "sleep\n");
+}
+
+/* ---- the processes that it has started ---- */
+
+/* Searches all processes on a thread of its own: their number has no limit, and reading the environment of one that hangs
+ * blocks. The thread owns this struct, so that the loop never waits for its end. */
+struct leftover_search {
+    pid_t agent;
+    char *entries[2]; /* variables in the environment of the agent's processes */
+    int fd;           /* gets one byte if no process is left */
+};
+
+static void leftover_search_free(struct leftover_search *s)
+{
+    close(s->fd);
+    free(s->entries[0]);
+    free(s->entries[1]);
+    free(s);
+}
+
+static bool has_environment(const char *pid, char *const entries[2])
+{
+    _cleanup_(buffer_fini) struct buffer environment = {0};
+    char path[300];
+    unsigned found = 0;
+
+    snprintf(path, sizeof(path), "/proc/%s/environ", pid);
+    if (!read_proc_file(path, &environment))
+        return false;
+    for (const char *at = (char *)environment.data, *end = at + environment.size; at < end;
+         at += strlen(at) + 1)
+        found += strcmp(at, entries[0]) == 0 || strcmp(at, entries[1]) == 0;
+    return found == 2;
+}
+
+/* Returns whether a process outside the agent's session was started for the resource. */
+static bool has_left_a_process(const struct leftover_search *s)
+{
+    DIR *all = opendir("/proc");
+    const struct dirent *e;
+    bool found = !all;
+
+    while (!found && (e = readdir(all))) {
+        const pid_t pid = (pid_t)strtol(e->d_name, NULL, 10);
+        found = pid > 0 && getsid(pid) != s->agent && has_environment(e->d_name, s->entries);
+    }
+    if (all)
+        closedir(all);
+    return found;
+}
+
+static void *run_leftover_search(void *search)
+{
+    struct leftover_search *s = search;
+    if (!has_left_a_process(s))
+        send(s->fd, "", 1, MSG_NOSIGNAL);
+    leftover_search_free(s);
+    return NULL;
+}
+
+/* Starts a search. Returns the descriptor that gets its result, or -1. */
+static int leftover_search_start(const struct vain_start_options *o)
+{
+    struct leftover_search *s = calloc(1, sizeof(*s));
+    int ends[2];
+    pthread_t thread;
+    sigset_t all, before;
+
+    if (!s || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0) {
+        free(s);
+        return -1;
+    }
+    *s = (struct leftover_search){
+        .agent = o->agent,
+        .entries = {text_format("OCF_RESOURCE_INSTANCE=%s", o->resource_id),
+                    text_format("HA_RSCTMP=%s", o->scratch)},
+        .fd = ends[1]};
+    sigfillset(&all); /* signals are for the loop */
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    if (s->entries[0] && s->entries[1] &&
+        pthread_create(&thread, NULL, run_leftover_search, s) == 0)
+        pthread_detach(thread);
+    else
+        leftover_search_free(s); /* the result is that a process may be left */
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return ends[0];
+}
+
+/* ---- the checks ---- */
+
+/* Waits for an answer at fd, which it takes over and which may be -1. Returns whether it waits. */
+static bool await_check_answer(struct vain_start *v, int fd, sd_event_io_handler_t handler)
+{
+    if (fd >= 0 && sd_event_add_io(v->o.loop, &v->answer, fd, EPOLLIN, handler, v) >= 0)
+        sd_event_source_set_io_fd_own(v->answer, true);
+    else if (fd >= 0)
+        close(fd);
+    return v->answer;
+}
+
+static int on_leftover_search_end(_unused_ sd_event_source *source, int fd,
+                                  _unused_ uint32_t events, void *userdata)
+{
+    struct vain_start *v = userdata;
+    const bool is_none_left = read(fd, &(char){0}, 1) == 1;
+
+    v->answer = sd_event_source_disable_unref(v->answer);
+    if (is_none_left && only_sleeps(v->o.agent, 0)) {
+        v->look = sd_event_source_disable_unref(v->look);
+        v->o.found(v->o.context);
+    }
+    return 0;
+}
+
+static int on_monitor_end(sd_event_source *source, int fd, uint32_t events, void *userdata)
+{
+    struct vain_start *v = userdata;
+    siginfo_t info;
+
+    (void)source;
+    (void)fd;
+    (void)events;
+    child_reap(v->monitor, &info);
+    v->monitor = 0;
+    v->answer = sd_event_source_disable_unref(v->answer);
+    if (info.si_code == CLD_EXITED && info.si_status == AGENT_NOT_RUNNING &&
+        only_sleeps(v->o.agent, 0))
+        await_check_answer(v, leftover_search_start(&v->o), on_leftover_search_end);
+    v->looks_left = LOOKS_AFTER_ANSWER;
+    return 0;
+}
+
+static void end_monitor(struct vain_start *v)
+{
+    if (!v->monitor)
+        return;
+    kill(-v->monitor, SIGKILL);
+    child_reap(v->monitor, NULL);
+    v->monitor = 0;
+}
+
+static void ask_monitor(struct vain_start *v)
+{
+    if (v->o.spawn_monitor(v->o.context, &v->monitor) < 0)
+        return;
+    if (!await_check_answer(v, pidfd_open(v->monitor, 0), on_monitor_end))
+        end_monitor(v);
+}
+
+static int on_vain_start_timer(sd_event_source *source, uint64_t usec, void *userdata)
+{
+    struct vain_start *v = userdata;
+
+    if (!v->answer) {
+        v->looks_left = only_sleeps(v->o.agent, 0) ? v->looks_left - 1 : MAX(v->looks_left, LOOKS);
+        if (v->looks_left <= 0)
+            ask_monitor(v);
+    }
+    sd_event_source_set_time(source, usec + LOOK_US);
+    return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
+}
+
+bool vain_start_knows(const char *agent)
+{
+    static const char *const known[] = {
+        "anything", "apache", "asterisk", "dhcpd",   "dovecot", "galera",  "garbd",
+        "mariadb",  "mysql",  "named",    "nginx",   "pgsql",   "pound",   "redis",
+        "slapd",    "squid",  "Squid",    "varnish", "vsftpd",  "proftpd", "zabbixserver"};
+    const char *name = strchr(agent, ':');
+
+    if (strncmp(agent, "heartbeat:", strlen("heartbeat:")) != 0)
+        return false;
+    for (size_t i = 0; i < ARRAY_SIZE(known); i++)
+        if (strcmp(name + 1, known[i]) == 0)
+            return true;
+    return false;
+}
+
+int vain_start_watch(const struct vain_start_options *options, struct vain_start **ret)
+{
+    struct vain_start *v = calloc(1, sizeof(*v));
+
+    if (!v)
+        return -ENOMEM;
+    *v = (struct vain_start){.o = *options, .looks_left = LOOKS};
+    int r = sd_event_add_time_relative(options->loop, &v->look, CLOCK_MONOTONIC, LOOK_US, 0,
+                                       on_vain_start_timer, v);
+    if (r < 0) {
+        vain_start_free(v);
+        return r;
+    }
+    *ret = v;
+    return 0;
+}
+
+void vain_start_free(struct vain_start *v)
+{
+    if (!v)
+        return;
+    sd_event_source_disable_unref(v->look);
+    sd_event_source_disable_unref(v->answer);
+    end_monitor(v);
+    free(v);
+}

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: MIT */
+#include "agent/default_reason.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/macro.h"
+
+/* Lists what stock agents mean by "not running", and the parameter that names it. */
+static const struct {
+    const char *spec, *parameter, *before, *after;
+} missing_things[] = {
+    {"heartbeat:Filesystem", "directory", "", " is not mounted"},
+    {"heartbeat:IPaddr", "ip", "this machine does not have the address ", ""},
+    {"heartbeat:IPaddr2", "ip", "this machine does not have the address ", ""},
+    {"heartbeat:IPv6addr", "ipv6addr", "this machine does not have the address ", ""},
+    {"heartbeat:IPsrcaddr", "ipaddress", "this machine does not send from ", ""},
+    {"heartbeat:Route", "destination", "there is no route to ", ""},
+    {"heartbeat:exportfs", "directory", "", " is not exported"},
+    {"heartbeat:LVM-activate", "vgname", "the volume group ", " is not active"},
+    {"heartbeat:Dummy", "state", "", " is gone"},
+    {"pacemaker:Dummy", "state", "", " is gone"},
+};
+
+/* Returns what an exit code of the OCF standard says, or NULL. */
+static const char *ocf_exit_code_meaning(int exit_code)
+{
+    static const char *const meanings[] = {
+        [AGENT_GENERIC] = "the agent reported an error and did not say which",
+        [AGENT_ARGUMENTS] = "a parameter is wrong",
+        [AGENT_UNIMPLEMENTED] = "the agent cannot do this",
+        [AGENT_PERMISSION] = "something is not permitted",
+        [AGENT_NOT_INSTALLED] = "a program or file that it needs is missing",
+        [AGENT_NOT_CONFIGURED] = "a parameter is missing or wrong",
+        [AGENT_NOT_RUNNING] = "the agent found that it does not run",
+    };
+    return exit_code >= 0 && exit_code < (int)ARRAY_SIZE(meanings) ? meanings[exit_code] : NULL;
+}
+
+void silence_explain(const struct operation *o, int exit_code, char ret[OUTPUT_LINE_SIZE])
+{
+    for (size_t i = 0; exit_code == AGENT_NOT_RUNNING && i < ARRAY_SIZE(missing_things); i++) {
+        const char *name = strcmp(missing_things[i].spec, o->spec) == 0
+                               ? parameters_find(&o->parameters, missing_things[i].parameter)
+                               : NULL;
+        if (!name)
+            continue;
+        snprintf(ret, OUTPUT_LINE_SIZE, "%s%.300s%s", missing_things[i].before, name,
+                 missing_things[i].after);
+        parameters_hide(&o->parameters, ret);
+        return;
+    }
+    const char *meaning = ocf_exit_code_meaning(exit_code);
+    snprintf(ret, OUTPUT_LINE_SIZE, "%s gave exit code %d%s%s", o->name, exit_code,
+             meaning ? ": " : " and no reason", meaning ? meaning : "");
+}
+
+#define LOGGED_ERROR " ERROR: "
+
+void silence_look_behind(const struct operation *o, const char *output,
+                         char reason[OUTPUT_LINE_SIZE])
+{
+    const char *address = parameters_find(&o->parameters, "ip"), *found = NULL;
+    const size_t length = strlen(reason), end = strlen("] failed");
+    if (reason[0] != '[' || length < end || strcmp(reason + length - end, "] failed") != 0)
+        return;
+    for (const char *at = output; (at = strstr(at, LOGGED_ERROR)); at += strlen(LOGGED_ERROR))
+        found = at + strlen(LOGGED_ERROR);
+    if (found && address && strncmp(found, "Unable to find nic", strlen("Unable to find nic")) == 0)
+        snprintf(reason, OUTPUT_LINE_SIZE, "no interface of this machine has a network for %.100s",
+                 address);
+    else if (found)
+        snprintf(reason, OUTPUT_LINE_SIZE, "%.*s", (int)MIN(strcspn(found, "\r\n"), 300u), found);
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef AGENT_ERROR_LINE_H
+#define AGENT_ERROR_LINE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Finds the line in a program's output that says what went wrong. This is the last line, except for stack traces of Java,
+ * Python, Go and others, and for lines that a server logs after its fatal error. */
+
+enum trace_part {
+    TRACE_NONE,
+    TRACE_FRAMES, /* lasts until a line that is not indented */
+    TRACE_BLOCK   /* lasts until an empty line */
+};
+
+struct last_words {
+    char *line; /* belongs to the caller, and is "" at first */
+    size_t size;
+    enum trace_part part;
+    unsigned lines_kept; /* number of further lines that do not replace a fatal error */
+};
+
+/* Takes the next line of the output, without its line end. Returns whether it is now in w->line. */
+bool last_words_add(struct last_words *w, const char *line);
+
+#endif

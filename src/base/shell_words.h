@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef BASE_SHELL_WORDS_H
+#define BASE_SHELL_WORDS_H
+
+#include "base/buffer.h"
+
+/* Reads and writes words in one line, as a shell does: blanks separate them; quotes and backslashes keep blanks. No
+ * other character has a meaning. */
+
+/* Appends each word with its NUL. Returns 0, -ENOMEM, or -EINVAL if a quote is open. */
+int words_split(const char *line, struct buffer *ret);
+/* Appends one word, quoted if necessary, and a blank before it unless it is the first. Returns 0 or -ENOMEM. */
+int words_append(struct buffer *line, const char *word);
+
+#endif

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/shell_words.h"
+#include "cli/object.h"
+
+#define WATCH_RESOURCES "WatchResources"
+
+static int verb_cluster_show(struct cli *cli, int argc, char **argv)
+{
+    WCHAR name[256] = L"";
+    DWORD length = 256;
+    GetClusterInformation(cli->cluster, name, &length, NULL);
+    json_t *j = or_exit(json_pack("{s:o}", "name", json_wide(name)));
+    add_properties(j, "properties", cli->cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
+    json_object_set_new(j, "common",
+                        ask_all_properties(cli->cluster, CLUSCTL_CLUSTER_GET_COMMON_PROPERTIES,
+                                           CLUSCTL_CLUSTER_GET_RO_COMMON_PROPERTIES));
+    return print_object(cli, j);
+}
+
+static bool is_switch_word(const char *text)
+{
+    static const char *const words[] = {"on", "off", "yes", "no", "true", "false", NULL};
+    for (const char *const *word = words; *word; word++)
+        if (strcasecmp(text, *word) == 0)
+            return true;
+    return false;
+}
+
+/* Checks that each name exists: a mistyped one would leave a resource unwatched. Returns 0 or an exit code. */
+static int check_watched_names(struct cli *cli, const char *names)
+{
+    struct buffer words = {0};
+    int exit_code = 0;
+    if (words_split(names, &words) < 0)
+        exit_code = cli_usage(cli, "%s: a closing quote is missing", WATCH_RESOURCES);
+    const char *word = (const char *)words.data, *end = word + words.size;
+    for (; exit_code == 0 && word < end; word += strlen(word) + 1) {
+        if (strcasecmp(names, "all") == 0 || strcasecmp(names, "none") == 0)
+            break;
+        _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, word);
+        if (!o.handle)
+            o = cli_object_find(cli->cluster, CLI_GROUP, word);
+        if (!o.handle && is_switch_word(names))
+            exit_code = cli_usage(cli, "%s takes names of resources and groups, all, or none",
+                                  WATCH_RESOURCES);
+        else if (!o.handle)
+            exit_code = cli_last_error(cli, "cannot find a resource or group", word);
+    }
+    buffer_fini(&words);
+    return exit_code;
+}
+
+static int refuse_cluster_property(struct cli *cli, json_t *common, const char *item)
+{
+    char *given = or_exit(strndup(item, strcspn(item, "=")));
+    struct suggestion s = {.given = given};
+    const char *name;
+    json_t *value;
+    suggestion_consider(&s, WATCH_RESOURCES);
+    json_object_foreach(common, name, value) suggestion_consider(&s, name);
+    char *suggested = suggestion_text(&s);
+    const int exit_code = cli_usage(
+        cli, "there is no property '%s'; `clusport cluster show` lists them%s", given, suggested);
+    free(suggested);
+    free(given);
+    return exit_code;
+}
+
+/* Accepts only WatchResources: the service would store any other private property without an effect. */
+static int check_private_properties(struct cli *cli, json_t *common, char **pairs, int count)
+{
+    const size_t length = strlen(WATCH_RESOURCES);
+    for (int i = 0; i < count; i++) {
+        if (strncasecmp(pairs[i], WATCH_RESOURCES, length) != 0 ||
+            (pairs[i][length] && pairs[i][length] != '='))
+            return refuse_cluster_property(cli, common, pairs[i]);
+        int exit_code = pairs[i][length] ? check_watched_names(cli, pairs[i] + length + 1) : 0;
+        if (exit_code != 0)
+            return exit_code;
+    }
+    return 0;
+}
+
+static int change_cluster_properties(struct cli *cli, int argc, char **argv, bool unsets)
+{
+    bool common = false;
+    const struct option options[] = {{.name = "--common", .is_given = &common}, {0}};
+    int exit_code = cli_take_options(cli, &argc, argv, options, unsets ? 0 : ACCEPT_PROPERTIES);
+    if (exit_code == 0 && argc < 2)
+        exit_code = cli_usage(cli, unsets ? "PROPERTY is missing" : "PROPERTY=VALUE is missing");
+    if (exit_code != 0)
+        return exit_code;
+    struct scoped_items s = {.items = argv + 1, .count = argc - 1};
+    if (!common) {
+        json_t *names = ask_formats(cli->cluster, CLUSCTL_CLUSTER_GET_COMMON_PROPERTY_FMTS);
+        s = sort_by_scope(s.items, s.count, names);
+        exit_code = check_private_properties(cli, names, s.items, s.private_count);
+        json_decref(names);
+    }
+    if (exit_code == 0)
+        exit_code = change_scoped_items(cli, cli->cluster, CLUS_OBJECT_CLUSTER, &s, unsets,
+                                        "cannot change the cluster");
+    return exit_code == EXIT_DONE
+               ? print_done_as(cli, argv[0], "the cluster's properties", "are changed")
+               : exit_code;
+}
+
+static int verb_cluster_set(struct cli *cli, int argc, char **argv)
+{
+    return change_cluster_properties(cli, argc, argv, false);
+}
+
+static int verb_cluster_unset(struct cli *cli, int argc, char **argv)
+{
+    return change_cluster_properties(cli, argc, argv, true);
+}
+
+static int verb_cluster_rename(struct cli *cli, int argc, char **argv)
+{
+    WCHAR *name = wide_from_text(argv[1]);
+    const DWORD r = SetClusterName(cli->cluster, name);
+    free(name);
+    return r == ERROR_SUCCESS || r == ERROR_RESOURCE_PROPERTIES_STORED
+               ? print_done(cli, "renamed", argv[1])
+               : cli_fail(cli, r, "cannot rename the cluster");
+}
+
+static const struct verb verbs[] = {
+    {"show", "", verb_cluster_show},
+    {"rename", "NEW-NAME", verb_cluster_rename},
+    {"set", "[--common] PROPERTY=VALUE...", verb_cluster_set},
+    {"unset", "[--common] PROPERTY...", verb_cluster_unset},
+    {NULL},
+};
+
+const struct command command_cluster = {
+    .name = "cluster",
+    .summary = "settings of the cluster as a whole",
+    .help = "WatchResources=NAMES  these resources or groups, 'all' or 'none', are\n"
+            "                      recovered as soon as something that they rely on is\n"
+            "                      gone. By default all on one machine, and on Pacemaker\n"
+            "                      the groups that were made through ClusPort\n"
+            "--common              accepts only the properties that Windows clusters have",
+    .verbs = verbs,
+};

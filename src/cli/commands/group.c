@@ -1,0 +1,293 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/quote.h"
+#include "cli/object.h"
+
+static json_t *ask_names(HGROUP group, DWORD code)
+{
+    json_t *names = or_exit(json_array());
+    DWORD size = 0;
+    ClusterGroupControl(group, NULL, code, NULL, 0, NULL, 0, &size);
+    WCHAR *list = or_exit(calloc(1, size + 2 * sizeof(WCHAR)));
+    if (ClusterGroupControl(group, NULL, code, NULL, 0, list, size, &size) == ERROR_SUCCESS)
+        for (const WCHAR *name = list; *name; name += lstrlenW(name) + 1)
+            json_array_append_new(names, json_wide(name));
+    free(list);
+    return names;
+}
+
+json_t *group_provider_groups(HGROUP group)
+{
+    return ask_names(group, CLUSCTL_GROUP_GET_PROVIDER_GROUPS);
+}
+
+json_t *group_provider_sets(HGROUP group)
+{
+    return ask_names(group, CLUSCTL_GROUP_GET_PROVIDER_GROUPSETS);
+}
+
+char *pacemaker_kind(HGROUP group)
+{
+    json_t *properties = ask_properties(group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
+    const char *kind = json_string_value(json_object_get(properties, "Pacemaker.kind"));
+    char *copy = kind ? or_exit(strdup(kind)) : NULL;
+    json_decref(properties);
+    return copy;
+}
+
+bool runs_on_several_nodes(HGROUP group)
+{
+    char *kind = pacemaker_kind(group);
+    const bool does = kind && (strcmp(kind, "clone") == 0 || strcmp(kind, "bundle") == 0);
+    free(kind);
+    return does;
+}
+
+static json_t *describe_group(const struct cli_object *o)
+{
+    WCHAR node[256] = L"";
+    DWORD size = 256;
+    CLUSTER_GROUP_STATE state = GetClusterGroupState(o->group, node, &size);
+    return or_exit(json_pack("{s:s, s:s, s:o, s:o}", "name", o->name, "state",
+                             group_state_name((DWORD)state), "owner", json_wide(node), "resources",
+                             cli_object_resource_names(o)));
+}
+
+static json_t *describe_group_by_name(struct cli *cli, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_GROUP, name);
+    return o.handle ? describe_group(&o) : NULL;
+}
+
+static int verb_group_list(struct cli *cli, int argc, char **argv)
+{
+    return list_objects(cli, CLUSTER_ENUM_GROUP, "groups", describe_group_by_name,
+                        (struct column[]){{"GROUP", "name"},
+                                          {"STATE", "state"},
+                                          {"OWNER", "owner"},
+                                          {"RESOURCES", "resources"},
+                                          {NULL, NULL}});
+}
+
+static int verb_group_show(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    json_t *j = describe_group(&o);
+    json_object_set_new(j, "name", ask_text(o.group, CLUSCTL_GROUP_GET_NAME));
+    json_object_set_new(j, "preferred_owners",
+                        cli_object_related_names(&o, CLUSTER_GROUP_ENUM_NODES));
+    json_object_set_new(j, "starts_after", group_provider_groups(o.group));
+    add_properties(j, "properties", o.group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
+    add_properties(j, "common", o.group, CLUSCTL_GROUP_GET_COMMON_PROPERTIES);
+    return print_object(cli, j);
+}
+
+/* Accepts an existing group for `create --or-update`, unless it is of a kind that `create` does not make. */
+static int keep_existing_group(struct cli *cli, const struct cli_object *o)
+{
+    char *kind = pacemaker_kind(o->group);
+    const int exit_code =
+        kind ? cli_fail(cli, ERROR_SUCCESS,
+                        "'%s' exists as a %s that Pacemaker's tools have configured; choose "
+                        "another name",
+                        o->name, kind)
+             : print_done(cli, "unchanged", o->name);
+    free(kind);
+    return exit_code;
+}
+
+static int verb_group_create(struct cli *cli, int argc, char **argv)
+{
+    const char *name;
+    bool forced = false, may_exist = false;
+    const struct option options[] = {{.name = "--force", .is_given = &forced},
+                                     {.name = "--or-update", .is_given = &may_exist},
+                                     {0}};
+    int exit_code = cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "GROUP", &name);
+    if (exit_code != 0)
+        return exit_code;
+    _cleanup_object_ struct cli_object existing =
+        may_exist ? cli_object_find(cli->cluster, CLI_GROUP, name) : (struct cli_object){0};
+    if (existing.handle)
+        return keep_existing_group(cli, &existing);
+    WCHAR *wide = wide_from_text(name);
+    HGROUP group = CreateClusterGroup(cli->cluster, wide);
+    free(wide);
+    if (!group)
+        return cli_last_error(cli, "cannot create group", name);
+    CloseClusterGroup(group);
+    if (!forced)
+        warn_of_look_alike(cli, CLUSTER_ENUM_GROUP, name);
+    return print_done(cli, "created", name);
+}
+
+/* Deletes the named resources that are not in `seen`, each after its dependents. Returns the last error. */
+static DWORD delete_with_dependents(struct cli *cli, json_t *names, json_t *seen)
+{
+    DWORD error = ERROR_SUCCESS;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        if (json_object_get(seen, name))
+            continue;
+        json_object_set_new(seen, name, json_true());
+        _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+        DWORD r = o.handle ? ERROR_SUCCESS : GetLastError();
+        if (o.handle) {
+            json_t *dependents = cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_PROVIDES);
+            r = delete_with_dependents(cli, dependents, seen);
+            json_decref(dependents);
+        }
+        if (r == ERROR_SUCCESS)
+            r = DeleteClusterResource(o.resource);
+        if (r != ERROR_SUCCESS && (r != ERROR_DEPENDENT_RESOURCE_EXISTS || error == ERROR_SUCCESS))
+            error = r;
+    }
+    return error;
+}
+
+static int delete_resources(struct cli *cli, const struct cli_object *group)
+{
+    json_t *names = cli_object_resource_names(group), *seen = or_exit(json_object());
+    const DWORD error = delete_with_dependents(cli, names, seen);
+    json_decref(seen);
+    json_decref(names);
+    return error == ERROR_SUCCESS ? EXIT_DONE : cli_fail(cli, error, "cannot delete all resources");
+}
+
+/* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could stop them, but not delete them. */
+static int empty_group(struct cli *cli, const struct cli_object *o)
+{
+    if (runs_on_several_nodes(o->group)) {
+        json_t *properties = ask_properties(o->group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
+        const char *id = json_string_value(json_object_get(properties, "Pacemaker.id"));
+        const int exit_code =
+            cli_fail(cli, ERROR_SUCCESS,
+                     "'%s' runs on several nodes, and is deleted by Pacemaker's tools: pcs "
+                     "resource delete %s",
+                     o->name, shell_word(id ? id : o->name));
+        json_decref(properties);
+        return exit_code;
+    }
+    /* A user may be allowed to stop the group, but not to delete it. This attempt tells, and changes nothing while it has resources. */
+    DWORD r = DeleteClusterGroup(o->group);
+    if (r == ERROR_SUCCESS)
+        return EXIT_DONE;
+    if (r == ERROR_ACCESS_DENIED)
+        return cli_fail(cli, r, "cannot delete group '%s'", o->name);
+    r = OfflineClusterGroup(o->group);
+    if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
+        return cli_fail(cli, r, "cannot take group '%s' offline", o->name);
+    const int exit_code =
+        r == ERROR_IO_PENDING ? wait_for_state_silently(cli, o, "Offline", INFINITE) : EXIT_DONE;
+    return exit_code == EXIT_DONE ? delete_resources(cli, o) : exit_code;
+}
+
+static int verb_group_delete(struct cli *cli, int argc, char **argv)
+{
+    bool recursive = false;
+    const char *name;
+    const struct option options[] = {{.name = "--recursive", .is_given = &recursive}, {0}};
+    if (cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "GROUP", &name) != 0)
+        return EXIT_USAGE;
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, name);
+    if (!o.handle)
+        return EXIT_ERROR;
+    const int exit_code = recursive ? empty_group(cli, &o) : EXIT_DONE;
+    if (exit_code != EXIT_DONE)
+        return exit_code;
+    DWORD r = DeleteClusterGroup(o.group);
+    if (recursive && (r == ERROR_GROUP_NOT_FOUND || r == ERROR_GROUP_NOT_AVAILABLE))
+        r = ERROR_SUCCESS; /* it was empty, or Pacemaker has removed it with its last resource */
+    return r == ERROR_SUCCESS ? print_done(cli, "deleted", name)
+                              : cli_fail(cli, r, "cannot delete group '%s'", name);
+}
+
+/* Sets common properties, such as Priority: a group has no others that can be set. */
+static int verb_group_set(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    struct property_change change = {.handle = o.handle,
+                                     .formats_code = CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS,
+                                     .set_code = CLUSCTL_GROUP_SET_COMMON_PROPERTIES,
+                                     .are_common = true,
+                                     .items = argv + 2,
+                                     .count = argc - 2};
+    char *failure = formatted_text("cannot change group '%s'", o.name);
+    const int exit_code = properties_set(cli, &change, failure);
+    free(failure);
+    return exit_code == EXIT_DONE ? print_done(cli, "set", o.name) : exit_code;
+}
+
+/* Sets the preferred owners, the most preferred one first. */
+static int verb_group_owners(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    int count = argc - 2, opened = 0, exit_code = EXIT_ERROR;
+    HNODE *nodes = or_exit(calloc((size_t)count, sizeof(HNODE)));
+    while (opened < count &&
+           (nodes[opened] = cli_object_open(cli, CLI_NODE, argv[2 + opened]).node))
+        opened++;
+    if (opened == count) {
+        char *names = join_arguments(count, argv + 2);
+        const DWORD r = SetClusterGroupNodeList(o.group, (DWORD)count, nodes);
+        exit_code = r == ERROR_SUCCESS ? print_done_as(cli, "has these preferred owners", o.name,
+                                                       "prefers %s", names)
+                                       : cli_fail(cli, r, "cannot set the owners of '%s'", o.name);
+        free(names);
+    }
+    while (opened > 0)
+        CloseClusterNode(nodes[--opened]);
+    free(nodes);
+    return exit_code;
+}
+
+static int verb_group_depend(struct cli *cli, int argc, char **argv)
+{
+    bool may_exist = false;
+    const int exit_code = take_dependency(cli, &argc, argv, &may_exist);
+    return exit_code ? exit_code : add_object_dependency(cli, argv, may_exist);
+}
+
+static const struct verb verbs[] = {
+    {"list", "", verb_group_list},
+    {"show", "GROUP", verb_group_show},
+    {"create", "GROUP [--or-update] [--force]", verb_group_create},
+    {"delete", "GROUP [--recursive]", verb_group_delete},
+    {"rename", "GROUP NEW-NAME [--force]", verb_object_rename},
+    {"set", "GROUP PROPERTY=VALUE...", verb_group_set},
+    {"owners", "GROUP NODE...", verb_group_owners},
+    {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online},
+    {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline},
+    {"move", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_group_move},
+    {"depend", "GROUP EARLIER-GROUP [--or-update]", verb_group_depend},
+    {"undepend", "GROUP EARLIER-GROUP", verb_object_undepend},
+    {NULL},
+};
+
+const struct command command_group = {
+    .name = "group",
+    .summary = "groups of resources that start, stop and move together",
+    .help = "owners: the group prefers these nodes, the first one most.\n"
+            "set: changes the properties that `clusport group show` calls common, such as\n"
+            "Priority.\n"
+            "depend: GROUP starts after EARLIER-GROUP, and starts it too. It stays online\n"
+            "when EARLIER-GROUP stops.\n"
+            "start and stop are other words for online and offline.\n"
+            "\n"
+            "--recursive  takes the group offline and deletes its resources first\n"
+            "--or-update  accepts a group or dependency that exists\n"
+            "--force      omits the warning about a name that looks like another\n"
+            "--wait       returns when the group has reached the state (exit code 124 after\n"
+            "             the timeout, 3 if it has failed and has no restart left, or a\n"
+            "             later request has overtaken this one)",
+    .verbs = verbs,
+    .object_type = CLI_GROUP,
+};

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/object.h"
+
+static json_t *describe_node(HNODE node)
+{
+    WCHAR id[64] = L"";
+    DWORD size = 64;
+    GetClusterNodeId(node, id, &size);
+    return or_exit(json_pack("{s:o, s:o, s:s, s:o}", "name", ask_text(node, CLUSCTL_NODE_GET_NAME),
+                             "id", json_wide(id), "state",
+                             node_state_name((DWORD)GetClusterNodeState(node)), "common",
+                             ask_all_properties(node, CLUSCTL_NODE_GET_COMMON_PROPERTIES,
+                                                CLUSCTL_NODE_GET_RO_COMMON_PROPERTIES)));
+}
+
+static json_t *describe_node_by_name(struct cli *cli, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_NODE, name);
+    return o.handle ? describe_node(o.node) : NULL;
+}
+
+static int verb_node_list(struct cli *cli, int argc, char **argv)
+{
+    return list_objects(
+        cli, CLUSTER_ENUM_NODE, "nodes", describe_node_by_name,
+        (struct column[]){{"NODE", "name"}, {"ID", "id"}, {"STATE", "state"}, {NULL, NULL}});
+}
+
+static int verb_node_show(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    return print_object(cli, describe_node(o.node));
+}
+
+/* Returns whether the drain has begun. On a single machine the groups stay where they are. */
+static bool has_drain_begun(HNODE node)
+{
+    json_t *properties = ask_properties(node, CLUSCTL_NODE_GET_RO_COMMON_PROPERTIES);
+    const json_int_t status = json_integer_value(json_object_get(properties, "NodeDrainStatus"));
+    json_decref(properties);
+    return status != NodeDrainStatusNotInitiated;
+}
+
+static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE target, bool waits,
+                      DWORD timeout_ms)
+{
+    json_t *groups = waits ? groups_to_drain(cli, name) : NULL;
+    if (waits && !groups)
+        return EXIT_ERROR;
+    const DWORD r = PauseClusterNodeEx(node, TRUE, 0, target);
+    int exit_code = EXIT_FALSE;
+    if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
+        exit_code = cli_fail(cli, r, "cannot pause '%s'", name);
+    else if (!waits)
+        exit_code = print_paused_node(cli, name);
+    else if (json_array_size(groups) == 0 || has_drain_begun(node))
+        exit_code = wait_for_drain(cli, name, groups, timeout_ms);
+    else
+        cli_fail(cli, ERROR_SUCCESS,
+                 "'%s' is paused, but its groups stay: the cluster has no other node", name);
+    json_decref(groups);
+    return exit_code;
+}
+
+static int verb_node_pause(struct cli *cli, int argc, char **argv)
+{
+    const char *name, *target_name = NULL;
+    bool drain = false, waits = false;
+    DWORD timeout = INFINITE;
+    const struct option options[] = {{.name = "--drain", .is_given = &drain},
+                                     {.name = "--to", .text = &target_name},
+                                     {.name = "--wait", .is_given = &waits},
+                                     {.name = "--timeout", .duration_ms = &timeout},
+                                     {0}};
+    int exit_code = cli_take_name(cli, &argc, argv, options, 0, "NODE", &name);
+    if (exit_code != 0)
+        return exit_code;
+    if ((target_name || waits) && !drain)
+        return cli_usage(cli, "%s needs --drain", target_name ? "--to" : "--wait");
+    if (target_name && strcmp(name, target_name) == 0)
+        return cli_usage(cli, "--to names another node, not '%s' itself", name);
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, name);
+    if (!o.handle)
+        return EXIT_ERROR;
+    _cleanup_object_ struct cli_object target =
+        target_name ? cli_object_open(cli, CLI_NODE, target_name) : (struct cli_object){0};
+    if (target_name && !target.handle)
+        return EXIT_ERROR;
+    if (drain)
+        return drain_node(cli, name, o.node, target.node, waits, timeout);
+    const DWORD r = PauseClusterNodeEx(o.node, FALSE, 0, NULL);
+    return r == ERROR_SUCCESS ? print_done(cli, "paused", name)
+                              : cli_fail(cli, r, "cannot pause '%s'", name);
+}
+
+static int verb_node_resume(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    const DWORD r = ResumeClusterNode(o.node);
+    return r == ERROR_SUCCESS ? print_done(cli, "resumed", o.name)
+                              : cli_fail(cli, r, "cannot resume '%s'", o.name);
+}
+
+static int verb_node_evict(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    const DWORD r = EvictClusterNodeEx(o.node, INFINITE, NULL);
+    if (r == ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP)
+        cli_fail(cli, r, "'%s' has left, but was not cleaned up", o.name);
+    else if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot evict '%s'", o.name);
+    return print_done(cli, "evicted", o.name);
+}
+
+static const struct verb verbs[] = {
+    {"list", "", verb_node_list},
+    {"show", "NODE", verb_node_show},
+    {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause},
+    {"resume", "NODE", verb_node_resume},
+    {"evict", "NODE", verb_node_evict},
+    {NULL},
+};
+
+const struct command command_node = {
+    .name = "node",
+    .summary = "the cluster's nodes",
+    .help = "A paused node starts no resources. Running ones stay online, or with --drain\n"
+            "move to other nodes: to the node of --to if they can run there.\n"
+            "--wait returns when all groups have left and run elsewhere (exit code 124 after\n"
+            "the timeout, 3 if a group runs nowhere).\n"
+            "An evicted node leaves the cluster permanently.",
+    .verbs = verbs,
+};

@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/cli.h"
+
+#define MAX_TEXT 16384 /* size of a value's longest name, with its NUL */
+
+/* Opens the key at a path from the root, which is "". With `make` it creates missing keys. Returns NULL after printing the
+ * error. */
+static HKEY open_registry_path(struct cli *cli, const char *path, bool make)
+{
+    HKEY root = GetClusterKey(cli->cluster, KEY_ALL_ACCESS), key = NULL;
+    if (!root) {
+        cli_last_error(cli, "cannot open key", "");
+        return NULL;
+    }
+    if (!*path)
+        return root;
+    WCHAR *wide = wide_from_text(path);
+    DWORD r = make ? (DWORD)ClusterRegCreateKey(root, wide, 0, KEY_ALL_ACCESS, NULL, &key, NULL)
+                   : (DWORD)ClusterRegOpenKey(root, wide, KEY_ALL_ACCESS, &key);
+    free(wide);
+    ClusterRegCloseKey(root);
+    if (r != ERROR_SUCCESS)
+        cli_fail(cli, r, "cannot %s key '%s'", make ? "create" : "open", path);
+    return r == ERROR_SUCCESS ? key : NULL;
+}
+
+json_t *registry_value_to_json(DWORD type, const BYTE *data, DWORD size)
+{
+    if (type == REG_SZ || type == REG_EXPAND_SZ || type == REG_MULTI_SZ) {
+        WCHAR *text = or_exit(calloc(size / sizeof(WCHAR) + 2, sizeof(WCHAR)));
+        memcpy(text, data, size / sizeof(WCHAR) * sizeof(WCHAR));
+        json_t *j = type == REG_MULTI_SZ ? or_exit(json_array()) : json_wide(text);
+        for (size_t i = 0; type == REG_MULTI_SZ && text[i]; i += (size_t)lstrlenW(text + i) + 1)
+            json_array_append_new(j, json_wide(text + i));
+        free(text);
+        return j;
+    }
+    if ((type == REG_DWORD && size == 4) || (type == REG_QWORD && size == 8)) {
+        uint64_t number = 0;
+        memcpy(&number, data, size);
+        return or_exit(json_integer((json_int_t)number));
+    }
+    char *hex = or_exit(calloc((size_t)size * 2 + 1, 1));
+    for (DWORD i = 0; i < size; i++)
+        sprintf(hex + 2 * i, "%02x", data[i]);
+    json_t *j = or_exit(json_string(hex));
+    free(hex);
+    return j;
+}
+
+json_t *registry_value_digits(DWORD type, const BYTE *data, DWORD size)
+{
+    uint64_t number = 0;
+    if (type != REG_QWORD || size != sizeof(number))
+        return NULL;
+    memcpy(&number, data, size);
+    return digits_of_number(number, false);
+}
+
+static const char *registry_type_name(DWORD type)
+{
+    switch (type) {
+    case REG_SZ:
+        return "sz";
+    case REG_EXPAND_SZ:
+        return "expand-sz";
+    case REG_MULTI_SZ:
+        return "multi-sz";
+    case REG_DWORD:
+        return "dword";
+    case REG_QWORD:
+        return "qword";
+    case REG_BINARY:
+        return "binary";
+    default:
+        return "other";
+    }
+}
+
+static void add_keys(HKEY key, json_t *entries)
+{
+    for (DWORD i = 0;; i++) {
+        WCHAR name[MAX_TEXT];
+        DWORD size = MAX_TEXT;
+        if (ClusterRegEnumKey(key, i, name, &size, NULL) != ERROR_SUCCESS)
+            return;
+        json_array_append_new(entries,
+                              or_exit(json_pack("{s:s, s:o, s:s, s:n}", "kind", "key", "name",
+                                                json_wide(name), "type", "key", "value")));
+    }
+}
+
+static void add_values(HKEY key, json_t *entries)
+{
+    for (DWORD i = 0;; i++) {
+        WCHAR name[MAX_TEXT];
+        DWORD name_size = MAX_TEXT, type, size = 0;
+        LONG r = (LONG)ClusterRegEnumValue(key, i, name, &name_size, &type, NULL, &size);
+        if (r != ERROR_SUCCESS && r != ERROR_MORE_DATA)
+            return;
+        BYTE *data = or_exit(malloc((size_t)size + 1));
+        name_size = MAX_TEXT;
+        if (ClusterRegEnumValue(key, i, name, &name_size, &type, data, &size) == ERROR_SUCCESS)
+            json_array_append_new(
+                entries,
+                or_exit(json_pack("{s:s, s:o, s:s, s:o, s:o*}", "kind", "value", "name",
+                                  json_wide(name), "type", registry_type_name(type), "value",
+                                  registry_value_to_json(type, data, size), "value_digits",
+                                  registry_value_digits(type, data, size))));
+        free(data);
+    }
+}
+
+static int verb_registry_list(struct cli *cli, int argc, char **argv)
+{
+    HKEY key = open_registry_path(cli, argc == 2 ? argv[1] : "", false);
+    if (!key)
+        return EXIT_ERROR;
+    json_t *entries = or_exit(json_array());
+    add_keys(key, entries);
+    add_values(key, entries);
+    ClusterRegCloseKey(key);
+    return print_list(
+        cli, "entries", entries,
+        (struct column[]){{"NAME", "name"}, {"TYPE", "type"}, {"VALUE", "value"}, {NULL, NULL}});
+}
+
+static int verb_registry_get(struct cli *cli, int argc, char **argv)
+{
+    HKEY key = open_registry_path(cli, argv[1], false);
+    if (!key)
+        return EXIT_ERROR;
+    WCHAR *name = wide_from_text(argv[2]);
+    DWORD type = 0, size = 0;
+    BYTE *data = NULL;
+    LONG r = (LONG)ClusterRegQueryValue(key, name, &type, NULL, &size);
+    if (r == ERROR_SUCCESS || r == ERROR_MORE_DATA) {
+        data = or_exit(malloc((size_t)size + 1));
+        r = (LONG)ClusterRegQueryValue(key, name, &type, data, &size);
+    }
+    int exit_code;
+    if (r == ERROR_SUCCESS)
+        exit_code = print_object(
+            cli, or_exit(json_pack("{s:s, s:s, s:o, s:o*}", "name", argv[2], "type",
+                                   registry_type_name(type), "value",
+                                   registry_value_to_json(type, data, size), "value_digits",
+                                   registry_value_digits(type, data, size))));
+    else
+        exit_code = cli_fail(cli, (DWORD)r, "cannot read value '%s'", argv[2]);
+    free(data);
+    free(name);
+    ClusterRegCloseKey(key);
+    return exit_code;
+}
+
+static int verb_registry_create(struct cli *cli, int argc, char **argv)
+{
+    HKEY key = open_registry_path(cli, argv[1], true);
+    if (!key)
+        return EXIT_ERROR;
+    ClusterRegCloseKey(key);
+    return print_done(cli, "created", argv[1]);
+}
+
+bool registry_set_is_positional(int argc, char **argv)
+{
+    return (argc == 4 || (argc == 6 && strcmp(argv[4], "--type") == 0)) &&
+           strcmp(argv[1], "--") != 0;
+}
+
+static int verb_registry_set(struct cli *cli, int argc, char **argv)
+{
+    const char *type = "sz";
+    const struct option options[] = {{.name = "--type", .text = &type}, {0}};
+    int exit_code = 0;
+    if (registry_set_is_positional(argc, argv)) {
+        type = argc == 6 ? argv[5] : type;
+        argc = 4;
+    } else {
+        exit_code = cli_take_options(cli, &argc, argv, options, ACCEPT_DASH);
+    }
+    if (exit_code == 0 && argc != 4)
+        exit_code = argc < 4 ? cli_usage(cli, "KEY, VALUE or DATA is missing")
+                             : cli_bad_argument(cli, argv[4]);
+    if (exit_code != 0)
+        return exit_code;
+    WCHAR *text = wide_from_text(argv[3]);
+    uint64_t number = 0;
+    const void *data = text;
+    DWORD size = (DWORD)(((size_t)lstrlenW(text) + 1) * sizeof(WCHAR)), number_type = REG_SZ;
+    if (strcmp(type, "expand-sz") == 0) {
+        number_type = REG_EXPAND_SZ;
+    } else if (strcmp(type, "dword") == 0 || strcmp(type, "qword") == 0) {
+        bool four = type[0] == 'd';
+        if (!parse_unsigned(argv[3], &number) || (four && number > UINT32_MAX)) {
+            free(text);
+            return cli_usage(cli, "'%s' is not a %s, which is a whole number from 0 to %" PRIu64,
+                             argv[3], type, four ? UINT32_MAX : UINT64_MAX);
+        }
+        data = &number;
+        size = four ? 4 : 8;
+        number_type = four ? REG_DWORD : REG_QWORD;
+    } else if (strcmp(type, "sz") != 0) {
+        free(text);
+        return cli_usage(cli, "there is no type '%s'", type);
+    }
+
+    HKEY key = open_registry_path(cli, argv[1], true);
+    if (!key) {
+        free(text);
+        return EXIT_ERROR;
+    }
+    WCHAR *name = wide_from_text(argv[2]);
+    DWORD r = ClusterRegSetValue(key, name, number_type, data, size);
+    free(name);
+    free(text);
+    ClusterRegCloseKey(key);
+    return r == ERROR_SUCCESS ? print_done(cli, "set", argv[2])
+                              : cli_fail(cli, r, "cannot set value '%s'", argv[2]);
+}
+
+static int verb_registry_delete(struct cli *cli, int argc, char **argv)
+{
+    HKEY key = open_registry_path(cli, argc == 3 ? argv[1] : "", false);
+    if (!key)
+        return EXIT_ERROR;
+    WCHAR *name = wide_from_text(argv[argc - 1]);
+    DWORD r = argc == 3 ? ClusterRegDeleteValue(key, name) : (DWORD)ClusterRegDeleteKey(key, name);
+    free(name);
+    ClusterRegCloseKey(key);
+    return r == ERROR_SUCCESS ? print_done(cli, "deleted", argv[argc - 1])
+                              : cli_fail(cli, r, "cannot delete '%s'", argv[argc - 1]);
+}
+
+static const struct verb verbs[] = {
+    {"list", "[KEY]", verb_registry_list},
+    {"get", "KEY VALUE", verb_registry_get},
+    {"set", "KEY VALUE DATA [--type sz|expand-sz|dword|qword]", verb_registry_set},
+    {"create", "KEY", verb_registry_create},
+    {"delete", "KEY [VALUE]", verb_registry_delete},
+    {NULL},
+};
+
+const struct command command_registry = {
+    .name = "registry",
+    .summary = "the cluster's registry: keys and values that every node shares",
+    .help = "KEY is a path from the root with '\\' between its parts; '' is the root.",
+    .verbs = verbs,
+};

@@ -1,0 +1,586 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/quote.h"
+#include "cli/object.h"
+
+static json_t *describe_resource(HRESOURCE resource, const char *name)
+{
+    WCHAR node[256] = L"", group[1024] = L"";
+    DWORD node_size = 256, group_size = 1024;
+    CLUSTER_RESOURCE_STATE state =
+        GetClusterResourceState(resource, node, &node_size, group, &group_size);
+    return or_exit(json_pack("{s:s, s:s, s:o, s:o, s:o}", "name", name, "state",
+                             resource_state_name((DWORD)state), "type",
+                             ask_text(resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE), "group",
+                             json_wide(group), "owner", json_wide(node)));
+}
+
+static json_t *describe_resource_by_name(struct cli *cli, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+    return o.handle ? describe_resource(o.resource, name) : NULL;
+}
+
+static int verb_resource_list(struct cli *cli, int argc, char **argv)
+{
+    return list_objects(cli, CLUSTER_ENUM_RESOURCE, "resources", describe_resource_by_name,
+                        (struct column[]){{"RESOURCE", "name"},
+                                          {"STATE", "state"},
+                                          {"TYPE", "type"},
+                                          {"GROUP", "group"},
+                                          {"OWNER", "owner"},
+                                          {NULL, NULL}});
+}
+
+/* Returns the dependency expression if it has an "or", otherwise NULL. */
+static json_t *expression_with_alternatives(HRESOURCE resource)
+{
+    DWORD length = 0;
+    json_t *expression = NULL;
+    if (GetClusterResourceDependencyExpression(resource, NULL, &length) != ERROR_SUCCESS)
+        return NULL;
+    WCHAR *text = or_exit(calloc(++length, sizeof(WCHAR)));
+    if (GetClusterResourceDependencyExpression(resource, text, &length) == ERROR_SUCCESS &&
+        wcsstr(text, L"] or ["))
+        expression = json_wide(text);
+    free(text);
+    return expression;
+}
+
+/* Returns a description of what the service watches to notice a failure at once. */
+static json_t *describe_watched(HRESOURCE resource)
+{
+    char text[1024] = "";
+    DWORD size = sizeof(text);
+    if (GetClusterResourceState(resource, NULL, NULL, NULL, NULL) != ClusterResourceOnline)
+        return or_exit(json_string(""));
+    if (ClusportDescribeWatch(resource, text, &size) != ERROR_SUCCESS)
+        return or_exit(json_null()); /* its node does not answer, or has an earlier release */
+    return or_exit(json_string(*text ? text : "nothing, it is only checked at its intervals"));
+}
+
+static bool needs_restart(HRESOURCE resource)
+{
+    json_t *status = ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+    const json_int_t bits = json_integer_value(json_object_get(status, "StatusInformation"));
+    json_decref(status);
+    return bits & (json_int_t)CLUSPORT_STATUS_NEEDS_RESTART;
+}
+
+json_t *resource_details(struct cli *cli, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
+    HRESOURCE resource = o.resource;
+    if (!resource)
+        return NULL;
+    json_t *j = describe_resource(resource, name);
+    json_object_set_new(j, "name", ask_text(resource, CLUSCTL_RESOURCE_GET_NAME));
+    json_t *status = ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+    json_object_set(j, "detail", json_object_get(status, "ResourceSpecificStatus"));
+    json_object_set_new(j, "needs_restart", json_boolean(needs_restart(resource)));
+    json_object_set_new(j, "watched", describe_watched(resource));
+    json_decref(status);
+    json_object_set_new(j, "id", ask_text(resource, CLUSCTL_RESOURCE_GET_ID));
+    json_object_set_new(j, "depends_on",
+                        cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_DEPENDS));
+    json_t *alternatives = expression_with_alternatives(resource);
+    if (alternatives)
+        json_object_set_new(j, "depends_on_expression", alternatives);
+    json_object_set_new(j, "possible_owners",
+                        cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_NODES));
+    add_properties(j, "properties", resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES);
+    add_properties(j, "common", resource, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES);
+    return j;
+}
+
+static int verb_resource_show(struct cli *cli, int argc, char **argv)
+{
+    json_t *j = resource_details(cli, argv[1]);
+    return j ? print_object(cli, j) : EXIT_ERROR;
+}
+
+struct setting {
+    struct scoped_items given;
+    bool common, unchecked;
+    struct value_list secrets;
+};
+
+/* Appends NAME=VALUE to the arguments for each `--secret NAME`. The removed options have left room in argv. */
+static int read_secrets(struct cli *cli, int *argc, char **argv, const struct setting *s)
+{
+    for (int i = 0; i < s->secrets.count; i++) {
+        const char *name = s->secrets.items[i];
+        char *value = *name && !strchr(name, '=') ? read_hidden_line(name) : NULL;
+        if (!value)
+            return cli_usage(cli, "--secret NAME takes the value from standard input: '%s'", name);
+        argv[(*argc)++] = join_two(name, "=", value);
+        free(value);
+    }
+    return 0;
+}
+
+/* Parses `RESOURCE [--unchecked] [--secret NAME]... NAME=VALUE...` and the options in `more`, which ends with an entry
+ * without a name. Returns 0 or an exit code. */
+static int take_setting(struct cli *cli, int *argc, char **argv, const struct option *more,
+                        struct setting *ret)
+{
+    struct option options[10] = {
+        {.name = "--secret",
+         .list = &ret->secrets,
+         .wanted = "the name of a property, and takes its value from standard input"},
+        {.name = "--unchecked", .is_given = &ret->unchecked},
+    };
+    for (int i = 2; more->name; i++)
+        options[i] = *more++;
+    int exit_code = cli_take_options(cli, argc, argv, options, ACCEPT_DASH | ACCEPT_PROPERTIES);
+    if (exit_code == 0 && *argc < 2)
+        exit_code = cli_usage(cli, "RESOURCE is missing");
+    if (exit_code == 0)
+        exit_code = read_secrets(cli, argc, argv, ret);
+    if (exit_code == 0)
+        require_utf8(*argc, argv);
+    ret->given = (struct scoped_items){.items = argv + 2, .count = *argc - 2};
+    return exit_code;
+}
+
+/* Decides which of the given properties are common. `resource` is NULL for a new one. */
+static void choose_scopes(struct cli *cli, struct setting *s, const char *type, HRESOURCE resource)
+{
+    s->given.private_count = s->common ? 0 : s->given.count;
+    if (s->common || s->unchecked)
+        return;
+    json_t *own =
+        resource ? ask_formats(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS) : NULL;
+    json_t *common = unambiguous_common_names(cli, type, own);
+    s->given = sort_by_scope(s->given.items, s->given.count, common);
+    if (json_object_size(common) == 0)
+        warn_of_common_names(cli, type, s->given.items, s->given.count);
+    json_decref(common);
+    json_decref(own);
+}
+
+/* Returns 0, or an exit code if the type does not accept the private properties. `resource` is NULL for a new one. */
+static int check_setting(struct cli *cli, struct setting *s, const char *type, HRESOURCE resource)
+{
+    choose_scopes(cli, s, type, resource);
+    char *complaint =
+        s->common || s->unchecked
+            ? NULL
+            : check_type_properties(cli, type, s->given.items, s->given.private_count, !resource);
+    int exit_code = complaint ? cli_usage(cli, "%s", complaint) : 0;
+    free(complaint);
+    return exit_code;
+}
+
+static int print_stored(struct cli *cli, const struct cli_object *o, const struct setting *s,
+                        const char *what)
+{
+    int exit_code = print_done(cli, what, o->name);
+    if (!cli->json && s->given.private_count > 0 && needs_restart(o->resource))
+        printf("This takes effect at its next start: clusport resource restart %s\n",
+               shell_name(o->name, ""));
+    return exit_code;
+}
+
+/* Sets or unsets the properties. Returns an exit code. */
+static int change_resource_properties(struct cli *cli, const struct cli_object *o,
+                                      const struct setting *s, bool unsets)
+{
+    char *failure = formatted_text("cannot change the properties of '%s'", o->name);
+    const int exit_code =
+        change_scoped_items(cli, o->handle, CLUS_OBJECT_RESOURCE, &s->given, unsets, failure);
+    free(failure);
+    return exit_code;
+}
+
+static char *read_resource_type(HRESOURCE resource)
+{
+    json_t *type = ask_text(resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE);
+    const char *name = json_string_value(type);
+    char *copy = or_exit(strdup(name ? name : ""));
+    json_decref(type);
+    return copy;
+}
+
+static int verb_resource_set(struct cli *cli, int argc, char **argv)
+{
+    struct setting s = {0};
+    const struct option options[] = {{.name = "--common", .is_given = &s.common}, {0}};
+    int exit_code = take_setting(cli, &argc, argv, options, &s);
+    /* After an option the list may be empty, as in a script with `--common $PROPERTIES`. */
+    if (exit_code == 0 && s.given.count == 0 && !s.common && !s.unchecked)
+        exit_code = cli_usage(cli, "PROPERTY=VALUE is missing");
+    if (exit_code != 0)
+        return exit_code;
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    if (s.given.count == 0)
+        cli_note(cli, "no PROPERTY=VALUE is given, so nothing changes");
+    char *type = read_resource_type(o.resource);
+    exit_code = check_setting(cli, &s, type, o.resource);
+    if (exit_code == 0)
+        exit_code = change_resource_properties(cli, &o, &s, false);
+    free(type);
+    return exit_code == EXIT_DONE ? print_stored(cli, &o, &s, "set") : exit_code;
+}
+
+static int verb_resource_unset(struct cli *cli, int argc, char **argv)
+{
+    bool common = false;
+    const struct option options[] = {{.name = "--common", .is_given = &common}, {0}};
+    int exit_code =
+        cli_take_options(cli, &argc, argv, options, ACCEPT_DASH | ACCEPT_PROPERTY_NAMES);
+    if (exit_code == 0 && argc < 3)
+        exit_code = cli_usage(cli, argc < 2 ? "RESOURCE is missing" : "PROPERTY is missing");
+    if (exit_code != 0)
+        return exit_code;
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    struct setting s = {.given = {.items = argv + 2, .count = argc - 2}, .common = common};
+    char *type = read_resource_type(o.resource);
+    choose_scopes(cli, &s, type, o.resource);
+    free(type);
+    exit_code = change_resource_properties(cli, &o, &s, true);
+    return exit_code == EXIT_DONE ? print_stored(cli, &o, &s, "unset") : exit_code;
+}
+
+/* Creates the resource, and deletes it again if its properties are refused. */
+static int create_resource_in(struct cli *cli, HGROUP group, const char *name, const char *type,
+                              const struct setting *s)
+{
+    WCHAR *wide_name = wide_from_text(name), *wide_type = wide_from_text(type);
+    _cleanup_object_ struct cli_object o = {
+        .type = CLI_RESOURCE,
+        .name = name,
+        .resource = CreateClusterResource(group, wide_name, wide_type, 0)};
+    free(wide_name);
+    free(wide_type);
+    if (!o.handle && GetLastError() == ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND)
+        return cli_last_error(cli, "cannot use type", type);
+    if (!o.handle)
+        return cli_last_error(cli, "cannot create resource", name);
+    int exit_code = s->given.count ? change_resource_properties(cli, &o, s, false) : EXIT_DONE;
+    if (exit_code != EXIT_DONE)
+        DeleteClusterResource(o.resource);
+    return exit_code == EXIT_DONE ? print_done(cli, "created", name) : exit_code;
+}
+
+/* Refuses an existing resource that has another type or group than `create --or-update` names. Returns 0 or an exit code. */
+static int check_same_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
+                               const char *type)
+{
+    json_t *now = describe_resource(o->resource, o->name);
+    json_t *group_name = ask_text(group, CLUSCTL_GROUP_GET_NAME);
+    WCHAR *wanted_type = wide_from_text(type),
+          *own_type = wide_from_text(json_text_field(now, "type"));
+    int exit_code = 0;
+    if (lstrcmpiW(wanted_type, own_type) != 0)
+        exit_code = cli_fail(cli, ERROR_SUCCESS,
+                             "resource '%s' exists with the type '%s', not '%s'; a type cannot be "
+                             "changed, so delete the resource first",
+                             o->name, json_text_field(now, "type"), type);
+    else if (!json_is_string(group_name))
+        exit_code = cli_fail(cli, ERROR_GROUP_NOT_AVAILABLE, "cannot update '%s'", o->name);
+    else if (!json_equal(group_name, json_object_get(now, "group")))
+        exit_code = cli_fail(cli, ERROR_SUCCESS,
+                             "resource '%s' exists in group '%s', not in '%s'; to move it: "
+                             "clusport resource move --group=%s %s",
+                             o->name, json_text_field(now, "group"), json_string_value(group_name),
+                             shell_word(json_string_value(group_name)), shell_name(o->name, ""));
+    free(own_type);
+    free(wanted_type);
+    json_decref(group_name);
+    json_decref(now);
+    return exit_code;
+}
+
+static json_t *read_settable_properties(HRESOURCE resource)
+{
+    return or_exit(json_pack("[o, o]",
+                             ask_properties(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES),
+                             ask_properties(resource, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES)));
+}
+
+/* Sets the given properties of an existing resource, and leaves all others as they are. */
+static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
+                           const char *type, struct setting *s)
+{
+    int exit_code = check_same_resource(cli, o, group, type);
+    if (exit_code == 0)
+        exit_code = check_setting(cli, s, type, o->resource);
+    if (exit_code != 0)
+        return exit_code;
+    json_t *before = read_settable_properties(o->resource);
+    exit_code = s->given.count ? change_resource_properties(cli, o, s, false) : EXIT_DONE;
+    json_t *after = read_settable_properties(o->resource);
+    if (exit_code == EXIT_DONE)
+        exit_code = json_equal(before, after) ? print_done(cli, "unchanged", o->name)
+                                              : print_stored(cli, o, s, "updated");
+    json_decref(after);
+    json_decref(before);
+    return exit_code;
+}
+
+static int verb_resource_create(struct cli *cli, int argc, char **argv)
+{
+    const char *group_name = NULL, *type = NULL;
+    bool forced = false, may_exist = false;
+    struct setting s = {0};
+    const struct option options[] = {{.name = "--group", .text = &group_name},
+                                     {.name = "--type", .text = &type},
+                                     {.name = "--force", .is_given = &forced},
+                                     {.name = "--or-update", .is_given = &may_exist},
+                                     {.name = "--common", .is_given = &s.common},
+                                     {0}};
+    int exit_code = take_setting(cli, &argc, argv, options, &s);
+    if (exit_code == 0 && s.common &&
+        !s.unchecked) /* the resource would lack its type's required properties */
+        exit_code = cli_usage(cli, "--common needs --unchecked here; without either, both kinds of "
+                                   "properties are accepted");
+    if (exit_code == 0 && !(group_name && type))
+        exit_code = cli_usage(cli, group_name ? "--type is missing" : "--group is missing");
+    if (exit_code != 0)
+        return exit_code;
+    const char *name = argv[1];
+    _cleanup_object_ struct cli_object group = cli_object_open(cli, CLI_GROUP, group_name);
+    if (!group.handle)
+        return EXIT_ERROR;
+    _cleanup_object_ struct cli_object existing =
+        may_exist ? cli_object_find(cli->cluster, CLI_RESOURCE, name) : (struct cli_object){0};
+    if (existing.handle)
+        return update_resource(cli, &existing, group.group, type, &s);
+    exit_code = check_setting(cli, &s, type, NULL);
+    if (exit_code == 0)
+        exit_code = create_resource_in(cli, group.group, name, type, &s);
+    if (exit_code == 0 && !forced)
+        warn_of_look_alike(cli, CLUSTER_ENUM_RESOURCE, name);
+    return exit_code;
+}
+
+/* Deletes the resource. A failed one may still be stopping; then this waits for the stop. */
+static DWORD delete_when_stopped(struct cli *cli, const struct cli_object *o)
+{
+    HRESOURCE resource = o->resource;
+    DWORD r = DeleteClusterResource(resource);
+    if (r != ERROR_INVALID_STATE ||
+        GetClusterResourceState(resource, NULL, NULL, NULL, NULL) != ClusterResourceFailed)
+        return r;
+    if (OfflineClusterResource(resource) == ERROR_IO_PENDING)
+        wait_for_state_silently(cli, o, "Offline", INFINITE);
+    return DeleteClusterResource(resource);
+}
+
+static int verb_resource_delete(struct cli *cli, int argc, char **argv)
+{
+    bool forced = false;
+    const char *name;
+    const struct option options[] = {{.name = "--force", .is_given = &forced}, {0}};
+    if (cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "RESOURCE", &name) != 0)
+        return EXIT_USAGE;
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
+    if (!o.handle)
+        return EXIT_ERROR;
+    DWORD r = forced ? ClusportForceDeleteResource(o.resource) : delete_when_stopped(cli, &o);
+    return r == ERROR_SUCCESS ? print_done(cli, "deleted", name)
+                              : cli_fail(cli, r, "cannot delete resource '%s'", name);
+}
+
+/* Returns the names in `after` that are not in `before`, as one malloc'ed text. Releases `after`. */
+static char *added_names(json_t *before, json_t *after)
+{
+    char *text = or_exit(strdup(""));
+    size_t i;
+    json_t *name, *old = or_exit(json_object());
+    json_array_foreach(before, i, name)
+        json_object_set_new(old, json_string_value(name), json_true());
+    json_array_foreach(after, i, name)
+    {
+        if (!json_object_get(old, json_string_value(name)))
+            append_piece(&text, ", ", json_string_value(name));
+    }
+    json_decref(old);
+    json_decref(after);
+    return text;
+}
+
+/* Moves the resource to another group. Its dependents and providers move with it. */
+static int verb_resource_move(struct cli *cli, int argc, char **argv)
+{
+    const char *name, *group_name = NULL;
+    const struct option options[] = {{.name = "--group", .text = &group_name}, {0}};
+    if (cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "RESOURCE", &name) != 0)
+        return EXIT_USAGE;
+    if (!group_name)
+        return cli_usage(cli, "--group is missing");
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
+    if (!o.handle)
+        return EXIT_ERROR;
+    _cleanup_object_ struct cli_object group = cli_object_find(cli->cluster, CLI_GROUP, group_name);
+    json_t *before = group.handle ? cli_object_resource_names(&group) : NULL;
+    DWORD r = group.handle ? ChangeClusterResourceGroup(o.resource, group.group) : GetLastError();
+    char *moved =
+        r == ERROR_SUCCESS ? added_names(before, cli_object_resource_names(&group)) : NULL;
+    json_decref(before);
+    int exit_code = r == ERROR_SUCCESS ? print_done(cli, "moved", moved && *moved ? moved : name)
+                                       : cli_fail(cli, r, "cannot move resource '%s' to group '%s'",
+                                                  name, group_name);
+    free(moved);
+    return exit_code;
+}
+
+/* Replaces all dependencies, for `depend RESOURCE '([A] or [B])'`. */
+static int set_expression(struct cli *cli, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    WCHAR *expression = wide_from_text(argv[2]);
+    DWORD r = SetClusterResourceDependencyExpression(o.resource, expression);
+    free(expression);
+    return r == ERROR_SUCCESS
+               ? print_done_as(cli, "depends", argv[1], "depends on %s", argv[2])
+               : cli_fail(cli, r, "cannot make '%s' depend on '%s'", argv[1], argv[2]);
+}
+
+static bool is_resource(struct cli *cli, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+    return o.handle;
+}
+
+static int verb_resource_depend(struct cli *cli, int argc, char **argv)
+{
+    bool may_exist = false;
+    const int exit_code = take_dependency(cli, &argc, argv, &may_exist);
+    if (exit_code != 0)
+        return exit_code;
+    if (strchr("([", argv[2][0]) && argv[2][0] && !is_resource(cli, argv[2]))
+        return set_expression(cli, argv);
+    return add_object_dependency(cli, argv, may_exist);
+}
+
+static int verb_resource_fail(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    const DWORD r = FailClusterResource(o.resource);
+    if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
+        return cli_fail(cli, r, "cannot fail resource '%s'", o.name);
+    return print_done_as(cli, r == ERROR_IO_PENDING ? "pending" : "done", o.name,
+                         "reported as failed");
+}
+
+/* Adds or removes a possible owner. Returns ERROR_SUCCESS also if nothing had to change. */
+static DWORD allow_node(struct cli *cli, HRESOURCE resource, const char *name, bool allowed)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_NODE, name);
+    if (!o.handle)
+        return GetLastError();
+    DWORD r = allowed ? AddClusterResourceNode(resource, o.node)
+                      : RemoveClusterResourceNode(resource, o.node);
+    return r == (allowed ? ERROR_OBJECT_ALREADY_EXISTS : ERROR_CLUSTER_NODE_NOT_FOUND)
+               ? ERROR_SUCCESS
+               : r;
+}
+
+/* Adds the listed nodes before it removes the others, so that the resource always has a possible owner. */
+static int verb_resource_owners(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    json_t *others = cluster_names(cli, CLUSTER_ENUM_NODE), *name;
+    DWORD r = others ? ERROR_SUCCESS : GetLastError();
+    size_t i;
+    for (int k = 2; k < argc && r == ERROR_SUCCESS; k++)
+        r = allow_node(cli, o.resource, argv[k], true);
+    json_array_foreach(others, i, name)
+    {
+        bool is_listed = false;
+        for (int k = 2; k < argc; k++)
+            is_listed = is_listed || strcasecmp(argv[k], json_string_value(name)) == 0;
+        if (!is_listed && r == ERROR_SUCCESS)
+            r = allow_node(cli, o.resource, json_string_value(name), false);
+    }
+    json_decref(others);
+    if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot set the possible owners of '%s'", argv[1]);
+    char *names = join_arguments(argc - 2, argv + 2);
+    const int exit_code =
+        print_done_as(cli, "has these possible owners", argv[1], "can run on %s", names);
+    free(names);
+    return exit_code;
+}
+
+static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
+{
+    const bool on = strcmp(argv[2], "on") == 0;
+    if (!on && strcmp(argv[2], "off") != 0)
+        return cli_usage(cli, "the mode must be on or off, not '%s'", argv[2]);
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    CLUS_MAINTENANCE_MODE_INFO mode = {.InMaintenance = on};
+    DWORD r = ClusterResourceControl(o.resource, NULL, CLUSCTL_RESOURCE_SET_MAINTENANCE_MODE, &mode,
+                                     sizeof(mode), NULL, 0, NULL);
+    return r == ERROR_SUCCESS
+               ? print_done_as(cli, on ? "in maintenance" : "maintained no more", argv[1],
+                               on ? "is in maintenance" : "is no longer in maintenance")
+               : cli_fail(cli, r, "cannot change the maintenance of '%s'", argv[1]);
+}
+
+static const struct verb verbs[] = {
+    {"list", "", verb_resource_list},
+    {"show", "RESOURCE", verb_resource_show},
+    {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
+     verb_resource_create},
+    {"delete", "RESOURCE [--force]", verb_resource_delete},
+    {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set},
+    {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset},
+    {"rename", "RESOURCE NEW-NAME [--force]", verb_object_rename},
+    {"move", "RESOURCE --group GROUP", verb_resource_move},
+    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend},
+    {"undepend", "RESOURCE PROVIDER", verb_object_undepend},
+    {"owners", "RESOURCE NODE...", verb_resource_owners},
+    {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online},
+    {"offline", "RESOURCE [--wait] [--timeout DURATION]", verb_object_offline},
+    {"restart", "RESOURCE [--wait] [--timeout DURATION]", verb_resource_restart},
+    {"fail", "RESOURCE", verb_resource_fail},
+    {"maintenance", "RESOURCE on|off", verb_resource_maintenance},
+    {NULL},
+};
+
+const struct command command_resource = {
+    .name = "resource",
+    .summary = "resources, which the cluster keeps running",
+    .help = "TYPE is a defined type (\"Physical Disk\", \"Generic Application\", ...) or the name\n"
+            "of any installed agent (ocf:heartbeat:Dummy, systemd:nginx). `clusport type show\n"
+            "TYPE` lists its properties; others are refused without --unchecked. Blanks\n"
+            "separate the texts of a list.\n"
+            "\n"
+            "--secret PROPERTY  asks for the value, or reads a line of standard input: every\n"
+            "                   user can read the arguments of a program\n"
+            "--common           selects the properties of all types, such as RestartDelay. It\n"
+            "                   is needed only if the name could mean a private property\n"
+            "--or-update        accepts a resource or dependency that exists, sets the given\n"
+            "                   properties, and leaves the others as they are\n"
+            "--force            omits the warning about a name that looks like another;\n"
+            "                   or deletes a resource that could not be stopped\n"
+            "--wait             returns when the resource has reached the state (exit code\n"
+            "                   124 after the timeout, 3 if it has failed and has no\n"
+            "                   restart left, or a later request has overtaken this one)\n"
+            "\n"
+            "depend: the resource needs PROVIDER too. EXPRESSION replaces all dependencies:\n"
+            "with '([ip1] or [ip2])' one of the two is enough.\n"
+            "owners: the resource, and so its group, runs only on these nodes.\n"
+            "maintenance: the resource stays online and is not checked, for example while its\n"
+            "package is upgraded.\n"
+            "start and stop are other words for online and offline.",
+    .verbs = verbs,
+    .object_type = CLI_RESOURCE,
+};

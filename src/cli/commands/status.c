@@ -1,0 +1,478 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cli/cli.h"
+
+#define DEFAULT_STATE "/var/lib/clusport"
+
+/* Converts an object of a snapshot to the form that `clusportd --print-status` prints too. */
+static json_t *snapshot_object_to_json(const CLUSPORT_NOTIFICATION *n)
+{
+    json_t *o = or_exit(
+        json_pack("{s:s, s:o, s:o, s:o, s:o, s:o, s:I}", "type", n->pszObject, "name",
+                  json_wide(n->pszName), "id", json_wide(n->pszObjectId), "parent",
+                  json_wide(n->pszParentId), "node", json_wide(n->pszNodeId), "resource_type",
+                  json_wide(n->pszTypeName), "revision", (json_int_t)n->ullRevision));
+    if (n->dwNewState != NO_STATE)
+        json_object_set_new(o, "state", json_string(state_name(n->pszObject, n->dwNewState)));
+    if (*n->pszDetail)
+        json_object_set_new(o, "detail", json_wide(n->pszDetail));
+    return o;
+}
+
+/* Returns all objects at one revision. On failure it returns NULL and sets *ret_error. */
+static json_t *read_live_objects(HCLUSTER cluster, DWORD *ret_error)
+{
+    CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
+    CLUSPORT_FILTER filter = {.cbSize = sizeof(filter),
+                              .pszKinds =
+                                  "cluster.*,node.*,group.*,resource.*,network.*,netinterface.*"};
+    HCHANGE port;
+    *ret_error = ClusportCreatePort(cluster, &filter, 1, &options, &port);
+    if (*ret_error != ERROR_SUCCESS)
+        return NULL;
+    json_t *objects = or_exit(json_array());
+    CLUSPORT_NOTIFICATION *n;
+    bool initial = true;
+    while (initial && ClusportGetNotification(port, 0, &n) == ERROR_SUCCESS) {
+        initial = n->fInitial;
+        if (initial)
+            json_array_append_new(objects, snapshot_object_to_json(n));
+        ClusportFreeNotification(n);
+    }
+    CloseClusterNotifyPort(port);
+    return objects;
+}
+
+/* Executes the clusportd that was installed or built with this program, or else the one in PATH. */
+static void exec_service(const char *state)
+{
+    static const char *const places[] = {"../sbin/clusportd",
+                                         "../service/clusportd" /* in the build folder */};
+    char own[4096];
+    ssize_t size = readlink("/proc/self/exe", own, sizeof(own) - 1);
+    own[size > 0 ? size : 0] = '\0';
+    char *slash = strrchr(own, '/');
+    for (size_t i = 0; slash && i < sizeof(places) / sizeof(places[0]); i++) {
+        *slash = '\0';
+        char *path = join_two(own, "/", places[i]);
+        execl(path, "clusportd", "--print-status", "--state", state, (char *)NULL);
+        free(path);
+    }
+    execlp("clusportd", "clusportd", "--print-status", "--state", state, (char *)NULL);
+    perror("clusportd");
+    _exit(EXIT_ERROR);
+}
+
+/* Returns the objects that the database holds, or NULL after printing the error. The service's program reads them. Its errors
+ * share the pipe with its output, so that they can be passed on in the chosen format. */
+static json_t *read_stored_objects(const char *state)
+{
+    int ends[2];
+    const pid_t pid = pipe2(ends, O_CLOEXEC) == 0 ? fork() : -1;
+    if (pid < 0) {
+        cli_fail(NULL, ERROR_SUCCESS, "cannot start clusportd: %s", strerror(errno));
+        return NULL;
+    }
+    if (pid == 0) {
+        dup2(ends[1], STDOUT_FILENO);
+        dup2(ends[1], STDERR_FILENO);
+        exec_service(state);
+    }
+    close(ends[1]);
+    FILE *in = or_exit(fdopen(ends[0], "r"));
+    json_t *objects = or_exit(json_array());
+    char *line = NULL;
+    size_t capacity = 0;
+    while (getline(&line, &capacity, in) > 0)
+        if (json_array_append_new(objects, json_loads(line, 0, NULL)) < 0)
+            cli_fail(NULL, ERROR_SUCCESS, "%.*s", (int)strcspn(line, "\n"), line);
+    free(line);
+    fclose(in);
+    int status = -1;
+    waitpid(pid, &status, 0);
+    if (status == 0)
+        return objects;
+    json_decref(objects);
+    return NULL;
+}
+
+/* Returns the names of all objects, by type and then by id. */
+static json_t *names_of_objects(const json_t *objects)
+{
+    json_t *by_type = or_exit(json_object()), *o;
+    size_t i;
+    json_array_foreach(objects, i, o)
+    {
+        json_t *by_id = json_object_get(by_type, json_text_field(o, "type"));
+        if (!by_id) {
+            by_id = or_exit(json_object());
+            if (json_object_set_new(by_type, json_text_field(o, "type"), by_id) < 0)
+                or_exit(NULL);
+        }
+        if (json_object_set(by_id, json_text_field(o, "id"), json_object_get(o, "name")) < 0)
+            or_exit(NULL);
+    }
+    return by_type;
+}
+
+static const char *name_by_id(const json_t *names, const char *type, const char *id)
+{
+    const char *name = json_string_value(json_object_get(json_object_get(names, type), id));
+    return name ? name : "";
+}
+
+static json_t *status_row(const json_t *names, const json_t *o, const char *type)
+{
+    json_t *row =
+        or_exit(json_pack("{s:s, s:s, s:s}", "name", json_text_field(o, "name"), "id",
+                          json_text_field(o, "id"), "state", json_text_field(o, "state")));
+    json_object_set_new(row, "detail", json_string(json_text_field(o, "detail")));
+    if (strcmp(type, "group") == 0 || strcmp(type, "resource") == 0)
+        json_object_set_new(row, "owner",
+                            json_string(name_by_id(names, "node", json_text_field(o, "node"))));
+    if (strcmp(type, "resource") == 0) {
+        json_object_set_new(row, "group",
+                            json_string(name_by_id(names, "group", json_text_field(o, "parent"))));
+        json_object_set_new(row, "type", json_string(json_text_field(o, "resource_type")));
+    }
+    if (strcmp(type, "netinterface") == 0)
+        json_object_set_new(
+            row, "network",
+            json_string(name_by_id(names, "network", json_text_field(o, "parent"))));
+    return row;
+}
+
+static json_t *status_rows(const json_t *objects, const json_t *names, const char *type)
+{
+    json_t *rows = or_exit(json_array());
+    size_t i;
+    json_t *o;
+    json_array_foreach(objects, i, o) if (strcmp(json_text_field(o, "type"), type) == 0)
+        json_array_append_new(rows, status_row(names, o, type));
+    return rows;
+}
+
+/* Builds the status. With `stale` the states are the last known ones. `quorate` and `maintenance` are JSON null if they are
+ * unknown. */
+static json_t *build_status(const json_t *objects, bool stale, json_t *quorate, json_t *maintenance)
+{
+    const json_t *first = json_array_get(objects, 0);
+    json_t *revision = json_object_get(first, "revision");
+    const char *cluster = "", *warning = "";
+    size_t i;
+    json_t *o;
+    json_array_foreach(objects, i, o)
+    {
+        if (strcmp(json_text_field(o, "type"), "cluster") != 0)
+            continue;
+        cluster = json_text_field(o, "name");
+        warning = json_text_field(o, "detail");
+    }
+    json_t *names = names_of_objects(objects);
+    json_t *summary = or_exit(json_pack(
+        "{s:i, s:s, s:s, s:I, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "version", 1, "cluster",
+        cluster, "warning", warning, "revision", (json_int_t)json_integer_value(revision), "stale",
+        stale, "quorate", quorate, "maintenance", maintenance, "nodes",
+        status_rows(objects, names, "node"), "networks", status_rows(objects, names, "network"),
+        "interfaces", status_rows(objects, names, "netinterface"), "groups",
+        status_rows(objects, names, "group"), "resources",
+        status_rows(objects, names, "resource")));
+    json_decref(names);
+    return summary;
+}
+
+/* Keeps only the objects with that name and those that belong to that group, node or network. Returns their number. */
+static size_t filter_status(json_t *summary, const char *name)
+{
+    static const char *const parts[] = {"nodes", "networks", "interfaces", "groups", "resources"};
+    static const char *const keys[] = {"name", "group", "owner", "network"};
+    size_t kept = 0;
+    for (size_t p = 0; p < sizeof(parts) / sizeof(parts[0]); p++) {
+        json_t *rows = json_object_get(summary, parts[p]);
+        for (size_t i = json_array_size(rows); i > 0; i--) {
+            bool wanted = false;
+            for (size_t k = 0; k < sizeof(keys) / sizeof(keys[0]) && !wanted; k++)
+                wanted =
+                    strcasecmp(json_text_field(json_array_get(rows, i - 1), keys[k]), name) == 0;
+            if (!wanted)
+                json_array_remove(rows, i - 1);
+        }
+        kept += json_array_size(rows);
+    }
+    return kept;
+}
+
+void mark_stale_states(json_t *summary)
+{
+    const char *key;
+    json_t *rows, *row;
+    size_t i;
+    if (!json_is_true(json_object_get(summary, "stale")))
+        return;
+    json_object_foreach(summary, key, rows) json_array_foreach(rows, i, row)
+    {
+        char *state = join_two(json_text_field(row, "state"), "?", "");
+        json_object_set_new(row, "state", or_exit(json_string(state)));
+        free(state);
+    }
+}
+
+static void print_status_table(struct cli *cli, json_t *summary, const char *key,
+                               const struct column *columns)
+{
+    json_t *rows = json_object_get(summary, key);
+    if (json_array_size(rows) == 0)
+        return;
+    putchar('\n');
+    print_list(cli, key, json_incref(rows), columns);
+}
+
+/* Prints why there is no leader, and the journals of the nodes unless all are up-to-date voters. */
+static void print_journals(struct cli *cli, const json_t *summary)
+{
+    const json_t *journals = json_object_get(summary, "journals"), *node;
+    json_t *nodes = json_object_get(journals, "nodes");
+    bool any_behind = false;
+    size_t i;
+    json_array_foreach(nodes, i, node) any_behind =
+        any_behind || strcmp(json_text_field(node, "state"), "voter") != 0 ||
+        json_integer_value(json_object_get(node, "behind")) > 0;
+    if (*json_text_field(journals, "away")) {
+        char *away = escape_controls(json_text_field(journals, "away"), "");
+        printf("away: %s\n", away);
+        free(away);
+    }
+    if (!any_behind)
+        return;
+    putchar('\n');
+    print_list(cli, "journals", json_incref(nodes),
+               (struct column[]){
+                   {"JOURNAL", "name"}, {"STATE", "state"}, {"BEHIND", "behind"}, {NULL, NULL}});
+}
+
+/* Prints a line if WatchResources is set. */
+static void print_watching(const json_t *summary)
+{
+    char *names = escape_controls(json_text_field(summary, "watch_resources"), "");
+    if (strcasecmp(names, "none") == 0)
+        puts("failures are noticed at the next check only: 'clusport cluster unset "
+             "WatchResources' changes it");
+    else if (strcasecmp(names, "all") == 0)
+        puts("immediate recovery is on for all resources");
+    else if (*names)
+        printf("immediate recovery is on only for these resources: %s\n", names);
+    free(names);
+}
+
+/* Names the node whose view the status is, if the user has not chosen one. */
+static void print_answering_node(const struct cli *cli)
+{
+    char *node = answering_node(cli), *safe = node ? escape_controls(node, "") : NULL;
+    if (safe)
+        printf("as seen by the node %s\n", safe);
+    free(safe);
+    free(node);
+}
+
+/* Prints the summary, the problems, and how current the status is. `only` is the NAME of the command, or NULL. */
+static void print_status_head(const struct cli *cli, const json_t *summary, const char *only)
+{
+    const json_t *quorate = json_object_get(summary, "quorate");
+    const bool is_stale = json_is_true(json_object_get(summary, "stale"));
+    char *subject =
+        join_two(json_text_field(summary, "cluster"), only ? ", " : "", only ? only : "");
+    char *name = escape_controls(subject, ""), *counts = status_counts(summary);
+    free(subject);
+    printf("Cluster %s: %s%s\n", name, counts,
+           json_is_false(quorate) ? " (last known); WITHOUT QUORUM: this node carries out nothing "
+                                    "until it is regained"
+           : is_stale             ? " (last known)"
+                                  : "");
+    free(counts);
+    free(name);
+    print_status_problems(cli->cluster, summary);
+    if (*json_text_field(summary, "warning")) {
+        char *warning = escape_controls(json_text_field(summary, "warning"), "");
+        printf("warning: %s\n", warning);
+        free(warning);
+    }
+    printf("at revision %lld%s\n",
+           (long long)json_integer_value(json_object_get(summary, "revision")),
+           json_is_true(quorate)                 ? ", with quorum"
+           : is_stale && !json_is_false(quorate) ? ", as it was when the service last ran (stale)"
+                                                 : "");
+    if (is_stale)
+        puts("States with a '?' are the last known ones.");
+}
+
+/* Removes the core group while it has no resources: it is then always Offline, which looks like a problem. */
+static void hide_empty_core_group(json_t *summary)
+{
+    json_t *groups = json_object_get(summary, "groups"), *row;
+    size_t i;
+    json_array_foreach(json_object_get(summary, "resources"), i, row)
+    {
+        if (strcmp(json_text_field(row, "group"), CORE_GROUP) == 0)
+            return;
+    }
+    json_array_foreach(groups, i, row)
+    {
+        if (strcmp(json_text_field(row, "name"), CORE_GROUP) == 0)
+            json_array_remove(groups, i);
+    }
+}
+
+static int print_summary(struct cli *cli, json_t *summary, const char *only)
+{
+    if (cli->json)
+        return print_object(cli, summary);
+    print_status_head(cli, summary, only);
+    mark_stale_states(summary);
+    print_answering_node(cli);
+    print_watching(summary);
+    print_journals(cli, summary);
+    print_status_table(
+        cli, summary, "nodes",
+        (struct column[]){{"NODE", "name"}, {"STATE", "state"}, {"NOTE", "detail"}, {NULL, NULL}});
+    print_status_table(cli, summary, "groups",
+                       (struct column[]){{"GROUP", "name"},
+                                         {"STATE", "state"},
+                                         {"OWNER", "owner"},
+                                         {"NOTE", "detail"},
+                                         {NULL, NULL}});
+    print_status_table(cli, summary, "resources",
+                       (struct column[]){{"RESOURCE", "name"},
+                                         {"STATE", "state"},
+                                         {"TYPE", "type"},
+                                         {"GROUP", "group"},
+                                         {"NOTE", "detail"},
+                                         {NULL, NULL}});
+    print_status_table(
+        cli, summary, "interfaces",
+        (struct column[]){
+            {"INTERFACE", "name"}, {"STATE", "state"}, {"NETWORK", "network"}, {NULL, NULL}});
+    json_decref(summary);
+    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+}
+
+/* Returns whether Pacemaker is in maintenance mode, whichever tool has set it. Other clusters have no such mode. */
+static json_t *read_maintenance(HCLUSTER cluster)
+{
+    json_t *properties = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
+    const bool is_on =
+        strcmp(json_text_field(properties, "Pacemaker.maintenance-mode"), "true") == 0;
+    json_decref(properties);
+    return json_boolean(is_on);
+}
+
+/* Returns whether the node has quorum, or JSON null if the service is too old to tell. */
+static json_t *read_quorum(HCLUSTER cluster)
+{
+    BOOL has_quorum;
+    return ClusportGetQuorum(cluster, &has_quorum) == ERROR_SUCCESS ? json_boolean(has_quorum)
+                                                                    : json_null();
+}
+
+/* Returns the state of the nodes' journals, or JSON null if the service is too old to tell. */
+static json_t *read_journals(HCLUSTER cluster)
+{
+    json_t *journals = NULL;
+    char *text = NULL;
+    DWORD size = 0, r = ClusportGetJournalStatus(cluster, NULL, &size);
+    while (r == ERROR_SUCCESS || r == ERROR_MORE_DATA) { /* the text may grow between two calls */
+        free(text);
+        text = or_exit(malloc(size));
+        r = ClusportGetJournalStatus(cluster, text, &size);
+        if (r == ERROR_SUCCESS) {
+            journals = json_loads(text, 0, NULL);
+            break;
+        }
+    }
+    free(text);
+    return journals ? journals : json_null();
+}
+
+json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
+{
+    /* Quorum is read before and after the snapshot, because it may be regained in between. */
+    const bool was_lost = json_is_false(read_quorum(cluster));
+    json_t *objects = read_live_objects(cluster, ret_error);
+    if (!objects)
+        return NULL;
+    json_t *quorate = read_quorum(cluster);
+    json_t *summary = build_status(objects, was_lost || json_is_false(quorate), quorate,
+                                   read_maintenance(cluster));
+    json_decref(objects);
+    json_object_set_new(summary, "journals", read_journals(cluster));
+    json_t *settings = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
+    json_object_set_new(summary, "watch_resources",
+                        json_string(property_text(settings, "WatchResources")));
+    json_decref(settings);
+    return summary;
+}
+
+static json_t *last_status(const struct cli *cli)
+{
+    json_t *objects = read_stored_objects(cli->state ? cli->state : DEFAULT_STATE);
+    json_t *summary = objects ? build_status(objects, true, json_null(), json_null()) : NULL;
+    json_decref(objects);
+    return summary;
+}
+
+/* Returns whether the default state folder applies. It belongs to the default socket: another socket or a name may lead to another
+ * cluster. */
+static bool has_default_state(const struct cli *cli)
+{
+    return !cli->host && !cli->name && strcmp(cli_socket(), DEFAULT_SOCKET) == 0 &&
+           access(DEFAULT_STATE, F_OK) == 0;
+}
+
+static int verb_status(struct cli *cli, int argc, char **argv)
+{
+    int exit_code = cli_take_options(cli, &argc, argv, (struct option[]){{0}}, 0);
+    if (exit_code == 0 && argc > 2)
+        exit_code = cli_bad_argument(cli, argv[2]);
+    if (exit_code != 0)
+        return exit_code;
+    int connected = cli_open(cli);
+    if (connected != EXIT_DONE && GetLastError() == ERROR_ACCESS_DENIED)
+        return connected; /* a service runs, and this user cannot read its files either */
+    if (connected != EXIT_DONE && !cli->state && !has_default_state(cli))
+        return connected;
+    DWORD error = ERROR_SUCCESS;
+    json_t *summary =
+        connected == EXIT_DONE ? cluster_status(cli->cluster, &error) : last_status(cli);
+    if (error)
+        return cli_fail(cli, error, "cannot read the status");
+    if (!summary)
+        return EXIT_ERROR;
+    if (!cli->json && (argc < 2 || strcasecmp(argv[1], CORE_GROUP) != 0))
+        hide_empty_core_group(summary);
+    if (argc == 2 && filter_status(summary, argv[1]) == 0) {
+        json_decref(summary);
+        return cli_fail(cli, 0, "there is no group, resource, node or network '%s'", argv[1]);
+    }
+    exit_code = print_summary(cli, summary, argc == 2 ? argv[1] : NULL);
+    return connected == EXIT_DONE ? exit_code : EXIT_ERROR;
+}
+
+const struct command command_status = {
+    .name = "status",
+    .arguments = "[NAME] [--state DIR]",
+    .summary = "the cluster at a glance",
+    .help = "Begins with the number of resources in each state, and with the problems. Then\n"
+            "it shows all objects at one revision, or only the one with this NAME and those\n"
+            "that belong to it. Without quorum the states are the last known ones, and are\n"
+            "marked with '?'. If the service does not answer, they come from the database in\n"
+            "DIR, are marked in the same way, and the exit code is 1. For the default socket\n"
+            "DIR is " DEFAULT_STATE ".",
+    .run = verb_status,
+};

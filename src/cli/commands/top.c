@@ -1,0 +1,644 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/signalfd.h>
+#include <termios.h>
+#include <time.h>
+#include <unistd.h>
+#include <wchar.h>
+
+#include "base/macro.h"
+#include "cli/object.h"
+
+/* `clusport top` shows the cluster live on a terminal. Each event makes the picture stale. The status is then read and drawn
+ * again as a whole, at most once in REDRAW_MS. */
+
+#define REDRAW_MS 100
+#define REST                                                                                       \
+    5 /* the pause is this many times the drawing time, so a large cluster leaves the CPU idle */
+#define RETRY_MS 1000 /* pause after the cluster could not be read */
+#define MAX_EVENTS 200
+#define OLD_EVENTS 50 /* number of changes before the start that are shown too */
+#define EVENTS_ONCE 10
+#define STATE_WIDTH 14
+#define TYPE_WIDTH 24
+
+/* ---- lines that fit ---- */
+
+struct picture {
+    char **lines;
+    size_t count;
+    int width;
+    /* The other fields belong to the line that is being written. */
+    FILE *out;
+    char *text;
+    size_t size;
+    int column;
+};
+
+static int character_width(wchar_t c)
+{
+    int width = wcwidth(c);
+    return width < 0 ? 1 : width;
+}
+
+static void begin_line(struct picture *p)
+{
+    p->out = or_exit(open_memstream(&p->text, &p->size));
+    p->column = 0;
+}
+
+static void end_line(struct picture *p)
+{
+    or_exit(fclose(p->out) == 0 ? p->text : NULL);
+    p->lines = or_exit(reallocarray(p->lines, p->count + 1, sizeof(*p->lines)));
+    p->lines[p->count++] = p->text;
+}
+
+static void put_char(struct picture *p, wchar_t c)
+{
+    fprintf(p->out, "%lc", (wint_t)(wcwidth(c) < 0 ? L'\xfffd' : c));
+    p->column += character_width(c);
+}
+
+/* Writes at most `width` columns of the text, and none beyond the line's end. "…" stands for the rest. */
+static void picture_put(struct picture *p, const char *color, const char *text, int width)
+{
+    char *safe = escape_controls(text, "");
+    const int whole = text_width(safe), left = MIN(width, p->width - p->column);
+    const int end = p->column + (whole > left ? left - 1 : whole);
+    WCHAR *wide = wide_from_text(safe);
+    fputs(color, p->out);
+    for (size_t i = 0; wide[i] && p->column + character_width(wide[i]) <= end; i++)
+        put_char(p, wide[i]);
+    if (whole > left && left > 0)
+        put_char(p, L'…');
+    fputs(*color ? "\033[0m" : "", p->out);
+    free(wide);
+    free(safe);
+}
+
+static void put_cell(struct picture *p, const char *color, const char *text, int width)
+{
+    const int end = p->column + width;
+    picture_put(p, color, text, width);
+    for (; p->column < MIN(end + 2, p->width); p->column++)
+        fputc(' ', p->out);
+}
+
+/* Adds the text in as many lines as it needs, broken at blanks where possible. */
+static void add_wrapped(struct picture *p, int indent, const char *text)
+{
+    char *safe = escape_controls(text, "");
+    WCHAR *wide = wide_from_text(safe);
+    for (const WCHAR *rest = wide; *rest;) {
+        size_t length = 0, blank = 0;
+        for (int column = indent; rest[length]; length++) {
+            column += character_width(rest[length]);
+            if (column > p->width)
+                break;
+            if (rest[length] == L' ')
+                blank = length;
+        }
+        if (rest[length] && rest[length] != L' ' && blank)
+            length = blank;
+        begin_line(p);
+        p->column = fprintf(p->out, "%*s", indent, "");
+        length = MAX(length, 1u);
+        for (size_t i = 0; i < length; i++)
+            put_char(p, rest[i]);
+        end_line(p);
+        rest += length;
+        rest += *rest == L' ';
+    }
+    free(wide);
+    free(safe);
+}
+
+static void add_line(struct picture *p, const char *color, const char *text)
+{
+    begin_line(p);
+    picture_put(p, color, text, p->width);
+    end_line(p);
+}
+
+static void picture_clear(struct picture *p)
+{
+    for (size_t i = 0; i < p->count; i++)
+        free(p->lines[i]);
+    free(p->lines);
+    *p = (struct picture){0};
+}
+
+/* ---- the content ---- */
+
+struct event {
+    char *text;
+    const char *color;
+};
+
+struct top {
+    struct cli *cli;
+    HCHANGE port;
+    json_t *status;
+    char *degraded; /* the line about online resources with a problem, or NULL */
+    struct known_names names;
+    struct event events[MAX_EVENTS]; /* the latest events, in a ring */
+    size_t event_count;              /* number of all events since the start */
+    bool is_away;                    /* the service does not answer */
+    char *away_reason;               /* why it does not, if the library knows */
+    size_t scrolled;                 /* lines of the tree above the screen */
+    size_t page;                     /* lines of the tree on the screen */
+};
+
+static bool row_has_failed(const json_t *row)
+{
+    return strcmp(json_text_field(row, "state"), "Failed") == 0 ||
+           strcmp(json_text_field(row, "state"), "Down") == 0;
+}
+
+/* Returns a malloc'ed line that names the online resources with a problem, or NULL. Only those with a note can have one. */
+static char *describe_degraded(HCLUSTER cluster, const json_t *status)
+{
+    char *names = or_exit(strdup("")), *line = NULL;
+    const json_t *row;
+    size_t i;
+    json_array_foreach(json_object_get(status, "resources"), i, row)
+    {
+        if (strcmp(json_text_field(row, "state"), "Online") != 0 ||
+            !*json_text_field(row, "detail"))
+            continue;
+        const json_int_t bits =
+            read_number_property(cluster, CLI_RESOURCE, row, "StatusInformation");
+        if (bits > 0 && bits & (json_int_t)CLUSPORT_STATUS_DEGRADED)
+            append_piece(&names, ", ", json_text_field(row, "name"));
+    }
+    if (*names)
+        line = join_two("ONLINE WITH A PROBLEM", ": ", names);
+    free(names);
+    return line;
+}
+
+/* Returns the resources of each group, in lists by the group's name. */
+static json_t *resources_by_group(const json_t *resources)
+{
+    json_t *by_group = or_exit(json_object()), *r;
+    size_t i;
+    json_array_foreach(resources, i, r)
+    {
+        const char *group = json_text_field(r, "group");
+        json_t *list = json_object_get(by_group, group);
+        if (!list) {
+            list = or_exit(json_array());
+            if (json_object_set_new(by_group, group, list) < 0)
+                or_exit(NULL);
+        }
+        if (json_array_append(list, r) < 0)
+            or_exit(NULL);
+    }
+    return by_group;
+}
+
+static bool has_failures(const json_t *group, const json_t *resources)
+{
+    size_t i;
+    json_t *r;
+    bool found = row_has_failed(group);
+    json_array_foreach(resources, i, r) found = found || row_has_failed(r);
+    return found;
+}
+
+static void add_row(const struct top *t, struct picture *p, const json_t *row, int indent,
+                    int name_width, const char *last)
+{
+    const char *state = json_text_field(row, "state");
+    begin_line(p);
+    p->column = fprintf(p->out, "%*s", indent, "");
+    put_cell(p, "", json_text_field(row, "name"), name_width - indent);
+    put_cell(p, color_of_state(t->cli, state), state, STATE_WIDTH);
+    picture_put(p, "", last, p->width);
+    end_line(p);
+    char *detail = with_local_times(json_text_field(row, "detail"));
+    add_wrapped(p, indent + 4, detail);
+    free(detail);
+}
+
+static void add_titles(struct picture *p, const char *name, int name_width, const char *last)
+{
+    begin_line(p);
+    put_cell(p, "", name, name_width);
+    put_cell(p, "", "STATE", STATE_WIDTH);
+    picture_put(p, "", last, p->width);
+    end_line(p);
+}
+
+static int widest_name(const json_t *rows, int indent)
+{
+    int widest = 0;
+    size_t i;
+    json_t *row;
+    json_array_foreach(rows, i, row) widest =
+        MAX(widest, indent + text_width(json_text_field(row, "name")));
+    return widest;
+}
+
+/* Adds the nodes, then the groups with their resources. Groups with a failure come first. */
+static void add_tree(const struct top *t, struct picture *p)
+{
+    const json_t *nodes = json_object_get(t->status, "nodes"),
+                 *groups = json_object_get(t->status, "groups"),
+                 *resources = json_object_get(t->status, "resources");
+    int width = MAX(widest_name(nodes, 0), MAX(widest_name(groups, 0), widest_name(resources, 2)));
+    width = MIN(MAX(width, 16), MAX(p->width - STATE_WIDTH - TYPE_WIDTH - 4, 10));
+    size_t i, k;
+    json_t *row, *resource, *by_group = resources_by_group(resources);
+    add_titles(p, "NODE", width, "");
+    json_array_foreach(nodes, i, row) add_row(t, p, row, 0, width, "");
+    add_titles(p, "GROUP, RESOURCE", width, "OWNER, TYPE");
+    for (int pass = 0; pass < 2; pass++)
+        json_array_foreach(groups, i, row)
+        {
+            const json_t *own = json_object_get(by_group, json_text_field(row, "name"));
+            if (has_failures(row, own) != (pass == 0))
+                continue;
+            add_row(t, p, row, 0, width, json_text_field(row, "owner"));
+            json_array_foreach(own, k, resource)
+                add_row(t, p, resource, 2, width, json_text_field(resource, "type"));
+        }
+    json_decref(by_group);
+}
+
+/* Returns the names of the failed nodes and resources, malloc'ed. They stay on the screen when the tree is scrolled. */
+static char *failed_names(const json_t *status, size_t *ret_count)
+{
+    static const char *const parts[] = {"nodes", "resources"};
+    char *all = or_exit(strdup(""));
+    *ret_count = 0;
+    for (size_t part = 0; part < ARRAY_SIZE(parts); part++) {
+        size_t i;
+        json_t *row;
+        json_array_foreach(json_object_get(status, parts[part]), i, row)
+        {
+            if (!row_has_failed(row))
+                continue;
+            append_piece(&all, ", ", json_text_field(row, "name"));
+            ++*ret_count;
+        }
+    }
+    return all;
+}
+
+static void add_head(const struct top *t, struct picture *p)
+{
+    const json_t *quorate = json_object_get(t->status, "quorate");
+    const char *red = color_of_state(t->cli, "Failed");
+    size_t count;
+    char *names = failed_names(t->status, &count), *line = NULL;
+    begin_line(p);
+    picture_put(p, "", "cluster ", p->width);
+    picture_put(p, "", json_text_field(t->status, "cluster"), 30);
+    if (t->is_away)
+        picture_put(p, red, ": THE SERVICE DOES NOT ANSWER; waiting", p->width);
+    else if (json_is_false(quorate))
+        picture_put(p, red, ": WITHOUT QUORUM, it does nothing here", p->width);
+    else if (json_is_true(quorate))
+        picture_put(p, "", ", with quorum", p->width);
+    end_line(p);
+    if (asprintf(&line, "%zu FAILED: %s", count, names) < 0)
+        or_exit(NULL);
+    if (count || !t->degraded)
+        add_line(p, count ? red : "", count ? line : "nothing has failed");
+    if (t->degraded)
+        add_line(p, red, t->degraded);
+    add_wrapped(p, 0, t->away_reason);
+    if (*json_text_field(t->status, "warning"))
+        add_line(p, red, json_text_field(t->status, "warning"));
+    free(line);
+    free(names);
+}
+
+/* Adds the latest `max` events, the newest last. */
+static void add_events(const struct top *t, struct picture *p, size_t max)
+{
+    const size_t shown = MIN(max, MIN(t->event_count, (size_t)MAX_EVENTS));
+    for (size_t i = t->event_count - shown; i < t->event_count; i++)
+        add_line(p, t->events[i % MAX_EVENTS].color, t->events[i % MAX_EVENTS].text);
+}
+
+/* ---- events ---- */
+
+/* Returns a malloc'ed line such as "12:30:05 resource web: Offline → Online". */
+static char *event_line(const CLUSPORT_NOTIFICATION *n, const json_t *names)
+{
+    const char *what = strchr(n->pszKind, '.') + 1;
+    time_t seconds = (time_t)(n->llTime / 1000000000);
+    if (!n->ullRevision)
+        time(&seconds);
+    char *clock = local_time_text(seconds), *name = text_from_wide(n->pszName),
+         *values = event_values(n, names);
+    bool is_state = strcmp(what, "state") == 0;
+    char *text =
+        formatted_text("%s %s %s: %s%s%s", clock, *n->pszObject ? n->pszObject : "cluster", name,
+                       is_state ? "" : what, is_state || !*values ? "" : " ", values);
+    free(values);
+    free(name);
+    free(clock);
+    return text;
+}
+
+static void keep_event(struct top *t, const CLUSPORT_NOTIFICATION *n)
+{
+    struct event *e = &t->events[t->event_count++ % MAX_EVENTS];
+    known_names_learn(&t->names, n);
+    free(e->text);
+    e->text = event_line(n, t->names.by_id);
+    e->color = n->dwNewState != NO_STATE
+                   ? color_of_state(t->cli, state_name(n->pszObject, n->dwNewState))
+                   : "";
+}
+
+/* Takes all waiting events from the port. */
+static void take_events(struct top *t)
+{
+    CLUSPORT_NOTIFICATION *n;
+    while (ClusportGetNotification(t->port, 0, &n) == ERROR_SUCCESS) {
+        keep_event(t, n);
+        ClusportFreeNotification(n);
+    }
+}
+
+static DWORD open_top_port(struct top *t)
+{
+    CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
+    DWORD r = ClusportGetServiceInfo(t->cli->cluster, &info);
+    CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSince = TRUE};
+    if (info.ullLastRevision > OLD_EVENTS)
+        options.ullSince = info.ullLastRevision - OLD_EVENTS;
+    if (info.ullFirstRevision > 0)
+        options.ullSince = MAX(options.ullSince, info.ullFirstRevision - 1);
+    return r ? r : ClusportCreatePort(t->cli->cluster, NULL, 0, &options, &t->port);
+}
+
+/* Reads the status, or returns false and keeps the previous one. It opens a new handle, because that does not wait for an
+ * unreachable service. */
+static bool refresh_top_status(struct top *t, DWORD *ret_error)
+{
+    HCLUSTER cluster = OpenCluster(NULL);
+    json_t *status = NULL;
+    if (cluster)
+        status = cluster_status(cluster, ret_error);
+    else
+        *ret_error = GetLastError();
+    free(t->away_reason);
+    t->away_reason = or_exit(strdup(status ? "" : ClusportGetReason()));
+    if (status) {
+        free(t->degraded);
+        t->degraded = describe_degraded(cluster, status);
+    }
+    CloseCluster(cluster);
+    if (!status)
+        return false;
+    mark_stale_states(status);
+    json_decref(t->status);
+    t->status = status;
+    return true;
+}
+
+/* ---- the terminal ---- */
+
+static struct termios terminal_before;
+static volatile sig_atomic_t terminal_is_ours;
+
+/* Restores the terminal; a signal handler may call it. CAN cancels a partly written escape sequence. */
+static void restore_terminal(void)
+{
+    static const char text[] = "\030\033[0m\033[?7h\033[?25h\033[?1049l";
+    if (!terminal_is_ours)
+        return;
+    terminal_is_ours = false;
+    if (write(STDOUT_FILENO, text, sizeof(text) - 1) < 0)
+        errno = 0; /* the terminal is gone */
+    tcsetattr(STDIN_FILENO, TCSANOW, &terminal_before);
+}
+
+static void on_ending_signal(int number)
+{
+    restore_terminal();
+    raise(number); /* SA_RESETHAND has restored the default action */
+}
+
+static void write_all(const char *text, size_t size)
+{
+    for (ssize_t n; size > 0; text += n, size -= (size_t)n) {
+        n = write(STDOUT_FILENO, text, size);
+        if (n < 0 && errno != EINTR)
+            return;
+        n = MAX(n, 0);
+    }
+}
+
+static void take_terminal(void)
+{
+    static const char text[] = "\033[?1049h\033[?25l\033[?7l";
+    const int ending[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
+    struct sigaction action = {.sa_handler = on_ending_signal, .sa_flags = SA_RESETHAND};
+    tcgetattr(STDIN_FILENO, &terminal_before);
+    struct termios raw = terminal_before;
+    raw.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
+    raw.c_iflag &= ~(tcflag_t)IXON;
+    raw.c_cc[VSUSP] = _POSIX_VDISABLE;
+    terminal_is_ours = true;
+    atexit(restore_terminal);
+    for (size_t i = 0; i < ARRAY_SIZE(ending); i++)
+        sigaction(ending[i], &action, NULL);
+    tcsetattr(STDIN_FILENO, TCSANOW, &raw);
+    write_all(text, sizeof(text) - 1);
+}
+
+/* Draws the head, the visible part of the tree, the events in the remaining lines, and the keys. */
+static void draw_screen(struct top *t)
+{
+    struct winsize size = {0};
+    ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);
+    const size_t rows = size.ws_row ? size.ws_row : 24;
+    struct picture p = {.width = size.ws_col ? size.ws_col : 80}, tree = {.width = p.width};
+    add_head(t, &p);
+    add_tree(t, &tree);
+    const size_t left = rows > p.count + 2 ? rows - p.count - 2 : 0;
+    t->page = MIN(tree.count, left - left / 4);
+    t->scrolled = MIN(t->scrolled, tree.count - t->page);
+
+    char *screen, keys[128];
+    size_t length;
+    FILE *out = or_exit(open_memstream(&screen, &length));
+    snprintf(keys, sizeof(keys),
+             t->page < tree.count ? "q quit   ↑ ↓ PgUp PgDn scroll: %zu-%zu of %zu" : "q quit",
+             t->scrolled + 1, t->scrolled + t->page, tree.count);
+    for (size_t i = 0; i < t->page; i++) {
+        p.lines = or_exit(reallocarray(p.lines, p.count + 1, sizeof(*p.lines)));
+        p.lines[p.count++] = or_exit(strdup(tree.lines[t->scrolled + i]));
+    }
+    add_line(&p, "", "EVENTS");
+    add_events(t, &p, left - t->page);
+    while (p.count + 1 < rows)
+        add_line(&p, "", "");
+    add_line(&p, "", keys);
+    for (size_t i = 0; i < MIN(p.count, rows); i++)
+        fprintf(out, "\033[%zu;1H\033[2K%s", i + 1, p.lines[i]);
+    or_exit(fclose(out) == 0 ? screen : NULL);
+    write_all(screen, length);
+    free(screen);
+    picture_clear(&tree);
+    picture_clear(&p);
+}
+
+/* Handles the typed keys. Returns false after q, or if the terminal is gone. */
+static bool take_keys(struct top *t)
+{
+    char keys[64];
+    ssize_t size = read(STDIN_FILENO, keys, sizeof(keys) - 1);
+    if (size <= 0)
+        return size < 0 && errno == EINTR;
+    keys[size] = '\0';
+    for (const char *key = keys; *key; key++) {
+        size_t by = 0;
+        if (*key == 'q')
+            return false;
+        if (*key != '\033' || (key[1] != '[' && key[1] != 'O'))
+            continue;
+        key += 2;
+        if (*key == 'A' || *key == 'B')
+            by = 1;
+        else if (*key == '5' || *key == '6')
+            by = MAX(t->page, 2u) - 1;
+        else if (!*key)
+            break;
+        if (*key == 'A' || *key == '5')
+            t->scrolled -= MIN(by, t->scrolled);
+        else
+            t->scrolled += by;
+    }
+    return true;
+}
+
+static void run_screen_loop(struct top *t, int port_fd, int resize_fd)
+{
+    struct pollfd fds[] = {{STDIN_FILENO, POLLIN, 0}, {port_fd, POLLIN, 0}, {resize_fd, POLLIN, 0}};
+    struct signalfd_siginfo resized;
+    bool is_stale = true;
+    int pause;
+    for (struct deadline next = deadline_after(0);;) {
+        if (is_stale && deadline_left(&next) == 0) {
+            DWORD error;
+            const uint64_t began_ms = deadline_after(0).at_ms;
+            take_events(t);
+            is_stale = t->is_away = !refresh_top_status(t, &error);
+            draw_screen(t);
+            pause = MAX(REDRAW_MS, (int)(deadline_after(0).at_ms - began_ms) * REST);
+            next = deadline_after(is_stale ? MAX(RETRY_MS, pause) : pause);
+        }
+        /* Events wait in the port until they can be drawn. */
+        fds[1].fd = is_stale ? -1 : port_fd;
+        if (poll(fds, ARRAY_SIZE(fds), is_stale ? (int)deadline_left(&next) : -1) <= 0)
+            continue;
+        if (fds[0].revents && !take_keys(t))
+            return;
+        if (fds[2].revents && read(resize_fd, &resized, sizeof(resized)) < 0)
+            return;
+        if (fds[0].revents || fds[2].revents)
+            draw_screen(t);
+        /* The read is delayed: more events often follow, or the service is about to end, and a read would wait for it. */
+        if (fds[1].revents && deadline_left(&next) < REDRAW_MS)
+            next = deadline_after(REDRAW_MS);
+        is_stale = is_stale || fds[1].revents;
+    }
+}
+
+/* ---- the command ---- */
+
+static int print_once(struct top *t)
+{
+    struct picture p = {.width = terminal_width()};
+    take_events(t);
+    add_head(t, &p);
+    add_tree(t, &p);
+    add_line(&p, "", "EVENTS");
+    add_events(t, &p, EVENTS_ONCE);
+    for (size_t i = 0; i < p.count; i++)
+        puts(p.lines[i]);
+    picture_clear(&p);
+    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+}
+
+static int show_live(struct top *t, const sigset_t *before)
+{
+    sigset_t resize;
+    int port_fd;
+    sigemptyset(&resize);
+    sigaddset(&resize, SIGWINCH);
+    int resize_fd = signalfd(-1, &resize, SFD_CLOEXEC);
+    DWORD r = ClusportGetFd(t->port, &port_fd);
+    if (r || resize_fd < 0)
+        return cli_fail(t->cli, r, "cannot wait for events");
+    take_terminal();
+    sigprocmask(SIG_SETMASK, before, NULL);
+    sigprocmask(SIG_BLOCK, &resize, NULL);
+    run_screen_loop(t, port_fd, resize_fd);
+    restore_terminal();
+    close(resize_fd);
+    return EXIT_DONE;
+}
+
+static int verb_top(struct cli *cli, int argc, char **argv)
+{
+    struct top t = {.cli = cli};
+    bool once = false;
+    const struct option options[] = {{.name = "-1", .is_given = &once}, {0}};
+    if (cli_take_options(cli, &argc, argv, options, 0) != 0)
+        return EXIT_USAGE;
+    if (argc > 1)
+        return cli_bad_argument(cli, argv[1]);
+    if (cli->json)
+        return cli_usage(cli, "top has no JSON format; use `clusport status --format json`");
+    if (!once && (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)))
+        return cli_usage(cli, "top needs a terminal; -1 prints the picture once");
+
+    /* The library's threads inherit the mask, so only this thread receives signals. */
+    sigset_t all, before;
+    sigfillset(&all);
+    if (!once)
+        sigprocmask(SIG_SETMASK, &all, &before);
+    int exit_code = cli_open(cli);
+    if (exit_code != EXIT_DONE)
+        return exit_code;
+    DWORD r = open_top_port(&t);
+    if (r == ERROR_SUCCESS)
+        refresh_top_status(&t, &r);
+    if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot read the cluster");
+    known_names_read(&t.names, cli->cluster);
+    exit_code = once ? print_once(&t) : show_live(&t, &before);
+    CloseClusterNotifyPort(t.port);
+    for (size_t i = 0; i < MAX_EVENTS; i++)
+        free(t.events[i].text);
+    known_names_fini(&t.names);
+    json_decref(t.status);
+    free(t.away_reason);
+    free(t.degraded);
+    return exit_code;
+}
+
+const struct command command_top = {
+    .name = "top",
+    .arguments = "[-1]",
+    .summary = "the cluster live on the terminal",
+    .help = "Shows nodes, groups and their resources, why something has failed and what\n"
+            "happens next, and events as they happen. q quits; arrows, PgUp and PgDn scroll.\n"
+            "-1   prints the whole picture once",
+    .run = verb_top,
+};

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/release.h"
+#include "cli/cli.h"
+
+/* Adds the service's version, and its commit and oldest library unless it is too old to tell them. */
+static void add_service(const struct cli *cli, json_t *versions)
+{
+    CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
+    CLUSPORT_RELEASE service = {.cbSize = sizeof(service)};
+    if (ClusportGetServiceInfo(cli->cluster, &info) != ERROR_SUCCESS)
+        return;
+    json_object_set_new(versions, "service", json_string(info.szVersion));
+    if (ClusportGetRelease(cli->cluster, &service) != ERROR_SUCCESS)
+        return;
+    json_object_set_new(versions, "service_commit", json_string(service.szCommit));
+    json_object_set_new(versions, "oldest_library", json_string(service.szOldest));
+}
+
+static int verb_version(struct cli *cli, int argc, char **argv)
+{
+    if (cli_take_no_arguments(cli, argc, argv) != 0)
+        return EXIT_USAGE;
+    CLUSPORT_RELEASE library = {.cbSize = sizeof(library)};
+    ClusportGetRelease(NULL, &library);
+    json_t *versions =
+        or_exit(json_pack("{s:s, s:s, s:s, s:s, s:s}", "clusport", VERSION, "clusport_commit",
+                          release_commit, "library", library.szVersion, "library_commit",
+                          library.szCommit, "oldest_service", library.szOldest));
+    /* It is normal that no local service runs, but not that a cluster which was asked for is missing. */
+    const int opened = cli->name ? cli_open(cli) : EXIT_DONE;
+    if (!cli->name)
+        cli->cluster = OpenCluster(NULL);
+    if (cli->cluster)
+        add_service(cli, versions);
+    const int printed = print_object(cli, versions);
+    return opened != EXIT_DONE ? opened : printed;
+}
+
+const struct command command_version = {
+    .name = "version",
+    .arguments = "",
+    .summary = "versions of this program, the library and the running service",
+    .help = "Each commit is that of the source. oldest_service is the oldest service that\n"
+            "the library works with, and oldest_library the oldest library that the service\n"
+            "works with.",
+    .run = verb_version,
+};

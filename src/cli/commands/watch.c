@@ -1,0 +1,440 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "cli/hook.h"
+
+#define EVENT_INDENT 17 /* column where an event's kind begins */
+#define HOOK_LIMIT_MS 60000
+#define SAVE_MS 1000 /* after this long without an event the position is saved */
+
+struct watch_arguments {
+    struct value_list kinds;
+    struct value_list objects; /* TYPE or TYPE/NAME */
+    CLUSPORT_OPTIONS port;
+    bool has_since_time; /* the port begins at since_time */
+    time_t since_time;
+    uint64_t count; /* number of events to handle; 0 for no limit */
+    DWORD timeout;
+    bool list_kinds;
+    struct hook hook;
+    const char *position; /* path of the position file */
+    const char *reader;   /* name for --once-per-cluster */
+    struct actor_context actors;
+};
+
+static int list_kinds(struct cli *cli)
+{
+    CLUSPORT_KIND kind;
+    json_t *kinds = or_exit(json_array());
+    for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++) {
+        const char *flag = flag_name(kind.dwFlag);
+        if (cli->json)
+            json_array_append_new(kinds, or_exit(json_pack("{s:s, s:s, s:s?}", "kind", kind.pszName,
+                                                           "object", kind.pszObject, "v1", flag)));
+        else
+            puts(kind.pszName);
+    }
+    if (cli->json)
+        return print_list(cli, "kinds", kinds, NULL);
+    json_decref(kinds);
+    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+}
+
+static bool is_object_type(const char *spec)
+{
+    CLUSPORT_KIND kind;
+    size_t length = strcspn(spec, "/");
+    for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
+        if (strlen(kind.pszObject) == length && strncmp(kind.pszObject, spec, length) == 0)
+            return true;
+    return false;
+}
+
+/* Reads a revision or a time. The revision for a time is looked up when the cluster is open. */
+static int parse_since(struct cli *cli, const char *text, struct watch_arguments *o)
+{
+    uint64_t number;
+    o->port.fSince = TRUE;
+    if (parse_unsigned(text, &number)) {
+        o->port.ullSince = number;
+        return EXIT_DONE;
+    }
+    const time_t now = time(NULL);
+    o->has_since_time = parse_point_in_time(text, now, &o->since_time);
+    if (o->has_since_time && o->since_time > now)
+        return cli_usage(cli, "--since: '%s' is in the future", text);
+    return o->has_since_time
+               ? EXIT_DONE
+               : cli_usage(
+                     cli,
+                     "--since must be a revision, or a time such as 18:00, 'yesterday 18:00', "
+                     "'2026-12-24 18:00' or '2h ago', not '%s'",
+                     text);
+}
+
+static int parse_watch_options(struct cli *cli, int argc, char **argv, struct watch_arguments *o)
+{
+    *o = (struct watch_arguments){.port = {.cbSize = sizeof(o->port)},
+                                  .timeout = INFINITE,
+                                  .hook = {.limit_ms = HOOK_LIMIT_MS}};
+    const char *since = NULL, *count = NULL, *run = NULL, *pipe = NULL;
+    bool is_initial = false;
+    const struct option options[] = {{.name = "--initial", .is_given = &is_initial},
+                                     {.name = "--kinds", .is_given = &o->list_kinds},
+                                     {.name = "--filter", .list = &o->kinds},
+                                     {.name = "--object", .list = &o->objects},
+                                     {.name = "--since", .text = &since},
+                                     {.name = "--count", .text = &count},
+                                     {.name = "--timeout", .duration_ms = &o->timeout},
+                                     {.name = "--exec", .text = &run},
+                                     {.name = "--pipe", .text = &pipe},
+                                     {.name = "--limit", .duration_ms = &o->hook.limit_ms},
+                                     {.name = "--position", .text = &o->position},
+                                     {.name = "--once-per-cluster", .text = &o->reader},
+                                     {0}};
+    int exit_code = cli_take_options(cli, &argc, argv, options, 0);
+    if (exit_code != 0)
+        return exit_code;
+    if (argc > 1)
+        return cli_bad_argument(cli, argv[1]);
+    for (int i = 0; i < o->objects.count; i++)
+        if (!is_object_type(o->objects.items[i]))
+            return cli_usage(cli, "--object is TYPE or TYPE/NAME, like resource/disk, not '%s'",
+                             o->objects.items[i]);
+    if (since && parse_since(cli, since, o) != EXIT_DONE)
+        return EXIT_USAGE;
+    if (count && (!parse_unsigned(count, &o->count) || o->count == 0))
+        return cli_usage(cli, "--count must be a number of events, not '%s'", count);
+    if (run && pipe)
+        return cli_usage(cli, "--exec and --pipe cannot be combined");
+    if (o->hook.limit_ms == 0 || o->hook.limit_ms > INT32_MAX)
+        return cli_usage(cli, "--limit must be longer than 0 and at most 24 days");
+    o->hook.command = run ? run : pipe;
+    o->hook.is_pipe = pipe != NULL;
+    o->port.fSnapshot = is_initial;
+    if (o->port.fSince && o->port.fSnapshot)
+        return cli_usage(cli, "--since and --initial cannot be combined");
+    if (o->reader && (!o->hook.command || o->position || o->port.fSnapshot))
+        return cli_usage(cli, "--once-per-cluster needs --exec or --pipe, and cannot be combined "
+                              "with --position or --initial");
+    return EXIT_DONE;
+}
+
+/* Returns whether --object selects the event. It compares the name and id in the event, because a deleted object can no
+ * longer be opened. */
+static bool is_event_selected(const struct watch_arguments *o, const CLUSPORT_NOTIFICATION *n)
+{
+    if (o->objects.count == 0 || !n->ullRevision)
+        return true;
+    bool found = false;
+    for (int i = 0; i < o->objects.count && !found; i++) {
+        size_t length = strcspn(o->objects.items[i], "/");
+        if (strlen(n->pszObject) != length ||
+            strncmp(n->pszObject, o->objects.items[i], length) != 0)
+            continue;
+        if (!o->objects.items[i][length])
+            return true;
+        WCHAR *name = wide_from_text(o->objects.items[i] + length + 1);
+        found = lstrcmpiW(name, n->pszName) == 0 ||
+                (*n->pszObjectId && lstrcmpiW(name, n->pszObjectId) == 0);
+        free(name);
+    }
+    return found;
+}
+
+/* Returns a printable copy of the text, and frees the text. */
+static char *escape_and_free(char *text)
+{
+    char *safe = escape_controls(text, "");
+    free(text);
+    return safe;
+}
+
+/* Returns the malloc'ed name of the event's object. A registry event is about a key or one of its values; "\\" is the root. */
+static char *event_object_name(const CLUSPORT_NOTIFICATION *n)
+{
+    char *name = text_from_wide(n->pszName);
+    if (strcmp(n->pszObject, "registry") != 0)
+        return name;
+    char *value = text_from_wide(n->pszParentId);
+    char *whole = *value || !*name ? join_two(name, "\\", value) : or_exit(strdup(name));
+    free(value);
+    free(name);
+    return whole;
+}
+
+static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const json_t *names,
+                       const struct actor_context *actors)
+{
+    char *clock = n->ullRevision && !n->fInitial ? local_time_text((time_t)(n->llTime / 1000000000))
+                                                 : or_exit(strdup("-"));
+    char *name = escape_and_free(event_object_name(n)),
+         *values = escape_and_free(event_values(n, names));
+    const char *color = n->dwNewState != NO_STATE
+                            ? color_of_state(cli, state_name(n->pszObject, n->dwNewState))
+                            : "";
+    bool narrow = terminal_width() < 100;
+    int column = printf("%8s %6llu  %-*s ", clock, (unsigned long long)n->ullRevision,
+                        narrow ? 14 : 26, n->fInitial ? n->pszObject : n->pszKind);
+    column += print_padded(name, narrow ? 12 : 20) + 1;
+    printf(" %s", color);
+    column = print_wrapped(values, column, EVENT_INDENT);
+    fputs(*color ? COLOR_END(cli) : "", stdout);
+    if (n->ullRevision && !n->fInitial) {
+        char *actor = escape_and_free(actor_text(n, actors)), *why = join_two(" (", actor, ")");
+        free(actor);
+        print_wrapped(why, column, EVENT_INDENT);
+        free(why);
+    }
+    putchar('\n');
+    free(clock);
+    free(values);
+    free(name);
+    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+}
+
+/* Handles the event, and blocks termination signals until that is done and the position is saved. */
+static int handle_watched_event(struct cli *cli, struct watch_arguments *o,
+                                const CLUSPORT_NOTIFICATION *n, const json_t *names, HCHANGE port,
+                                struct position *position)
+{
+    if (!position_owns(cli, position, n->ullRevision))
+        return position->is_lost ? EXIT_ERROR : EXIT_DONE;
+    sigset_t ending, before;
+    sigemptyset(&ending);
+    sigaddset(&ending, SIGINT);
+    sigaddset(&ending, SIGTERM);
+    sigaddset(&ending, SIGHUP);
+    sigprocmask(SIG_BLOCK, &ending, &before);
+    int exit_code;
+    if (o->hook.command || cli->json) {
+        json_t *event = event_to_json(n, names);
+        event_add_user(event, n, o->actors.is_elsewhere);
+        exit_code =
+            o->hook.command ? hook_run(cli, &o->hook, event) : print_line(cli, json_incref(event));
+        json_decref(event);
+    } else {
+        exit_code = print_event(cli, n, names, &o->actors);
+    }
+    if (exit_code == EXIT_DONE)
+        exit_code = position_save(cli, position, port);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    return exit_code;
+}
+
+/* Gets the next notification. If none comes for a while, it saves the position, which includes the changes that the filters
+ * skip. So the next start still finds its position in the journal. */
+static DWORD next_notification(struct cli *cli, HCHANGE port, const struct deadline *deadline,
+                               struct position *position, CLUSPORT_NOTIFICATION **ret)
+{
+    DWORD left = deadline_left(deadline), r;
+    if ((position->fd < 0 && !position->reader) || left <= SAVE_MS)
+        return ClusportGetNotification(port, left, ret);
+    r = ClusportGetNotification(port, SAVE_MS, ret);
+    if (r != WAIT_TIMEOUT)
+        return r;
+    if (position_save(cli, position, port) != EXIT_DONE)
+        return ERROR_IO_DEVICE;
+    return ClusportGetNotification(port, deadline_left(deadline), ret);
+}
+
+static int handle_port_events(struct cli *cli, struct watch_arguments *o, HCHANGE port,
+                              struct position *position)
+{
+    struct deadline deadline = deadline_after(o->timeout);
+    struct known_names names = {0};
+    known_names_read(&names, cli->cluster);
+    int exit_code = EXIT_DONE;
+    ULONGLONG head = 0; /* last revision to wait for with --timeout 0; otherwise 0 */
+    if (o->timeout == 0 && o->port.fSince)
+        ClusportGetRevision(cli->cluster, &head);
+    for (uint64_t seen = 0; exit_code == EXIT_DONE && (o->count == 0 || seen < o->count);) {
+        CLUSPORT_NOTIFICATION *n;
+        DWORD r = head > 0 ? next_stored_notification(port, head, &n)
+                           : next_notification(cli, port, &deadline, position, &n);
+        if (r == WAIT_TIMEOUT) {
+            exit_code =
+                position_save(cli, position, port); /* includes the changes that the filters skip */
+            if (exit_code == EXIT_DONE && !(o->port.fSnapshot && o->timeout == 0))
+                exit_code = EXIT_TIMED_OUT;
+            break;
+        }
+        if (position->is_lost) {
+            exit_code = EXIT_ERROR;
+            break;
+        }
+        if (r != ERROR_SUCCESS) {
+            exit_code = cli_fail(cli, r, "cannot continue watching");
+            break;
+        }
+        known_names_learn(&names, n);
+        if (is_event_selected(o, n)) {
+            exit_code = handle_watched_event(cli, o, n, names.by_id, port, position);
+            seen++;
+        }
+        ClusportFreeNotification(n);
+    }
+    known_names_fini(&names);
+    hook_end(&o->hook);
+    return exit_code;
+}
+
+/* ---- the command ---- */
+
+/* Ends the program when the reader of its output has ended, as the next write would. It runs in a thread. */
+static void *end_with_output_reader(void *unused)
+{
+    struct pollfd output = {.fd = STDOUT_FILENO};
+    while (poll(&output, 1, -1) < 0 && errno == EINTR)
+        ;
+    if (output.revents & POLLERR)
+        kill(getpid(), SIGPIPE);
+    return unused;
+}
+
+static int watch_with_new_port(struct cli *cli, struct watch_arguments *o,
+                               const CLUSPORT_FILTER *filter, struct position *position)
+{
+    HCHANGE port = NULL;
+    DWORD r = ClusportCreatePort(cli->cluster, filter, 1, &o->port, &port);
+    if (r == ERROR_INVALID_PARAMETER && o->port.fSince)
+        return cli_fail(cli, 0,
+                        "this cluster has not reached revision %llu yet; is it another one?",
+                        (unsigned long long)o->port.ullSince);
+    if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot watch");
+    pthread_t reader;
+    struct outage_reports outages;
+    if (o->hook.command)
+        signal(SIGPIPE, SIG_IGN);
+    else if (start_thread(&reader, end_with_output_reader, NULL))
+        pthread_detach(reader);
+    outage_reports_start(&outages, cli->cluster, "watch");
+    int exit_code = position_begin(cli, position, port);
+    if (exit_code == EXIT_DONE)
+        exit_code = handle_port_events(cli, o, port, position);
+    outage_reports_stop(&outages);
+    CloseClusterNotifyPort(port);
+    return exit_code;
+}
+
+static bool has_unknown_kind(const char *kinds)
+{
+    CLUSPORT_KIND kind;
+    char *copy = or_exit(strdup(kinds)), *rest = copy, *one;
+    bool missing = false;
+    while (!missing && (one = strsep(&rest, ","))) {
+        size_t length = strlen(one);
+        bool prefix = length > 0 && one[length - 1] == '*';
+        missing = true;
+        for (DWORD i = 0; missing && ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
+            missing = prefix ? strncmp(kind.pszName, one, length - 1) != 0
+                             : strcmp(kind.pszName, one) != 0;
+    }
+    free(copy);
+    return missing;
+}
+
+/* Refuses an unknown kind. It suggests "resource.state" for "state", and "group.*" for "group". */
+static int refuse_kind(const struct cli *cli, const char *given)
+{
+    CLUSPORT_KIND kind;
+    struct suggestion s = {.given = given};
+    for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++) {
+        const char *what = strchr(kind.pszName, '.');
+        suggestion_consider(&s, kind.pszName);
+        if (strcmp(kind.pszObject, given) == 0)
+            snprintf(s.best, sizeof(s.best), "%s.*", given);
+        else if (what && strcmp(what + 1, given) == 0 && strcmp(kind.pszObject, "resource") == 0)
+            snprintf(s.best, sizeof(s.best), "%s", kind.pszName);
+    }
+    char *suggested = suggestion_text(&s);
+    int exit_code = cli_usage(cli, "there is no kind '%s'; --kinds lists them%s", given, suggested);
+    free(suggested);
+    return exit_code;
+}
+
+static int verb_watch(struct cli *cli, int argc, char **argv)
+{
+    struct watch_arguments o;
+    int exit_code = parse_watch_options(cli, argc, argv, &o);
+    if (exit_code != EXIT_DONE)
+        return exit_code;
+    if (o.list_kinds)
+        return list_kinds(cli);
+
+    for (int i = 0; i < o.kinds.count; i++)
+        if (has_unknown_kind(o.kinds.items[i]))
+            return refuse_kind(cli, o.kinds.items[i]);
+    char *all = o.kinds.count ? or_exit(strdup(o.kinds.items[0])) : NULL;
+    for (int i = 1; i < o.kinds.count; i++) {
+        char *longer = join_two(all, ",", o.kinds.items[i]);
+        free(all);
+        all = longer;
+    }
+    CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = all};
+
+    struct position position = {.fd = -1, .reader = o.reader};
+    exit_code = cli_open(cli);
+    if (exit_code == EXIT_DONE)
+        o.actors = actor_context_of(cli);
+    if (exit_code == EXIT_DONE && o.has_since_time)
+        exit_code = find_revision_before(cli, o.since_time, &o.port.ullSince);
+    if (exit_code == EXIT_DONE && o.position)
+        exit_code = position_open(cli, &position, o.position, &o.port);
+    do {
+        if (exit_code == EXIT_DONE || position.is_lost)
+            exit_code = o.reader ? position_claim(cli, &position, &o.port) : exit_code;
+        if (exit_code == EXIT_DONE)
+            exit_code = watch_with_new_port(cli, &o, &filter, &position);
+    } while (position.is_lost);
+    free(all);
+    return exit_code;
+}
+
+const struct command command_watch = {
+    .name = "watch",
+    .arguments = "[--filter KIND]... [--object TYPE[/NAME]]...\n"
+                 "                      [--since REVISION|TIME | --initial] [--count N]\n"
+                 "                      [--timeout DURATION] [--position FILE]\n"
+                 "                      [--exec COMMAND | --pipe COMMAND] [--limit DURATION]\n"
+                 "                      [--once-per-cluster NAME]\n"
+                 "       clusport watch --kinds",
+    .summary = "prints what happens, as it happens",
+    .help = "--filter KIND    only these, such as resource.state, 'group.*'; may be repeated\n"
+            "--object TYPE    only objects of this type, or only this one: resource/disk\n"
+            "--since REVISION begins with the change after it, unless the FILE of --position\n"
+            "                 exists\n"
+            "--since TIME     begins with the first change since then: 18:00, 'yesterday\n"
+            "                 18:00', '2026-12-24 18:00', '2h ago'\n"
+            "--initial        begins with the current state of all objects\n"
+            "--count N        ends after this many events (exit code 0)\n"
+            "--timeout T      ends after this time (exit code 124); 0 prints only the events\n"
+            "                 that are already stored\n"
+            "--kinds          lists the kinds of events\n"
+            "--exec COMMAND   runs it with sh for each event, one after the other. It gets\n"
+            "                 the event as JSON on standard input, and in $CLUSPORT_KIND,\n"
+            "                 _NAME, _OLD, _NEW, _DETAIL and others. Agents for\n"
+            "                 Pacemaker's alerts run too: set $CRM_alert_recipient for them\n"
+            "--pipe COMMAND   starts it once; it reads one event per line, and prints a line\n"
+            "                 when it has handled the event\n"
+            "--limit T        the longest time that COMMAND may take for an event (60s)\n"
+            "--position FILE  saves the last handled event there, and continues after it at\n"
+            "                 the next start: each event is delivered at least once\n"
+            "--once-per-cluster NAME\n"
+            "                 of all programs with this NAME only one in the cluster works;\n"
+            "                 when it ends, another continues. Each event is delivered at\n"
+            "                 least once\n"
+            "With --format json each line is one object. The watch continues automatically\n"
+            "after a restart of the service.",
+    .run = verb_watch,
+};

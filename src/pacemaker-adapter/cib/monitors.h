@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CIB_MONITORS_H
+#define PACEMAKER_ADAPTER_CIB_MONITORS_H
+
+#include <stdint.h>
+
+#include <libxml/tree.h>
+
+/* Finds the resources that are at rest on a node and may run there, and their monitors, in the node's history in the CIB. */
+
+struct running_resource {
+    const char *id; /* the executor's name: "web", or "web:1" in a unique clone */
+    /* These describe the most frequent recurring monitor whose last result is that the resource runs. All are 0 if there is none. */
+    int64_t interval_ms;
+    int64_t monitor_ms; /* time that the monitor took */
+    int monitor_call;   /* the executor's call id for it */
+    /* The agent started the resource between these times, in seconds since 1970; 0 if unknown. */
+    int64_t start_began, start_ended;
+    const char *start_key; /* the start's transition key, or "" */
+};
+
+/* Calls found() for each such resource. `node` is the id of the <node_state>. */
+void monitors_find(const xmlNode *cib, const char *node,
+                   void (*found)(void *context, const struct running_resource *r), void *context);
+
+#endif

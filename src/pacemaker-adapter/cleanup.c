@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/cleanup.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/report/config.h"
+
+#define NO_FAILURE (-1)
+
+enum recovery cleanup_recovery_of(const struct adapter *a, const char *resource)
+{
+    RESOURCES_FOREACH(one, a)
+    {
+        if (strcmp(one->id, resource) != 0)
+            continue;
+        if (one->condition == CIB_PENDING && !plan_is_stopping(one))
+            return RECOVERY_UNDER_WAY;
+        if (one->condition == CIB_PENDING || adapter_recovers(a, one))
+            return RECOVERY_EXPECTED;
+    }
+    return RECOVERY_NONE;
+}
+
+static bool counts_failures(const struct cib_node *n, const char *resource)
+{
+    g_autofree char *prefix = g_strconcat("fail-count-", resource, NULL);
+    const size_t length = strlen(prefix);
+    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), "instance_attributes") {
+        CIB_FOREACH (pair, set, "nvpair") {
+            const char *name = cib_attribute(pair, "name"); /* "fail-count-web#start_0" */
+            if (name && strcspn(name, "#") == length && strncmp(name, prefix, length) == 0 &&
+                cib_number(cib_attribute(pair, "value"), 0) > 0)
+                return true;
+        }
+    }
+    return false;
+}
+
+static const xmlNode *history_on(const struct cib_node *n, const char *resource)
+{
+    CIB_FOREACH (history, cib_first(cib_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {
+        if (cib_has(history, "id", resource))
+            return history;
+    }
+    return NULL;
+}
+
+/* A failed probe is not counted, and the state has only the last failure of all nodes. */
+static bool has_failed_probe(const struct cib_node *n, const char *resource)
+{
+    CIB_FOREACH (op, history_on(n, resource), "lrm_rsc_op") {
+        const int64_t result = cib_number(cib_attribute(op, "rc-code"), 0);
+        if (cib_has(op, "operation", "monitor") && cib_has(op, "interval", "0") &&
+            result > PCMK_OCF_OK && result < PCMK_OCF_NOT_RUNNING)
+            return true;
+    }
+    return false;
+}
+
+bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n)
+{
+    return n->online && ((r->failed_operation && r->failed_node == n) ||
+                         counts_failures(n, r->id) || has_failed_probe(n, r->id));
+}
+
+bool cleanup_reaches_all(const struct adapter *a, const struct cib_resource *r)
+{
+    for (size_t i = 0; i < a->state->node_count; i++) {
+        const struct cib_node *n = &a->state->nodes[i];
+        if (history_on(n, r->id) ? !n->online : cleanup_is_needed(r, n))
+            return false;
+    }
+    return true;
+}
+
+static bool has_fail_count(const struct adapter *a, const char *resource)
+{
+    for (size_t i = 0; i < a->state->node_count; i++)
+        if (a->state->nodes[i].online && counts_failures(&a->state->nodes[i], resource))
+            return true;
+    return false;
+}
+
+/* Returns the time of the last failure in the history, or NO_FAILURE. A cleanup reaches only the nodes that are online. */
+static int64_t last_failure_of(const struct adapter *a, const char *resource)
+{
+    int64_t last = NO_FAILURE;
+    RESOURCES_FOREACH(one, a)
+    {
+        if (one->failed_operation && one->failed_node->online && strcmp(one->id, resource) == 0)
+            last = MAX(last, one->failed_time);
+    }
+    return last;
+}
+
+void cleanup_note(const struct adapter *a, const char *resource, json_t **cleaned)
+{
+    if (!*cleaned)
+        *cleaned = json_must(json_object());
+    json_set_value(*cleaned, resource, json_integer(last_failure_of(a, resource)));
+}
+
+const char *cleanup_pending(const struct adapter *a, json_t *cleaned)
+{
+    const char *resource;
+    json_t *before;
+    json_object_foreach(cleaned, resource, before)
+    {
+        /* After a newer failure the count is a new one too. */
+        const int64_t last = last_failure_of(a, resource);
+        if (last == NO_FAILURE ? has_fail_count(a, resource) : last <= json_integer_value(before))
+            return resource;
+    }
+    return NULL;
+}

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/fencer.h"
+
+#include <errno.h>
+#include <glib.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Pacemaker 3.0.1 deprecates this API in favour of libpacemaker. That library cannot replace it: it has no events, which alone
+ * prove a fencing. The header marks the API in comments only, so compilers do not warn. */
+#include <crm/stonith-ng.h>
+
+#include "pacemaker-adapter/cib_connection.h"
+#include "pacemaker-adapter/fencing_proof.h"
+#include "pacemaker-adapter/report/report.h"
+
+#define RETRY_MS 1000
+#define HISTORY_SECONDS 2
+#define METADATA_SECONDS 5
+#define FAILED "fencing failed: "
+
+struct fencer {
+    struct adapter *a;
+    stonith_t *api;
+    guint retry;
+};
+
+static struct fencer *the_fencer; /* libstonithd's callbacks have no context */
+
+static gboolean on_fencer_retry(void *fencer);
+
+/* The fencer gives these error numbers meanings of their own. */
+static const char *describe_fencing_error(int code)
+{
+    switch (code) {
+    case -ENODATA:
+        return "the fence agent failed without a message";
+    case -ENODEV:
+        return "no fencing device is responsible for the node";
+    case -ETIME:
+        return "it timed out";
+    default:
+        return pcmk_strerror(code);
+    }
+}
+
+static bool is_manual_fencing(const stonith_event_t *e)
+{
+    return e->executioner && strcmp(e->executioner, "a human") == 0;
+}
+
+static char *describe_fencing(const stonith_event_t *e)
+{
+    const char *by = e->executioner ? e->executioner : "?", *asked = e->origin ? e->origin : "?";
+    if (e->result == 0 && is_manual_fencing(e))
+        return g_strdup("a person confirmed that it is off");
+    if (e->result == 0)
+        return g_strdup_printf("fenced by %s, asked by %s", by, asked);
+    return g_strdup_printf(FAILED "%s", describe_fencing_error(e->result));
+}
+
+/* All nodes get the same event. Attempts that fail in the same way give the same text, and so one report. */
+static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
+{
+    struct adapter *a = the_fencer->a;
+    (void)api;
+    if (!e->target || !e->action)
+        return;
+    proofs_event(a->proofs, &(struct fencing_event){.node = e->target,
+                                                    .action = e->action,
+                                                    .has_succeeded = e->result == 0,
+                                                    .is_manual = is_manual_fencing(e)});
+    if (strcmp(e->action, "on") == 0)
+        return;
+    const char *last = json_string_value(json_object_get(a->external.fenced, e->target));
+    if (e->result != 0 && last && !g_str_has_prefix(last, FAILED))
+        return; /* the node was already fenced, or confirmed to be off */
+    g_autofree char *text = describe_fencing(e);
+    if (json_object_set_new(a->external.fenced, e->target, json_string(text)) < 0)
+        abort();
+    cib_link_refresh(a->link);
+}
+
+static gboolean on_fencer_loss_idle(void *fencer)
+{
+    struct fencer *f = fencer;
+    proofs_connected(f->a->proofs, NULL);
+    f->api->cmds->disconnect(f->api);
+    if (!f->retry)
+        f->retry = g_timeout_add(RETRY_MS, on_fencer_retry, f);
+    return G_SOURCE_REMOVE;
+}
+
+static void on_fencer_lost(stonith_t *api, stonith_event_t *e)
+{
+    (void)api, (void)e;
+    g_idle_add(on_fencer_loss_idle, the_fencer);
+}
+
+static gboolean on_fencer_retry(void *fencer)
+{
+    struct fencer *f = fencer;
+    /* The library remembers its registrations, and would not repeat them for a new fencer. */
+    f->api->cmds->remove_notification(f->api, NULL);
+    if (f->api->cmds->connect(f->api, ADAPTER_NAME, NULL) != 0)
+        return G_SOURCE_CONTINUE;
+    f->api->cmds->register_notification(f->api, "st_notify_fence", on_fencing_ended);
+    f->api->cmds->register_notification(f->api, "st_notify_disconnect", on_fencer_lost);
+    f->retry = 0;
+    proofs_connected(f->a->proofs, f);
+    return G_SOURCE_REMOVE;
+}
+
+char *fencer_read_metadata(struct fencer *f, const char *agent)
+{
+    char *text = NULL;
+    if (f->api->cmds->metadata(f->api, st_opt_sync_call, agent, NULL, &text, METADATA_SECONDS) == 0)
+        return text;
+    free(text);
+    return NULL;
+}
+
+bool fencer_may_be_fencing(struct fencer *f, const char *node)
+{
+    stonith_history_t *list = NULL;
+    bool is_pending = false;
+    if (f->api->cmds->history(f->api, st_opt_sync_call, node, &list, HISTORY_SECONDS) != 0)
+        return true;
+    for (const stonith_history_t *h = list; h; h = h->next)
+        is_pending = is_pending || (h->state != st_done && h->state != st_failed);
+    stonith_history_free(list);
+    return is_pending;
+}
+
+struct fencer *fencer_create(struct adapter *a)
+{
+    struct fencer *f = g_new0(struct fencer, 1);
+    f->a = a;
+    f->api = stonith_api_new();
+    a->external.fenced = json_object();
+    if (!f->api || !a->external.fenced)
+        abort();
+    the_fencer = f;
+    if (on_fencer_retry(f))
+        f->retry = g_timeout_add(RETRY_MS, on_fencer_retry, f);
+    return f;
+}
+
+void fencer_destroy(struct fencer *f)
+{
+    if (!f)
+        return;
+    if (f->retry)
+        g_source_remove(f->retry);
+    stonith_api_delete(f->api);
+    json_decref(f->a->external.fenced);
+    g_free(f);
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_FENCER_H
+#define PACEMAKER_ADAPTER_FENCER_H
+
+#include "pacemaker-adapter/adapter.h"
+
+/* The connection to Pacemaker's fencer. No other module uses the fencer's API, which is deprecated: fencer.c says more. */
+
+/* The outcome of one fencing. All nodes get the same one. */
+struct fencing_event {
+    const char *node;   /* name of the target */
+    const char *action; /* "off", "reboot" or "on" */
+    bool has_succeeded;
+    bool is_manual; /* the administrator has confirmed that the node is off */
+};
+
+/* Follows the outcome of each fencing in the cluster. Fills in a->external.fenced, and notifies a->proofs. */
+struct fencer *fencer_create(struct adapter *a);
+void fencer_destroy(struct fencer *f);
+
+/* The following functions need a connection: proofs_connected() says when there is one. */
+
+/* Returns the XML metadata of a fence agent, or NULL. It waits for the agent. The caller frees the string. */
+char *fencer_read_metadata(struct fencer *f, const char *agent);
+/* Returns whether a fencing of the node is under way, or whether that is unknown. */
+bool fencer_may_be_fencing(struct fencer *f, const char *node);
+
+#endif

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_FENCING_PROOF_H
+#define PACEMAKER_ADAPTER_FENCING_PROOF_H
+
+#include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/fencer.h"
+
+/* Proves that a node was switched off or reset since its service last joined this one. Only an event that the fencer sends
+ * after the node was marked is a proof: a device can report success for an earlier loss after the node is back. Each change is
+ * reported as `fencing` (README.md). */
+
+struct proofs *proofs_create(struct adapter *a);
+void proofs_destroy(struct proofs *all); /* accepts NULL */
+
+/* Forgets what was known about a node whose service has joined, and marks it again. The reports repeat `number`. */
+void proofs_mark(struct proofs *all, const char *node, json_int_t number);
+
+/* Tells the module that the fencer is connected, or with NULL that the connection broke. */
+void proofs_connected(struct proofs *all, struct fencer *fencer);
+void proofs_event(struct proofs *all, const struct fencing_event *e);
+
+#endif

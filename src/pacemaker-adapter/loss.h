@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_LOSS_H
+#define PACEMAKER_ADAPTER_LOSS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Decides what follows when the service has seen that something is gone on which a running resource relies: whether and when
+ * that is reported, and whether the resource is recovered at once. Every decision is made in loss_advance(), from current facts. */
+
+struct loss;
+
+struct loss_facts {
+    const char *instance, *node; /* names of the resource and of this node in Pacemaker */
+    int64_t interval_ms;         /* interval of its monitor; 0 if none runs */
+    int64_t monitor_ms;          /* time that the monitor takes */
+    bool is_busy;                /* Pacemaker works on the resource, and may have caused the loss */
+    bool may_be_busy;            /* a stop could be under way that is not in the CIB yet */
+    bool is_recoverable;
+    bool
+        is_unit; /* systemd has confirmed the loss, and Pacemaker's monitor would only ask it too */
+};
+
+struct loss_events {
+    void (*wake)(void *context); /* asks for a later call of loss_advance() for all losses */
+    void (*report)(void *context, const char *what);
+    void *context;
+};
+
+struct loss *loss_create(const char *what, bool wants_recovery, const struct loss_events *events);
+void loss_destroy(struct loss *l); /* accepts NULL */
+
+/* Takes the next step, if there is one. Returns false when the agent has found the resource running since the loss. */
+bool loss_advance(struct loss *l, const struct loss_facts *f);
+
+#endif

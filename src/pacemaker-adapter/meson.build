@@ -1,0 +1,28 @@
+# What a CIB says of nodes and resources: libxml2 only.
+cib_state_lib = static_library('cib_state', 'cib/config.c', 'cib/history.c', 'cib/state.c',
+  'cib/recovery.c', 'cib/rule.c', 'cib/update.c', 'cib/value.c', 'cib/view.c', 'cib/xml.c', 'cib/monitors.c',
+  include_directories: include_dir, dependencies: xml_dep)
+cib_state_dep = declare_dependency(link_with: cib_state_lib,
+  include_directories: include_dir, dependencies: xml_dep)
+
+# The program needs the libraries of Pacemaker and Corosync. Without them all else is built.
+adapter_deps = [cib_state_dep, base_dep, change_dep, jansson_dep]
+has_adapter = true
+foreach name : ['glib-2.0', 'pacemaker-cib', 'pacemaker-fencing', 'pacemaker-lrmd', 'libquorum', 'libcmap', 'libcfg', 'uuid']
+  dep = dependency(name, required: false)
+  has_adapter = has_adapter and dep.found()
+  adapter_deps += dep
+endforeach
+
+if has_adapter
+  # These parts do no I/O with a cluster, so tests use them too.
+  translation_lib = static_library('pacemaker_translation', 'author.c', 'cib/edit.c', 'cleanup.c', 'forecast.c', 'obstacle/obstacle.c', 'plan/plan.c',
+    'obstacle/advice.c', 'obstacle/config.c', 'obstacle/location.c', 'obstacle/text.c', 'obstacle/tie.c', 'report/instance.c',
+    'plan/config.c', 'plan/move.c', 'plan/node.c', 'plan/order.c', 'plan/policy.c', 'plan/run.c', 'properties.c', 'report/report.c',
+    'cib/edit_option.c', 'plan/operation.c', 'plan/pause.c', 'plan/value.c', 'stored_text.c', 'plan/upkeep.c',
+    'report/config.c', 'report/objects.c', 'report/resource.c', 'report/text.c', dependencies: adapter_deps)
+  translation_dep = declare_dependency(link_with: translation_lib, dependencies: adapter_deps)
+  report_dep = declare_dependency(dependencies: [translation_dep, engine_dep]) # for reports that go on into a model
+  pacemaker_adapter = executable('clusport-pacemaker', 'corosync.c', 'executor.c', 'fencer.c', 'cib_connection.c', 'loss.c', 'main.c',
+    'output.c', 'fencing_proof.c', 'recovery.c', 'request.c', 'running.c', dependencies: translation_dep, install: true, install_dir: pkglibexecdir)
+endif

@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/quote.h"
+#include "base/text.h"
+#include "pacemaker-adapter/cib/edit.h"
+#include "pacemaker-adapter/obstacle/internal.h"
+
+/* Says which command makes Pacemaker manage a resource again, in a form that can be pasted into a shell. */
+
+const char *obstacle_resource_name(const struct cib_resource *r)
+{
+    const char *name = strcmp(r->id, r->name) == 0 ? config_meta(r->xml, "clusapi-name") : NULL;
+    return name ? name : r->name;
+}
+
+/* Returns how many sets of an element have an option. One that gives it this value now is stored in `deciding`. */
+static unsigned count_sets_with(const struct obstacle_search *s, const xmlNode *owner,
+                                const char *kind, const char *name, const char *value,
+                                const xmlNode **deciding)
+{
+    unsigned count = 0;
+    CIB_FOREACH (each, owner, kind) {
+        const xmlNode *set = cib_resolve(each, NULL);
+        CIB_FOREACH (pair, cib_pairs(set), "nvpair") {
+            if (!are_same_text(cib_pair_field(pair, "name", NULL), name))
+                continue;
+            count++;
+            if (are_same_text(cib_pair_field(pair, "value", NULL), value) &&
+                config_set_applies(set, s->state->now))
+                *deciding = set;
+        }
+    }
+    return count;
+}
+
+/* Returns the set that decides a meta attribute, if a value that crm_resource writes may not replace it. Otherwise returns NULL. */
+static const xmlNode *find_stubborn_set(const struct obstacle_search *s, const char *name)
+{
+    const xmlNode *own = obstacle_element_of(s, s->r), *set = NULL;
+    const char *value = obstacle_meta(s, own, name);
+    count_sets_with(s, cib_template_of(own), META, name, value, &set);
+    if (set)
+        return cib_number(cib_attribute(set, "score"), 0) > 0 ? set : NULL;
+    for (const xmlNode *n = own; !set && n && !cib_is(n, "resources"); n = n->parent)
+        if (count_sets_with(s, n, META, name, value, &set) > 1 && set)
+            return set;
+    return NULL;
+}
+
+/* Returns the id of the element on which to change a meta attribute: the nearest one that has it. A value from a template or
+ * from the defaults is overridden on the resource itself, because other resources share it. */
+static const char *find_owner_of_meta(const struct obstacle_search *s, const char *name)
+{
+    const xmlNode *own = obstacle_element_of(s, s->r);
+    const char *value = obstacle_meta(s, own, name);
+    for (const xmlNode *n = own; value && n && !cib_is(n, "resources"); n = n->parent)
+        if (obstacle_option(s, n, "meta_attributes", name) == value)
+            return cib_attribute(n, "id");
+    return own ? cib_attribute(own, "id") : s->r->id;
+}
+
+static char *advise_meta(const struct obstacle_search *s, const char *state, const char *name,
+                         const char *value)
+{
+    const xmlNode *set = find_stubborn_set(s, name);
+    if (set)
+        return text_format("it is %s; change %s in the set %s with " CIB_EDITORS, state, name,
+                           cib_attribute(set, "id"));
+    return text_format("it is %s; 'crm_resource --resource %s --meta --set-parameter %s "
+                       "--parameter-value %s' ends that",
+                       state, shell_escaped(find_owner_of_meta(s, name)), name, value);
+}
+
+/* Without the name of a set, crm_attribute deletes nothing if several sets have the option. */
+static char *advise_cluster_maintenance(const struct obstacle_search *s)
+{
+    const char *name = "maintenance-mode";
+    const xmlNode *set = NULL;
+    const unsigned count =
+        count_sets_with(s, cib_first(s->configuration, "crm_config"), "cluster_property_set", name,
+                        obstacle_cluster_option(s, name), &set);
+    const bool names_set = set && count > 1;
+    return text_format("the whole cluster is in maintenance mode; 'crm_attribute %s%s%s--name %s "
+                       "--delete' ends that",
+                       names_set ? "--set-name " : "",
+                       names_set ? shell_escaped(cib_attribute(set, "id")) : "",
+                       names_set ? " " : "", name);
+}
+
+static char *advise_node_maintenance(const struct obstacle_search *s, const struct cib_node *n)
+{
+    const bool is_transient = obstacle_option(s, cib_first(n->state, "transient_attributes"),
+                                              "instance_attributes", "maintenance");
+    if (cib_true(cib_node_attribute(n, "maintenance"), false))
+        return text_format("%s is in maintenance; 'crm_attribute --node %s --name maintenance "
+                           "%s--delete' ends that",
+                           n->name, shell_escaped(n->name),
+                           is_transient ? "--lifetime reboot " : "");
+    /* A remote node is in maintenance while its connection is unmanaged. */
+    for (size_t i = 0; i < s->state->resource_count; i++) {
+        const struct cib_resource *r = &s->state->resources[i];
+        if (r->part != CIB_PART_CONNECTION || r == s->r || strcmp(r->id, n->name) != 0)
+            continue;
+        struct cib_resource connection = *r;
+        connection.node_count = n->kind == CIB_NODE_REMOTE ? 0 : r->node_count;
+        _cleanup_free_ char *advice = obstacle_explain_unmanaged(s->state, s->cib, &connection);
+        return advice ? text_format("the connection to %s is not managed: %s", n->name, advice)
+                      : NULL;
+    }
+    return NULL;
+}
+
+char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNode *cib,
+                                 const struct cib_resource *r)
+{
+    const struct obstacle_search s = obstacle_search_for(state, cib, r);
+    if (state->maintenance)
+        return advise_cluster_maintenance(&s);
+    for (size_t i = 0; i < r->node_count; i++)
+        if (r->nodes[i]->maintenance && !r->nodes[i]->internal)
+            return advise_node_maintenance(&s, r->nodes[i]);
+    if (r->orphan) {
+        const char *option = obstacle_cluster_option(&s, "stop-removed-resources")
+                                 ? "stop-removed-resources"
+                                 : "stop-orphan-resources";
+        if (!cib_true(obstacle_cluster_option(&s, option), true))
+            return text_format("it is no longer configured; 'crm_attribute --name %s --delete' has "
+                               "Pacemaker stop all such resources",
+                               option);
+    }
+    /* The API has a maintenance mode only for resources that are online. */
+    if (r->maintenance && r->condition == CIB_ONLINE && !r->is_instance && r->xml)
+        return text_format("it is in maintenance; 'clusport resource maintenance %s off' ends that",
+                           shell_escaped_name(obstacle_resource_name(r)));
+    if (cib_true(obstacle_meta(&s, obstacle_element_of(&s, r), "maintenance"), false))
+        return advise_meta(&s, "in maintenance", "maintenance", "false");
+    return advise_meta(&s, "unmanaged", "is-managed", "true");
+}

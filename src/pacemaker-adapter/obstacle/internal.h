@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_OBSTACLE_INTERNAL_H
+#define PACEMAKER_ADAPTER_OBSTACLE_INTERNAL_H
+
+#include <string.h>
+
+#include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/report/config.h"
+
+/* The functions that the files obstacle*.c share. An "element" is a <primitive>, <group>, <clone> or <bundle>.
+ * tests/pacemaker/compare-reasons compares their results with those of Pacemaker's scheduler. */
+
+struct obstacle_search {
+    const struct cluster_state *state;
+    const xmlNode *cib, *configuration;
+    const struct cib_resource *r;
+    const struct cib_node *node; /* NULL while no single node is examined */
+    const GArray *ties;          /* obstacle_find_ties() of `r`, where it is needed */
+};
+
+static inline struct obstacle_search obstacle_search_for(const struct cluster_state *state,
+                                                         const xmlNode *cib,
+                                                         const struct cib_resource *r)
+{
+    return (struct obstacle_search){
+        .state = state, .cib = cib, .configuration = cib_first(cib, "configuration"), .r = r};
+}
+
+static inline bool are_same_text(const char *a, const char *b)
+{
+    return a && b && strcmp(a, b) == 0;
+}
+
+static inline bool obstacle_is_fence_device(const struct cib_resource *r)
+{
+    return g_str_has_prefix(r->type, "stonith:");
+}
+
+/* ---- obstacle_config.c: options, and the meaning of names ---- */
+
+const char *obstacle_option(const struct obstacle_search *s, const xmlNode *owner, const char *set,
+                            const char *name);
+const char *obstacle_cluster_option(const struct obstacle_search *s, const char *name);
+/* Returns a meta attribute of an element, which may be inherited. */
+const char *obstacle_meta(const struct obstacle_search *s, const xmlNode *element,
+                          const char *name);
+/* Returns whether the element's target-role is Stopped. */
+bool obstacle_is_switched_off(const struct obstacle_search *s, const xmlNode *element);
+
+/* Returns the resource's <primitive>, or the element that implies the resource. Returns NULL for an orphan. */
+const xmlNode *obstacle_element_of(const struct obstacle_search *s, const struct cib_resource *r);
+const xmlNode *obstacle_outermost(const xmlNode *element);
+bool obstacle_has_instances(const xmlNode *element); /* is a clone or bundle */
+/* Appends the elements that a name in a constraint means. A tag or template can mean several. */
+void obstacle_expand_name(const struct obstacle_search *s, const char *name, GPtrArray *elements);
+/* Returns whether the resource is the element or a part of it. An anchor stands for its group. */
+bool obstacle_is_within(const struct obstacle_search *s, const xmlNode *element);
+/* Returns whether a location or ticket constraint applies to the resource in other roles than the promoted one. */
+bool obstacle_is_constrained(const struct obstacle_search *s, const xmlNode *constraint);
+/* Returns the resource of a <primitive>. For one in a clone that is an instance which does not run. */
+struct cib_resource obstacle_resource_of(const struct obstacle_search *s, const xmlNode *primitive);
+
+/* ---- obstacle_location.c ---- */
+
+/* Returns what location constraints and the node's health have against the node. */
+struct obstacle obstacle_find_ban(const struct obstacle_search *s);
+
+/* ---- obstacle_tie.c ---- */
+
+enum tie_kind {
+    TIE_AFTER,   /* the resource starts after the other one */
+    TIE_WITH,    /* it must run where the other one runs */
+    TIE_APART,   /* it must not run there */
+    TIE_AVOIDED, /* the other one must not run where the resource runs */
+};
+
+/* One pair of a mandatory constraint. A constraint with sets, tags or templates has many. */
+struct tie {
+    enum tie_kind kind;
+    const xmlNode *other;  /* element */
+    enum cib_role role;    /* role of the other one that counts; CIB_STARTED if each does */
+    const char *shared;    /* node attribute that says which nodes count as the same, or NULL */
+    const xmlNode *choice; /* one tie of this <resource_set> is enough; NULL if it is needed */
+    int64_t score;         /* of a colocation */
+    bool has_influence;    /* Pacemaker moves the other one so that the resource can run */
+    bool is_symmetrical;   /* the other one stops only after the resource */
+};
+
+#define TIES_FOREACH(tie_, s)                                                                      \
+    for (const struct tie *tie_ = (const struct tie *)(void *)(s)->ties->data;                     \
+         tie_ && tie_ < &g_array_index((s)->ties, struct tie, (s)->ties->len); tie_++)
+
+/* Returns an array of the ties of the resource to others. */
+GArray *obstacle_find_ties(const struct obstacle_search *s);
+/* Returns the member of a <group> after which the resource starts, or NULL. */
+const xmlNode *obstacle_predecessor(const struct obstacle_search *s);
+/* Returns how many instances of the other resource have the tie's role on the node, or with NULL anywhere. */
+size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie *t,
+                               const struct cib_node *n);
+
+/* ---- obstacle.c ---- */
+
+struct obstacle obstacle_find(const struct obstacle_search *s);
+/* Returns whether a part of the element cannot run on the node, wherever other resources run. */
+bool obstacle_hinders(const struct obstacle_search *s, const xmlNode *element,
+                      const struct cib_node *n);
+
+#endif

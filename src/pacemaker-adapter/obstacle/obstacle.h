@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_OBSTACLE_OBSTACLE_H
+#define PACEMAKER_ADAPTER_OBSTACLE_OBSTACLE_H
+
+#include <jansson.h>
+
+#include "pacemaker-adapter/cib/state.h"
+
+/* Explains why Pacemaker does not run a resource on a node, or anywhere. Pacemaker does not say so itself: its scheduler knows
+ * only scores. This module does no I/O. */
+
+enum obstacle_kind {
+    OBSTACLE_NONE,
+    OBSTACLE_DOWN,        /* the node is down, or joining */
+    OBSTACLE_STOPPING,    /* the node is shutting down */
+    OBSTACLE_PAUSED,      /* the node takes no resources */
+    OBSTACLE_MAINTENANCE, /* the node is in maintenance */
+    OBSTACLE_HEALTH,      /* subject: the node's attribute that is red or yellow */
+    OBSTACLE_CONSTRAINT,  /* subject: the constraint's id */
+    OBSTACLE_NO_OWNER,    /* the node is not a possible owner of the resource */
+    OBSTACLE_NOT_CHOSEN,  /* the cluster is asymmetric, and no constraint allows the node */
+    OBSTACLE_FAILURES,    /* subject: the resource that has failed too often there */
+    OBSTACLE_AGENT,       /* subject: why the agent cannot run there at all */
+    OBSTACLE_APART,       /* subject: the resource there with which it must not run */
+    OBSTACLE_AWAY,        /* subject: the resource with which it must run, and which is not there */
+    OBSTACLE_CAPACITY,    /* subject: the attribute of which the node has too little left */
+};
+
+struct obstacle {
+    enum obstacle_kind kind;
+    const char *subject;  /* points into the CIB or its state; may be NULL */
+    const char *resource; /* id of the resource, parent or anchor that the obstacle concerns */
+    bool may_pass;        /* Pacemaker may remove it, for example by moving other resources */
+    bool is_promoted;     /* the subject is the promoted instance of that resource */
+    const char *shared;   /* node attribute by which a colocation compares nodes, or NULL */
+};
+
+/* Returns what keeps a resource, or one of its parents, away from the node. */
+struct obstacle obstacle_on_node(const struct cluster_state *s, const xmlNode *cib,
+                                 const struct cib_resource *r, const struct cib_node *n);
+
+/* Returns as malloc'ed text why a wanted resource does not run, such as "failed too often on node1 and node2". A text that
+ * begins with "waits" names something that Pacemaker may be about to change. Returns NULL if no reason is known, which does not
+ * mean that Pacemaker will start the resource. */
+char *obstacle_explain(const struct cluster_state *s, const xmlNode *cib,
+                       const struct cib_resource *r);
+
+/* Does the same for a clone's instance on this node, which the state does not list. Returns NULL if it is not wanted. */
+char *obstacle_explain_instance(const struct cluster_state *s, const xmlNode *cib,
+                                const struct cib_group *group, const char *id,
+                                const struct cib_node *node);
+
+/* Returns as malloc'ed text why Pacemaker does not manage a resource and how to change that, or NULL if out of memory. */
+char *obstacle_explain_unmanaged(const struct cluster_state *s, const xmlNode *cib,
+                                 const struct cib_resource *r);
+
+/* Returns a blocked resource that must stop before this one can, or NULL. */
+const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
+                                                      const xmlNode *cib,
+                                                      const struct cib_resource *r);
+
+/* Adds the scores with which the optional colocations of a resource pull at others. `pulls` maps the ids of outermost primitives
+ * and groups to their sums. */
+void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
+                        const struct cib_resource *r, json_t *pulls);
+
+/* These return the name that users see. */
+const char *obstacle_resource_name(const struct cib_resource *r);
+const char *obstacle_element_name(const xmlNode *element);
+
+/* Returns a lost node that is not fenced yet, or NULL. Until it is fenced, Pacemaker starts only fence devices. */
+const struct cib_node *obstacle_unfenced_node(const struct cluster_state *s);
+
+/* Returns the exit code of an agent in words; see https://github.com/ClusterLabs/OCF-spec. */
+const char *obstacle_exit_text(int result);
+
+#endif

@@ -1,0 +1,418 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+
+#include "base/buffer.h"
+#include "base/text.h"
+#include "pacemaker-adapter/obstacle/internal.h"
+
+/* Says in words why a resource runs nowhere. */
+
+/* ---- the obstacles on each node ---- */
+
+/* The number of a sentence is that of an enum obstacle_kind, or this one. */
+#define SENTENCE_SHARED (OBSTACLE_CAPACITY + 1)
+
+struct node_obstacle {
+    const struct cib_node *node;
+    size_t sentence;
+    char *subject;
+};
+
+/* Appends "a", "a and b" or "a, b and c", with each text only once. */
+static void append_list(struct buffer *out, const char *const *texts, size_t count)
+{
+    const char **unique = calloc(count, sizeof(*unique));
+    size_t size = 0;
+    for (size_t i = 0; unique && i < count; i++) {
+        size_t same = 0;
+        while (same < size && !are_same_text(unique[same], texts[i]))
+            same++;
+        if (same == size && texts[i])
+            unique[size++] = texts[i];
+    }
+    for (size_t i = 0; i < size; i++)
+        buffer_printf(out, "%s%s", i == 0 ? "" : i + 1 == size ? " and " : ", ", unique[i]);
+    free(unique);
+}
+
+/* In these sentences %n is the nodes, %i the nodes with "is" or "are", and %s the subjects. */
+static const char *const sentences[] = {
+    [OBSTACLE_DOWN] = "%i down",
+    [OBSTACLE_STOPPING] = "%i shutting down",
+    [OBSTACLE_PAUSED] = "%i paused",
+    [OBSTACLE_MAINTENANCE] = "%i in maintenance",
+    [OBSTACLE_HEALTH] = "%i in bad health (%s)",
+    [OBSTACLE_CONSTRAINT] = "banned from %n by %s",
+    [OBSTACLE_NO_OWNER] = "%i not among the possible owners",
+    [OBSTACLE_NOT_CHOSEN] = "no constraint allows %n, which symmetric-cluster=false requires",
+    [OBSTACLE_FAILURES] = "failed too often on %n",
+    [OBSTACLE_AGENT] = "cannot run on %n: %s",
+    [OBSTACLE_APART] = "must not run with %s, which is on %n",
+    [OBSTACLE_AWAY] = "must run with %s, which is not on %n",
+    [OBSTACLE_CAPACITY] = "too little %s on %n",
+    [SENTENCE_SHARED] = "must not share %s, which rules out %n",
+};
+
+/* Appends one of the sentences, for all nodes that have its obstacle. A `subject` other than NULL selects among them. */
+static void append_sentence(struct buffer *out, const struct node_obstacle *all, size_t count,
+                            size_t sentence, const char *subject)
+{
+    _cleanup_free_ const char **nodes = calloc(count + 1, sizeof(*nodes));
+    _cleanup_free_ const char **subjects = calloc(count + 1, sizeof(*subjects));
+    size_t found = 0;
+    for (size_t i = 0; nodes && subjects && i < count; i++) {
+        if (all[i].sentence != sentence || (subject && !are_same_text(all[i].subject, subject)))
+            continue;
+        nodes[found] = all[i].node->name;
+        subjects[found++] = all[i].subject;
+    }
+    if (found > 0 && out->size > 0)
+        buffer_append(out, "; ", 2);
+    for (const char *at = found > 0 ? sentences[sentence] : ""; *at; at++) {
+        if (*at != '%') {
+            buffer_append(out, at, 1);
+            continue;
+        }
+        at++;
+        append_list(out, *at == 's' ? subjects : nodes, found);
+        if (*at == 'i')
+            buffer_printf(out, found > 1 ? " are" : " is");
+    }
+}
+
+/* A sentence that says where another resource is holds for only one of them. */
+static void append_sentences(struct buffer *out, const struct node_obstacle *all, size_t count,
+                             size_t sentence)
+{
+    if (sentence != OBSTACLE_APART && sentence != OBSTACLE_AWAY) {
+        append_sentence(out, all, count, sentence, NULL);
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        bool is_first = all[i].sentence == sentence;
+        for (size_t k = 0; k < i && is_first; k++)
+            is_first =
+                all[k].sentence != sentence || !are_same_text(all[k].subject, all[i].subject);
+        if (is_first)
+            append_sentence(out, all, count, sentence, all[i].subject);
+    }
+}
+
+static struct node_obstacle word_obstacle(const struct cib_node *n, struct obstacle o)
+{
+    const char *role = o.is_promoted ? "the promoted instance of " : "";
+    if (o.kind == OBSTACLE_APART && o.shared)
+        return (struct node_obstacle){n, SENTENCE_SHARED,
+                                      text_format("its %s with %s%s", o.shared, role, o.subject)};
+    return (struct node_obstacle){n, o.kind,
+                                  o.subject ? text_format("%s%s", role, o.subject) : NULL};
+}
+
+/* Fence devices and guest nodes run only on nodes with Corosync. */
+static bool is_candidate_node(const struct obstacle_search *s, const struct cib_node *n)
+{
+    if (s->node)
+        return n == s->node;
+    return n->kind == CIB_NODE_MEMBER || (!n->internal && !obstacle_is_fence_device(s->r) &&
+                                          !obstacle_meta(s, s->r->xml, "remote-node"));
+}
+
+/* Lists the obstacles on all nodes, or only on that of the search. Returns NULL if one node has none. */
+static char *explain_each_node(const struct obstacle_search *s, bool *ret_may_pass)
+{
+    const struct cluster_state *state = s->state;
+    _cleanup_free_ struct node_obstacle *all = calloc(state->node_count + 1, sizeof(*all));
+    _cleanup_(buffer_fini) struct buffer out = {0};
+    struct obstacle_search each = *s;
+    bool has_free_node = false, may_pass = false;
+    size_t count = 0;
+    for (size_t i = 0; all && i < state->node_count && !has_free_node; i++) {
+        each.node = &state->nodes[i];
+        if (!is_candidate_node(s, each.node))
+            continue;
+        const struct obstacle o = obstacle_find(&each);
+        has_free_node = !o.kind;
+        may_pass = may_pass || o.may_pass;
+        all[count++] = word_obstacle(each.node, o);
+    }
+    for (size_t k = OBSTACLE_DOWN; !has_free_node && k < ARRAY_SIZE(sentences); k++)
+        append_sentences(&out, all, count, k);
+    for (size_t i = 0; i < count; i++)
+        free(all[i].subject);
+    if (out.size == 0 || buffer_append(&out, "", 1) < 0)
+        return NULL;
+    *ret_may_pass = may_pass;
+    return (char *)buffer_take(&out, &count);
+}
+
+/* ---- the whole cluster ---- */
+
+static bool requires_only(const struct obstacle_search *s, const char *what)
+{
+    return are_same_text(obstacle_meta(s, obstacle_element_of(s, s->r), "requires"), what);
+}
+
+static char *explain_cluster_obstacle(const struct obstacle_search *s)
+{
+    if (s->state->stops_all)
+        return strdup("the cluster's property stop-all-resources is set");
+    if (!s->state->has_quorum && !requires_only(s, "nothing") &&
+        !are_same_text(obstacle_cluster_option(s, "no-quorum-policy"), "ignore"))
+        return strdup("the cluster has no quorum");
+    if (s->state->fencing && !s->state->has_fence_device &&
+        !cib_true(obstacle_cluster_option(s, "have-watchdog"), false))
+        return text_format(
+            "Pacemaker starts nothing, because no fencing device is configured; to try "
+            "it without: 'crm_attribute --name %s --update false'",
+            obstacle_cluster_option(s, "fencing-enabled") ? "fencing-enabled" : "stonith-enabled");
+    return NULL;
+}
+
+static char *explain_ticket(const struct obstacle_search *s)
+{
+    const xmlNode *tickets = cib_first(cib_first(s->cib, "status"), "tickets");
+    CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_ticket") {
+        const char *ticket = cib_attribute(c, "ticket");
+        const xmlNode *state = cib_first(tickets, "ticket_state");
+        if (!ticket || !obstacle_is_constrained(s, c))
+            continue;
+        while (state && !cib_has(state, "id", ticket))
+            state = cib_next(state, "ticket_state");
+        if (!cib_true(cib_attribute(state, "granted"), false))
+            return text_format("needs the ticket '%s', which is not granted to this cluster",
+                               ticket);
+        if (cib_true(cib_attribute(state, "standby"), false))
+            return text_format("needs the ticket '%s', which is in standby", ticket);
+    }
+    return NULL;
+}
+
+/* With shutdown-lock, resources stay stopped while their node is shut down. */
+static char *explain_shutdown_lock(const struct obstacle_search *s)
+{
+    const int64_t limit = cib_duration_ms(obstacle_cluster_option(s, "shutdown-lock-limit")) / 1000;
+    const bool has_locks = cib_true(obstacle_cluster_option(s, "shutdown-lock"), false);
+    for (size_t i = 0; has_locks && !s->r->is_instance && i < s->state->node_count; i++) {
+        const struct cib_node *n = &s->state->nodes[i];
+        CIB_FOREACH (h, cib_first(cib_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {
+            const int64_t since = cib_number(cib_attribute(h, "shutdown-lock"), 0);
+            if (!n->online && since > 0 && cib_has(h, "id", s->r->id) &&
+                (limit == 0 || since >= s->state->now - limit))
+                return text_format("shutdown-lock keeps it for %s, which is down", n->name);
+        }
+    }
+    return NULL;
+}
+
+/* The instances of an anonymous clone share their id, and on-fail=stop stops them all. */
+static char *explain_failed_instance(const struct obstacle_search *s)
+{
+    for (size_t i = 0; s->r->is_instance && i < s->state->resource_count; i++) {
+        const struct cib_resource *other = &s->state->resources[i];
+        if (other->on_fail == ON_FAIL_STOP && s->r->on_fail != ON_FAIL_STOP &&
+            strcmp(other->id, s->r->id) == 0)
+            return text_format("%s has failed, and on-fail=stop keeps all instances stopped",
+                               other->name);
+    }
+    return NULL;
+}
+
+static char *explain_fencing(const struct obstacle_search *s)
+{
+    const struct cib_node *lost = obstacle_unfenced_node(s->state);
+    if (!lost || obstacle_is_fence_device(s->r) || requires_only(s, "nothing") ||
+        requires_only(s, "quorum"))
+        return NULL;
+    return text_format("waits until %s is fenced", lost->name);
+}
+
+/* ---- other resources ---- */
+
+static bool is_hindered_everywhere(const struct obstacle_search *s, const xmlNode *element)
+{
+    bool is_hindered = true;
+    for (size_t i = 0; i < s->state->node_count && is_hindered; i++)
+        is_hindered =
+            s->state->nodes[i].internal || obstacle_hinders(s, element, &s->state->nodes[i]);
+    return is_hindered;
+}
+
+/* Names a resource with which this one must run, and which cannot run. That can be the anchor of its group. */
+static char *explain_hindered_partner(const struct obstacle_search *s)
+{
+    const struct cib_group *g = s->r->in;
+    if (g && g->has_anchor && !g->owner && obstacle_is_switched_off(s, g->xml))
+        return text_format("must run with '%s', which does not run", obstacle_element_name(g->xml));
+    TIES_FOREACH(t, s)
+    {
+        const struct tie any_role = {.kind = TIE_WITH, .other = t->other, .role = CIB_STARTED};
+        if (t->kind == TIE_WITH && obstacle_count_partners(s, &any_role, NULL) == 0 &&
+            is_hindered_everywhere(s, t->other))
+            return text_format("must run with '%s', which does not run",
+                               obstacle_element_name(t->other));
+    }
+    return NULL;
+}
+
+/* Returns the node on which the other resource of an order must run, or NULL if any will do. */
+static const struct cib_node *find_interleaved_node(const struct obstacle_search *s,
+                                                    const struct tie *t)
+{
+    const xmlNode *top = obstacle_outermost(s->r->xml);
+    const bool is_interleaved = s->r->is_instance && obstacle_has_instances(t->other) &&
+                                t->role == CIB_STARTED &&
+                                cib_true(obstacle_meta(s, top, "interleave"), false);
+    return is_interleaved ? s->node : NULL;
+}
+
+static char *explain_order(const struct obstacle_search *s, const struct tie *t)
+{
+    const char *name = obstacle_element_name(t->other),
+               *state = t->role == CIB_PROMOTED ? "promoted" : "online";
+    const struct cib_node *node = find_interleaved_node(s, t);
+    const int64_t count = (int64_t)obstacle_count_partners(s, t, node),
+                  needed = obstacle_has_instances(t->other) && t->role == CIB_STARTED
+                               ? cib_number(obstacle_meta(s, t->other, "clone-min"), 1)
+                               : 1;
+    if (needed > 1 && (int64_t)obstacle_count_partners(s, t, NULL) < needed)
+        return text_format("waits until '%s' is online on %d nodes (clone-min)", name,
+                           (int)MIN(needed, CIB_INFINITY));
+    if (count > 0)
+        return NULL;
+    return text_format("waits until '%s' is %s%s%s", name, state, node ? " on " : "",
+                       node ? node->name : "");
+}
+
+static char *explain_choice(const struct obstacle_search *s, const struct tie *one)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    TIES_FOREACH(t, s)
+    {
+        if (t->choice != one->choice)
+            continue;
+        if (obstacle_count_partners(s, t, NULL) > 0)
+            return NULL;
+        g_string_append_printf(names, "%s'%s'", names->len > 0 ? " or " : "",
+                               obstacle_element_name(t->other));
+    }
+    return text_format("waits until %s is %s", names->str,
+                       one->role == CIB_PROMOTED ? "promoted" : "online");
+}
+
+/* Names another resource that must run first, or on the same node, and does not run yet. */
+static char *explain_awaited_partner(const struct obstacle_search *s)
+{
+    char *text = NULL;
+    TIES_FOREACH(t, s)
+    {
+        if (text)
+            break;
+        if (t->kind == TIE_AFTER)
+            text = t->choice ? explain_choice(s, t) : explain_order(s, t);
+        else if (t->kind == TIE_WITH && obstacle_count_partners(s, t, NULL) == 0)
+            text = text_format("waits until '%s' is %s, because it must run with it",
+                               obstacle_element_name(t->other),
+                               t->role == CIB_PROMOTED ? "promoted" : "online");
+    }
+    return text;
+}
+
+/* Names the member of a <group> before this one, if that does not run. */
+static char *explain_predecessor(const struct obstacle_search *s)
+{
+    const struct tie t = {.kind = TIE_AFTER, .other = obstacle_predecessor(s), .role = CIB_STARTED};
+    if (!t.other || obstacle_count_partners(s, &t, s->r->is_instance ? s->node : NULL) > 0)
+        return NULL;
+    return text_format("waits until '%s' is online", obstacle_element_name(t.other));
+}
+
+/* ---- all reasons ---- */
+
+/* Certain obstacles come first, then what the resource waits for. */
+static char *explain_absence_of(struct obstacle_search s, bool may_pass)
+{
+    static char *(*const obstacles[])(const struct obstacle_search *s) = {
+        explain_cluster_obstacle, explain_ticket, explain_shutdown_lock, explain_failed_instance,
+        explain_hindered_partner};
+    static char *(*const waits[])(const struct obstacle_search *s) = {
+        explain_predecessor, explain_awaited_partner, explain_fencing};
+    g_autoptr(GArray) ties = obstacle_find_ties(&s);
+    char *text = NULL;
+    bool nodes_may_pass = false;
+    s.ties = ties;
+    for (size_t i = 0; i < ARRAY_SIZE(obstacles) && !text; i++)
+        text = obstacles[i](&s);
+    _cleanup_free_ char *nodes = text ? NULL : explain_each_node(&s, &nodes_may_pass);
+    if (nodes && !may_pass && !nodes_may_pass)
+        return TAKE_PTR(nodes);
+    for (size_t i = 0; i < ARRAY_SIZE(waits) && !text; i++)
+        text = waits[i](&s);
+    return text || !nodes ? text : text_format("waits for a node: %s", nodes);
+}
+
+/* Returns the node of an instance like "web@node1". */
+static const struct cib_node *node_of_instance(const struct cluster_state *state, const char *name)
+{
+    const char *at = strrchr(name, '@');
+    for (size_t i = 0; at && i < state->node_count; i++)
+        if (strcmp(state->nodes[i].name, at + 1) == 0)
+            return &state->nodes[i];
+    return NULL;
+}
+
+/* Returns whether Pacemaker may move the resource's group to a node on which the resource can run. */
+static bool may_move_group(const struct obstacle_search *s)
+{
+    const struct cluster_state *state = s->state;
+    if (!cib_true(obstacle_meta(s, s->r->xml, "critical"), true))
+        return false;
+    for (size_t i = 0; i < state->node_count; i++) {
+        const struct cib_node *n = &state->nodes[i];
+        bool is_free = n != s->node && !n->internal;
+        for (size_t k = 0; k < state->resource_count && is_free; k++) {
+            const struct cib_resource *r = &state->resources[k];
+            if (r->in == s->r->in && r->xml && (r == s->r || r->role != CIB_STOPPED))
+                is_free = !obstacle_hinders(s, r->xml, n);
+        }
+        if (is_free)
+            return true;
+    }
+    return false;
+}
+
+char *obstacle_explain(const struct cluster_state *state, const xmlNode *cib,
+                       const struct cib_resource *r)
+{
+    struct obstacle_search s = obstacle_search_for(state, cib, r);
+    /* The running part of a group decides where the rest runs. */
+    s.node = r->is_instance ? node_of_instance(state, r->name) : r->in ? r->in->owner : NULL;
+    return explain_absence_of(s, s.node && !r->is_instance && may_move_group(&s));
+}
+
+char *obstacle_explain_instance(const struct cluster_state *state, const xmlNode *cib,
+                                const struct cib_group *group, const char *id,
+                                const struct cib_node *node)
+{
+    struct obstacle_search s = obstacle_search_for(state, cib, NULL);
+    const xmlNode *xml = cib_find_primitive(group->xml, id);
+    if (!xml)
+        return NULL;
+    const struct cib_resource r = obstacle_resource_of(&s, xml);
+    const char *limit = obstacle_meta(&s, group->xml, "clone-max");
+    int64_t active = 0;
+    s.r = &r;
+    s.node = node;
+    if (!r.wanted)
+        return group->wanted ? strdup("its target-role is Stopped") : NULL;
+    if (!r.managed)
+        return strdup("unmanaged");
+    /* An instance that has to leave its node may come here. */
+    for (size_t i = 0; limit && i < state->resource_count; i++) {
+        const struct cib_resource *other = &state->resources[i];
+        active += other->xml == xml && other->owner && !other->failed &&
+                  !obstacle_hinders(&s, group->xml, other->owner);
+    }
+    if (limit && active >= cib_number(limit, CIB_INFINITY))
+        return text_format("clone-max is %s, and that many instances run elsewhere", limit);
+    return explain_absence_of(s, false);
+}

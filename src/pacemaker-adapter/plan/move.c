@@ -1,0 +1,417 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/plan/plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "base/quote.h"
+#include "base/text.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
+
+/* ---- what keeps a group away from a node ---- */
+
+/* Returns whether r moves with the group: it is one of its resources, or its anchor. */
+static bool moves_along(const struct plan *p, const char *group, const struct cib_resource *r)
+{
+    return plan_contains(p, group, r) || (r->part == CIB_PART_ANCHOR && strcmp(r->id, group) == 0);
+}
+
+/* Returns whether other resources may make room or come along, which only a forecast can tell. */
+static bool may_give_way(enum obstacle_kind kind)
+{
+    return kind == OBSTACLE_APART || kind == OBSTACLE_AWAY || kind == OBSTACLE_CAPACITY;
+}
+
+/* Returns the first obstacle for a part of the group, and that part. Constraints also count for stopped resources. Other
+ * obstacles count only for a critical resource that runs. */
+static struct obstacle find_obstacle_of_group(const struct plan *p, const char *group,
+                                              const struct cib_node *to, bool is_certain,
+                                              const struct cib_resource **ret)
+{
+    struct obstacle o = {0};
+    RESOURCES_FOREACH(r, p->adapter)
+    {
+        if (o.kind || !moves_along(p, group, r))
+            continue;
+        o = obstacle_on_node(p->adapter->state, p->adapter->tree, r, to);
+        *ret = r;
+        if ((o.kind != OBSTACLE_CONSTRAINT && o.kind != OBSTACLE_NO_OWNER &&
+             (r->role == CIB_STOPPED || !r->is_critical)) ||
+            (is_certain && may_give_way(o.kind)))
+            o.kind = OBSTACLE_NONE;
+    }
+    return o;
+}
+
+/* Returns malloc'ed text that says what is in the way and what to do about it. */
+static char *describe_obstacle(const struct obstacle *o, const struct cib_resource *r,
+                               const struct cib_node *to)
+{
+    const char *subject = o->subject ? o->subject : "a rule", *name = to->name;
+    switch (o->kind) {
+    case OBSTACLE_DOWN:
+        return text_format("%s is down", name);
+    case OBSTACLE_STOPPING:
+        return text_format("%s is shutting down", name);
+    case OBSTACLE_PAUSED:
+        return text_format("%s is paused; resume it first", name);
+    case OBSTACLE_MAINTENANCE:
+        return text_format("%s is in maintenance; end that first", name);
+    case OBSTACLE_HEALTH:
+        return text_format("%s is in bad health (%s)", name, subject);
+    case OBSTACLE_CONSTRAINT:
+        return text_format(
+            "constraint %s keeps %s away from %s; 'pcs constraint delete %s' removes it", subject,
+            o->resource ? o->resource : r->id, name, shell_escaped(subject));
+    case OBSTACLE_NO_OWNER: {
+        const char *shown = obstacle_resource_name(r);
+        return text_format(
+            "%s is not a possible owner of %s; 'clusport resource owners %s NODE...' "
+            "changes that",
+            name, shown, shell_escaped_name(shown));
+    }
+    case OBSTACLE_NOT_CHOSEN:
+        return text_format("no constraint allows it on %s, which symmetric-cluster=false requires; "
+                           "'pcs constraint location %s prefers %s=0' does",
+                           name, shell_escaped(o->resource ? o->resource : r->group),
+                           shell_escaped(name));
+    case OBSTACLE_FAILURES:
+        return text_format("%s failed too often on %s; when the cause is gone, run "
+                           "'crm_resource --cleanup --resource %s --node %s'",
+                           r->name, name, shell_escaped(r->id), shell_escaped(name));
+    case OBSTACLE_AGENT:
+        return text_format("%s cannot run on %s: %s; when the cause is gone, run "
+                           "'crm_resource --cleanup --resource %s --node %s'",
+                           r->name, name, subject, shell_escaped(r->id), shell_escaped(name));
+    case OBSTACLE_APART:
+        return text_format("%s must not run with %s, which is on %s", r->name, subject, name);
+    case OBSTACLE_AWAY:
+        return text_format("%s must run with %s, which is not on %s; move that", r->name, subject,
+                           name);
+    case OBSTACLE_CAPACITY:
+        return text_format("%s has too little %s left", name, subject);
+    case OBSTACLE_NONE:
+        break;
+    }
+    return NULL;
+}
+
+static uint32_t code_of_obstacle(enum obstacle_kind kind)
+{
+    return kind == OBSTACLE_NONE                                ? ERR_SUCCESS
+           : kind == OBSTACLE_DOWN || kind == OBSTACLE_STOPPING ? ERR_CLUSTER_NODE_DOWN
+           : kind == OBSTACLE_PAUSED                            ? ERR_CLUSTER_NODE_PAUSED
+                                                                : ERR_NODE_CANT_HOST_RESOURCE;
+}
+
+/* Returns the error that a move to the node would give, with its reason, or ERR_SUCCESS. */
+static uint32_t check_move_to_node(const struct plan *p, const char *group,
+                                   const struct cib_node *to, char **ret_reason)
+{
+    const struct cib_resource *r = NULL;
+    struct obstacle o = to->closed ? (struct obstacle){.kind = OBSTACLE_PAUSED}
+                                   : find_obstacle_of_group(p, group, to, true, &r);
+    *ret_reason = describe_obstacle(&o, r, to);
+    return code_of_obstacle(o.kind);
+}
+
+/* ---- the constraint ---- */
+
+/* Gets this machine's name up to the first dot. In the id of a move, the first dot ends it. */
+static void own_label(char out[65])
+{
+    if (gethostname(out, 64) < 0)
+        *out = '\0';
+    out[64] = '\0';
+    out[strcspn(out, ".")] = '\0';
+}
+
+xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const char *score)
+{
+    char label[65];
+    own_label(label);
+    xmlNode *n = cib_edit_new(&p->edit, cib_edit_section(&p->edit, "constraints"), "rsc_location",
+                              CIB_MOVE "%s.%s", label, name);
+    cib_edit_attribute(&p->edit, n, "node", node);
+    cib_edit_attribute(&p->edit, n, "score", score);
+    p->move = p->edit.code ? NULL : strdup(cib_attribute(n, "id"));
+    return n;
+}
+
+static void check_destination(struct plan *p, const struct cib_group *g, const struct cib_node *to)
+{
+    const struct cib_node *nodes = p->adapter->state->nodes;
+    _cleanup_free_ char *reason = NULL;
+    uint32_t code = to ? check_move_to_node(p, g->id, to, &reason) : ERR_NODE_CANT_HOST_RESOURCE;
+    for (size_t i = 0; !to && i < p->adapter->state->node_count && code; i++) {
+        if (&nodes[i] == g->owner || nodes[i].internal)
+            continue;
+        free(TAKE_PTR(reason));
+        code = check_move_to_node(p, g->id, &nodes[i], &reason);
+    }
+    if (code)
+        cib_edit_refuse(&p->edit, code, "%s cannot move: %s", g->id,
+                        reason ? reason : "there is no other node");
+}
+
+/* The CIB calls a resource active also when its start has failed. */
+static bool is_really_running(const struct cib_resource *r)
+{
+    return r->role != CIB_STOPPED && r->condition != CIB_FAILED;
+}
+
+static bool is_move_of_group(const xmlNode *constraint, const char *group)
+{
+    const char *id = cib_attribute(constraint, "id");
+    return id && g_str_has_prefix(id, CIB_MOVE) && cib_has(constraint, "rsc", group);
+}
+
+/* Returns the first constraint of a move of the group, or NULL. */
+static xmlNode *find_move_of_group(const xmlNode *constraints, const char *group)
+{
+    CIB_FOREACH (n, constraints, NULL) {
+        if (is_move_of_group(n, group))
+            return n;
+    }
+    return NULL;
+}
+
+void plan_move(struct plan *p)
+{
+    const struct cib_object *o = plan_object(p, "group", OBJECT_GROUP);
+    const struct cib_object *to =
+        o && *plan_text(p, "node") ? plan_object(p, "node", OBJECT_NODE) : NULL;
+    if (!o || p->edit.code)
+        return;
+    const struct cib_group *g = o->group;
+    if (!plan_is_resource(plan_xml(p, o))) {
+        bool has_promoted = false;
+        RESOURCES_FOREACH(r, p->adapter)
+        {
+            has_promoted = has_promoted || (r->in == g && r->role == CIB_PROMOTED);
+        }
+        cib_edit_refuse(
+            &p->edit, ERR_NOT_SUPPORTED,
+            has_promoted
+                ? "%s runs on several nodes; 'pcs resource move %s --promoted' moves the promoted "
+                  "instance"
+                : "%s runs on several nodes; 'pcs resource ban %s NODE' keeps it away from one",
+            g->id, shell_escaped(g->id));
+        return;
+    }
+    if (!g->owner) {
+        cib_edit_refuse(
+            &p->edit, ERR_GROUP_NOT_ONLINE,
+            "%s is stopped, and Pacemaker chooses a node when it starts; 'pcs constraint "
+            "location %s prefers NODE' says which",
+            g->id, shell_escaped(g->id));
+        return;
+    }
+    if (to && to->node == g->owner && !find_move_of_group(plan_constraints(p), g->id))
+        return;
+    check_destination(p, g, to ? to->node : NULL);
+    RESOURCES_FOREACH(r, p->adapter)
+    {
+        if (!plan_contains(p, g->id, r))
+            continue;
+        if (!plan_is_managed(p, r))
+            return;
+        p->was_active += is_really_running(r);
+    }
+    p->moves_from = strdup(g->owner->name);
+    xmlNode *move = plan_add_move(p, g->id, to ? to->node->name : g->owner->name,
+                                  to ? "INFINITY" : "-INFINITY");
+    cib_edit_attribute(&p->edit, move, "rsc", g->id);
+}
+
+/* ---- whether the move would last ---- */
+
+xmlDoc *plan_preview_move(const struct plan *p)
+{
+    xmlDoc *doc = xmlNewDoc((const xmlChar *)"1.0");
+    xmlNode *cib = doc ? xmlDocCopyNode(p->adapter->tree, doc, 1) : NULL;
+    const xmlNode *move = cib_first(cib_first(p->edit.update, "constraints"), "rsc_location");
+    xmlNode *into = cib_first(cib_first(cib, "configuration"), "constraints");
+    xmlNode *added = cib && move ? xmlDocCopyNode((xmlNode *)move, doc, 1) : NULL;
+    if (cib)
+        xmlDocSetRootElement(doc, cib);
+    if (into && added) {
+        /* This move replaces earlier ones, whose constraints would compete with it. */
+        for (xmlNode *old; (old = find_move_of_group(into, cib_attribute(added, "rsc")));) {
+            xmlUnlinkNode(old);
+            xmlFreeNode(old);
+        }
+        xmlAddChild(into, added);
+        return doc;
+    }
+    xmlFreeNode(added);
+    xmlFreeDoc(doc);
+    return NULL;
+}
+
+static bool remove_preview(const struct plan *p, const xmlNode *cib)
+{
+    CIB_FOREACH (n, cib_first(cib_first(cib, "configuration"), "constraints"), NULL) {
+        if (!cib_has(n, "id", p->move))
+            continue;
+        xmlUnlinkNode(n);
+        xmlFreeNode(n);
+        return true;
+    }
+    return false;
+}
+
+static int64_t location_score(const struct plan *p, const char *group, const char *node)
+{
+    int64_t score = 0;
+    CIB_FOREACH (n, plan_constraints(p), NULL) {
+        if (cib_is(n, "rsc_location") && cib_has(n, "rsc", group) && cib_has(n, "node", node))
+            score += cib_number(cib_attribute(n, "score"), 0);
+    }
+    return score;
+}
+
+/* Returns another group to which a colocation constraint ties this one, or NULL. */
+static const char *find_partner(const struct plan *p, const char *group)
+{
+    CIB_FOREACH (n, plan_constraints(p), "rsc_colocation") {
+        const char *own = cib_attribute(n, "rsc"), *with = cib_attribute(n, "with-rsc");
+        if (own && with && (strcmp(own, group) == 0 || strcmp(with, group) == 0) &&
+            !plan_anchor_of(cib_resource_xml(&p->edit, own)))
+            return strcmp(own, group) == 0 ? with : own;
+    }
+    return NULL;
+}
+
+static void refuse_return(struct plan *p, const char *group, const char *from, const char *to)
+{
+    const char *partner = find_partner(p, group);
+    if (location_score(p, group, to) > location_score(p, group, from))
+        cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
+                        "%s would go back at once, because it prefers %s; 'pcs constraint "
+                        "location' changes that",
+                        group, to);
+    else if (partner)
+        cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
+                        "%s would go to %s at once, because of its colocation with %s; 'pcs "
+                        "constraint colocation' shows it",
+                        group, to, partner);
+    else
+        cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
+                        "%s would go to %s at once, because nothing keeps it on %s; 'pcs resource "
+                        "meta %s resource-stickiness=1' does",
+                        group, to, from, shell_escaped(group));
+}
+
+/* `now` is where the group would run, or "". */
+static void refuse_arrival(struct plan *p, const char *group, const struct cib_node *to,
+                           const char *now)
+{
+    const struct cib_resource *r = NULL;
+    const struct obstacle o =
+        to ? find_obstacle_of_group(p, group, to, false, &r) : (struct obstacle){0};
+    _cleanup_free_ char *reason = to ? describe_obstacle(&o, r, to) : NULL;
+    if (reason)
+        cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE, "%s cannot move: %s", group, reason);
+    else
+        cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
+                        "%s cannot move: Pacemaker would run it %s%s; 'crm_simulate --live-check "
+                        "--show-scores' says why",
+                        group, *now ? "on " : "nowhere", now);
+}
+
+bool plan_check_forecast(struct plan *p, const xmlDoc *after)
+{
+    const struct cib_object *o = plan_object(p, "group", OBJECT_GROUP);
+    const struct cib_object *to =
+        o && *plan_text(p, "node") ? plan_object(p, "node", OBJECT_NODE) : NULL;
+    xmlNode *cib = xmlDocGetRootElement((xmlDoc *)after);
+    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
+    /* The tree may have been replaced during the forecast. */
+    p->edit.configuration = cib_first(p->adapter->tree, "configuration");
+    if (!o || cib_state_create(cib, time(NULL), &s) < 0)
+        return false;
+    const bool is_first = remove_preview(p, cib);
+    const char *now = "";
+    for (size_t i = 0; i < s->group_count; i++)
+        if (strcmp(s->groups[i].id, o->group->id) == 0 && s->groups[i].owner)
+            now = s->groups[i].owner->name;
+    const bool is_there =
+        to ? strcmp(now, to->node->name) == 0 : *now && strcmp(now, p->moves_from) != 0;
+    if (is_first && is_there) {
+        free(p->moves_to);
+        p->moves_to = strdup(now);
+        return true;
+    }
+    if (is_first)
+        refuse_arrival(p, o->group->id, to ? to->node : NULL, now);
+    else if (p->moves_to && strcmp(now, p->moves_to) != 0)
+        refuse_return(p, o->group->id, p->moves_to, now);
+    return false;
+}
+
+/* ---- the end of a move ---- */
+
+bool plan_has_arrived(struct plan *p)
+{
+    const struct cib_object *o = plan_object(p, "group", OBJECT_GROUP);
+    const struct cib_object *to =
+        o && *plan_text(p, "node") ? plan_object(p, "node", OBJECT_NODE) : NULL;
+    const struct cib_node *owner = o ? o->group->owner : NULL;
+    size_t active = 0;
+    if (!owner || (to ? owner != to->node : strcmp(owner->name, p->moves_from) == 0))
+        return false;
+    RESOURCES_FOREACH(r, p->adapter)
+    {
+        if (!plan_contains(p, o->group->id, r))
+            continue;
+        if (r->condition == CIB_PENDING || (r->owner && r->owner != owner))
+            return false;
+        active += is_really_running(r);
+    }
+    return active >= p->was_active;
+}
+
+void plan_cancel(struct plan *p)
+{
+    const struct cib_object *o = plan_object(p, "group", OBJECT_GROUP);
+    CIB_FOREACH (n, o ? plan_constraints(p) : NULL, NULL) {
+        if (is_move_of_group(n, o->group->id))
+            cib_edit_remove(&p->edit, n);
+    }
+    if (p->edit.remove.size == 0)
+        cib_edit_refuse(&p->edit, ERR_INVALID_STATE, "the group is not moving");
+}
+
+/* ---- abandoned moves ---- */
+
+static bool is_abandoned_move(const struct adapter *a, const char *id,
+                              bool (*is_known)(const char *id))
+{
+    const char *label = id + strlen(CIB_MOVE);
+    const size_t size = strcspn(label, ".");
+    char own[65];
+    own_label(own);
+    if (strlen(own) == size && memcmp(own, label, size) == 0)
+        return !is_known(id);
+    for (size_t i = 0; i < a->state->node_count; i++) {
+        const struct cib_node *n = &a->state->nodes[i];
+        if (strcspn(n->name, ".") == size && memcmp(n->name, label, size) == 0)
+            return !n->online && !n->pending;
+    }
+    return false;
+}
+
+const xmlNode *move_leftover(const struct adapter *a, bool (*is_known)(const char *id))
+{
+    CIB_FOREACH (n, cib_first(cib_first(a->tree, "configuration"), "constraints"), NULL) {
+        const char *id = cib_attribute(n, "id");
+        if (id && strncmp(id, CIB_MOVE, strlen(CIB_MOVE)) == 0 &&
+            is_abandoned_move(a, id, is_known))
+            return n;
+    }
+    return NULL;
+}

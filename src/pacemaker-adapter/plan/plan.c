@@ -1,0 +1,215 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/plan/plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/macro.h"
+
+const char *plan_text(struct plan *p, const char *field)
+{
+    const char *text = json_string_value(json_object_get(p->in, field));
+    return text ? text : "";
+}
+
+const struct cib_object *plan_named(const struct plan *p, const json_t *id)
+{
+    return json_is_string(id) ? adapter_find(p->adapter, json_string_value(id)) : NULL;
+}
+
+const struct cib_object *plan_any(struct plan *p, const char *field)
+{
+    const struct cib_object *o = plan_named(p, json_object_get(p->in, field));
+    if (!o)
+        cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND, "the cluster has no object '%s'",
+                        plan_text(p, field));
+    return o;
+}
+
+const struct cib_object *plan_object(struct plan *p, const char *field, enum object_type kind)
+{
+    static const uint32_t codes[] = {[OBJECT_NODE] = ERR_CLUSTER_NODE_NOT_FOUND,
+                                     [OBJECT_GROUP] = ERR_GROUP_NOT_FOUND,
+                                     [OBJECT_RESOURCE] = ERR_RESOURCE_NOT_FOUND};
+    static const char *const names[] = {
+        [OBJECT_NODE] = "node", [OBJECT_GROUP] = "group", [OBJECT_RESOURCE] = "resource"};
+    const struct cib_object *o = plan_named(p, json_object_get(p->in, field));
+    if (o && o->kind == kind)
+        return o;
+    cib_edit_refuse(&p->edit, codes[kind], "the cluster has no %s %s", names[kind],
+                    plan_text(p, field));
+    return NULL;
+}
+
+bool plan_is_anchor(const xmlNode *n)
+{
+    return cib_has(n, "provider", "clusport") && cib_has(n, "type", "group");
+}
+
+bool plan_is_multiple(const xmlNode *n)
+{
+    return cib_is(n, "clone") || cib_is(n, "master") || cib_is(n, "bundle");
+}
+
+const xmlNode *plan_outermost(const xmlNode *n)
+{
+    while (n && !cib_is(n->parent, "resources"))
+        n = n->parent;
+    return n;
+}
+
+const xmlNode *plan_xml(struct plan *p, const struct cib_object *o)
+{
+    const char *id = !o ? "" : o->kind == OBJECT_GROUP ? o->group->id : o->resource->id;
+    const xmlNode *n = p->edit.code ? NULL : cib_resource_xml(&p->edit, id);
+    if (!n)
+        cib_edit_refuse(
+            &p->edit, ERR_NOT_SUPPORTED,
+            "%s has no entry of its own in the configuration; 'crm_mon' shows what it is part of",
+            id);
+    return n;
+}
+
+const xmlNode *plan_any_xml(struct plan *p, const char *field)
+{
+    const struct cib_object *o = plan_any(p, field);
+    if (o && o->kind != OBJECT_GROUP && o->kind != OBJECT_RESOURCE)
+        cib_edit_refuse(&p->edit, ERR_CLUSTER_INVALID_REQUEST, "%s is not a group or resource",
+                        o->id);
+    return p->edit.code ? NULL : plan_xml(p, o);
+}
+
+const char *plan_anchor_of(const xmlNode *member)
+{
+    return cib_option_xml(member, META, "clusapi-group");
+}
+
+bool plan_contains(const struct plan *p, const char *group, const struct cib_resource *r)
+{
+    const char *anchor = plan_anchor_of(cib_resource_xml(&p->edit, r->id));
+    return r->part == CIB_PART_RESOURCE &&
+           (strcmp(r->group, group) == 0 || (anchor && strcmp(anchor, group) == 0));
+}
+
+bool plan_group_runs_on(const struct plan *p, const struct cib_group *g,
+                        const struct cib_node *node)
+{
+    bool found = g->owner == node;
+    RESOURCES_FOREACH(r, p->adapter)
+    {
+        for (size_t i = 0; i < r->node_count && !found; i++)
+            found = r->nodes[i] == node && plan_contains(p, g->id, r);
+    }
+    return found;
+}
+
+bool plan_is_resource(const xmlNode *n)
+{
+    return cib_is(n, "primitive") || cib_is(n, "group");
+}
+
+const xmlNode *plan_constraints(const struct plan *p)
+{
+    return cib_first(p->edit.configuration, "constraints");
+}
+
+bool plan_is_start_order(const xmlNode *constraint)
+{
+    const char *id = cib_attribute(constraint, "id");
+    return cib_is(constraint, "rsc_order") && id &&
+           strncmp(id, PLAN_START, strlen(PLAN_START)) == 0;
+}
+
+void plan_put_reference(struct plan *p, xmlNode *set, const char *id)
+{
+    xmlNode *n = set ? xmlNewChild(set, NULL, (const xmlChar *)"resource_ref", NULL) : NULL;
+    cib_edit_attribute(&p->edit, n, "id", id);
+}
+
+xmlNode *plan_add_ban_rule(struct plan *p, xmlNode *location)
+{
+    xmlNode *rule =
+        cib_edit_new(&p->edit, location, "rule", "%s-rule", cib_attribute(location, "id"));
+    cib_edit_attribute(&p->edit, rule, "score", "-INFINITY");
+    return rule;
+}
+
+void plan_add_expression(struct plan *p, xmlNode *rule, const char *attribute,
+                         const char *operation, const char *value)
+{
+    xmlNode *n =
+        cib_edit_new(&p->edit, rule, "expression", "%s-%s", cib_attribute(rule, "id"), value);
+    cib_edit_attribute(&p->edit, n, "attribute", attribute);
+    cib_edit_attribute(&p->edit, n, "operation", operation);
+    cib_edit_attribute(&p->edit, n, "value", value);
+}
+
+void plan_end_new(struct plan *p, const char *resource)
+{
+    CIB_FOREACH (n, plan_constraints(p), NULL) {
+        const char *id = cib_attribute(n, "id");
+        if (id && strncmp(id, CIB_NEW, strlen(CIB_NEW)) == 0 && cib_has(n, "rsc", resource))
+            cib_edit_remove(&p->edit, n);
+    }
+}
+
+void plan_request(struct plan *p)
+{
+    static const struct {
+        const char *name;
+        void (*plan)(struct plan *p);
+    } commands[] = {
+        {"create-group", plan_create_group},
+        {"create-resource", plan_create_resource},
+        {"delete", plan_delete},
+        {"destroy", plan_destroy},
+        {"rename", plan_rename},
+        {"online", plan_bring_online},
+        {"offline", plan_take_offline},
+        {"restart", plan_restart_in_place},
+        {"move", plan_move},
+        {"cancel", plan_cancel},
+        {"fail", plan_fail},
+        {"depend", plan_depend},
+        {"undepend", plan_undepend},
+        {"depend-only", plan_set_dependencies},
+        {"set", plan_set},
+        {"change-group", plan_change_group},
+        {"start-order", plan_start_order},
+        {"prefer", plan_prefer},
+        {"allow", plan_add_owner},
+        {"exclude", plan_remove_owner},
+        {"hold", plan_hold},
+        {"pause", plan_pause},
+        {"resume", plan_resume},
+        {"evict", plan_evict},
+        {"cleanup", plan_cleanup},
+    };
+    const char *name = plan_text(p, "command");
+    /* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes'
+     * later. */
+    if (p->adapter->external.cluster && !p->adapter->external.is_quorate) {
+        cib_edit_refuse(
+            &p->edit, ERR_CLUSTER_NODE_NOT_READY,
+            "this node has no quorum; 'corosync-quorumtool' shows which nodes are missing");
+        return;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
+        if (strcmp(commands[i].name, name) == 0) {
+            commands[i].plan(p);
+            return;
+        }
+    }
+    cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "the adapter does not know the command '%s'",
+                    name);
+}
+
+void plan_fini(struct plan *p)
+{
+    cib_edit_fini(&p->edit);
+    json_decref(p->tools);
+    free(p->move);
+    free(p->moves_from);
+    free(p->moves_to);
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PROPERTIES_H
+#define PACEMAKER_ADAPTER_PROPERTIES_H
+
+#include "pacemaker-adapter/report/config.h"
+
+/* Translates between the properties of the API and Pacemaker's configuration, in both directions. */
+
+/* The resource-stickiness of an anchor. It outweighs every preferred owner, so the group moves only on request. */
+#define STICKINESS "1000"
+/* The colocation score of groups that share a class name. It outweighs every preferred owner, but not the stickiness. */
+#define APART_SCORE "-950"
+/* The resource-stickiness of an anchor with class names: the group also stays beside one that it should be apart from. */
+#define STICKINESS_APART "2000"
+
+/* The meta attributes that store properties have these prefixes. */
+#define COMMON_PREFIX "clusapi-"
+#define PRIVATE_PREFIX "clusapi-private-"
+
+/* An anchor's meta attribute: the id of the node from which failures do not move its group. */
+#define META_HELD "clusapi-held"
+/* This meta attribute keeps a target-role such as "Unpromoted" while a request has replaced it by "Stopped". */
+#define META_ROLE "clusapi-target-role"
+
+/* Adds to a request the fields "meta", "operations" and "failback" that express its properties. Only a group with an anchor has
+ * a priority, a stickiness and a failback window. */
+void properties_translate_request(json_t *request, bool has_anchor);
+
+/* Puts "common", "private", "type", "held" and "settings" into the report of a group or resource, from the meta attributes
+ * of `xml` that apply at the time `now`. Accepts NULL for `xml`. */
+void properties_report(json_t *object, const xmlNode *xml, int64_t now);
+/* Adds the common properties of a resource that follow from Pacemaker's own limits. PRE: properties_report() has run. */
+void properties_report_limits(json_t *object, const xmlNode *cib, const struct cib_resource *r);
+
+/* Rewrites a `state` report for a service that speaks protocol 1 (README.md). The objects in its lists are not changed. */
+void properties_convert_to_protocol_1(json_t *report);
+
+#endif

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_REPORT_INTERNAL_H
+#define PACEMAKER_ADAPTER_REPORT_INTERNAL_H
+
+#include <string.h>
+
+#include "pacemaker-adapter/properties.h"
+#include "pacemaker-adapter/report/config.h"
+#include "pacemaker-adapter/report/report.h"
+
+/* The state that the files of a report share. report.c reports the cluster, its nodes, groups and networks, report_resource.c
+ * the resources, and report_objects.c remembers what was reported. */
+
+/* Pacemaker starts a resource elsewhere within two seconds of the loss of its node. */
+#define FAILOVER_MS 10000
+/* Between two operations of a start or move nothing is pending; Pacemaker's scheduler may take this long. */
+#define NEXT_OPERATION_MS 3000
+
+/* A clean shutdown of Pacemaker on a node: NONE -> LEAVING -> LEFT -> NONE when the node is online again. */
+enum departure {
+    DEPARTURE_NONE,
+    DEPARTURE_LEAVING, /* the node's controller is exiting, and the CIB looks as if it were joining */
+    DEPARTURE_LEFT,
+};
+
+struct reported_object {
+    struct cib_object o;
+    char *id;
+    json_t *last;       /* the object as it was last reported */
+    bool is_there;      /* the current state has the object */
+    int64_t held_until; /* end of the hold that overrides the CIB's state; 0 if none */
+    /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
+    int64_t given_up_at;
+    char *last_node; /* id of the node whose parameters a resource shows; NULL if there is none */
+    char *failure;   /* failure for which the node is fenced; NULL if there is none */
+    enum departure departure; /* a node's clean shutdown */
+    bool is_unmanaged;        /* Pacemaker did not manage the resource when it was last active */
+    bool is_unheard;          /* the node was down, and has not yet reported what runs there */
+    bool recovers;            /* the resource has failed, and `given_up_at` has not come */
+    bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */
+    /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
+    int64_t starts_by;
+    bool is_failing_over; /* the resource's node was lost, and `last` no longer names it */
+};
+
+struct reported_objects {
+    GHashTable *by_id;
+    bool is_whole;              /* the next report names everything */
+    int64_t epoch, admin_epoch; /* version of the configuration */
+    int64_t rules_until;        /* time at which other parts of it may apply */
+    GHashTable *ids;            /* kind and XML id → id of a group or resource */
+    /* These are the same ids, in the order of the last reported state. */
+    char (*group_ids)[REPORT_ID_SIZE], (*resource_ids)[REPORT_ID_SIZE];
+    int64_t until;          /* end of the earliest hold */
+    bool has_failover;      /* a hold is due to a lost node */
+    int64_t failover_until; /* until then, whole reports have the reason "failover" */
+};
+
+/* How far a resource is with its start. */
+enum progress {
+    PROGRESS_UNKNOWN, /* not computed yet */
+    PROGRESS_NONE,    /* it does not run, and waits for no start that is under way */
+    PROGRESS_COMING,  /* it starts, or waits for a provider that is coming */
+    PROGRESS_DONE,
+};
+
+struct report_builder {
+    struct reported_objects *all;
+    const struct cluster_state *state;
+    const xmlNode *cib;
+    const struct external_state *external;
+    const char *cluster;
+    bool is_same_configuration; /* the configuration is that of the last report */
+    GHashTable *constraints;    /* config_constraints(), read on first use */
+    GHashTable *locations;      /* config_locations(), read on first use */
+    json_t *failures;           /* config_failures() */
+    json_t *failed;          /* XML id of a group → nodes where its resources failed too often */
+    bool *has_held;          /* for each group: one of its resources is held */
+    bool *is_failing_over;   /* for each group: one is held because its node was lost */
+    bool *has_unknown;       /* for each group: one is held until it is probed */
+    bool *has_waiting;       /* for each group: one is not yet in its wanted state */
+    bool *has_given_up;      /* for each group: one has failed */
+    enum progress *progress; /* for each resource, computed on first use */
+    bool has_start;          /* Pacemaker is starting or promoting a resource */
+    json_t *report;
+    int64_t now_ms, until;
+    bool has_failover;
+};
+
+static inline bool report_is_plain(const struct cib_resource *r)
+{
+    return strcmp(r->id, r->name) == 0;
+}
+
+static inline const char *report_node_id(const struct cib_node *n)
+{
+    return !n ? "" : n->kind == CIB_NODE_MEMBER ? n->id : n->name;
+}
+
+/* ---- report_objects.c ---- */
+
+struct reported_object *report_entry(struct report_builder *b, const char *id);
+void report_show(struct report_builder *b, const char *list, struct cib_object o, json_t *value);
+bool report_is_known(const struct report_builder *b, const struct reported_object *e,
+                     const json_t *state);
+void report_removed_objects(struct report_builder *b);
+void report_choose_ids(const struct report_builder *b);
+void report_put_settings(struct report_builder *b, json_t *o, const xmlNode *xml, const char *id);
+void report_put_other(json_t *o, const char *setting, const char *value, const char *known);
+
+/* ---- report.c ---- */
+
+bool report_is_lost(const struct report_builder *b, const struct cib_node *n);
+
+/* ---- report_resource.c ---- */
+
+bool report_is_starting(const struct cib_resource *r);
+bool report_hold(struct report_builder *b, struct reported_object *e, int64_t time_ms);
+void report_put_nodes(struct report_builder *b, json_t *o, const char *list, const char *id,
+                      bool (*counts)(const xmlNode *constraint, const struct cib_subject *node));
+void report_resource(struct report_builder *b, const struct cib_resource *r);
+void report_other_instances(struct report_builder *b);
+
+#endif

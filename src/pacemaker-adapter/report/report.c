@@ -1,0 +1,368 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/report/internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "pacemaker-adapter/author.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/report/text.h"
+
+/* ---- nodes ---- */
+
+/* Corosync sees a loss before the CIB does. */
+bool report_is_lost(const struct report_builder *b, const struct cib_node *n)
+{
+    return n->kind == CIB_NODE_MEMBER && b->external->members &&
+           !json_object_get(b->external->members, n->id);
+}
+
+/* Follows a clean shutdown. A node that is lost stays expected until it is fenced. */
+static void note_departure(const struct report_builder *b, struct reported_object *e,
+                           const struct cib_node *n)
+{
+    const char *last = json_field_text(e->last, "state");
+    const bool was_up = strcmp(last, "Up") == 0 || strcmp(last, "Paused") == 0;
+    const bool is_gone = !n->online || report_is_lost(b, n);
+    if (!is_gone || n->unclean || *json_field_text(b->external->fenced, n->name))
+        e->departure = DEPARTURE_NONE;
+    else if (e->departure == DEPARTURE_LEAVING || (was_up && (n->stopping || n->is_dismissed)))
+        e->departure =
+            n->is_dismissed && n->pending && !n->is_idle ? DEPARTURE_LEAVING : DEPARTURE_LEFT;
+}
+
+static const char *reported_node_state(const struct report_builder *b,
+                                       const struct reported_object *e, const struct cib_node *n)
+{
+    if (report_is_lost(b, n) || n->is_idle || e->departure == DEPARTURE_LEAVING)
+        return "Down";
+    return n->pending || n->connecting ? "Joining"
+           : !n->online                ? "Down"
+           : n->standby || n->closed   ? "Paused"
+                                       : "Up";
+}
+
+/* Notes whether the node was down and has not changed its history since. */
+static void note_return(const struct report_builder *b, struct reported_object *e,
+                        const struct cib_node *n, bool is_down, bool was_down)
+{
+    if (is_down)
+        json_object_del(b->external->heard, report_node_id(n));
+    e->is_unheard = !is_down && (was_down || e->is_unheard) &&
+                    !json_object_get(b->external->heard, report_node_id(n));
+}
+
+/* Fencing erases the node's history, so the failure that caused it is kept until the node is back. */
+static void note_node_failure(struct reported_object *e, GString *notes, const struct cib_node *n,
+                              bool is_down)
+{
+    g_autofree char *failure = text_of_node_failure(n);
+    if (!is_down || n->on_fail == ON_FAIL_FENCE) {
+        g_free(e->failure);
+        e->failure = n->on_fail == ON_FAIL_FENCE ? g_strdup(failure) : NULL;
+    }
+    add_note(notes, e->failure ? e->failure : is_down ? "" : failure);
+}
+
+static void report_node(struct report_builder *b, const struct cib_node *n)
+{
+    if (!*report_node_id(n)) /* the entry without an id belongs to the cluster */
+        return;
+    g_autoptr(GString) notes = g_string_new(NULL);
+    struct reported_object *e = report_entry(b, report_node_id(n));
+    note_departure(b, e, n);
+    const char *state = reported_node_state(b, e, n);
+    const char *fencing = json_field_text(b->external->fenced, n->name);
+    bool is_down = strcmp(state, "Down") == 0;
+    bool was_down = strcmp(json_field_text(e->last, "state"), "Down") == 0;
+    if (n->stopping && !is_down)
+        add_note(notes, "shutting down");
+    if (n->maintenance)
+        add_note(notes, "maintenance");
+    if (!is_down)
+        config_note_health(notes, n);
+    if (is_down)
+        add_note(notes, *fencing                              ? fencing
+                        : n->unclean                          ? "not yet fenced"
+                        : n->pending && !report_is_lost(b, n) ? "Pacemaker does not run there"
+                                                              : "");
+    note_node_failure(e, notes, n, is_down);
+    if (is_down && e->last && !was_down && e->departure == DEPARTURE_NONE)
+        b->has_failover = true;
+    note_return(b, e, n, is_down, was_down);
+    if (was_down && !is_down) /* the next loss has a fencing of its own */
+        json_object_del(b->external->fenced, n->name);
+    json_t *o = json_must(json_pack("{s:s, s:s, s:s, s:s, s:o}", "id", report_node_id(n), "name",
+                                    n->name, "state", state, "detail", notes->str, "settings",
+                                    config_node_settings(n)));
+    if (n->standby)
+        json_set_text(o, "drains_to", n->drain_target ? n->drain_target : "");
+    report_show(b, "nodes", (struct cib_object){.kind = OBJECT_NODE, .node = n}, o);
+}
+
+/* ---- groups ---- */
+
+static const char *group_kind(const struct cib_group *g)
+{
+    return !g->xml                    ? "removed"
+           : g->has_anchor            ? "clusport"
+           : cib_is(g->xml, "master") ? "clone"
+                                      : (const char *)g->xml->name;
+}
+
+static const char *reported_group_state(struct report_builder *b, const struct cib_group *g,
+                                        struct reported_object *e)
+{
+    static const char *const names[] = {[CIB_OFFLINE] = "Offline",
+                                        [CIB_ONLINE] = "Online",
+                                        [CIB_PARTIAL_ONLINE] = "PartialOnline",
+                                        [CIB_FAILED] = "Failed",
+                                        [CIB_PENDING] = "Pending"};
+    const char *last = json_field_text(e->last, "state");
+    /* No operation is under way between a demotion and the next promotion. */
+    bool was_busy =
+        strcmp(last, "Pending") == 0 || (strcmp(last, "Online") == 0 && g->lacks_promoted);
+    if (b->has_held[g - b->state->groups])
+        return b->is_failing_over[g - b->state->groups] ? "Pending" : last;
+    if (was_busy && b->has_waiting[g - b->state->groups] && g->condition != CIB_PENDING &&
+        g->condition != CIB_FAILED && report_hold(b, e, NEXT_OPERATION_MS))
+        return "Pending";
+    e->held_until = 0;
+    if (g->condition == CIB_OFFLINE && g->wanted && b->has_given_up[g - b->state->groups])
+        return "Failed";
+    return names[g->condition];
+}
+
+static bool is_preference(const xmlNode *constraint, const struct cib_subject *node)
+{
+    return g_str_has_prefix(cib_attribute(constraint, "id"), "clusapi-prefer-") &&
+           cib_has(constraint, "node", node->node_name);
+}
+
+static void report_group(struct report_builder *b, const struct cib_group *g)
+{
+    const char *id = b->all->group_ids[g - b->state->groups];
+    struct reported_object *e = report_entry(b, id);
+    struct cib_object o = {.kind = OBJECT_GROUP, .group = g};
+    bool has_owner = g->owner && !(e->last && b->has_unknown[g - b->state->groups]);
+    json_t *failed = json_object_get(b->failed, g->id);
+    json_t *j = json_must(json_pack(
+        "{s:s, s:s, s:s, s:b, s:o}", "id", id, "state", reported_group_state(b, g, e), "owner",
+        has_owner ? report_node_id(g->owner) : json_field_text(e->last, "owner"), "wanted",
+        g->wanted, "failed", failed ? json_incref(failed) : json_must(json_object())));
+    if (report_is_known(b, e, j)) {
+        json_decref(j);
+        report_show(b, "groups", o, json_incref(e->last));
+        return;
+    }
+    const char *name = config_meta(g->xml, "clusapi-name");
+    name = name ? name : g->id;
+    json_set_text(j, "name", name);
+    json_set_text(j, "detail", "");
+    json_set_text(j, "kind", group_kind(g));
+    /* A lone resource without an anchor shows the settings itself, in place of its group. */
+    const bool is_lone = cib_is(g->xml, "primitive") && !g->has_anchor;
+    report_put_settings(b, j, is_lone ? NULL : g->xml, is_lone ? NULL : g->id);
+    report_put_other(j, "id", g->id, name);
+    report_put_other(j, "kind", group_kind(g), "clusport");
+    report_put_nodes(b, j, "preferred", g->id, is_preference);
+    report_show(b, "groups", o, j);
+}
+
+/* ---- networks ---- */
+
+static void report_list(struct report_builder *b, const char *list, enum object_type kind,
+                        const json_t *values)
+{
+    size_t i;
+    json_t *value;
+    json_array_foreach(values, i, value)
+        report_show(b, list, (struct cib_object){.kind = kind}, json_incref(value));
+}
+
+/* ---- the cluster ---- */
+
+/* Returns the warnings about the whole cluster, the most important first. */
+static char *cluster_warning(const struct cluster_state *s)
+{
+    GString *notes = g_string_new(NULL);
+    if (s->maintenance)
+        add_note(notes, "maintenance mode: Pacemaker starts, stops and checks nothing");
+    if (s->stops_all)
+        add_note(notes, "stop-all-resources is set: Pacemaker keeps everything stopped");
+    if (!s->fencing)
+        add_note(notes,
+                 "fencing is off: what ran on a lost node may run twice, and destroy its data");
+    else if (!s->has_fence_device)
+        add_note(notes,
+                 "no fencing device is configured: Pacemaker starts nothing until there is one");
+    return g_string_free(notes, FALSE);
+}
+
+static void report_cluster(struct report_builder *b)
+{
+    char id[REPORT_ID_SIZE];
+    const struct external_state *external = b->external;
+    g_autofree char *warning = cluster_warning(b->state);
+    json_t *settings = config_cluster_settings(b->cib, b->state->now);
+    struct reported_object *e = report_entry(b, "");
+    /* Pacemaker accepts several words for "true". The report always has this one. */
+    if (b->state->maintenance)
+        json_set_text(settings, "maintenance-mode", "true");
+    report_make_id(id, b->cluster, "cluster", "");
+    json_t *j =
+        json_must(json_pack("{s:s, s:s, s:s, s:b, s:s, s:o}", "cluster", b->cluster, "cluster_id",
+                            id, "local", external->local ? external->local : "", "quorate",
+                            external->cluster ? external->is_quorate : b->state->has_quorum,
+                            "detail", warning, "settings", settings));
+    e->is_there = true;
+    bool is_known = e->last && json_equal(e->last, j);
+    json_decref(e->last);
+    e->last = j;
+    if (is_known && !b->all->is_whole)
+        return;
+    if (json_object_update(b->report, j) < 0)
+        abort();
+}
+
+/* Pacemaker increments the epochs with each change of the configuration. */
+static void compare_configuration(struct report_builder *b)
+{
+    struct reported_objects *all = b->all;
+    const struct reported_object *cluster = g_hash_table_lookup(all->by_id, "");
+    b->is_same_configuration =
+        cluster && strcmp(json_field_text(cluster->last, "cluster"), b->cluster) == 0 &&
+        all->epoch == cib_number(cib_attribute(b->cib, "epoch"), 0) &&
+        all->admin_epoch == cib_number(cib_attribute(b->cib, "admin_epoch"), 0) &&
+        b->state->now < all->rules_until;
+    all->rules_until = b->state->rules_until;
+    if (!b->is_same_configuration)
+        g_hash_table_remove_all(all->ids);
+}
+
+/* <cib> names the author of a change of the configuration. The reason for Pacemaker's own actions follows from the state. */
+static void put_reason(struct report_builder *b)
+{
+    int64_t epoch = cib_number(cib_attribute(b->cib, "epoch"), 0);
+    json_t *author = b->external->author ? json_incref(b->external->author) : author_of_cib(b->cib);
+    const char *client = json_field_text(author, "program");
+    bool is_ours = client && strcmp(client, ADAPTER_NAME) == 0;
+    bool is_internal =
+        !*client || strncmp(client, "pacemaker-", 10) == 0 || strcmp(client, "crmd") == 0;
+    bool is_failover = b->has_failover || (b->all->is_whole && b->now_ms < b->all->failover_until);
+    const char *reason = is_failover ? "failover" : "engine";
+    if (epoch != b->all->epoch && !b->all->is_whole && !is_internal) {
+        json_set_value(b->report, "actor", json_incref(author));
+        reason = is_ours ? "request" : "admin";
+    }
+    json_decref(author);
+    b->all->epoch = epoch;
+    b->all->admin_epoch = cib_number(cib_attribute(b->cib, "admin_epoch"), 0);
+    json_set_text(b->report, "reason", reason);
+}
+
+static void report_all_objects(struct report_builder *b)
+{
+    const struct cluster_state *s = b->state;
+    GHashTableIter i;
+    void *entry;
+    g_hash_table_iter_init(&i, b->all->by_id);
+    while (g_hash_table_iter_next(&i, NULL, &entry))
+        ((struct reported_object *)entry)->is_there = false;
+    for (size_t n = 0; n < s->resource_count; n++)
+        b->has_start = b->has_start || report_is_starting(&s->resources[n]);
+    report_choose_ids(b);
+    report_cluster(b);
+    for (size_t n = 0; n < s->node_count; n++)
+        if (!s->nodes[n].internal && !node_is_removed(b->external, &s->nodes[n]))
+            report_node(b, &s->nodes[n]);
+    report_list(b, "networks", OBJECT_NETWORK, b->external->networks);
+    report_list(b, "interfaces", OBJECT_NETWORK_INTERFACE, b->external->interfaces);
+    for (size_t n = 0; n < s->resource_count; n++)
+        if (s->resources[n].part == CIB_PART_RESOURCE)
+            report_resource(b, &s->resources[n]);
+    report_other_instances(b);
+    for (size_t n = 0; n < s->group_count; n++)
+        report_group(b, &s->groups[n]);
+    report_removed_objects(b);
+    b->all->until = b->until;
+}
+
+static bool was_missing(const struct report_builder *b, const struct cib_resource *r)
+{
+    const struct reported_object *e =
+        g_hash_table_lookup(b->all->by_id, b->all->resource_ids[r - b->state->resources]);
+    return e && e->is_missing;
+}
+
+static void report_touched_objects(struct report_builder *b)
+{
+    const struct cluster_state *s = b->state;
+    for (size_t n = 0; n < s->node_count; n++)
+        if (s->nodes[n].touched && !s->nodes[n].internal &&
+            !node_is_removed(b->external, &s->nodes[n]))
+            report_node(b, &s->nodes[n]);
+    for (size_t n = 0; n < s->resource_count; n++) {
+        const struct cib_resource *r = &s->resources[n];
+        if (r->part == CIB_PART_RESOURCE && (r->in->touched || was_missing(b, r)))
+            report_resource(b, r);
+    }
+    for (size_t n = 0; n < s->group_count; n++)
+        if (s->groups[n].touched)
+            report_group(b, &s->groups[n]);
+    b->all->until = MIN(b->all->until, b->until);
+}
+
+json_t *report_state(struct reported_objects *all, const struct cluster_state *s,
+                     const xmlNode *cib, const struct external_state *external, int64_t now_ms,
+                     int64_t *ret_until)
+{
+    struct report_builder b = {.all = all,
+                               .state = s,
+                               .cib = cib,
+                               .external = external,
+                               .report = json_must(json_object()),
+                               .failures = config_failures(cib),
+                               .failed = json_must(json_object()),
+                               .now_ms = now_ms,
+                               .until = INT64_MAX,
+                               .has_held = g_new0(bool, s->group_count + 1),
+                               .is_failing_over = g_new0(bool, s->group_count + 1),
+                               .progress = g_new0(enum progress, s->resource_count + 1),
+                               .has_unknown = g_new0(bool, s->group_count + 1),
+                               .has_waiting = g_new0(bool, s->group_count + 1),
+                               .has_given_up = g_new0(bool, s->group_count + 1)};
+    b.cluster = external->cluster ? external->cluster : config_cluster_name(cib);
+    compare_configuration(&b);
+    if (s->is_update && !all->is_whole && !all->has_failover)
+        report_touched_objects(&b);
+    else
+        report_all_objects(&b);
+    all->has_failover = b.has_failover;
+    if (b.has_failover)
+        all->failover_until = now_ms + FAILOVER_MS;
+    bool has_changed = json_object_size(b.report) > 0;
+    json_set_text(b.report, "report", "state");
+    put_reason(&b);
+    if (all->is_whole)
+        json_set_value(b.report, "whole", json_true());
+    all->is_whole = false;
+    if (b.constraints)
+        g_hash_table_destroy(b.constraints);
+    if (b.locations)
+        g_hash_table_destroy(b.locations);
+    json_decref(b.failures);
+    json_decref(b.failed);
+    g_free(b.has_held);
+    g_free(b.is_failing_over);
+    g_free(b.progress);
+    g_free(b.has_unknown);
+    g_free(b.has_waiting);
+    g_free(b.has_given_up);
+    *ret_until = all->until;
+    if (has_changed)
+        return b.report;
+    json_decref(b.report);
+    return NULL;
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_REPORT_REPORT_H
+#define PACEMAKER_ADAPTER_REPORT_REPORT_H
+
+#include <jansson.h>
+
+#include "pacemaker-adapter/adapter.h"
+
+/* Builds the report of a state, with only the objects that differ from the last report. It does no I/O. Running out of memory
+ * ends the program, as in Pacemaker's libraries; the service restarts it. */
+
+/* Pacemaker writes this client name into the CIB with each change. */
+#define ADAPTER_NAME "clusport"
+
+struct reported_objects *objects_create(void);
+void objects_destroy(struct reported_objects *all); /* accepts NULL */
+const struct cib_object *objects_find(const struct reported_objects *all, const char *id);
+/* Returns adapter_recovers() for a resource in the last reported state. */
+bool objects_recovers(const struct reported_objects *all, const struct cluster_state *s,
+                      const struct cib_resource *r);
+/* Returns the id of a resource in the last reported state. */
+const char *objects_resource_id(const struct reported_objects *all, const struct cluster_state *s,
+                                const struct cib_resource *r);
+/* Both make the next report whole. The first also forgets what was reported. The second keeps it, because the state of an
+ * object can depend on its earlier state. */
+void objects_forget(struct reported_objects *all);
+void objects_repeat(struct reported_objects *all);
+
+/* Returns a `state` report, or NULL if nothing differs. `now_ms` is from a monotonic clock. *ret_until is the time at which
+ * the caller must report the same state again, or INT64_MAX. */
+json_t *report_state(struct reported_objects *all, const struct cluster_state *s,
+                     const xmlNode *cib, const struct external_state *external, int64_t now_ms,
+                     int64_t *ret_until);
+
+/* Derives an id that is the same on every node, for an object that has none. */
+#define REPORT_ID_SIZE 37
+void report_make_id(char out[REPORT_ID_SIZE], const char *cluster, const char *kind,
+                    const char *id);
+
+#endif

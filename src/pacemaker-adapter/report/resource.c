@@ -1,0 +1,475 @@
+/* SPDX-License-Identifier: MIT */
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/report/internal.h"
+#include "pacemaker-adapter/report/text.h"
+
+/* A cleanup, or a node that joins, erases the history of a resource. Pacemaker may take this long to probe it again. */
+#define PROBE_MS 60000
+
+/* A probe that is under way says nothing yet. */
+static bool has_finished_operation(const xmlNode *history)
+{
+    CIB_FOREACH (op, history, "lrm_rsc_op") {
+        if (cib_number(cib_attribute(op, "op-status"), 0) != -1)
+            return true;
+    }
+    return false;
+}
+
+static bool has_history(const xmlNode *cib, const struct cib_node *n, const char *resource)
+{
+    CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
+        const char *id = cib_attribute(state, "id");
+        if (!id || strcmp(id, n->id) != 0)
+            continue;
+        CIB_FOREACH (r, cib_first(cib_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
+            id = cib_attribute(r, "id");
+            if (id && strcmp(id, resource) == 0)
+                return has_finished_operation(r);
+        }
+    }
+    return false;
+}
+
+static const struct cib_node *find_node_by_id(const struct report_builder *b, const char *id)
+{
+    for (size_t i = 0; *id && i < b->state->node_count; i++)
+        if (strcmp(report_node_id(&b->state->nodes[i]), id) == 0)
+            return &b->state->nodes[i];
+    return NULL;
+}
+
+bool report_hold(struct report_builder *b, struct reported_object *e, int64_t time_ms)
+{
+    if (e->held_until == 0)
+        e->held_until = b->now_ms + time_ms;
+    if (e->held_until <= b->now_ms)
+        return false;
+    b->until = MIN(b->until, e->held_until);
+    return true;
+}
+
+static const GPtrArray *locations_of(struct report_builder *b, const char *id)
+{
+    if (!b->locations)
+        b->locations = config_locations(b->cib);
+    return g_hash_table_lookup(b->locations, id);
+}
+
+static struct cib_subject about_node(const struct report_builder *b, const struct cib_node *n)
+{
+    return (struct cib_subject){.now = b->state->now, .node_id = n->id, .node_name = n->name};
+}
+
+static bool may_run_on(struct report_builder *b, const struct cib_resource *r,
+                       const struct cib_node *n)
+{
+    const GPtrArray *locations = locations_of(b, r->id);
+    const struct cib_subject about = about_node(b, n);
+    bool is_excluded = !n->online || n->standby || n->internal || report_is_lost(b, n);
+    for (guint i = 0; locations && i < locations->len; i++)
+        is_excluded = is_excluded || cib_excludes(locations->pdata[i], &about);
+    return !is_excluded;
+}
+
+bool report_is_starting(const struct cib_resource *r)
+{
+    return (g_strcmp0(r->pending_operation, "start") == 0 ||
+            g_strcmp0(r->pending_operation, "promote") == 0) &&
+           r->owner && r->owner->online;
+}
+
+/* Returns whether a resource that has lost its node may be waiting for the start of another one, in any group. */
+static bool may_be_next(struct report_builder *b, const struct cib_resource *r)
+{
+    bool has_node = false;
+    for (size_t i = 0; b->has_start && i < b->state->node_count && !has_node; i++)
+        has_node = may_run_on(b, r, &b->state->nodes[i]);
+    return has_node;
+}
+
+/* Returns whether only the node's old history is known, from before it was down. */
+static bool is_unheard(const struct report_builder *b, const struct cib_node *n)
+{
+    const struct reported_object *e =
+        n ? g_hash_table_lookup(b->all->by_id, report_node_id(n)) : NULL;
+    return e && e->is_unheard;
+}
+
+/* Returns whether an unmanaged resource was online when Pacemaker was stopped on its node. It keeps running, although its
+ * history there no longer counts without fencing. */
+static bool is_left_running(const struct report_builder *b, const struct reported_object *e,
+                            const struct cib_node *n)
+{
+    const struct reported_object *node =
+        n ? g_hash_table_lookup(b->all->by_id, report_node_id(n)) : NULL;
+    return node && node->departure != DEPARTURE_NONE && e->is_unmanaged &&
+           strcmp(json_field_text(e->last, "state"), "Online") == 0;
+}
+
+static bool is_active_state(const char *state)
+{
+    return *state && strcmp(state, "Offline") != 0 && strcmp(state, "Failed") != 0;
+}
+
+/* The CIB says "stopped" for a resource that is not probed yet or whose node was just lost, and "started" for one whose node
+ * has just come back. None of that is certain, so the report holds the last state, or shows a failover. */
+enum state_hold { HELD_NOT, HELD_LAST, HELD_FAILOVER, HELD_RUNNING };
+
+static enum state_hold choose_hold(struct report_builder *b, struct reported_object *e,
+                                   const struct cib_resource *r)
+{
+    const char *state = json_field_text(e->last, "state");
+    const struct cib_node *n = find_node_by_id(b, json_field_text(e->last, "node"));
+    bool was_active = is_active_state(state);
+    bool is_stopped = r->role == CIB_STOPPED && r->condition != CIB_PENDING;
+    const bool was_failing_over = e->is_failing_over;
+    /* A node that joins is asked what runs there. */
+    bool is_away = was_failing_over || (n && ((!n->online && !n->pending) || report_is_lost(b, n)));
+    e->is_failing_over = false;
+    if (!is_stopped)
+        e->is_unmanaged = !r->managed;
+    else if (!r->managed && is_left_running(b, e, n))
+        return HELD_RUNNING;
+    if (!is_stopped && strcmp(state, "OnlinePending") == 0 && is_unheard(b, r->owner) &&
+        report_hold(b, e, PROBE_MS))
+        return HELD_LAST;
+    if (!is_stopped || !was_active || (!n && !is_away)) {
+        e->held_until = 0;
+        return HELD_NOT;
+    }
+    if (!is_away)
+        return !has_history(b->cib, n, r->id) && report_hold(b, e, PROBE_MS) ? HELD_LAST : HELD_NOT;
+    if (was_failing_over && may_be_next(b, r))
+        e->held_until = INT64_MAX;
+    else if (e->held_until == INT64_MAX)
+        e->held_until = b->now_ms + NEXT_OPERATION_MS;
+    e->is_failing_over = r->wanted && r->managed && report_hold(b, e, FAILOVER_MS);
+    return e->is_failing_over ? HELD_FAILOVER : HELD_NOT;
+}
+
+/* Returns whether Pacemaker may still restart a failed resource. The CIB does not say so: Pacemaker has given up when it does
+ * nothing for a while. */
+static bool may_restart(struct report_builder *b, struct reported_object *e,
+                        const struct cib_resource *r)
+{
+    bool is_down =
+        r->condition == CIB_FAILED || (r->condition == CIB_OFFLINE && r->failed_operation);
+    if (!is_down || !r->wanted || !r->managed || r->blocked || r->on_fail == ON_FAIL_STOP) {
+        e->given_up_at = 0;
+        return false;
+    }
+    if (e->given_up_at == 0)
+        e->given_up_at = b->now_ms + NEXT_OPERATION_MS;
+    if (e->given_up_at <= b->now_ms)
+        return false;
+    b->until = MIN(b->until, e->given_up_at);
+    return true;
+}
+
+/* Returns the providers as ids, and as lists of ids that are alternatives. */
+static json_t *reported_providers(const struct report_builder *b, const struct cib_resource *r)
+{
+    json_t *all = json_must(json_array()), *choice = NULL;
+    for (size_t i = 0; i < r->provider_count; i++) {
+        const char *id = b->all->resource_ids[r->providers[i] - b->state->resources];
+        if (i + 1 < r->provider_count && r->is_alternative[i + 1] && !r->is_alternative[i]) {
+            choice = json_must(json_array());
+            if (json_array_append_new(all, choice) < 0)
+                abort();
+        }
+        json_t *into = choice ? choice : all;
+        if (json_array_append_new(into, json_must(json_string(id))) < 0)
+            abort();
+        if (i + 1 == r->provider_count || !r->is_alternative[i + 1])
+            choice = NULL;
+    }
+    return all;
+}
+
+static const struct cib_node *node_named(const struct report_builder *b, const char *name)
+{
+    for (size_t i = 0; i < b->state->node_count; i++)
+        if (strcmp(b->state->nodes[i].name, name) == 0)
+            return &b->state->nodes[i];
+    return NULL;
+}
+
+/* Puts the ids of the nodes for which counts() accepts a location constraint of the object into a list. An empty list is
+ * omitted. */
+void report_put_nodes(struct report_builder *b, json_t *o, const char *list, const char *id,
+                      bool (*counts)(const xmlNode *constraint, const struct cib_subject *node))
+{
+    const GPtrArray *locations = locations_of(b, id);
+    json_t *nodes = json_must(json_array());
+    for (guint i = 0; locations && i < locations->len; i++)
+        for (size_t k = 0; k < b->state->node_count; k++) {
+            const struct cib_node *n = &b->state->nodes[k];
+            const struct cib_subject about = about_node(b, n);
+            if (counts(locations->pdata[i], &about) &&
+                json_array_append_new(nodes, json_must(json_string(report_node_id(n)))) < 0)
+                abort();
+        }
+    if (json_array_size(nodes) > 0)
+        json_set_value(o, list, nodes);
+    else
+        json_decref(nodes);
+}
+
+/* Records the nodes from which Pacemaker bans r and its group. */
+static void note_failures(const struct report_builder *b, const struct cib_resource *r)
+{
+    const char *node;
+    json_t *count;
+    json_object_foreach(json_object_get(b->failures, r->id), node, count)
+    {
+        if (!r->is_critical || json_integer_value(count) < r->max_failures)
+            continue;
+        if (!json_object_get(b->failed, r->in->id))
+            json_set_value(b->failed, r->in->id, json_must(json_object()));
+        json_set_value(json_object_get(b->failed, r->in->id), node, json_true());
+    }
+}
+
+/* Returns whether r is stopped because it failed too often on each node where it may run, or on the node where its group
+ * stays. */
+static bool has_failed_too_often(struct report_builder *b, const struct cib_resource *r)
+{
+    const struct cib_node *owner = r->in && !r->is_instance ? r->in->owner : NULL;
+    const json_t *failures = json_object_get(b->failures, r->id);
+    bool any = false;
+    if (r->condition != CIB_OFFLINE || !r->wanted || json_object_size(failures) == 0)
+        return false;
+    for (size_t i = 0; i < b->state->node_count; i++) {
+        const struct cib_node *n = &b->state->nodes[i];
+        const json_t *count = json_object_get(failures, n->id);
+        const bool is_too_often = count && json_integer_value(count) >= r->max_failures;
+        if (owner ? n == owner : may_run_on(b, r, n) && !is_too_often)
+            return is_too_often;
+        any = any || is_too_often;
+    }
+    return any;
+}
+
+static bool counts_as_failed(struct report_builder *b, const struct cib_resource *r)
+{
+    return r->condition == CIB_FAILED || has_failed_too_often(b, r);
+}
+
+static enum progress find_progress(struct report_builder *b, const struct cib_resource *r);
+
+/* Returns PROGRESS_DONE if the providers are online, and PROGRESS_COMING if the missing ones are all coming. */
+static enum progress find_progress_of_providers(struct report_builder *b,
+                                                const struct cib_resource *r)
+{
+    enum progress all = PROGRESS_DONE, choice = PROGRESS_NONE;
+    for (size_t i = 0; i < r->provider_count; i++) {
+        const enum progress own = find_progress(b, r->providers[i]);
+        choice = r->is_alternative[i] ? MAX(choice, own) : own;
+        if (i + 1 == r->provider_count || !r->is_alternative[i + 1])
+            all = MIN(all, choice);
+    }
+    return all;
+}
+
+static bool is_to_start(struct report_builder *b, const struct cib_resource *r)
+{
+    return r->condition == CIB_OFFLINE && r->wanted && r->managed && !counts_as_failed(b, r);
+}
+
+static enum progress find_progress(struct report_builder *b, const struct cib_resource *r)
+{
+    enum progress *known = &b->progress[r - b->state->resources];
+    if (*known != PROGRESS_UNKNOWN)
+        return *known;
+    *known = PROGRESS_NONE; /* this ends a cycle of dependencies */
+    if (r->condition == CIB_ONLINE)
+        *known = PROGRESS_DONE;
+    else if (report_is_starting(r) ||
+             (is_to_start(b, r) && find_progress_of_providers(b, r) == PROGRESS_COMING))
+        *known = PROGRESS_COMING;
+    return *known;
+}
+
+/* Returns whether a stopped resource waits for a provider that starts. That lasts until its own start can have begun. */
+static bool waits_for_start(struct report_builder *b, struct reported_object *e,
+                            const struct cib_resource *r)
+{
+    if (!is_to_start(b, r))
+        e->starts_by = 0;
+    else if (find_progress(b, r) == PROGRESS_COMING)
+        e->starts_by = INT64_MAX;
+    else if (e->starts_by == INT64_MAX)
+        e->starts_by = b->now_ms + NEXT_OPERATION_MS;
+    if (e->starts_by <= b->now_ms)
+        return false;
+    b->until = MIN(b->until, e->starts_by);
+    return true;
+}
+
+/* Returns why a wanted resource does not run, or "". The service itself says which provider it waits for. */
+static char *explain_absence(const struct report_builder *b, struct reported_object *e,
+                             const struct cib_resource *r)
+{
+    e->is_missing =
+        r->role == CIB_STOPPED && r->condition != CIB_PENDING && r->wanted && r->managed && r->xml;
+    bool has_providers = true;
+    for (size_t i = 0; i < r->provider_count && has_providers; i++) {
+        has_providers = r->providers[i]->condition == CIB_ONLINE;
+        for (; i + 1 < r->provider_count && r->is_alternative[i + 1]; i++)
+            has_providers = has_providers || r->providers[i + 1]->condition == CIB_ONLINE;
+    }
+    char *text = e->is_missing && has_providers && r->on_fail != ON_FAIL_STOP
+                     ? obstacle_explain(b->state, b->cib, r)
+                     : NULL;
+    return text ? text : g_strdup("");
+}
+
+/* A stopped resource keeps the values of its last node. Otherwise each restart would seem to change them twice. */
+static void put_ruled_parameters(const struct report_builder *b, struct reported_object *e,
+                                 json_t *o, const struct cib_resource *r)
+{
+    const struct cib_node *n = config_node_of(r);
+    if (n) {
+        g_free(e->last_node);
+        e->last_node = g_strdup(report_node_id(n));
+    } else if (e->last_node) {
+        n = find_node_by_id(b, e->last_node);
+    }
+    json_set_value(o, "parameters", config_parameters(r, n));
+}
+
+/* Returns the last report of a resource, with the note that Pacemaker no longer sees it. */
+static json_t *left_running(const struct reported_object *e, const struct cib_node *n)
+{
+    json_t *j = json_must(json_copy(e->last));
+    g_autoptr(GString) notes = g_string_new("unmanaged");
+    note_left_running(notes, n);
+    json_set_text(j, "detail", notes->str);
+    return j;
+}
+
+void report_resource(struct report_builder *b, const struct cib_resource *r)
+{
+    const char *id = b->all->resource_ids[r - b->state->resources];
+    struct reported_object *e = report_entry(b, id);
+    struct cib_object o = {.kind = OBJECT_RESOURCE, .resource = r};
+    enum state_hold held = choose_hold(b, e, r);
+    const bool is_down = counts_as_failed(b, r);
+    const bool waits = waits_for_start(b, e, r);
+    g_autofree char *failure = text_of_failure(r);
+    g_autofree char *absence = explain_absence(b, e, r);
+    g_autofree char *detail = text_of_detail(r, is_down, waits ? "" : absence);
+    const struct cib_group *g = r->in;
+    const char *state = held == HELD_FAILOVER || waits ? "OnlinePending"
+                        : is_down                      ? "Failed"
+                                                       : text_of_state(r);
+    /* A resource goes where its group goes. An instance of a clone has only its own node. */
+    const char *node = held != HELD_FAILOVER ? report_node_id(r->owner)
+                       : r->is_instance      ? json_field_text(e->last, "node")
+                                             : "";
+    const bool has_new_node = held == HELD_FAILOVER && !r->is_instance && g && g->owner;
+    const bool is_degraded =
+        r->condition == CIB_ONLINE &&
+        (r->failed || (r->has_response && r->on_fail == ON_FAIL_IGNORE && *failure));
+    e->recovers = may_restart(b, e, r);
+    if (g) {
+        bool is_waiting = r->managed && (r->condition == (r->wanted ? CIB_OFFLINE : CIB_ONLINE) ||
+                                         g->lacks_promoted);
+        b->has_held[g - b->state->groups] |= held != HELD_NOT;
+        b->is_failing_over[g - b->state->groups] |= held == HELD_FAILOVER;
+        b->has_unknown[g - b->state->groups] |= held == HELD_LAST || held == HELD_RUNNING;
+        b->has_waiting[g - b->state->groups] |= is_waiting;
+        b->has_given_up[g - b->state->groups] |= is_down;
+        note_failures(b, r);
+    }
+    if (held == HELD_RUNNING) {
+        report_show(b, "resources", o,
+                    left_running(e, find_node_by_id(b, json_field_text(e->last, "node"))));
+        return;
+    }
+    if (held == HELD_LAST) {
+        report_show(b, "resources", o, json_incref(e->last));
+        return;
+    }
+    json_t *j = json_must(json_pack("{s:s, s:s, s:s, s:s, s:s, s:I, s:b, s:b, s:b, s:b, s:b, s:o}",
+                                    "id", id, "state", state, "node", node, "detail",
+                                    has_new_node            ? ""
+                                    : held == HELD_FAILOVER ? "its node is lost"
+                                                            : detail,
+                                    "failure", failure, "failure_time", (json_int_t)r->failed_time,
+                                    "degraded", is_degraded, "restarts", e->recovers && is_down,
+                                    "promoted", resource_is_promoted(r), "instance", r->is_instance,
+                                    "wanted", r->wanted, "depends", reported_providers(b, r)));
+    json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
+    b->has_failover = b->has_failover || held == HELD_FAILOVER;
+    if (b->state->has_ruled_parameters)
+        put_ruled_parameters(b, e, j, r);
+    if (report_is_known(b, e, j)) {
+        json_decref(j);
+        report_show(b, "resources", o, json_incref(e->last));
+        return;
+    }
+    const char *name = report_is_plain(r) ? config_meta(r->xml, "clusapi-name") : NULL;
+    name = name ? name : r->name;
+    json_set_text(j, "name", name);
+    json_set_text(j, "group", g ? b->all->group_ids[g - b->state->groups] : "");
+    json_set_text(j, "agent", r->type);
+    json_set_value(j, "maintenance", json_boolean(r->maintenance));
+    if (!b->state->has_ruled_parameters)
+        config_put_parameters(j, r);
+    report_put_settings(b, j, r->xml, report_is_plain(r) ? r->id : NULL);
+    report_put_other(j, "id", r->id, name);
+    report_put_nodes(b, j, "excluded", r->id, cib_excludes);
+    if (r->xml)
+        properties_report_limits(j, b->cib, r);
+    report_show(b, "resources", o, j);
+}
+
+/* The state has only the active instances of a clone. An instance that stops is reported as offline, not as gone. An active one
+ * whose history was erased keeps its state until it is probed. */
+static void report_inactive_instance(struct report_builder *b, struct reported_object *e)
+{
+    const char *name = json_field_text(e->last, "name"), *at = strrchr(name, '@');
+    const struct cib_node *node = at ? node_named(b, at + 1) : NULL;
+    size_t group = 0;
+    while (group < b->state->group_count &&
+           strcmp(b->all->group_ids[group], json_field_text(e->last, "group")) != 0)
+        group++;
+    if (!node || group == b->state->group_count)
+        return;
+    g_autofree char *id = g_strndup(name, (gsize)(at - name));
+    const xmlNode *clone = b->state->groups[group].xml;
+    if (!(cib_is(clone, "clone") || cib_is(clone, "master")) || !cib_find_primitive(clone, id))
+        return; /* the resource was deleted */
+    const bool is_left = is_left_running(b, e, node);
+    json_t *j = is_left ? left_running(e, node) : json_must(json_copy(e->last));
+    if (is_left ||
+        (is_active_state(json_field_text(j, "state")) && node->online && !report_is_lost(b, node) &&
+         !has_history(b->cib, node, id) && report_hold(b, e, PROBE_MS))) {
+        b->has_held[group] = b->has_unknown[group] = true;
+    } else {
+        _cleanup_free_ char *reason =
+            obstacle_explain_instance(b->state, b->cib, &b->state->groups[group], id, node);
+        json_set_text(j, "state", "Offline");
+        json_set_text(j, "node", "");
+        json_set_text(j, "detail", reason);
+        json_set_value(j, "promoted", json_false());
+    }
+    report_show(b, "resources", (struct cib_object){.kind = OBJECT_RESOURCE}, j);
+}
+
+void report_other_instances(struct report_builder *b)
+{
+    GHashTableIter i;
+    void *value;
+    g_hash_table_iter_init(&i, b->all->by_id);
+    while (g_hash_table_iter_next(&i, NULL, &value)) {
+        struct reported_object *e = value;
+        if (!e->is_there && e->o.kind == OBJECT_RESOURCE)
+            report_inactive_instance(b, e);
+    }
+}

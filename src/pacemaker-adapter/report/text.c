@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/report/text.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/obstacle/obstacle.h"
+
+void add_note(GString *notes, const char *note)
+{
+    if (*note)
+        g_string_append_printf(notes, "%s%s", notes->len > 0 ? "; " : "", note);
+}
+
+/* A monitor that unexpectedly finds a promoted instance is not a failure. */
+static bool has_failure(const struct cib_resource *r)
+{
+    return r->failed_operation && (r->failed_status != 0 || r->failed_result != 8);
+}
+
+/* Pacemaker records 'crm_resource --fail' in these words. */
+bool failure_is_simulated(const struct cib_resource *r)
+{
+    return has_failure(r) && strcmp(r->failed_operation, "asyncmon") == 0 &&
+           strcmp(r->failed_reason, "Simulated failure") == 0;
+}
+
+char *text_of_failure(const struct cib_resource *r)
+{
+    if (!has_failure(r))
+        return g_strdup("");
+    const char *where = r->failed_node ? r->failed_node->name : "";
+    if (failure_is_simulated(r))
+        return g_strdup_printf("made to fail on %s by a request", where);
+    if (r->failed_status == 2)
+        return g_strdup_printf("%s on %s timed out%s%s", r->failed_operation, where,
+                               *r->failed_reason ? ": " : "", r->failed_reason);
+    if (r->failed_status == 0 && r->failed_result == 0)
+        return g_strdup_printf("%s on %s failed: it runs, but not in the expected role",
+                               r->failed_operation, where);
+    return g_strdup_printf("%s on %s failed: %s (exit code %d)", r->failed_operation, where,
+                           *r->failed_reason ? r->failed_reason
+                                             : obstacle_exit_text(r->failed_result),
+                           r->failed_result);
+}
+
+const char *text_of_state(const struct cib_resource *r)
+{
+    bool stops = r->pending_operation ? strcmp(r->pending_operation, "stop") == 0 : !r->wanted;
+    switch (r->condition) {
+    case CIB_OFFLINE:
+        return "Offline";
+    case CIB_FAILED:
+        return "Failed";
+    case CIB_PENDING:
+        return stops ? "OfflinePending" : "OnlinePending";
+    case CIB_ONLINE:
+    case CIB_PARTIAL_ONLINE:
+        break;
+    }
+    return "Online";
+}
+
+void note_left_running(GString *notes, const struct cib_node *n)
+{
+    g_autofree char *note =
+        g_strdup_printf("left running on %s, where Pacemaker no longer checks it", n->name);
+    add_note(notes, note);
+}
+
+static void note_nodes(GString *notes, const struct cib_resource *r)
+{
+    const struct cib_node *lost = NULL;
+    bool is_migrating = r->pending_operation && g_str_has_prefix(r->pending_operation, "migrate");
+    for (size_t i = 0; i < r->node_count; i++)
+        lost = r->nodes[i]->unclean ? r->nodes[i] : lost;
+    if (r->owner && r->owner->unclean)
+        lost = r->owner;
+    if (lost && lost->on_fail == ON_FAIL_FENCE && !r->blocked)
+        add_note(notes, r->on_fail == ON_FAIL_FENCE ? "" : "its node is to be fenced");
+    else if (lost && !is_migrating && (r->condition == CIB_PENDING || r->blocked))
+        add_note(notes, r->blocked ? "its node is lost and cannot be fenced" : "its node is lost");
+    else if (!lost && !r->managed && r->owner && !r->owner->online && r->condition == CIB_ONLINE)
+        note_left_running(notes, r->owner);
+    if (r->node_count < 2 || r->pending_operation)
+        return;
+    g_autoptr(GString) where = g_string_new("active on ");
+    for (size_t i = r->node_count; i > 0; i--) /* the list has the oldest last */
+        g_string_append_printf(where, "%s%s", r->nodes[i - 1]->name,
+                               i > 2    ? ", "
+                               : i == 2 ? " and "
+                                        : "");
+    add_note(notes, where->str);
+}
+
+/* The CIB shows the role already while the promotion runs, and still after it has failed. */
+bool resource_is_promoted(const struct cib_resource *r)
+{
+    const char *failed = r->condition == CIB_FAILED ? r->failed_operation : NULL;
+    return r->role == CIB_PROMOTED && !r->pending_operation &&
+           !(failed && strcmp(failed, "promote") == 0);
+}
+
+char *text_of_node_failure(const struct cib_node *n)
+{
+    if (!n->failed_resource)
+        return g_strdup("");
+    return g_strdup_printf(n->on_fail == ON_FAIL_FENCE
+                               ? "'%s' failed there with on-fail=fence"
+                               : "'%s' failed there with on-fail=standby, which lasts until the "
+                                 "failure is cleaned up",
+                           n->failed_resource);
+}
+
+/* Returns what Pacemaker does about the failure, or "" if it simply restarts the resource. */
+static const char *text_of_response(const struct cib_resource *r)
+{
+    static const char *const texts[ON_FAIL_RECONNECT + 1] = {
+        [ON_FAIL_IGNORE] = "on-fail=ignore: Pacemaker acts as if it had succeeded",
+        [ON_FAIL_DEMOTE] = "on-fail=demote: Pacemaker demotes it and does not restart it",
+        [ON_FAIL_BLOCK] =
+            "on-fail=block: Pacemaker leaves it alone until the failure is cleaned up",
+        [ON_FAIL_STOP] = "on-fail=stop: it stays stopped until the failure is cleaned up",
+        [ON_FAIL_STANDBY] = "on-fail=standby: that node is paused until the failure is cleaned up",
+        [ON_FAIL_FENCE] = "on-fail=fence: that node is to be fenced"};
+    if (r->blocked && r->on_fail == ON_FAIL_FENCE)
+        return ""; /* the node cannot be fenced */
+    /* A node stays in standby after the resource has started elsewhere, and says so itself. */
+    const bool has_left =
+        r->on_fail == ON_FAIL_STANDBY && !r->failed && (r->role != CIB_STOPPED || !r->wanted);
+    return r->has_response && has_failure(r) && !has_left && texts[r->on_fail] ? texts[r->on_fail]
+                                                                               : "";
+}
+
+char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *absence)
+{
+    const char *response = text_of_response(r);
+    g_autofree char *failure = text_of_failure(r);
+    GString *notes = g_string_new(NULL);
+    if (resource_is_promoted(r))
+        add_note(notes, "promoted");
+    if (r->blocked)
+        add_note(notes, "blocked");
+    else if (!r->managed)
+        add_note(notes, "unmanaged");
+    if (r->orphan)
+        add_note(notes, "no longer configured");
+    note_nodes(notes, r);
+    add_note(notes, absence);
+    /* Running on two nodes is a reason of its own. */
+    if (*response || (is_failed && r->node_count < 2))
+        add_note(notes, failure);
+    add_note(notes, response);
+    return g_string_free(notes, FALSE);
+}

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/node/node_work.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "model/model.h"
+
+#define MAX_WORKS 256 /* questions at a time; each may wait for a disk that does not answer */
+
+struct node_job {
+    struct worker_job job;
+    struct service *service;
+    struct replication_call *own; /* the call of a program on this node, or NULL */
+    uint64_t number;              /* number of another node's question */
+    struct buffer question, answer;
+    uint32_t code;
+    bool is_answered; /* answer_from_engine() has answered, and the thread has nothing to do */
+};
+
+/* ---- a question as bytes: u32 code, u32 size of the property list, the list, the input ---- */
+
+static int node_question_encode(const struct node_question *q, struct buffer *out)
+{
+    buffer_append_u32(out, q->code);
+    size_t size_at = out->size;
+    buffer_append_u32(out, 0);
+    int r = property_list_encode(&q->properties, out);
+    if (r < 0 || buffer_failed(out))
+        return r < 0 ? r : -ENOMEM;
+    buffer_put_u32(out, size_at, (uint32_t)(out->size - size_at - 4));
+    return buffer_append(out, q->input, q->input_size);
+}
+
+/* Decodes a question, whose input still points into `in`. */
+static int node_question_decode(const struct buffer *in, struct node_question *ret)
+{
+    struct reader r = reader_over(in->data, in->size);
+    ret->code = reader_u32(&r);
+    const uint32_t size = reader_u32(&r);
+    const void *list = reader_bytes(&r, size);
+    if (r.failed)
+        return -EBADMSG;
+    ret->input = r.data + r.at;
+    ret->input_size = reader_left(&r);
+    return property_list_decode(list, size, &ret->properties);
+}
+
+/* ---- the work ---- */
+
+static void run_node_work(struct worker_job *job)
+{
+    struct node_job *w = container_of(job, struct node_job, job);
+    struct node_question q = {.options = w->service->options};
+    int r = node_question_decode(&w->question, &q);
+    const node_work work = q.code == DESCRIBE_AGENT ? describe_agent : control_work(q.code);
+    if (w->is_answered)
+        w->code = ERR_SUCCESS;
+    else if (r < 0)
+        w->code = error_from_errno(r);
+    else
+        w->code = work ? work(&q, &w->answer) : ERR_INVALID_FUNCTION; /* from a later release */
+    if (!w->code && buffer_failed(&w->answer))
+        w->code = ERR_NOT_ENOUGH_MEMORY;
+    property_table_fini(&q.properties);
+}
+
+static void finish_node_work(struct worker_job *job)
+{
+    struct node_job *w = container_of(job, struct node_job, job);
+    w->service->node_job_count--;
+    if (w->code)
+        buffer_clear(&w->answer);
+    if (w->own)
+        w->own->answered(w->own, w->code, w->answer.data, w->answer.size);
+    else
+        pipeline_reply(w->service->pipeline, w->number, w->code, &w->answer);
+    buffer_fini(&w->question);
+    buffer_fini(&w->answer);
+    free(w);
+}
+
+/* Answers a question for the engine, which must happen on the loop's thread. Returns whether it was such a question. */
+static bool answer_from_engine(const struct service *s, const struct buffer *question,
+                               struct buffer *answer)
+{
+    struct node_question q = {0};
+    const bool is_for_engine = node_question_decode(question, &q) == 0 && q.code == DESCRIBE_WATCH;
+    if (is_for_engine) {
+        _cleanup_free_ char *id = strndup(q.input, q.input_size);
+        _cleanup_free_ char *watched = id ? pipeline_describe_watch(s->pipeline, id) : NULL;
+        const char *text = watched ? watched : "";
+        buffer_append(answer, text, strlen(text) + 1);
+    }
+    property_table_fini(&q.properties);
+    return is_for_engine;
+}
+
+/* Takes the question, and gives it to a thread. */
+static uint32_t submit_node_work(struct service *s, struct buffer *question,
+                                 struct replication_call *own, uint64_t number)
+{
+    if (s->node_job_count == MAX_WORKS)
+        return ERR_NOT_ENOUGH_QUOTA;
+    struct node_job *w = calloc(1, sizeof(*w));
+    if (!w || (!s->worker && worker_create(s->loop, "work", MAX_WORKS, &s->worker) < 0)) {
+        free(w);
+        return ERR_NOT_ENOUGH_MEMORY;
+    }
+    *w = (struct node_job){.job = {.run = run_node_work, .done = finish_node_work},
+                           .service = s,
+                           .own = own,
+                           .number = number,
+                           .question = *question,
+                           .code = ERR_CLUSTER_NODE_SHUTTING_DOWN};
+    *question = (struct buffer){0};
+    w->is_answered = answer_from_engine(s, &w->question, &w->answer);
+    s->node_job_count++;
+    worker_submit(s->worker, &w->job);
+    return ERR_SUCCESS;
+}
+
+uint32_t node_ask(const struct request *request, const struct node *n,
+                  const struct node_question *q, struct replication_call *call)
+{
+    struct service *s = request->service;
+    _cleanup_(buffer_fini) struct buffer question = {0};
+    if (!rpc_call_take_question(request->call))
+        return ERR_NOT_ENOUGH_QUOTA;
+    int r = node_question_encode(q, &question);
+    if (r < 0)
+        return error_from_errno(r);
+    if (text_equal(n->o.name, s->options->node_name))
+        return submit_node_work(s, &question, call, 0);
+    return pipeline_call(s->pipeline, (uint32_t)strtoul(n->o.id, NULL, 10), &question, call);
+}
+
+void node_serve(void *context, uint64_t number, const void *question, size_t size)
+{
+    struct service *s = context;
+    _cleanup_(buffer_fini) struct buffer copy = {0};
+    uint32_t code = buffer_append(&copy, question, size) < 0
+                        ? ERR_NOT_ENOUGH_MEMORY
+                        : submit_node_work(s, &copy, NULL, number);
+    if (code)
+        pipeline_reply(s->pipeline, number, code, &(struct buffer){0});
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_NODE_NODE_WORK_H
+#define SERVICE_NODE_NODE_WORK_H
+
+#include "change/property_list.h"
+#include "service/request.h"
+
+/* Some questions are about a machine, so only its node can answer them. The program's node asks the service there, where a
+ * thread does the work. A question for the program's own node runs on such a thread too. */
+
+struct node_question {
+    uint32_t code;                    /* a control code, DESCRIBE_AGENT or DESCRIBE_WATCH */
+    struct property_table properties; /* private properties of the resource */
+    const void *input;
+    size_t input_size;
+    const struct options *options; /* options of the service that answers */
+};
+
+/* Appends the answer, and returns a Win32 code. It runs on a thread, and may block. */
+typedef uint32_t (*node_work)(const struct node_question *q, struct buffer *answer);
+
+/* Asks for the definition of an installed agent. `input` is the agent's name, without a NUL. */
+#define DESCRIBE_AGENT 0
+uint32_t describe_agent(const struct node_question *q, struct buffer *answer);
+/* Asks what the node watches for a resource. `input` is its id, without a NUL. The answer is a text with a NUL. */
+#define DESCRIBE_WATCH 1
+
+/* Returns the work of a control code from their table, or NULL. It is thread-safe. */
+node_work control_work(uint32_t code);
+
+/* Asks a node. Returns 0 if call->answered() will be called, or a Win32 code. */
+uint32_t node_ask(const struct request *request, const struct node *n,
+                  const struct node_question *q, struct replication_call *call);
+/* Serves the question of another node, as pipeline_options.serve. */
+void node_serve(void *context, uint64_t number, const void *question, size_t size);
+
+#endif

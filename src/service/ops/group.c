@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: MIT */
+#include <string.h>
+
+#include "base/text.h"
+#include "service/ops/codes.h"
+#include "service/request.h"
+
+OPEN_AND_CLOSE(Group, group, GROUP, ERR_GROUP_NOT_FOUND)
+
+OPERATION(CreateGroup)
+{
+    command->name = a->name;
+    return request_create(r, command, COMMAND_CREATE_GROUP, RPC_CONTEXT_GROUP, &a->group);
+}
+
+#define GROUP_INFO_VERSION 1 /* CLUSTER_CREATE_GROUP_INFO_VERSION */
+
+OPERATION(CreateGroupEx)
+{
+    if (a->info && a->info->version != GROUP_INFO_VERSION)
+        return ERR_INVALID_PARAMETER;
+    command->number = a->info ? a->info->group_type : 0;
+    command->name = a->name;
+    return request_create(r, command, COMMAND_CREATE_GROUP, RPC_CONTEXT_GROUP, &a->group);
+}
+
+OPERATION(GetGroupState)
+{
+    const struct group *g = group_of(r, &a->group);
+    if (!g)
+        return ERR_GROUP_NOT_AVAILABLE;
+    a->state = g->o.state;
+    uint32_t code = request_check_states(r);
+    return code ? code : request_set_text(r, g->owner ? g->owner->o.name : "", &a->node_name);
+}
+
+OPERATION(GetGroupId)
+{
+    const struct group *g = group_of(r, &a->group);
+    return g ? request_set_text(r, g->o.id, &a->id) : ERR_GROUP_NOT_AVAILABLE;
+}
+
+static uint32_t group_command(const struct request *r, const struct rpc_context *group,
+                              enum command_kind kind, struct model_command *command)
+{
+    if (!group_of(r, group))
+        return ERR_GROUP_NOT_AVAILABLE;
+    command->kind = kind;
+    command->object_id = payload_of(group)->id;
+    return ERR_SUCCESS;
+}
+
+/* The flags of the Ex forms have no effect: no resource locks itself, and no move waits in a queue. */
+#define GROUP_COMMAND(op, kind)                                                                    \
+    OPERATION(op)                                                                                  \
+    {                                                                                              \
+        return group_command(r, &a->group, kind, command);                                         \
+    }
+GROUP_COMMAND(OnlineGroup, COMMAND_ONLINE_GROUP)
+GROUP_COMMAND(OnlineGroupEx, COMMAND_ONLINE_GROUP)
+GROUP_COMMAND(OfflineGroup, COMMAND_OFFLINE_GROUP)
+GROUP_COMMAND(OfflineGroupEx, COMMAND_OFFLINE_GROUP)
+GROUP_COMMAND(MoveGroup, COMMAND_MOVE_GROUP)
+GROUP_COMMAND(MoveGroupEx, COMMAND_MOVE_GROUP)
+
+OPERATION(DeleteGroup)
+{
+    return group_command(r, &a->group, a->force ? COMMAND_DESTROY_GROUP : COMMAND_DELETE_GROUP,
+                         command);
+}
+
+OPERATION(CancelClusterGroupOperation)
+{
+    return a->flags ? ERR_INVALID_PARAMETER
+                    : group_command(r, &a->group, COMMAND_CANCEL_MOVE, command);
+}
+
+OPERATION(SetGroupName)
+{
+    command->name = a->name;
+    return group_command(r, &a->group, COMMAND_RENAME_GROUP, command);
+}
+
+static uint32_t move_group_command(const struct request *r, const struct rpc_context *group,
+                                   const struct rpc_context *node, struct model_command *command)
+{
+    if (!node_of(r, node))
+        return ERR_HOST_NODE_NOT_AVAILABLE;
+    command->parent_id = payload_of(node)->id;
+    return group_command(r, group, COMMAND_MOVE_GROUP, command);
+}
+
+OPERATION(MoveGroupToNode)
+{
+    return move_group_command(r, &a->group, &a->node, command);
+}
+
+OPERATION(MoveGroupToNodeEx)
+{
+    return move_group_command(r, &a->group, &a->node, command);
+}
+
+static void add_id_once(struct buffer *ids, const char *id)
+{
+    if (!id_list_has(&(struct property){.data = ids->data, .size = ids->size}, id))
+        buffer_append(ids, id, strlen(id) + 1);
+}
+
+/* Nodes that the client does not list follow those that it lists: [MS-CMRP] 3.1.4.2.55. */
+OPERATION(SetGroupNodeList)
+{
+    if (!group_of(r, &a->group))
+        return ERR_GROUP_NOT_AVAILABLE;
+    const struct map *nodes = model_objects(request_model(r), OBJECT_NODE);
+    _cleanup_(buffer_fini) struct buffer ids = {0};
+    for (uint32_t i = 0; i < a->nodes.count; i++) {
+        const struct object *node = map_get(nodes, a->nodes.items[i]);
+        if (!node)
+            return ERR_ASSERTION_FAILURE;
+        add_id_once(&ids, node->id);
+    }
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e))
+        add_id_once(&ids, ((const struct object *)e->value)->id);
+    return request_set_list(r, command, &a->group, PREFERRED_OWNERS, &ids);
+}
+
+static uint32_t add_preferred_owners(const struct request *r, const struct group *g,
+                                     struct rpc_enum_list *list)
+{
+    const struct map *nodes = model_objects(request_model(r), OBJECT_NODE);
+    const struct property *owners = property_find(&g->o.common, PREFERRED_OWNERS);
+    owners = owners && owners->size > 0 ? owners : NULL;
+    uint32_t code = ERR_SUCCESS;
+    for (struct map_entry *e = owners ? NULL : map_first(nodes); e && !code; e = map_next(nodes, e))
+        code = enum_add(r, list, GROUP_ENUM_NODES, ((const struct object *)e->value)->name);
+    for (const char *id = NULL; !code && (id = id_list_next(owners, id));) {
+        const struct object *node = map_get(nodes, id);
+        if (node)
+            code = enum_add(r, list, GROUP_ENUM_NODES, node->name);
+    }
+    return code;
+}
+
+/* Ignores unknown bits of the type, as Windows does. */
+OPERATION(CreateGroupResourceEnum)
+{
+    const struct group *g = group_of(r, &a->group);
+    if (!g)
+        return ERR_GROUP_NOT_AVAILABLE;
+    const struct map *nodes = model_objects(request_model(r), OBJECT_NODE);
+    uint32_t code = enum_begin(r, g->resources.count + map_count(nodes), &a->list);
+    for (size_t i = 0; (a->type & GROUP_ENUM_CONTAINS) && i < g->resources.count && !code; i++) {
+        const struct resource *resource = g->resources.items[i];
+        code = enum_add(r, &a->list, GROUP_ENUM_CONTAINS, resource->o.name);
+    }
+    if ((a->type & GROUP_ENUM_NODES) && !code)
+        code = add_preferred_owners(r, g, &a->list);
+    return code;
+}

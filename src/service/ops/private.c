@@ -1,0 +1,423 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "agent/agent.h"
+#include "base/log.h"
+#include "base/macro.h"
+#include "base/release.h"
+#include "base/text.h"
+#include "model/type_format.h"
+#include "port/port_table.h"
+#include "service/node/node_work.h"
+#include "service/ops/rpc_port.h"
+#include "service/request.h"
+
+#define MAX_FEEDS 16 /* feeds and wake words sent to one client, which needs one of each */
+/* These limit the bytes of the list of ports. Each user has a share, and users who may change the cluster come first. */
+#define MAX_LISTED (2u << 20)
+#define MAX_LISTED_OF_ONE (MAX_LISTED / 8)
+#define MAX_READ_OF_ONE (4u << 20)
+#define MAX_SHARES 32
+#define MAX_AGENT_NAME 512 /* in bytes; such a name contains two file names */
+
+/* Counts a descriptor for the client. The kernel holds those that a client does not read, and has a limit for all of them. */
+static bool may_send_feed(struct client *c)
+{
+    return c->sent_feed_count < MAX_FEEDS && ++c->sent_feed_count;
+}
+
+PRIVATE_OPERATION(OpenFeed)
+{
+    struct pipeline *p = r->service->pipeline;
+    if (!may_send_feed(r->client))
+        return ERR_NOT_ENOUGH_MEMORY;
+    a->head_revision = (int64_t)feed_head_revision(pipeline_feed(p));
+    rpc_reply_fd(r->call, feed_writer_fd(pipeline_feed_writer(p)));
+    return request_set_text(r, "", &a->unused);
+}
+
+PRIVATE_OPERATION(OpenWakeWord)
+{
+    struct feed_writer *w = pipeline_feed_writer(r->service->pipeline);
+    if (!rpc_call_principal(r->call)->local) /* no descriptor reaches another machine */
+        return ERR_SUCCESS;
+    if (!may_send_feed(r->client))
+        return ERR_NOT_ENOUGH_MEMORY;
+    int e = r->client->wake
+                ? 0
+                : feed_wake_word_open(w, rpc_call_principal(r->call)->uid, &r->client->wake);
+    if (e < 0)
+        return error_from_errno(e);
+    rpc_reply_fd(r->call, feed_wake_word_fd(r->client->wake));
+    return ERR_SUCCESS;
+}
+
+/* Returns whether the client's library is from before version 0.2.0, and names the program in the log once. */
+static bool has_old_library(struct request *r)
+{
+    const struct principal *client = rpc_call_principal(r->call);
+    struct timespec now;
+    bool is_new;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    r->client->has_asked_name = true;
+    if (!old_library_asks(&r->service->old_libraries, client,
+                          (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, &is_new))
+        return false;
+    if (is_new)
+        log_warning("old_library program=%s pid=%u reason=%s advice=%s", log_quote(client->program),
+                    client->pid, log_quote("its libclusapi is from before version 0.2.0"),
+                    log_quote("restart the program; until then its events come late after each "
+                              "restart of the service"));
+    return true;
+}
+
+PRIVATE_OPERATION(Identify)
+{
+    char history[2 * sizeof(uint64_t) + 1];
+    const struct model *m = request_model(r);
+    const struct cluster *cluster = m ? model_cluster(m) : NULL;
+    snprintf(history, sizeof(history), "%016" PRIx64, pipeline_history(r->service->pipeline));
+    /* Replies at once, also while the model is reloaded, because programs need this call to connect. */
+    request_reply(r, request_set_text(r, has_old_library(r) && cluster ? cluster->o.id : history,
+                                      &a->history));
+    return REQUEST_PENDING;
+}
+
+PRIVATE_OPERATION(ExplainAccess)
+{
+    char reason[RPC_REFUSAL_SIZE] = "";
+    if (r->client->access != ACCESS_ALL)
+        access_explain(&r->service->access, rpc_call_principal(r->call), ACCESS_ALL, reason);
+    return request_set_text(r, reason, &a->reason);
+}
+
+PRIVATE_OPERATION(Snapshot)
+{
+    const struct model *m = request_model(r);
+    _cleanup_(buffer_fini) struct buffer objects = {0};
+    size_t count;
+    if (model_snapshot(m, &objects, &count) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    a->revision = (int64_t)model_revision(m);
+    return request_set_bytes(r, objects.data, objects.size, &a->objects);
+}
+
+/* ---- the ports of all programs ---- */
+
+PRIVATE_OPERATION(OpenPortTable)
+{
+    if (!rpc_call_principal(r->call)->local) /* no descriptor reaches another machine */
+        return ERR_SUCCESS;
+    if (r->client->ports_fd < 0)
+        r->client->ports_fd = port_table_memory();
+    if (r->client->ports_fd < 0)
+        return error_from_errno(r->client->ports_fd);
+    rpc_reply_fd(r->call, r->client->ports_fd);
+    return ERR_SUCCESS;
+}
+
+/* A user's share of the list. So no user can hide the ports of others, or keep the loop busy with long and empty tables. */
+struct listing_share {
+    struct principal_id user;
+    size_t listed, to_read;
+};
+
+struct port_list {
+    const struct principal *client;
+    bool lists_admins;
+    struct listing_share shares[MAX_SHARES],
+        *share; /* all further users have the last share together */
+    size_t share_count;
+    struct buffer out;
+};
+
+static struct listing_share *find_listing_share(struct port_list *l, const struct principal *client)
+{
+    size_t i = 0;
+    while (i < l->share_count &&
+           memcmp(&l->shares[i].user, &client->user, sizeof(client->user)) != 0)
+        i++;
+    if (i == l->share_count && l->share_count < MAX_SHARES)
+        l->shares[l->share_count++] =
+            (struct listing_share){.user = client->user, .to_read = MAX_READ_OF_ONE};
+    return &l->shares[MIN(i, (size_t)MAX_SHARES - 1)];
+}
+
+static int list_client_port(void *context, const struct port_info *info)
+{
+    struct port_list *l = context;
+    const size_t before = l->out.size;
+    if (l->share->listed >= MAX_LISTED_OF_ONE || before >= MAX_LISTED)
+        return -ENOSPC;
+    struct port_listing line = {
+        .pid = l->client->pid, .uid = l->client->uid, .program = l->client->program, .port = *info};
+    int r = port_listing_append(&line, &l->out);
+    l->share->listed += l->out.size - before;
+    return r;
+}
+
+/* Lists the ports of a client, unless its table is malformed. */
+static void list_client(struct rpc_association *a, const struct principal *client, void *context)
+{
+    struct port_list *l = context;
+    const struct client *c = rpc_association_data(a);
+    if (!c || c->ports_fd < 0 || (c->access == ACCESS_ALL) != l->lists_admins)
+        return;
+    l->client = client;
+    l->share = find_listing_share(l, client);
+    port_table_read(c->ports_fd, &l->share->to_read, list_client_port, l);
+}
+
+PRIVATE_OPERATION(ListPorts)
+{
+    struct port_list l = {.lists_admins = true};
+    rpc_server_each_association(r->service->rpc, list_client, &l);
+    l.lists_admins = false;
+    rpc_server_each_association(r->service->rpc, list_client, &l);
+    rpc_port_list(r->service, &l.out);
+    uint32_t code = buffer_failed(&l.out) ? ERR_NOT_ENOUGH_MEMORY
+                                          : request_set_bytes(r, l.out.data, l.out.size, &a->ports);
+    buffer_fini(&l.out);
+    return code;
+}
+
+/* ---- the service itself ---- */
+
+PRIVATE_OPERATION(GetRelease)
+{
+    uint32_t code = request_set_text(r, VERSION, &a->version);
+    if (!code)
+        code = request_set_text(r, release_commit, &a->commit);
+    return code ? code : request_set_text(r, RELEASE_OLDEST, &a->oldest_library);
+}
+
+/* ---- the nodes' journals ---- */
+
+static void on_client_synced(struct pipeline_wait *w, uint32_t error)
+{
+    struct request *r = container_of(w, struct request, flight.wait);
+    struct private_Sync *a = r->args;
+    a->revision = error ? 0 : (int64_t)feed_head_revision(pipeline_feed(r->service->pipeline));
+    request_reply(r, error);
+}
+
+PRIVATE_OPERATION(Sync)
+{
+    r->flight.wait.done = on_client_synced;
+    pipeline_sync(r->service->pipeline, &r->flight.wait);
+    return REQUEST_PENDING;
+}
+
+/* The next operations reply at once: programs call them when no change becomes durable. */
+
+static uint32_t read_journal_status(const struct request *r, char **ret)
+{
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    if (pipeline_journal_status(r->service->pipeline, &json) < 0 || buffer_append(&json, "", 1) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return request_set_text(r, (const char *)json.data, ret);
+}
+
+PRIVATE_OPERATION(JournalStatus)
+{
+    request_reply(r, read_journal_status(r, &a->status));
+    return REQUEST_PENDING;
+}
+
+PRIVATE_OPERATION(IsAway)
+{
+    a->is_away = !feed_has_quorum(pipeline_feed(r->service->pipeline));
+    request_reply(r, ERR_SUCCESS);
+    return REQUEST_PENDING;
+}
+
+PRIVATE_OPERATION(Recover)
+{
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    uint32_t code = pipeline_recover(r->service->pipeline, a->flags, &text);
+    const char *said = buffer_append(&text, "", 1) == 0 ? (const char *)text.data : "";
+    if (code)
+        request_explain(r, "%s", said);
+    else
+        code = request_set_text(r, said, &a->text);
+    request_reply(r, code);
+    return REQUEST_PENDING;
+}
+
+/* ---- resource types ---- */
+
+/* Removes secrets from a type's definition: a default or a fixed parameter can be a password too. */
+static int blank_definition(json_t *definition)
+{
+    _cleanup_(property_table_fini) struct property_table secrets = {0};
+    json_t *item;
+    const char *name;
+    size_t i;
+
+    if (type_format_secrets(definition, &secrets) < 0)
+        return -ENOMEM;
+    json_array_foreach(json_object_get(definition, "properties"), i, item)
+    {
+        const char *parameter = json_string_value(json_object_get(item, "parameter"));
+        name = json_string_value(json_object_get(item, "name"));
+        if (name_is_secret(name) || name_is_secret(parameter) ||
+            (name && property_find(&secrets, name)) ||
+            (parameter && property_find(&secrets, parameter)))
+            json_object_del(item, "default");
+    }
+    json_object_foreach(json_object_get(definition, "parameters"), name, item)
+    {
+        if (name_is_secret(name) || property_find(&secrets, name))
+            json_object_set_new(json_object_get(definition, "parameters"), name, json_string(""));
+    }
+    return 0;
+}
+
+/* Adds the agent's parameters to a definition, which it takes. *ret is the malloc'ed JSON. */
+static uint32_t dump_definition(const struct agent_options *agents, json_t *definition, char **ret)
+{
+    char *text = definition && agent_add_parameters(agents, definition) == 0
+                     ? json_dumps(definition, JSON_COMPACT)
+                     : NULL;
+    json_decref(definition);
+    *ret = text;
+    return text ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+}
+
+static uint32_t describe_installed(const struct options *o, const char *name, char **ret)
+{
+    const struct agent_options agents = {.ocf_path = o->ocf_path};
+    _cleanup_free_ char *path = NULL, *obstacle = NULL;
+    if (agent_find(&agents, name, &path, &obstacle) < 0)
+        return ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
+    return dump_definition(&agents, json_pack("{s:s, s:s}", "name", name, "agent", name), ret);
+}
+
+uint32_t describe_agent(const struct node_question *q, struct buffer *answer)
+{
+    _cleanup_free_ char *name = strndup(q->input, q->input_size), *text = NULL;
+    uint32_t code = name ? describe_installed(q->options, name, &text) : ERR_NOT_ENOUGH_MEMORY;
+    if (!code)
+        buffer_append(answer, text, strlen(text) + 1);
+    return code;
+}
+
+/* A search for an agent asks the other nodes one after the other, until one has it. */
+struct agent_search {
+    struct replication_call call;
+    struct request *request;
+    size_t asked;
+};
+
+static uint32_t ask_next_node(struct agent_search *s)
+{
+    struct service *service = s->request->service;
+    const struct private_DescribeType *a = s->request->args;
+    const struct node_question q = {
+        .code = DESCRIBE_AGENT, .input = a->type_name, .input_size = strlen(a->type_name)};
+    const struct map *nodes = model_objects(request_model(s->request), OBJECT_NODE);
+    size_t i = 0;
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
+        const struct node *n = e->value;
+        if (i++ < s->asked)
+            continue;
+        s->asked = i;
+        if (text_equal(n->o.name, service->options->node_name))
+            continue;
+        const uint32_t code = node_ask(s->request, n, &q, &s->call);
+        if (code == ERR_SUCCESS || code == ERR_NOT_ENOUGH_QUOTA)
+            return code ? code : REQUEST_PENDING;
+    }
+    return ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
+}
+
+static void on_agent_described(struct replication_call *call, uint32_t code, const void *answer,
+                               size_t size)
+{
+    struct agent_search *s = container_of(call, struct agent_search, call);
+    struct private_DescribeType *a = s->request->args;
+    if (!code && size > 0 && !((const char *)answer)[size - 1])
+        code = request_set_text(s->request, answer, &a->definition);
+    else if (code != ERR_CLUSTER_NODE_SHUTTING_DOWN) /* the node that shuts down may be this one */
+        code = ask_next_node(s);
+    if (code != REQUEST_PENDING)
+        request_reply(s->request, code);
+}
+
+PRIVATE_OPERATION(DescribeType)
+{
+    const struct resource_type *type = model_resource_type(request_model(r), a->type_name);
+    const struct agent_options agents = {.ocf_path = r->service->options->ocf_path};
+    _cleanup_free_ char *text = NULL;
+    json_t *definition = type ? json_loads(type->definition, 0, NULL) : NULL;
+    if (definition && !may_see_secrets(r) && blank_definition(definition) < 0) {
+        json_decref(definition);
+        return ERR_NOT_ENOUGH_MEMORY;
+    }
+    uint32_t code = type ? dump_definition(&agents, definition, &text)
+                         : describe_installed(r->service->options, a->type_name, &text);
+    if (!code)
+        return request_set_text(r, text, &a->definition);
+    if (code != ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND || strlen(a->type_name) > MAX_AGENT_NAME)
+        return code;
+    struct agent_search *s = request_alloc(r, sizeof(*s));
+    if (!s)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *s = (struct agent_search){.call.answered = on_agent_described, .request = r};
+    return ask_next_node(s);
+}
+
+/* ---- the watch of a resource ---- */
+
+struct watch_call {
+    struct replication_call call;
+    struct request *request;
+};
+
+static void on_watch_described(struct replication_call *call, uint32_t code, const void *answer,
+                               size_t size)
+{
+    struct watch_call *c = container_of(call, struct watch_call, call);
+    struct private_DescribeWatch *a = c->request->args;
+    const char *text = answer;
+    /* Nodes of earlier releases do not know the question. */
+    if (code == ERR_INVALID_FUNCTION)
+        code = request_set_text(c->request, "", &a->watched);
+    else if (!code)
+        code = size > 0 && !text[size - 1] ? request_set_text(c->request, text, &a->watched)
+                                           : ERR_INVALID_DATA;
+    request_reply(c->request, code);
+}
+
+PRIVATE_OPERATION(DescribeWatch)
+{
+    const struct resource *resource = model_resource(request_model(r), a->resource_id);
+    const struct node *node = resource ? resource_node(resource) : NULL;
+    const struct node_question q = {
+        .code = DESCRIBE_WATCH, .input = a->resource_id, .input_size = strlen(a->resource_id)};
+    if (!resource)
+        return ERR_RESOURCE_NOT_FOUND;
+    if (!node || resource->o.state != RESOURCE_ONLINE)
+        return request_set_text(r, "", &a->watched);
+    struct watch_call *c = request_alloc(r, sizeof(*c));
+    if (!c)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *c = (struct watch_call){.call.answered = on_watch_described, .request = r};
+    uint32_t code = node_ask(r, node, &q, &c->call);
+    return code ? code : REQUEST_PENDING;
+}
+
+PRIVATE_OPERATION(ForceDeleteResource)
+{
+    if (!model_resource(request_model(r), a->resource_id))
+        return ERR_RESOURCE_NOT_FOUND;
+    command->kind = COMMAND_DELETE_RESOURCE;
+    command->object_id = a->resource_id;
+    command->number = 1;
+    return ERR_SUCCESS;
+}
