@@ -8,6 +8,9 @@ DESTDIR ?=
 .DEFAULT_GOAL := build
 # Python must leave no files of root's in the source folder.
 export PYTHONDONTWRITEBYTECODE := 1
+# Tests and benchmarks that run without meson find their helpers by this.
+check-cluster check-release check-page check-wine check-deb check-rpm long-run bench-agents bench-crowd bench-deaths promises: \
+	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
 .PHONY: help setup build build-tests demo demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-deaths lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
 
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
@@ -86,27 +89,27 @@ check-clang: setup ## all tests, built by clang
 
 check-cluster: setup build-tests ## with Pacemaker: its configurations beside crm_mon, and real nodes on this machine (root)
 	@tools/check-cluster $(BUILD)
-	@tests/history/run $(abspath $(BUILD))/tests/history/librecorder.so tests/cluster/test_cluster.py $(abspath $(BUILD))
-	@tests/history/run $(abspath $(BUILD))/tests/history/librecorder.so tests/cluster/test_histories.py $(abspath $(BUILD))
+	@tests/support/history/run $(abspath $(BUILD))/tests/support/history/librecorder.so tests/cluster/test_cluster.py $(abspath $(BUILD))
+	@tests/support/history/run $(abspath $(BUILD))/tests/support/history/librecorder.so tests/cluster/test_histories.py $(abspath $(BUILD))
 	@tests/cluster/test_one_history.py $(abspath $(BUILD))
 	@tests/cluster/test_watch.py $(abspath $(BUILD))
 	@tests/cluster/test_harmless.py $(abspath $(BUILD))
 	@tests/cluster/test_reasons.py $(abspath $(BUILD))
 	@tests/cluster/test_requests.py $(abspath $(BUILD))
 	@tests/cluster/test_shown.py $(abspath $(BUILD))
-	@tests/remote-library/test_lab.py $(abspath $(BUILD))
+	@tests/cluster/test_remote.py $(abspath $(BUILD))
 	@tests/cluster/test_lab
 	@tools/demo-cluster $(BUILD)
 
 check-release: setup build-tests ## programs, commands and stored data of released versions with today's (root)
-	@tests/release/check $(abspath $(BUILD))
+	@tests/compat/release/check $(abspath $(BUILD))
 
 long-run: setup build-tests ## the tests that take long: about 16 hours; PARTS="fuzz" for some only (tools/long-run --help)
 	@tools/long-run $(BUILD) $(PARTS)
 
 check-page: build ## the page of `clusport serve` in a browser
 	@tools/setup page
-	@tests/cli/test_page.py $(abspath $(BUILD))
+	@tests/system/cli/test_page.py $(abspath $(BUILD))
 
 check-wine:      ## Windows programs, run by Wine
 	@tools/setup wine
@@ -128,29 +131,29 @@ bench-crowd: build-tests ## how soon 10,000 programs on other machines have an e
 	@bench/crowd.py $(BUILD)
 
 abi: setup build-tests ## accept a change of the library's interface that programs notice
-	@tests/headers/check-abi $(BUILD)/src/lib/libclusapi.so tests/headers/libclusapi.abi include/clusapi --update
-	@tests/headers/check-abi $(BUILD)/src/resutils/libresutils.so tests/headers/libresutils.abi include/clusapi --update
+	@tests/compat/headers/check-abi $(BUILD)/src/lib/libclusapi.so tests/compat/headers/libclusapi.abi include/clusapi --update
+	@tests/compat/headers/check-abi $(BUILD)/src/resutils/libresutils.so tests/compat/headers/libresutils.abi include/clusapi --update
 
 promises: build-tests ## add what is new to the interface that later releases keep
-	@tests/promises/interface $(BUILD) --update
+	@tests/compat/promises/interface $(BUILD) --update
 
 check-deb: deb   ## installs, upgrades and purges them, also on a bare Debian (root)
 	@tools/setup check-deb
 	@lintian --allow-root --fail-on error,warning build-deb/*.deb
-	@tests/packages/run build-deb $(PREVIOUS)
-	@tests/packages/bare build-deb
+	@tests/install/packages/run build-deb $(PREVIOUS)
+	@tests/install/packages/bare build-deb
 
 rpm:             ## packages for Fedora, RHEL and SUSE into ./build-rpm
 	@tools/rpm build-rpm
 
 check-rpm:       ## builds the RPM packages on Debian; installs, uses, upgrades and removes them (root)
-	@tests/packages/rpm
+	@tests/install/packages/rpm
 
 check-selinux:   ## adds the SELinux module to the compiled policy POLICY=FILE, and asks what it allows
-	@tests/packages/selinux '$(POLICY)'
+	@tests/install/packages/selinux '$(POLICY)'
 
 check-debian-11: ## builds and tests with libraries as old as those of RHEL 9 and SLE 15 (root)
-	@tests/portability/debian-11
+	@tests/compat/portability/debian-11
 
 check-musl: setup build-tests ## the library and the command line with musl, as on Alpine
-	@tests/portability/musl $(abspath $(BUILD))
+	@tests/compat/portability/musl $(abspath $(BUILD))

@@ -146,10 +146,6 @@ else
 endif
 subdir('packaging/monitoring')
 if has_tests
-  # Optimizing the tests' own code would take longer than running it.
-  cmocka_dep = declare_dependency(dependencies: dependency('cmocka'),
-    compile_args: ['-O0', '-DCMOCKA_DISABLE_DEPRECATION_WARNINGS']) # cmocka 1 lacks the replacements
   subdir('tests')
   subdir('bench')
-  subdir('fuzz')
 endif

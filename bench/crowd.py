@@ -124,7 +124,7 @@ def main() -> None:
             sys.exit(f"{program} is missing; run 'sudo tools/setup bench', and build again")
     folder = os.environ.get("CLUSPORT_TEST_REALM")
     if not folder:
-        os.execv(sys.executable, [sys.executable, f"{SOURCE}/tests/remote/realm.py", build, "--no-node", sys.executable, *sys.argv])
+        os.execv(sys.executable, [sys.executable, f"{SOURCE}/tests/support/realm.py", build, "--no-node", sys.executable, *sys.argv])
     LIBC.prctl(36, 1)  # PR_SET_CHILD_SUBREAPER: the programs outlive their parent for a moment
     os.environ.update(CLUSPORT_KERBEROS_MODULE=f"{build}/src/kerberos/clusport-kerberos.so", CLUSPORT_SOCKET="/nonexistent",
                       SECOND_CCACHE=f"FILE:{folder}/bob.ccache")

@@ -1,13 +1,13 @@
-# One folder per module. Suites: 'unit' (no service) and 'system' (a real service) also run with the sanitizers for
-# memory, 'threads' with the one for data races. 'plain' (heavy, or tests scripts and documents), 'headers' and 'w16' (the
-# same programs with 16-bit WCHARs) run only in the plain build; 'long' has a long form (for
-# `make long-run`).
-foreach module : ['support', 'headers', 'base', 'change', 'model', 'journal', 'feed', 'port',
-                'rpc', 'agent', 'engine', 'service', 'lib', 'resutils', 'notify', 'history', 'durable', 'badinput', 'attack', 'replication', 'stress',
-                'model-checking', 'cli', 'python', 'install', 'conformance', 'demo', 'programs', 'pacemaker',
-                'cluster', 'promises', 'remote', 'remote-library', 'portability']
-  subdir(module)
+# README.md describes the directories and the suites.
+tests_include = include_directories('.')
+# Optimizing the tests' own code would take longer than running it.
+cmocka_dep = declare_dependency(dependencies: dependency('cmocka'), include_directories: tests_include,
+  compile_args: ['-O0', '-DCMOCKA_DISABLE_DEPRECATION_WARNINGS']) # cmocka 1 lacks the replacements
+python_path = environment({'PYTHONPATH': meson.current_source_dir() / 'support' + ':' + meson.project_source_root() / 'python'})
+meson.add_devenv(python_path)
+
+foreach part : ['support', 'unit', 'system', 'support/history', 'cluster', 'compat', 'install', 'long/model-checking', 'fuzz']
+  subdir(part)
 endforeach
-subdir('faults')
 
 test('layers', files('../tools/check-includes'), suite: 'headers')

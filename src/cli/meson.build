@@ -3,7 +3,7 @@ cli_sources = files('actor.c', 'alert.c', 'diagnostics.c', 'suggest.c', 'options
   'overtaken.c', 'commands/ports.c', 'reasons.c', 'commands/recover.c', 'commands/backup.c', 'disk_users.c', 'drain.c', 'commands/type.c', 'commands/top.c', 'serve/metrics.c', 'commands/version.c')
 cli_sources += files(microhttpd_dep.found() ? 'serve/serve.c' : 'serve/serve_left_out.c')
 cli_page = custom_target('page.h', input: 'serve/page.html', output: 'page.h',
-  command: [files('embed-page'), '@INPUT@', '@OUTPUT@'])
+  command: [files('serve/embed-page'), '@INPUT@', '@OUTPUT@'])
 
 cli_dependencies = [clusapi_dep, base_dep, jansson_dep, microhttpd_dep, unistring_dep, threads_dep]
 cli_arguments = ['-DVERSION="@0@"'.format(meson.project_version()), '-Wno-unused-parameter'] # all commands have one form

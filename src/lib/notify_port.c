@@ -29,7 +29,7 @@
  * (2) Closing a port releases everything except its memory. So any thread may release the last reference, even
  *     a thread of the session, for which the end of the session waits.
  *
- * tests/model-checking/port.pml models this with the same state names. Its README lists what the model omits. */
+ * tests/long/model-checking/port.pml models this with the same state names. Its README lists what the model omits. */
 
 #define FEED_CHUNK (32u << 10)
 /* After a failure, the port reads the journal again after this time, if nothing else wakes it earlier. */

@@ -9,3 +9,10 @@ if has_adapter and has_corosync
       timeout: 300, priority: 2)
   endforeach
 endif
+
+if has_corosync
+  # Real Corosync nodes, without Pacemaker.
+  group_member = executable('group_member', 'group_member.c', dependencies: replication_dep)
+  test('replication-group', files('test_corosync_group.py'), args: [corosync_module, group_member], suite: 'plain',
+    timeout: 120)
+endif

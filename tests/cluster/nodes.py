@@ -15,12 +15,11 @@ import time
 import unittest
 from xml.sax.saxutils import quoteattr
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 from commands import BUILD, CLUSPORT, SOURCE
 
 SKIPPED = 77  # meson's exit code for it
 NODES = ["node1", "node2", "node3"]
-JOURNAL_DUMP = os.path.join(BUILD, "tests/journal/journal_dump")
+JOURNAL_DUMP = os.path.join(BUILD, "tests/unit/journal/journal_dump")
 LIMIT = 60
 NAME = f"test-{os.getpid()}"
 FOLDER = f"/tmp/clusport-lab-{NAME}"

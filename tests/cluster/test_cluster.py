@@ -302,7 +302,7 @@ class Cluster(Site):
     # ---- what programs can rely on with every engine ----
 
     def test_conformance(self):
-        suite = os.path.join(SOURCE, "tests/conformance/test_conformance.py")
+        suite = os.path.join(SOURCE, "tests/system/conformance/test_conformance.py")
         result = subprocess.run([sys.executable, suite, BUILD, "pacemaker"], env=self.environment("node1"),
                                 capture_output=True, text=True, timeout=300)
         self.assertEqual(result.returncode, 0, result.stderr)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Programs write and watch while nodes and services die: test_histories.py BUILD. tests/history/run records what the
+"""Programs write and watch while nodes and services die: test_histories.py BUILD. tests/support/history/run records what the
 programs and the nodes' services do, and its checker says whether it was right; the test itself only looks for the end."""
 
 import glob

@@ -9,7 +9,6 @@ import subprocess
 import sys
 import unittest
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../support"))
 import machine
 
 machine.enter()

@@ -1,9 +1,9 @@
 support_lib = static_library('support', 'service.c', 'rounds.c', 'threads.c',
   c_args: ['-DBUILD_ROOT="@0@"'.format(meson.project_build_root()),
            '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root())],
-  include_directories: [include_dir, include_directories('..')])
+  include_directories: [include_dir, tests_include])
 support_dep = declare_dependency(link_with: support_lib, dependencies: [base_dep, cmocka_dep],
-  include_directories: include_directories('..'))
+  include_directories: tests_include)
 # Programs that use the public API compile this themselves, with their width of WCHAR.
 cluster_source = files('cluster.c')
 # This replaces Corosync for a single service with the Pacemaker engine.
@@ -12,5 +12,27 @@ lone_group = shared_module('lone-group', 'lone_group.c', name_prefix: '', includ
 # This replaces Corosync for several services, in a network that the test disturbs.
 net_group = shared_module('net-group', 'net_group.c', name_prefix: '', include_directories: include_dir,
   dependencies: base_dep)
-# The test programs of the library, by name. tests/remote-library runs them again through TCP.
+# The test programs of the library, by name. tests/system/remote runs them again through TCP.
 library_tests = {}
+
+no_memory_args = []
+foreach function : ['malloc', 'calloc', 'realloc', 'reallocarray', 'strdup', 'strndup', 'vasprintf']
+  no_memory_args += '-Wl,--wrap=' + function
+endforeach
+no_memory_dep = declare_dependency(sources: files('no_memory.c'), link_args: no_memory_args)
+
+checked_locks_dep = declare_dependency(sources: files('checked_locks.c'),
+  link_args: ['-Wl,--wrap=pthread_mutex_lock', '-Wl,--wrap=pthread_mutex_unlock'])
+
+frozen_clock_dep = declare_dependency(sources: files('frozen_clock.c'),
+  link_args: '-Wl,--wrap=sd_event_now,--wrap=sd_event_add_time,--wrap=sd_event_add_time_relative,'
+    + '--wrap=sd_event_source_set_time,--wrap=sd_event_source_set_time_relative')
+log_record_dep = declare_dependency(sources: files('log_record.c'), link_args: '-Wl,--wrap=log_write')
+
+service_client_lib = static_library('service-client', 'service_client.c',
+  dependencies: [rpc_dep, change_dep, support_dep, cmocka_dep])
+service_client_dep = declare_dependency(link_with: service_client_lib,
+  dependencies: [rpc_dep, feed_dep, port_dep, change_dep, base_dep, support_dep, cmocka_dep])
+
+count_handles = shared_module('count-handles', 'count_handles.c', name_prefix: '', dependencies: dl_dep,
+  override_options: ['b_sanitize=none'])

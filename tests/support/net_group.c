@@ -10,7 +10,7 @@
 
 #include "replication/corosync/group.h"
 
-/* A group of services without Corosync: tests/replication/network.py stands in for it, so that a test can
+/* A group of services without Corosync: tests/support/network.py stands in for it, so that a test can
  * disturb it at will. $TEST_NETWORK is its folder, $TEST_NODE this node's number, $TEST_NODES how many there
  * are. The network has a socket for each node, which is there while that node's Corosync is.
  *

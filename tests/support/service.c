@@ -82,7 +82,7 @@ static void add_args(struct test_service *s, const char *const extra_args[])
     snprintf(types, sizeof(types), "%s:%s", source_path("agents/types"),
              source_path("tests/support/types"));
     snprintf(ocf_path, sizeof(ocf_path), "%s:%s:/usr/lib/ocf/resource.d", built_path("agents"),
-             source_path("tests/agent/ocf"));
+             source_path("tests/support/ocf"));
     const char *own[] = {built_path("src/service/clusportd"),
                          "--state",
                          s->state,
@@ -333,7 +333,7 @@ static int remove_one(const char *path, const struct stat *st, int flag, struct 
     return remove(path);
 }
 
-/* Moves the journal beside the history that tests/history/run has made, for its checker. */
+/* Moves the journal beside the history that tests/support/history/run has made, for its checker. */
 static void keep_journal(const struct test_service *s)
 {
     static const char *const endings[] = {"", "-wal"};

@@ -16,7 +16,7 @@ struct test_service;
  * ends with NULL, or is NULL. */
 struct test_service *service_start(const char *const extra_args[]);
 void service_select(const struct test_service *s); /* makes OpenCluster(NULL) open this service */
-/* Returns whether OpenCluster(NULL) reaches services by TCP, as under tests/remote-library/through_tcp.py. */
+/* Returns whether OpenCluster(NULL) reaches services by TCP, as under tests/system/remote/through_tcp.py. */
 bool service_is_remote(void);
 /* Skips a cmocka test in that case, and prints why it needs a service on this machine. */
 #define skip_if_remote(why)                                                                        \

@@ -14,7 +14,6 @@ import tempfile
 import unittest
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(SOURCE / "tests/support"), str(SOURCE / "tests/programs")]
 import commands  # noqa: E402
 import test_programs  # noqa: E402
 
@@ -50,7 +49,7 @@ def build(source, folder, *flags):
 
 
 class Programs(test_programs.Programs):
-    """Those of tests/programs, each of which also compiles on Linux."""
+    """Those of tests/compat/programs, each of which also compiles on Linux."""
 
     test_notification = test_python = test_csharp = None
 

@@ -9,7 +9,7 @@
 #include <libxml/tree.h>
 
 /* Derives the state of nodes, groups and resources from a CIB. It does no I/O and reads no clock: the CIB and the time go in,
- * and three lists come out. tests/pacemaker/ compares the result with crm_mon's on the configurations of Pacemaker's own
+ * and three lists come out. tests/unit/pacemaker-adapter/ compares the result with crm_mon's on the configurations of Pacemaker's own
  * tests. */
 
 enum cib_node_kind {

@@ -8,7 +8,7 @@
 #include "pacemaker-adapter/report/config.h"
 
 /* The functions that the files obstacle*.c share. An "element" is a <primitive>, <group>, <clone> or <bundle>.
- * tests/pacemaker/compare-reasons compares their results with those of Pacemaker's scheduler. */
+ * tests/unit/pacemaker-adapter/compare-reasons compares their results with those of Pacemaker's scheduler. */
 
 struct obstacle_search {
     const struct cluster_state *state;

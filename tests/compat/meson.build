@@ -1,0 +1,3 @@
+foreach part : ['headers', 'promises', 'programs', 'portability']
+  subdir(part)
+endforeach

@@ -1,0 +1,21 @@
+# Older kernels and libraries. The scripts debian-11 and musl beside this file take minutes, and have targets in the Makefile.
+
+# The same cases run with the functions of this system and with their substitutes.
+foreach name, arguments : {
+  'system': [],
+  'substitutes': ['-DLACKS_ADDCLOSEFROM', '-I' + meson.project_source_root() / 'src/base/missing'],
+}
+  test('portability-' + name,
+    executable('test_functions_' + name, 'test_functions.c', '../../../src/base/child.c', '../../../src/base/signals.c',
+      c_args: arguments, include_directories: include_dir, dependencies: [cmocka_dep, threads_dep]),
+    suite: 'unit')
+endforeach
+
+test('portability-symbols', files('test_symbols.py'), args: meson.project_build_root(), suite: 'headers',
+  depends: [clusport, clusportd, shipped_agents, resutils_lib])
+
+test('portability-kernel', executable('linux-5-14', 'linux_5_14.c'),
+  args: [files('test_service.py'), meson.project_build_root()],
+  depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
+
+test('portability-parts', files('test_parts.py'), args: meson.project_source_root(), suite: 'plain', timeout: 120)

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: MIT
+"""Prints the results of the compatibility checks as they come."""
+
+import os
+import re
+import textwrap
+
+HERE = os.path.dirname(os.path.realpath(__file__))
+
+
+def read_changed(release):
+    """Returns the names in the file `changed` that hold for a release: its own, and those of later releases."""
+    with open(f"{HERE}/changed", encoding="utf-8") as file:
+        _, *parts = re.split(r"^release (\w+)\n", file.read(), flags=re.M)
+    releases, lists = parts[::2], parts[1::2]
+    if release not in releases:
+        raise LookupError(f"tests/compat/release/changed has no line 'release {release}'; add it above the other releases")
+    lines = "".join(lists[:releases.index(release) + 1]).splitlines()
+    return {line.split(" # ")[0].strip() for line in lines if not line.startswith("#")}
+
+
+class Report:
+    def __init__(self):
+        self.release, self.changed, self.corrected = "", set(), []
+        self.counts = {"passed": 0, "failed": 0, "skipped": 0}
+        self.failures, self.title = [], ""
+
+    def begin_release(self, name):
+        self.release, self.changed = name, read_changed(name)
+        self.corrected = [line.removeprefix("difference ") for line in self.changed if line.startswith("difference ")]
+
+    def begin(self, title):
+        self.title = f"{self.release}: {title}"
+        print(f"== {self.title}", flush=True)
+
+    def count(self, result):
+        """For a result that is on the screen already."""
+        self.counts[result] += 1
+
+    def passed(self, name):
+        self.count("passed")
+        print(f"  ok       {name}", flush=True)
+
+    def failed(self, name, why, cases=()):
+        """cases: those of a test that failed, if they are known."""
+        cases = [f"{name} {case}" for case in cases] or [re.sub(r"^\d+: ", "", name)]
+        if self.changed.issuperset(cases):
+            self.skipped(name, "it changed on purpose, see tests/compat/release/changed")
+            return
+        self.count("failed")
+        unlisted = ", ".join(sorted(set(cases) - self.changed))
+        text = f"  FAILED   {name}\n{textwrap.indent(why.strip(), ' ' * 13)}\n           not in tests/compat/release/changed: {unlisted}"
+        self.failures.append(f"{self.title}\n{text}")
+        print(text, flush=True)
+
+    def skipped(self, name, why):
+        self.count("skipped")
+        print(f"  skipped  {name}: {why}", flush=True)
+
+    def compared(self, name, differences):
+        """One result for several texts, each of which says what is no longer as it was."""
+        differences = [text for text in differences if not any(part in text for part in self.corrected)]
+        if differences:
+            self.failed(name, "\n".join(differences[:20]))
+        else:
+            self.passed(name)
+
+    def end(self):
+        """Prints the failures again and the sum. Returns the exit code."""
+        if self.failures:
+            print("== Failures", *self.failures, sep="\n")
+        print(", ".join(f"{count} {result}" for result, count in self.counts.items()))
+        return 1 if self.counts["failed"] or not self.counts["passed"] else 0

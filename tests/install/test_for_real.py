@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The web server of docs/FIRST-STEPS.md works as it is printed, as root, on a machine of this test's own with a
+real systemd, nginx, disk and address: tests/install/test_for_real.py BUILD"""
+
+import os
+import re
+import subprocess
+import sys
+import time
+import unittest
+
+import machine
+
+machine.enter()
+from commands import BUILD, LIMIT, SOURCE
+
+FAILURES = "/var/log/cluster-failures"
+
+
+def shell(script, limit=LIMIT):
+    """Its output."""
+    result = subprocess.run(["bash", "-e", "-c", script], capture_output=True, text=True, timeout=limit)
+    if result.returncode != 0:
+        raise RuntimeError(f"{script}\n{result.stdout}{result.stderr}")
+    return result.stdout
+
+
+class ForReal(unittest.TestCase):
+    def attach_disk(self):
+        """Returns the disk's label. It is no other disk's: all machines of this kind see the loop devices of each other."""
+        disk = f"{machine.SCRATCH}/disk"
+        shell(f"truncate -s 16M {disk}; mkfs.ext4 -q {disk}")
+        device = shell(f"losetup --find --show {disk}").strip()
+        self.addCleanup(subprocess.run, ["losetup", "--detach", device])
+        label = "web-" + os.path.basename(device)
+        shell(f"e2label {device} {label}")
+        return label
+
+    def test_it(self):
+        with open(f"{SOURCE}/docs/FIRST-STEPS.md", encoding="utf-8") as file:
+            section = file.read().split("## A web server")[1].split("## ")[0]
+        setup, hook = re.findall(r"```sh\n(.*?)```", section, re.S)
+        machine.keep_changes(BUILD)  # it may have another prefix
+        shell(f"make -C {SOURCE} install PREFIX=/usr BUILD={BUILD}", 5 * LIMIT)  # it may compile
+        for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service", "nginx.service":
+            with open(f"/usr/lib/systemd/system/{unit}") as file:
+                machine.write_unit(unit, file.read())
+        shell("ip link set lo up; ip link add net0 type veth peer name far0; ip link set net0 up; ip link set far0 up; "
+              "ip addr add 192.0.2.1/24 dev net0")
+        label = self.attach_disk()
+        machine.use_system_names()
+
+        m = machine.Machine()
+        m.boot()
+        shell(setup.replace("LABEL=web", f"LABEL={label}"))
+        shell("mountpoint /srv/web; echo hello >/srv/web/index.html")
+        get = "exec 3<>/dev/tcp/192.0.2.80/80; printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3"
+        self.assertIn("200 OK", shell(get))
+
+        shell(f"rm -f {FAILURES}")  # of somebody who followed the document
+        shell(hook)
+        deadline = time.monotonic() + LIMIT
+        while "clusport" not in shell("clusport ports"):  # it sees what happens from then on
+            self.assertLess(time.monotonic(), deadline, shell("clusport status"))
+        shell("kill -KILL $(cat /run/nginx.pid)")
+        while not os.path.exists(FAILURES):
+            self.assertLess(time.monotonic(), deadline, shell("clusport status"))
+        with open(FAILURES) as file:
+            self.assertRegex(file.read(), r"Z server failed: its check has failed: nginx.service is failed")
+        shell("clusport wait --for state=online resource server --timeout 30s")
+        self.assertIn("200 OK", shell(get))
+        m.shut_down()
+        self.assertNotIn("/srv/web", shell("cat /proc/mounts"))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -1,1 +1,0 @@
-test('model-checking', files('check'), suite: ['plain', 'long'], timeout: 600)

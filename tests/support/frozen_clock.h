@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef TESTS_SUPPORT_FROZEN_CLOCK_H
+#define TESTS_SUPPORT_FROZEN_CLOCK_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <systemd/sd-event.h>
+
+/* Replaces the clock of sd-event's timers by one that only the test advances. So a test can check each delay exactly,
+ * and neither waits nor depends on the machine's load. A timer that is due runs at the next turn of its loop. */
+
+uint64_t clock_now_us(void);
+/* Returns whether an enabled timer is due in exactly this time. */
+bool clock_has_timer(uint64_t ms);
+/* Runs the loop until there is such a timer. */
+void clock_await_timer(sd_event *loop, uint64_t ms);
+uint64_t clock_next_timer_ms(void); /* the time until a timer is due, or UINT64_MAX */
+/* Advances the clock, and runs each timer at its time. */
+void clock_run_ms(uint64_t ms);
+/* Returns the number of timers that exist, including disabled ones. */
+size_t clock_count_timers(void);
+
+#endif

@@ -1,0 +1,135 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Addresses and disks through an outage of what they need, with the stock agents: test_outages.py BUILD. Root."""
+
+import os
+import re
+import subprocess
+import sys
+import unittest
+
+from commands import CLUSPORTD, LIMIT, CommandTest
+from namespaces import enter_namespaces
+
+
+def shell(script):
+    return subprocess.run(script, shell=True, check=True, stdout=subprocess.PIPE, text=True, timeout=LIMIT).stdout.strip()
+
+
+class Outages(CommandTest):
+    def setUp(self):
+        super().setUp()
+        shell("ip link add eth0 type veth peer name switch && ip link set switch up")
+        self.addCleanup(shell, "ip link delete eth0")
+        self.connect()
+
+    @staticmethod
+    def connect():
+        shell("ip link set eth0 up && ip address add 192.0.2.10/24 dev eth0")
+
+    def create(self, name, kind, *properties):
+        """Only the watch finds a failure of this resource, and only the return of its prerequisite restarts it."""
+        self.done("resource", "create", name, "--group", self.group, "--type", kind, *properties)
+        self.resources.append(name)
+        self.done("resource", "set", name, "--common", "RestartDelay=1h", "LooksAlivePollInterval=1h", "IsAlivePollInterval=1h")
+
+    def reach(self, state, name):
+        self.done("wait", "--for", f"state={state}", "resource", name, "--timeout", f"{LIMIT - 5}s")
+
+    def await_failure(self, name):
+        self.reach("failed", name)
+        return self.json("resource", "show", name)["detail"]
+
+    def what_runs(self):
+        return shell(f"{CLUSPORTD} --state {self.service.state} --what-runs")
+
+    def states(self, name):
+        events = self.history("--object", f"resource/{name}", "--filter", "resource.state")
+        return [event["new"] for event in events]
+
+    def test_cable(self):
+        self.create("own", "IP Address", "Address=192.0.2.80")
+        self.create("stock", "ocf:heartbeat:IPaddr2", "ip=192.0.2.81", "nic=eth0", "cidr_netmask=24")
+        self.create("server", "Generic Application", "CommandLine=sleep 1000")
+        self.done("resource", "depend", "server", "own")
+        self.done("group", "online", self.group, "--wait")
+        shell("ip link set switch down")
+        for name in "own", "stock":
+            self.assertIn("the network interface eth0 has no carrier", self.await_failure(name))
+        self.reach("offline", "server")
+        shell("ip link set switch up")
+        for name in self.resources:
+            self.reach("online", name)
+
+    def test_start_without_carrier(self):
+        self.create("early", "IP Address", "Address=192.0.2.82")
+        self.done("resource", "set", "early", "--common", "RestartAction=0")
+        self.create("witness", "IP Address", "Address=192.0.2.83")
+        shell("ip link set switch down; while ip link show eth0 | grep -q 'state UP'; do :; done")
+        self.done("group", "online", self.group)
+        for name in self.resources:
+            self.assertIn("it did not start: the network interface eth0 has no carrier", self.await_failure(name))
+        shell("ip link set switch up")
+        self.reach("online", "witness")
+        self.assertEqual(self.states("early"), ["OnlinePending", "Failed"])
+
+    def test_connection_restarts(self):
+        self.create("address", "IP Address", "Address=192.0.2.84", "SubnetMask=24")
+        self.create("elsewhere", "IP Address", "Address=198.51.100.1")
+        self.create("crash", "Generic Application", "CommandLine=false")
+        self.done("group", "online", self.group)
+        self.reach("online", "address")
+        shell("ip address flush dev eth0 && ip link set eth0 down")
+        for name in self.resources:
+            self.await_failure(name)
+        self.connect()
+        self.reach("online", "address")
+        for name in "elsewhere", "crash":
+            self.assertEqual(self.states(name), ["OnlinePending", "Failed"], name)
+
+    def test_disk_appears(self):
+        folder, label = self.service.folder, f"late{os.getpid()}"
+        if subprocess.run(["losetup", "--find"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("there are no loop devices")
+        shell(f"truncate -s 16M {folder}/disk && mkfs.ext4 -q -L {label} {folder}/disk && mkdir {folder}/data")
+        self.create("disk", "Physical Disk", f"Device=LABEL={label}", f"Directory={folder}/data")
+        self.done("resource", "online", "disk")
+        self.assertIn("no disk has LABEL=", self.await_failure("disk"))
+        self.addCleanup(shell, "losetup --detach " + shell(f"losetup --find --show {folder}/disk"))
+        self.reach("online", "disk")
+
+    def test_mount_behind_a_link(self):
+        folder = os.path.realpath(self.service.folder)
+        os.makedirs(f"{folder}/real/cache")
+        os.symlink("real", f"{folder}/link")
+        self.create("linked", "ocf:heartbeat:Filesystem", "device=cache", f"directory={folder}/link/cache", "fstype=tmpfs")
+        self.done("resource", "online", "linked", "--wait")
+        self.assertIn(f"mount {folder}/real/cache", self.json("resource", "show", "linked")["watched"])
+        shell(f"umount {folder}/real/cache")
+        self.reach("failed", "linked")
+
+    def test_what_runs_can_be_ended_by_hand(self):
+        folder = f"{self.service.folder}/it's here"
+        os.mkdir(folder)
+        self.create("ip", "IP Address", "Address=192.0.2.85", "SubnetMask=24")
+        self.create("files", "ocf:heartbeat:Filesystem", "device=files", f"directory={folder}", "fstype=tmpfs")
+        self.create("job", "Generic Application", "CommandLine=true", "SuccessExitCodes=0")
+        self.create("app", "Generic Application", "CommandLine=sleep 1000; true", "StopSignal=sigint")
+        self.dummy("opaque")
+        self.done("resource", "depend", "app", "ip")
+        self.assertEqual(self.what_runs(), "")
+        self.done("group", "online", self.group, "--wait")
+        while "# job " in (listed := self.what_runs()):  # a busy machine may still run the job
+            pass
+        names = re.findall(r"# (\w+) \(", listed)
+        self.assertCountEqual(names, ["ip", "files", "app", "opaque"])
+        self.assertLess(names.index("app"), names.index("ip"))
+        shell("set -e\n" + listed.split("\n", 1)[1])
+        for name in "ip", "files":
+            self.reach("failed", name)
+        self.assertEqual(shell("ip address show to 192.0.2.85"), "")
+
+
+if __name__ == "__main__":
+    enter_namespaces("--net", "--mount")
+    unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -1,0 +1,132 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Checks what people learn of an application: why it failed, what it printed, and that a job is done. The machine of this service
+has no log daemon, no systemd, and a network of its own: test_reasons.py BUILD. Root."""
+
+import os
+import subprocess
+import sys
+import unittest
+
+import commands
+from commands import CommandTest
+from namespaces import SKIPPED, why_no_namespaces
+
+NAMESPACES = ["--net", "--mount"]
+# A file that is no socket stands for a missing daemon. Without these folders there is no systemd.
+PREPARE = ("ip link set lo up && { [ ! -e /dev/log ] || mount --bind /etc/hostname /dev/log; } || exit\n"
+           "for folder in /run/systemd /run/dbus; do [ ! -d $folder ] || mount -t tmpfs none $folder || exit; done\n"
+           "exec \"$@\"")
+
+
+class BareService(commands.Service):
+    prefix = ["unshare", *NAMESPACES, "sh", "-c", PREPARE, "sh"]
+
+
+class Reasons(CommandTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.service = BareService()
+        cls.service.start()
+
+    def create(self, name, kind, *properties):
+        self.done("resource", "create", name, "--group", self.group, "--type", kind, *properties)
+        self.resources.append(name)
+        self.done("resource", "set", name, "--common", "RestartAction=0", "LooksAlivePollInterval=200")
+
+    def run_on_machine(self, *command):
+        subprocess.run(["nsenter", "--target", str(self.service.process.pid), "--net", "--mount", *command], check=True)
+
+    def printed(self):
+        with open(self.service.log.name, encoding="utf-8") as log:
+            return log.read()
+
+    def note(self, name, wanted):
+        """Waits for a note that has these words."""
+        watch = subprocess.Popen([commands.CLUSPORT, "watch", "--since", "0", "--object", f"resource/{name}"], text=True,
+                                 stdout=subprocess.PIPE)
+        self.addCleanup(watch.wait)
+        self.addCleanup(watch.kill)
+        self.addCleanup(watch.stdout.close)
+        for line in watch.stdout:
+            if wanted in line:
+                break
+        return self.done("status", name)
+
+    def test_a_trace_is_no_reason(self):
+        # On a busy machine Python itself would start too slowly to end "at once".
+        trace = os.path.join(self.service.folder, "trace")
+        with open(trace, "w", encoding="ascii") as file:
+            subprocess.run([sys.executable, "-c", 'def f(): raise ValueError("no port")\nf()'], stderr=file, check=False)
+        self.create("broken", "Generic Application", f"CommandLine=sh -c 'cat {trace} >&2; exit 1'")
+        self.assertIn("ended at once with exit code 1: ValueError: no port;", self.refused(3, "resource", "online", "broken", "--wait"))
+        script = os.path.join(self.service.folder, "script")
+        with open(script, "w", encoding="ascii") as file:
+            file.write("#!/bin/sh\n[ $1 != Online ] || { echo 'no port' >&2; exit 4; }\n")
+        os.chmod(script, 0o755)
+        self.create("script", "Generic Script", f"ScriptFilepath={script}")
+        self.assertIn("Online gave exit code 4: no port;", self.refused(3, "resource", "online", "script", "--wait"))
+        with open(script + ".new", "w", encoding="ascii") as file:  # the service may be starting the old one, which is busy then
+            file.write("#!/bin/sh\n[ $1 != Online ] || { echo 'waiting for the database'; exec sleep 100; }\n")
+        os.chmod(script + ".new", 0o755)
+        os.replace(script + ".new", script)
+        self.done("resource", "set", "script", "--common", "PendingTimeout=1s")
+        self.assertIn("start did not end within 1000 ms; it said last: waiting for the database;",
+                      self.refused(3, "resource", "online", "script", "--wait"))
+
+    def test_output_without_a_log_daemon(self):
+        """Its language is that of its Environment."""
+        self.create("printer", "Generic Application", "CommandLine=sh -c 'echo $LANG $LC_ALL. Büro; exec sleep 1000'",
+                    "Environment=LANG=de_DE.UTF-8", "StopSignal=sigint")
+        self.done("resource", "online", "printer", "--wait")
+        self.assertRegex(self.printed(), r"(?m)^printer\[\d+\]: de_DE.UTF-8 . Büro$")
+        self.assertIn("that of clusportd", self.done("type", "show", "Generic Application"))
+
+    def test_units_without_systemd(self):
+        self.create("unit", "systemd:nginx")
+        # A package can have made the folder by which systemd is known.
+        self.assertRegex(self.refused(3, "resource", "online", "unit", "--wait"), "systemd does not (run on this machine|answer)")
+        self.done("resource", "offline", "unit", "--wait", "--timeout", "30s")
+
+    def test_a_job_may_end(self):
+        runs = os.path.join(self.service.folder, "runs")
+        self.create("job", "Generic Application", f"CommandLine=sh -c 'echo >>{runs}; sleep 0.5; echo 5 lines'", "SuccessExitCodes=3, 0")
+        self.done("resource", "online", "job", "--wait")
+        self.assertRegex(self.note("job", "done its work"), r"job +Online .* it has done its work and ended with exit code 0: 5 lines\n")
+        self.done("resource", "offline", "job", "--wait")
+        self.assertNotIn("done its work", self.done("status", "job"))
+        with open(runs, encoding="ascii") as file:
+            self.assertEqual(file.read(), "\n")
+        self.done("resource", "set", "job", "CommandLine=true")
+        self.done("resource", "online", "job", "--wait")
+        self.done("resource", "offline", "job", "--wait")
+        self.done("resource", "set", "job", "CommandLine=false")
+        self.assertIn("exit code 1", self.refused(3, "resource", "online", "job", "--wait"))
+
+    def test_silent_agents(self):
+        """The reason names what the agents checked."""
+        for name, kind, properties, mistake in (
+                ("a", "ocf:heartbeat:IPaddr2", ["ip=127.1.2.3", "nic=lo", "cidr_netmask=99"], "Invalid netmask specification [99]"),
+                ("b", "ocf:heartbeat:IPaddr2", ["ip=10.1.2.3"], "no interface of this machine has a network for 10.1.2.3"),
+                ("c", "IP Address", ["Address=10.1.2.3"], "no network of this machine includes 10.1.2.3"),
+                ("d", "IP Address", ["Address=127.1.2.3", "Device=none0"], "no network interface none0")):
+            self.create(name, kind, *properties)
+            self.assertIn(mistake, self.refused(3, "resource", "online", name, "--wait"))
+        self.create("address", "ocf:heartbeat:IPaddr2", "ip=127.1.2.3", "nic=lo", "cidr_netmask=32")
+        folder = os.path.join(self.service.folder, "mounted")
+        os.mkdir(folder)
+        self.create("disk", "ocf:heartbeat:Filesystem", "device=tmpfs", f"directory={folder}", "fstype=tmpfs")
+        for name in "address", "disk":
+            self.done("resource", "online", name, "--wait")
+        self.run_on_machine("ip", "address", "del", "127.1.2.3/32", "dev", "lo")
+        self.run_on_machine("umount", folder)
+        self.assertIn("this machine does not have the address 127.1.2.3", self.note("address", "Failed"))
+        self.assertIn(f"{folder} is not mounted", self.note("disk", "Failed"))
+
+
+if __name__ == "__main__":
+    reason = why_no_namespaces(*NAMESPACES)
+    if reason:
+        print(f"skipped: this test needs a machine of its own: {reason}")
+        sys.exit(SKIPPED)
+    unittest.main(argv=sys.argv[:1], verbosity=2)

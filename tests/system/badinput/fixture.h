@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef TESTS_SYSTEM_BADINPUT_FIXTURE_H
+#define TESTS_SYSTEM_BADINPUT_FIXTURE_H
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include <windows.h>
+
+#include <clusport.h>
+
+#include "support/service.h"
+
+/* A cluster with one object of each kind, and a handle of each kind to it; another program, the
+ * observer, that listens to all changes meanwhile. Every handle of the process is known here, so
+ * that a number that happens to be one is never taken for a wrong one. */
+
+#define KINDS(K)                                                                                   \
+    K(CLUSTER)                                                                                     \
+    K(NODE)                                                                                        \
+    K(GROUP)                                                                                       \
+    K(RESOURCE)                                                                                    \
+    K(NETWORK)                                                                                     \
+    K(NETINTERFACE)                                                                                \
+    K(KEY)                                                                                         \
+    K(CLUSTER_ENUM)                                                                                \
+    K(NODE_ENUM)                                                                                   \
+    K(GROUP_ENUM)                                                                                  \
+    K(RESOURCE_ENUM)                                                                               \
+    K(TYPE_ENUM)                                                                                   \
+    K(NETWORK_ENUM)                                                                                \
+    K(CLUSTER_ENUM_EX)                                                                             \
+    K(NODE_ENUM_EX)                                                                                \
+    K(GROUP_ENUM_EX)                                                                               \
+    K(RESOURCE_ENUM_EX)                                                                            \
+    K(GROUPSET)                                                                                    \
+    K(GROUPSET_ENUM)                                                                               \
+    K(BATCH)                                                                                       \
+    K(BATCH_PORT)                                                                                  \
+    K(BATCH_NOTIFICATION)                                                                          \
+    K(READ_BATCH)                                                                                  \
+    K(READ_BATCH_REPLY)                                                                            \
+    K(PORT_V1)                                                                                     \
+    K(PORT_V2)                                                                                     \
+    K(PORT_CLUSPORT)                                                                               \
+    K(THREAD)                                                                                      \
+    K(EVENT)                                                                                       \
+    K(SYNC)                                                                                        \
+    K(PORT_ANY) /* here and below: what a function may take */                                     \
+    K(PORT_V1_OR_NEW)                                                                              \
+    K(PORT_V2_OR_NEW)                                                                              \
+    K(CLUSTER_OR_NONE)                                                                             \
+    K(THREAD_OR_EVENT)                                                                             \
+    K(ANY)
+
+#define K(name) KIND_##name,
+enum kind { KINDS(K) };
+#undef K
+
+struct live {
+    void *word;
+    enum kind kind;
+    bool other; /* of another cluster */
+};
+
+#define MAX_LIVE 96
+
+struct fixture {
+    struct test_service *service, *other_service;
+    HCLUSTER cluster, other_cluster;
+    HGROUP group;
+    HRESOURCE resource;
+    HKEY root, key; /* key: "stage", with a subkey "sub" and a value "text" */
+    struct live live[MAX_LIVE];
+    size_t live_count;
+    void *stale[MAX_LIVE]; /* closed ones */
+    size_t stale_count;
+    pid_t observer;
+    int observer_output;
+};
+
+struct fixture *fixture_start(void);
+/* The observer has got everything; nothing of ours is left in the service. */
+void fixture_stop(struct fixture *s);
+
+bool kind_takes(enum kind wanted, enum kind given);
+void *good_handle(const struct fixture *s, enum kind kind);
+bool is_live(const struct fixture *s, const void *word);
+
+/* A change that the observer will see, among others. */
+void fixture_mark(struct fixture *s);
+
+/* The resources of the process, for a later comparison. */
+struct holdings {
+    size_t bytes;
+    unsigned descriptors, threads;
+};
+struct holdings holdings_now(void);
+
+#endif

@@ -1,0 +1,43 @@
+# The sanitizers run those of the suite 'system' again.
+cli_tests = {
+  'cli': ['test_cli.py', 'system'],
+  'cli-changes': ['test_changes.py', 'plain'],
+  'cli-guides': ['test_guides.py', 'plain'],
+  'cli-hooks': ['test_hooks.py', 'plain'],
+  'cli-input': ['test_input.py', 'plain'],
+  'cli-messages': ['test_messages.py', 'plain'],
+  'cli-nodes': ['test_nodes.py', 'plain'],
+  'cli-pages': ['test_pages.py', 'plain'],
+  'cli-remote': ['test_remote.py', 'plain'],
+  'cli-scripts': ['test_scripts.py', 'plain'],
+  'cli-serve': ['test_serve.py', 'plain'],
+  'cli-top': ['test_top.py', 'plain'],
+  'cli-types': ['test_types.py', 'plain'],
+  'cli-watch_and_wait': ['test_watch_and_wait.py', 'system'],
+}
+foreach name, test : cli_tests
+  test(name, files(test[0]), args: meson.project_build_root(),
+    depends: [clusport, clusportd, count_handles, events_page, shipped_agents], suite: test[1], timeout: 180,
+    priority: name == 'cli' ? 1 : 0) # under a sanitizer it takes longest: it is to start first
+endforeach
+
+# `make check` has only this case of cli-serve, for its section on security.
+test('cli-serve-refusals', files('test_serve.py'), args: [meson.project_build_root(), 'Serve.test_refuses'],
+  depends: [clusport, clusportd], suite: 'plain', timeout: 60)
+
+test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group, net_group], suite: 'plain', timeout: 180)
+
+# The checker of promises would object to the changes that this test destroys.
+test('cli-damage', files('test_damage.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],
+  env: ['CLUSPORT_UNCHECKED=1'], suite: ['system', 'long'], timeout: 180)
+
+# The checker of promises would need more time for the history of an hour than the test.
+test('cli-growth', files('test_growth.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],
+  env: ['CLUSPORT_UNCHECKED=1'], suite: ['plain', 'long'], timeout: 180)
+
+if is_variable('clusport_remote') and is_variable('kerberos_module')
+  # The history checker takes each handle for one of the cluster at CLUSPORT_SOCKET, and this test has another cluster there.
+  test('cli-by-name', files('test_by_name.py'), args: meson.project_build_root(), env: ['CLUSPORT_UNCHECKED=1'],
+    depends: [clusport, clusportd, clusport_remote, kerberos_module, shipped_agents], suite: 'plain', timeout: 180)
+endif

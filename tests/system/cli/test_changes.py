@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""An administrator changes a running service: the property is found, the status says what is left to do, and events say who asked."""
+
+import os
+import re
+import signal
+import sys
+import unittest
+
+from commands import SOURCE, CommandTest, Service, run
+from helpers import USER, until
+
+
+class Changes(CommandTest):
+    has_own_service = False
+
+    def setUp(self):
+        self.service = Service()
+        self.addCleanup(self.service.remove)
+        with open(f"{self.service.folder}/open.json", "w", encoding="utf-8") as file:
+            file.write('{"name": "Open", "agent": "ocf:none:none"}')
+        self.start()
+        self.done("group", "create", "web")
+        self.done("resource", "create", "app", "--group", "web", "--type", "Generic Application", "RestartDelay=0", "CommandLine=sleep 1000")
+
+    def start(self):
+        self.service.start(options=("--types", f"{self.service.folder}:{SOURCE}/agents/types"))
+
+    def tearDown(self):
+        self.done("group", "offline", "web", "--wait")
+        self.service.end(signal.SIGTERM)
+
+    def values(self, name, resource="app"):
+        shown = self.json("resource", "show", resource)
+        return shown["properties"].get(name), shown["common"].get(name)
+
+    def head(self):
+        return self.done("status").split("at revision")[0].splitlines()
+
+    def test_common_properties_need_no_option(self):
+        self.done("resource", "set", "app", "restartperiod=1m", "StopSignal=INT", "Description=x")
+        self.assertEqual([self.values(name) for name in ("RestartDelay", "RestartPeriod", "StopSignal")], [(None, 0), (None, 60000), ("INT", None)])
+        before = self.json("resource", "show", "app")
+        self.refused(1, "resource", "set", "app", "StopSignal=HUP", "RestartAction=9")
+        self.refused(2, "resource", "set", "app", "UseNetworkName=x", "RestartAction=1")
+        self.assertEqual(self.json("resource", "show", "app"), before)
+        self.done("resource", "unset", "app", "RestartPeriod", "StopSignal")
+        self.assertEqual([self.values(name) for name in ("RestartPeriod", "StopSignal")], [(None, 900000), ("TERM", None)])
+        self.done("resource", "create", "first", "--group", "web", "--type", "ocf:heartbeat:Dummy", "RestartDelay=7")
+        self.assertEqual(self.values("RestartDelay", "first"), (None, 7))
+        self.done("cluster", "set", "AddEvictDelay=5", "WatchResources=all")
+        shown = self.json("cluster", "show")
+        self.assertEqual((shown["common"]["AddEvictDelay"], shown["properties"]), (5, {"WatchResources": "all"}))
+
+    def test_private_names_keep_their_meaning(self):
+        self.done("resource", "set", "app", "--unchecked", "RestartDelay=own")
+        self.assertIn("both a common and a private", self.refused(2, "resource", "set", "app", "RestartDelay=1"))
+        self.done("resource", "unset", "app", "RestartDelay")
+        self.assertEqual(self.values("RestartDelay"), (None, 0))
+        said = run("resource", "create", "open", "--group", "web", "--type", "Open", "RestartDelay=1").stderr
+        self.assertIn("means a private one", said)
+        self.assertEqual(self.values("RestartDelay", "open"), ("1", 500))
+
+    def test_a_change_waits_for_a_restart(self):
+        self.assertNotIn("restart", self.done("resource", "set", "app", "CommandLine=sleep 1001"))
+        self.done("group", "online", "web", "--wait")
+        fine = ["Cluster testcluster: 1 online"]
+        waits = [*fine, "  resource 'app' is Online: needs a restart to apply CommandLine"]
+        self.assertEqual(self.head(), fine)
+        self.assertIn("clusport resource restart 'app'", self.done("resource", "set", "app", "CommandLine=sleep 1002"))
+        self.assertEqual(self.head(), waits)
+        self.service.end(signal.SIGTERM)
+        self.start()
+        self.done("wait", "--for", "online", "resource", "app")
+        self.assertEqual(self.head(), waits)
+        self.assertEqual(self.done("resource", "set", "app", "CommandLine=sleep 1001", "RestartThreshold=9"), "app set\n")
+        self.assertEqual(self.head(), fine)
+        self.done("resource", "set", "app", "--unchecked", "Own=1", "StopSignal=HUP")
+        self.assertIn("\ndetail: needs a restart to apply StopSignal and 1 more\nneeds_restart: yes\n", self.done("resource", "show", "app"))
+        self.done("resource", "restart", "app")
+        self.assertEqual((self.head(), self.json("resource", "show", "app")["needs_restart"]), (fine, False))
+        self.done("resource", "unset", "app", "Own")
+        self.assertIn("needs a restart to apply Own", self.head()[1])
+
+    def test_the_empty_core_group_is_no_problem(self):
+        self.assertNotIn("Cluster Group", self.done("status"))
+        self.assertIn("Cluster Group", [group["name"] for group in self.json("status")["groups"]])
+        self.assertRegex(self.done("status", "cluster group"), r"\nCluster Group +Offline")
+        self.done("resource", "move", "app", "--group", "Cluster Group")
+        self.assertRegex(self.done("status"), r"\nCluster Group +Offline")
+
+    def test_events_name_the_user(self):
+        watch = "watch", "--since", str(self.json("status")["revision"]), "--filter", "resource.state", "--count"
+        self.done("group", "online", "web", "--wait")
+        os.kill(int(until(lambda: re.search(r"\d+", self.json("resource", "show", "app")["watched"]))[0]), signal.SIGKILL)
+        origins = re.findall(r"(?m)(\w+) → (\w+).*\((.*)\)$", self.done(*watch, "5"))
+        self.assertEqual(origins, [("Offline", "OnlinePending", f"request by {USER}"), ("OnlinePending", "Online", f"request by {USER}"),
+                                   ("Online", "Failed", "failure"), ("Failed", "OnlinePending", "restart"), ("OnlinePending", "Online", "restart")])
+        self.assertEqual(self.done(*watch, "4", "--exec", "echo $CLUSPORT_REASON $CLUSPORT_USER").splitlines(),
+                         [f"request {USER}", f"request {USER}", "failure", "failover"])
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1], verbosity=2)

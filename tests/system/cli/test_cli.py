@@ -1,0 +1,646 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Every subcommand but `watch` and `wait`, in text and JSON, against a real service with real agents."""
+
+import json
+import os
+import pty
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.error
+import urllib.request
+
+from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, run
+from helpers import USER, await_port, spawn, until
+
+
+class CommandLine(CommandTest):
+    def test_help(self):
+        text = self.done("--help")
+        for command in ("status", "watch", "wait", "group", "resource", "node", "network", "registry", "ports",
+                        "export", "version"):
+            self.assertIn(f"  {command} ", text)
+            self.assertIn("Usage: clusport " + command, self.done(command, "--help"))
+        self.assertIn("\n       clusport group show ", self.done("group", "--help"))
+        self.refused(2, "frobnicate")
+        self.refused(2, "group", "frobnicate")
+        self.refused(2, "status", "--format", "xml")
+        self.assertEqual(run().returncode, 2)
+
+    def test_mistakes_are_explained(self):
+        for arguments, wanted in {
+                ("group", "depends"): "there is no 'depends'; there are: list, show, create,",
+                ("group",): "missing action; choose one of: list, show,",
+                ("group", "depend", "web"): "EARLIER-GROUP is missing\nUsage: clusport group depend GROUP EARLIER-GROUP [--or-update]\n",
+                ("node", "show"): "NODE is missing",
+                ("group", "list", "web"): "'web' is not understood",
+                ("network", "show", "Cluster", "Network"): "names with blanks need quotes",
+                ("status", "web", "shop"): "'shop' is not understood",
+                ("watch", "--object", "reso/x"): "--object is TYPE",
+                ("status", "--no-such"): "'--no-such' is not understood",
+                ("group", "stop", "web", "--timeout", "soon"): "Usage: clusport group offline GROUP [--wait]",
+                ("resource", "create", "disk", "--group", "web"): "--type is missing",
+                ("node", "pause", "node1", "--to", "node1"): "--to needs --drain",
+                ("node", "pause", "node1", "--wait"): "--wait needs --drain",
+        }.items():
+            self.assertIn(wanted, self.refused(2, *arguments))
+        for command, name in (("group", "nothing"), ("resource", "nothing"), ("node", "nothing"), ("network", "eth0")):
+            self.assertIn(f"Try 'clusport {command} list'.", self.refused(1, command, "show", name))
+
+    def test_each_refusal_says_why(self):
+        lower, upper = self.dummy("lower"), self.dummy("upper")
+        self.done("group", "create", "apart")
+        self.addCleanup(self.done, "group", "delete", "apart", "--recursive")
+        self.done("resource", "create", "distant", "--group", "apart", "--type", "ocf:heartbeat:Dummy")
+        self.done("resource", "depend", upper, lower)
+        for arguments, wanted in {
+                ("group", "create", "apart"): "there is already an object of this kind with the name 'apart'",
+                ("group", "delete", self.group): f"still has: lower, upper; to delete them too: clusport group delete "
+                                                 f"'{self.group}' --recursive",
+                ("resource", "delete", lower): "these depend on 'lower': upper",
+                ("resource", "depend", lower, "distant"): "clusport resource move 'lower' --group 'apart'",
+                ("resource", "set", lower, "--common", "Class=1"): "'Class' cannot be set",
+                ("resource", "set", lower, "--common", "RestartAction=9"): "'RestartAction' does not take this value",
+                ("resource", "set", lower, "--common", "Color=red"): "no property 'Color'; resource 'lower' has the properties",
+        }.items():
+            self.assertIn(wanted, self.refused(1, *arguments))
+        self.done("resource", "undepend", upper, lower)
+        self.done("resource", "online", upper, "--wait")
+        self.assertIn("depend on online", self.refused(1, "resource", "depend", upper, lower))
+        self.assertIn("clusport resource offline 'upper' --wait", self.refused(1, "resource", "delete", upper))
+
+    def test_a_refusal_names_a_few(self):
+        for name in "abcdefgh":
+            self.dummy(name)
+        self.assertIn("still has: a, b, c, d, e, f, g, h; to", self.refused(1, "group", "delete", self.group))
+        self.dummy("i")
+        self.assertIn("still has: a, b, c, d, e, f, g, h, ...; to", self.refused(1, "group", "delete", self.group))
+
+    def test_a_pending_group_is_waited_for(self):
+        """Each action of the script waits until its file is there."""
+        with tempfile.NamedTemporaryFile("w", prefix="clusport-script-", delete=False) as script:
+            script.write(f"#!/bin/sh\ncase $1 in Online | Offline) until [ -e {script.name}.$1 ]; do sleep 0.1; done ;; esac\n")
+        os.chmod(script.name, 0o755)
+        self.addCleanup(os.unlink, script.name)
+        self.done("resource", "create", "slow", "--group", self.group, "--type", "Generic Script", f"ScriptFilepath={script.name}")
+        self.resources.append("slow")
+        for action in ("Online", "Offline"):
+            self.done("resource", action.lower(), "slow")
+            self.assertIn(f"'slow' is {action}Pending; to wait for it: clusport wait --for state={action.lower()} resource 'slow'",
+                          self.refused(1, "group", "online", self.group))
+            self.addCleanup(os.unlink, f"{script.name}.{action}")
+            open(f"{script.name}.{action}", "x").close()
+            self.done("wait", "--for", f"state={action.lower()}", "resource", "slow", "--timeout", "30s")
+
+    def test_limits_of_values(self):
+        name = self.dummy("limited")
+        for value, stored in {"0": 0, "4294967294": 4294967294, "4294967295": 4294967295, "-1": 4294967295}.items():
+            self.done("resource", "set", name, "--common", f"RestartDelay={value}")
+            self.assertEqual(self.json("resource", "show", name)["common"]["RestartDelay"], stored)
+        for value in ("4294967296", "-4294967296", "1x", "--1", ""):
+            self.assertIn("does not fit", self.refused(2, "resource", "set", name, "--common", f"RestartDelay={value}"))
+        self.done("resource", "set", name, "--unchecked", "größe_日本語=b", "fake=a")
+        self.assertEqual(self.json("resource", "show", name)["properties"]["größe_日本語"], "b")
+        self.assertIn("'FAKE' is given twice", self.refused(2, "resource", "set", name, "fake=a", "FAKE=b"))
+
+    def test_columns(self):
+        self.done("registry", "create", "Columns")
+        self.addCleanup(self.done, "registry", "delete", "Columns")
+        for name, value in {"a long name": "text", "b": ""}.items():
+            self.done("registry", "set", "Columns", name, value)
+        self.assertEqual(self.done("registry", "list", "Columns"),
+                         "NAME         TYPE  VALUE\n"
+                         "a long name  sz    text\n"
+                         "b            sz\n")
+
+    def test_version(self):
+        self.assertRegex(self.done("version"), r"\d+\.\d+\.\d+")
+        versions = self.json("version")
+        commit = subprocess.run([os.path.join(SOURCE, "tools/commit")], capture_output=True, text=True).stdout.strip()
+        for name in "clusport", "library", "service":
+            self.assertRegex(versions[name], r"^\d+\.\d+\.\d+")
+            self.assertRegex(versions[name + "_commit"], f"^{commit.removesuffix('-changed')}(-changed)?$")
+        for name in "oldest_library", "oldest_service":
+            self.assertRegex(versions[name], r"^\d+\.\d+\.\d+")
+
+    def test_recover_one_node(self):
+        for options in ((), ("--yes",), ("--join", "--yes")):
+            said = self.refused(1, "recover", *options)
+            self.assertIn("nothing was done: this cluster has one node", said)
+        self.refused(2, "recover", "--now")
+
+    def test_backup(self):
+        with tempfile.TemporaryDirectory() as folder:
+            self.assertEqual(self.done("backup", os.path.relpath(folder)), f"{folder}/clusport.db saved\n")
+            self.assertEqual(os.listdir(folder), ["clusport.db"])
+            os.chmod(folder, 0o777)
+            self.assertIn("others could", self.refused(1, "backup", folder))
+        said = self.refused(1, "backup", folder)
+        self.assertIn("there is no folder", said)
+        self.assertIn(f"Try 'install -d -m 700 {folder}'.", said)
+        self.assertIn("there is no folder '/", self.refused(1, "backup", "create"))
+        self.assertIn("is not a folder", self.refused(1, "backup", "--restore", __file__))
+        self.refused(2, "backup")
+        self.refused(2, "backup", "")
+        self.refused(2, "backup", folder, "--force")
+
+    def test_status(self):
+        self.dummy("status-r")
+        text = self.done("status")
+        for word in ("testcluster", "node1", "status-r", self.group):
+            self.assertIn(word, text)
+        status = self.json("status")
+        self.assertEqual(status["cluster"], "testcluster")
+        self.assertFalse(status["stale"])
+        self.assertIs(status["quorate"], True)
+        self.assertIn("with quorum", text)
+        self.assertGreater(status["revision"], 0)
+        self.assertIn("node1", [n["name"] for n in status["nodes"]])
+        self.assertIn("status-r", [r["name"] for r in status["resources"]])
+        self.assertEqual(status["journals"], {"nodes": [], "leader": "", "away": ""})
+        self.assertNotIn("JOURNAL", text)
+        part = self.json("status", self.group)
+        self.assertEqual([r["name"] for r in part["groups"] + part["resources"]], [self.group, "status-r"])
+        self.assertEqual(part["nodes"], [])
+        self.refused(1, "status", "no such thing")
+
+    def test_long_names(self):
+        group, resource = "g" * 256, "r" * 256
+        self.done("group", "create", group)
+        self.addCleanup(self.done, "group", "delete", group, "--recursive")
+        self.done("resource", "create", resource, "--group", group, "--type", "ocf:heartbeat:Dummy")
+        self.assertEqual(self.json("resource", "show", resource)["group"], group)
+        self.assertEqual(self.json("group", "show", group)["resources"], [resource])
+        self.assertIn(resource, [r["name"] for r in self.json("resource", "list")["resources"]])
+
+    def test_group(self):
+        self.assertIn(self.group, self.done("group", "list"))
+        groups = {g["name"]: g for g in self.json("group", "list")["groups"]}
+        self.assertEqual(groups[self.group]["state"], "Offline")
+        self.assertEqual(groups[self.group]["owner"], "node1")
+        self.refused(1, "group", "create", self.group.upper())
+        self.refused(1, "group", "show", "no such group")
+        self.done("group", "rename", self.group, "renamed")
+        self.assertEqual(self.json("group", "show", "RENAMED")["name"], "renamed")
+        self.done("group", "rename", "renamed", self.group)
+        self.dummy("group-r")
+        self.done("group", "online", self.group, "--wait", "--timeout", "30s")
+        self.assertEqual(self.json("group", "show", self.group)["state"], "Online")
+        self.refused(1, "group", "delete", self.group)
+        self.refused(1, "group", "move", self.group)
+        self.done("group", "offline", self.group, "--wait", "--timeout", "30s")
+        self.assertIn("state: Offline", self.done("group", "show", self.group))
+
+    def test_group_order(self):
+        self.done("group", "create", "earlier")
+        self.done("group", "depend", self.group, "earlier")
+        self.assertEqual(self.json("group", "show", self.group)["starts_after"], ["earlier"])
+        self.assertIn("itself", self.refused(1, "group", "depend", "earlier", self.group))
+        self.done("group", "undepend", self.group, "earlier")
+        self.assertEqual(self.json("group", "show", self.group)["starts_after"], [])
+        self.refused(2, "group", "depend", self.group)
+        self.done("group", "delete", "earlier")
+
+    def test_group_properties_and_owners(self):
+        self.done("group", "set", self.group, "Priority=3000", "AntiAffinityClassNames='big disks' web")
+        self.done("group", "owners", self.group, "node1")
+        shown = self.json("group", "show", self.group)
+        self.assertEqual(shown["common"]["Priority"], 3000)
+        self.assertEqual(shown["common"]["AntiAffinityClassNames"], ["big disks", "web"])
+        self.assertEqual(shown["preferred_owners"], ["node1"])
+        self.assertIn("no property 'Color'", self.refused(1, "group", "set", self.group, "Color=red"))
+        self.refused(2, "group", "set", self.group, "Priority=high")
+        self.refused(1, "group", "owners", self.group, "node1", "node9")
+
+    def test_possible_owners(self):
+        name = self.dummy("owned")
+        self.done("resource", "owners", name, "NODE1")
+        self.assertEqual(self.json("resource", "show", name)["possible_owners"], ["node1"])
+        self.assertIn("There is no such node", self.refused(1, "resource", "owners", name, "node9"))
+
+    def test_an_application_is_left_alone_in_maintenance(self):
+        """An upgrade of its package stops and starts it. A failure is noticed when the maintenance ends."""
+        state = self.service.folder + "/upgraded.state"
+        self.done("resource", "create", "upgraded", "--group", self.group, "--type", "ocf:heartbeat:Dummy", "state=" + state)
+        self.resources.append("upgraded")
+        self.done("resource", "set", "upgraded", "--common", "LooksAlivePollInterval=200", "RestartDelay=0")
+        self.refused(2, "resource", "maintenance", "upgraded", "maybe")
+        self.done("resource", "online", "upgraded", "--wait")
+        self.done("resource", "maintenance", "upgraded", "on")
+        since = str(self.json("status")["revision"])
+        os.unlink(state)
+        missed = run("watch", "--since", since, "--object", "resource/upgraded", "--count", "1", "--timeout", "1s")
+        self.assertEqual(missed.returncode, 124, missed.stdout)
+        self.done("resource", "maintenance", "upgraded", "off")
+        seen = self.lines("watch", "--since", since, "--object", "resource/upgraded", "--filter", "resource.state", "--count",
+                          "3", "--timeout", f"{LIMIT}s")
+        self.assertEqual([event["new"] for event in seen], ["Failed", "OnlinePending", "Online"])
+
+    def test_resource(self):
+        name = self.dummy("resource-r")
+        self.assertIn(name, self.done("resource", "list"))
+        shown = self.json("resource", "show", name)
+        self.assertEqual(shown["state"], "Offline")
+        self.assertEqual(shown["type"], "ocf:heartbeat:Dummy")
+        self.assertEqual(shown["group"], self.group)
+        self.done("resource", "set", name, "fake=value one")
+        self.assertEqual(self.json("resource", "show", name)["properties"]["fake"], "value one")
+        self.done("resource", "set", name, "--common", "RestartDelay=250")
+        self.assertEqual(self.json("resource", "show", name)["common"]["RestartDelay"], 250)
+        self.refused(2, "resource", "set", name, "--common", "RestartDelay=soon")
+        self.refused(2, "resource", "set", name, "=x")
+        self.done("resource", "online", name, "--wait", "--timeout", "30s")
+        self.assertIn("state: Online", self.done("resource", "show", name))
+        self.refused(1, "resource", "delete", name)
+        self.done("resource", "fail", name)
+        self.done("wait", "--for", "state=online", "resource", name, "--timeout", "30s")
+        self.done("resource", "offline", name, "--wait", "--timeout", "30s")
+        self.done("resource", "rename", name, "resource-s")
+        self.done("resource", "rename", "resource-s", name)
+        self.refused(1, "resource", "create", "x", "--group", self.group, "--type", "No Such Type")
+        self.refused(2, "resource", "create", "x")
+
+    def test_secrets_come_from_standard_input(self):
+        self.resources.append("safe")
+        create = [CLUSPORT, "resource", "create", "safe", "--group", self.group, "--type", "ocf:heartbeat:Dummy"]
+        subprocess.run([*create, "--unchecked", "--secret", "password", "fake=1"], input="a b=c\nmore", text=True, check=True)
+        self.assertEqual(self.json("resource", "show", "safe")["properties"], {"password": "a b=c", "fake": "1"})
+        for wrong in (["--secret"], ["--secret", "password"], ["--secret", "password=x"]):
+            result = subprocess.run([CLUSPORT, "resource", "set", "safe", *wrong], stdin=subprocess.DEVNULL,
+                                    stderr=subprocess.PIPE, text=True)
+            self.assertEqual(result.returncode, 2)
+            self.assertIn("standard input", result.stderr)
+
+    def test_types_say_what_they_take(self):
+        self.assertIn("A systemd unit", self.done("type", "list"))
+        shown = self.done("type", "show", "physical disk")
+        self.assertRegex(shown, r"Device +required +a path, LABEL=")
+        self.assertRegex(shown, r"FSType +ext4 ")
+        agent = {p["name"]: p for p in self.json("type", "show", "ocf:heartbeat:Filesystem")["properties"]}
+        self.assertTrue(agent["device"]["required"])
+        self.assertEqual(agent["run_fsck"]["default"], "auto")
+        self.refused(1, "type", "show", "ocf:heartbeat:none")
+
+        create = ("resource", "create", "typed", "--group", self.group, "--type", "Physical Disk", "Directory=/srv")
+        self.assertIn("it has Device, Directory, FSType, Options", self.refused(2, *create, "Devcie=/dev/sdb"))
+        self.assertIn("needs Device=VALUE (a path,", self.refused(2, *create))
+        self.refused(1, "resource", "show", "typed")
+        self.resources.append("typed")
+        self.done(*create, "Device=/dev/sdb", "FSType=xfs")
+        self.done("resource", "set", "typed", "--unchecked", "Owner=us")
+        self.done("resource", "set", "typed", "--common", "RestartDelay=5")
+        self.done("resource", "unset", "typed", "FSType", "Owner")
+        self.done("resource", "unset", "typed", "--common", "RestartDelay")
+        after = self.json("resource", "show", "typed")
+        self.assertEqual(after["properties"], {"Device": "/dev/sdb", "Directory": "/srv", "FSType": "ext4", "Options": "",
+                                               "EndProcesses": "true"})
+        self.assertNotEqual(after["common"]["RestartDelay"], 5)
+        self.done("resource", "unset", "typed", "Device")
+        self.assertIn("Device is not set; to set it: clusport resource set 'typed' Device=VALUE",
+                      self.refused(3, "resource", "online", "typed", "--wait"))
+
+    def test_a_restart_goes_on_without_its_command(self):
+        self.done("resource", "create", "slow", "--group", self.group, "--type", "ocf:pacemaker:Dummy", "op_sleep=0.3")
+        self.resources.append("slow")
+        self.done("resource", "online", "slow", "--wait")
+        since = str(self.json("status")["revision"])
+        with subprocess.Popen([CLUSPORT, "resource", "restart", "slow"]) as restart:
+            self.done("watch", "--since", since, "--filter", "resource.state", "--object", "resource/slow", "--count", "1")
+            restart.send_signal(signal.SIGINT)
+        self.done("wait", "--for", "state=online", "resource", "slow", "--timeout", "30s")
+
+    def test_what_could_not_be_stopped_is_deleted_by_force(self):
+        with tempfile.NamedTemporaryFile("w", prefix="clusport-script-", delete=False) as script:
+            script.write("#!/bin/sh\ncase $1 in Offline | Terminate) exit 1 ;; esac\n")
+        self.addCleanup(os.unlink, script.name)
+        os.chmod(script.name, 0o755)
+        self.done("resource", "create", "stuck", "--group", self.group, "--type", "Generic Script",
+                  f"ScriptFilepath={script.name}")
+        self.done("resource", "online", "stuck", "--wait")
+        self.refused(3, "resource", "offline", "stuck", "--wait")
+        self.assertIn("'stuck' may still run", self.refused(1, "resource", "delete", "stuck"))
+        self.assertIn("resource 'stuck' failed", self.refused(3, "group", "delete", self.group, "--recursive"))
+        self.done("resource", "delete", "stuck", "--force")
+        self.refused(1, "resource", "show", "stuck")
+
+    def test_both_reasons_when_the_stop_after_a_failure_fails(self):
+        self.done("resource", "create", "broken", "--group", self.group, "--type", "Generic Script",
+                  "ScriptFilepath=/usr/bin/false")
+        self.refused(3, "resource", "online", "broken", "--wait")
+        shown = self.done("resource", "show", "broken")
+        self.assertIn("it did not start: Online gave exit code 1; then it did not stop: Terminate gave exit code 1", shown)
+        self.done("resource", "delete", "broken", "--force")
+
+    def test_dependency(self):
+        lower, upper = self.dummy("lower"), self.dummy("upper")
+        self.done("resource", "depend", upper, lower)
+        self.assertEqual(self.json("resource", "show", upper)["depends_on"], [lower])
+        self.refused(1, "resource", "depend", lower, upper)
+        self.done("resource", "online", upper, "--wait", "--timeout", "30s")
+        self.assertEqual(self.json("resource", "show", lower)["state"], "Online")
+        self.done("resource", "offline", lower, "--wait", "--timeout", "30s")
+        self.assertEqual(self.json("resource", "show", upper)["state"], "Offline")
+        self.done("resource", "undepend", upper, lower)
+        self.assertEqual(self.json("resource", "show", upper)["depends_on"], [])
+
+    def test_export_makes_the_group_again(self):
+        self.dummy("it's a \"disk\"")
+        self.dummy("app")
+        self.done("resource", "set", "app", "fake=a  b $HOME")
+        self.done("resource", "set", "app", "--common", "RestartThreshold=7", "Description=x y")
+        self.done("resource", "depend", "app", "it's a \"disk\"")
+        self.done("group", "create", "later")
+        self.addCleanup(self.done, "group", "delete", "later")
+        self.done("group", "depend", "later", self.group)
+        self.assertIn(f"clusport group depend --or-update 'later' '{self.group}' #\n", self.done("export"))
+        self.done("group", "create", "--", "-odd")
+        self.addCleanup(self.done, "group", "delete", "--", "-odd")
+        self.done("group", "depend", "--", "later", "-odd")
+        self.assertIn("clusport group depend --or-update -- 'later' '-odd' #\n", self.done("export"))
+        self.assertIn(f"left out of 'later': it starts after '{self.group}'", run("export", "later").stderr)
+        self.done("group", "set", self.group, "Priority=3000", "AntiAffinityClassNames='big disks' \"it's\" web")
+        commands = self.done("export", self.group)
+        self.assertNotIn("PersistentState", commands)  # else the group starts halfway through
+        self.assertNotIn("group depend", commands)
+        for name in reversed(self.resources):
+            self.done("resource", "delete", name)
+        self.done("group", "delete", self.group)
+        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
+        subprocess.run(["sh"], input=commands, text=True, check=True, stdout=subprocess.DEVNULL, timeout=LIMIT,
+                       env={**os.environ, "PATH": path})
+        self.assertEqual(self.done("export", self.group), commands)
+        app = self.json("resource", "show", "app")
+        self.assertEqual(self.json("group", "show", self.group)["common"]["AntiAffinityClassNames"],
+                         ["big disks", "it's", "web"])
+        self.assertEqual(app["properties"]["fake"], "a  b $HOME")
+        self.assertEqual(app["common"]["RestartThreshold"], 7)
+        self.assertEqual(app["depends_on"], ["it's a \"disk\""])
+
+    def test_resource_moves_between_groups(self):
+        name = self.dummy("mover")
+        self.done("group", "create", "other")
+        self.done("resource", "move", name, "--group", "other")
+        self.assertEqual(self.json("resource", "show", name)["group"], "other")
+        self.done("resource", "move", name, "--group", self.group)
+        self.done("group", "delete", "other")
+
+    def test_drained_node(self):
+        """The groups stay on the only node, and the command does not claim that they have left."""
+        name = self.dummy("stays")
+        self.done("resource", "online", name, "--wait")
+        self.addCleanup(run, "node", "resume", "node1")
+        self.assertEqual(self.json("node", "pause", "node1", "--drain")["running"], [name])
+        self.done("node", "resume", "node1")
+        self.assertIn("the cluster has no other node", self.refused(3, "node", "pause", "node1", "--drain", "--wait"))
+
+    def test_node(self):
+        self.assertIn("node1", self.done("node", "list"))
+        self.assertEqual(self.json("node", "list")["nodes"][0]["state"], "Up")
+        self.done("node", "pause", "node1")
+        self.assertEqual(self.json("node", "show", "1")["name"], "node1")
+        self.assertIn("paused: node1; `clusport node resume NODE`", self.refused(1, "group", "online", self.group))
+        self.assertEqual(self.json("node", "show", "node1")["state"], "Paused")
+        self.done("node", "resume", "node1")
+        self.assertIn("state: Up", self.done("node", "show", "node1"))
+        self.refused(1, "node", "resume", "node1")
+        self.refused(1, "node", "show", "node9")
+
+    def test_network(self):
+        self.assertIn("KIND", self.done("network", "list"))
+        self.assertIsInstance(self.json("network", "list")["networks"], list)
+        self.refused(1, "network", "show", "no such network")
+
+    def test_registry(self):
+        key = "Software\\Test"
+        self.done("registry", "create", key)
+        self.done("registry", "set", key, "text", "häus")
+        self.done("registry", "set", key, "number", "42", "--type", "dword")
+        self.assertEqual(self.json("registry", "get", key, "text")["value"], "häus")
+        self.assertEqual(self.json("registry", "get", key, "number")["value"], 42)
+        self.assertIn("häus", self.done("registry", "list", key))
+        names = [e["name"] for e in self.json("registry", "list", key)["entries"]]
+        self.assertEqual(sorted(names), ["number", "text"])
+        self.done("registry", "set", key, "n" * 16383, "1")
+        self.assertIn("n" * 16383, [e["name"] for e in self.json("registry", "list", key)["entries"]])
+        self.done("registry", "delete", key, "n" * 16383)
+        self.done("registry", "delete", key, "text")
+        self.refused(1, "registry", "get", key, "text")
+        self.refused(2, "registry", "set", key, "n", "many", "--type", "dword")
+        self.refused(2, "registry", "set", key, "n", "1", "2", "3")
+        self.assertIn("it has subkeys", self.refused(1, "registry", "delete", "Software"))
+        self.done("registry", "delete", key)
+        self.refused(1, "registry", "list", key)
+
+    def test_an_event_tells_all(self):
+        self.dummy("makes its type known")
+        since = self.json("status")["revision"]
+        self.done("registry", "set", "Told", "v", "1")
+        self.done("registry", "set", "Told", "v", "2")
+        name = self.dummy("told")
+        self.done("resource", "set", name, "fake=a")
+        self.done("resource", "set", name, "fake=b")
+        lines = run("watch", "--since", str(since), "--timeout", "0").stdout.splitlines()
+        self.assertEqual([re.sub("^[0-9:]+ +[0-9]+ ", "", line).replace(f" (request by {USER})", "").split(None, 2)
+                          for line in lines],
+                         [["registry.name", "Told", "Told"], ["registry.value", "Told\\v", "1"],
+                          ["registry.value", "Told\\v", "1 → 2"], ["resource.added", name, "Offline"],
+                          ["group.resource-gained", self.group, name], ["resource.private-property", name, "fake: a"],
+                          ["resource.private-property", name, "fake: a → b"]])
+        events = self.parse(run("watch", "--since", str(since), "--timeout", "0", "--format", "json").stdout)
+        self.assertEqual([e["revision"] for e in events], list(range(since + 1, since + 8)))
+        self.assertEqual([e["last"] for e in events], [True, True, True, False, True, True, True])
+        for e in events:
+            self.assertEqual(e["transaction"], e["revision"] - (e["kind"] == "group.resource-gained"))
+            self.assertRegex(e["time"], r"^20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z$")
+            self.assertEqual([e["actor"].get(key) for key in ("node", "reason", "program", "uid")],
+                             ["node1", "request", "clusport", os.getuid()])
+        keys = "v1", "name", "id", "value_name", "parent", "node", "group", "owner", "type", "old", "new"
+        group, resource = events[4]["id"], events[3]["id"]
+        self.assertEqual([events[2].get(key) for key in keys],
+                         ["REGISTRY_VALUE", "Told", "Told", "v", None, None, None, None, None, "1", "2"])
+        self.assertEqual([events[6].get(key) for key in keys],
+                         ["RESOURCE_PROPERTY", name, resource, None, group, "1", self.group, "node1",
+                          "ocf:heartbeat:Dummy", {"fake": "a"}, {"fake": "b"}])
+        for wanted in name, resource.upper():
+            seen = run("watch", "--since", str(since), "--object", "resource/" + wanted, "--timeout", "0", "--format", "json")
+            self.assertEqual([e["revision"] - since for e in self.parse(seen.stdout)], [4, 6, 7])
+        self.done("registry", "delete", "Told")
+
+    def completions(self, *words):
+        script = """
+            source /usr/share/bash-completion/bash_completion
+            source "$1"; shift
+            COMP_LINE="$*"; COMP_POINT=${#COMP_LINE}; COMP_WORDS=()
+            for word; do # as bash does it, each colon is a word
+                while [[ $word == *:* ]]; do COMP_WORDS+=(${word%%:*} :); word=${word#*:}; done
+                COMP_WORDS+=("$word")
+            done
+            COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+            _clusport; printf '%s\\n' "${COMPREPLY[@]}" """
+        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
+        result = subprocess.run(["bash", "-c", script, "bash", os.path.join(SOURCE, "src/cli/clusport.bash"),
+                                 "clusport", *words], capture_output=True, text=True, timeout=LIMIT,
+                                env=dict(os.environ, PATH=path))
+        return result.stdout.split("\n")[:-1]
+
+    def test_completion(self):
+        commands = [c for c in self.completions("") if c]
+        self.assertEqual(sorted(commands), sorted(line.split()[0] for line in self.done("--help").split("Commands:")[1]
+                                                  .split("Options:")[0].strip().splitlines()))
+        self.assertEqual(self.completions("wa"), ["watch", "wait"])
+        self.assertIn(self.group, self.completions("group", "delete", self.group[:3]))
+        self.assertEqual(self.completions("watch", "--filter", "resource.s"), ["resource.state"])
+        self.assertIn("Physical\\ Disk", self.completions("resource", "create", "x", "--type", "P"))
+        self.assertIn("heartbeat:Dummy", self.completions("type", "show", "ocf:"))  # bash replaces the text after a colon
+        self.assertEqual(self.completions("resource", "create", "x", "--type", "ocf:heartbeat:Dum"), ["Dummy"])
+        self.assertEqual(self.completions("resource", "create", "x", "--type", "Physical\\ Disk", "Dev"), ["Device="])
+        self.assertEqual(self.completions("resource", "set", self.dummy("complete me"), "st"), ["state="])
+        self.assertEqual(self.completions("resource", "set", "complete\\ me", "--common", "Pend"), ["PendingTimeout="])
+        self.assertEqual(self.completions("resource", "unset", "complete\\ me", "Pend"), ["PendingTimeout"])
+        self.assertEqual(self.completions("resource", "create", "x", "--type", "Physical\\ Disk", "Pend"), ["PendingTimeout="])
+        self.assertEqual(self.completions("group", "set", self.group, "Prio"), ["Priority="])
+
+    def test_numbers_are_not_cut(self):
+        name = self.dummy("numbered")
+        self.refused(2, "resource", "set", name, "--common", "PendingTimeout=4294967296")
+        self.done("resource", "set", name, "--common", "PendingTimeout=4294967295")
+        for arguments in ("--count", "-1"), ("--since", "-1"), ("--timeout", "4294968"), ("--timeout", "1194h"):
+            self.refused(2, "watch", "--filter", "quorum.state", "--timeout", "0", *arguments)
+
+    def test_options_are_not_names(self):
+        self.refused(2, "group", "create", "--wait")
+        self.done("group", "create", "--", "--wait")
+        self.done("group", "delete", "--", "--wait")
+
+    def test_control_characters(self):
+        evil = "\x1b]0;owned\x07\x9b31m\x7f'\r"
+        shown = r"\u001b]0;owned\u0007\u009b31m\u007f'\u000d"
+        name = self.dummy("control")
+        revision = self.json("status")["revision"]
+        self.done("resource", "set", name, "state=/run/" + evil)
+        program = os.path.join(self.service.folder, "e\x1b[7mvil")
+        os.symlink(CLUSPORT, program)
+        watcher = subprocess.Popen([program, "watch", "--filter", "node.state"], stdout=subprocess.DEVNULL)
+        await_port(watcher)
+        outputs = {
+            "show": self.done("resource", "show", name),
+            "json": self.done("resource", "show", name, "--format", "json"),
+            "export": self.done("export", self.group),
+            "ports": self.done("ports"),
+            "watch": run("watch", "--since", str(revision), "--timeout", "0").stdout,
+            "error": self.refused(1, "group", "show", evil),
+        }
+        watcher.terminate()
+        watcher.wait(LIMIT)
+        for output in outputs.values():
+            self.assertNotRegex(output, "[\x00-\x09\x0b-\x1f\x7f-\x9f]")
+        for which in ("show", "error"):
+            self.assertIn(shown, outputs[which])
+        self.assertIn(r"e\u001b[7mvil", outputs["ports"])
+        self.assertEqual(json.loads(outputs["json"])["properties"]["state"], "/run/" + evil)
+        again = outputs["export"].replace("clusport resource create", "printf %s").splitlines()
+        whole = subprocess.run(["sh"], input="\n".join(line for line in again if line.startswith("printf")), text=True,
+                               capture_output=True, timeout=LIMIT).stdout
+        self.assertIn("state=/run/" + evil.replace("\r", "\n"), whole)
+
+    def test_ports(self):
+        self.assertIn("PID", self.done("ports"))
+        self.assertIsInstance(self.json("ports")["ports"], list)
+
+    def test_what_moves_along_is_named(self):
+        self.done("group", "create", "other")
+        for name in "below", "above":
+            self.dummy(name)
+        self.done("resource", "depend", "above", "below")
+        self.assertIn("below, above moved", self.done("resource", "move", "below", "--group", "other"))
+        self.done("resource", "move", "below", "--group", self.group)
+        self.done("group", "delete", "other")
+
+    def test_what_a_start_waits_for(self):
+        with tempfile.TemporaryDirectory() as folder:
+            go = f"{folder}/go"
+            os.mkfifo(go)
+            self.done("resource", "create", "first", "--group", self.group, "--type", "Generic Script",
+                      f"ScriptFilepath={folder}/script")
+            self.resources.append("first")
+            with open(f"{folder}/script", "w", encoding="utf-8") as file:
+                file.write(f"#!/bin/sh\ncase $1 in Online) read line <{go}; : >{folder}/runs;; Offline | Terminate) rm -f {folder}/runs;;\n"
+                           f"*) test -e {folder}/runs;; esac\n")
+            os.chmod(f"{folder}/script", 0o755)
+            self.done("resource", "depend", self.dummy("second"), "first")
+            said = self.refused(124, "group", "online", self.group, "--wait", "--timeout", "1s")
+            self.assertIn("resource 'first' is OnlinePending: its start has not ended yet", said)
+            self.assertIn("resource 'second' is OnlinePending: waits until 'first' is online", said)
+            with open(go, "w", encoding="utf-8") as file:
+                file.write("\n")
+            self.done("wait", "--for", "state=online", "group", self.group)
+            self.done("group", "offline", self.group, "--wait")
+
+    def test_events_are_documented(self):
+        with open(f"{BUILD}/docs/man/clusport-events.7", encoding="utf-8") as file:
+            fields, kinds = (set(re.findall(r"^\.B (\S+)$", part, re.M)) for part in file.read().split(".SH KINDS"))
+        name = self.dummy("documented")
+        self.done("resource", "online", name, "--wait")
+        self.done("resource", "set", name, "state=/tmp/x")
+        self.done("resource", "offline", name, "--wait")
+        events = self.parse(run("watch", "--since", "0", "--timeout", "0", "--format", "json").stdout)
+        self.assertGreater(len(events), 20)
+        for event in events:
+            self.assertIn(event["kind"].replace("-", "\\-"), kinds)
+            self.assertLessEqual(set(event), fields)
+
+    def test_commands_that_run_for_long_end_cleanly(self):
+        """Other programs test them in detail, but only this one runs under the sanitizers, which report through the exit code."""
+        serve = spawn(self, "serve", "--listen", "127.0.0.1:0", "--listen", self.service.folder + "/web")
+        url, browser = serve.stdout.readline().strip(), urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        master, slave = pty.openpty()
+        self.addCleanup(os.close, master)
+        top = spawn(self, "top", stdin=slave, stdout=slave)
+        os.close(slave)
+        since = str(self.json("status")["revision"])
+        with browser.open(url + "events", timeout=LIMIT) as events:
+            self.done("resource", "online", self.dummy("long"), "--wait")
+            until(lambda: b'"new":"Online"' in events.readline())
+            for path in "metrics", "status":
+                with browser.open(url + path, timeout=LIMIT) as page:
+                    self.assertIn(b'"long"', page.read())
+            self.assertRaises(urllib.error.HTTPError, browser.open, url + "events?filter=none", timeout=LIMIT)
+            serve.terminate()
+            self.assertEqual((serve.communicate(timeout=LIMIT)[1], serve.returncode), ("", 0))
+        until(lambda: b"Online" in os.read(master, 65536))
+        os.write(master, b"q")
+        with self.assertRaises(OSError):  # the terminal has no program left
+            while os.read(master, 65536):
+                pass
+        self.assertEqual((top.stderr.read(), top.wait(LIMIT)), ("", 0))
+        for options in ("--exec", "exit 3", "--once-per-cluster", "long"), ("--pipe", "cat", "--position", self.service.folder + "/long"):
+            self.done("watch", "--since", since, "--count", "5", "--filter", "resource.*", "--filter", "group.*", *options)
+
+    def test_no_service(self):
+        environment = dict(os.environ, CLUSPORT_SOCKET="/nonexistent/socket")
+        result = run("group", "list", env=environment)
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("/nonexistent/socket", result.stderr)
+        elsewhere = run("status", env=environment)
+        self.assertEqual((elsewhere.returncode, elsewhere.stdout), (1, ""), "the usual folder may be another cluster's")
+        stale = run("status", "--state", self.service.state, "--format", "json", env=environment)
+        self.assertEqual(stale.returncode, 1, "a stale answer is not a good one")
+        status = json.loads(stale.stdout)
+        self.assertTrue(status["stale"])
+        self.assertIsNone(status["quorate"])
+        self.assertIn("node1", [n["name"] for n in status["nodes"]])
+
+    def test_output_that_is_lost_is_an_error(self):
+        for arguments in ["status"], ["group", "list"], ["--format", "json", "status"]:
+            with open("/dev/full", "w") as full:
+                result = subprocess.run([CLUSPORT, *arguments], stdout=full, stderr=subprocess.PIPE, text=True)
+            self.assertEqual(result.returncode, 1)
+            self.assertIn("could not be written", result.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)

@@ -1,0 +1,316 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Programs that `clusport watch` runs for events: each event, in order, also over restarts."""
+
+import calendar
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+from commands import CLUSPORT, LIMIT, CommandTest, run
+from helpers import outcome, spawn, until
+
+ALERTS = "/usr/share/pacemaker/alerts"
+
+
+class Hooks(CommandTest):
+    def setUp(self):
+        super().setUp()
+        self.folder = tempfile.TemporaryDirectory(prefix="clusport-hooks-")
+        self.log = os.path.join(self.folder.name, "log")
+        self.position = os.path.join(self.folder.name, "position")
+        open(self.log, "w").close()
+
+    def tearDown(self):
+        self.folder.cleanup()
+        super().tearDown()
+
+    def watch(self, *arguments, **options):
+        """Starts a watch, and returns when it has saved its first position."""
+        process = subprocess.Popen([CLUSPORT, "watch", "--position", self.position, *arguments],
+                                   stderr=subprocess.PIPE, text=True, **options)
+        self.addCleanup(process.stderr.close)
+        until(lambda: os.path.exists(self.position) and os.path.getsize(self.position) or self.assertIsNone(process.poll()))
+        return process
+
+    def ended(self, process, code=0):
+        _, errors = process.communicate(timeout=LIMIT)
+        self.assertEqual(process.returncode, code, errors)
+        return errors
+
+    def lines_of(self, path):
+        with open(path, encoding="utf-8") as lines:
+            return lines.read().splitlines()
+
+    def make_groups(self, names):
+        for name in names:
+            self.done("group", "create", name)
+            self.addCleanup(run, "group", "delete", name)
+
+    def test_each_event_has_its_run(self):
+        name = self.dummy("hooked one")
+        watch = self.watch("--filter", "resource.state", "--count", "4", "--exec",
+                           f'echo "$CLUSPORT_NAME|$CLUSPORT_OLD|$CLUSPORT_NEW|$CLUSPORT_GROUP|$CLUSPORT_OWNER" '
+                           f'>> {self.log}; cat >> {self.log}')
+        self.done("resource", "online", name, "--wait")
+        self.done("resource", "offline", name, "--wait")
+        self.assertEqual(self.ended(watch), "")
+        states = ["Offline", "OnlinePending", "Online", "OfflinePending", "Offline"]
+        lines = self.lines_of(self.log)
+        self.assertEqual(lines[::2], [f"hooked one|{a}|{b}|{self.group}|node1" for a, b in zip(states, states[1:])])
+        events = [json.loads(line) for line in lines[1::2]]
+        self.assertEqual([e["new"] for e in events], states[1:])
+        self.assertEqual({(e["group"], e["owner"]) for e in events}, {(self.group, "node1")})
+
+    def test_a_value_that_is_too_long_for_a_variable(self):
+        longest = (128 << 10) - len("CLUSPORT_NEW=") - 1
+        self.done("registry", "create", "Long")
+        watch = self.watch("--filter", "registry.value", "--count", "2", "--exec", f'echo "${{#CLUSPORT_NEW}}" >> {self.log}; cat >> {self.log}',
+                           env=dict(os.environ, CLUSPORT_NEW="inherited"))
+        for size in longest, longest + 1:
+            self.done("registry", "set", "Long", str(size), "x" * size)
+        self.assertEqual(self.ended(watch), "clusport: CLUSPORT_NEW is too long for a variable; the command's input has it\n")
+        lines = self.lines_of(self.log)
+        self.assertEqual(lines[::2], [str(longest), "0"])
+        self.assertEqual([len(json.loads(line)["new"]) for line in lines[1::2]], [longest, longest + 1])
+
+    def test_nothing_is_left_out_over_kills(self):
+        names = [f"killed {i}" for i in range(40)]
+        command = f'echo "$CLUSPORT_NAME" >> {self.log}'
+        for first in range(0, 40, 10):
+            watch = self.watch("--filter", "group.added", "--exec", command)
+            self.make_groups(names[first:first + 5])
+            until(lambda: len(self.lines_of(self.log)) > first)
+            watch.kill()
+            self.ended(watch, -signal.SIGKILL)
+            self.make_groups(names[first + 5:first + 10])  # no watch runs
+        last = self.watch("--filter", "group.added", "--exec", command)
+        until(lambda: self.lines_of(self.log)[-1] == names[-1])
+        last.terminate()
+        self.ended(last, -signal.SIGTERM)
+        seen = self.lines_of(self.log)
+        self.assertEqual(list(dict.fromkeys(seen)), names)
+        self.assertLessEqual(len(seen), 44)  # a kill may repeat the one that was under way
+        for hook in ("--exec", ":"), ("--pipe", "read line; echo"):  # no descriptor stays open
+            many = subprocess.run(["prlimit", "--nofile=32", CLUSPORT, "watch", "--since", "0", "--count", "32", "--limit", "20s", *hook],
+                                  capture_output=True, text=True, timeout=LIMIT)
+            self.assertEqual((many.returncode, many.stderr), (0, ""))
+
+    def test_one_process_reads_all(self):
+        program = os.path.join(self.folder.name, "reader")
+        with open(program, "w", encoding="utf-8") as file:
+            file.write("#!/usr/bin/env python3\n"
+                       "import json, os, sys\n"
+                       "for line in sys.stdin:\n"
+                       "    name = json.loads(line)['name']\n"
+                       f"    with open({self.log!r}, 'a') as log: print(os.getpid(), name, file=log)\n"
+                       "    if name == 'ends the reader' and not os.path.exists('ended'):\n"
+                       "        open('ended', 'w').close()\n"
+                       "        sys.exit(1)\n"
+                       "    print('done', flush=True)\n")
+        os.chmod(program, 0o755)
+        watch = self.watch("--filter", "group.added", "--count", "4", "--pipe", program, cwd=self.folder.name)
+        self.make_groups(["a", "b", "ends the reader", "c"])
+        self.assertEqual(self.ended(watch), "")
+        seen = [line.split(" ", 1) for line in self.lines_of(self.log)]
+        self.assertEqual([name for _, name in seen], ["a", "b", "ends the reader", "ends the reader", "c"])
+        self.assertEqual(len({pid for pid, _ in seen}), 2)
+
+    def test_once_per_cluster(self):
+        """Two watch, and one works. When it is killed the other one continues, and nothing is missed."""
+        names = [f"once {i}" for i in range(10)]
+        since = str(self.json("status")["revision"])
+        watches = {}
+        for _ in range(2):
+            watch = subprocess.Popen([CLUSPORT, "watch", "--once-per-cluster", "log", "--since", since, "--filter",
+                                      "group.added", "--exec", f'echo "$PPID $CLUSPORT_NAME" >> {self.log}'])
+            watches[watch.pid] = watch
+            self.addCleanup(watch.wait)
+            self.addCleanup(watch.kill)
+        self.make_groups(names[:5])
+        until(lambda: len(self.lines_of(self.log)) >= 5)
+        first = {int(line.split()[0]) for line in self.lines_of(self.log)}
+        self.assertEqual(len(first), 1)
+        watches[first.pop()].kill()
+        self.make_groups(names[5:])
+        until(lambda: self.lines_of(self.log)[-1].endswith(names[-1]))
+        seen = [line.split(" ", 1) for line in self.lines_of(self.log)]
+        self.assertEqual(list(dict.fromkeys(name for _, name in seen)), names)
+        self.assertLessEqual(len(seen), 11)  # the kill may repeat one
+        self.assertEqual({int(pid) for pid, _ in seen}, set(watches))
+
+    def test_what_goes_wrong_is_said(self):
+        watch = self.watch("--filter", "group.added", "--count", "1", "--exec", "exit 3")
+        self.make_groups(["fails"])
+        self.assertRegex(self.ended(watch), r"ended with exit code 3 at group.added fails \(revision \d+\)")
+        watch = self.watch("--filter", "group.added", "--count", "1", "--limit", "200ms", "--exec", "exec sleep 60")
+        self.make_groups(["hangs"])
+        self.assertIn("takes longer than 200 ms", self.ended(watch))
+
+        before = self.lines_of(self.position)
+        self.make_groups(["not dealt with"])
+        for program in "/no/such/program", self.log:  # the log is no program
+            watch = self.watch("--filter", "group.added", "--exec", program)
+            self.assertIn("cannot be run", self.ended(watch, 1))
+            self.assertEqual(self.lines_of(self.position), before)
+
+        watch = self.watch("--filter", "group.added", "--pipe", "true")
+        self.assertIn("it must print a line for each event", self.ended(watch, 1))
+
+    def test_variables(self):
+        self.dummy("known type")
+        since = str(self.json("status")["revision"])
+        self.done("resource", "set", self.dummy("a@node1"), "fake=1")
+        self.done("resource", "online", "a@node1", "--wait")
+        watch = "watch", "--since", since, "--object", "resource", "--count", "4"
+        events = self.lines(*watch)
+        printed = run(*watch, "--exec", "env | grep -E '^(CLUSPORT|CRM)_'; echo", env=dict(os.environ, CLUSPORT_DETAIL="old", TZ="UTC")).stdout
+        _, changed, _, online = (dict(line.split("=", 1) for line in part.splitlines()) for part in printed.strip().split("\n\n"))
+        self.assertEqual(changed["CLUSPORT_NEW"], '{"fake":"1"}')
+        self.assertFalse({"CLUSPORT_DETAIL", "CRM_alert_kind"} & set(changed))
+        event = events[3]
+        for key in "kind", "name", "id", "type", "group", "owner", "old", "new", "time", "revision":
+            self.assertEqual(online["CLUSPORT_" + key.upper()], str(event[key]))
+        self.assertEqual(online["CLUSPORT_REASON"], event["actor"]["reason"])
+        seconds = calendar.timegm(time.strptime(event["time"][:19], "%Y-%m-%dT%H:%M:%S"))
+        self.assertEqual({name[10:]: value for name, value in online.items() if name.startswith("CRM_alert_")},
+                         {"kind": "resource", "rsc": "a", "node": "node1", "task": "start", "desc": "ok", "rc": "0", "status": "0",
+                          "target_rc": "0", "interval": "0", "exec_time": "0", "version": "2.1.5", "node_sequence": str(event["revision"]),
+                          "timestamp_epoch": str(seconds), "timestamp_usec": event["time"][20:26], "timestamp": event["time"][11:26]})
+
+    def test_a_hook_finishes_its_event_after_a_signal(self):
+        """The signal goes to the whole process group, as from Ctrl-C. The hook has default signals, and is not ended by it."""
+        go = os.path.join(self.folder.name, "go")
+        os.mkfifo(go)
+        for count, number in enumerate((signal.SIGINT, signal.SIGTERM, signal.SIGHUP), 1):
+            watch = self.watch("--filter", "group.added", "--exec", f"""read line <{go}; sh -c 'kill -PIPE $$; echo ignored'; """
+                               f'echo "$CLUSPORT_NAME" >> {self.log}', start_new_session=True, stdout=subprocess.PIPE,
+                               preexec_fn=lambda: signal.signal(number, signal.SIG_DFL))  # `&` and nohup ignore one each
+            self.make_groups([f"signal {count}"])
+            with open(go, "w", encoding="ascii") as hook:
+                os.killpg(watch.pid, number)
+                hook.write("\n")
+            self.assertEqual((watch.communicate(timeout=LIMIT)[0], watch.returncode), ("", -number))
+            self.assertEqual(self.lines_of(self.log), [f"signal {i + 1}" for i in range(count)])
+
+    def test_a_hook_that_does_not_end_is_ended(self):
+        one = "watch", "--since", "0", "--count", "1", "--limit", "500ms"
+        piped = spawn(self, *one[:5], "--pipe", "read line; echo; exec sleep 600")
+        self.assertIn("ended with signal 15 at", outcome(*one, "--exec", "sleep 600 & exec sleep 600")[2])
+        self.assertIn("ended with signal 9 at", outcome(*one, "--exec", "trap '' TERM; sleep 600")[2])
+        self.assertEqual((piped.communicate(timeout=LIMIT), piped.returncode), (("", ""), 0))  # sleep would keep stderr open
+        slow = "trap 'sleep 0.1; exit 5' TERM; sleep 600 & wait"
+        self.assertRegex(outcome(*one, "--exec", slow)[2], "ended with (exit code 5|signal 15) at")  # a busy machine has no trap yet
+        self.assertEqual(outcome(*one[:5], "--exec", "kill -USR1 $$")[0], 0)
+        self.assertEqual(outcome(*one[:5], "--exec", "cd /proc/$$/fd; echo *"), (0, "0 1 2 3\n", ""))  # 3 is the folder itself
+
+    def test_a_pipe_gets_long_events_and_the_end(self):
+        since = str(self.json("status")["revision"])
+        for value in "ab":
+            self.done("registry", "set", "", "long", "\1" * 12000 + value)  # as JSON it is more than a pipe holds
+        self.addCleanup(self.done, "registry", "delete", "", "long")
+        watch = "watch", "--since", since, "--filter", "registry.value", "--count", "2"
+        self.done(*watch, "--pipe", f"""while read -r line; do printf '%s\\n' "$line" >> {self.log}; echo several bytes; done; echo '"end"' >> {self.log}""")
+        self.assertEqual(self.parse("\n".join(self.lines_of(self.log))), [*self.lines(*watch), "end"])
+        self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "100ms", "--pipe", f"printf no-end; cat >/dev/null; echo >> {self.log}"))
+        self.assertEqual(self.lines_of(self.log)[3:], [""] * 3)  # three attempts
+        deaf = f"{sys.executable} -Sc 'import select; end = select.poll(); end.register(0, 0); end.poll()'"
+        self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "10ms", "--pipe", deaf))
+
+    def test_a_position_follows_changes_that_the_filter_skips(self):
+        watch = self.watch("--filter", "quorum.state", "--exec", "true")
+        self.make_groups(["skipped"])
+        revision = str(self.json("status")["revision"])
+        until(lambda: self.lines_of(self.position)[0].split()[0] == revision)
+        watch.terminate()
+        self.assertEqual(self.ended(watch, -signal.SIGTERM), "")
+        self.assertIn("cannot open '/nonexistent/position'", self.refused(1, "watch", "--position", "/nonexistent/position"))
+
+    def test_a_position_comes_before_since(self):
+        since = self.json("status")["revision"]
+        self.make_groups(["first", "second", "third"])
+        watch = "watch", "--position", self.position, "--since", str(since), "--filter", "group.added", "--count", "1"
+        events = self.lines(*watch) + self.lines(*watch)
+        self.assertEqual([event["name"] for event in events], ["first", "second"])
+        self.assertRegex(self.lines_of(self.position)[0], f"^{events[1]['revision']:<20} [0-9a-f]{{16}} {{15}}$")
+        for form in "text", "json":
+            with open("/dev/full", "w", encoding="ascii") as full:
+                self.assertEqual(spawn(self, *watch, "--format", form, stdout=full).wait(LIMIT), 1)
+        self.assertEqual(self.lines(*watch)[0]["name"], "third")
+
+    def test_a_reader_begins_now_and_outlasts_the_service(self):
+        once = "watch", "--once-per-cluster", "outlasts", "--filter", "group.added", "--exec", 'echo "$CLUSPORT_NAME"'
+        self.assertEqual(outcome(*once, "--timeout", "0"), (124, "", ""))
+        watch = spawn(self, *once)
+        for name in "before", "after":
+            self.make_groups([name])
+            until(lambda: watch.stdout.readline() == name + "\n")  # the end of the service may repeat an event
+            self.service.end(signal.SIGKILL)
+            self.service.start()
+        self.assertIn("cannot claim the name", self.refused(1, *once[:2], "", *once[3:]))
+
+    def test_a_position_has_one_user_and_one_cluster(self):
+        watch = self.watch("--exec", "true")
+        self.assertIn("another clusport uses", self.refused(1, "watch", "--position", self.position))
+        watch.terminate()
+        self.ended(watch, -signal.SIGTERM)
+        for text, said in (("no number", "holds no position"), ("99999999", "is it another one?")):
+            with open(self.position, "w", encoding="utf-8") as file:
+                file.write(text)
+            self.assertIn(said, self.refused(1, "watch", "--position", self.position))
+
+    def test_alert_agents_learn_what_happened(self):
+        script = os.path.join(self.folder.name, "script")
+        with open(script, "w", encoding="utf-8") as file:
+            file.write("#!/bin/sh\n[ $1 != Online ]\n")
+        os.chmod(script, 0o755)
+        works = self.dummy("works")
+        self.resources.append("fails")
+        self.done("resource", "create", "fails", "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
+        self.done("resource", "set", "fails", "--common", "RestartThreshold=0")
+        names = "kind", "rsc", "node", "task", "rc", "status", "desc"
+        values = "|".join(f"$CRM_alert_{name}" for name in names)
+        watch = self.watch("--filter", "resource.state", "--count", "6", "--exec", f'echo "{values}" >> {self.log}')
+        self.done("resource", "online", works, "--wait")
+        self.done("resource", "offline", works, "--wait")
+        self.refused(3, "resource", "online", "fails", "--wait")
+        self.assertEqual(self.ended(watch), "")
+        seen = [dict(zip(names, line.split("|", len(names) - 1))) for line in self.lines_of(self.log)]
+        self.assertEqual([list(event.values())[:6] for event in seen if event["kind"]],
+                         [["resource", "works", "node1", "start", "0", "0"], ["resource", "works", "node1", "stop", "0", "0"],
+                          ["resource", "fails", "node1", "start", "1", "4"]])
+        self.assertIn("Online gave exit code 1", seen[-1]["desc"])
+
+    def test_alert_agents_run(self):
+        """Runs all samples that Pacemaker ships. Their mail and SNMP tools are replaced by a script that writes to the log."""
+        tool = os.path.join(self.folder.name, "sendmail")
+        with open(tool, "w", encoding="utf-8") as file:
+            file.write(f'#!/bin/sh\n{{ echo "$*" | tr "\\n" " "; [ "$1" != -t ] || cat; }} >> {self.log}\n')
+        os.chmod(tool, 0o755)
+        environment = dict(os.environ, CRM_alert_recipient=self.log, trap_binary=tool,
+                           SNMP_PERSISTENT_DIR=self.folder.name, PATH=f"{self.folder.name}:{os.environ['PATH']}")
+        samples = [os.path.join(ALERTS, name) for name in ("alert_file.sh.sample", "alert_smtp.sh.sample",
+                                                           "alert_snmp.sh.sample")]
+        if not all(map(os.path.exists, samples)):
+            self.skipTest(f"{ALERTS} has no samples (Debian's pacemaker)")
+        name = self.dummy("alerted")
+        for sample in samples:
+            with self.subTest(sample):
+                open(self.log, "w", encoding="utf-8").close()
+                watch = self.watch("--filter", "resource.state", "--count", "4", "--exec",
+                                   f"exec bash {sample} >/dev/null", env=environment)
+                self.done("resource", "online", name, "--wait")
+                self.done("resource", "offline", name, "--wait")
+                self.ended(watch)
+                os.unlink(self.position)
+                with open(self.log, encoding="utf-8") as log:
+                    self.assertRegex(log.read(), r"(?s)start\b.*alerted.*node1.*stop\b.*alerted|alerted.*start\b.*stop\b")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)

@@ -1,0 +1,218 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Scripts and cron jobs can rely on two things: all stored events are printed, and an exported script runs again."""
+
+import ctypes
+import os
+import shlex
+import signal
+import subprocess
+import sys
+import unittest
+
+from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
+
+BIG = "x" * 12000
+VALUES = 12  # more than the smallest ring has room for
+
+
+# As `clusport export` of d2f6a1e wrote it.
+EXPORTED_BY_THE_RELEASE = """\
+set -e
+clusport group create 'web'
+clusport group set 'web' 'AutoFailbackType=0' 'FailoverPeriod=6' 'Priority=4000' 'GroupStartDelay=0'
+clusport resource create 'gr\u00f6\u00dfer' --group 'web' --type 'ocf:heartbeat:Dummy'
+clusport resource set 'gr\u00f6\u00dfer' --common 'DeadlockTimeout=300000' 'IsAlivePollInterval=5' 'PendingTimeout=180000'
+clusport group create 'web '
+clusport group set 'web ' 'AutoFailbackType=0' 'FailoverPeriod=6' 'Priority=1000' 'GroupStartDelay=0'
+clusport resource create 'gro\u0308\u00dfer' --group 'web ' --type 'ocf:heartbeat:Dummy'
+clusport resource set 'gro\u0308\u00dfer' --common 'DeadlockTimeout=300000' 'PendingTimeout=180000'
+"""
+
+
+class Stored(CommandTest):
+    """Events that only the journal has."""
+    has_own_service = False
+
+    def setUp(self):
+        self.service = Service()
+        self.service.start(options=("--feed-size", "64K"))
+        for i in range(VALUES):
+            self.done("registry", "set", "", f"n{i}", BIG)
+
+    def tearDown(self):
+        self.service.end(signal.SIGTERM)
+        self.service.remove()
+
+    @staticmethod
+    def python(program):
+        return subprocess.run([sys.executable, "-c", program], stdout=subprocess.PIPE, text=True, check=True, timeout=LIMIT,
+                              env=dict(os.environ, PYTHONPATH=os.path.join(SOURCE, "python"),
+                                       LD_LIBRARY_PATH=os.path.join(BUILD, "src/lib"))).stdout
+
+    def test_no_wait_still_prints_all(self):
+        for options in ((), ("--filter", "registry.value")):
+            printed = run("watch", "--since", "3", "--timeout", "0", *options).stdout
+            self.assertEqual(printed.count(BIG), VALUES)
+
+    def test_python_gets_all_without_a_wait(self):
+        program = "import clusport; print(sum(1 for _ in clusport.watch('registry.value', since=3, timeout=0)))"
+        self.assertEqual(int(self.python(program)), VALUES)
+
+    def test_a_position_moves_without_a_wait(self):
+        position = os.path.join(self.service.folder, "position")
+        with open(position, "w", encoding="utf-8") as file:
+            file.write("3\n")
+        self.assertEqual(run("watch", "--position", position, "--timeout", "0", "--filter", "node.state").stdout, "")
+        with open(position, encoding="utf-8") as file:
+            self.assertGreater(int(file.read().split()[0]), VALUES)
+        self.assertEqual(run("watch", "--position", position, "--timeout", "0").stdout, "")
+
+    def test_position_files_as_people_write_them(self):
+        position = os.path.join(self.service.folder, "position")
+        watch = "watch", "--position", position, "--since", "1", "--count", "1"
+        os.symlink("state/shared", position)
+        self.assertEqual([self.json(*watch)["revision"] for _ in range(2)], [2, 3])
+        for content in (b"5", b"5\r\n", b"\xef\xbb\xbf5\n", b"     5\n", b"5\t\n", b"5 # where the mail hook stopped\n",
+                        b"5 is where the mail hook stopped\n", b"# " + b"mail " * 20 + b"\n\n5\n", "5\r\n".encode("utf-16")):
+            with open(position, "wb") as file:
+                file.write(content)
+            self.assertEqual([self.json(*watch)["revision"] for _ in range(2)], [6, 7], content)
+        os.truncate(position, 0)
+        result = run(*watch)
+        self.assertEqual((result.returncode, "is empty, so this is a first start" in result.stderr), (0, True))
+
+    def test_replayed_events_name_deleted_groups(self):
+        program = ("import clusport; c = clusport.Cluster(); groups = [c.create_group(f'job{i}') for i in range(120)]\n"
+                   "for r in [c.create_resource(g.name, group=g.name, type='Network Name') for g in groups]: r.delete()\n"
+                   "for g in groups: g.delete()")
+        self.python(program)
+        events = self.parse(run("watch", "--since", "0", "--timeout", "0", "--format", "json").stdout)
+        self.assertEqual([event.get("group") for event in events if event["kind"] == "resource.deleted"], [f"job{i}" for i in range(120)])
+
+
+class Export(CommandTest):
+    """The export of one service creates the same objects on another."""
+    has_own_service = False
+
+    def setUp(self):
+        self.services = []
+
+    def tearDown(self):
+        for service in self.services:
+            service.end(signal.SIGTERM)
+            service.remove()
+
+    def start(self):
+        self.services.append(Service())
+        self.services[-1].start()
+
+    @staticmethod
+    def after_a_set(group):
+        """Makes the group start after a set, and returns the notes of its export."""
+        library = ctypes.CDLL(os.path.join(BUILD, "src/lib/libclusapi.so.0"))
+        for name in ("OpenCluster", "CreateClusterGroupSet", "OpenClusterGroup"):
+            getattr(library, name).restype = ctypes.c_void_p
+        cluster = ctypes.c_void_p(library.OpenCluster(None))
+        bases = ctypes.c_void_p(library.CreateClusterGroupSet(cluster, "bases"))
+        opened = ctypes.c_void_p(library.OpenClusterGroup(cluster, group))
+        result = library.AddClusterGroupToGroupSetDependency(opened, bases)
+        if result != 0:
+            raise OSError(result)
+        return run("export", group).stderr
+
+    def test_an_export_runs_again(self):
+        self.start()
+        for group in ("--format", "web", "-"):
+            self.done("group", "create", "--", group)
+        self.done("group", "depend", "--", "--format", "web")
+        dummy = "--type=ocf:heartbeat:Dummy"
+        for name in ("ip1", "ip2", "ip3", "app", "proxy"):
+            self.done("resource", "create", name, "--group", "web", "--type", dummy[7:])
+        self.done("resource", "depend", "app", "[ip3] and ([ip1] or [ip2])")
+        self.done("resource", "depend", "proxy", "app")
+        self.done("resource", "create", "--group=--format", dummy, "--", "--socket", "fake=a b")
+        self.done("resource", "create", "--group=-", "--type=Network Name", "--unchecked", "--", "-r", "Odd=1", "--odd=2")
+        self.assertIn("([ip1] or [ip2])", self.json("resource", "show", "app")["depends_on_expression"])
+        self.assertNotIn("depends_on_expression", self.json("resource", "show", "ip1"))
+        script = self.done("export")
+        self.assertIn(" 'Odd=1' '--odd=2'", script)
+        self.start()
+        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
+        subprocess.run(["sh"], input=script, text=True, check=True, stdout=subprocess.DEVNULL,
+                       env=dict(os.environ, PATH=path), timeout=LIMIT)
+        self.assertEqual(self.done("export"), script)
+        self.assertIn("left out of 'web': it starts after the set of groups 'bases'", self.after_a_set("web"))
+        self.assertIn("group create --or-update -- '-'", self.done("export", "--", "-"))
+
+    def run_script(self, *arguments, **options):
+        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
+        return subprocess.run(["sh", *arguments], text=True, capture_output=True, check=False, timeout=LIMIT,
+                              env=dict(os.environ, PATH=path), **options)
+
+    def shop(self):
+        self.start()
+        for line in ("group create db", "group create web", "group set web Priority=3000", "group depend web db",
+                     "resource create disk --group web --type ocf:heartbeat:Dummy fake=dummy",
+                     "resource create app --group web --type 'Generic Application' 'CommandLine=sleep 1000' CurrentDirectory= RestartDelay=2s",
+                     "resource depend app disk"):
+            self.done(*shlex.split(line))
+        return self.done("export")
+
+    def test_only_what_differs_from_the_defaults(self):
+        self.assertEqual([line for line in self.shop().splitlines() if line[0] != "#"], ["set -e #", *(f"clusport {line} #" for line in (
+            "group create --or-update 'db'", "group create --or-update 'web'", "group set 'web' 'Priority=3000'",
+            "resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' 'fake=dummy'",
+            "resource create --or-update 'app' --group 'web' --type 'Generic Application' 'CommandLine=sleep 1000' 'CurrentDirectory='",
+            "resource set --common 'app' 'RestartDelay=2000'", "resource depend --or-update 'app' 'disk'",
+            "group depend --or-update 'web' 'db'"))])
+        self.assertEqual(run("export").stderr, "")
+        self.done("resource", "set", "app", "Environment=KEY=hunter2")
+        self.done("resource", "create", "mail", "--group", "Cluster Group", "--type", "Network Name", "--unchecked", "Password=hunter2")
+        result = run("export")
+        for text in result.stdout.splitlines()[1], result.stderr:
+            self.assertIn("contains secrets: Password of 'mail', Environment of 'app'", text)
+            self.assertNotIn("hunter2", text)
+
+    def test_what_a_script_would_lose_is_named(self):
+        script = self.shop() + "clusport resource set app CurrentDirectory=/tmp\n"
+        self.assertIn("ends with a carriage return", self.run_script(input=script.replace("\n", "\r\n")).stderr)
+        self.after_a_set("db")
+        self.assertIn("left out: the set of groups 'bases'", run("export").stderr)
+
+    def test_a_run_that_broke_off_is_repeated(self):
+        script = self.shop()
+        lines = script.splitlines(True)
+        for count in range(lines.index("set -e #\n") + 2, len(lines) + 1):
+            for group in "web", "db":
+                self.done("group", "delete", group, "--recursive")
+            for text in "".join(lines[:count]), script:
+                result = self.run_script(input=text)
+                self.assertEqual((result.returncode, result.stderr), (0, ""))
+            self.assertEqual(self.done("export"), script)
+
+    def test_a_second_run_resets_nothing(self):
+        script = self.shop()
+        self.done("resource", "set", "app", "StopSignal=INT", "RestartThreshold=9")
+        by_hand = self.done("export")
+        self.assertRegex(self.run_script(input=script.replace("sleep 1000", "sleep 1001")).stdout, r"\ndisk unchanged\napp updated\n")
+        self.assertEqual(self.done("export"), by_hand.replace("sleep 1000", "sleep 1001"))
+        update = "resource", "create", "app", "--or-update", "StopSignal=HUP"
+        self.assertIn("exists in group 'web', not in 'db'", self.refused(1, *update, "--group", "db", "--type", "Generic Application"))
+        self.assertIn("exists with the type 'Generic Application'", self.refused(1, *update, "--group", "web", "--type", "Network Name"))
+        self.assertEqual(self.json("resource", "show", "app")["properties"]["StopSignal"], "INT")
+        self.assertEqual(self.done(*update, "--group", "WEB", "--type", "generic application"), "app updated\n")
+
+    def test_what_the_release_exported_runs_as_before(self):
+        """It has names that look alike, and values outside Microsoft's ranges."""
+        self.start()
+        done = self.run_script(input="#!/bin/sh\n" + EXPORTED_BY_THE_RELEASE)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("'web ' looks like 'web'", done.stderr)
+        self.assertEqual(self.json("group", "show", "web")["common"]["Priority"], 4000)
+        self.assertEqual(self.json("resource", "show", "gr\u00f6\u00dfer")["common"]["IsAlivePollInterval"], 5)
+        self.assertIn("'Priority=4000'", self.done("export"))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1], verbosity=2)

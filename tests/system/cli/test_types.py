@@ -1,0 +1,139 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Files of resource types with mistakes in them: what is secret stays so, and each mistake is named."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import unittest
+
+from commands import CLUSPORT, CommandTest, Service, run
+from helpers import until
+
+PIN = "4711-0815"
+MARKS = {  # each with the message that it causes
+    '"secret": true': None,
+    '"secret": "true"': '"secret" must be true or false, without quotes; until then it counts as true',
+    '"secret": 1': '"secret" must be true or false, without quotes; until then it counts as true',
+    '"Secret": true': '"Secret" is unknown; write "secret"',
+    '"secert": "yes"': '"secert" is unknown; write "secret"',
+}
+
+
+def web(mark, name="Web"):
+    return ('{\n"name": "%s",\n"agent": "ocf:heartbeat:Dummy",\n"properties": [\n'
+            '  {"name": "Door", "format": "sz", "parameter": "state",\n   %s}]}\n' % (name, mark))
+
+
+class TypeFiles(CommandTest):
+    has_own_service = False
+
+    def setUp(self):
+        self.service = Service()
+        os.chmod(self.service.folder, 0o755)
+        self.types = os.path.join(self.service.folder, "types")
+        os.mkdir(self.types)
+
+    def tearDown(self):
+        self.service.end(signal.SIGTERM)
+        self.service.remove()
+
+    def write(self, name, text, encoding="utf-8"):
+        with open(os.path.join(self.types, name), "w", encoding=encoding) as file:
+            file.write(text)
+
+    def start(self):
+        self.service.start(options=("--types", self.types, "--read-group", "nogroup"))
+        self.done("group", "create", "g")
+
+    def log(self):
+        with open(self.service.log.name, encoding="utf-8") as log:
+            return log.read()
+
+    @staticmethod
+    def events():
+        return run("watch", "--since", "0", "--timeout", "0").stdout
+
+    def test_files_as_people_save_them(self):
+        """Line ends of Windows, tabs, comments, a comma too many, words in another letter case, and numbers in quotes."""
+        text = ('// made by hand\n{"name": "Web%d", "Agent": "ocf:heartbeat:Dummy", "pending_timeout_ms": "5000",\n'
+                '\t"looks_alive_ms": 250.0, "properties": [{"name": "Door", "format": " SZ", "parameter": "state",},],}\n')
+        for i, change in enumerate((str, lambda t: t.replace("\n", "\r\n"), lambda t: "\ufeff" + t, lambda t: t.replace("\n", "\r"))):
+            self.write(f"{i}.json", change(text % i))
+        self.start()
+        for i in range(4):
+            definition = self.json("type", "show", f"Web{i}")
+            self.assertEqual((definition["agent"], definition["pending_timeout_ms"], definition["looks_alive_ms"]),
+                             ("ocf:heartbeat:Dummy", 5000, 250))
+            self.assertEqual(definition["properties"][0]["format"], "sz")
+            self.assertTrue(any('write "sz"' in mistake for mistake in definition["mistakes"]), definition)
+
+    def test_any_mark_makes_a_secret(self):
+        for i, mark in enumerate(MARKS):
+            self.write(f"{i}.json", web(mark, f"Web{i}"))
+        self.start()
+        for i, (mark, mistake) in enumerate(MARKS.items()):
+            self.done("resource", "create", f"r{i}", "--group", "g", "--type", f"Web{i}", f"Door={PIN}")
+            shown = self.done("type", "show", f"Web{i}")
+            if mistake is None:
+                self.assertNotIn("To correct", shown)
+                continue
+            self.assertIn(f"{self.types}/{i}.json:6: {mistake}", shown)
+            self.assertIn(json.dumps(mistake), self.log())
+        self.assertIn(PIN, self.done("resource", "show", "r0"))  # an administrator sees it
+        self.assertNotIn(PIN, self.events())
+        if os.geteuid() != 0:
+            self.skipTest("only root can ask as another user")
+        find_program = ["--inh-caps=+dac_override", "--ambient-caps=+dac_override"]  # also in root's home
+        for i in range(len(MARKS)):
+            reader = subprocess.run(["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", *find_program,
+                                     CLUSPORT, "resource", "show", f"r{i}"], capture_output=True, text=True, check=True,
+                                    env={"CLUSPORT_SOCKET": self.service.socket})  # it cannot write to a recorder's folder
+            self.assertIn("Door", reader.stdout)
+            self.assertNotIn(PIN, reader.stdout)
+
+    def test_events_from_before_hide_it_too(self):
+        self.write("web.json", web('"secret": false'))
+        self.start()
+        self.done("resource", "create", "r", "--group", "g", "--type", "Web", f"Door={PIN}")
+        self.assertIn(PIN, self.events())
+        self.write("web.json", web('"secret": "on"'))
+        self.service.process.send_signal(signal.SIGHUP)
+        until(lambda: "Door: (secret)" in self.events())
+        self.assertNotIn(PIN, self.events())
+
+    def test_a_setting_can_count_at_once(self):
+        self.write("web.json", web('"at_once": true'))
+        self.write("plain.json", web('"at_once": false', "Plain"))
+        self.start()
+        places = [os.path.join(self.service.folder, name) for name in ("before", "after")]
+        for name, kind in ("now", "Web"), ("later", "Plain"):
+            self.done("resource", "create", name, "--group", "g", "--type", kind, f"Door={places[0]}-{name}")
+            self.done("resource", "set", name, "--common", "LooksAlivePollInterval=300", "IsAlivePollInterval=600")
+            self.done("resource", "online", name, "--wait")
+            said = self.done("resource", "set", name, f"Door={places[1]}-{name}")
+            self.assertEqual("at its next start" in said, name == "later")
+        until(lambda: os.path.exists(places[1] + "-now"))  # its agent looks there, finds nothing, and starts it again
+        self.assertFalse(os.path.exists(places[1] + "-later"))
+        self.done("group", "offline", "g", "--wait", "--timeout", "30s")
+
+    def test_mistakes_are_named(self):
+        self.write("e\x1b[7m.json", '{"name": "E", "Agent": "ocf:heartbeat:Dummy"}')
+        self.write("a.json", '\ufeff{"name": "A",\n"agent": "ocf:heartbeat:Dummy",\n"class": "User", "colour": "red"}')
+        self.write("b.json", '{"name": "B", "agent": "ocf:heartbeat:Dummy"}', "utf-16")
+        self.write("c.json", '{"name": "C", "agent": "ocf:heartbeat:Dummy", "looks_alive_ms":\n "5"}')
+        self.write("d.json", '\ufeff{"name": "D", "agent": "ocf:heartbeat:Dummy"}')
+        self.start()
+        for said in ('a.json" line=3 reason="\\"class\\" has no \\"User\\"; write \\"user\\""', "the names are name, display_name",
+                     'b.json" line=1 reason="the text is UTF-16; save it as UTF-8"',
+                     'c.json" line=1 reason="\\"looks_alive_ms\\" must be a whole number without quotes"'):
+            self.assertIn(said, self.log())
+        self.assertNotIn("d.json", self.log())
+        self.assertIn(f"\n  {self.types}/e\\u001b[7m.json:1: ", self.done("type", "show", "E"))
+        self.assertIn("heartbeat:Dummy", self.done("type", "show", "D"))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1], verbosity=2)

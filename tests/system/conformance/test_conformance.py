@@ -1,0 +1,236 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Checks the behaviour that every engine must have: test_conformance.py BUILD ENGINE [TEST...].
+
+With "embedded" it starts a service; with any other engine it uses the one at CLUSPORT_SOCKET. The tests run one after the
+other on the cluster as it is, and leave nothing behind."""
+
+import subprocess
+import sys
+import unittest
+
+from commands import CLUSPORT, LIMIT, CommandTest, run
+
+ENGINE = sys.argv[2]
+
+# The features that each engine lacks, with the reason. Nothing else may differ. "pending states" may be missing in the
+# events.
+MISSING = {
+    "embedded": {},
+    "pacemaker": {
+        "pending states": "an operation can have ended before a busy node hears that it began",
+    },
+}[ENGINE]
+
+ERROR_DIR_NOT_EMPTY = 145
+ERROR_ALREADY_EXISTS = 183
+ERROR_CIRCULAR_DEPENDENCY = 1059
+ERROR_DEPENDENT_RESOURCE_EXISTS = 5001
+ERROR_DEPENDENCY_NOT_FOUND = 5002
+ERROR_DEPENDENCY_ALREADY_EXISTS = 5003
+ERROR_HOST_NODE_NOT_AVAILABLE = 5005
+ERROR_RESOURCE_NOT_FOUND = 5007
+ERROR_OBJECT_ALREADY_EXISTS = 5010
+ERROR_GROUP_NOT_FOUND = 5013
+ERROR_RESOURCE_ONLINE = 5019
+ERROR_INVALID_STATE = 5023
+ERROR_CLUSTER_NODE_NOT_PAUSED = 5058
+
+
+class Conformance(CommandTest):
+    has_own_service = ENGINE == "embedded"
+
+    def setUp(self):
+        super().setUp()
+        self.since = self.json("status")["revision"]
+
+    def fails(self, error, *arguments):
+        self.assertIn(f"(error {error})", self.refused(1, *arguments))
+
+    def show(self, kind, name):
+        return self.json(kind, "show", name)
+
+    def switch(self, state, name, kind="resource"):
+        self.done(kind, state, name, "--wait", "--timeout", "60s")
+        self.assertEqual(self.show(kind, name)["state"], state.capitalize())
+
+    def events(self, what, *kinds):
+        """Returns the events so far of an object or a type of objects, in order."""
+        filters = [word for kind in kinds for word in ("--filter", kind)]
+        result = run("watch", "--since", str(self.since), "--object", what, *filters, "--timeout", "0", "--format", "json")
+        return self.parse(result.stdout)
+
+    def states(self, what):
+        return [event["new"] for event in self.events(what, what.split("/")[0] + ".state")]
+
+    def went_online_and_offline(self, name):
+        states = self.states("resource/" + name)
+        pending = [state for state in states if "Pending" in state]
+        self.assertEqual([state for state in states if state not in pending], ["Online", "Offline"])
+        if "pending states" not in MISSING:
+            self.assertEqual(states, ["OnlinePending", "Online", "OfflinePending", "Offline"])
+
+    # ---- groups ----
+
+    def test_group(self):
+        self.assertEqual(self.show("group", self.group)["state"], "Offline")
+        self.fails(ERROR_OBJECT_ALREADY_EXISTS, "group", "create", self.group.upper())
+        self.fails(ERROR_GROUP_NOT_FOUND, "group", "delete", "no such group")
+        self.done("group", "create", "other")
+        self.fails(ERROR_ALREADY_EXISTS, "group", "rename", "other", self.group)
+        self.done("group", "rename", "other", "new name")
+        self.assertEqual(self.show("group", "new name")["state"], "Offline")
+        self.fails(ERROR_GROUP_NOT_FOUND, "group", "show", "other")
+        self.done("group", "delete", "new name")
+        self.fails(ERROR_GROUP_NOT_FOUND, "group", "show", "new name")
+        events = self.events("group", "group.added", "group.deleted")
+        self.assertEqual([(e["kind"], e["name"]) for e in events], [("group.added", "other"), ("group.deleted", "new name")])
+        self.assertEqual(events[0]["id"], events[1]["id"])
+
+    def test_group_goes_online_and_offline_as_a_whole(self):
+        first, second = self.dummy("whole-1"), self.dummy("whole-2")
+        self.switch("online", self.group, "group")
+        for name in first, second:
+            self.assertEqual(self.show("resource", name)["state"], "Online")
+        self.fails(ERROR_DIR_NOT_EMPTY, "group", "delete", self.group)
+        self.switch("offline", self.group, "group")
+        for name in first, second:
+            self.went_online_and_offline(name)
+        self.assertEqual([s for s in self.states("group/" + self.group) if s in ("Online", "Offline")], ["Online", "Offline"])
+
+    def test_group_moves(self):
+        name = self.dummy("mover")
+        self.switch("online", name)
+        nodes = [node["name"] for node in self.json("node", "list")["nodes"]]
+        owner = self.show("group", self.group)["owner"]
+        if len(nodes) == 1:
+            self.fails(ERROR_HOST_NODE_NOT_AVAILABLE, "group", "move", self.group)
+            return
+        other = next(node for node in nodes if node != owner)
+        self.done("group", "move", self.group, "--node", other, "--wait", "--timeout", "60s")
+        self.assertEqual(self.show("group", self.group)["owner"], other)
+        self.done("wait", "--for", "state=online", "resource", name, "--timeout", "60s")
+        self.assertEqual(self.show("resource", name)["owner"], other)
+
+    def test_groups_start_in_order(self):
+        first = self.dummy("first")
+        self.done("group", "create", "later")
+        self.addCleanup(self.done, "group", "delete", "later", "--recursive")
+        self.done("group", "depend", "later", self.group)
+        self.fails(ERROR_CIRCULAR_DEPENDENCY, "group", "depend", self.group, "later")
+        self.done("resource", "create", "second", "--group", "later", "--type", "ocf:heartbeat:Dummy")
+        self.switch("online", "later", "group")
+        online = [event["name"] for event in self.events("resource", "resource.state") if event["new"] == "Online"]
+        self.assertEqual(online, [first, "second"])
+        self.switch("offline", self.group, "group")
+        self.assertEqual(self.show("group", "later")["state"], "Online")
+
+    # ---- resources ----
+
+    def test_resource(self):
+        name = self.dummy("single")
+        self.fails(ERROR_OBJECT_ALREADY_EXISTS, "resource", "create", "SINGLE", "--group", self.group,
+                   "--type", "ocf:heartbeat:Dummy")
+        shown = self.show("resource", name)
+        self.assertEqual((shown["state"], shown["type"], shown["group"]), ("Offline", "ocf:heartbeat:Dummy", self.group))
+        self.switch("online", name)
+        self.assertEqual(self.show("resource", name)["owner"], self.show("group", self.group)["owner"])
+        self.fails(ERROR_RESOURCE_ONLINE, "resource", "delete", name)
+        self.switch("offline", name)
+        self.went_online_and_offline(name)
+        self.done("resource", "rename", name, "renamed")
+        self.done("resource", "delete", "renamed")
+        self.fails(ERROR_RESOURCE_NOT_FOUND, "resource", "show", "renamed")
+
+    def test_application(self):
+        self.done("resource", "create", "app", "--group", self.group, "--type", "Generic Application",
+                  "CommandLine=sleep 100000")
+        self.resources.append("app")
+        self.assertEqual(self.show("resource", "app")["type"], "Generic Application")
+        self.switch("online", "app")
+        self.switch("offline", "app")
+
+    def test_failed_resource_is_started_again(self):
+        name = self.dummy("failing")
+        self.fails(ERROR_INVALID_STATE, "resource", "fail", name)
+        self.switch("online", name)
+        since = self.json("status")["revision"]
+        self.done("resource", "fail", name)
+        events = self.lines("watch", "--since", str(since), "--object", "resource/" + name, "--filter", "resource.state",
+                            "--count", "2", "--timeout", "60s")
+        self.assertNotEqual(events[0]["new"], "Online")
+        self.done("wait", "--for", "state=online", "resource", name, "--timeout", "60s")
+
+    # ---- dependencies ----
+
+    def test_dependency(self):
+        lower, upper = self.dummy("lower"), self.dummy("upper")
+        self.fails(ERROR_DEPENDENCY_NOT_FOUND, "resource", "undepend", upper, lower)
+        self.done("resource", "depend", upper, lower)
+        self.assertEqual(self.show("resource", upper)["depends_on"], [lower])
+        self.fails(ERROR_DEPENDENCY_ALREADY_EXISTS, "resource", "depend", upper, lower)
+        self.fails(ERROR_CIRCULAR_DEPENDENCY, "resource", "depend", lower, upper)
+        self.fails(ERROR_DEPENDENT_RESOURCE_EXISTS, "resource", "delete", lower)
+        self.switch("online", upper)
+        self.switch("offline", lower)
+        self.assertEqual(self.show("resource", upper)["state"], "Offline")
+        order = [(e["name"], e["new"]) for e in self.events("resource", "resource.state") if "Pending" not in e["new"]]
+        self.assertEqual(order, [(lower, "Online"), (upper, "Online"), (upper, "Offline"), (lower, "Offline")])
+        self.done("resource", "undepend", upper, lower)
+        self.assertEqual(self.show("resource", upper)["depends_on"], [])
+
+    # ---- properties ----
+
+    def test_properties(self):
+        name = self.dummy("with-properties")
+        self.done("resource", "set", name, "fake=one  two")
+        self.done("resource", "set", name, "--common", "Description=a word", "RestartThreshold=7", "PendingTimeout=40000")
+        shown = self.show("resource", name)
+        self.assertEqual(shown["properties"]["fake"], "one  two")
+        self.assertEqual([shown["common"][p] for p in ("Description", "RestartThreshold", "PendingTimeout")],
+                         ["a word", 7, 40000])
+        limits = {"RestartThreshold": 0, "RestartPeriod": 4294967295, "PendingTimeout": 4294967295, "IsAlivePollInterval": 5000}
+        self.done("resource", "set", name, "--common", *(f"{p}={value}" for p, value in limits.items()))
+        self.assertEqual({p: self.show("resource", name)["common"][p] for p in limits}, limits)
+        self.assertEqual(len(self.events("resource/" + name, "resource.private-property")), 1)
+        self.assertTrue(self.events("resource/" + name, "resource.common-property"))
+
+    def test_registry(self):
+        self.done("registry", "create", "Key")
+        self.done("registry", "set", "Key", "value", "text")
+        self.assertEqual(self.json("registry", "get", "Key", "value")["value"], "text")
+        self.done("registry", "delete", "Key")
+
+    # ---- nodes ----
+
+    def test_node_is_paused_and_resumed(self):
+        node = self.json("node", "list")["nodes"][-1]["name"]
+        self.fails(ERROR_CLUSTER_NODE_NOT_PAUSED, "node", "resume", node)
+        self.done("node", "pause", node)
+        self.assertEqual(self.show("node", node)["state"], "Paused")
+        self.done("node", "resume", node)
+        self.assertEqual(self.show("node", node)["state"], "Up")
+        self.assertEqual(self.states("node/" + node), ["Paused", "Up"])
+
+    # ---- notifications ----
+
+    def test_all_programs_get_the_same_events_once(self):
+        watchers = [subprocess.Popen([CLUSPORT, "watch", "--since", str(self.since), "--object", "resource/seen",
+                                      "--filter", "resource.state", "--timeout", f"{LIMIT}s", "--format", "json"],
+                                     stdout=subprocess.PIPE, text=True) for _ in range(3)]
+        for watcher in watchers:
+            self.addCleanup(watcher.communicate)
+            self.addCleanup(watcher.terminate)
+        name = self.dummy("seen")
+        self.switch("online", name)
+        self.switch("offline", name)
+        self.went_online_and_offline(name)
+        stored = self.events("resource/" + name, "resource.state")
+        revisions = [event["revision"] for event in stored]
+        self.assertEqual(revisions, sorted(set(revisions)))
+        for watcher in watchers:
+            self.assertEqual(self.parse("".join(watcher.stdout.readline() for _ in stored)), stored)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:], verbosity=2)

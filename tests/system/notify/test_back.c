@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: MIT */
+#include <dlfcn.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "loop.h"
+
+/* The connection is lost and comes back at the moments where a port could miss that it did, and
+ * sleep for ever. The library's calls of libc go through here, so that the moment is not luck. */
+
+#define INSTEAD_OF_LIBC __attribute__((visibility("default")))
+
+/* The function that this test wraps is a sanitizer's, if the program has one, or libc's. */
+extern __typeof__(pthread_create) __interceptor_pthread_create __attribute__((weak));
+extern __typeof__(connect) __interceptor_connect __attribute__((weak));
+extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak));
+extern __typeof__(recvmsg) __interceptor_recvmsg __attribute__((weak));
+extern __typeof__(pthread_cond_wait) __interceptor_pthread_cond_wait __attribute__((weak));
+#define BEHIND(name)                                                                               \
+    (__interceptor_##name ? __interceptor_##name : (__typeof__(name) *)dlsym(RTLD_NEXT, #name))
+
+/* ---- a thread that begins late ---- */
+
+static pthread_mutex_t gate_lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_cond_t gate_moved = PTHREAD_COND_INITIALIZER;
+static bool gate_shut;
+
+static void set_gate(bool shut)
+{
+    pthread_mutex_lock(&gate_lock);
+    gate_shut = shut;
+    pthread_cond_broadcast(&gate_moved);
+    pthread_mutex_unlock(&gate_lock);
+}
+
+struct late {
+    void *(*start)(void *);
+    void *argument;
+};
+
+static void *start_late(void *argument)
+{
+    struct late late = *(struct late *)argument;
+
+    free(argument);
+    pthread_mutex_lock(&gate_lock);
+    while (gate_shut)
+        pthread_cond_wait(&gate_moved, &gate_lock);
+    pthread_mutex_unlock(&gate_lock);
+    return late.start(late.argument);
+}
+
+INSTEAD_OF_LIBC
+int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*start)(void *),
+                   void *argument)
+{
+    struct late *late = malloc(sizeof(*late));
+
+    *late = (struct late){start, argument};
+    return BEHIND(pthread_create)(thread, attributes, start_late, late);
+}
+
+static _Thread_local unsigned connects; /* number of this thread's attempts to connect */
+
+INSTEAD_OF_LIBC
+int connect(int fd, const struct sockaddr *address, socklen_t size)
+{
+    connects++;
+    return BEHIND(connect)(fd, address, size);
+}
+
+/* ---- something happens before a request, or before this thread waits for another ---- */
+
+static _Thread_local void (*before_request)(void), (*before_wait)(void); /* once */
+
+static void act_once(void (**action)(void))
+{
+    void (*act)(void) = *action;
+
+    *action = NULL;
+    if (act)
+        act();
+}
+
+INSTEAD_OF_LIBC
+ssize_t sendmsg(int fd, const struct msghdr *message, int flags)
+{
+    act_once(&before_request);
+    return BEHIND(sendmsg)(fd, message, flags);
+}
+
+INSTEAD_OF_LIBC
+int pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex)
+{
+    act_once(&before_wait);
+    return BEHIND(pthread_cond_wait)(condition, mutex);
+}
+
+/* ---- no room for a descriptor ---- */
+
+static atomic_uint refused_descriptors;
+
+/* As the kernel does when the process has too many. */
+INSTEAD_OF_LIBC
+ssize_t recvmsg(int fd, struct msghdr *message, int flags)
+{
+    ssize_t n = BEHIND(recvmsg)(fd, message, flags);
+    struct cmsghdr *c = n > 0 ? CMSG_FIRSTHDR(message) : NULL;
+
+    if (c && c->cmsg_type == SCM_RIGHTS && atomic_load(&refused_descriptors) > 0) {
+        int received;
+        memcpy(&received, CMSG_DATA(c), sizeof received);
+        close(received);
+        message->msg_controllen = 0;
+        message->msg_flags |= MSG_CTRUNC;
+        atomic_fetch_sub(&refused_descriptors, 1);
+    }
+    return n;
+}
+
+/* ---- the tests ---- */
+
+static void remove_by_name(struct test_cluster *c, LPCWSTR name)
+{
+    HGROUP group = OpenClusterGroup(c->cluster, name);
+    assert_non_null(group);
+    remove_group(group);
+}
+
+/* The connection is lost and made again by a call before the session's thread runs at all. */
+static void test_watched_late(void **state)
+{
+    struct test_cluster *c = *state;
+
+    set_gate(true);
+    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 1);
+    service_restart(c->service);
+    HGROUP group = make_group(c, L"Group");
+    set_gate(false);
+    expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Group");
+    remove_group(group);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+static struct {
+    struct test_cluster *test_cluster;
+    HCHANGE observer;
+} at_registration;
+
+/* Until the other ports of the session were notified. */
+static void restart_and_wait(void)
+{
+    service_restart(at_registration.test_cluster->service);
+    expect_event(at_registration.observer, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
+}
+
+/* The port's first registration has got its feed; then the service goes, and is back for all other
+ * ports before this one belongs to them. */
+static void test_registered_meanwhile(void **state)
+{
+    struct test_cluster *c = *state;
+
+    at_registration.test_cluster = c;
+    at_registration.observer = watch(c, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
+    before_request = restart_and_wait;
+    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_HANDLE_CLOSE, 2);
+    assert_null(before_request);
+    make_group(c, L"Group");
+    expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 2, L"Group");
+    remove_by_name(c, L"Group");
+    assert_true(CloseClusterNotifyPort(at_registration.observer));
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+/* The service is back, but its feed cannot be had at first. */
+static void test_no_descriptor(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
+
+    atomic_store(&refused_descriptors, 3);
+    service_restart(c->service);
+    expect_event(port, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
+    assert_int_equal(atomic_load(&refused_descriptors), 0);
+    HGROUP group = make_group(c, L"Group");
+    expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Group");
+    remove_group(group);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+/* A change that the port has not seen yet still comes before the close. */
+static void test_closed_meanwhile(void **state)
+{
+    struct test_cluster *c = *state;
+    HGROUP group = make_group(c, L"Group");
+    HCHANGE port = watch(c, 0, 0);
+
+    set_gate(true);
+    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 1);
+    service_restart(c->service);
+    assert_int_equal(SetClusterGroupName(group, L"Renamed"), ERROR_SUCCESS);
+    assert_true(CloseClusterGroup(group));
+    set_gate(false);
+    expect_event(port, CLUSTER_CHANGE_GROUP_PROPERTY, 1, L"Renamed");
+    expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 1, L"Group");
+    remove_by_name(c, L"Renamed");
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+static void rename_by_another(const char *from, const char *to)
+{
+    const char *const argv[] = {built_path("src/cli/clusport"), "group", "rename", from, to, NULL};
+    assert_int_equal(run_program(argv, NULL, NULL), 0);
+}
+
+/* A service came and went that this program never met, and there is none when the handle is closed:
+ * what it did was before the close, and what the next one does is not. */
+static void test_closed_without_service(void **state)
+{
+    struct test_cluster *c = *state;
+    HGROUP group = make_group(c, L"Group");
+
+    set_gate(true);
+    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_CLUSTER_RECONNECT, 2);
+    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 1);
+    service_restart(c->service);
+    rename_by_another("Group", "Before");
+    service_kill(c->service);
+    connects = 0;
+    assert_true(CloseClusterGroup(group));
+    assert_in_range(connects, 1, 2); /* a close does not wait for a service */
+    expect_nothing(port);            /* it is not known yet what comes before */
+    service_again(c->service);
+    rename_by_another("Before", "After");
+    set_gate(false);
+    expect_event(port, CLUSTER_CHANGE_CLUSTER_RECONNECT, 2, L"testcluster");
+    expect_event(port, CLUSTER_CHANGE_GROUP_PROPERTY, 1, L"Before");
+    expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 1, L"Group");
+    remove_by_name(c, L"After");
+    remove_group(make_group(c, L"End"));
+    expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 2, L"End");
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+static int unanswered; /* another thread's attempt to connect */
+
+static void break_off_attempt(void)
+{
+    close(unanswered);
+}
+
+static void *close_group(void *group)
+{
+    assert_true(CloseClusterGroup(group));
+    return NULL;
+}
+
+static int listen_instead(const char *path)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+    strncpy(address.sun_path, path, sizeof address.sun_path - 1);
+    unlink(path);
+    assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof address), 0);
+    assert_int_equal(listen(fd, 1), 0);
+    return fd;
+}
+
+/* An attempt to connect that began before the service was back fails after a handle was closed: the
+ * service is there all the same, and what it does next is from after the close. */
+static void test_closed_during_old_attempt(void **state)
+{
+    struct test_cluster *c = *state;
+    HGROUP group = make_group(c, L"Group"), other = OpenClusterGroup(c->cluster, L"Group");
+    pthread_t closer;
+
+    set_gate(true);
+    HCHANGE port = watch(c, 0, 0);
+    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 1);
+    watch_too(port, CLUSTER_CHANGE_GROUP_DELETED, other, 2);
+    service_kill(c->service);
+    int listener = listen_instead(service_socket(c->service));
+    assert_int_equal(BEHIND(pthread_create)(&closer, NULL, close_group, other), 0);
+    unanswered = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+    assert_true(unanswered >= 0);
+    close(listener);
+    unlink(service_socket(c->service));
+    service_again(c->service);
+    before_wait = break_off_attempt;
+    assert_true(CloseClusterGroup(group));
+    assert_null(before_wait);
+    pthread_join(closer, NULL);
+    rename_by_another("Group", "After");
+    set_gate(false);
+    expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 1, L"Group");
+    remove_by_name(c, L"After");
+    expect_nothing(port);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_closed_meanwhile, cluster_setup, cluster_teardown),
+        cmocka_unit_test_setup_teardown(test_closed_without_service, cluster_setup,
+                                        cluster_teardown),
+        cmocka_unit_test_setup_teardown(test_closed_during_old_attempt, cluster_setup,
+                                        cluster_teardown),
+        cmocka_unit_test_setup_teardown(test_watched_late, cluster_setup, cluster_teardown),
+        cmocka_unit_test_setup_teardown(test_registered_meanwhile, cluster_setup, cluster_teardown),
+        cmocka_unit_test_setup_teardown(test_no_descriptor, cluster_setup, cluster_teardown),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

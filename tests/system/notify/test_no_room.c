@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <sqlite3.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "states.h"
+
+/* While programs' changes are refused for lack of room, applications are monitored and restarted. */
+
+static char disk[] = "/tmp/clusport-disk-XXXXXX", state_dir[64], filler[64];
+
+static void fill_disk(void)
+{
+    static const char zeroes[4096];
+    int fd = open(filler, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    assert_true(fd >= 0);
+    for (size_t size = sizeof zeroes; size > 0; size /= 2)
+        while (write(fd, zeroes, size) > 0)
+            ;
+    assert_int_equal(errno, ENOSPC);
+    close(fd);
+}
+
+static DWORD write_value(HKEY key, DWORD number)
+{
+    static BYTE data[60000];
+    WCHAR name[16];
+    swprintf(name, 16, L"v%u", number % 4);
+    memcpy(data, &number, sizeof number);
+    return ClusterRegSetValue(key, name, REG_BINARY, data, sizeof data);
+}
+
+static void goes_failed_and_back(HCHANGE port)
+{
+    resource_goes(port, L"app", FAILED);
+    group_goes(port, L"g", ClusterGroupFailed);
+    resource_goes(port, L"app", ONLINE_PENDING);
+    group_goes(port, L"g", ClusterGroupPending);
+    resource_goes(port, L"app", ONLINE);
+    group_goes(port, L"g", ClusterGroupOnline);
+}
+
+static void no_room_stops_programs_only(void (*take_room)(void), void (*give_room)(void))
+{
+    struct test_cluster *c = cluster_start((const char *[]){"--state", state_dir, NULL});
+    char pid_file[128];
+    DWORD error = ERROR_SUCCESS, written = 0;
+    snprintf(pid_file, sizeof pid_file, "%s/app.pid", service_folder(c->service));
+    HGROUP group = make_group(c, L"g");
+    HRESOURCE app = make_application(group, L"app", pid_file);
+    set_common(app, number(L"RestartThreshold", 100));
+    online_and_wait(c, app);
+    HKEY key = GetClusterKey(c->cluster, KEY_ALL_ACCESS);
+    assert_non_null(key);
+
+    take_room();
+    while (written < 1500 && (error = write_value(key, written)) == ERROR_SUCCESS)
+        written++;
+    assert_int_equal(error, ERROR_DISK_FULL);
+    wait_resource_state(c, app, ClusterResourceOnline);
+    HCHANGE port = watch_states(c);
+    pid_t pid = 0;
+    for (int i = 0; i < 3; i++) {
+        pid = wait_pid(pid_file, pid);
+        assert_int_equal(kill(pid, SIGKILL), 0);
+        goes_failed_and_back(port);
+        assert_int_equal(write_value(key, written), ERROR_DISK_FULL);
+    }
+
+    give_room();
+    while ((error = write_value(key, written)) != ERROR_SUCCESS)
+        assert_int_equal(error, ERROR_DISK_FULL);
+    ClusterRegCloseKey(key);
+    CloseClusterNotifyPort(port);
+    remove_resource(c, app);
+    remove_group(group);
+    cluster_stop(c);
+}
+
+static void remove_filler(void)
+{
+    assert_int_equal(unlink(filler), 0);
+}
+
+static void test_full_disk(void **state)
+{
+    (void)state;
+    if (mount("none", disk, "tmpfs", 0, "size=16m") < 0) {
+        print_message("skipped: a small disk cannot be mounted here: %s\n", strerror(errno));
+        skip();
+    }
+    no_room_stops_programs_only(fill_disk, remove_filler);
+    assert_int_equal(umount2(disk, MNT_DETACH), 0);
+}
+
+/* A backup that hangs. */
+static sqlite3 *reader;
+
+static void begin_reading(void)
+{
+    char path[128];
+    snprintf(path, sizeof path, "%s/clusport.db", state_dir);
+    assert_int_equal(sqlite3_open_v2(path, &reader, SQLITE_OPEN_READONLY, NULL), SQLITE_OK);
+    assert_int_equal(sqlite3_exec(reader, "BEGIN; SELECT count(*) FROM object", NULL, NULL, NULL),
+                     SQLITE_OK);
+}
+
+static void end_reading(void)
+{
+    assert_int_equal(sqlite3_close(reader), SQLITE_OK);
+}
+
+static void test_long_read_transaction(void **state)
+{
+    (void)state;
+    if (!disk_writes_in_place(disk)) {
+        print_message("skipped: where /tmp is, only clusportd itself reads the journal of a "
+                      "running service\n");
+        skip();
+    }
+    no_room_stops_programs_only(begin_reading, end_reading);
+}
+
+static int make_disk(void **state)
+{
+    (void)state;
+    if (!mkdtemp(disk))
+        return -1;
+    snprintf(state_dir, sizeof state_dir, "%s/state", disk);
+    snprintf(filler, sizeof filler, "%s/filler", disk);
+    return 0;
+}
+
+static int remove_disk(void **state)
+{
+    char command[128];
+    (void)state;
+    umount2(disk, MNT_DETACH); /* still mounted if the test failed */
+    snprintf(command, sizeof command, "rm -r %s", disk);
+    return system(command);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_full_disk),
+        cmocka_unit_test(test_long_read_transaction),
+    };
+    return cmocka_run_group_tests(tests, make_disk, remove_disk);
+}

@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: MIT */
+#include <clusport.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "loop.h"
+#include "v2.h"
+
+/* A node of a Pacemaker cluster loses and regains quorum: its programs learn it at once, though nothing
+ * is written to the history. */
+
+static int reports; /* of the adapter: see pacemaker_node */
+static char folder[] = "/tmp/clusport-quorum-XXXXXX", pipe_path[64], requests_path[64];
+
+static void report(const char *line)
+{
+    assert_int_equal(write(reports, line, strlen(line)), (ssize_t)strlen(line));
+}
+
+#define LOST "{\"report\": \"quorum\", \"quorate\": false}\n"
+#define REGAINED "{\"report\": \"quorum\", \"quorate\": true}\n"
+#define GROUP(name)                                                                                \
+    "{\"report\": \"state\", \"groups\": [{\"id\": \"" name "\", \"name\": \"" name                \
+    "\", \"state\": \"Offline\"}]}\n"
+
+static HCHANGE own_port(struct test_cluster *c, const char *kinds)
+{
+    const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = kinds};
+    HCHANGE port = NULL;
+    assert_int_equal(ClusportCreatePort(c->cluster, &filter, 1, NULL, &port), ERROR_SUCCESS);
+    return port;
+}
+
+static void expect_own(HCHANGE port, const char *kind)
+{
+    CLUSPORT_NOTIFICATION *n;
+    assert_int_equal(ClusportGetNotification(port, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
+    assert_string_equal(n->pszKind, kind);
+    ClusportFreeNotification(n);
+}
+
+/* Expects an event and polls for it: a wake-up would give the service time to do more first. */
+static void poll_own(HCHANGE port, const char *kind)
+{
+    CLUSPORT_NOTIFICATION *n;
+    DWORD r;
+    while ((r = ClusportGetNotification(port, 0, &n)) == WAIT_TIMEOUT)
+        ;
+    assert_int_equal(r, ERROR_SUCCESS);
+    assert_string_equal(n->pszKind, kind);
+    ClusportFreeNotification(n);
+}
+
+static bool has_quorum(struct test_cluster *c)
+{
+    BOOL quorate = -1;
+    assert_int_equal(ClusportGetQuorum(c->cluster, &quorate), ERROR_SUCCESS);
+    assert_true(quorate == TRUE || quorate == FALSE);
+    return quorate;
+}
+
+static void every_port_learns_it(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE v1 = watch(c, CLUSTER_CHANGE_QUORUM_STATE, 7);
+    HCHANGE v2 = watch_v2(c, ALL(QUORUM));
+    HCHANGE own = own_port(c, NULL), other = own_port(c, "group.*");
+    assert_true(has_quorum(c));
+    report(LOST);
+    expect_event(v1, CLUSTER_CHANGE_QUORUM_STATE, 7, L"prod");
+    expect_v2(v2, QUORUM, QUORUM_STATE, L"", NULL, L"prod", NULL);
+    expect_own(own, "port.quorum-lost");
+    assert_false(has_quorum(c));
+
+    HCHANGE late = watch(c, CLUSTER_CHANGE_QUORUM_STATE | CLUSTER_CHANGE_GROUP_ADDED, 8);
+    expect_event(late, CLUSTER_CHANGE_QUORUM_STATE, 8, L"prod");
+    report(REGAINED);
+    expect_event(late, CLUSTER_CHANGE_QUORUM_STATE, 8, L"prod");
+    expect_own(own, "port.quorum-regained");
+    assert_true(has_quorum(c));
+    expect_event(v1, CLUSTER_CHANGE_QUORUM_STATE, 7, L"prod");
+    expect_nothing(v1);
+
+    report(GROUP("marker"));
+    expect_own(other, "group.added");
+    const HCHANGE ports[] = {v1, v2, own, other, late};
+    for (size_t i = 0; i < sizeof(ports) / sizeof(*ports); i++)
+        assert_true(CloseClusterNotifyPort(ports[i]));
+}
+
+/* A loss of quorum that has ended before the program looked contradicts nothing that it sees. */
+static void what_is_over_is_not_delivered(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE port = own_port(c, "quorum.state,group.added"), other = own_port(c, "group.added");
+    for (int i = 0; i < 20; i++) {
+        char lines[512];
+        snprintf(lines, sizeof(lines), LOST REGAINED GROUP("after%d"), i, i);
+        report(lines);
+        poll_own(other, "group.added");
+        expect_own(port, "group.added");
+    }
+    report(LOST REGAINED LOST GROUP("again"));
+    expect_own(other, "group.added");
+    expect_own(port, "port.quorum-lost");
+    expect_own(port, "group.added");
+    report(REGAINED);
+    expect_own(port, "port.quorum-regained");
+    assert_true(CloseClusterNotifyPort(port));
+    assert_true(CloseClusterNotifyPort(other));
+}
+
+#define NODE(id, state) "{\"id\": \"" id "\", \"name\": \"node" id "\", \"state\": \"" state "\"}"
+
+static void expect_vote(struct test_cluster *c, DWORD code, LPCWSTR node, DWORD wanted)
+{
+    DWORD lost = 7;
+    assert_int_equal(ClusterControl(c->cluster, NULL, code, (void *)node,
+                                    (lstrlenW(node) + 1) * sizeof(WCHAR), &lost, sizeof(lost),
+                                    NULL),
+                     ERROR_SUCCESS);
+    assert_int_equal(lost, wanted);
+}
+
+/* Three of four nodes are up. Two of four are too few, and two of the three that are left after an eviction are enough. */
+static void the_loss_of_a_voter_is_foretold(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE port = own_port(c, "node.added");
+    report("{\"report\": \"state\", \"nodes\": [" NODE("2", "Up") ", " NODE("3", "Up") ", " NODE(
+        "4", "Down") "]}\n");
+    for (int i = 0; i < 3; i++)
+        expect_own(port, "node.added");
+    expect_vote(c, CLUSCTL_CLUSTER_CHECK_VOTER_DOWN, L"2", CLUSTER_QUORUM_LOST);
+    expect_vote(c, CLUSCTL_CLUSTER_CHECK_VOTER_EVICT, L"2", CLUSTER_QUORUM_MAINTAINED);
+    expect_vote(c, CLUSCTL_CLUSTER_CHECK_VOTER_DOWN, L"4", CLUSTER_QUORUM_MAINTAINED);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+/* A service that was started again has the word of Corosync again. */
+static void a_restart_keeps_nothing_wrong(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE port = own_port(c, "quorum.state");
+    report(LOST);
+    expect_own(port, "port.quorum-lost");
+    service_restart(c->service);
+    expect_own(port, "port.quorum-regained");
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+static int setup(void **state)
+{
+    static char variable[96], second[96];
+    static const char *const variables[] = {variable, second, NULL};
+    if (!mkdtemp(folder))
+        return -1;
+    snprintf(pipe_path, sizeof(pipe_path), "%s/reports", folder);
+    snprintf(variable, sizeof(variable), "TEST_REPORTS=%s", pipe_path);
+    snprintf(requests_path, sizeof(requests_path), "%s/requests", folder);
+    snprintf(second, sizeof(second), "TEST_REQUESTS=%s", requests_path);
+    if (mkfifo(pipe_path, 0600) < 0)
+        return -1;
+    reports = open(pipe_path, O_RDWR | O_CLOEXEC);
+    if (reports < 0)
+        return -1;
+    service_environment(variables);
+    *state = cluster_start((const char *[]){
+        "--engine", "pacemaker", "--adapter", source_path("tests/support/single_node_adapter"),
+        "--corosync", built_path("tests/support/lone-group.so"), NULL});
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    cluster_stop(*state);
+    close(reports);
+    unlink(pipe_path);
+    unlink(requests_path);
+    return rmdir(folder);
+}
+
+/* ---- calls that need a second node ---- */
+
+/* Checks that Pacemaker got a request with this text, or got none. */
+static void expect_request(const char *part, bool has_come)
+{
+    char all[4096] = "";
+    FILE *file = fopen(requests_path, "a+e");
+
+    assert_true(fread(all, 1, sizeof(all) - 1, file) < sizeof(all) - 1);
+    fclose(file);
+    if ((strstr(all, part) != NULL) != has_come)
+        fail_msg("%s %s in: %s", part, has_come ? "is not" : "is", all);
+}
+
+static void expect_cluster_state(LPCWSTR node, DWORD expected)
+{
+    DWORD state = 99;
+
+    assert_int_equal(GetNodeClusterState(node, &state), ERROR_SUCCESS);
+    assert_int_equal(state, expected);
+}
+
+static void test_calls_about_other_nodes(void **state)
+{
+    struct test_cluster *c = *state;
+    HCHANGE port = own_port(c, "group.added");
+    HRESULT cleanup = -1;
+
+    report(
+        "{\"report\": \"state\", \"nodes\": [{\"id\": \"21\", \"name\": \"up\", \"state\": \"Up\"},"
+        "{\"id\": \"22\", \"name\": \"paused\", \"state\": \"Paused\"}, {\"id\": \"23\", \"name\": "
+        "\"down\", \"state\": \"Down\"}],"
+        "\"groups\": [{\"id\": \"web\", \"name\": \"web\", \"state\": \"Offline\", \"owner\": "
+        "\"1\", \"kind\": \"clusport\"}]}\n");
+    expect_own(port, "group.added");
+    assert_true(CloseClusterNotifyPort(port));
+    expect_cluster_state(L"up", ClusterStateRunning);
+    expect_cluster_state(L"paused", ClusterStateRunning);
+    expect_cluster_state(L"down", ClusterStateNotRunning);
+
+    HNODE own = OpenClusterNode(c->cluster, L"node1"), up = OpenClusterNodeById(c->cluster, 21),
+          down = OpenClusterNode(c->cluster, L"down");
+    HGROUP group = OpenClusterGroup(c->cluster, L"web");
+    OnlineClusterGroup(group, own);
+    expect_request("\"move\"", false);
+    OnlineClusterGroup(group, up);
+    expect_request("\"group\":\"web\",\"node\":\"21\"", true);
+
+    assert_int_equal(PauseClusterNodeEx(up, FALSE, 0, NULL), ERROR_SUCCESS);
+    expect_request("\"drain\":true", false);
+    PauseClusterNodeEx(up, TRUE, 0, NULL);
+    expect_request("\"drain\":true", true);
+    PauseClusterNodeEx(up, TRUE, 0, own);
+    expect_request("\"to\":\"1\"", true);
+
+    assert_int_equal(EvictClusterNodeEx(NULL, 0, &cleanup), ERROR_INVALID_HANDLE);
+    assert_true(cleanup == -1);
+    const DWORD error = EvictClusterNodeEx(down, 0, &cleanup);
+    assert_int_equal((DWORD)cleanup, error ? 0x80070000 | ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP : 0);
+    expect_request("\"evict\"", true);
+    assert_int_equal(EvictClusterNode(down), ERROR_SUCCESS);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_port_learns_it),
+        cmocka_unit_test(what_is_over_is_not_delivered),
+        cmocka_unit_test(the_loss_of_a_voter_is_foretold),
+        cmocka_unit_test(a_restart_keeps_nothing_wrong),
+        cmocka_unit_test(test_calls_about_other_nodes),
+    };
+    return cmocka_run_group_tests_name("quorum", tests, setup, teardown);
+}

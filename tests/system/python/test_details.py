@@ -1,0 +1,413 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""The Python package in detail: each field and format, what it releases, and its waits on a cluster of several nodes."""
+
+import asyncio
+import concurrent.futures
+import dataclasses
+import datetime
+import json
+import os
+import pathlib
+import signal
+import struct
+import sys
+import threading
+import time
+import unittest
+from ctypes import c_void_p, cast
+from unittest import mock
+
+from commands import LIMIT, CommandTest, Service
+from helpers import until
+from scripted_adapter import NODES, PacemakerTest, group, guid, resource
+
+import clusport
+from clusport import _values
+
+ERROR_IO_PENDING = 997
+FORMATS = {"Big": "ularge", "Signed": "long", "Count": "dword", "List": "multi-sz", "Path": "expand-sz", "Bytes": "binary"}
+
+
+def descriptors():
+    """Counts only pipes: the library opens and closes its own descriptors in its own time."""
+    return sum(path.is_fifo() for path in pathlib.Path("/proc/self/fd").iterdir())
+
+
+def fields(thing, *left_out):
+    return {name: value for name, value in dataclasses.asdict(thing).items() if name not in left_out}
+
+
+class Values(unittest.TestCase):
+    def test_property_lists(self):
+        """The lists are written here as the API defines them, and have formats that only programs in C set."""
+        def entry(syntax, data):
+            return struct.pack("<II", syntax, len(data)) + data + bytes(-len(data) % 4)
+
+        def one(form, data):
+            return struct.pack("<I", 1) + entry(0x40003, "N\0".encode("utf-32-le")) + entry(0x10000 | form, data) + bytes(4)
+
+        text = "a\0".encode("utf-32-le")
+        for form, data, value in ((2, b"\xff" * 4, 2**32 - 1), (7, b"\xff" * 4, -1), (6, b"\xff" * 8, 2**64 - 1), (10, b"\xff" * 8, -1),
+                                  (11, b"\xff" * 2, 65535), (3, text, "a"), (4, text, "a"), (8, text, "a"), (5, text * 2 + bytes(4), ["a", "a"])):
+            self.assertEqual(_values.write_properties({"N": value}, {"n": form}), one(form, data))
+            self.assertEqual(_values.read_properties(one(form, data) + one(1, b"x")[4:].replace(b"N", b"M")), {"N": value, "M": b"x"})
+        self.assertEqual(_values.read_properties(one(2, b"abc")), {"N": b"abc"})
+        self.assertEqual(_values.read_properties(one(4, text)[:-4] + entry(0x10008, bytes(4)) + bytes(4)), {"N": "a"})
+        self.assertEqual(_values.read_properties(one(3, b"")[:-12] + bytes(4)), {})
+        self.assertEqual([_values.read_formats(one(*value)) for value in ((11, b"\5\0"), (1, b"\5\1"), (1, b"\5"))], [{"n": 5}, {"n": 261}, {}])
+
+    def test_registry_values(self):
+        text = "a\0".encode("utf-32-le")
+        for value, kind, data in (("a", 1, text), (["a"], 7, text + bytes(4)), (b"abcd", 3, b"abcd"), (2**32 - 1, 4, b"\xff" * 4),
+                                  (2**32, 11, struct.pack("<Q", 2**32))):
+            self.assertEqual((_values.write_registry(value), _values.read_registry(kind, data)), ((kind, data), value))
+        for kind, data, value in (2, text + b"x", "a"), (7, text + bytes(4) + text + b"x", ["a"]), (4, bytes(8), bytes(8)), (11, bytes(4), bytes(4)):
+            self.assertEqual(_values.read_registry(kind, data), value)
+
+    def test_texts_of_errors_and_events(self):
+        error = clusport.Error("a\033", 5, "b")
+        self.assertEqual((str(error), error.code, error.reason, str(clusport.Error("a"))), ("a\\x1b: b (error 5)", 5, "b", "a"))
+        event = clusport.Event("k", "n\n", *[""] * 4, None, "", 0, None, *[""] * 3, False, range(0))
+        noon = datetime.datetime(2026, 1, 2, 12, 0, 5, tzinfo=datetime.timezone.utc)
+        self.addCleanup(time.tzset)
+        with mock.patch.dict(os.environ, TZ="Europe/Berlin"):
+            time.tzset()
+            for change, text in (({}, "- k n\\n"), ({"old": 0, "new": 1, "detail": "d", "time": noon}, "13:00:05 k n\\n: 0 → 1 (d)"),
+                                 ({"name": "", "lost": range(3, 6)}, "- k: changes 3 to 5 were lost")):
+                self.assertEqual(str(dataclasses.replace(event, **change)), text)
+
+
+class OneNode(CommandTest):
+    has_own_service = False
+
+    @classmethod
+    def setUpClass(cls):
+        cls.service = Service()
+        cls.addClassCleanup(cls.service.remove)
+        with open(f"{cls.service.folder}/formats.json", "w", encoding="utf-8") as file:
+            json.dump({"name": "Formats", "agent": "ocf:heartbeat:Dummy",
+                       "properties": [{"name": name, "format": form} for name, form in FORMATS.items()]}, file)
+        cls.options = "--types", cls.service.folder, "--feed-size", "64K"
+        cls.service.start(options=cls.options)
+        cls.addClassCleanup(cls.service.end, signal.SIGTERM)
+
+    def setUp(self):
+        self.cluster = clusport.Cluster()
+        self.addCleanup(self.cluster.close)
+        self.name = self._testMethodName
+        self.group = self.cluster.create_group(self.name)
+
+    def tearDown(self):
+        pass
+
+    def create(self, **properties):
+        return self.cluster.create_resource(self.name, group=self.name, type="Formats", properties=properties)
+
+    def test_formats_of_properties(self):
+        given = {"Big": 2**64 - 1, "Signed": -5, "Count": 7, "List": ["a b", "c"], "Path": "x" * 5000, "Own": "1", "Owns": ["d"]}
+        r = self.create(**given)
+        self.assertEqual({name: r.properties[name] for name in given}, given)
+        r.set({"COUNT": "8", "Own": 2, "List": None})
+        self.assertEqual([r.properties[name] for name in ("Count", "Own", "List")], [8, "2", []])
+        for name, value, said in (("Count", -1, "number of 4 bytes"), ("Big", 2**64, "number of 8 bytes"), ("Count", ["a"], "does not take"),
+                                  ("Count", b"1", "does not take"), ("List", "a", "does not take"), ("Path", ["a"], "does not take"),
+                                  ("Path", b"a", "does not take"), ("Bytes", "a", "does not take")):
+            self.assertRaisesRegex(ValueError, said, r.set, {name: value})
+        self.group.set_common({"Priority": 3000})
+        self.assertEqual((self.group.common["Priority"], self.group.properties), (3000, {}))
+        self.assertRaisesRegex(clusport.Error, f"properties of group '{self.name}': .*Color", self.group.set_common, {"Color": "red"})
+        r.online(wait=True, timeout=LIMIT)
+        r.set({"Count": 9})  # it takes effect later, which is no error
+        self.group.offline(wait=True, timeout=LIMIT)
+        self.assertEqual((r.state, r.properties["Count"]), ("Offline", 9))
+
+    def test_refusals(self):
+        self.assertRaises(ValueError, self.create, Count="x")
+        self.assertNotIn(self.name, self.cluster.resources)
+        r, node = self.create(), self.cluster.nodes["node1"]
+        for said, call in {"cannot create group": lambda: self.cluster.create_group(self.name), "cannot create resource": self.create,
+                           "cannot delete group": self.group.delete, "cannot resume node 'node1'": node.resume,
+                           "cannot move group": self.group.move, "cannot set the value": lambda: self.cluster.set_value("", "n" * 16384, 1),
+                           "`since` lies ahead": lambda: self.cluster.watch(since=2**40)}.items():
+            with self.assertRaisesRegex(clusport.Error, said) as raised:
+                call()
+            self.assertIs(type(raised.exception), clusport.Error)
+        for call in (lambda: self.cluster.nodes["none"], lambda: self.cluster.get_value("none", "v"), lambda: self.cluster.wait("none", "Up"),
+                     lambda: self.group.move("none"), lambda: self.cluster.create_resource("x", group="none", type="Formats")):
+            self.assertRaisesRegex(clusport.NotFound, "'none'", call)
+        self.assertRaisesRegex(ValueError, "a group has no state 'Up'; it has Online, Offline, Failed, PartialOnline, Pending$", self.group.wait, "Up")
+        self.assertRaisesRegex(ValueError, "it has Initializing, Online, Offline, Failed, Pending, OnlinePending, OfflinePending$",
+                               self.cluster.wait, self.name, "Up")
+        self.assertRaises(TimeoutError, self.cluster.wait, "Cluster Group", "Online", 0)
+        self.assertRaises(TimeoutError, self.cluster.wait, "node1", "Down", 0)
+        self.assertRaises(TimeoutError, self.cluster.wait, self.name, "Online", 0)
+        self.assertEqual((repr(r), len(self.cluster.nodes), list(self.cluster.nodes)), (f"<resource '{self.name}'>", 1, ["node1"]))
+
+    def test_which_service_is_meant(self):
+        socket = self.service.socket
+        self.assertRaisesRegex(ValueError, "not both", clusport.Cluster, socket, name="shop")
+        self.assertRaisesRegex(clusport.Error, r"Cluster\(name='shop'\) \(error 1722\)", clusport.Cluster, "shop")
+        with mock.patch.dict(os.environ, CLUSPORT_SOCKET="/nowhere", CLUSPORT_CLUSTER="no such"):
+            clusport.Cluster(socket).close()
+            clusport.watch(socket=socket).close()
+            clusport.watch_async(socket=socket).close()
+            self.assertRaisesRegex(clusport.Error, "the cluster 'no such'", clusport.Cluster)
+            for start in clusport.watch, clusport.watch_async:
+                self.assertRaisesRegex(clusport.Error, "the cluster 'other one'", start, cluster="other one")
+            del os.environ["CLUSPORT_CLUSTER"]
+            self.assertRaisesRegex(clusport.Error, "^cannot open the cluster at /nowhere: ", clusport.Cluster)
+            del os.environ["CLUSPORT_SOCKET"]
+            self.addCleanup(os.chdir, os.getcwd())
+            os.chdir(self.service.folder)
+            for relative in "clusport.sock", "none:clusport.sock":
+                clusport.Cluster(relative).close()
+            self.assertNotIn("CLUSPORT_SOCKET", os.environ)
+
+    def test_each_field_of_an_event(self):
+        since = self.cluster.status().revision
+        began = datetime.datetime.now(datetime.timezone.utc)
+        with self.cluster.watch("resource.*,group.added,group.deleted,registry.value") as watch:
+            r = self.create()
+            r.set({"Count": 1})
+            self.cluster.set_value("Key", "v", b"\1" * 5000)
+            self.cluster.create_group("brief").delete()
+            added, changed, stored, made, deleted = iter(lambda: watch.next(0), None)
+        self.assertEqual(fields(changed, "time", "revision", "program"), {
+            "kind": "resource.private-property", "name": self.name, "id": r.info.id, "type": "Formats", "group": self.name, "node": "node1",
+            "old": {"Count": 0}, "new": {"Count": 1}, "reason": "request", "detail": "", "initial": False, "lost": range(0),
+            "uid": os.getuid()})
+        self.assertTrue(began < changed.time < datetime.datetime.now(datetime.timezone.utc) and since < added.revision < changed.revision)
+        self.assertEqual([(e.old, e.new, e.group, e.node) for e in (added, stored, made, deleted)],
+                         [(None, "Offline", self.name, "node1"), (None, b"\1" * 5000, "", ""), (None, None, "", "node1"),
+                          ("Offline", None, "", "node1")])
+        self.assertEqual(self.cluster.get_value("Key", "v"), b"\1" * 5000)
+        initial, = clusport.watch("resource.*", objects=[r], initial=True, timeout=0)
+        self.assertEqual((initial.initial, initial.time, initial.revision), (True, None, self.cluster.status().revision))
+        self.assertEqual(fields(r.info), {"name": self.name, "id": added.id, "state": "Offline", "owner": "node1", "group": self.name,
+                                          "type": "Formats", "detail": "", "stale": False})
+        self.assertEqual(len({added, made, r.info, r.info, self.cluster.status()}), 4)  # none of them can change
+        self.assertEqual([x.name for x in self.cluster.groups[self.group.info.id].resources], [self.name])
+        self.assertEqual(self.cluster.groups["Cluster Group"].resources, [])
+        self.assertEqual(clusport.kinds(), self.done("watch", "--kinds").split())
+
+    def test_stored_and_lost_events(self):
+        since = self.cluster.status().revision
+        for i in range(12):  # more than the feed has room for
+            self.cluster.set_value("Stored", "v", "x" * 12000 + str(i))
+
+        async def read(**options):
+            return [event async for event in clusport.watch_async(timeout=0, **options)]
+
+        self.assertEqual(len(asyncio.run(read(filter="registry.value", since=since))), 12)
+        self.assertEqual([e.name for e in asyncio.run(read(filter="group.*", objects=[self.group], initial=True))], [self.name])
+        self.assertEqual(next(clusport.watch(since=0, timeout=0)).revision, 1)
+        for options in ("--keep-changes", "1"), ():
+            self.service.end(signal.SIGTERM)
+            self.service.start(options=self.options + options)
+            self.cluster.set_value("Stored", "v", len(options))
+        lost, after = list(clusport.watch(since=0, timeout=0))[:2]
+        self.assertEqual((lost.kind, lost.revision, lost.time, lost.lost), ("port.lost", 0, None, range(1, after.revision)))
+
+    def test_everything_is_released(self):
+        def ports():
+            return [port for port in self.json("ports")["ports"] if port["pid"] == os.getpid()]
+
+        async def leave_early():
+            async with clusport.watch_async() as events:
+                reader = asyncio.ensure_future(events.__anext__())
+                for _ in range(3):
+                    await asyncio.sleep(0)
+                with self.assertRaisesRegex(RuntimeError, "another task"):
+                    await events.__anext__()
+            with self.assertRaises(StopAsyncIteration):
+                await asyncio.wait_for(reader, LIMIT)
+            return events
+
+        r = self.create()
+        self.cluster.watch().close()
+        before = descriptors()
+        with self.cluster.watch() as kept:
+            self.assertEqual(len(ports()), 1)
+        self.cluster.watch()
+        events = asyncio.run(leave_early())
+        self.assertEqual((ports(), descriptors(), kept.next(), events._events.next()), ([], before, None, None))
+
+        opened = set()
+
+        def note(function):
+            def call(*arguments):
+                result = function(*arguments)
+                if "Close" in function.__name__ or "Free" in function.__name__:
+                    opened.discard(cast(arguments[0], c_void_p).value)
+                elif function.restype is c_void_p:
+                    opened.add(result)
+                elif result == 0:
+                    opened.update(cast(out._obj, c_void_p).value for out in arguments if hasattr(out, "_obj"))
+                return result
+            return call
+
+        names = [name for name in clusport._api._FUNCTIONS if name.startswith(("Open", "Close", "Create")) or name.endswith(("Key", "Notification"))]
+        with mock.patch.multiple(clusport._api.lib, **{name: note(getattr(clusport._api.lib, name)) for name in names}):
+            with clusport.Cluster() as cluster:
+                cluster.create_group("counted").move("node1")
+                cluster.create_resource("counted", group="counted", type="Formats").delete()
+                cluster.set_value("Counted", "v", 1)
+                cluster.get_value("Counted", "v")
+                self.assertEqual(len(list(clusport.watch(objects=[r], initial=True, timeout=0))), 1)
+            clusport.Cluster()
+        self.assertEqual(opened, set())
+
+    def test_timeouts_are_seconds(self):
+        r = self.create()
+        with self.cluster.watch("quorum.state", timeout=0.05) as watch:
+            for wait in lambda: list(watch), lambda: watch.next(0.05), lambda: self.assertRaises(clusport.Timeout, r.wait, "Online", 0.05):
+                began = time.monotonic()
+                self.assertFalse(wait())
+                self.assertGreater(time.monotonic() - began, 0.049)
+
+    def test_a_state_counts_only_when_it_is_confirmed(self):
+        """After its start the service shows the last state. The agent's check waits for a line from this test."""
+        script = os.path.join(self.service.folder, "ours", "Checked")
+        os.mkdir(os.path.dirname(script))
+        with open(script, "w", encoding="ascii") as file:
+            file.write(f"#!/bin/sh\ncase $1 in start) : >{script}.runs;; stop) rm -f {script}.runs;;\n"
+                       f"monitor) [ ! -p {script}.go ] || read line <{script}.go; [ -e {script}.runs ] || exit 7;; esac\n")
+        os.chmod(script, 0o755)
+
+        def restart():
+            self.service.end(signal.SIGKILL)
+            self.service.start(options=(*self.options, "--ocf-path", self.service.folder + ":/usr/lib/ocf/resource.d"))
+
+        restart()
+        r = self.cluster.create_resource("checked", group=self.name, type="ocf:ours:Checked")
+        r.online(wait=True, timeout=LIMIT)
+        os.mkfifo(script + ".go")
+        restart()
+        for waited in r, self.group:
+            self.assertRaises(clusport.Timeout, waited.wait, "Online", 0.01)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            waiter = pool.submit(r.wait, "Online", 10 * LIMIT)
+            with open(script + ".go", "w", encoding="ascii") as go:
+                os.unlink(script + ".go")
+                go.write("\n")
+            waiter.result(LIMIT)
+        r.offline(wait=True, timeout=LIMIT)
+        r.delete()
+
+
+class SeveralNodes(PacemakerTest):
+    def setUp(self):
+        super().setUp()
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.cluster = clusport.Cluster()
+        self.addCleanup(self.cluster.close)
+        self.web, self.page = self.cluster.groups["web"], self.cluster.resources["page"]
+
+    def report_web(self, state, node="1", **more):
+        self.report(groups=[group("web", "Pending" if "Pending" in state else state, node)], resources=[resource("page", "web", state, node, **more)])
+
+    def test_requests_and_their_waits(self):
+        self.cluster.nodes["node2"].pause(drain=True)
+        self.cluster.nodes["node3"].pause()
+        self.effects["move"] = lambda request: self.report_web("Online", request.get("node") or "3")
+        with self.cluster.watch("group.owner-node,node.*") as watch:
+            self.web.move("node2", wait=True, timeout=LIMIT)
+            self.assertEqual({(e.kind, e.name, e.old, e.new) for e in iter(lambda: watch.next(0), None)},
+                             {("group.owner-node", "web", "node1", "node2"), ("node.group-lost", "node1", None, "web"),
+                              ("node.group-gained", "node2", None, "web")})
+        self.web.move(wait=True, timeout=LIMIT)
+        self.assertEqual((self.web.owner, self.page.owner), ("node3", "node3"))
+        self.assertEqual([(r["command"], r.get("node") or None, r.get("drain")) for r in self.requests],
+                         [("pause", "2", True), ("pause", "3", False), ("move", "2", None), ("move", None, None)])
+        self.effects["move"] = self.effects["pause"] = lambda _: ERROR_IO_PENDING
+        self.cluster.nodes["node3"].pause(drain=True)
+        self.web.move()
+        self.assertRaisesRegex(clusport.Timeout, "not on another node in time", self.web.move, wait=True, timeout=0.01)
+        self.effects["move"] = lambda _: self.report_web("Online", "2") or ERROR_IO_PENDING
+        self.assertRaisesRegex(clusport.Timeout, "not on node1 in time", self.web.move, "NODE1", wait=True, timeout=0.01)
+        for node in "node1", None:
+            self.effects["move"] = lambda _: self.report_web("Online", "1" if node else "2") or ERROR_IO_PENDING
+            self.web.move(node, wait=True, timeout=LIMIT)
+        self.effects["move"] = lambda _: self.report_web("OnlinePending", "1") or ERROR_IO_PENDING
+        self.assertRaises(clusport.Timeout, self.web.move, wait=True, timeout=0.01)
+        self.report_web("Online")
+        self.web.wait("Online", LIMIT)
+        self.effects["pause"] = lambda _: 5023
+        self.assertRaisesRegex(clusport.Error, "cannot pause node 'node1'.*5023", self.cluster.nodes["node1"].pause)
+
+        for thing, said in (self.page, "resource 'page'"), (self.web, "group 'web'"):
+            self.effects["offline"] = lambda _: self.report_web("OfflinePending", detail="slow")
+            thing.offline()
+            self.report_web("Online")
+            thing.wait("Online", LIMIT)
+            self.assertRaisesRegex(clusport.Timeout, f"^{said} is .*Pending, not Offline in time: page: slow$", thing.offline, wait=True, timeout=0.01)
+            self.report_web("Offline")
+            thing.wait("Offline", LIMIT)
+            self.effects["online"] = lambda _: self.report_web("Failed", detail="no disk", restarts=True)
+            self.assertRaises(clusport.Timeout, thing.online, wait=True, timeout=0.01)
+            self.effects["online"] = lambda _: self.report_web("Failed", detail="no disk")
+            thing.online()
+            self.assertRaisesRegex(clusport.Error, f"^{said} failed: page: no disk$", thing.online, wait=True, timeout=LIMIT)
+            self.assertRaises(clusport.Timeout, thing.wait, "Online", 0.01)
+            self.effects["online"] = lambda _: 5023
+            self.assertRaisesRegex(clusport.Error, f"^cannot start {said}", thing.online)
+            self.report_web("Online")
+            thing.wait("Online", LIMIT)
+
+    def test_a_group_has_not_failed_while_any_resource_restarts(self):
+        self.report(groups=[group("web", "Failed")], resources=[resource("page", "web", "Failed", restarts=True), resource("more", "web")])
+        self.web.wait("Failed", LIMIT)
+        self.assertRaises(clusport.Timeout, self.web.online, wait=True, timeout=0.01)
+
+    def test_a_state_that_is_soon_over(self):
+        """Both changes happen between two readings of the state."""
+        take, has_changed = clusport.Watch.next, threading.Event()
+
+        def change_first(watch, timeout):
+            if not has_changed.is_set():
+                has_changed.set()
+                self.report_web("OfflinePending")
+                self.report_web("Offline")
+                until(lambda: self.page.state == "Offline")
+            return take(watch, timeout)
+
+        with mock.patch.object(clusport.Watch, "next", change_first):
+            self.page.wait("OfflinePending", 10)
+
+    def test_networks_nodes_and_quorum(self):
+        def report_network(state, of_interface):
+            self.report(networks=[{"id": guid("net"), "name": "lan", "state": state}],
+                        interfaces=[{"id": guid("if"), "name": "eth", "network": guid("net"), "node": "1", "address": "10.0.0.1",
+                                     "state": of_interface}])
+
+        states = ("Up", "Up"), ("Down", "Failed"), ("Partitioned", "Unreachable"), ("Unavailable", "Unavailable")
+        with self.cluster.watch("network.state,netinterface.state,node.state,group.preferred-owners", timeout=LIMIT) as watch:
+            for pair in *states[::-1], *states[1:]:
+                report_network(*pair)
+            seen = [next(watch) for _ in range(12)]
+            self.assertEqual([e.new for e in seen if e.name == "lan"][2:], [pair[0] for pair in states])
+            self.assertEqual([(e.new, e.node) for e in seen if e.name == "eth"][2:], [(pair[1], "") for pair in states])
+            for state in "Down", "Joining":
+                self.report(nodes=[{**NODES[2], "state": state}])
+                self.assertEqual(next(watch).new, state)
+            self.report(nodes=[{"id": "4", "name": "node4", "state": "Up"}], groups=[group("web", preferred=["4", "2"])])
+            self.assertEqual(next(watch).new[:2], ["node4", "node2"])
+
+        self.send(report="quorum", quorate=False)
+        status = until(lambda: not (now := self.cluster.status()).quorate and now)
+        self.assertEqual((status.cluster, status.revision), ("prod", self.json("status")["revision"]))
+        self.assertEqual([(info.name, info.stale) for info in status.groups + status.resources], [("web", True), ("page", True)])
+        for answers in (False, True), (True, False):  # the quorum changes during the query
+            for read in lambda: self.page.info, lambda: self.cluster.status().groups[0]:
+                with mock.patch.object(self.cluster, "_has_quorum", side_effect=answers):
+                    self.assertTrue(read().stale)
+        self.assertRaisesRegex(clusport.Timeout, "last known as Online, not Online in time", self.page.wait, "Online", 0.01)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            waiter = pool.submit(self.page.wait, "Online", 10 * LIMIT)
+            self.send(report="quorum", quorate=True)
+            waiter.result(LIMIT)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)

@@ -1,0 +1,246 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""The Python package against a real service, its types, and the examples of docs/PYTHON.md."""
+
+import asyncio
+import os
+import pickle
+import re
+import signal
+import subprocess
+import sys
+import threading
+import traceback
+import typing
+import unittest
+
+from commands import LIMIT, SOURCE, CommandTest, run
+
+import clusport
+
+PYTHON = [sys.executable, "-u", "-c"]
+
+
+class Python(CommandTest):
+    def setUp(self):
+        super().setUp()
+        self.cluster = clusport.Cluster()
+        self.addCleanup(self.cluster.close)
+
+    def start(self, program):
+        process = subprocess.Popen([*PYTHON, program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+                                   env={**os.environ, "PYTHONPATH": os.path.join(SOURCE, "python")},
+                                   preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))  # a background job ignores it
+        self.addCleanup(process.stdout.close)
+        self.addCleanup(process.stderr.close)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def test_types(self):
+        result = subprocess.run(["/usr/bin/mypy", "--strict", "--cache-dir", os.devnull, "clusport"],
+                                cwd=os.path.join(SOURCE, "python"), capture_output=True, text=True)
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+
+    def test_public_things_have_a_docstring(self):
+        for name in set(clusport.__all__) - {"Value"}:
+            thing = getattr(clusport, name)
+            members = vars(thing).items() if isinstance(thing, type) else ()
+            for member, value in [("", thing), *members]:
+                if not member.startswith("_") and (callable(value) or isinstance(value, property)):
+                    self.assertTrue(value.__doc__, f"{name}.{member}")
+
+    def test_a_traceback_has_the_public_name_of_an_error(self):
+        for name in ("Error", "NotFound", "Timeout"):
+            self.assertRegex(traceback.format_exception_only(None, getattr(clusport, name)("x"))[0], f"^clusport.{name}: ")
+
+    def test_pickles_and_type_hints_need_no_private_module(self):
+        for kind in clusport.Event, clusport.Info, clusport.Status:
+            value = kind(**dict.fromkeys(typing.get_type_hints(kind), ""))
+            self.assertEqual(pickle.loads(pickle.dumps(value)), value)
+            self.assertNotIn(b"clusport._", pickle.dumps(value))
+        for kind in clusport.Group, clusport.Resource, clusport.Node, clusport.Watch:
+            self.assertIs(typing.get_type_hints(kind.__init__)["cluster"], clusport.Cluster)
+
+    def test_objects(self):
+        self.resources.append("objects-r")
+        resource = self.cluster.create_resource("objects-r", group=self.group, type="ocf:heartbeat:Dummy",
+                                                properties={"fake": "a b"})
+        group = self.cluster.groups[self.group.upper()]
+        self.assertEqual(resource.properties["fake"], "a b")
+        resource.set({"fake": None})
+        self.assertNotEqual(resource.properties.get("fake"), "a b")
+        resource.set_common({"RestartDelay": 250})
+        self.assertEqual(resource.common["RestartDelay"], 250)
+        with self.assertRaisesRegex(ValueError, "RestartDelay.*soon"):
+            resource.set_common({"RestartDelay": "soon"})
+
+        group.online(wait=True, timeout=30)
+        self.assertEqual((group.state, group.owner, resource.state), ("Online", "node1", "Online"))
+        self.assertEqual((resource.type, resource.group), ("ocf:heartbeat:Dummy", self.group))
+        self.assertEqual([r.name for r in group.resources], ["objects-r"])
+        group.move("node1", wait=True, timeout=30)
+        node = self.cluster.nodes["node1"]
+        node.pause()
+        node.wait("Paused", timeout=30)
+        node.resume()
+        node.wait("Up", timeout=30)
+        above = self.cluster.create_resource("above", group=self.group, type="ocf:heartbeat:Dummy")
+        above.depend_on(resource)
+        with self.assertRaises(clusport.Error):
+            resource.depend_on(above)
+        above.delete()
+        status = self.cluster.status()
+        self.assertEqual((status.cluster, status.quorate), ("testcluster", True))
+        self.assertIn(resource.info, status.resources)
+        self.assertEqual([n.state for n in status.nodes], ["Up"])
+        self.assertIn(self.group, list(self.cluster.groups))
+        self.cluster.wait("objects-r", "Online", timeout=30)
+        with self.assertRaisesRegex(clusport.Timeout, "objects-r' is Online, not Failed in time"):
+            resource.wait("Failed", timeout=0.01)
+
+        with self.assertRaises(clusport.Error) as refused:
+            resource.delete()
+        self.assertEqual(refused.exception.code, 5019)
+        resource.offline(wait=True, timeout=30)
+        resource.delete()
+        self.assertNotIn("objects-r", self.cluster.resources)
+        group.delete()
+
+    def test_errors_say_why(self):
+        with self.assertRaisesRegex(clusport.NotFound, "cannot open group 'none': .*no such group"):
+            self.cluster.groups["none"]
+        with self.assertRaises(KeyError):
+            self.cluster.resources["none"]
+        with self.assertRaisesRegex(clusport.Error, "/nowhere"):
+            clusport.Cluster("/nowhere")
+        with self.assertRaisesRegex(clusport.Error, "resource.sate.*kinds"):
+            clusport.watch("resource.sate")
+        self.assertIn("resource.state", clusport.kinds())
+        with self.assertRaisesRegex(clusport.Error, "has no resources"):
+            self.cluster.groups[self.group].online(wait=True)
+        self.resources.append("broken")
+        self.cluster.create_resource("broken", group=self.group, type="Generic Application",
+                                     properties={"CommandLine": "/no/such/program"})
+        self.cluster.resources["broken"].set_common({"RestartAction": 0})
+        with self.assertRaisesRegex(clusport.Error, "broken' failed: .*/no/such/program"):
+            self.cluster.resources["broken"].online(wait=True, timeout=30)
+
+    def test_registry(self):
+        for value in "text", 7, 1 << 40, b"\0\1", ["a", "b"], []:
+            self.cluster.set_value("Software\\Test", "v", value)
+            self.assertEqual(self.cluster.get_value("Software\\Test", "v"), value)
+        with self.assertRaises(clusport.NotFound):
+            self.cluster.get_value("Software\\Test", "none")
+
+    def test_events(self):
+        name = self.dummy("events-r")
+        other = self.dummy("events-other")
+        with clusport.watch("resource.state", objects=[self.cluster.resources[name]]) as events:
+            run("resource", "online", other, "--wait")
+            run("resource", "online", name, "--wait")
+            seen = [next(events), next(events)]
+        self.assertEqual([(e.name, e.old, e.new) for e in seen],
+                         [(name, "Offline", "OnlinePending"), (name, "OnlinePending", "Online")])
+        self.assertEqual((seen[0].group, seen[0].node, seen[0].reason, seen[0].program),
+                         (self.group, "node1", "request", "clusport"))
+        self.assertEqual([e.uid for e in seen], [os.getuid()] * 2)
+        self.assertRegex(str(seen[1]), r"^\d\d:\d\d:\d\d resource.state events-r: OnlinePending → Online")
+        self.assertEqual([e.new for e in clusport.watch("resource.*", initial=True, timeout=0) if e.name == name],
+                         ["Online"])
+
+    def test_names_are_those_of_the_moment(self):
+        with clusport.watch("resource.added") as events:
+            run("group", "create", "new group")
+            run("group", "rename", "new group", "newer group")
+            run("resource", "create", "inside", "--group", "newer group", "--type", "ocf:heartbeat:Dummy")
+            self.assertEqual(next(events).group, "newer group")
+        run("resource", "delete", "inside")
+        run("group", "delete", "newer group")
+
+    def test_a_restart_loses_nothing(self):
+        start = self.cluster.status().revision
+        with clusport.watch(since=start) as events:
+            for round in range(3):
+                run("registry", "set", "", "round", str(round))
+                self.service.end(signal.SIGKILL)
+                self.service.start()
+            last = self.cluster.status().revision
+            revisions = []
+            while not revisions or revisions[-1] < last:
+                event = next(events)
+                if event.revision:
+                    revisions.append(event.revision)
+        self.assertEqual(revisions, list(range(start + 1, last + 1)))
+
+    def test_closing_from_another_thread_ends_the_loop(self):
+        events = clusport.watch("registry.value")
+        seen, is_waiting = [], threading.Event()
+
+        def read():
+            for event in events:
+                seen.append(event)
+                is_waiting.set()
+
+        threads = [threading.Thread(target=read) for _ in range(3)]
+        for thread in threads:
+            thread.start()
+        self.cluster.set_value("", "v", 1)
+        self.assertTrue(is_waiting.wait(LIMIT))
+        events.close()
+        events.close()
+        for thread in threads:
+            thread.join(LIMIT)
+            self.assertFalse(thread.is_alive())
+        self.assertEqual([e.new for e in seen], [1])
+        self.assertEqual(list(events), [])
+
+    def test_asyncio(self):
+        async def main():
+            events = clusport.watch_async("registry.value")
+            seen = []
+
+            async def read():
+                async for event in events:
+                    seen.append(event.new)
+                    if event.new == 99:
+                        threading.Thread(target=events.close).start()
+
+            reader = asyncio.create_task(read())
+            await asyncio.sleep(0)
+            for value in range(100):
+                self.cluster.set_value("", "async", value)
+            await asyncio.wait_for(reader, LIMIT)
+            self.assertEqual(seen, list(range(100)))
+
+            async with clusport.watch_async("registry.value", timeout=0.01) as quiet:
+                self.assertEqual([event async for event in quiet], [])
+
+        asyncio.run(main())
+
+    def test_examples(self):
+        with open(os.path.join(SOURCE, "docs/PYTHON.md"), encoding="utf-8") as page:
+            watch, *others = re.findall(r"```python\n(.*?)```", page.read(), re.S)
+        watcher = self.start(watch)
+        until = f"until {sys.argv[1]}/src/cli/clusport ports | grep -q python; do sleep 0.05; done"
+        subprocess.run(["sh", "-c", until], timeout=LIMIT, check=True)
+        self.resources.append("page")
+        outputs = []
+        for example in others:
+            process = self.start(example)
+            output, errors = process.communicate(timeout=LIMIT)
+            self.assertEqual((process.returncode, errors), (0, ""), example)
+            outputs.append(output)
+        self.assertIn("Online on node1 {'fake': '1'}\npage Online", outputs[0])
+        self.assertRegex(outputs[1], "- group.* shop: Online\n")
+        self.assertRegex(outputs[2], r"\d+ .* resource.state page: OfflinePending → Offline")
+
+        self.assertEqual(watcher.stdout.readline().strip(), "page Offline OnlinePending")
+        watcher.send_signal(signal.SIGINT)
+        self.assertIn("KeyboardInterrupt", watcher.communicate(timeout=5)[1])
+        run("resource", "delete", "page")
+        run("group", "delete", "shop")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -1,0 +1,198 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The machine shuts down and boots, with the real unit file below a real systemd."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import unittest
+
+import machine
+
+machine.enter()
+from commands import BUILD, CLUSPORT, CLUSPORTD, SOURCE, run
+
+OVERRIDE = f"""[Service]
+ExecStart=
+ExecStart={CLUSPORTD} --types {SOURCE}/agents/types --ocf-path {BUILD}/agents:/usr/lib/ocf/resource.d --networks ''
+TimeoutStopSec=2
+WatchdogSec=2
+TimeoutAbortSec=1
+"""
+# Its stop takes longer than systemd would wait for the service if that did not ask for more time.
+SLOW = """[Service]
+ExecStart=sleep infinity
+ExecStop=sleep 4
+"""
+CLIENT = """[Unit]
+After=clusportd.service
+[Service]
+ExecStart=sleep infinity
+"""
+
+
+class Life(unittest.TestCase):
+    def done(self, *arguments):
+        result = run(*arguments)
+        self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
+        return result.stdout
+
+    def assert_active(self, unit):
+        self.assertEqual(machine.systemctl("is-active", unit).stdout.strip(), "active")
+
+    @classmethod
+    def setUpClass(cls):
+        for unit in "clusportd.service", "clusportd.socket":
+            with open(f"{BUILD}/packaging/{unit}") as file:
+                machine.write_unit(unit, file.read())
+        machine.write_unit("clusportd.service.d/test.conf", OVERRIDE)
+        machine.write_unit("slow.service", SLOW)
+        machine.write_unit("client.service", CLIENT)
+
+    def run_unit(self, group, unit):
+        """On a machine that has booted: a resource for the unit, above another one."""
+        m = machine.Machine()
+        m.boot()
+        m.start("clusportd")
+        below = "below " + unit
+        self.done("group", "create", group)
+        self.done("resource", "create", unit, "--group", group, "--type", "Generic Service", "ServiceName=" + unit)
+        self.done("resource", "create", below, "--group", group, "--type", "ocf:heartbeat:Dummy")
+        self.done("resource", "depend", unit, below)
+        self.done("group", "online", group, "--wait")
+        return m
+
+    def test_a_unit_that_wants_the_service_first(self):
+        """systemd stops it before the service, which still takes the rest offline in order."""
+        m = self.run_unit("h", "client")
+        m.shut_down()
+        m.boot()
+        m.start("clusportd")
+        events = [json.loads(line) for line in run("watch", "--since", "0", "--timeout", "0", "--format", "json",
+                                                   "--filter", "resource.state", "--filter", "node.state").stdout.splitlines()]
+        states = [(e["name"], e["new"]) for e in events if e["new"] in ("Down", "Offline")]
+        self.assertEqual([name for name, _ in states[-2:]], ["below client", os.uname().nodename])
+        self.done("wait", "--for", "state=online", "group", "h", "--timeout", "20s")
+        self.done("group", "delete", "h", "--recursive")
+        m.shut_down()
+
+    def service(self, what):
+        return machine.systemctl("show", "--value", "--property", what, "clusportd").stdout.strip()
+
+    def test_unit(self):
+        """The first program starts the service, and only an administrator ends it."""
+        m = machine.Machine()
+        m.boot()
+        m.start("clusportd.socket")
+        self.assertEqual(self.service("ActiveState"), "inactive")
+        self.done("group", "create", "u")
+        self.done("resource", "create", "app", "--group", "u", "--type", "Generic Application", "CommandLine=sleep 100003")
+        self.done("group", "online", "u", "--wait")
+
+        def running():
+            return subprocess.run(["pgrep", "-fx", "sleep 100003"], capture_output=True, check=True).stdout
+        application = running()
+        pid = int(self.service("MainPID"))
+        self.assertEqual(os.readlink(f"/proc/{pid}/ns/mnt"), os.readlink("/proc/self/ns/mnt"),
+                         "nobody else would see a disk that the cluster mounts")
+
+        # It hangs, and systemd starts another one.
+        os.kill(pid, signal.SIGSTOP)
+        self.done("wait", "--for", "service", "--timeout", "30s")
+        self.assertNotEqual(int(self.service("MainPID")), pid)
+        self.done("wait", "--for", "state=online", "resource", "app", "--timeout", "30s")
+        self.assertEqual(running(), application)
+
+        # Who waits for it does not start it.
+        watch = subprocess.Popen([CLUSPORT, "watch"], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+        self.addCleanup(watch.stderr.close)
+        self.addCleanup(watch.wait)
+        self.addCleanup(watch.kill)
+        while "clusport" not in run("ports", "--format", "json").stdout:
+            pass
+        self.assertEqual(machine.systemctl("stop", "clusportd").returncode, 0)
+        self.assertIn("does not answer", watch.stderr.readline())
+        self.assertNotEqual(run("group", "list").returncode, 0)
+        self.assertEqual(self.service("ActiveState"), "inactive")
+        m.start("clusportd")
+        self.done("group", "delete", "u", "--recursive")
+        m.shut_down()
+
+    def test_quick_failures(self):
+        """However often it fails, the service and its socket come back."""
+        m = machine.Machine()
+        m.boot()
+        m.start("clusportd")
+        for _ in range(6):
+            pid = int(self.service("MainPID"))
+            os.kill(pid, signal.SIGKILL)
+            while int(self.service("MainPID")) in (0, pid):
+                self.assertNotEqual(self.service("ActiveState"), "failed")
+            self.done("wait", "--for", "service", "--timeout", "30s")
+        self.assertEqual(machine.systemctl("is-active", "clusportd.socket").stdout.strip(), "active")
+        m.shut_down()
+
+    def test_a_hook_ends_its_event(self):
+        """Also when its unit is restarted meanwhile: no event is lost, and none is cut off."""
+        with open(f"{BUILD}/packaging/clusport-hook@.service") as file:
+            machine.write_unit("clusport-hook@.service", file.read().replace("/usr/bin/clusport ", CLUSPORT + " "))
+        os.makedirs("/etc/clusport/hooks", exist_ok=True)
+        go, seen = "/srv/go", "/srv/seen"
+        os.mkfifo(go)
+        with open("/etc/clusport/hooks/slow", "w") as file:
+            file.write(f"#!/bin/sh\n[ $CLUSPORT_KIND = group.added ] || exit 0\n"
+                       f"echo begin $CLUSPORT_NAME >>{seen}\nread line <{go}\necho end $CLUSPORT_NAME >>{seen}\n")
+        os.chmod("/etc/clusport/hooks/slow", 0o755)
+        m = machine.Machine()
+        m.boot()
+        m.start("clusportd")
+        m.start("clusport-hook@slow")
+        while "clusport" not in run("ports", "--format", "json").stdout:
+            pass
+        for name in "one", "two":
+            self.done("group", "create", name)
+            with open(go, "w") as file:  # opens when the hook reads
+                if name == "one":
+                    machine.systemctl("restart", "--no-block", "clusport-hook@slow")
+                    while machine.systemctl("is-active", "clusport-hook@slow").stdout.strip() != "deactivating":
+                        pass
+                file.write("\n")
+        m.shut_down()
+        with open(seen) as file:
+            self.assertEqual(file.read().splitlines(), ["begin one", "end one", "begin two", "end two"])
+
+    def test_life(self):
+        m = self.run_unit("g", "slow")
+        self.done("resource", "create", "idle", "--group", "g", "--type", "ocf:heartbeat:Dummy")
+        self.done("resource", "online", "idle", "--wait")
+        self.done("resource", "offline", "idle", "--wait")
+
+        # A restart of the service is no reason to stop anything.
+        self.assertEqual(machine.systemctl("restart", "clusportd").returncode, 0)
+        self.assert_active("slow")
+        self.done("wait", "--for", "state=online", "resource", "slow", "--timeout", "10s")
+
+        revision = json.loads(self.done("status", "--format", "json"))["revision"]
+        watch = subprocess.Popen([CLUSPORT, "watch", "--since", str(revision), "--filter", "resource.state",
+                                  "--format", "json"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+        self.addCleanup(watch.stdout.close)
+        self.addCleanup(watch.wait)
+        self.addCleanup(watch.kill)
+        m.shut_down()
+        events = [json.loads(watch.stdout.readline()) for _ in range(4)]
+        self.assertEqual([(e["name"], e["new"]) for e in events],
+                         [("slow", "OfflinePending"), ("below slow", "OfflinePending"),
+                          ("slow", "Offline"), ("below slow", "Offline")])
+
+        m.boot()
+        m.start("clusportd")
+        self.done("wait", "--for", "state=online", "resource", "slow", "--timeout", "10s")
+        self.assert_active("slow")
+        self.assertIn("Offline", self.done("resource", "show", "idle"), "nobody wanted it online")
+        m.shut_down()
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -1,0 +1,618 @@
+/* SPDX-License-Identifier: MIT */
+#include "support/wire_peer.h"
+
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/macro.h"
+#include "base/text.h"
+#include "feed/feed.h"
+#include "port/port_table.h"
+
+#define GROUP_STATE 0x1000u
+#define GROUP_DELETED 0x2000u
+#define GROUP_ADDED 0x4000u
+#define GROUP_PROPERTY 0x8000u
+#define REGISTRY_VALUE 0x40u
+#define RECONNECT 0x80000u
+
+static int setup(void **state)
+{
+    static struct client client;
+    const char *const args[] = {"--feed-size", "64K", NULL};
+    client = client_of(service_start(args));
+    *state = &client;
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    client_stop(*state);
+    return 0;
+}
+
+static void assert_event(struct client *client, struct rpc_context port, uint32_t flag,
+                         const char *name)
+{
+    struct cmrp_GetNotify e = next_event(client, port);
+    assert_int_equal(e.result, 0);
+    assert_int_equal(e.filter, flag);
+    assert_string_equal(e.name, name);
+}
+
+static void close_port(struct client *client, struct rpc_context port)
+{
+    struct cmrp_CloseNotify a = {.notify = port};
+    CALL(client, CloseNotify, &a);
+    assert_int_equal(a.result, 0);
+}
+
+struct found {
+    unsigned count;
+    struct port_listing last;
+};
+
+static struct found list_ports(struct client *client)
+{
+    struct private_ListPorts a = {0};
+    CALL_PRIVATE(client, ListPorts, &a);
+    assert_int_equal(a.result, 0);
+    struct reader r = reader_over(a.ports.data, a.ports.size);
+    struct found f = {0};
+    while (port_listing_next(&r, &f.last) == 1)
+        f.count++;
+    return f;
+}
+
+static void events_come_in_order_and_none_from_before(void **state)
+{
+    create_group(*state, "before");
+    struct rpc_context port = create_port(*state, GROUP_ADDED | GROUP_DELETED, 11);
+    struct rpc_context group = create_group(*state, "after");
+    struct cmrp_DeleteGroup delete = {.group = group};
+    CALL(*state, DeleteGroup, &delete);
+    struct cmrp_GetNotify e = next_event(*state, port);
+    assert_int_equal(e.notify_key, 11);
+    assert_int_equal(e.filter, GROUP_ADDED);
+    assert_string_equal(e.name, "after");
+    assert_event(*state, port, GROUP_DELETED, "after");
+    close_port(*state, port);
+}
+
+struct waiter {
+    struct client *client;
+    struct rpc_context port;
+    uint32_t result, filter;
+};
+
+static void *wait_for_event(void *context)
+{
+    struct waiter *w = context;
+    struct rpc_arena arena = {0};
+    struct cmrp_GetNotify a = {.notify = w->port};
+    uint32_t code = rpc_client_call(w->client->rpc, &rpc_cmrp, &cmrp_op_GetNotify, &a, &arena);
+    w->result = code ? code : a.result;
+    w->filter = a.filter;
+    rpc_arena_fini(&arena);
+    return NULL;
+}
+
+/* The call gets the event, whichever of the two arrives first. */
+static void blocked_call_gets_the_next_event(void **state)
+{
+    struct waiter w = {.client = *state, .port = create_port(*state, GROUP_ADDED, 1)};
+    pthread_t thread;
+    assert_int_equal(pthread_create(&thread, NULL, wait_for_event, &w), 0);
+    create_group(*state, "awaited");
+    pthread_join(thread, NULL);
+    assert_int_equal(w.result, 0);
+    assert_int_equal(w.filter, GROUP_ADDED);
+    close_port(*state, w.port);
+}
+
+/* A client unblocks once, and cannot know whether its other thread's call has arrived. */
+static void unblock_ends_the_wait_and_later_ones(void **state)
+{
+    struct waiter w = {.client = *state, .port = create_port(*state, GROUP_ADDED, 1)};
+    pthread_t thread;
+    assert_int_equal(pthread_create(&thread, NULL, wait_for_event, &w), 0);
+    while (list_ports(*state).last.port.waiting == 0)
+        ;
+    assert_int_equal(RESULT_OF(*state, UnblockGetNotifyCall, .notify = w.port), 0);
+    pthread_join(thread, NULL);
+    assert_int_equal(w.result, ERR_INVALID_FUNCTION);
+    assert_int_equal(next_event(*state, w.port).result, ERR_INVALID_FUNCTION);
+    close_port(*state, w.port);
+}
+
+static uint32_t begin_to_wait(struct peer *p, struct rpc_context port)
+{
+    _cleanup_(buffer_fini) struct buffer stub = {0};
+    assert_int_equal(
+        ndr_encode(&cmrp_op_GetNotify, RPC_IN, &(struct cmrp_GetNotify){.notify = port}, &stub), 0);
+    return peer_request(p, &rpc_cmrp, CMRP_OPNUM_GetNotify, stub.data, stub.size);
+}
+
+/* The client gives up the second of three calls with the PDU "orphaned". */
+static void a_call_that_was_given_up_takes_no_event(void **state)
+{
+    struct peer p;
+    struct cmrp_OpenCluster open = {0};
+    struct cmrp_CreateNotify create = {0};
+    peer_connect(&p, service_socket(((struct client *)*state)->service));
+    PEER_CALL(&p, OpenCluster, &open);
+    PEER_CALL(&p, CreateNotify, &create);
+    struct cmrp_AddNotifyCluster add = {
+        .notify = create.notify, .cluster = open.cluster, .filter = GROUP_ADDED};
+    PEER_CALL(&p, AddNotifyCluster, &add);
+    uint32_t calls[3];
+    for (size_t i = 0; i < ARRAY_SIZE(calls); i++)
+        calls[i] = begin_to_wait(&p, create.notify);
+    const uint8_t orphaned[PDU_HEADER_SIZE] = {5,
+                                               0,
+                                               PDU_ORPHANED,
+                                               PDU_FIRST | PDU_LAST,
+                                               0x10,
+                                               [8] = PDU_HEADER_SIZE,
+                                               [12] = (uint8_t)calls[1]};
+    peer_say(&p, orphaned, sizeof(orphaned));
+    PEER_CALL(&p, OpenCluster, &open); /* its reply shows that the service has read the rest */
+    for (size_t i = 0; i < ARRAY_SIZE(calls); i += 2) {
+        create_group(*state, i ? "for the third" : "for the first");
+        struct answer a = peer_hear(&p);
+        assert_int_equal(a.call, calls[i]);
+        buffer_fini(&a.stub);
+    }
+    begin_to_wait(&p, create.notify);
+    const unsigned ports = list_ports(*state).count;
+    peer_close(&p);
+    while (list_ports(*state).count != ports - 1) /* the port ends with its client */
+        ;
+}
+
+static void close_ends_the_wait(void **state)
+{
+    struct waiter w = {.client = *state, .port = create_port(*state, GROUP_ADDED, 1)};
+    pthread_t thread;
+    assert_int_equal(pthread_create(&thread, NULL, wait_for_event, &w), 0);
+    close_port(*state, w.port);
+    pthread_join(thread, NULL);
+    /* 259 when it waited already, 6 when it came too late. */
+    assert_true(w.result == ERR_NO_MORE_ITEMS || w.result == ERR_INVALID_HANDLE);
+}
+
+static void one_object_is_watched_until_its_handle_is_closed(void **state)
+{
+    struct rpc_context one = create_group(*state, "one"), other = create_group(*state, "other");
+    struct cmrp_CreateNotify create = {0};
+    CALL(*state, CreateNotify, &create);
+    struct cmrp_AddNotifyGroup add = {
+        .notify = create.notify, .group = one, .filter = GROUP_PROPERTY, .notify_key = 5};
+    CALL(*state, AddNotifyGroup, &add);
+    assert_int_equal(add.result, 0);
+    struct cmrp_SetGroupName rename = {.group = other, .name = "another"};
+    CALL(*state, SetGroupName, &rename);
+    rename = (struct cmrp_SetGroupName){.group = one, .name = "first"};
+    CALL(*state, SetGroupName, &rename);
+    assert_event(*state, create.notify, GROUP_PROPERTY, "first");
+    struct cmrp_CloseGroup close = {.group = one};
+    CALL(*state, CloseGroup, &close);
+    struct cmrp_OpenGroup open = {.name = "first"};
+    CALL(*state, OpenGroup, &open);
+    rename = (struct cmrp_SetGroupName){.group = open.group, .name = "unseen"};
+    CALL(*state, SetGroupName, &rename);
+    struct cmrp_AddNotifyCluster all = {.notify = create.notify,
+                                        .cluster = open_cluster(*state),
+                                        .filter = GROUP_DELETED,
+                                        .notify_key = 6};
+    CALL(*state, AddNotifyCluster, &all);
+    struct cmrp_DeleteGroup delete = {.group = other};
+    CALL(*state, DeleteGroup, &delete);
+    assert_event(*state, create.notify, GROUP_DELETED, "another");
+    close_port(*state, create.notify);
+}
+
+static void registration_again_tells_of_a_changed_state(void **state)
+{
+    struct cmrp_OpenNode open = {.name = "node1"};
+    CALL(*state, OpenNode, &open);
+    struct cmrp_CreateNotify create = {0};
+    CALL(*state, CreateNotify, &create);
+    struct cmrp_AddNotifyNode add = {
+        .notify = create.notify, .node = open.node, .filter = 1, .notify_key = 3};
+    CALL(*state, AddNotifyNode, &add);
+    for (uint32_t key = 4; key < 7; key++) {
+        struct cmrp_ReAddNotifyNode again = {.notify = create.notify,
+                                             .node = open.node,
+                                             .filter = 1,
+                                             .notify_key = key,
+                                             .state_sequence = add.state_sequence + 1};
+        CALL(*state, ReAddNotifyNode, &again);
+        assert_int_equal(again.result, 0);
+        struct cmrp_GetNotify e = next_event(*state, create.notify);
+        assert_int_equal(e.filter, 1);
+        assert_int_equal(e.notify_key, key);
+        assert_int_equal(e.state_sequence, add.state_sequence);
+    }
+    close_port(*state, create.notify);
+}
+
+/* A port is a queue: the state that a registration reports comes between earlier and later changes. */
+static void a_changed_state_keeps_its_place_among_events(void **state)
+{
+    struct rpc_context port = create_port(*state, GROUP_ADDED, 1);
+    struct rpc_context group = create_group(*state, "earlier");
+    assert_int_equal(RESULT_OF(*state, ReAddNotifyGroup, .notify = port, .group = group,
+                               .filter = GROUP_STATE, .notify_key = 2, .state_sequence = 77),
+                     0);
+    create_group(*state, "later");
+    struct cmrp_GetNotifyAsync a = {.notify = port};
+    CALL(*state, GetNotifyAsync, &a);
+    const struct rpc_notification expected[] = {
+        {1, GROUP_ADDED, "earlier"}, {2, GROUP_STATE, "earlier"}, {1, GROUP_ADDED, "later"}};
+    assert_int_equal(a.notifications.count, ARRAY_SIZE(expected));
+    for (size_t i = 0; i < ARRAY_SIZE(expected); i++) {
+        assert_int_equal(a.notifications.entries[i].key, expected[i].key);
+        assert_int_equal(a.notifications.entries[i].filter, expected[i].filter);
+        assert_string_equal(a.notifications.entries[i].name, expected[i].name);
+    }
+    close_port(*state, port);
+}
+
+static void version_2_watches_one_resource_type_or_all(void **state)
+{
+    const struct rpc_filter deleted = {.object_type = OBJECT_RESOURCE_TYPE, .flags = 1};
+    const struct rpc_context cluster = open_cluster(*state);
+    char *const names[] = {"other type", "watched type"};
+    struct cmrp_CreateNotifyV2 create = {0};
+    CALL(*state, CreateNotifyV2, &create);
+    const struct rpc_context port = create.notify;
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+        assert_int_equal(RESULT_OF(*state, CreateResourceType, .type_name = names[i],
+                                   .display_name = "", .dll_name = "ocf:heartbeat:Dummy"),
+                         0);
+    assert_int_equal(RESULT_OF(*state, AddNotifyResourceTypeV2, .notify = port, .filter = 1,
+                               .type_name = "no type", .version = 2),
+                     ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
+    assert_int_equal(RESULT_OF(*state, AddNotifyResourceTypeV2, .notify = port, .filter = 0x40,
+                               .type_name = names[1], .version = 2),
+                     ERR_INVALID_PARAMETER);
+    assert_int_equal(RESULT_OF(*state, AddNotifyResourceTypeV2, .notify = port, .filter = 1,
+                               .notify_key = 1, .type_name = names[1], .version = 2),
+                     0);
+    assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = port, .object = cluster,
+                               .filter = deleted, .notify_key = 2, .version = 2, .targeted = 1),
+                     0);
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+        assert_int_equal(RESULT_OF(*state, DeleteResourceType, .type_name = names[i]), 0);
+    struct cmrp_GetNotifyV2 get = {.notify = port};
+    CALL(*state, GetNotifyV2, &get);
+    assert_int_equal(get.notifications.count, 3);
+    for (uint32_t i = 0; i < 3; i++) {
+        assert_int_equal(get.notifications.entries[i].key, i == 1 ? 1 : 2);
+        assert_string_equal(get.notifications.entries[i].name, names[i > 0]);
+    }
+    close_port(*state, port);
+}
+
+static void version_2_takes_the_handle_of_the_filters_type(void **state)
+{
+    const struct rpc_filter deleted = {.object_type = OBJECT_GROUP, .flags = 1};
+    const struct rpc_context watched = create_group(*state, "watched"),
+                             other = create_group(*state, "not watched");
+    struct cmrp_CreateGroupSet set = {.name = "set"};
+    CALL(*state, CreateGroupSet, &set);
+    struct cmrp_CreateNotifyV2 create = {0};
+    CALL(*state, CreateNotifyV2, &create);
+    const struct {
+        struct rpc_context object;
+        uint32_t is_targeted, result;
+    } cases[] = {{create.notify, 1, ERR_INVALID_HANDLE},
+                 {root_key(*state), 1, ERR_INVALID_HANDLE},
+                 {open_cluster(*state), 1, ERR_INVALID_HANDLE},
+                 {set.set, 1, ERR_CALL_NOT_IMPLEMENTED},
+                 {watched, 1, 0}};
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+        assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = create.notify,
+                                   .object = cases[i].object, .filter = deleted, .version = 2,
+                                   .targeted = cases[i].is_targeted),
+                         cases[i].result);
+    struct cmrp_CreateNotifyV2 all = {0}; /* without a target any handle stands for the cluster */
+    CALL(*state, CreateNotifyV2, &all);
+    assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = all.notify, .object = watched,
+                               .filter = deleted, .version = 2),
+                     0);
+    assert_int_equal(RESULT_OF(*state, GetNotify, .notify = create.notify), ERR_INVALID_HANDLE);
+    assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = other), 0);
+    struct cmrp_GetNotifyV2 first = {.notify = all.notify};
+    CALL(*state, GetNotifyV2, &first);
+    assert_string_equal(first.notifications.entries[0].name, "not watched");
+    close_port(*state, all.notify);
+    assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = watched), 0);
+    struct cmrp_GetNotifyV2 get = {.notify = create.notify};
+    CALL(*state, GetNotifyV2, &get);
+    assert_int_equal(get.notifications.count, 1);
+    assert_string_equal(get.notifications.entries[0].name, "watched");
+    close_port(*state, create.notify);
+}
+
+static void version_2_tells_ids_and_values(void **state)
+{
+    struct cmrp_CreateNotifyV2 create = {0};
+    CALL(*state, CreateNotifyV2, &create);
+    struct cmrp_AddNotifyV2 add = {.notify = create.notify,
+                                   .object = open_cluster(*state),
+                                   .filter = {.object_type = OBJECT_CLUSTER, .flags = 4},
+                                   .notify_key = 9,
+                                   .version = 1};
+    CALL(*state, AddNotifyV2, &add);
+    assert_int_equal(add.result, ERR_INVALID_PARAMETER);
+    add.version = 2;
+    CALL(*state, AddNotifyV2, &add);
+    assert_int_equal(add.result, 0);
+    struct cmrp_AddNotifyCluster wrong = {
+        .notify = create.notify, .cluster = add.object, .filter = GROUP_ADDED};
+    CALL(*state, AddNotifyCluster, &wrong);
+    assert_int_equal(wrong.result, ERR_INVALID_HANDLE);
+    struct cmrp_GetGroupId id = {.group = create_group(*state, "second version")};
+    CALL(*state, GetGroupId, &id);
+    struct cmrp_GetNotifyV2 get = {.notify = create.notify};
+    CALL(*state, GetNotifyV2, &get);
+    assert_int_equal(get.result, 0);
+    assert_int_equal(get.notifications.count, 1);
+    const struct rpc_notification_v2 *n = &get.notifications.entries[0];
+    assert_int_equal(n->key, 9);
+    assert_int_equal(n->filter.object_type, OBJECT_CLUSTER);
+    assert_int_equal(n->filter.flags, 4);
+    assert_string_equal(n->object_id, id.id);
+    assert_string_equal(n->name, "second version");
+    assert_int_equal(n->buffer.size, 4);
+    close_port(*state, create.notify);
+}
+
+static void set_value(struct client *client, struct rpc_context key, uint32_t number, void *data,
+                      size_t size)
+{
+    char name[16];
+    snprintf(name, sizeof(name), "v%u", number % 10);
+    struct cmrp_SetValue a = {
+        .key = key, .value_name = name, .type = 3, .data = {.data = data, .size = (uint32_t)size}};
+    memcpy(data, &number, sizeof(number));
+    CALL(client, SetValue, &a);
+    assert_int_equal(a.result, 0);
+}
+
+/* The ring holds a few of these changes; the journal has the others. */
+static void slow_reader_misses_nothing(void **state)
+{
+    enum { COUNT = 200, SIZE = 2000 };
+    uint8_t data[SIZE] = {0};
+    struct cmrp_CreateKey create = {.parent = root_key(*state), .subkey = "slow"};
+    CALL(*state, CreateKey, &create);
+    struct rpc_context port = create_port(*state, REGISTRY_VALUE | 0x80, 1);
+    for (uint32_t i = 0; i < COUNT; i++)
+        set_value(*state, create.key, i, data, sizeof(data));
+    unsigned got = 0;
+    while (got < COUNT) {
+        struct cmrp_GetNotifyAsync a = {.notify = port};
+        CALL(*state, GetNotifyAsync, &a);
+        assert_int_equal(a.result, 0);
+        for (uint32_t i = 0; i < a.notifications.count; i++) {
+            assert_int_equal(a.notifications.entries[i].filter, REGISTRY_VALUE);
+            assert_string_equal(a.notifications.entries[i].name, "slow");
+        }
+        got += a.notifications.count;
+    }
+    assert_int_equal(got, COUNT);
+    close_port(*state, port);
+}
+
+/* The service opens the journal when the first reader is behind its memory. */
+static void an_unreadable_journal_is_an_error_and_no_loss(void **state)
+{
+    enum { COUNT = 100, SIZE = 2000 };
+    uint8_t data[SIZE] = {0};
+    (void)state;
+    struct client client =
+        client_of(service_start((const char *const[]){"--feed-size", "64K", NULL}));
+    _cleanup_free_ char *journal =
+        text_format("%s/state/clusport.db", service_folder(client.service));
+    _cleanup_free_ char *away = text_format("%s/state/away", service_folder(client.service));
+    struct cmrp_CreateKey create = {.parent = root_key(&client), .subkey = "slow"};
+    CALL(&client, CreateKey, &create);
+    struct rpc_context port = create_port(&client, REGISTRY_VALUE | 0x80, 1);
+    for (uint32_t i = 0; i < COUNT; i++)
+        set_value(&client, create.key, i, data, sizeof(data));
+    assert_int_equal(rename(journal, away), 0);
+    for (int i = 0; i < 2; i++)
+        assert_int_equal(next_event(&client, port).result, ERR_IO_DEVICE);
+    assert_int_equal(rename(away, journal), 0);
+    for (uint32_t i = 0; i < COUNT; i++)
+        assert_event(&client, port, REGISTRY_VALUE, "slow");
+    client_stop(&client);
+}
+
+/* Skipping changes that no registration asks for is no loss. */
+static void unwanted_changes_are_not_lost(void **state)
+{
+    enum { COUNT = 60, LONG = 6000 };
+    uint8_t data[LONG] = {0};
+    struct cmrp_CreateKey create = {.parent = root_key(*state), .subkey = "unwanted"};
+    CALL(*state, CreateKey, &create);
+    struct rpc_context port = create_port(*state, GROUP_ADDED | RECONNECT, 1);
+    for (uint32_t i = 0; i < COUNT; i++)
+        set_value(*state, create.key, i, data, 100);
+    set_value(*state, create.key, COUNT, data, sizeof(data));
+    create_group(*state, "wanted");
+    assert_event(*state, port, GROUP_ADDED, "wanted");
+    set_value(*state, create.key, COUNT + 1, data, sizeof(data));
+    create_group(*state, "wanted too");
+    assert_event(*state, port, GROUP_ADDED, "wanted too");
+    close_port(*state, port);
+}
+
+/* The second registration is notified of the change that the first one was notified of, though the service
+ * keeps it no longer. */
+static void told_to_one_is_told_to_both(void **state)
+{
+    enum { COUNT = 300, SIZE = 2000 };
+    struct client *client = *state;
+    uint8_t data[SIZE] = {0};
+    struct cmrp_CreateKey create = {.parent = root_key(client), .subkey = "fast"};
+    CALL(client, CreateKey, &create);
+    struct rpc_context port = create_port(client, GROUP_ADDED | REGISTRY_VALUE | 0x80, 1);
+    struct cmrp_AddNotifyCluster again = {.notify = port,
+                                          .cluster = open_cluster(client),
+                                          .filter = GROUP_ADDED | REGISTRY_VALUE | 0x80,
+                                          .notify_key = 2};
+    CALL(client, AddNotifyCluster, &again);
+    create_group(client, "told");
+    for (uint32_t key = 1; key <= 2; key++) {
+        struct cmrp_GetNotify e = next_event(client, port);
+        assert_int_equal(e.notify_key, key);
+        assert_int_equal(e.filter, GROUP_ADDED);
+        assert_string_equal(e.name, "told");
+        for (uint32_t i = 0; i < COUNT; i++)
+            set_value(client, create.key, i, data, sizeof(data));
+    }
+    for (uint32_t key = 1; key <= 2; key++) { /* the rest is lost up to what is kept */
+        struct cmrp_GetNotify e = next_event(client, port);
+        assert_int_equal(e.notify_key, key);
+        assert_int_equal(e.filter, RECONNECT);
+    }
+    assert_event(client, port, REGISTRY_VALUE, "fast");
+    close_port(client, port);
+}
+
+static void a_port_for_one_object_learns_of_a_loss(void **state)
+{
+    enum { COUNT = 300, SIZE = 2000 };
+    uint8_t data[SIZE] = {0};
+    struct cmrp_CreateKey key = {.parent = root_key(*state), .subkey = "alone"};
+    CALL(*state, CreateKey, &key);
+    struct cmrp_CreateNotify create = {0};
+    CALL(*state, CreateNotify, &create);
+    assert_int_equal(RESULT_OF(*state, AddNotifyKey, .notify = create.notify, .key = key.key,
+                               .notify_key = 7, .filter = REGISTRY_VALUE),
+                     0);
+    for (uint32_t i = 0; i < COUNT; i++)
+        set_value(*state, key.key, i, data, sizeof(data));
+    struct cmrp_GetNotify e = next_event(*state, create.notify);
+    assert_int_equal(e.filter, RECONNECT);
+    assert_int_equal(e.notify_key, 7);
+    assert_event(*state, create.notify, REGISTRY_VALUE, "alone");
+    close_port(*state, create.notify);
+}
+
+static int setup_forgetful(void **state)
+{
+    static struct client client;
+    client = client_of(
+        service_start((const char *const[]){"--feed-size", "64K", "--keep-changes", "50", NULL}));
+    *state = &client;
+    return 0;
+}
+
+/* ---- the private interface ---- */
+
+static void feed_journal_and_snapshot_agree(void **state)
+{
+    struct client *client = *state;
+    create_group(client, "witness");
+    struct private_OpenFeed open = {0};
+    int fd = -1;
+    assert_int_equal(rpc_client_call_fd(client->rpc, &rpc_private, &private_op_OpenFeed, &open,
+                                        &client->arena, &fd),
+                     0);
+    assert_int_equal(open.result, 0);
+    struct feed *feed = NULL;
+    assert_int_equal(feed_open(fd, -1, &feed), 0);
+    close(fd);
+    assert_int_equal(feed_head_revision(feed), open.head_revision);
+    struct private_Snapshot snapshot = {0};
+    CALL_PRIVATE(client, Snapshot, &snapshot);
+    assert_int_equal(snapshot.revision, open.head_revision);
+    struct private_ReadJournal read = {.from = open.head_revision, .max_bytes = 1};
+    CALL_PRIVATE(client, ReadJournal, &read);
+    assert_int_equal(read.result, 0);
+    assert_int_equal(read.first_kept, 1);
+    assert_int_equal(change_peek_revision(read.changes.data), open.head_revision);
+    struct feed_cursor cursor;
+    struct buffer record = {0};
+    assert_int_equal(feed_seek(feed, (uint64_t)open.head_revision, &cursor), 0);
+    assert_int_equal(feed_read(feed, &cursor, NULL, CHANGE_ALIGNMENT, &record), FEED_RECORD);
+    assert_int_equal(record.size, read.changes.size);
+    assert_memory_equal(record.data, read.changes.data, record.size);
+    buffer_fini(&record);
+    feed_unref(feed);
+    struct private_ServiceInfo info = {0};
+    CALL_PRIVATE(client, ServiceInfo, &info);
+    assert_int_equal(info.pid, service_pid(client->service));
+    assert_int_equal(info.first_revision, 1);
+    assert_int_equal(info.last_revision, open.head_revision);
+    assert_string_equal(info.node_name, "node1");
+}
+
+static void ports_are_listed_with_their_owners(void **state)
+{
+    unsigned before = list_ports(*state).count;
+    struct rpc_context port = create_port(*state, GROUP_ADDED, 1);
+    create_group(*state, "counted");
+    assert_event(*state, port, GROUP_ADDED, "counted");
+    struct found f = list_ports(*state);
+    assert_int_equal(f.count, before + 1);
+    assert_int_equal(f.last.pid, getpid());
+    assert_int_equal(f.last.port.delivered, 1);
+    assert_int_equal(f.last.port.registrations, 1);
+    close_port(*state, port);
+    assert_int_equal(list_ports(*state).count, before);
+}
+
+/* The end of one port leaves all others as they are, whether it was made before or after them. */
+static void ports_end_in_any_order(void **state)
+{
+    static const unsigned orders[][3] = {{0, 1, 2}, {0, 2, 1}, {1, 0, 2},
+                                         {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
+    const unsigned before = list_ports(*state).count;
+    for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
+        struct rpc_context ports[3];
+        for (size_t k = 0; k < 3; k++)
+            ports[k] = create_port(*state, GROUP_ADDED, 1);
+        for (unsigned k = 0; k < 3; k++) {
+            assert_int_equal(list_ports(*state).count, before + 3 - k);
+            close_port(*state, ports[orders[i][k]]);
+        }
+        assert_int_equal(list_ports(*state).count, before);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(feed_journal_and_snapshot_agree),
+        cmocka_unit_test(events_come_in_order_and_none_from_before),
+        cmocka_unit_test(blocked_call_gets_the_next_event),
+        cmocka_unit_test(unblock_ends_the_wait_and_later_ones),
+        cmocka_unit_test(a_call_that_was_given_up_takes_no_event),
+        cmocka_unit_test(close_ends_the_wait),
+        cmocka_unit_test(one_object_is_watched_until_its_handle_is_closed),
+        cmocka_unit_test(registration_again_tells_of_a_changed_state),
+        cmocka_unit_test(a_changed_state_keeps_its_place_among_events),
+        cmocka_unit_test(version_2_watches_one_resource_type_or_all),
+        cmocka_unit_test(version_2_takes_the_handle_of_the_filters_type),
+        cmocka_unit_test(version_2_tells_ids_and_values),
+        cmocka_unit_test(slow_reader_misses_nothing),
+        cmocka_unit_test(an_unreadable_journal_is_an_error_and_no_loss),
+        cmocka_unit_test(unwanted_changes_are_not_lost),
+        cmocka_unit_test(ports_are_listed_with_their_owners),
+        cmocka_unit_test(ports_end_in_any_order),
+    };
+    const struct CMUnitTest forgetful[] = {
+        cmocka_unit_test(told_to_one_is_told_to_both),
+        cmocka_unit_test(a_port_for_one_object_learns_of_a_loss),
+    };
+    return cmocka_run_group_tests(tests, setup, teardown) |
+           cmocka_run_group_tests(forgetful, setup_forgetful, teardown);
+}

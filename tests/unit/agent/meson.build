@@ -1,0 +1,30 @@
+foreach name, more : {
+  'child': [no_memory_dep],
+  'dead_start': [frozen_clock_dep, log_record_dep],
+  'error_line': [],
+  'ocf': [],
+  'runner': [frozen_clock_dep, log_record_dep, no_memory_dep, declare_dependency(link_args: '-Wl,--wrap=clock_gettime')],
+  'scratch': [log_record_dep, declare_dependency(link_args: '-Wl,--wrap=disk_writes_in_place')],
+  'search': [],
+  'systemd': [frozen_clock_dep, log_record_dep, declare_dependency(sources: 'systemd_fixture.c')],
+  'texts': [log_record_dep, no_memory_dep],
+  'watch': [],
+  'watch_steps': [frozen_clock_dep, no_memory_dep,
+    declare_dependency(link_args: '-Wl,--wrap=worker_submit,--wrap=process_search_run')],
+}
+  test('agent-' + name,
+    executable('test_agent_' + name, 'test_' + name + '.c', 'fixture.c',
+      dependencies: [agent_dep, model_dep, support_dep, cmocka_dep, more]),
+    suite: 'unit', timeout: 120)
+endforeach
+# These test shell scripts.
+foreach name : ['application', 'shipped']
+  test('agent-' + name,
+    executable('test_agent_' + name, 'test_' + name + '.c', 'fixture.c', 'shipped.c',
+      dependencies: [agent_dep, model_dep, support_dep, cmocka_dep]),
+    depends: shipped_agents, suite: 'plain', timeout: 120)
+endforeach
+
+test('agent-generic_service', find_program('test_generic_service'), suite: 'plain')
+test('agent-exit_codes', files('test_exit_codes.py'), args: meson.project_build_root(),
+  depends: shipped_agents, suite: 'plain', timeout: 60)

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef TESTS_UNIT_LIB_SCRIPTED_NODES_H
+#define TESTS_UNIT_LIB_SCRIPTED_NODES_H
+
+#include <semaphore.h>
+#include <stdatomic.h>
+
+#include "lib/session_internal.h"
+#include "rpc/rpc_interface.h"
+
+/* These stand in for all that a session uses: the RPC client, DNS, Kerberos and the clock. So a test decides at which
+ * step a connection fails, and no wait takes time. */
+
+struct rpc_client {
+    atomic_int references;
+    char node;
+    bool is_broken, is_unresponsive;
+};
+
+enum failure_kind {
+    FAILURE_OF_CALL,       /* the call returns the error */
+    FAILURE_OF_CONNECTION, /* the call returns the error, and the client is broken */
+    FAILURE_OF_OPERATION,  /* the error is the operation's own result */
+    FAILURE_AFTER_ANSWER,  /* the call succeeds, but the session has lost the client by then */
+};
+
+struct failure {
+    const struct rpc_op *op;
+    enum failure_kind kind;
+    uint32_t error;
+    unsigned times;
+};
+
+struct transcript {
+    char text[4096], last[32];
+    size_t last_at;
+    unsigned repeats;
+};
+
+extern struct script {
+    /* A letter for each of the addresses "a", "b" and so on. A digit is the history of a service. 'w' has history 1 and
+     * is away. '-' is down, 'q' too but gives no reason, 'd' denies access, 't' times out, and 'k' has a silent KDC. */
+    const char *nodes;
+    int64_t down_until_ms;
+    void (*on_connect)(void); /* runs during the next attempt */
+    struct failure failure;
+    struct session *session; /* the session of FAILURE_AFTER_ANSWER */
+
+    const char *first_addresses, *later_addresses; /* results of DNS, as in CLUSPORT_SOCKET */
+    const char *principal;                         /* NULL if the user has no ticket */
+    bool lacks_descriptors;
+    _Atomic unsigned interruptions; /* calls of rpc_client_interrupt() */
+
+    uint64_t head, first_kept;
+    bool lacks_quorum;
+    unsigned follows; /* number of answers to the follower before it gets follow_error */
+    uint32_t follow_error, follow_wait_ms;
+
+    unsigned
+        quiet_looks; /* number of times that the watch thread finds nothing before the hang-up */
+    bool hangs_up;
+
+    int64_t now_ms;
+    atomic_int clients, waiting_threads;
+    struct transcript steps;  /* addresses that were tried, and operations other than Identify */
+    struct transcript pauses; /* in milliseconds */
+} script;
+
+extern sem_t thread_is_done; /* posted when the watch thread has nothing left to do */
+
+/* Appends a word. Three equal words in a row become "word*3". */
+void transcript_add(struct transcript *t, const char *word);
+
+#endif
