@@ -76,7 +76,7 @@ struct lines {
     bool is_logged;
     char line[LINE_SIZE], last[LINE_SIZE];
     size_t size;
-    struct last_words words; /* fills `last` */
+    struct error_line words; /* fills `last` */
     int64_t last_ms;         /* time at which `last` was read */
 };
 

@@ -16,7 +16,7 @@
 void lines_init(struct lines *l, int fd, bool is_logged)
 {
     *l = (struct lines){.fd = fd, .is_logged = is_logged};
-    l->words = (struct last_words){.line = l->last, .size = sizeof(l->last)};
+    l->words = (struct error_line){.line = l->last, .size = sizeof(l->last)};
 }
 
 static void lines_complete(struct lines *l)
@@ -26,7 +26,7 @@ static void lines_complete(struct lines *l)
     l->line[l->size] = '\0';
     if (now - l->last_ms > UNRELATED_MS)
         l->words.lines_kept = 0;
-    if (last_words_add(&l->words, l->line))
+    if (error_line_add(&l->words, l->line))
         l->last_ms = now;
     if (l->size > 0 && l->is_logged)
         log_queue_add(l->line);

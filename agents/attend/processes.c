@@ -126,7 +126,7 @@ static void set_environment(const char *extra)
     }
     *kept = NULL;
     unsetenv("LC_ALL"); /* it would override LANG */
-    if (words_split(extra, &words) < 0)
+    if (shell_words_split(extra, &words) < 0)
         exit_cannot_run("a quote is open in the environment");
     for (size_t at = 0, size; at < words.size; at += size) {
         char *word = (char *)words.data + at, *equals = strchr(word, '=');

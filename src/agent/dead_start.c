@@ -27,8 +27,8 @@
 #define MAX_DEPTH 8           /* depth of the tree of an agent's processes */
 #define MAX_ENVIRONMENT (64 << 10)
 
-struct vain_start {
-    struct vain_start_options o;
+struct dead_start {
+    struct dead_start_options o;
     int looks_left;
     pid_t monitor; /* 0 if none runs */
     sd_event_source *look;
@@ -135,7 +135,7 @@ static void *run_leftover_search(void *search)
 }
 
 /* Starts a search. Returns the descriptor that gets its result, or -1. */
-static int leftover_search_start(const struct vain_start_options *o)
+static int leftover_search_start(const struct dead_start_options *o)
 {
     struct leftover_search *s = calloc(1, sizeof(*s));
     int ends[2];
@@ -165,7 +165,7 @@ static int leftover_search_start(const struct vain_start_options *o)
 /* ---- the checks ---- */
 
 /* Waits for an answer at fd, which it takes over and which may be -1. Returns whether it waits. */
-static bool await_check_answer(struct vain_start *v, int fd, sd_event_io_handler_t handler)
+static bool await_check_answer(struct dead_start *v, int fd, sd_event_io_handler_t handler)
 {
     if (fd >= 0 && sd_event_add_io(v->o.loop, &v->answer, fd, EPOLLIN, handler, v) >= 0)
         sd_event_source_set_io_fd_own(v->answer, true);
@@ -177,7 +177,7 @@ static bool await_check_answer(struct vain_start *v, int fd, sd_event_io_handler
 static int on_leftover_search_end(_unused_ sd_event_source *source, int fd,
                                   _unused_ uint32_t events, void *userdata)
 {
-    struct vain_start *v = userdata;
+    struct dead_start *v = userdata;
     const bool is_none_left = read(fd, &(char){0}, 1) == 1;
 
     v->answer = sd_event_source_disable_unref(v->answer);
@@ -190,7 +190,7 @@ static int on_leftover_search_end(_unused_ sd_event_source *source, int fd,
 
 static int on_monitor_end(sd_event_source *source, int fd, uint32_t events, void *userdata)
 {
-    struct vain_start *v = userdata;
+    struct dead_start *v = userdata;
     siginfo_t info;
 
     (void)source;
@@ -206,7 +206,7 @@ static int on_monitor_end(sd_event_source *source, int fd, uint32_t events, void
     return 0;
 }
 
-static void end_monitor(struct vain_start *v)
+static void end_monitor(struct dead_start *v)
 {
     if (!v->monitor)
         return;
@@ -215,7 +215,7 @@ static void end_monitor(struct vain_start *v)
     v->monitor = 0;
 }
 
-static void ask_monitor(struct vain_start *v)
+static void ask_monitor(struct dead_start *v)
 {
     if (v->o.spawn_monitor(v->o.context, &v->monitor) < 0)
         return;
@@ -225,7 +225,7 @@ static void ask_monitor(struct vain_start *v)
 
 static int on_vain_start_timer(sd_event_source *source, uint64_t usec, void *userdata)
 {
-    struct vain_start *v = userdata;
+    struct dead_start *v = userdata;
 
     if (!v->answer) {
         v->looks_left = only_sleeps(v->o.agent, 0) ? v->looks_left - 1 : MAX(v->looks_left, LOOKS);
@@ -236,7 +236,7 @@ static int on_vain_start_timer(sd_event_source *source, uint64_t usec, void *use
     return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
-bool vain_start_knows(const char *agent)
+bool dead_start_knows(const char *agent)
 {
     static const char *const known[] = {
         "anything", "apache", "asterisk", "dhcpd",   "dovecot", "galera",  "garbd",
@@ -252,24 +252,24 @@ bool vain_start_knows(const char *agent)
     return false;
 }
 
-int vain_start_watch(const struct vain_start_options *options, struct vain_start **ret)
+int dead_start_watch(const struct dead_start_options *options, struct dead_start **ret)
 {
-    struct vain_start *v = calloc(1, sizeof(*v));
+    struct dead_start *v = calloc(1, sizeof(*v));
 
     if (!v)
         return -ENOMEM;
-    *v = (struct vain_start){.o = *options, .looks_left = LOOKS};
+    *v = (struct dead_start){.o = *options, .looks_left = LOOKS};
     int r = sd_event_add_time_relative(options->loop, &v->look, CLOCK_MONOTONIC, LOOK_US, 0,
                                        on_vain_start_timer, v);
     if (r < 0) {
-        vain_start_free(v);
+        dead_start_free(v);
         return r;
     }
     *ret = v;
     return 0;
 }
 
-void vain_start_free(struct vain_start *v)
+void dead_start_free(struct dead_start *v)
 {
     if (!v)
         return;

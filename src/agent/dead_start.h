@@ -6,16 +6,16 @@
 #include <sys/types.h>
 #include <systemd/sd-event.h>
 
-/* Notices a start that is in vain. Many stock agents start a program and then check every second whether it is
+/* Notices a dead start: one that can no longer succeed. Many stock agents start a program and then check every second whether it is
  * ready. If the program has rejected its configuration, they check until their time limit expires, which can take
  * minutes.
  *
- * A start is in vain if the agent only sleeps, its own monitor says that nothing runs, and no process is left that
+ * A start is dead if the agent only sleeps, its own monitor says that nothing runs, and no process is left that
  * has the environment of this start. This applies only to agents whose monitor looks for the process itself. */
 
-struct vain_start;
+struct dead_start;
 
-struct vain_start_options {
+struct dead_start_options {
     sd_event *loop;
     pid_t agent; /* the agent's process, which leads a session of its own */
     const char *resource_id,
@@ -26,8 +26,8 @@ struct vain_start_options {
     void *context;
 };
 
-bool vain_start_knows(const char *agent); /* "heartbeat:redis" */
-int vain_start_watch(const struct vain_start_options *options, struct vain_start **ret);
-void vain_start_free(struct vain_start *v); /* accepts NULL */
+bool dead_start_knows(const char *agent); /* "heartbeat:redis" */
+int dead_start_watch(const struct dead_start_options *options, struct dead_start **ret);
+void dead_start_free(struct dead_start *v); /* accepts NULL */
 
 #endif

@@ -37,7 +37,7 @@ static const char *ocf_exit_code_meaning(int exit_code)
     return exit_code >= 0 && exit_code < (int)ARRAY_SIZE(meanings) ? meanings[exit_code] : NULL;
 }
 
-void silence_explain(const struct operation *o, int exit_code, char ret[OUTPUT_LINE_SIZE])
+void default_reason_explain(const struct operation *o, int exit_code, char ret[OUTPUT_LINE_SIZE])
 {
     for (size_t i = 0; exit_code == AGENT_NOT_RUNNING && i < ARRAY_SIZE(missing_things); i++) {
         const char *name = strcmp(missing_things[i].spec, o->spec) == 0
@@ -57,8 +57,8 @@ void silence_explain(const struct operation *o, int exit_code, char ret[OUTPUT_L
 
 #define LOGGED_ERROR " ERROR: "
 
-void silence_look_behind(const struct operation *o, const char *output,
-                         char reason[OUTPUT_LINE_SIZE])
+void default_reason_from_log(const struct operation *o, const char *output,
+                             char reason[OUTPUT_LINE_SIZE])
 {
     const char *address = parameters_find(&o->parameters, "ip"), *found = NULL;
     const size_t length = strlen(reason), end = strlen("] failed");

@@ -7,11 +7,11 @@
 
 /* Gives the reason for an agent that failed without a message. For a known agent it names what is gone; otherwise it
  * explains the exit code. */
-void silence_explain(const struct operation *o, int exit_code, char ret[OUTPUT_LINE_SIZE]);
+void default_reason_explain(const struct operation *o, int exit_code, char ret[OUTPUT_LINE_SIZE]);
 
 /* Replaces a reason that only names a function of the agent, such as "[findif] failed", with the agent's last logged
  * error. */
-void silence_look_behind(const struct operation *o, const char *output,
-                         char reason[OUTPUT_LINE_SIZE]);
+void default_reason_from_log(const struct operation *o, const char *output,
+                             char reason[OUTPUT_LINE_SIZE]);
 
 #endif

@@ -84,7 +84,7 @@ static char *multi_as_text(const struct property *p)
     const char *at = p->data, *end = at + p->size;
 
     for (; at < end && *at; at += strlen(at) + 1)
-        words_append(&b, at);
+        shell_words_append(&b, at);
     return buffer_append(&b, "", 1) < 0 ? NULL : (char *)buffer_take(&b, &(size_t){0});
 }
 

@@ -39,7 +39,7 @@ static bool is_closing(const char *text)
 }
 
 /* Returns whether the line belongs to a trace. */
-static bool follow_trace(struct last_words *w, const char *text, bool is_indented)
+static bool follow_trace(struct error_line *w, const char *text, bool is_indented)
 {
     if (begins_block(text))
         w->part = TRACE_BLOCK;
@@ -69,7 +69,7 @@ static bool continues_sentence(const char *before, const char *text)
            islower((unsigned char)*text);
 }
 
-bool last_words_add(struct last_words *w, const char *line)
+bool error_line_add(struct error_line *w, const char *line)
 {
     const char *text = line + strspn(line, " \t");
     if (!*text) {

@@ -14,7 +14,7 @@ enum trace_part {
     TRACE_BLOCK   /* lasts until an empty line */
 };
 
-struct last_words {
+struct error_line {
     char *line; /* belongs to the caller, and is "" at first */
     size_t size;
     enum trace_part part;
@@ -22,6 +22,6 @@ struct last_words {
 };
 
 /* Takes the next line of the output, without its line end. Returns whether it is now in w->line. */
-bool last_words_add(struct last_words *w, const char *line);
+bool error_line_add(struct error_line *w, const char *line);
 
 #endif

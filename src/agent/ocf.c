@@ -45,7 +45,7 @@ struct ocf_operation {
     int pidfd;
     char *note; /* path of the note for the next service: orphan.h */
     sd_event_source *exited, *grace, *output_timer;
-    struct vain_start *vain_start;    /* NULL if nothing is known of the agent */
+    struct dead_start *dead_start;    /* NULL if nothing is known of the agent */
     bool is_in_vain;                  /* its start was ended early */
     uint64_t output_size;             /* size of the output when it was last read */
     char last_line[OUTPUT_LINE_SIZE]; /* last line of the output when the time limit expired */
@@ -74,7 +74,7 @@ static char *find_program_obstacle(const char *path)
     if (access(path, X_OK) < 0)
         return text_format("%s is not executable; to change that: chmod +x %s", path,
                            shell_escaped(path));
-    return trust_check(path, &why) == -EPERM
+    return safe_path_check(path, &why) == -EPERM
                ? text_format("%s is not run: %s", path, why ? why : "")
                : NULL;
 }
@@ -175,11 +175,11 @@ static void describe_exit(struct ocf_operation *p, const siginfo_t *info, const 
     o->has_remark =
         output_explain(output, o->resource_name, o->name, is_news && !o->metadata, ret) &&
         (o->kind == OPERATION_STOP || strncmp(o->spec, "clusport:", 9) == 0);
-    silence_look_behind(o, output, ret);
+    default_reason_from_log(o, output, ret);
     if (info->si_code != CLD_EXITED)
         snprintf(ret, OUTPUT_LINE_SIZE, "%s was ended by signal %d", o->name, info->si_status);
     else if (!ret[0])
-        silence_explain(o, info->si_status, ret);
+        default_reason_explain(o, info->si_status, ret);
 }
 
 /* Explains a start that the service has ended early. The agent's last output is the reason. */
@@ -329,7 +329,7 @@ static int spawn_monitor(void *context, pid_t *ret)
                                             .is_detached = true},
                     ret);
     if (r == 0)
-        descriptors_restore(*ret);
+        fd_limit_restore(*ret);
     return r;
 }
 
@@ -343,15 +343,15 @@ static void on_vain_start(void *context)
 
 static void watch_for_vain_start(struct ocf_operation *p)
 {
-    if (p->o.kind == OPERATION_START && !p->o.metadata && vain_start_knows(p->o.spec))
-        vain_start_watch(&(struct vain_start_options){.loop = runner_loop(p->o.runner),
+    if (p->o.kind == OPERATION_START && !p->o.metadata && dead_start_knows(p->o.spec))
+        dead_start_watch(&(struct dead_start_options){.loop = runner_loop(p->o.runner),
                                                       .agent = p->pid,
                                                       .resource_id = p->o.resource_id,
                                                       .scratch = runner_scratch(p->o.runner),
                                                       .spawn_monitor = spawn_monitor,
                                                       .found = on_vain_start,
                                                       .context = p},
-                         &p->vain_start);
+                         &p->dead_start);
 }
 
 /* Explains why the system did not run the agent. */
@@ -401,7 +401,7 @@ static int ocf_start(struct operation *o)
         return 0;
     }
     close(TAKE_FD(output)); /* frees a descriptor for the pidfd */
-    descriptors_restore(p->pid);
+    fd_limit_restore(p->pid);
     p->note = orphan_note(scratch, p->pid, o->resource_id, o->deadline_us);
     r = watch_agent_process(p);
     if (r < 0) {
@@ -423,7 +423,7 @@ static void ocf_fini(struct operation *o)
     sd_event_source_disable_unref(p->exited);
     sd_event_source_disable_unref(p->grace);
     sd_event_source_disable_unref(p->output_timer);
-    vain_start_free(p->vain_start);
+    dead_start_free(p->dead_start);
     free(p->note);
     if (p->pidfd >= 0)
         close(p->pidfd);
@@ -491,7 +491,7 @@ static int run_agent(const char *path, const char *operation, const struct envir
         &pid);
     if (r < 0)
         return r;
-    descriptors_restore(pid);
+    fd_limit_restore(pid);
     const int code = wait_for_agent(pid, output);
     r = code == AGENT_OK ? read_agent_answer(output, answer) : 0;
     return r < 0 ? r : code;

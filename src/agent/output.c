@@ -117,7 +117,7 @@ int output_read(const char *scratch, const char *resource, const char *operation
 bool output_explain(const char *text, const char *resource_name, const char *operation, bool logged,
                     char ret[OUTPUT_LINE_SIZE])
 {
-    struct last_words words = {.line = ret, .size = OUTPUT_LINE_SIZE};
+    struct error_line words = {.line = ret, .size = OUTPUT_LINE_SIZE};
     size_t lines = 0;
     bool has_reason = false;
 
@@ -132,7 +132,7 @@ bool output_explain(const char *text, const char *resource_name, const char *ope
         if (is_reason)
             snprintf(ret, OUTPUT_LINE_SIZE, "%s", line + strlen(EXIT_REASON));
         else if (!has_reason)
-            last_words_add(&words, line);
+            error_line_add(&words, line);
         if (!line[0])
             continue;
         has_reason |= is_reason;

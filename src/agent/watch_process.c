@@ -40,9 +40,9 @@ struct watched_process {
     char *pid_file; /* NULL if unknown */
     sd_event_source *end, *moment;
     bool had_moment;
-    bool is_guess;                   /* the last search has only guessed the process */
-    struct process_job *job;         /* job that runs for this process, or NULL */
-    struct process_job *vain_search; /* the last search, if an observer's watch repeats it */
+    bool is_guess;                         /* the last search has only guessed the process */
+    struct process_job *job;               /* job that runs for this process, or NULL */
+    struct process_job *dead_start_search; /* the last search, if an observer's watch repeats it */
     uint64_t repeat_us;
     unsigned renewals; /* renewals since a process was last known */
     int64_t start_began, start_ended;
@@ -216,8 +216,8 @@ static int on_moment_passed(sd_event_source *source, uint64_t usec, void *userda
     (void)usec;
     if (p->state == PROCESS_UNKNOWN) {
         if (!p->job)
-            start_process_search(p, p->vain_search->search.agent,
-                                 &p->vain_search->search.parameters);
+            start_process_search(p, p->dead_start_search->search.agent,
+                                 &p->dead_start_search->search.parameters);
         return 0;
     }
     if (p->state == PROCESS_ENDED && (p->job || p->had_moment)) {
@@ -264,8 +264,8 @@ static bool is_watched_for_another(const struct watched_process *p, pid_t pid)
  * program may be down for a moment. Takes the job. */
 static void repeat_search_later(struct watched_process *p, struct process_job *j)
 {
-    process_job_free(p->vain_search);
-    p->vain_search = j;
+    process_job_free(p->dead_start_search);
+    p->dead_start_search = j;
     p->repeat_us = p->repeat_us ? 2 * p->repeat_us : FIRST_REPEAT_US;
     set_process_timer(p, p->repeat_us);
 }
@@ -424,7 +424,7 @@ void watched_process_destroy(struct watched_process *p)
         p->next->at = p->at;
     sd_event_source_disable_unref(p->end);
     sd_event_source_disable_unref(p->moment);
-    process_job_free(p->vain_search);
+    process_job_free(p->dead_start_search);
     parameters_fini(&p->defaults);
     free(p->resource_id);
     free(p->pid_file);

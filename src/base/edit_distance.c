@@ -10,7 +10,7 @@ static bool is_same_letter(char a, char b)
     return tolower((unsigned char)a) == tolower((unsigned char)b);
 }
 
-size_t text_slips(const char *a, const char *b)
+size_t edit_distance(const char *a, const char *b)
 {
     const size_t width = strlen(b);
     size_t rows[3][LONGEST_SLIPS + 1];

@@ -8,7 +8,7 @@
 static struct rlimit original;
 static bool is_raised;
 
-void descriptors_raise(void)
+void fd_limit_raise(void)
 {
     if (is_raised || getrlimit(RLIMIT_NOFILE, &original) < 0)
         return;
@@ -16,7 +16,7 @@ void descriptors_raise(void)
                                                           .rlim_max = original.rlim_max}) == 0;
 }
 
-void descriptors_restore(pid_t child)
+void fd_limit_restore(pid_t child)
 {
     if (is_raised)
         prlimit(child, RLIMIT_NOFILE, &original, NULL);

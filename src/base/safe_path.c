@@ -171,12 +171,12 @@ static int check_all_parts(const char *path, bool with_new_files, char **ret_why
     return check_part(&c, path, &st);
 }
 
-int trust_check(const char *path, char **ret_why)
+int safe_path_check(const char *path, char **ret_why)
 {
     return check_all_parts(path, false, ret_why);
 }
 
-int trust_check_folder(const char *path, char **ret_why)
+int safe_path_check_directory(const char *path, char **ret_why)
 {
     return check_all_parts(path, true, ret_why);
 }

@@ -9,9 +9,9 @@
  *
  * Returns 0, -errno, or -EPERM if another user can change it. Then *ret_why (malloc'ed, may be NULL) says where and
  * who. */
-int trust_check(const char *path, char **ret_why);
+int safe_path_check(const char *path, char **ret_why);
 /* Checks in addition that no other user can add a file to the folder, as in /tmp. A program that opens a file may look
  * for others beside it. */
-int trust_check_folder(const char *path, char **ret_why);
+int safe_path_check_directory(const char *path, char **ret_why);
 
 #endif

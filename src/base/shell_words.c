@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-int words_split(const char *line, struct buffer *ret)
+int shell_words_split(const char *line, struct buffer *ret)
 {
     static const char blanks[] = " \t\n";
     for (line += strspn(line, blanks); *line; line += strspn(line, blanks)) {
@@ -25,7 +25,7 @@ int words_split(const char *line, struct buffer *ret)
     return buffer_failed(ret) ? -ENOMEM : 0;
 }
 
-int words_append(struct buffer *line, const char *word)
+int shell_words_append(struct buffer *line, const char *word)
 {
     bool is_quoted = !*word || strpbrk(word, " \t\n'\"\\");
     if (line->size > 0)

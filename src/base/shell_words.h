@@ -8,8 +8,8 @@
  * other character has a meaning. */
 
 /* Appends each word with its NUL. Returns 0, -ENOMEM, or -EINVAL if a quote is open. */
-int words_split(const char *line, struct buffer *ret);
+int shell_words_split(const char *line, struct buffer *ret);
 /* Appends one word, quoted if necessary, and a blank before it unless it is the first. Returns 0 or -ENOMEM. */
-int words_append(struct buffer *line, const char *word);
+int shell_words_append(struct buffer *line, const char *word);
 
 #endif

@@ -351,7 +351,7 @@ static char *put_multi_text_entry(BYTE **list, DWORD *size, DWORD syntax, const 
                                   const char *value)
 {
     struct buffer words = {0}, wide = {0};
-    bool good = words_split(value, &words) == 0;
+    bool good = shell_words_split(value, &words) == 0;
     for (size_t at = 0; good && at < words.size; at += strlen((char *)words.data + at) + 1) {
         WCHAR *word = wide_from_text((char *)words.data + at);
         buffer_append(&wide, word, ((size_t)lstrlenW(word) + 1) * sizeof(WCHAR));

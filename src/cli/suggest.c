@@ -29,9 +29,10 @@ void suggestion_consider(struct suggestion *s, const char *known)
     const size_t length = strlen(s->given), allowed = 1 + length / 4;
     if (length < 2 || length > LONGEST_SLIPS || strlen(known) > LONGEST_SLIPS)
         return;
-    const size_t slips = is_synonym(s->given, known)                 ? 0
-                         : strncasecmp(s->given, known, length) == 0 ? 1 /* an abbreviation */
-                                                                     : text_slips(s->given, known);
+    const size_t slips = is_synonym(s->given, known) ? 0
+                         : strncasecmp(s->given, known, length) == 0
+                             ? 1 /* an abbreviation */
+                             : edit_distance(s->given, known);
     if (slips <= allowed && slips < length && (!*s->best || slips < s->slips)) {
         s->slips = slips;
         snprintf(s->best, sizeof(s->best), "%s", known);

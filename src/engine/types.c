@@ -127,7 +127,7 @@ static int read_type_file(const struct engine_options *o, const char *path, char
 static int report_type_file(const struct type_reporting *r, const char *path)
 {
     _cleanup_free_ char *why = NULL;
-    if (trust_check(path, &why) == -EPERM) {
+    if (safe_path_check(path, &why) == -EPERM) {
         log_error("type_file_ignored path=%s reason=%s", log_quote(path),
                   log_quote(why ? why : ""));
         return 0;

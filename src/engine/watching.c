@@ -15,7 +15,7 @@ enum watching watching_of(const struct model *m, const char *resource_id)
         cluster ? property_find(&cluster->o.private_, WATCH_RESOURCES) : NULL;
     _cleanup_(buffer_fini) struct buffer words = {0};
 
-    if (!names || names->format != PROPERTY_SZ || words_split(names->data, &words) < 0 ||
+    if (!names || names->format != PROPERTY_SZ || shell_words_split(names->data, &words) < 0 ||
         words.size == 0)
         return WATCHING_DEFAULT;
     const char *name = (const char *)words.data, *end = name + words.size;

@@ -50,7 +50,7 @@ int journal_remove_others(const char *path)
         if (unlink(other) < 0 && errno != ENOENT)
             return -errno;
     }
-    return spare_remove(path);
+    return cow_reserve_remove(path);
 }
 
 int journal_check_all(struct journal *j, uint64_t *ret_lost)

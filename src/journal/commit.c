@@ -239,7 +239,7 @@ int journal_transact(struct journal *j, bool sync, journal_write_fn write, const
         journal_use_reserve(j);
         r = journal_run_transaction(j, write, what);
     }
-    while (r == -ENOSPC && spare_release(sqlite3_db_filename(j->db, "main")))
+    while (r == -ENOSPC && cow_reserve_release(sqlite3_db_filename(j->db, "main")))
         r = journal_run_transaction(j, write, what);
     if (r == 0)
         journal_check_log(j);

@@ -57,7 +57,7 @@ static int open_spare_file(const char *journal_path, bool create)
     return fd < 0 ? -errno : fd;
 }
 
-bool spare_release(const char *journal_path)
+bool cow_reserve_release(const char *journal_path)
 {
     struct stat st;
     _cleanup_close_ int fd = open_spare_file(journal_path, false);
@@ -67,7 +67,7 @@ bool spare_release(const char *journal_path)
     return ftruncate(fd, MAX(st.st_size - PIECE, 0)) == 0 && syncfs(fd) == 0;
 }
 
-int spare_fill(const char *journal_path)
+int cow_reserve_fill(const char *journal_path)
 {
     struct stat st;
     if (disk_writes_in_place(journal_path))
@@ -91,7 +91,7 @@ int spare_fill(const char *journal_path)
     return fsync(fd) < 0 ? -errno : 0;
 }
 
-int spare_remove(const char *journal_path)
+int cow_reserve_remove(const char *journal_path)
 {
     _cleanup_free_ char *folder = text_format("%s-spare", journal_path);
     _cleanup_free_ char *name = text_format("%s-spare/blocks", journal_path);

@@ -10,10 +10,10 @@
  * there is no such folder. */
 
 /* Frees a piece of the file. Returns whether there was one. */
-bool spare_release(const char *journal_path);
+bool cow_reserve_release(const char *journal_path);
 /* Restores the full size of the file. Returns 0 or -errno, such as -ENOSPC. */
-int spare_fill(const char *journal_path);
+int cow_reserve_fill(const char *journal_path);
 /* Removes the file and its folder. Returns 0 or -errno. */
-int spare_remove(const char *journal_path);
+int cow_reserve_remove(const char *journal_path);
 
 #endif

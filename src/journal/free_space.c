@@ -142,7 +142,7 @@ int journal_make_room(struct journal *j)
     if (r == 0)
         r = store_reserve(j);
     if (r == 0)
-        r = spare_fill(sqlite3_db_filename(j->db, "main"));
+        r = cow_reserve_fill(sqlite3_db_filename(j->db, "main"));
     if (r == 0)
         j->room = JOURNAL_HAS_ROOM;
     return r == -ENOTRECOVERABLE ? r : 0;

@@ -542,7 +542,7 @@ int journal_open(const char *path, const struct journal_options *options, struct
         return r;
     log_index_set_writer(!options->read_only);
     r = journal_open_once(path, options, ret, &error);
-    while (r == -ENOSPC && options->reserve && spare_release(path)) {
+    while (r == -ENOSPC && options->reserve && cow_reserve_release(path)) {
         free(TAKE_PTR(error));
         r = journal_open_once(path, options, ret, &error);
     }

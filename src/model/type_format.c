@@ -48,7 +48,7 @@ const struct type_word *type_word_find(const struct type_word *words, const char
 
 static bool resembles_word(const char *written, const char *word)
 {
-    return text_slips(written, word) <= (strlen(word) > 5 ? 2 : 1);
+    return edit_distance(written, word) <= (strlen(word) > 5 ? 2 : 1);
 }
 
 /* ---- secrets ---- */

@@ -47,10 +47,10 @@ struct adapter {
     struct cluster_state *state;      /* derived from the tree; NULL if the tree is */
     struct reported_objects *objects; /* objects as they were last reported */
     struct external_state external;
-    struct cib_link *link;
+    struct cib_connection *link;
     struct corosync_monitor *corosync;
     struct fencer *fencer;
-    struct proofs *proofs;
+    struct fencing_proofs *proofs;
     struct running *running;
     struct report_output *output;
     unsigned protocol; /* version that the service speaks: 1 or 2 */

@@ -42,7 +42,7 @@ struct cib_write {
     void *context;
 };
 
-struct cib_link {
+struct cib_connection {
     struct adapter *a;
     guint retry, idle, timer;
     /* These are the numbers of the query for the whole CIB that is under way (0 if none is), and of the last one. */
@@ -57,7 +57,7 @@ struct cib_link {
 };
 
 /* libcib's callbacks have no context of their own. */
-static struct cib_link *the_link;
+static struct cib_connection *the_link;
 
 static void forget_cib_state(struct adapter *a)
 {
@@ -79,14 +79,14 @@ static void forget_tree(struct adapter *a)
 
 static gboolean on_state_timer(void *link)
 {
-    struct cib_link *l = link;
+    struct cib_connection *l = link;
     l->timer = 0;
-    cib_link_refresh(l);
+    cib_connection_refresh(l);
     return G_SOURCE_REMOVE;
 }
 
 /* A state can change although the CIB does not: failures expire, and rules have dates. */
-static void set_state_timer(struct cib_link *l, int64_t until_ms)
+static void set_state_timer(struct cib_connection *l, int64_t until_ms)
 {
     int64_t valid_ms =
         l->a->state->valid_until == INT64_MAX
@@ -113,7 +113,7 @@ static int derive_state(struct adapter *a)
     return cib_state_create(a->tree, now, &a->state);
 }
 
-static void report_now(struct cib_link *l)
+static void report_now(struct cib_connection *l)
 {
     struct adapter *a = l->a;
     int64_t until;
@@ -144,21 +144,21 @@ static void report_now(struct cib_link *l)
 /* Reports only when the service has read the last report. A slow service gets fewer and larger reports. */
 static gboolean on_report_idle(void *link)
 {
-    struct cib_link *l = link;
+    struct cib_connection *l = link;
     l->idle = 0;
     if (!report_output_is_busy(l->a->output))
         report_now(l);
     return G_SOURCE_REMOVE;
 }
 
-static void report_soon(struct cib_link *l)
+static void report_soon(struct cib_connection *l)
 {
     l->is_outdated = true;
     if (!l->idle && l->a->tree)
         l->idle = g_idle_add_full(G_PRIORITY_DEFAULT_IDLE, on_report_idle, l, NULL);
 }
 
-void cib_link_refresh(struct cib_link *l)
+void cib_connection_refresh(struct cib_connection *l)
 {
     l->is_whole = true;
     report_soon(l);
@@ -169,7 +169,7 @@ bool adapter_has_current_state(const struct adapter *a)
     return a->state && !a->link->is_outdated;
 }
 
-void cib_link_update(struct cib_link *l)
+void cib_connection_update(struct cib_connection *l)
 {
     if (!adapter_has_current_state(l->a))
         report_now(l);
@@ -217,13 +217,13 @@ static void note_heard_nodes(struct adapter *a, const xmlNode *patch)
             json_object_get(a->external.heard, id))
             continue;
         json_set_value(a->external.heard, id, json_true());
-        cib_link_refresh(a->link); /* this ends the holds of all its resources */
+        cib_connection_refresh(a->link); /* this ends the holds of all its resources */
     }
 }
 
 static void on_cib_patch(const char *event, xmlNode *message)
 {
-    struct cib_link *l = the_link;
+    struct cib_connection *l = the_link;
     xmlNode *patch = cib_first(cib_first(message, "cib_update_result"), NULL);
     (void)event;
     /* A refused change is announced too, with its patch. */
@@ -256,7 +256,7 @@ static void cib_write_free(struct cib_write *w)
     g_free(w);
 }
 
-static void fail_writes(struct cib_link *l)
+static void fail_writes(struct cib_connection *l)
 {
     struct cib_write *w;
     l->in_flight = 0;
@@ -266,7 +266,7 @@ static void fail_writes(struct cib_link *l)
     }
 }
 
-static void say_unavailable(struct cib_link *l, const char *trouble)
+static void say_unavailable(struct cib_connection *l, const char *trouble)
 {
     if (l->trouble != trouble)
         report_output_line(l->a->output,
@@ -274,28 +274,28 @@ static void say_unavailable(struct cib_link *l, const char *trouble)
     l->trouble = trouble;
 }
 
-const char *cib_link_trouble(const struct cib_link *l)
+const char *cib_connection_trouble(const struct cib_connection *l)
 {
     return l->trouble ? l->trouble : NO_ANSWER;
 }
 
-void cib_link_repeat(struct cib_link *l)
+void cib_connection_repeat(struct cib_connection *l)
 {
     objects_repeat(l->a->objects);
     if (l->a->tree) {
-        cib_link_refresh(l);
+        cib_connection_refresh(l);
         return;
     }
     if (!l->trouble && l->reading)
         return; /* the report that follows is whole */
-    const char *trouble = cib_link_trouble(l);
+    const char *trouble = cib_connection_trouble(l);
     l->trouble = NULL;
     say_unavailable(l, trouble);
 }
 
 static gboolean on_cib_retry(void *link);
 
-static void disconnect_cib(struct cib_link *l)
+static void disconnect_cib(struct cib_connection *l)
 {
     struct adapter *a = l->a;
     forget_tree(a);
@@ -311,7 +311,7 @@ static void disconnect_cib(struct cib_link *l)
 
 static gboolean on_cib_loss_idle(void *link)
 {
-    struct cib_link *l = link;
+    struct cib_connection *l = link;
     disconnect_cib(l);
     if (!l->trouble)
         say_unavailable(l, NO_ANSWER);
@@ -331,7 +331,7 @@ static void on_cib_lost(void *link)
 /* This answer contains the changes that were announced before it, and no later ones. */
 static void on_cib_read(xmlNode *message, int call, int result, xmlNode *output, void *number)
 {
-    struct cib_link *l = the_link;
+    struct cib_connection *l = the_link;
     (void)message, (void)call;
     if (!l->reading || l->reading != GPOINTER_TO_UINT(number))
         return; /* the answer belongs to a broken connection */
@@ -346,11 +346,11 @@ static void on_cib_read(xmlNode *message, int call, int result, xmlNode *output,
     l->a->tree = copy_xml(output);
     running_reread(l->a->running);
     l->trouble = NULL;
-    cib_link_refresh(l);
+    cib_connection_refresh(l);
 }
 
 /* Subscribes before it queries, so that no change is missed. The query is asynchronous, because the CIB can be large. */
-static int connect_cib(struct cib_link *l)
+static int connect_cib(struct cib_connection *l)
 {
     struct adapter *a = l->a;
     a->cib = cib_new();
@@ -374,7 +374,7 @@ static int connect_cib(struct cib_link *l)
 
 static gboolean on_cib_retry(void *link)
 {
-    struct cib_link *l = link;
+    struct cib_connection *l = link;
     int r = connect_cib(l);
     if (r < 0) {
         log_debug("cib_not_connected reason=%s", log_quote(pcmk_strerror(r)));
@@ -387,9 +387,9 @@ static gboolean on_cib_retry(void *link)
     return G_SOURCE_REMOVE;
 }
 
-struct cib_link *cib_link_create(struct adapter *a)
+struct cib_connection *cib_connection_create(struct adapter *a)
 {
-    struct cib_link *l = g_new0(struct cib_link, 1);
+    struct cib_connection *l = g_new0(struct cib_connection, 1);
     l->a = a;
     a->external.heard = json_object();
     the_link = l;
@@ -399,7 +399,7 @@ struct cib_link *cib_link_create(struct adapter *a)
     return l;
 }
 
-void cib_link_destroy(struct cib_link *l)
+void cib_connection_destroy(struct cib_connection *l)
 {
     if (!l)
         return;
@@ -416,12 +416,12 @@ void cib_link_destroy(struct cib_link *l)
 
 /* ---- writes ---- */
 
-static void write_next(struct cib_link *l);
+static void write_next(struct cib_connection *l);
 
 /* Pacemaker has sent the patch before this answer. */
 static void on_cib_written(xmlNode *message, int call, int result, xmlNode *output, void *number)
 {
-    struct cib_link *l = the_link;
+    struct cib_connection *l = the_link;
     (void)message, (void)call, (void)output;
     if (!l->in_flight || l->in_flight != GPOINTER_TO_UINT(number))
         return; /* the answer belongs to a broken connection */
@@ -443,7 +443,7 @@ static int send_write(const struct adapter *a, const struct cib_write *w)
 }
 
 /* Writes one change at a time: a burst makes Pacemaker's own controllers fall behind and restart. */
-static void write_next(struct cib_link *l)
+static void write_next(struct cib_connection *l)
 {
     const struct cib_write *w = g_queue_peek_head(&l->writes);
     if (!w || l->in_flight)
@@ -461,13 +461,13 @@ static void write_next(struct cib_link *l)
 
 void adapter_update_state(struct adapter *a)
 {
-    cib_link_update(a->link);
+    cib_connection_update(a->link);
 }
 
 int adapter_write(struct adapter *a, enum adapter_operation operation, const char *section,
                   const xmlNode *data, int options, adapter_done *done, void *context)
 {
-    struct cib_link *l = a->link;
+    struct cib_connection *l = a->link;
     if (!a->tree)
         return -ENOTCONN;
     struct cib_write *w = g_new0(struct cib_write, 1);

@@ -6,17 +6,17 @@
 
 /* The connection to Pacemaker's CIB. It keeps a->tree, a->state and a->objects up to date, reports what changed, and carries
  * out the writes. */
-struct cib_link *cib_link_create(struct adapter *a);
-void cib_link_destroy(struct cib_link *l);
+struct cib_connection *cib_connection_create(struct adapter *a);
+void cib_connection_destroy(struct cib_connection *l);
 
 /* Returns a sentence that says why there is no a->tree. */
-const char *cib_link_trouble(const struct cib_link *l);
+const char *cib_connection_trouble(const struct cib_connection *l);
 
 /* Schedules a report after a change outside the CIB. */
-void cib_link_refresh(struct cib_link *l);
+void cib_connection_refresh(struct cib_connection *l);
 /* Schedules a whole report, or repeats that Pacemaker does not answer. */
-void cib_link_repeat(struct cib_link *l);
+void cib_connection_repeat(struct cib_connection *l);
 /* Sends a scheduled report now, so that a->state is up to date. */
-void cib_link_update(struct cib_link *l);
+void cib_connection_update(struct cib_connection *l);
 
 #endif

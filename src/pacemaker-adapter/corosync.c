@@ -178,7 +178,7 @@ static void read_corosync_links(struct corosync_monitor *c)
     c->a->external.networks = networks;
     c->a->external.interfaces = interfaces;
     c->a->external.configured = configured;
-    cib_link_refresh(c->a->link);
+    cib_connection_refresh(c->a->link);
 }
 
 static void on_cmap_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
@@ -243,7 +243,7 @@ static void report_quorum(struct corosync_monitor *c, bool quorate)
         report_output_line(c->a->output,
                            json_pack("{s:s, s:b}", "report", "quorum", "quorate", quorate));
     c->is_quorate = quorate;
-    cib_link_refresh(c->a->link);
+    cib_connection_refresh(c->a->link);
 }
 
 static void report_members(const struct corosync_monitor *c, uint32_t count,
@@ -258,7 +258,7 @@ static void report_members(const struct corosync_monitor *c, uint32_t count,
     }
     json_decref(c->a->external.members);
     c->a->external.members = ids;
-    cib_link_refresh(c->a->link);
+    cib_connection_refresh(c->a->link);
 }
 
 #ifdef LACKS_COROSYNC_3_1

@@ -66,10 +66,10 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
     (void)api;
     if (!e->target || !e->action)
         return;
-    proofs_event(a->proofs, &(struct fencing_event){.node = e->target,
-                                                    .action = e->action,
-                                                    .has_succeeded = e->result == 0,
-                                                    .is_manual = is_manual_fencing(e)});
+    fencing_proofs_event(a->proofs, &(struct fencing_event){.node = e->target,
+                                                            .action = e->action,
+                                                            .has_succeeded = e->result == 0,
+                                                            .is_manual = is_manual_fencing(e)});
     if (strcmp(e->action, "on") == 0)
         return;
     const char *last = json_string_value(json_object_get(a->external.fenced, e->target));
@@ -78,13 +78,13 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
     g_autofree char *text = describe_fencing(e);
     if (json_object_set_new(a->external.fenced, e->target, json_string(text)) < 0)
         abort();
-    cib_link_refresh(a->link);
+    cib_connection_refresh(a->link);
 }
 
 static gboolean on_fencer_loss_idle(void *fencer)
 {
     struct fencer *f = fencer;
-    proofs_connected(f->a->proofs, NULL);
+    fencing_proofs_connected(f->a->proofs, NULL);
     f->api->cmds->disconnect(f->api);
     if (!f->retry)
         f->retry = g_timeout_add(RETRY_MS, on_fencer_retry, f);
@@ -107,7 +107,7 @@ static gboolean on_fencer_retry(void *fencer)
     f->api->cmds->register_notification(f->api, "st_notify_fence", on_fencing_ended);
     f->api->cmds->register_notification(f->api, "st_notify_disconnect", on_fencer_lost);
     f->retry = 0;
-    proofs_connected(f->a->proofs, f);
+    fencing_proofs_connected(f->a->proofs, f);
     return G_SOURCE_REMOVE;
 }
 

@@ -18,7 +18,7 @@ struct fencing_event {
 struct fencer *fencer_create(struct adapter *a);
 void fencer_destroy(struct fencer *f);
 
-/* The following functions need a connection: proofs_connected() says when there is one. */
+/* The following functions need a connection: fencing_proofs_connected() says when there is one. */
 
 /* Returns the XML metadata of a fence agent, or NULL. It waits for the agent. The caller frees the string. */
 char *fencer_read_metadata(struct fencer *f, const char *agent);

@@ -16,7 +16,7 @@
 #endif
 
 struct proof {
-    struct proofs *all;
+    struct fencing_proofs *all;
     struct proof *next;
     char *id, *name; /* `name` is NULL until the CIB has the node */
     json_int_t number;
@@ -24,7 +24,7 @@ struct proof {
     guint timer, idle; /* GLib sources, or 0 */
 };
 
-struct proofs {
+struct fencing_proofs {
     struct adapter *a;
     struct fencer *fencer; /* NULL while not connected */
     struct proof *first;
@@ -42,7 +42,7 @@ static void report_proof(const struct proof *p)
 /* ---- whether the fencing switches nodes off ---- */
 
 /* Returns whether an agent only isolates nodes. Such an agent must admit them again when they start, and cannot reset them. */
-static bool agent_only_isolates(const struct proofs *all, const char *agent)
+static bool agent_only_isolates(const struct fencing_proofs *all, const char *agent)
 {
     void *known;
     if (g_hash_table_lookup_extended(all->agents, agent, NULL, &known))
@@ -71,7 +71,7 @@ static bool agent_only_isolates(const struct proofs *all, const char *agent)
 }
 
 /* Devices can be in groups and clones. */
-static bool has_isolating_device(const struct proofs *all, const xmlNode *parent)
+static bool has_isolating_device(const struct fencing_proofs *all, const xmlNode *parent)
 {
     CIB_FOREACH (n, parent, NULL) {
         const char *class = cib_attribute(n, "class"), *agent = cib_attribute(n, "type");
@@ -84,14 +84,14 @@ static bool has_isolating_device(const struct proofs *all, const xmlNode *parent
 }
 
 /* The event does not name the device, so one device that only isolates spoils the proof of all. */
-static bool devices_switch_off(const struct proofs *all)
+static bool devices_switch_off(const struct fencing_proofs *all)
 {
     const xmlNode *tree = all->a->tree;
     return tree && all->fencer &&
            !has_isolating_device(all, cib_first(cib_first(tree, "configuration"), "resources"));
 }
 
-static bool is_proof(const struct proofs *all, const struct fencing_event *e)
+static bool is_proof(const struct fencing_proofs *all, const struct fencing_event *e)
 {
     if (!e->has_succeeded || (strcmp(e->action, "off") != 0 && strcmp(e->action, "reboot") != 0))
         return false;
@@ -153,7 +153,7 @@ static void reset_proof(struct proof *p)
 
 /* ---- from the other parts ---- */
 
-static struct proof *find_proof(const struct proofs *all, const char *node)
+static struct proof *find_proof(const struct fencing_proofs *all, const char *node)
 {
     struct proof *p = all->first;
     while (p && strcmp(p->id, node) != 0)
@@ -161,7 +161,7 @@ static struct proof *find_proof(const struct proofs *all, const char *node)
     return p;
 }
 
-void proofs_mark(struct proofs *all, const char *node, json_int_t number)
+void fencing_proofs_mark(struct fencing_proofs *all, const char *node, json_int_t number)
 {
     struct proof *p = find_proof(all, node);
     if (!p) {
@@ -175,7 +175,7 @@ void proofs_mark(struct proofs *all, const char *node, json_int_t number)
 }
 
 /* After a broken connection it is unknown which events were missed. */
-void proofs_connected(struct proofs *all, struct fencer *fencer)
+void fencing_proofs_connected(struct fencing_proofs *all, struct fencer *fencer)
 {
     all->fencer = fencer;
     for (struct proof *p = all->first; p; p = p->next) {
@@ -185,7 +185,7 @@ void proofs_connected(struct proofs *all, struct fencer *fencer)
     }
 }
 
-void proofs_event(struct proofs *all, const struct fencing_event *e)
+void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event *e)
 {
     for (struct proof *p = all->first; p; p = p->next) {
         if (!p->is_marked || p->is_fenced || strcasecmp(p->name, e->node) != 0)
@@ -196,15 +196,15 @@ void proofs_event(struct proofs *all, const struct fencing_event *e)
     }
 }
 
-struct proofs *proofs_create(struct adapter *a)
+struct fencing_proofs *fencing_proofs_create(struct adapter *a)
 {
-    struct proofs *all = g_new0(struct proofs, 1);
+    struct fencing_proofs *all = g_new0(struct fencing_proofs, 1);
     all->a = a;
     all->agents = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return all;
 }
 
-void proofs_destroy(struct proofs *all)
+void fencing_proofs_destroy(struct fencing_proofs *all)
 {
     if (!all)
         return;

@@ -9,14 +9,14 @@
  * after the node was marked is a proof: a device can report success for an earlier loss after the node is back. Each change is
  * reported as `fencing` (README.md). */
 
-struct proofs *proofs_create(struct adapter *a);
-void proofs_destroy(struct proofs *all); /* accepts NULL */
+struct fencing_proofs *fencing_proofs_create(struct adapter *a);
+void fencing_proofs_destroy(struct fencing_proofs *all); /* accepts NULL */
 
 /* Forgets what was known about a node whose service has joined, and marks it again. The reports repeat `number`. */
-void proofs_mark(struct proofs *all, const char *node, json_int_t number);
+void fencing_proofs_mark(struct fencing_proofs *all, const char *node, json_int_t number);
 
 /* Tells the module that the fencer is connected, or with NULL that the connection broke. */
-void proofs_connected(struct proofs *all, struct fencer *fencer);
-void proofs_event(struct proofs *all, const struct fencing_event *e);
+void fencing_proofs_connected(struct fencing_proofs *all, struct fencer *fencer);
+void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event *e);
 
 #endif

@@ -54,9 +54,9 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
     const char *instance = json_string_value(json_object_get(in, "instance"));
     const char *what = json_string_value(json_object_get(in, "what"));
     if (command && strcmp(command, "report") == 0)
-        cib_link_repeat(a->link);
+        cib_connection_repeat(a->link);
     else if (command && node && strcmp(command, "mark") == 0)
-        proofs_mark(a->proofs, node, json_integer_value(json_object_get(in, "mark")));
+        fencing_proofs_mark(a->proofs, node, json_integer_value(json_object_get(in, "mark")));
     else if (command && instance && what && strcmp(command, "lost") == 0)
         running_lost(a->running, instance, json_integer_value(json_object_get(in, "stay")), what,
                      json_is_true(json_object_get(in, "recover")));
@@ -72,7 +72,7 @@ static void handle_input_line(struct adapter *a, const char *line)
     json_t *request = json_loads(line, 0, NULL);
     bool is_done = handle_plain_command(a, request);
     if (!is_done)
-        cib_link_update(a->link);
+        cib_connection_update(a->link);
     if (is_done || a->tree) {
         json_decref(request);
         if (!is_done)
@@ -80,7 +80,7 @@ static void handle_input_line(struct adapter *a, const char *line)
         return;
     }
     report_answer(a, json_integer_value(json_object_get(request, "request")),
-                  ERR_CLUSTER_NODE_NOT_READY, cib_link_trouble(a->link));
+                  ERR_CLUSTER_NODE_NOT_READY, cib_connection_trouble(a->link));
     json_decref(request);
 }
 
@@ -108,7 +108,7 @@ static gboolean on_standard_input(int fd, GIOCondition condition, void *input)
 static void on_output_drained(void *adapter)
 {
     const struct adapter *a = adapter;
-    cib_link_refresh(a->link);
+    cib_connection_refresh(a->link);
 }
 
 int main(int argc, char *argv[])
@@ -130,16 +130,16 @@ int main(int argc, char *argv[])
     a.objects = objects_create();
     a.output = report_output_create(on_output_drained, &a);
     a.running = running_create(&a);
-    a.link = cib_link_create(&a);
+    a.link = cib_connection_create(&a);
     a.corosync = corosync_monitor_create(&a);
-    a.proofs = proofs_create(&a);
+    a.proofs = fencing_proofs_create(&a);
     a.fencer = fencer_create(&a);
     g_unix_fd_add(STDIN_FILENO, G_IO_IN | G_IO_HUP, on_standard_input, &in);
     g_main_loop_run(in.loop);
     fencer_destroy(a.fencer);
-    proofs_destroy(a.proofs);
+    fencing_proofs_destroy(a.proofs);
     corosync_monitor_destroy(a.corosync);
-    cib_link_destroy(a.link);
+    cib_connection_destroy(a.link);
     running_destroy(a.running);
     report_output_destroy(a.output);
     objects_destroy(a.objects);

@@ -63,7 +63,7 @@ int main(int argc, char **argv)
 
     if (r != 0)
         return r < 0 ? EXIT_USAGE : EXIT_SUCCESS;
-    descriptors_raise();
+    fd_limit_raise();
     r = sd_event_new(&loop);
     if (r >= 0)
         r = remote_create(loop, &options, &remote);

@@ -63,7 +63,7 @@ static int check_backup_folder(struct backup *b)
             text_format("'%s' is the folder of a cluster service; name another one", b->folder);
         return -EINVAL;
     }
-    r = trust_check_folder(b->folder, &who);
+    r = safe_path_check_directory(b->folder, &who);
     if (who)
         b->reason = text_format("others could read or change the backup: %s", who);
     return r;
@@ -76,7 +76,7 @@ static int check_backup_file(struct backup *b, const char *path)
     _cleanup_free_ char *who = NULL;
     int r = stat(path, &st) < 0 ? -errno : S_ISREG(st.st_mode) ? 0 : -EBADMSG;
     if (r == 0)
-        r = trust_check(path, &who);
+        r = safe_path_check(path, &who);
     if (who)
         b->reason = text_format("others could have changed the backup: %s", who);
     else if (r < 0)

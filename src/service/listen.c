@@ -57,7 +57,7 @@ static int make_socket_folder(const char *path, char **ret_error)
         return -ENOMEM;
     int r = listen_make_folder(folder, 0755);
     if (r == 0)
-        r = trust_check(folder, &why);
+        r = safe_path_check(folder, &why);
     if (r == -EPERM && why)
         *ret_error =
             text_format("the socket cannot be in %s: %s; give another --socket", folder, why);

@@ -237,7 +237,7 @@ static int open_loop(struct service *s)
     sigprocmask(SIG_BLOCK, &mask, NULL);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* a write beyond the limit then fails, as on a full disk */
-    descriptors_raise();
+    fd_limit_raise();
     int r = sd_event_new(&s->loop);
     for (size_t i = 0; i < ARRAY_SIZE(handled_signals) && r >= 0; i++)
         r = sd_event_add_signal(s->loop, &signal_sources[i], handled_signals[i], on_service_signal,

@@ -40,7 +40,7 @@ struct descriptor_parts {
 #define ACL_HEAD(size, entries) 2, 0, LE16(size), LE16(entries), 0, 0
 #define ACE_ALLOWS(size, access) 0, 0, LE16(size), LE32(access)
 
-const uint8_t descriptor_default[] = {
+const uint8_t security_descriptor_default[] = {
     DESCRIPTOR_HEAD(CONTROL_SELF_RELATIVE | CONTROL_DACL_PRESENT, 20, 36, 0, 52),
     SID_ADMINISTRATORS, /* the owner */
     SID_ADMINISTRATORS, /* the group */
@@ -50,7 +50,7 @@ const uint8_t descriptor_default[] = {
     ACE_ALLOWS(20, 0x20019), /* KEY_READ */
     SID_EVERYONE,
 };
-const size_t descriptor_default_size = sizeof(descriptor_default);
+const size_t security_descriptor_default_size = sizeof(security_descriptor_default);
 
 static uint32_t u32_at(const uint8_t *p)
 {
@@ -97,7 +97,7 @@ static int descriptor_split(const uint8_t *data, size_t size, struct descriptor_
     return 0;
 }
 
-bool descriptor_is_valid(const void *data, size_t size)
+bool security_descriptor_is_valid(const void *data, size_t size)
 {
     struct descriptor_parts ignored;
     return descriptor_split(data, size, &ignored) == 0;
@@ -128,7 +128,7 @@ static uint16_t control_bits_of_parts(uint32_t parts)
                       (parts & DESCRIPTOR_SACL ? CONTROL_OF_SACL : 0));
 }
 
-int descriptor_choose(const void *data, size_t size, uint32_t parts, struct buffer *out)
+int security_descriptor_choose(const void *data, size_t size, uint32_t parts, struct buffer *out)
 {
     struct descriptor_parts p = {0};
     if (descriptor_split(data, size, &p) < 0)
@@ -140,8 +140,8 @@ int descriptor_choose(const void *data, size_t size, uint32_t parts, struct buff
     return descriptor_join(&p, out);
 }
 
-int descriptor_merge(const void *old_data, size_t old_size, const void *new_data, size_t new_size,
-                     uint32_t parts, struct buffer *out)
+int security_descriptor_merge(const void *old_data, size_t old_size, const void *new_data,
+                              size_t new_size, uint32_t parts, struct buffer *out)
 {
     struct descriptor_parts p = {0}, other = {0};
     if (descriptor_split(old_data, old_size, &p) < 0 ||

@@ -19,15 +19,15 @@ enum descriptor_part { /* SECURITY_INFORMATION */
 };
 
 /* The descriptor of a key for which none was set: administrators may do everything, and all users may read. */
-extern const uint8_t descriptor_default[];
-extern const size_t descriptor_default_size;
+extern const uint8_t security_descriptor_default[];
+extern const size_t security_descriptor_default_size;
 
-bool descriptor_is_valid(const void *data, size_t size);
+bool security_descriptor_is_valid(const void *data, size_t size);
 /* Appends a descriptor with only these parts of a valid one. Returns 0 or -ENOMEM. */
-int descriptor_choose(const void *data, size_t size, uint32_t parts, struct buffer *out);
+int security_descriptor_choose(const void *data, size_t size, uint32_t parts, struct buffer *out);
 /* Appends a descriptor with `parts` from the new one and the rest from the old one. Both must be valid. Returns 0 or
  * -ENOMEM. */
-int descriptor_merge(const void *old_data, size_t old_size, const void *new_data, size_t new_size,
-                     uint32_t parts, struct buffer *out);
+int security_descriptor_merge(const void *old_data, size_t old_size, const void *new_data,
+                              size_t new_size, uint32_t parts, struct buffer *out);
 
 #endif

@@ -63,7 +63,7 @@ int state_folder_open(const char *path, char **ret_error)
     if (r == 0)
         r = close_to_others(path);
     if (r == 0)
-        r = trust_check(path, &why);
+        r = safe_path_check(path, &why);
     if (r == 0 && access(path, W_OK | X_OK) < 0)
         r = -errno;
     if (r == -ENOTEMPTY)

@@ -401,8 +401,8 @@ static void make_translations(const struct buffer *properties)
 {
     static const uint8_t texts[] = {'a', 0, 0x3d, 0xd8, 0x00, 0xde, 0, 0, 'b', 0, 0, 0, 0, 0};
     const struct buffer text = {.data = (uint8_t *)texts, .size = sizeof(texts)};
-    const struct buffer descriptor = {.data = (uint8_t *)descriptor_default,
-                                      .size = descriptor_default_size};
+    const struct buffer descriptor = {.data = (uint8_t *)security_descriptor_default,
+                                      .size = security_descriptor_default_size};
 
     save_with("translate", "texts", 1, &text);
     save_with("translate", "properties", 2, properties);

@@ -83,7 +83,7 @@ WRAP(sd_event_add_time_relative, sd_event *loop, sd_event_source **ret, clockid_
     return __wrap_sd_event_add_time(loop, ret, clock, now_us + usec, accuracy, handler, context);
 }
 
-uint64_t clock_now_us(void)
+uint64_t frozen_clock_us(void)
 {
     return now_us;
 }

@@ -9,7 +9,7 @@
 /* Replaces the clock of sd-event's timers by one that only the test advances. So a test can check each delay exactly,
  * and neither waits nor depends on the machine's load. A timer that is due runs at the next turn of its loop. */
 
-uint64_t clock_now_us(void);
+uint64_t frozen_clock_us(void);
 /* Returns whether an enabled timer is due in exactly this time. */
 bool clock_has_timer(uint64_t ms);
 /* Runs the loop until there is such a timer. */

@@ -34,7 +34,7 @@ static int check_watched_names(struct cli *cli, const char *names)
 {
     struct buffer words = {0};
     int exit_code = 0;
-    if (words_split(names, &words) < 0)
+    if (shell_words_split(names, &words) < 0)
         exit_code = cli_usage(cli, "%s: a closing quote is missing", WATCH_RESOURCES);
     const char *word = (const char *)words.data, *end = word + words.size;
     for (; exit_code == 0 && word < end; word += strlen(word) + 1) {

@@ -170,7 +170,7 @@ static int spawn_adapter(struct adapter_process *a)
     close(ends[1]);
     a->fd = ends[0];
     if (r == 0) {
-        descriptors_restore(a->pid);
+        fd_limit_restore(a->pid);
         a->pidfd = pidfd_open(a->pid, 0);
         r = a->pidfd < 0 ? -errno : 0;
     }

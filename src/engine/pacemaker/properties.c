@@ -68,7 +68,7 @@ static int value_from_text(struct property_table *t, const char *name, enum prop
         return property_set_text(t, name, text);
     if (format == PROPERTY_MULTI_SZ && between == ' ') {
         _cleanup_(buffer_fini) struct buffer words = {0};
-        int r = words_split(text, &words);
+        int r = shell_words_split(text, &words);
         return r < 0 ? r : property_set_multi(t, name, (char *)words.data, words.size);
     }
     if (format == PROPERTY_MULTI_SZ) {

@@ -254,9 +254,10 @@ OPERATION(QueryValue)
 
 static uint32_t key_descriptor(const struct registry_key *key, uint32_t parts, struct buffer *out)
 {
-    const void *stored = key->security ? key->security : descriptor_default;
-    size_t size = key->security ? key->security_size : descriptor_default_size;
-    return descriptor_choose(stored, size, parts, out) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+    const void *stored = key->security ? key->security : security_descriptor_default;
+    size_t size = key->security ? key->security_size : security_descriptor_default_size;
+    return security_descriptor_choose(stored, size, parts, out) < 0 ? ERR_NOT_ENOUGH_MEMORY
+                                                                    : ERR_SUCCESS;
 }
 
 OPERATION(QueryInfoKey)
@@ -425,14 +426,14 @@ OPERATION(SetKeySecurity)
     if (code)
         return code;
     const struct registry_key *key = key_of(r, &a->key);
-    if (!descriptor_is_valid(a->descriptor.data, a->descriptor.size))
+    if (!security_descriptor_is_valid(a->descriptor.data, a->descriptor.size))
         return ERR_INVALID_PARAMETER;
     const bool is_set = key && key->security;
-    const void *stored = is_set ? key->security : descriptor_default;
-    size_t size = is_set ? key->security_size : descriptor_default_size;
+    const void *stored = is_set ? key->security : security_descriptor_default;
+    size_t size = is_set ? key->security_size : security_descriptor_default_size;
     _cleanup_(buffer_fini) struct buffer merged = {0};
-    if (descriptor_merge(stored, size, a->descriptor.data, a->descriptor.size,
-                         a->security_information, &merged) < 0)
+    if (security_descriptor_merge(stored, size, a->descriptor.data, a->descriptor.size,
+                                  a->security_information, &merged) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     struct rpc_bytes copy = {0};
     code = request_set_bytes(r, merged.data, merged.size, &copy);

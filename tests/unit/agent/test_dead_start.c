@@ -29,7 +29,7 @@
 
 static struct {
     struct agent_fixture *f;
-    struct vain_start *v;
+    struct dead_start *v;
     const char *monitor_script; /* NULL if the monitor cannot be started */
     pid_t monitor, children[4];
     size_t child_count;
@@ -95,8 +95,8 @@ static void watch_agent(const char *program, const char *monitor_script)
 {
     the.monitor_script = monitor_script;
     assert_int_equal(
-        vain_start_watch(
-            &(struct vain_start_options){.loop = the.f->loop,
+        dead_start_watch(
+            &(struct dead_start_options){.loop = the.f->loop,
                                          .agent = start_process(program, the.f->folder, "here"),
                                          .resource_id = the.f->folder,
                                          .scratch = "here",
@@ -186,7 +186,7 @@ static void test_one_monitor_at_a_time_and_none_is_left(void **state)
     the.monitor_script = "sleep 600";
     clock_run_ms(20 * LOOK_MS);
     assert_int_equal(the.monitors, 2);
-    vain_start_free(TAKE_PTR(the.v));
+    dead_start_free(TAKE_PTR(the.v));
     assert_true(kill(the.monitor, 0) < 0 && errno == ESRCH);
 }
 
@@ -226,7 +226,7 @@ static int set_up(void **state)
 
 static int tear_down(void **state)
 {
-    vain_start_free(the.v);
+    dead_start_free(the.v);
     while (the.child_count > 0) {
         kill(-the.children[--the.child_count], SIGKILL);
         child_reap(the.children[the.child_count], NULL);

@@ -101,10 +101,10 @@ static void test_the_reason_is_found(void **state)
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char copy[1024], found[128] = "", *rest = copy, *line;
-        struct last_words words = {.line = found, .size = sizeof(found)};
+        struct error_line words = {.line = found, .size = sizeof(found)};
         snprintf(copy, sizeof(copy), "%s", cases[i].output);
         while ((line = strsep(&rest, "\n")))
-            last_words_add(&words, line);
+            error_line_add(&words, line);
         if (strcmp(found, cases[i].reason) != 0)
             fail_msg("%s: '%s'", cases[i].program, found);
     }

@@ -229,11 +229,11 @@ static void test_time_limit_after_no_answer(void **state)
 /* Returns after how many milliseconds the runner gives up. */
 static uint64_t run_in_vain(struct agent_fixture *f, enum operation_kind kind, const char *type)
 {
-    const uint64_t begun_us = clock_now_us();
+    const uint64_t begun_us = frozen_clock_us();
     assert_int_equal(begin(f, kind, type, 9900), 0);
     await_result(f);
     assert_int_equal(f->exit_code, AGENT_NOT_RUN);
-    return (clock_now_us() - begun_us) / 1000;
+    return (frozen_clock_us() - begun_us) / 1000;
 }
 
 /* A start is given up early, for another one to come. At shutdown only a stop is worth waiting for. */
@@ -478,8 +478,8 @@ int __wrap_clock_gettime(clockid_t clock, struct timespec *ret)
 {
     if (!freezes_all_clocks || clock != CLOCK_MONOTONIC)
         return __real_clock_gettime(clock, ret);
-    *ret = (struct timespec){(time_t)(clock_now_us() / 1000000),
-                             (long)(clock_now_us() % 1000000) * 1000};
+    *ret = (struct timespec){(time_t)(frozen_clock_us() / 1000000),
+                             (long)(frozen_clock_us() % 1000000) * 1000};
     return 0;
 }
 
@@ -510,7 +510,7 @@ static void test_agent_has_the_usual_limit_of_files(void **state)
     assert_return_code(getrlimit(RLIMIT_NOFILE, &limit), errno);
     limit.rlim_cur = MIN(limit.rlim_max - 1, 900u);
     assert_return_code(setrlimit(RLIMIT_NOFILE, &limit), errno);
-    descriptors_raise();
+    fd_limit_raise();
     const rlim_t usual = limit.rlim_cur;
     const pid_t pid = begin_script(f, OPERATION_START, 60000, SHOWS_PID WAITS);
     assert_return_code(prlimit(pid, RLIMIT_NOFILE, NULL, &limit), errno);

@@ -283,9 +283,9 @@ static void test_names_of_agents(void **state)
         _cleanup_free_ char *whole = text_format("a.%s", kind), *name = systemd_unit_name(whole);
         assert_string_equal(name, whole);
     }
-    assert_true(vain_start_knows("heartbeat:redis") && vain_start_knows("heartbeat:anything") &&
-                vain_start_knows("heartbeat:zabbixserver"));
-    assert_false(vain_start_knows("own:redis") || vain_start_knows("heartbeat:Dummy"));
+    assert_true(dead_start_knows("heartbeat:redis") && dead_start_knows("heartbeat:anything") &&
+                dead_start_knows("heartbeat:zabbixserver"));
+    assert_false(dead_start_knows("own:redis") || dead_start_knows("heartbeat:Dummy"));
 }
 
 static void test_control_codes(void **state)
@@ -488,12 +488,12 @@ static void test_what_stock_agents_miss(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct operation o = {.name = "monitor", .spec = (char *)cases[i][0]};
         parameters_add(&o.parameters, cases[i][1], "X");
-        silence_explain(&o, AGENT_NOT_RUNNING, reason);
+        default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
         assert_string_equal(reason, cases[i][2]);
         parameters_fini(&o.parameters);
     }
     for (size_t i = 0; i < ARRAY_SIZE(meanings); i++) {
-        silence_explain(&(struct operation){.name = "stop"}, (int)i, reason);
+        default_reason_explain(&(struct operation){.name = "stop"}, (int)i, reason);
         assert_string_equal(reason + strlen("stop gave exit code "), meanings[i]);
     }
 }
@@ -503,20 +503,20 @@ static void test_reasons_of_silent_agents(void **state)
     struct operation o = {.name = "monitor", .spec = "heartbeat:IPaddr2"};
     char reason[OUTPUT_LINE_SIZE];
     (void)state;
-    silence_explain(&o, AGENT_NOT_RUNNING, reason);
+    default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
     assert_string_equal(reason, "monitor gave exit code 7: the agent found that it does not run");
-    silence_explain(&o, 8, reason);
+    default_reason_explain(&o, 8, reason);
     assert_string_equal(reason, "monitor gave exit code 8 and no reason");
     snprintf(reason, sizeof(reason), "[findif] failed");
-    silence_look_behind(&o, "x ERROR: first\nx ERROR: Unable to find nic\nmore", reason);
+    default_reason_from_log(&o, "x ERROR: first\nx ERROR: Unable to find nic\nmore", reason);
     assert_string_equal(reason, "Unable to find nic");
     parameters_add(&o.parameters, "ip", "192.0.2.1");
-    silence_explain(&o, AGENT_NOT_RUNNING, reason);
+    default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
     assert_string_equal(reason, "this machine does not have the address 192.0.2.1");
-    silence_explain(&o, AGENT_ARGUMENTS, reason);
+    default_reason_explain(&o, AGENT_ARGUMENTS, reason);
     assert_string_equal(reason, "monitor gave exit code 2: a parameter is wrong");
     o.parameters.items[0].secret = true;
-    silence_explain(&o, AGENT_NOT_RUNNING, reason);
+    default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
     assert_null(strstr(reason, "192.0.2.1"));
     static const char *const cases[][3] = {
         {"[findif] failed", " ERROR: Unable to find nic",
@@ -527,7 +527,7 @@ static void test_reasons_of_silent_agents(void **state)
         {"[a] has failed", " ERROR: other", "[a] has failed"}};
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         snprintf(reason, sizeof(reason), "%s", cases[i][0]);
-        silence_look_behind(&o, cases[i][1], reason);
+        default_reason_from_log(&o, cases[i][1], reason);
         assert_string_equal(reason, cases[i][2]);
     }
     parameters_fini(&o.parameters);

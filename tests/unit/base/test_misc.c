@@ -68,8 +68,8 @@ static void test_descriptor_limit_is_raised_but_not_for_children(void **state)
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &own), 0);
     own.rlim_cur = 64;
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &own), 0);
-    descriptors_raise();
-    descriptors_raise(); /* must not take the raised limit for the original one */
+    fd_limit_raise();
+    fd_limit_raise(); /* must not take the raised limit for the original one */
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &now), 0);
     assert_true(now.rlim_cur == own.rlim_max);
 
@@ -78,7 +78,7 @@ static void test_descriptor_limit_is_raised_but_not_for_children(void **state)
         for (;;)
             pause();
     assert_true(child > 0);
-    descriptors_restore(child);
+    fd_limit_restore(child);
     int r = prlimit(child, RLIMIT_NOFILE, NULL, &now);
     kill(child, SIGKILL);
     waitpid(child, NULL, 0);

@@ -31,7 +31,7 @@ static char long_text[700];
 static int check_a_link(struct buffer *out)
 {
     _cleanup_free_ char *why = NULL;
-    const int r = trust_check("/proc/self/root/none", &why);
+    const int r = safe_path_check("/proc/self/root/none", &why);
     return r == -ENOENT ? buffer_printf(out, "missing") : r;
 }
 
@@ -76,8 +76,8 @@ static int convert_texts(struct buffer *out)
     r = r < 0 ? r : buffer_append_zero(&digits, 1);
     r = r < 0 ? r : base64_decode((char *)digits.data, &bytes, &size);
     r = r < 0 ? r : utf16_to_utf8(bytes, size / 2, &text);
-    r = r < 0 ? r : words_split(text, out);
-    return r < 0 ? r : words_append(out, long_text);
+    r = r < 0 ? r : shell_words_split(text, out);
+    return r < 0 ? r : shell_words_append(out, long_text);
 }
 
 static int write_json(struct buffer *out)

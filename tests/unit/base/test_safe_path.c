@@ -24,7 +24,7 @@
 static void expect(const char *path, const char *said)
 {
     _cleanup_free_ char *why = NULL;
-    int r = trust_check(path, &why);
+    int r = safe_path_check(path, &why);
     assert_int_equal(r, said[0] ? -EPERM : 0);
     if (said[0] && !strstr(why, said))
         fail_msg("%s", why);
@@ -75,7 +75,7 @@ static void who_may_replace_a_file(void **state)
 
     expect("/proc/self/exe", "");
     assert_int_equal(symlink("loop", "loop"), 0);
-    assert_int_equal(trust_check("loop", &(char *){NULL}), -ELOOP);
+    assert_int_equal(safe_path_check("loop", &(char *){NULL}), -ELOOP);
     assert_int_equal(unlink("loop"), 0);
     expect("agents/mine", "");
     expect("link", "");
@@ -90,8 +90,9 @@ static void who_may_replace_a_file(void **state)
     expect("agents/mine", "");
     expect("agents/his", "belongs to uid 54321");
     _cleanup_free_ char *who = NULL;
-    assert_int_equal(trust_check("agents", &who), 0);
-    assert_int_equal(trust_check_folder("agents", &who), -EPERM); /* anybody can add a file */
+    assert_int_equal(safe_path_check("agents", &who), 0);
+    assert_int_equal(safe_path_check_directory("agents", &who),
+                     -EPERM); /* anybody can add a file */
     assert_non_null(strstr(who, "every user can change agents"));
     assert_int_equal(chmod("agents", 0775), 0);
     expect("agents/mine", "");
@@ -134,7 +135,7 @@ static void who_may_replace_a_file(void **state)
     rmdir("home");
 
     char *why = NULL;
-    assert_int_equal(trust_check("agents/none", &why), -ENOENT);
+    assert_int_equal(safe_path_check("agents/none", &why), -ENOENT);
     assert_null(why);
     unlink("link");
     unlink("agents/mine");
@@ -147,7 +148,7 @@ int main(int argc, char **argv)
 {
     _cleanup_free_ char *why = NULL;
     if (argc > 1) /* see copy_trusts() */
-        return trust_check(argv[1], &why) == 0 ? 0 : DISTRUSTS;
+        return safe_path_check(argv[1], &why) == 0 ? 0 : DISTRUSTS;
     const struct CMUnitTest tests[] = {cmocka_unit_test(who_may_replace_a_file)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

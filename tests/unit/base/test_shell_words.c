@@ -16,7 +16,7 @@
 static void expect(const char *line, int result, const char *words)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
-    assert_int_equal(words_split(line, &b), result);
+    assert_int_equal(shell_words_split(line, &b), result);
     if (result < 0)
         return;
     for (size_t i = 0; i < b.size; i++)
@@ -46,11 +46,11 @@ static void test_what_is_joined_is_split(void **state)
     _cleanup_(buffer_fini) struct buffer line = {0}, again = {0};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-        assert_int_equal(words_append(&line, words[i]), 0);
+        assert_int_equal(shell_words_append(&line, words[i]), 0);
     assert_int_equal(buffer_append(&line, "", 1), 0);
     assert_string_equal((char *)line.data,
                         "plain '' 'two words' 'it'\\''s' 'a\"b\\c' 'two\nlines' $x");
-    assert_int_equal(words_split((char *)line.data, &again), 0);
+    assert_int_equal(shell_words_split((char *)line.data, &again), 0);
     const char *at = (char *)again.data;
     for (size_t i = 0; i < ARRAY_SIZE(words); at += strlen(at) + 1, i++)
         assert_string_equal(at, words[i]);
@@ -71,14 +71,14 @@ static void test_slips_between_words(void **state)
     char longest[LONGEST_SLIPS + 2] = "";
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        assert_int_equal(text_slips(cases[i].a, cases[i].b), cases[i].slips);
-        assert_int_equal(text_slips(cases[i].b, cases[i].a), cases[i].slips);
+        assert_int_equal(edit_distance(cases[i].a, cases[i].b), cases[i].slips);
+        assert_int_equal(edit_distance(cases[i].b, cases[i].a), cases[i].slips);
     }
     memset(longest, 'a', LONGEST_SLIPS);
-    assert_int_equal(text_slips(longest, longest), 0);
+    assert_int_equal(edit_distance(longest, longest), 0);
     longest[LONGEST_SLIPS] = 'a';
-    assert_int_equal(text_slips(longest, longest + 1), LONGEST_SLIPS);
-    assert_int_equal(text_slips(longest + 1, longest), LONGEST_SLIPS);
+    assert_int_equal(edit_distance(longest, longest + 1), LONGEST_SLIPS);
+    assert_int_equal(edit_distance(longest + 1, longest), LONGEST_SLIPS);
 }
 
 static void test_each_special_character_is_quoted(void **state)
@@ -86,7 +86,7 @@ static void test_each_special_character_is_quoted(void **state)
     (void)state;
     for (const char *c = "\t\"\\"; *c; c++) {
         _cleanup_(buffer_fini) struct buffer line = {0};
-        assert_int_equal(words_append(&line, (char[]){*c, 0}), 0);
+        assert_int_equal(shell_words_append(&line, (char[]){*c, 0}), 0);
         assert_int_equal(line.size, 3);
     }
 }

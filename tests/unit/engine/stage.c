@@ -78,7 +78,7 @@ static void _printf_(1, 2) report(const char *format, ...)
 /* Each scene begins at midnight, 1,000 seconds after the machine's start. */
 WRAP(int, clock_gettime, clockid_t clock, struct timespec *ret)
 {
-    const uint64_t us = clock_now_us() - the.opened_us;
+    const uint64_t us = frozen_clock_us() - the.opened_us;
     assert_true(clock == CLOCK_REALTIME || clock == CLOCK_BOOTTIME);
     ret->tv_sec = (time_t)(us / 1000000) + (clock == CLOCK_REALTIME ? 946684800 : 1000);
     ret->tv_nsec = (long)(us % 1000000) * 1000;
@@ -573,7 +573,7 @@ void stage_open(void)
     assert_true(loop || sd_event_new(&loop) >= 0);
     the = (struct stage){
         .model = model_create(),
-        .opened_us = clock_now_us(),
+        .opened_us = frozen_clock_us(),
         .options = {
             .loop = loop,
             .host = {.store = on_store, .fail = on_fail, .ready = on_ready, .answer = on_answer},

@@ -216,7 +216,7 @@ static void the_adapter_has_the_usual_limit_of_files(void **state)
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
     limit.rlim_cur = 300;
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
-    descriptors_raise();
+    fd_limit_raise();
     start_script(*state, &s, "read line; echo [$(ulimit -n)]; read line");
     assert_int_equal(send_to_script(&s, "now\n"), 0);
     await_count(*state, &s.line_count, 1);

@@ -537,7 +537,7 @@ static void test_spare_blocks_are_given_up_and_restored(void **state)
     arm(false, 0);
     assert_int_equal(journal_make_room(j), 0);
     expect_synced("blocks ");
-    assert_int_equal(spare_fill(scratch->path), 0);
+    assert_int_equal(cow_reserve_fill(scratch->path), 0);
     expect_synced("");
 
     journal_use_reserve(j);
@@ -546,7 +546,7 @@ static void test_spare_blocks_are_given_up_and_restored(void **state)
     assert_int_equal(size_of("-spare/blocks"), 14 << 20);
     expect_synced("blocks ");
     arm(false, 1);
-    assert_int_equal(spare_fill(scratch->path), -EIO);
+    assert_int_equal(cow_reserve_fill(scratch->path), -EIO);
     assert_int_equal(size_of("-spare/blocks"), 16 << 20);
 
     /* A journal opens on a full disk too. This one has to store that it is a copy. */

@@ -346,15 +346,15 @@ static void test_spare_blocks_are_in_a_private_folder(void **state)
     _cleanup_free_ char *name = text_format("%s/blocks", folder);
     struct stat st;
     for (int round = 0; round < 2; round++) {
-        assert_int_equal(spare_fill(s->path), 0);
+        assert_int_equal(cow_reserve_fill(s->path), 0);
         assert_return_code(stat(name, &st), errno);
         assert_int_equal(st.st_size, 16 << 20);
         assert_int_equal(st.st_mode & 0777, 0600);
-        assert_true(spare_release(s->path));
+        assert_true(cow_reserve_release(s->path));
     }
     assert_return_code(stat(folder, &st), errno);
     assert_int_equal(st.st_mode & 0777, 0700);
-    assert_int_equal(spare_remove(s->path), 0);
+    assert_int_equal(cow_reserve_remove(s->path), 0);
 }
 
 /* The blocks that a journal has in reserve last for several full disks. */
@@ -365,17 +365,17 @@ static void test_spare_blocks_go_piece_by_piece(void **state)
     _cleanup_free_ char *folder = text_format("%s-spare", s->path);
     _cleanup_free_ char *name = text_format("%s/blocks", folder);
     struct stat st;
-    assert_false(spare_release(s->path));
+    assert_false(cow_reserve_release(s->path));
     assert_return_code(mkdir(folder, 0700), errno);
     _cleanup_close_ int fd = open(name, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     assert_return_code(ftruncate(fd, 5 * mib), errno);
     for (size_t i = 0; i < sizeof(left) / sizeof(left[0]); i++) {
-        assert_true(spare_release(s->path));
+        assert_true(cow_reserve_release(s->path));
         assert_return_code(fstat(fd, &st), errno);
         assert_int_equal(st.st_size, left[i] * mib);
     }
-    assert_false(spare_release(s->path));
-    assert_int_equal(spare_remove(s->path), 0);
+    assert_false(cow_reserve_release(s->path));
+    assert_int_equal(cow_reserve_remove(s->path), 0);
     assert_int_equal(access(folder, F_OK), -1);
 }
 

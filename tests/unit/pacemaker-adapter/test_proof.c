@@ -66,7 +66,7 @@ static void say(const char *action, const char *node, enum outcome outcome)
                               .action = action,
                               .has_succeeded = outcome != FAILED,
                               .is_manual = outcome == CONFIRMED};
-    proofs_event(t.adapter.proofs, &e);
+    fencing_proofs_event(t.adapter.proofs, &e);
 }
 
 /* ---- the tests ---- */
@@ -79,15 +79,15 @@ static int setup(void **state)
     xmlDoc *doc = xmlReadMemory(CIB, sizeof(CIB) - 1, NULL, NULL, 0);
     t.adapter.tree = xmlDocGetRootElement(doc);
     assert_int_equal(cib_state_create(t.adapter.tree, 0, &t.adapter.state), 0);
-    t.adapter.proofs = proofs_create(&t.adapter);
-    proofs_connected(t.adapter.proofs, &t.fencer);
+    t.adapter.proofs = fencing_proofs_create(&t.adapter);
+    fencing_proofs_connected(t.adapter.proofs, &t.fencer);
     return 0;
 }
 
 static int teardown(void **state)
 {
     (void)state;
-    proofs_destroy(t.adapter.proofs);
+    fencing_proofs_destroy(t.adapter.proofs);
     cib_state_destroy(t.adapter.state);
     xmlFreeDoc(t.adapter.tree->doc);
     return 0;
@@ -95,8 +95,8 @@ static int teardown(void **state)
 
 static void mark(void)
 {
-    proofs_mark(t.adapter.proofs, "2", 6); /* only the last number counts */
-    proofs_mark(t.adapter.proofs, "2", 7);
+    fencing_proofs_mark(t.adapter.proofs, "2", 6); /* only the last number counts */
+    fencing_proofs_mark(t.adapter.proofs, "2", 7);
     while (!t.marked)
         g_main_context_iteration(NULL, TRUE);
     assert_int_equal(t.number, 7);
@@ -124,7 +124,7 @@ static void a_reset_before_the_mark_is_none(void **state)
 {
     (void)state;
     t.fencer.is_busy = true;
-    proofs_mark(t.adapter.proofs, "2", 7);
+    fencing_proofs_mark(t.adapter.proofs, "2", 7);
     for (int i = 0; i < 5; i++)
         g_main_context_iteration(NULL, TRUE);
     say("reboot", "node2", DONE);
@@ -154,9 +154,9 @@ static void a_lost_connection_takes_the_proof_along(void **state)
     mark();
     say("reboot", "node2", DONE);
     assert_true(t.fenced);
-    proofs_connected(t.adapter.proofs, NULL);
+    fencing_proofs_connected(t.adapter.proofs, NULL);
     assert_false(t.marked || t.fenced);
-    proofs_connected(t.adapter.proofs, &t.fencer);
+    fencing_proofs_connected(t.adapter.proofs, &t.fencer);
     while (!t.marked)
         g_main_context_iteration(NULL, TRUE);
     assert_false(t.fenced);
