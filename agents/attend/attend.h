@@ -28,13 +28,6 @@ static inline const char *getenv_or(const char *name, const char *otherwise)
     return value && *value ? value : otherwise;
 }
 
-static inline int64_t attend_now_ms(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 /* ---- shell_line.c ---- */
 
 /* Returns the line for `sh -c`, malloc'ed, or NULL if out of memory. A simple command gets an `exec`, so that the

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "attend.h"
+#include "base/clock.h"
 
 #define FILES_MS 100 /* interval at which the files are checked */
 #define KILL_MS 2000 /* a process that waits for a disk may outlast SIGKILL */
@@ -20,10 +21,10 @@ static bool does_any_file_exist(char *const files[])
 
 static void kill_check_processes(const struct command *c)
 {
-    const int64_t deadline = attend_now_ms() + KILL_MS;
+    const int64_t deadline = clock_now_ms(CLOCK_MONOTONIC) + KILL_MS;
     pid_t ended;
 
-    while ((ended = waitpid(-1, NULL, WNOHANG)) >= 0 && attend_now_ms() < deadline) {
+    while ((ended = waitpid(-1, NULL, WNOHANG)) >= 0 && clock_now_ms(CLOCK_MONOTONIC) < deadline) {
         if (ended > 0)
             continue;
         descendants_signal(SIGKILL, 0);
@@ -34,7 +35,7 @@ static void kill_check_processes(const struct command *c)
 
 int check_command_run(int64_t limit_ms, char *const files[])
 {
-    const int64_t deadline = attend_now_ms() + limit_ms;
+    const int64_t deadline = clock_now_ms(CLOCK_MONOTONIC) + limit_ms;
     char end[LINE_SIZE + 100];
     struct command c;
     struct lines output;
@@ -49,7 +50,7 @@ int check_command_run(int64_t limit_ms, char *const files[])
         return EXIT_FAILURE;
     }
     lines_init(&output, c.output, false);
-    while (!has_ended && !is_cancelled && attend_now_ms() < deadline) {
+    while (!has_ended && !is_cancelled && clock_now_ms(CLOCK_MONOTONIC) < deadline) {
         struct pollfd fds[] = {{.fd = output.fd, .events = POLLIN},
                                {.fd = c.signals, .events = POLLIN}};
         poll(fds, 2, FILES_MS);

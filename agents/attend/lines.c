@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "attend.h"
+#include "base/clock.h"
 
 #define READ_SIZE 4096
 #define RECENT_MS 3000     /* an older line may have nothing to do with the end */
@@ -21,7 +22,7 @@ void lines_init(struct lines *l, int fd, bool is_logged)
 
 static void lines_complete(struct lines *l)
 {
-    const int64_t now = attend_now_ms();
+    const int64_t now = clock_now_ms(CLOCK_MONOTONIC);
 
     l->line[l->size] = '\0';
     if (now - l->last_ms > UNRELATED_MS)
@@ -69,7 +70,7 @@ void lines_drain(struct lines *l)
 
 void lines_describe_end(const struct lines *l, int status, char *ret, size_t size)
 {
-    const int64_t age_ms = attend_now_ms() - l->last_ms;
+    const int64_t age_ms = clock_now_ms(CLOCK_MONOTONIC) - l->last_ms;
     const bool is_recent = age_ms <= RECENT_MS;
     char age[64] = "";
 

@@ -12,6 +12,7 @@
 
 #include "attend.h"
 #include "base/buffer.h"
+#include "base/clock.h"
 #include "base/macro.h"
 #include "base/quote.h"
 
@@ -175,7 +176,7 @@ static bool log_queue_is_full(void)
 
 static bool log_queue_is_hung(void)
 {
-    return queue.count > 0 && attend_now_ms() - queue.progress_ms >= HUNG_MS;
+    return queue.count > 0 && clock_now_ms(CLOCK_MONOTONIC) - queue.progress_ms >= HUNG_MS;
 }
 
 bool log_queue_is_busy(void)
@@ -189,7 +190,7 @@ static bool log_queue_append(const char *line)
     if (buffer_append(&queue.lines, line, strlen(line) + 1) < 0)
         return false;
     if (queue.count++ == 0)
-        queue.progress_ms = attend_now_ms();
+        queue.progress_ms = clock_now_ms(CLOCK_MONOTONIC);
     return true;
 }
 
@@ -228,7 +229,7 @@ int log_queue_send(struct pollfd *ret)
             break;
         queue.first += strlen(line) + 1;
         queue.count--;
-        queue.progress_ms = attend_now_ms();
+        queue.progress_ms = clock_now_ms(CLOCK_MONOTONIC);
         log_queue_report_loss();
     }
     if (queue.first > 0 && queue.first >= queue.lines.size / 2) {
@@ -266,8 +267,9 @@ void log_queue_finish(const struct command *c)
     /* A stop waits for this process, so another one waits for the log. */
     if (queue.count == 0 || fork() != 0)
         return;
-    queue.progress_ms = attend_now_ms();
-    while (log_queue_send(&fds[0]) >= 0 && attend_now_ms() - queue.progress_ms < LINGER_MS &&
+    queue.progress_ms = clock_now_ms(CLOCK_MONOTONIC);
+    while (log_queue_send(&fds[0]) >= 0 &&
+           clock_now_ms(CLOCK_MONOTONIC) - queue.progress_ms < LINGER_MS &&
            access(queue.scratch, F_OK) == 0) {
         poll(fds, 2, RETRY_MS);
         if (command_read_signal(c) != 0)

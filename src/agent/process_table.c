@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "base/buffer.h"
+#include "base/clock.h"
 #include "base/macro.h"
 
 #define INSTANCE "OCF_RESOURCE_INSTANCE="
@@ -74,26 +75,15 @@ enum process_owner process_read_owner(pid_t pid, const char *resource_id)
     return OWNER_UNKNOWN;
 }
 
-#define NS_PER_S 1000000000ll
-
-static int64_t boot_time_ns(void)
-{
-    struct timespec now, running;
-
-    clock_gettime(CLOCK_REALTIME, &now);
-    clock_gettime(CLOCK_BOOTTIME, &running);
-    return (now.tv_sec - running.tv_sec) * NS_PER_S + now.tv_nsec - running.tv_nsec;
-}
-
 int64_t machine_started_at(void)
 {
-    return boot_time_ns() / NS_PER_S;
+    return clock_boot_time_ns() / NS_PER_S;
 }
 
 /* Rounds only the sum. Rounding both parts could miss the time of a start by two seconds. */
 int64_t process_started_at(const struct process_entry *e)
 {
-    return (boot_time_ns() + (int64_t)e->start_ticks * (NS_PER_S / sysconf(_SC_CLK_TCK))) /
+    return (clock_boot_time_ns() + (int64_t)e->start_ticks * (NS_PER_S / sysconf(_SC_CLK_TCK))) /
            NS_PER_S;
 }
 

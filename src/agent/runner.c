@@ -18,6 +18,7 @@
 #include "agent/scratch.h"
 #include "agent/start_note.h"
 #include "agent/watch.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/map.h"
@@ -140,11 +141,9 @@ static void watch_running_resource(const struct operation *o)
 {
     _cleanup_free_ char *agent = text_format("%s%s", o->class->prefix, o->spec);
     const bool is_start = o->kind == OPERATION_START;
-    struct timespec now;
 
     /* The loop's time is that of its wake-up, which can be long ago on a busy machine. */
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    const uint64_t now_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+    const uint64_t now_us = (uint64_t)(clock_now_ns(CLOCK_MONOTONIC) / NS_PER_US);
     const int64_t ended = is_start ? time(NULL) : 0;
     const int64_t began = is_start ? ended - (int64_t)((now_us - o->begun_us) / 1000000) : 0;
     if (is_start)

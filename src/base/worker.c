@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <sys/eventfd.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 
 struct job_queue {
@@ -193,12 +194,10 @@ void worker_destroy(struct worker *w)
 
 void worker_abandon(struct worker *w, unsigned patience_s)
 {
-    struct timespec until;
     if (!w)
         return;
     worker_tell_end(w);
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += patience_s;
+    const struct timespec until = clock_deadline(patience_s * NS_PER_S);
     pthread_mutex_lock(&w->lock);
     for (int r = 0; w->running > 0 && r == 0;)
         r = pthread_cond_clockwait(&w->submitted, &w->lock, CLOCK_MONOTONIC, &until);

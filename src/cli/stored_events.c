@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/cli.h"
 
+#include "base/clock.h"
+
 /* This file reads events that are already stored. */
 
-#define NS_PER_S 1000000000ll
 #define STORED_STEP_MS 20
 #define STORED_PATIENCE_MS 30000 /* longest wait for a service that does not answer */
 

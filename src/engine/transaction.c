@@ -4,6 +4,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
+
 struct change_actor engine_actor(const struct engine_options *o, enum change_reason reason)
 {
     return (struct change_actor){.node = o->node_name,
@@ -16,9 +18,7 @@ struct change_actor engine_actor(const struct engine_options *o, enum change_rea
 void engine_begin(const struct engine_options *o, const struct change_actor *actor,
                   struct model_output *out)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    model_begin(o->model, (int64_t)now.tv_sec * 1000000000 + now.tv_nsec, actor, out);
+    model_begin(o->model, clock_now_ns(CLOCK_REALTIME), actor, out);
 }
 
 bool engine_end(const struct engine_options *o, struct model_output *out,

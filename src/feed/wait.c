@@ -5,6 +5,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "feed/feed.h"
 #include "feed/layout.h"
@@ -41,10 +42,7 @@ uint32_t feed_ticket(const struct feed *f)
 static int wait_on_shared_word(const struct feed *f, uint32_t ticket, uint32_t bits,
                                const struct timespec *deadline)
 {
-    struct timespec until;
-
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += MAX_WAIT_S;
+    const struct timespec until = clock_deadline(MAX_WAIT_S * NS_PER_S);
     bool to_deadline =
         deadline && (deadline->tv_sec < until.tv_sec ||
                      (deadline->tv_sec == until.tv_sec && deadline->tv_nsec <= until.tv_nsec));
@@ -211,13 +209,7 @@ void feed_wake_waiters(struct feed_waiters *w, pthread_mutex_t *lock)
 
     w->wakers++;
     while (wake_listed_waiters(w, round)) {
-        struct timespec until;
-        clock_gettime(CLOCK_MONOTONIC, &until);
-        until.tv_nsec += WAKE_AGAIN_NS;
-        if (until.tv_nsec >= 1000000000) {
-            until.tv_nsec -= 1000000000;
-            until.tv_sec++;
-        }
+        const struct timespec until = clock_deadline(WAKE_AGAIN_NS);
         wait_for_return(w, lock, &until);
     }
     w->wakers--;

@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "feed/feed.h"
 #include "feed/layout.h"
@@ -197,11 +198,9 @@ void feed_writer_begin(struct feed_writer *w, uint64_t revision_before)
 
 void feed_writer_begin_incarnation(struct feed_writer *w)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
     w->page->incarnation_revision =
         atomic_load_explicit(&w->page->head_revision, memory_order_relaxed) + 1;
-    w->page->incarnation_began_ns = (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+    w->page->incarnation_began_ns = clock_now_ns(CLOCK_MONOTONIC);
 }
 
 void feed_set_quorum(struct feed_writer *w, bool quorate)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 
@@ -34,13 +35,6 @@
 #define FEED_CHUNK (32u << 10)
 /* After a failure, the port reads the journal again after this time, if nothing else wakes it earlier. */
 #define RETRY_NS 1000000000ll
-
-static int64_t notify_now_ns(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (int64_t)t.tv_sec * 1000000000 + t.tv_nsec;
-}
 
 static pthread_mutex_t list_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct notify_port *first_port;
@@ -228,7 +222,7 @@ static void notify_port_journal_fetched(struct session_read *read)
 
     pthread_mutex_lock(&p->lock);
     if (port_reader_fetched(&p->reader, f->number, read->error, &read->records, read->first)) {
-        p->retry_ns = notify_now_ns() + RETRY_NS;
+        p->retry_ns = clock_now_ns(CLOCK_MONOTONIC) + RETRY_NS;
         notify_port_changed_locked(p);
     }
     pthread_mutex_unlock(&p->lock);
@@ -265,8 +259,6 @@ static uint32_t notify_port_fetch_journal(struct port_reader *r, uint64_t from, 
 static uint32_t notify_port_bind_locked(struct notify_port *p, struct notify_session **session,
                                         struct feed *feed, uint64_t generation)
 {
-    struct timespec now;
-
     p->port = port_create(p->version, session_cluster_name((*session)->session),
                           feed_head_revision(feed) + 1);
     if (!p->port)
@@ -275,10 +267,9 @@ static uint32_t notify_port_bind_locked(struct notify_port *p, struct notify_ses
     p->generation = generation;
     p->history = session_history_of((*session)->session, generation);
     p->session = TAKE_PTR(*session);
-    clock_gettime(CLOCK_REALTIME, &now);
     if (p->session->table)
         p->slot = port_table_add(p->session->table, lib_handle_number(p->api_handle), p->version,
-                                 (int64_t)now.tv_sec * 1000000000 + now.tv_nsec);
+                                 clock_now_ns(CLOCK_REALTIME));
     p->state = NOTIFY_BOUND;
     return 0;
 }
@@ -373,7 +364,7 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
 {
     struct port_reader *r = &p->reader;
 
-    if (r->state == FETCH_FAILED && p->retry_ns <= notify_now_ns())
+    if (r->state == FETCH_FAILED && p->retry_ns <= clock_now_ns(CLOCK_MONOTONIC))
         port_reader_retry(r);
     /* A handle was closed, and the revision of that is not known yet. It may have come before the changes that
      * the feed does not have yet. */
@@ -426,11 +417,12 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds, bo
             break;
 
         if (deadline_ns == 0)
-            deadline_ns =
-                milliseconds == INFINITE ? INT64_MAX : notify_now_ns() + milliseconds * 1000000ll;
+            deadline_ns = milliseconds == INFINITE
+                              ? INT64_MAX
+                              : clock_now_ns(CLOCK_MONOTONIC) + milliseconds * 1000000ll;
         int64_t until_ns = deadline_ns;
         if (result == PORT_UNAVAILABLE)
-            until_ns = MIN(until_ns, notify_now_ns() + RETRY_NS);
+            until_ns = MIN(until_ns, clock_now_ns(CLOCK_MONOTONIC) + RETRY_NS);
         const struct timespec until = {until_ns / 1000000000, until_ns % 1000000000};
         /* The port needs nothing from the feed until it has read the journal. */
         struct feed *feed = result == PORT_UNAVAILABLE ? NULL : p->reader.feed;

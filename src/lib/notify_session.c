@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/notify_port.h"
@@ -187,10 +188,8 @@ static bool notify_port_has_owner_locked(const struct notify_port *p, uint64_t o
 void notify_handle_closed(const void *handle)
 {
     const uint64_t owner = lib_handle_number(handle);
-    struct timespec now;
     /* Must be earlier than the start of a service that is found below. */
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    const int64_t closed_ns = (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+    const int64_t closed_ns = clock_now_ns(CLOCK_MONOTONIC);
 
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         _cleanup_(notify_session_unrefp) struct notify_session *ns = NULL;

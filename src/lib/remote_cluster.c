@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/session_internal.h"
@@ -25,7 +26,7 @@ uint32_t random_below(uint32_t limit)
 {
     uint32_t number;
     if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
-        number = ((uint32_t)session_now_ms() + (uint32_t)getpid()) * 2654435761u >> 8;
+        number = ((uint32_t)clock_now_ms(CLOCK_MONOTONIC) + (uint32_t)getpid()) * 2654435761u >> 8;
     return number % limit;
 }
 
@@ -120,7 +121,7 @@ static int look_up_host(const struct service_address *name, int64_t deadline_ms,
     *l = (struct lookup_job){.job = {.run = lookup_job_run, .destroy = lookup_job_destroy},
                              .result = EAI_FAIL};
     host_and_port_parse(name->path, 0, &l->name);
-    const int64_t left_ms = deadline_ms - session_now_ms();
+    const int64_t left_ms = deadline_ms - clock_now_ms(CLOCK_MONOTONIC);
     const int r = slow_job_run(&l->job, (unsigned)MAX(left_ms, RESOLVE_MIN_MS), cancel_fd);
     if (r < 0)
         return r == -ENOMEM ? EAI_MEMORY : EAI_AGAIN;
@@ -168,7 +169,7 @@ uint32_t remote_cluster_find_first_addresses(struct remote_cluster *c,
                                              struct address_list *addresses)
 {
     const struct address_list *names = &c->given_names;
-    const int64_t deadline_ms = session_now_ms() + (int64_t)RESOLVE_TIMEOUT_S * 1000;
+    const int64_t deadline_ms = clock_now_ms(CLOCK_MONOTONIC) + (int64_t)RESOLVE_TIMEOUT_S * 1000;
     int first_result = 0;
     size_t looked_up = 0;
     for (size_t i = 0; i < names->count; i++)
@@ -184,22 +185,23 @@ uint32_t remote_cluster_find_first_addresses(struct remote_cluster *c,
         return explain_failed_lookup(c, first_result);
     c->given_count = c->resolved.count;
     if (looked_up == names->count)
-        c->resolved_at_ms = session_now_ms();
+        c->resolved_at_ms = clock_now_ms(CLOCK_MONOTONIC);
     return address_list_add_all(addresses, &c->resolved) < 0 ? ERR_NOT_ENOUGH_MEMORY : 0;
 }
 
 void remote_cluster_resolve(struct remote_cluster *c, int cancel_fd, struct address_list *addresses)
 {
     struct address_list found = {0};
-    const int64_t deadline_ms = session_now_ms() + (int64_t)RESOLVE_TIMEOUT_S * 1000;
-    if (c->resolved_at_ms != 0 && session_now_ms() - c->resolved_at_ms < RESOLVE_AGAIN_MS)
+    const int64_t deadline_ms = clock_now_ms(CLOCK_MONOTONIC) + (int64_t)RESOLVE_TIMEOUT_S * 1000;
+    if (c->resolved_at_ms != 0 &&
+        clock_now_ms(CLOCK_MONOTONIC) - c->resolved_at_ms < RESOLVE_AGAIN_MS)
         return;
     for (size_t i = 0; i < c->given_names.count; i++)
         look_up_host(&c->given_names.items[i], deadline_ms, cancel_fd, &found);
     const size_t given_count = found.count;
     for (size_t i = 0; i < c->node_names.count; i++)
         look_up_host(&c->node_names.items[i], deadline_ms, cancel_fd, &found);
-    c->resolved_at_ms = session_now_ms();
+    c->resolved_at_ms = clock_now_ms(CLOCK_MONOTONIC);
     if (found.count == 0)
         return;
     address_list_fini(&c->resolved);

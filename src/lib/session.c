@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/text.h"
@@ -19,13 +20,6 @@
 
 #define SESSION_CALL_TIMEOUT_MAX_S 86400
 #define DEFAULT_SOCKET "/run/clusport/clusport.sock"
-
-int64_t session_now_ms(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
 
 /* ---- identity of a thread ---- */
 
@@ -183,7 +177,7 @@ static struct rpc_client *detach_locked(struct session *s, uint64_t generation)
 {
     if (!s->client || s->generation != generation)
         return NULL;
-    s->lost_at_ms = session_now_ms();
+    s->lost_at_ms = clock_now_ms(CLOCK_MONOTONIC);
     s->has_hung = rpc_client_unresponsive(s->client);
     return TAKE_PTR(s->client);
 }

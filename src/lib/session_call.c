@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/result.h"
@@ -24,7 +25,7 @@ struct retry_state {
  * long before the call, one attempt is enough. */
 static bool wait_before_retry(struct session *s, struct retry_state *p)
 {
-    int64_t now = session_now_ms();
+    int64_t now = clock_now_ms(CLOCK_MONOTONIC);
     if (p->since_ms == 0) {
         p->since_ms = now;
         p->step_ms = SESSION_RETRY_FIRST_MS;
@@ -33,11 +34,7 @@ static bool wait_before_retry(struct session *s, struct retry_state *p)
     int64_t since = s->client ? p->since_ms : MIN(p->since_ms, s->lost_at_ms);
     bool again = !s->ending && s->generation > 0 && now - since < SESSION_RETRY_MS;
     if (again) {
-        struct timespec until;
-        clock_gettime(CLOCK_MONOTONIC, &until);
-        until.tv_nsec += p->step_ms * 1000000;
-        until.tv_sec += until.tv_nsec / 1000000000;
-        until.tv_nsec %= 1000000000;
+        const struct timespec until = clock_deadline(p->step_ms * NS_PER_MS);
         pthread_cond_timedwait(&s->settled, &s->lock, &until);
     }
     pthread_mutex_unlock(&s->lock);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/session_internal.h"
@@ -86,7 +87,7 @@ uint32_t service_check_quorum(struct rpc_client *client)
 static bool history_is_replaced(struct session *s, const struct attempt_result *other,
                                 bool all_answered)
 {
-    int64_t now = session_now_ms();
+    int64_t now = clock_now_ms(CLOCK_MONOTONIC);
     const char *name = other->client ? other->history->name : NULL;
     if (!name || !s->other || strcmp(s->other, name) != 0) {
         free(s->other);

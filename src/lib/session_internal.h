@@ -82,7 +82,6 @@ bool session_unresponsive(struct session *s);
 void session_detach(struct session *s, uint64_t generation);
 /* Replaces the connection with this generation by one to another node that has quorum, if there is such a node. */
 void session_change_node(struct session *s, uint64_t generation);
-int64_t session_now_ms(void); /* CLOCK_MONOTONIC */
 
 static inline void session_client_unrefp(struct rpc_client **c)
 {

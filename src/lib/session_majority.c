@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/session_internal.h"
@@ -35,7 +36,8 @@ static uint32_t leave_unusable_node(struct session *s, bool waits_first)
     struct majority_search *m = &s->majority;
     pthread_mutex_lock(&s->lock);
     const uint64_t generation = s->generation;
-    const bool is_due = m->has_other_nodes && !m->is_checking && session_now_ms() >= m->due_ms;
+    const bool is_due =
+        m->has_other_nodes && !m->is_checking && clock_now_ms(CLOCK_MONOTONIC) >= m->due_ms;
     m->is_checking |= is_due;
     const int pause_ms = m->pause_ms;
     pthread_mutex_unlock(&s->lock);
@@ -54,11 +56,11 @@ static uint32_t leave_unusable_node(struct session *s, bool waits_first)
     if (has_stayed && is_unusable) {
         m->pause_ms =
             MIN(MAX(2 * pause_ms, waits_first ? GRACE_MS : CHECK_INTERVAL_MS), LONGEST_PAUSE_MS);
-        m->due_ms =
-            session_now_ms() + m->pause_ms + (s->remote ? random_below(SESSION_SPREAD_MS) : 0);
+        m->due_ms = clock_now_ms(CLOCK_MONOTONIC) + m->pause_ms +
+                    (s->remote ? random_below(SESSION_SPREAD_MS) : 0);
     } else if (has_stayed) {
         m->pause_ms = 0;
-        m->due_ms = session_now_ms() + CHECK_INTERVAL_MS;
+        m->due_ms = clock_now_ms(CLOCK_MONOTONIC) + CHECK_INTERVAL_MS;
     }
     if (client && error == 0 && !s->connecting)
         free(TAKE_PTR(s->other)); /* the session's history works, so no other one replaces it */
@@ -80,7 +82,8 @@ static void *majority_thread(void *argument)
     struct session *s = argument;
     pthread_mutex_lock(&s->lock);
     while (!s->ending) {
-        const int64_t until_ms = MAX(s->majority.due_ms, session_now_ms() + CHECK_INTERVAL_MS);
+        const int64_t until_ms =
+            MAX(s->majority.due_ms, clock_now_ms(CLOCK_MONOTONIC) + CHECK_INTERVAL_MS);
         const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
         if (pthread_cond_timedwait(&s->settled, &s->lock, &until) == 0)
             continue;
@@ -106,5 +109,5 @@ void session_majority_reset_locked(struct session *s, const struct attempt_resul
     s->majority.has_other_nodes = connected->has_other_nodes;
     s->majority.pause_ms = 0;
     s->majority.due_ms =
-        session_now_ms() + (connected->may_have_better_node ? 0 : CHECK_INTERVAL_MS);
+        clock_now_ms(CLOCK_MONOTONIC) + (connected->may_have_better_node ? 0 : CHECK_INTERVAL_MS);
 }

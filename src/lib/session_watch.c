@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/session_internal.h"
@@ -74,7 +75,7 @@ static bool wait_for_stop(struct session *s, int ms)
         return true;
     int n = poll(&stop, 1, ms);
     if (n < 0 && errno != EINTR) /* poll() failed for lack of memory */
-        nanosleep(&(struct timespec){.tv_nsec = ms * 1000000L}, NULL);
+        nanosleep(&(struct timespec){.tv_nsec = ms * NS_PER_MS}, NULL);
     return n > 0 && watch_is_stopped(s, &stop.fd);
 }
 
@@ -111,7 +112,7 @@ static bool wait_for_hang_up(struct session *s, uint64_t generation)
 /* Waits for a random time, or until another thread has connected or the session ends. */
 static void wait_for_turn_to_log_in(struct session *s)
 {
-    const int64_t until_ms = session_now_ms() + random_below(SESSION_SPREAD_MS);
+    const int64_t until_ms = clock_now_ms(CLOCK_MONOTONIC) + random_below(SESSION_SPREAD_MS);
     const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
     pthread_mutex_lock(&s->lock);
     while (!s->ending && (!s->client || rpc_client_broken(s->client)) &&
@@ -123,7 +124,7 @@ static void wait_for_turn_to_log_in(struct session *s)
 /* Tries to connect until it succeeds. Returns true if the watch must end. */
 static bool connect_again(struct session *s, uint64_t *ret_generation)
 {
-    int64_t since = session_now_ms();
+    int64_t since = clock_now_ms(CLOCK_MONOTONIC);
     bool given_up = false;
     for (int step = SESSION_RETRY_FIRST_MS;; step = MIN(step * 2, SESSION_RETRY_STEP_MS)) {
         _cleanup_(session_client_unrefp) struct rpc_client *client = NULL;
@@ -131,7 +132,7 @@ static bool connect_again(struct session *s, uint64_t *ret_generation)
             wait_for_turn_to_log_in(s);
         if (session_attach(s, &client, ret_generation) == 0)
             return false;
-        if (!given_up && session_now_ms() - since >= SESSION_RETRY_MS) {
+        if (!given_up && clock_now_ms(CLOCK_MONOTONIC) - since >= SESSION_RETRY_MS) {
             given_up = true;
             s->watch->given_up(s);
         }

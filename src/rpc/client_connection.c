@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/text.h"
@@ -19,28 +20,17 @@ const struct rpc_interface *const client_interfaces[CLIENT_INTERFACES] = {&rpc_c
 
 /* ---- time ---- */
 
-static int64_t client_now_ms(void)
-{
-    struct timespec t;
-
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
 int64_t client_deadline(unsigned timeout_ms)
 {
-    return timeout_ms != 0 ? client_now_ms() + timeout_ms : INT64_MAX;
+    return timeout_ms != 0 ? clock_now_ms(CLOCK_MONOTONIC) + timeout_ms : INT64_MAX;
 }
 
-/* A time to come is rounded up, so that no wait ends early. One that has passed stays in the past. */
+/* Rounds a future deadline up, so that no wait ends early. One that has passed stays in the past. */
 int64_t client_deadline_at(const struct timespec *time)
 {
-    struct timespec now;
-
     if (!time)
         return INT64_MAX;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    if (time->tv_sec < now.tv_sec || (time->tv_sec == now.tv_sec && time->tv_nsec <= now.tv_nsec))
+    if (timespec_to_ns(time) <= clock_now_ns(CLOCK_MONOTONIC))
         return 0;
     return (int64_t)time->tv_sec * 1000 + (time->tv_nsec + 999999) / 1000000;
 }
@@ -54,7 +44,7 @@ int client_ms_until(int64_t deadline_ms)
 {
     if (deadline_ms == INT64_MAX)
         return -1;
-    const int64_t left_ms = deadline_ms - client_now_ms();
+    const int64_t left_ms = deadline_ms - clock_now_ms(CLOCK_MONOTONIC);
     return left_ms <= 0 ? 0 : (int)MIN(left_ms, INT_MAX);
 }
 

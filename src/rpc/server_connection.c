@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "rpc/server_internal.h"
 
@@ -411,8 +412,8 @@ static bool may_be_more(const struct connection *c)
 
 static void read_fragments(struct connection *c)
 {
-    const uint64_t begun = rpc_now_ns();
-    uint64_t now = begun;
+    const int64_t begun = clock_now_ns(CLOCK_MONOTONIC);
+    int64_t now = begun;
     unsigned count = 0;
 
     while (count < FRAGMENTS_AT_A_TIME && now - begun < LONGEST_TURN_NS && wants_input(c)) {
@@ -423,7 +424,7 @@ static void read_fragments(struct connection *c)
         }
         next_fragment(c);
         count++;
-        now = rpc_now_ns();
+        now = clock_now_ns(CLOCK_MONOTONIC);
         if (c->is_broken)
             break;
     }

@@ -136,7 +136,6 @@ void poller_destroy(struct poller *p);
 int poller_add(struct poller *p, struct connection *c);
 int poller_update(struct poller *p, struct connection *c, uint32_t events);
 void poller_remove(struct poller *p, struct connection *c);
-uint64_t rpc_now_ns(void);
 
 /* Takes t and one RPC_CONNECTIONS of the account, also on failure. */
 int connection_create(struct rpc_server *s, struct rpc_transport *t, struct principal *principal,

@@ -4,6 +4,7 @@
 #include <sys/epoll.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "rpc/server_internal.h"
 
@@ -12,14 +13,6 @@
 
 #define MAX_AT_ONCE 512
 #define LONGEST_TURN_NS 2000000u /* after this time the rest of the loop has its turn */
-
-uint64_t rpc_now_ns(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
-}
 
 struct turn {
     struct connection *connection;
@@ -43,7 +36,7 @@ static int on_connections_ready(sd_event_source *source, int fd, uint32_t events
 {
     struct epoll_event ready[MAX_AT_ONCE];
     struct turn turns[MAX_AT_ONCE];
-    const uint64_t begun = rpc_now_ns();
+    const int64_t begun = clock_now_ns(CLOCK_MONOTONIC);
     int count = epoll_wait(fd, ready, MAX_AT_ONCE, 0);
 
     (void)source;
@@ -56,7 +49,8 @@ static int on_connections_ready(sd_event_source *source, int fd, uint32_t events
     }
     if (count > 1)
         qsort(turns, (size_t)count, sizeof(*turns), compare_turns);
-    for (int i = 0; i < count && (i == 0 || rpc_now_ns() - begun < LONGEST_TURN_NS); i++)
+    for (int i = 0;
+         i < count && (i == 0 || clock_now_ns(CLOCK_MONOTONIC) - begun < LONGEST_TURN_NS); i++)
         connection_serve(turns[i].connection, turns[i].events);
     return 0;
 }

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include <time.h>
 
+#include "base/clock.h"
 #include "windows.h"
 #include "windows/last_error.h"
 
 ULONGLONG WINAPI GetTickCount64(void)
 {
-    struct timespec t;
-
-    clock_gettime(CLOCK_BOOTTIME, &t);
-    return (ULONGLONG)t.tv_sec * 1000 + (ULONGLONG)t.tv_nsec / 1000000;
+    return (ULONGLONG)clock_now_ms(CLOCK_BOOTTIME);
 }
 
 DWORD WINAPI GetTickCount(void)
@@ -34,11 +32,8 @@ static FILETIME filetime_of_steps(LONGLONG steps)
 
 void WINAPI GetSystemTimeAsFileTime(LPFILETIME lpSystemTimeAsFileTime)
 {
-    struct timespec t;
-
-    clock_gettime(CLOCK_REALTIME, &t);
     *lpSystemTimeAsFileTime =
-        filetime_of_steps((t.tv_sec + SECONDS_TO_1970) * STEPS_PER_SECOND + t.tv_nsec / 100);
+        filetime_of_steps(SECONDS_TO_1970 * STEPS_PER_SECOND + clock_now_ns(CLOCK_REALTIME) / 100);
 }
 
 BOOL WINAPI FileTimeToSystemTime(const FILETIME *lpFileTime, LPSYSTEMTIME lpSystemTime)

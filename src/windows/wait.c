@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "windows.h"
 #include "windows/handles.h"
 #include "windows/last_error.h"
@@ -123,15 +124,8 @@ static bool consume_all_signals(const struct wait *w)
 
 static struct timespec time_left(const struct timespec *deadline)
 {
-    struct timespec now, left;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    left = (struct timespec){deadline->tv_sec - now.tv_sec, deadline->tv_nsec - now.tv_nsec};
-    if (left.tv_nsec < 0) {
-        left.tv_sec--;
-        left.tv_nsec += 1000000000;
-    }
-    return left.tv_sec < 0 ? (struct timespec){0} : left;
+    const int64_t left_ns = timespec_to_ns(deadline) - clock_now_ns(CLOCK_MONOTONIC);
+    return timespec_from_ns(left_ns > 0 ? left_ns : 0);
 }
 
 static DWORD wait_for_one(struct wait *w, const struct timespec *deadline)
@@ -199,7 +193,6 @@ DWORD WINAPI WaitForMultipleObjects(DWORD nCount, const HANDLE *lpHandles, BOOL 
 {
     API_CALL;
     struct wait w = {.count = 0};
-    struct timespec deadline;
     DWORD result = WAIT_FAILED, error = ERROR_SUCCESS;
 
     if (nCount == 0 || nCount > MAXIMUM_WAIT_OBJECTS || !lpHandles ||
@@ -207,13 +200,7 @@ DWORD WINAPI WaitForMultipleObjects(DWORD nCount, const HANDLE *lpHandles, BOOL 
         error = ERROR_INVALID_PARAMETER;
     for (DWORD i = 0; i < nCount && error == ERROR_SUCCESS; i++)
         error = wait_add(&w, lpHandles[i]);
-    clock_gettime(CLOCK_MONOTONIC, &deadline);
-    deadline.tv_sec += dwMilliseconds / 1000;
-    deadline.tv_nsec += (long)(dwMilliseconds % 1000) * 1000000;
-    if (deadline.tv_nsec >= 1000000000) {
-        deadline.tv_sec++;
-        deadline.tv_nsec -= 1000000000;
-    }
+    const struct timespec deadline = clock_deadline(dwMilliseconds * NS_PER_MS);
     if (error == ERROR_SUCCESS)
         result = (bWaitAll ? wait_for_all
                            : wait_for_one)(&w, dwMilliseconds == INFINITE ? NULL : &deadline);

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 
 #define PATIENCE_US 30000000u
@@ -20,13 +21,38 @@ static struct frozen_timer {
     uint64_t due_us;
 } timers[512];
 static size_t used;
-static uint64_t now_us = 1000000000;
+static _Atomic uint64_t now_us = 1000000000;
+static _Atomic bool is_system_frozen;
+static int64_t realtime_ahead_ns, boottime_ahead_ns; /* their distance from now_us */
 
 /* The linker's option --wrap leads the calls here. */
 #define WRAP(name, ...)                                                                            \
     int __real_##name(__VA_ARGS__);                                                                \
     int __wrap_##name(__VA_ARGS__);                                                                \
     int __wrap_##name(__VA_ARGS__)
+
+WRAP(clock_gettime, clockid_t clock, struct timespec *ret)
+{
+    if (!is_system_frozen)
+        return __real_clock_gettime(clock, ret);
+    const int64_t ahead_ns = clock == CLOCK_REALTIME   ? realtime_ahead_ns
+                             : clock == CLOCK_BOOTTIME ? boottime_ahead_ns
+                                                       : 0;
+    *ret = timespec_from_ns((int64_t)now_us * NS_PER_US + ahead_ns);
+    return 0;
+}
+
+void clock_freeze_system(int64_t realtime_ns, int64_t boottime_ns)
+{
+    realtime_ahead_ns = realtime_ns - (int64_t)now_us * NS_PER_US;
+    boottime_ahead_ns = boottime_ns - (int64_t)now_us * NS_PER_US;
+    is_system_frozen = true;
+}
+
+void clock_thaw_system(void)
+{
+    is_system_frozen = false;
+}
 
 WRAP(sd_event_now, sd_event *loop, clockid_t clock, uint64_t *ret)
 {

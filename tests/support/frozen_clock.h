@@ -10,6 +10,10 @@
  * and neither waits nor depends on the machine's load. A timer that is due runs at the next turn of its loop. */
 
 uint64_t frozen_clock_us(void);
+/* Makes clock_gettime() follow this clock too. CLOCK_MONOTONIC is then frozen_clock_us(), and the other two clocks continue
+ * from these values. */
+void clock_freeze_system(int64_t realtime_ns, int64_t boottime_ns);
+void clock_thaw_system(void);
 /* Returns whether an enabled timer is due in exactly this time. */
 bool clock_has_timer(uint64_t ms);
 /* Runs the loop until there is such a timer. */

@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "cli/object.h"
 
 /* Some conditions are polled at this interval: a socket may exist before it answers, and a check that confirms a state
@@ -17,21 +18,15 @@
 #define CONNECT_AGAIN_MS                                                                           \
     1000 /* each attempt to reach a cluster by its name may ask DNS and the KDC */
 
-static uint64_t monotonic_ms(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 struct deadline deadline_after(DWORD ms)
 {
-    return (struct deadline){.none = ms == INFINITE, .at_ms = monotonic_ms() + ms};
+    return (struct deadline){.none = ms == INFINITE,
+                             .at_ms = (uint64_t)clock_now_ms(CLOCK_MONOTONIC) + ms};
 }
 
 DWORD deadline_left(const struct deadline *d)
 {
-    uint64_t now = monotonic_ms();
+    uint64_t now = (uint64_t)clock_now_ms(CLOCK_MONOTONIC);
     return d->none ? INFINITE : now >= d->at_ms ? 0 : (DWORD)(d->at_ms - now);
 }
 

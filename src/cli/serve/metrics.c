@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "cli/object.h"
 
 /* This file produces /metrics of `clusport serve`. It reads the states from the service for each request. A thread counts
@@ -74,13 +75,6 @@ static void count_event(const CLUSPORT_NOTIFICATION *n, int64_t now)
     pthread_mutex_unlock(&lock);
 }
 
-static int64_t realtime_now_ns(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-}
-
 /* Counts events until the port or the program ends. */
 static void count_port_events(HCHANGE port, int end)
 {
@@ -95,7 +89,7 @@ static void count_port_events(HCHANGE port, int end)
         r = ClusportGetNotification(port, 0, &n);
         if (r != ERROR_SUCCESS)
             continue;
-        count_event(n, realtime_now_ns());
+        count_event(n, clock_now_ns(CLOCK_REALTIME));
         ClusportFreeNotification(n);
     }
 }

@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "agent/scratch.h"
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/guid.h"
 #include "base/log.h"
@@ -30,10 +31,7 @@ static struct embedded *embedded_of(struct engine *e)
 static void transaction_begin(struct embedded *m, const struct change_actor *actor,
                               struct model_output *out)
 {
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    failover_set_time(m->failover, (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000);
+    failover_set_time(m->failover, (uint64_t)clock_now_ms(CLOCK_BOOTTIME));
     engine_begin(m->options, actor, out);
 }
 

@@ -10,7 +10,6 @@
  * order.c which groups wait for others. actions.c creates the actions for the engine. */
 
 #define NEVER UINT32_MAX
-#define NS_PER_MS 1000000ll
 
 struct countdown {
     uint64_t id; /* id of the timer; 0 if none runs */

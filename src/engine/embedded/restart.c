@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "base/quote.h"
 #include "base/text.h"

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 
 /* A usual policy locks an account at 5 or 10 wrong keys, and forgets them after 30 minutes without one. These delays
@@ -58,17 +59,9 @@ void kdc_backoff_unlock(struct kdc_backoff *b)
 }
 
 /* The KDC's time also passes while this machine is suspended. */
-static int64_t seconds_since_boot(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return now.tv_sec;
-}
-
 unsigned kdc_backoff_seconds_left(const struct kdc_backoff *b)
 {
-    const int64_t left_s = b->until_s - seconds_since_boot();
+    const int64_t left_s = b->until_s - clock_now_ns(CLOCK_BOOTTIME) / NS_PER_S;
 
     return left_s > 0 ? (unsigned)left_s : 0;
 }
@@ -87,7 +80,7 @@ void kdc_backoff_extend(struct kdc_backoff *b, bool is_wrong_key)
             ? take_next_delay(wrong_key_delays_s, ARRAY_SIZE(wrong_key_delays_s), &b->wrong_keys)
             : take_next_delay(other_delays_s, ARRAY_SIZE(other_delays_s), &b->other_failures);
 
-    b->until_s = seconds_since_boot() + delay_s;
+    b->until_s = clock_now_ns(CLOCK_BOOTTIME) / NS_PER_S + delay_s;
 }
 
 void kdc_backoff_reset(struct kdc_backoff *b)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/text.h"
 #include "service/node/disk.h"
@@ -97,10 +98,8 @@ static uint32_t get_failure_info(struct control *c)
     const struct resource *r = container_of(c->object, struct resource, o);
     uint32_t threshold = object_dword(&r->o, "RestartThreshold");
     uint32_t period_ms = object_dword(&r->o, "RestartPeriod");
-    struct timespec now;
-    clock_gettime(CLOCK_BOOTTIME, &now); /* the engine's clock */
-    uint64_t passed_ms =
-        (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000 - r->restart_period_ms;
+    /* The engine uses the same clock. */
+    uint64_t passed_ms = (uint64_t)clock_now_ms(CLOCK_BOOTTIME) - r->restart_period_ms;
     bool is_running = r->restart_count > 0 && passed_ms < period_ms;
     uint32_t code = control_append_u32(c, 1);
     code = code ? code
@@ -115,10 +114,7 @@ static uint32_t get_group_failure_info(struct control *c)
 {
     const struct group *g = container_of(c->object, struct group, o);
     const int64_t hour_ns = 3600000000000;
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    const struct failovers f =
-        model_failovers(c->model, g, (int64_t)now.tv_sec * 1000000000 + now.tv_nsec);
+    const struct failovers f = model_failovers(c->model, g, clock_now_ns(CLOCK_REALTIME));
     uint32_t code = control_append_u32(c, 1);
     code = code ? code : control_append_u32(c, f.left);
     return code ? code : control_append_u32(c, (uint32_t)((f.period_ns + hour_ns - 1) / hour_ns));

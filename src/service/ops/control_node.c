@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
+#include "base/clock.h"
 #include "base/text.h"
 #include "service/node/disk.h"
 #include "service/ops/codes.h"
@@ -167,14 +168,10 @@ uint32_t move_time(const struct node_question *q, struct buffer *answer)
     const int64_t moved_ns = (int64_t)reader_u64(&r);
     const uint32_t owner = reader_u32(&r);
     const time_t seconds = (time_t)(moved_ns / 1000000000);
-    struct timespec now, up;
     struct tm t = {.tm_year = -1900, .tm_mon = -1};
     if (r.failed)
         return ERR_INVALID_DATA;
-    clock_gettime(CLOCK_REALTIME, &now);
-    clock_gettime(CLOCK_BOOTTIME, &up);
-    const int64_t up_ms =
-        (up.tv_sec - now.tv_sec) * 1000 + (up.tv_nsec - now.tv_nsec) / 1000000 + moved_ns / 1000000;
+    const int64_t up_ms = (moved_ns - clock_boot_time_ns()) / NS_PER_MS;
     if (moved_ns > 0)
         gmtime_r(&seconds, &t);
     const int parts[] = {

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "agent/agent.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/release.h"
@@ -61,12 +62,10 @@ PRIVATE_OPERATION(OpenWakeWord)
 static bool has_old_library(struct request *r)
 {
     const struct principal *client = rpc_call_principal(r->call);
-    struct timespec now;
     bool is_new;
-    clock_gettime(CLOCK_MONOTONIC, &now);
     r->client->has_asked_name = true;
-    if (!old_library_asks(&r->service->old_libraries, client,
-                          (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, &is_new))
+    if (!old_library_asks(&r->service->old_libraries, client, clock_now_ms(CLOCK_MONOTONIC),
+                          &is_new))
         return false;
     if (is_new)
         log_warning("old_library program=%s pid=%u reason=%s advice=%s", log_quote(client->program),

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "port/port_table.h"
 
@@ -354,13 +355,6 @@ void rpc_port_wait(struct rpc_port *p, struct request *r, enum rpc_port_form for
 
 /* ---- the port ---- */
 
-static int64_t wall_clock_ns(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-}
-
 bool rpc_port_has_room(struct rpc_port *p)
 {
     uint64_t now = p->port->registration_count + 1;
@@ -388,7 +382,7 @@ int rpc_port_create(struct service *s, enum port_version version, struct rpc_ass
     p->charged = 1;
     p->client = client;
     p->id = ++s->last_handle_id;
-    p->created_ns = wall_clock_ns();
+    p->created_ns = clock_now_ns(CLOCK_REALTIME);
     p->calls_end = &p->calls;
     p->state_events_end = &p->state_events;
     const char *cluster_name = model_cluster(pipeline_model(s->pipeline))->o.name;

@@ -3,7 +3,7 @@ foreach name, more : {
   'dead_start': [frozen_clock_dep, log_record_dep],
   'error_line': [],
   'ocf': [],
-  'runner': [frozen_clock_dep, log_record_dep, no_memory_dep, declare_dependency(link_args: '-Wl,--wrap=clock_gettime')],
+  'runner': [frozen_clock_dep, log_record_dep, no_memory_dep],
   'scratch': [log_record_dep, declare_dependency(link_args: '-Wl,--wrap=disk_writes_in_place')],
   'search': [],
   'systemd': [frozen_clock_dep, log_record_dep, declare_dependency(sources: 'systemd_fixture.c')],

@@ -19,6 +19,7 @@
 
 #include "agent/operation.h"
 #include "agent/start_note.h"
+#include "base/clock.h"
 #include "base/fd_limit.h"
 #include "base/macro.h"
 #include "base/text.h"
@@ -469,20 +470,6 @@ static void test_what_ends_a_watch(void **state)
     assert_int_equal(count_scratch_files(f, "started-*"), 0); /* a probe is no start */
 }
 
-static _Thread_local bool freezes_all_clocks;
-
-/* The linker's option --wrap leads the calls here. */
-int __real_clock_gettime(clockid_t clock, struct timespec *ret);
-int __wrap_clock_gettime(clockid_t clock, struct timespec *ret);
-int __wrap_clock_gettime(clockid_t clock, struct timespec *ret)
-{
-    if (!freezes_all_clocks || clock != CLOCK_MONOTONIC)
-        return __real_clock_gettime(clock, ret);
-    *ret = (struct timespec){(time_t)(frozen_clock_us() / 1000000),
-                             (long)(frozen_clock_us() % 1000000) * 1000};
-    return 0;
-}
-
 /* The search takes only a process that began while the agent started the resource. */
 static void test_duration_of_a_start_is_noted(void **state)
 {
@@ -494,9 +481,9 @@ static void test_duration_of_a_start_is_noted(void **state)
                      "trap 'exit 0' USR1; " SHOWS_PID "while :; do sleep 1 & wait; done");
     clock_run_ms(7100);
     kill(-pid, SIGUSR1);
-    freezes_all_clocks = true;
+    clock_freeze_system(clock_now_ns(CLOCK_REALTIME), clock_now_ns(CLOCK_BOOTTIME));
     await_result(f);
-    freezes_all_clocks = false;
+    clock_thaw_system();
     start_note_read(runner_scratch(f->runner), RESOURCE_ID, &began, &ended);
     assert_int_equal(ended - began, 7);
     assert_in_range(ended, before - 1, time(NULL) + 1);

@@ -13,6 +13,7 @@
 #include <systemd/sd-id128.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "engine/embedded/internal.h"
 #include "support/frozen_clock.h"
@@ -28,7 +29,7 @@ static struct stage {
     struct engine *engine;
     struct engine_options options;
     struct engine_action *actions;
-    uint64_t opened_us, last_request;
+    uint64_t last_request;
     uint8_t boots;
     bool is_broken, is_shutting_down;
     unsigned failing_allocation, readies;
@@ -74,16 +75,6 @@ static void _printf_(1, 2) report(const char *format, ...)
 #define WRAP(type, name, ...)                                                                      \
     type __wrap_##name(__VA_ARGS__);                                                               \
     type __wrap_##name(__VA_ARGS__)
-
-/* Each scene begins at midnight, 1,000 seconds after the machine's start. */
-WRAP(int, clock_gettime, clockid_t clock, struct timespec *ret)
-{
-    const uint64_t us = frozen_clock_us() - the.opened_us;
-    assert_true(clock == CLOCK_REALTIME || clock == CLOCK_BOOTTIME);
-    ret->tv_sec = (time_t)(us / 1000000) + (clock == CLOCK_REALTIME ? 946684800 : 1000);
-    ret->tv_nsec = (long)(us % 1000000) * 1000;
-    return 0;
-}
 
 WRAP(int, sd_id128_get_boot, sd_id128_t *ret)
 {
@@ -571,9 +562,10 @@ void stage_open(void)
 {
     static sd_event *loop;
     assert_true(loop || sd_event_new(&loop) >= 0);
+    /* Each scene begins at midnight, 1,000 seconds after the machine's start. */
+    clock_freeze_system(946684800 * NS_PER_S, 1000 * NS_PER_S);
     the = (struct stage){
         .model = model_create(),
-        .opened_us = frozen_clock_us(),
         .options = {
             .loop = loop,
             .host = {.store = on_store, .fail = on_fail, .ready = on_ready, .answer = on_answer},

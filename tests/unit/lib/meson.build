@@ -11,7 +11,7 @@ endforeach
 test('lib-addresses', executable('test_addresses', 'test_addresses.c', '../../../src/lib/addresses.c', '../../../src/lib/remote_cluster.c',
   '../../../src/windows/error.c', '../../../src/windows/memory.c', '../../../src/windows/wide.c', c_args: '-DCLUSAPI_NO_WCHAR_CHECK',
   link_args: ['-Wl,--wrap=getaddrinfo', '-Wl,--wrap=rpc_client_call', '-Wl,--wrap=slow_job_run'],
-  include_directories: clusapi_include, dependencies: [rpc_dep, base_dep, cmocka_dep]), suite: 'unit', timeout: 30)
+  include_directories: clusapi_include, dependencies: [rpc_dep, base_dep, frozen_clock_dep]), suite: 'unit', timeout: 30)
 
 session_sources = []
 foreach name : ['lib/addresses', 'lib/result', 'lib/session', 'lib/session_call', 'lib/session_connect', 'lib/session_copy',

@@ -20,20 +20,15 @@
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 #include "rpc/slow_job.h"
+#include "support/frozen_clock.h"
 #include "windows/last_error.h"
 
 /* Where the library looks for the nodes of a remote cluster, in which order, and which name each must prove. The
  * clock, DNS and the node's answer are the test's own; tests/system/remote has the real ones. */
 
-static int64_t now_ms = 1000;
 static char asked[1024];    /* the names that were looked up, each with a blank */
 static unsigned granted_ms; /* the time that the last lookup got */
 static const char *told;    /* the node's list of nodes; NULL if the call fails */
-
-int64_t session_now_ms(void)
-{
-    return now_ms;
-}
 
 /* "nodeN" has the address 10.0.0.N, "twice" has two addresses, and DNS does not answer for "silent". */
 int __wrap_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints,
@@ -48,7 +43,7 @@ int __wrap_getaddrinfo(const char *name, const char *service, const struct addri
 
     snprintf(asked + strlen(asked), sizeof(asked) - strlen(asked), "%s ", name);
     if (strcmp(name, "silent") == 0) {
-        now_ms += granted_ms;
+        clock_run_ms(granted_ms);
         return EAI_AGAIN;
     }
     if (strcmp(name, "twice") == 0) /* without a name the result has both loopback addresses */
@@ -275,7 +270,7 @@ static void test_the_first_attempt_needs_few_lookups(void **state)
 static void expect_lookups(struct remote_cluster *c, int64_t later_ms, struct address_list *l,
                            const char *names)
 {
-    now_ms += later_ms;
+    clock_run_ms(later_ms);
     asked[0] = '\0';
     remote_cluster_resolve(c, -1, l);
     assert_string_equal(asked, names);
@@ -294,7 +289,7 @@ static void test_names_are_looked_up_again_after_ten_seconds(void **state)
     assert_string_equal(shown(&l), "10.0.0.1:7=shop 10.0.0.2:7=shop ");
     expect_lookups(c, 9999, &l, "");
     expect_lookups(c, 1, &l, "node1 node2 ");
-    now_ms += 10000;
+    clock_run_ms(10000);
     remote_cluster_resolve(c, STDERR_FILENO, &l); /* is cancelled, and keeps what is known */
     told = "node1 10.0.0.1\nnode3";
     remote_cluster_learn_nodes(c, NULL, 0, &l);
@@ -402,5 +397,6 @@ int main(void)
         cmocka_unit_test(test_programs_turn_to_each_other_node),
         cmocka_unit_test(test_a_login_needs_four_descriptors),
     };
+    clock_freeze_system(0, 0);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
