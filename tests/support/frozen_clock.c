@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "frozen_clock.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-
-#include <cmocka.h>
 #include <time.h>
 
 #include "base/clock.h"
 #include "base/macro.h"
+#include "support/test.h"
+#include "support/wrap.h"
 
 #define PATIENCE_US 30000000u
 #define LONG_AGO 1 /* a real time at which a timer is due */
@@ -25,13 +22,7 @@ static _Atomic uint64_t now_us = 1000000000;
 static _Atomic bool is_system_frozen;
 static int64_t realtime_ahead_ns, boottime_ahead_ns; /* their distance from now_us */
 
-/* The linker's option --wrap leads the calls here. */
-#define WRAP(name, ...)                                                                            \
-    int __real_##name(__VA_ARGS__);                                                                \
-    int __wrap_##name(__VA_ARGS__);                                                                \
-    int __wrap_##name(__VA_ARGS__)
-
-WRAP(clock_gettime, clockid_t clock, struct timespec *ret)
+WRAP(int, clock_gettime, clockid_t clock, struct timespec *ret)
 {
     if (!is_system_frozen)
         return __real_clock_gettime(clock, ret);
@@ -54,14 +45,14 @@ void clock_thaw_system(void)
     is_system_frozen = false;
 }
 
-WRAP(sd_event_now, sd_event *loop, clockid_t clock, uint64_t *ret)
+WRAP(int, sd_event_now, sd_event *loop, clockid_t clock, uint64_t *ret)
 {
     (void)loop, (void)clock;
     *ret = now_us;
     return 0;
 }
 
-WRAP(sd_event_source_set_time, sd_event_source *source, uint64_t usec)
+WRAP(int, sd_event_source_set_time, sd_event_source *source, uint64_t usec)
 {
     struct frozen_timer *t = source ? sd_event_source_get_userdata(source) : NULL;
     if (t)
@@ -69,7 +60,7 @@ WRAP(sd_event_source_set_time, sd_event_source *source, uint64_t usec)
     return __real_sd_event_source_set_time(source, usec <= now_us ? LONG_AGO : UINT64_MAX);
 }
 
-WRAP(sd_event_source_set_time_relative, sd_event_source *source, uint64_t usec)
+WRAP(int, sd_event_source_set_time_relative, sd_event_source *source, uint64_t usec)
 {
     return __wrap_sd_event_source_set_time(source, now_us + usec);
 }
@@ -86,7 +77,7 @@ static void on_frozen_timer_freed(void *context)
     ((struct frozen_timer *)context)->source = NULL;
 }
 
-WRAP(sd_event_add_time, sd_event *loop, sd_event_source **ret, clockid_t clock, uint64_t usec,
+WRAP(int, sd_event_add_time, sd_event *loop, sd_event_source **ret, clockid_t clock, uint64_t usec,
      uint64_t accuracy, sd_event_time_handler_t handler, void *context)
 {
     struct frozen_timer *t = timers;
@@ -103,7 +94,7 @@ WRAP(sd_event_add_time, sd_event *loop, sd_event_source **ret, clockid_t clock, 
     return __wrap_sd_event_source_set_time(*ret, usec);
 }
 
-WRAP(sd_event_add_time_relative, sd_event *loop, sd_event_source **ret, clockid_t clock,
+WRAP(int, sd_event_add_time_relative, sd_event *loop, sd_event_source **ret, clockid_t clock,
      uint64_t usec, uint64_t accuracy, sd_event_time_handler_t handler, void *context)
 {
     return __wrap_sd_event_add_time(loop, ret, clock, now_us + usec, accuracy, handler, context);

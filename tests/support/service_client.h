@@ -2,19 +2,12 @@
 #ifndef TESTS_SUPPORT_SERVICE_CLIENT_H
 #define TESTS_SUPPORT_SERVICE_CLIENT_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-
 #include "base/error.h"
 #include "change/change.h"
 #include "change/property_list.h"
 #include "rpc/rpc_interface.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* A client of a service that speaks its RPC. */
 struct client {

@@ -2,19 +2,13 @@
 /* The functions that musl or an older glibc lacks behave the same with their substitutes in src/base. */
 #include <fcntl.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/pidfd.h>
 #include <sys/wait.h>
-
-#include <cmocka.h>
 
 #include "base/child.h"
 #include "base/macro.h"
 #include "base/signals.h"
+#include "support/test.h"
 
 static pid_t spawn_shell(const char *script)
 {

@@ -2,19 +2,12 @@
 #ifndef TESTS_SYSTEM_BADINPUT_FIXTURE_H
 #define TESTS_SYSTEM_BADINPUT_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-
 #include <windows.h>
 
 #include <clusport.h>
 
 #include "support/service.h"
+#include "support/test.h"
 
 /* A cluster with one object of each kind, and a handle of each kind to it; another program, the
  * observer, that listens to all changes meanwhile. Every handle of the process is known here, so

@@ -1,17 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "audit.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
 
 #include "base/base64.h"
 #include "base/map.h"
@@ -19,6 +10,7 @@
 #include "change/property_list.h"
 #include "journal/journal.h"
 #include "support/service.h"
+#include "support/test.h"
 #include "unit/journal/check.h"
 
 #define READ_SIZE (1u << 20)

@@ -2,22 +2,13 @@
 #include "disk.h"
 
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/buffer.h"
 #include "base/macro.h"
 #include "disk_log.h"
 #include "support/service.h"
+#include "support/test.h"
 
 #define SECTOR 512
 #define MAX_FILES 64

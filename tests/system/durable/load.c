@@ -1,24 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include "load.h"
 
-#include <errno.h>
 #include <pthread.h>
 #include <sched.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 #include <wchar.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include <clusport.h>
 

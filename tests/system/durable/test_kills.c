@@ -1,20 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "audit.h"
 #include "base/text.h"
 #include "load.h"
 #include "support/rounds.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* The service is killed at random moments under load. Nothing that a program was notified of is lost. */
 

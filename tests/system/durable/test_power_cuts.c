@@ -1,20 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "audit.h"
 #include "base/text.h"
 #include "disk.h"
 #include "load.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* The service's machine loses its power at random moments under load: what was synced is there
  * afterwards, of the rest what chance leaves. Nothing that a program was notified of is lost. */

@@ -1,21 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/wait.h>
-
-#include <cmocka.h>
 
 #include "audit.h"
 #include "base/text.h"
 #include "disk.h"
 #include "load.h"
 #include "support/service.h"
+#include "support/test.h"
 
 #define LONGEST_WAIT_MS 60000 /* only a failure waits so long */
 

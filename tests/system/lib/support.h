@@ -2,15 +2,8 @@
 #ifndef TESTS_SYSTEM_LIB_SUPPORT_H
 #define TESTS_SYSTEM_LIB_SUPPORT_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-
 #include "support/cluster.h"
+#include "support/test.h"
 
 /* One service and one cluster handle for all tests of a program. */
 extern struct test_service *service;

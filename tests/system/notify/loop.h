@@ -4,15 +4,10 @@
 
 /* The tests of the notification loop share these actions and expectations, which use only the public API. */
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 #include <sys/types.h>
 
 #include "support/cluster.h"
+#include "support/test.h"
 
 #define EVENT_WAIT_MS 20000 /* longer than anything here takes; only a failure waits so long */
 #define NAME_ROOM 128

@@ -2,18 +2,11 @@
 #include "fixture.h"
 #include "support/count.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 #include <dirent.h>
 #include <ftw.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/inotify.h>
 #include <sys/mount.h>
 #include <sys/pidfd.h>
@@ -21,11 +14,11 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "agent/container.h"
 #include "base/macro.h"
 #include "support/service.h"
+#include "support/test.h"
 
 #define CHECK_WAIT_USEC 10000000u
 

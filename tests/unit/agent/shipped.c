@@ -1,15 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "shipped.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <stdio.h>
-
 #include "support/service.h"
+#include "support/test.h"
 
 static char definition[8192];
 

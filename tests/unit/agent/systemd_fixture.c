@@ -1,26 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #include "systemd_fixture.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <systemd/sd-bus.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-login.h>
-#include <unistd.h>
 
 #include "base/macro.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
+#include "support/test.h"
 
 struct manager *manager;
 

@@ -1,21 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/child.h"
 #include "base/macro.h"
 #include "fixture.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 /* Checks that the service reaps the daemons that agents leave, and never takes the exit status of an agent. */
 

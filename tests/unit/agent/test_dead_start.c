@@ -1,19 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "agent/dead_start.h"
 #include "agent/process_table.h"
@@ -22,6 +12,7 @@
 #include "fixture.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
+#include "support/test.h"
 
 /* Checks when a start counts as being in vain, under a frozen clock. */
 

@@ -1,15 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "agent/error_line.h"
 #include "base/macro.h"
+#include "support/test.h"
 
 /* The output of programs that fail, and the line with the reason. */
 static const struct {

@@ -1,28 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/pidfd.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "base/macro.h"
 #include "fixture.h"
 #include "support/service.h"
+#include "support/test.h"
 
 #define DUMMY "{\"name\": \"d\", \"agent\": \"ocf:heartbeat:Dummy\"}"
 #define DEEP_TALKER "{\"name\": \"t\", \"agent\": \"ocf:test:talker\", \"check_level\": 10}"

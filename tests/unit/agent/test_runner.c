@@ -1,21 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "agent/operation.h"
 #include "agent/start_note.h"
@@ -27,6 +17,7 @@
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 /* Checks the runner's time limits, retries and log with real agents, under a frozen clock. */
 

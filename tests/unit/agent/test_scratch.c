@@ -1,24 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "agent/scratch.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "fixture.h"
 #include "support/log_record.h"
+#include "support/test.h"
 
 #define EARLIER_BOOT "11111111-1111-1111-1111-111111111111"
 

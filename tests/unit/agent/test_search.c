@@ -1,25 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdatomic.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/times.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "agent/process_find.h"
 #include "agent/process_table.h"
@@ -27,6 +18,7 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "fixture.h"
+#include "support/test.h"
 
 /* Checks which process the search takes for a resource's and which it leaves, and the watch of addresses and mounts. The
  * processes are children of this one, and so count as daemons. */

@@ -1,24 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <jansson.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "agent/definition.h"
 #include "base/macro.h"
 #include "shipped.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* The types that are shipped, by their own definition files. */
 

@@ -1,22 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <sched.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "agent/watch.h"
 #include "base/macro.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
+#include "support/test.h"
 #include "systemd_fixture.h"
 
 static void test_start_and_stop(void **state)

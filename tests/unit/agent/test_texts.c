@@ -1,17 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "agent/dead_start.h"
 #include "agent/default_reason.h"
@@ -23,6 +13,7 @@
 #include "fixture.h"
 #include "support/log_record.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 /* Checks the texts that go to agents and come from them: definitions, metadata, output and reasons. */
 

@@ -1,27 +1,19 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 #include <malloc.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "agent/watch.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "fixture.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* The watch finds the process of a program that stock agents start, and asks for one check when it has ended. The program
  * is this one, called with other arguments. */

@@ -1,17 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/pidfd.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "agent/process_find.h"
 #include "agent/watch.h"
@@ -21,6 +11,7 @@
 #include "fixture.h"
 #include "support/frozen_clock.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 /* Checks the watch of processes step by step, under a frozen clock. The test runs the jobs of its threads, and says
  * what a search finds. */

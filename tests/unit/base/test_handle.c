@@ -1,16 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
 
 #include "base/handle.h"
 #include "support/rounds.h"
+#include "support/test.h"
 
 enum { KIND_A = 1, KIND_B = 2, KIND_LAST = UINT16_MAX };
 

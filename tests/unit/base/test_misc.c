@@ -1,19 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <ctype.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-
-#include <cmocka.h>
 
 #include "base/base64.h"
 #include "base/buffer.h"
@@ -27,6 +19,7 @@
 #include "base/own_fd.h"
 #include "base/signals.h"
 #include "base/text.h"
+#include "support/test.h"
 
 #define WINERROR "/usr/share/mingw-w64/include/winerror.h"
 /* The header lacks newer cluster codes, from this one on. */

@@ -1,13 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Each allocation of a function fails in turn. The function must then return -ENOMEM, or its usual result. */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-
-#include <cmocka.h>
 
 #include "base/base64.h"
 #include "base/handle.h"
@@ -23,6 +15,7 @@
 #include "journal/journal.h"
 #include "port/port.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 #include "windows/wide.h"
 
 /* A text that makes a buffer grow several times. */

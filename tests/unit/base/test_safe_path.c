@@ -1,21 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "base/safe_path.h"
 #include "base/text.h"
+#include "support/test.h"
 
 #define STRANGER 54321
 #define DISTRUSTS 3 /* an exit code */

@@ -1,16 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/edit_distance.h"
 #include "base/macro.h"
 #include "base/shell_words.h"
+#include "support/test.h"
 
 /* Checks the words of a line. In `words` each is followed by '|'. */
 static void expect(const char *line, int result, const char *words)

@@ -1,13 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/text.h"
+#include "support/test.h"
 
 static void test_utf8_takes_every_code_point_and_nothing_else(void **state)
 {

@@ -1,17 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stdint.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "base/worker.h"
 #include "support/count.h"
+#include "support/test.h"
 
 static sd_event *loop;
 

@@ -1,14 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/text.h"
 #include "change/change.h"
+#include "support/test.h"
 
 static void test_the_table_is_whole(void **state)
 {

@@ -1,15 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/text.h"
 #include "change/property_list.h"
+#include "support/test.h"
 
 static void put(struct property_table *t, char *name, enum property_format format, uint64_t number,
                 void *data, size_t size)

@@ -1,14 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include <endian.h>
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
 
 #include "change/change.h"
+#include "support/test.h"
 
 static const struct change sample = {
     .revision = 0x1122334455667788,

@@ -1,14 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "change/registry_batch.h"
+#include "support/test.h"
 
 /* The list of [MS-CMRP] 2.2.3.17: the version, a value "a" with three bytes, and the deletion of the key "". */
 static const uint8_t list[] = {

@@ -1,14 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "cli/hook.h"
+#include "support/test.h"
 
 /* These tests check the variables that agents for Pacemaker's alerts get for events on a Pacemaker cluster. */
 

@@ -1,20 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include <locale.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
-#include <unistd.h>
 
-#include <cmocka.h>
 #include <windows.h>
 
 #include "base/buffer.h"
 #include "base/macro.h"
 #include "cli/cli.h"
+#include "support/test.h"
 
 /* These tests check how the command line reads what people type, and how it shows values and events. */
 

@@ -1,15 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "cli/hook.h"
+#include "support/test.h"
 
 /* Checks two parts that take seconds with a real cluster: the reports during a drain, and the position of --once-per-cluster. The
  * test replaces the cluster and the clock. */

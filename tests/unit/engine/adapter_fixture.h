@@ -2,20 +2,10 @@
 #ifndef TESTS_UNIT_ENGINE_ADAPTER_FIXTURE_H
 #define TESTS_UNIT_ENGINE_ADAPTER_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/error.h"
 #include "base/macro.h"
@@ -23,6 +13,7 @@
 #include "engine_fixture.h"
 #include "support/count.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* The Pacemaker engine with an adapter that the test plays, through the script `adapter`. */
 

@@ -1,20 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "engine_fixture.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <ftw.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #include "base/macro.h"
 #include "support/service.h"
+#include "support/test.h"
 
 static void ready(void *context)
 {

@@ -1,15 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "stage.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
 #include <systemd/sd-id128.h>
 #include <time.h>
 
@@ -19,6 +10,7 @@
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 #define NAME_SIZE 24
 #define MAX_WORDS 12

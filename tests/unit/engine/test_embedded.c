@@ -1,20 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 #include <dirent.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "agent/agent.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "engine_fixture.h"
+#include "support/test.h"
 
 #define GROUP "aaaaaaaa-0000-4000-8000-000000000001"
 #define RESOURCE "aaaaaaaa-0000-4000-8000-000000000002"

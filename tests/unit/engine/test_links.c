@@ -1,21 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
 #include <sched.h>
-#include <stdio.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "base/error.h"
 #include "base/macro.h"
 #include "engine/embedded/link_filter.h"
 #include "engine_fixture.h"
 #include "support/log_record.h"
+#include "support/test.h"
 
 /* Links of a network namespace of the test's own: veth pairs, one end's carrier is the other. */
 

@@ -1,17 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "engine_fixture.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <string.h>
-
 #include "base/error.h"
 #include "change/registry_batch.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* The engine that follows Pacemaker, with an adapter that reports one node and hears nothing. */
 

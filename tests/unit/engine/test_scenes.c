@@ -1,18 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "base/buffer.h"
 #include "stage.h"
 #include "support/no_memory.h"
 #include "support/service.h"
+#include "support/test.h"
 
 /* Plays the files in scenes/, and compares all that the embedded engine does with them. With --accept it rewrites
  * the reports in the files instead. */

@@ -1,16 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
+#include "support/test.h"
 
 void append(struct buffer *out, uint64_t revision, enum change_kind kind, size_t payload)
 {

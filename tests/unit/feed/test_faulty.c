@@ -1,19 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* A reader of a feed whose writer breaks the rules of feed/layout.h, and the resources of both sides. */
-#include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "feed/layout.h"
 #include "fixture.h"
 #include "support/count.h"
+#include "support/test.h"
 
 #define RECORD 192 /* size of a record without a payload */
 #define SEALS (F_SEAL_SHRINK | F_SEAL_GROW)

@@ -1,22 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "feed/layout.h"
 #include "fixture.h"
+#include "support/test.h"
 
 static int check(const struct buffer *record, uint64_t revision)
 {

@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <sched.h>
 #include <semaphore.h>
-#include <setjmp.h>
-#include <stdarg.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "feed/layout.h"
 #include "fixture.h"
+#include "support/test.h"
 
 /* A private feed, and how its waiting threads use the supply. The supply's attend() waits for interrupt(). */
 

@@ -1,15 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <time.h>
-
-#include <cmocka.h>
 
 #include "fixture.h"
 #include "journal/entries.h"
+#include "support/test.h"
 
 /* measure_copy [CHANGES [BYTES OF A PART]]: how fast a journal is copied into another. */
 

@@ -1,14 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "fixture.h"
+#include "support/test.h"
 
 static void assert_same(const struct journal_batch *a, const struct journal_batch *b)
 {

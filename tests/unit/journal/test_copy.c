@@ -1,22 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-
-#include <cmocka.h>
 
 #include "base/text.h"
 #include "check.h"
 #include "dump.h"
 #include "fixture.h"
 #include "journal/entries.h"
+#include "support/test.h"
 
 /* Two journals; `from` is always the one that is copied. */
 struct pair {

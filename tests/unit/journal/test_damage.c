@@ -1,20 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
-
-#include <cmocka.h>
 
 #include "base/text.h"
 #include "fixture.h"
 #include "journal/entries.h"
 #include "journal/internal.h"
 #include "support/rounds.h"
+#include "support/test.h"
 #include "unseal.h"
 
 /* Whatever happens to the files of a journal, it gives what was stored or says that it cannot. */

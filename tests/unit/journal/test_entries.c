@@ -1,19 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/wait.h>
-
-#include <cmocka.h>
 
 #include "check.h"
 #include "fixture.h"
 #include "journal/entries.h"
+#include "support/test.h"
 
 /* Entry `number` of these tests has the changes 2 * number - 1 and 2 * number and the row "last". */
 static void make_entry(uint64_t number, struct buffer *out)

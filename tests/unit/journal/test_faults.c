@@ -1,14 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Each statement, sync and allocation of the journal fails in turn. The caller must learn of it, and the journal must be as
  * it was. The tests also list the syncs, whose absence shows only after a power cut. */
-#include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <sys/stat.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "base/text.h"
@@ -20,6 +14,7 @@
 #include "journal/internal.h"
 #include "support/count.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 #include "unseal.h"
 
 static const struct scratch *scratch;

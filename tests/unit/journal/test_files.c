@@ -1,17 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* The files of a journal: their modes, backups, and the index of the log on a copy-on-write disk. */
-#include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-
-#include <cmocka.h>
 
 #include "base/disk.h"
 #include "base/macro.h"
@@ -19,6 +11,7 @@
 #include "journal/entries.h"
 #include "journal/internal.h"
 #include "support/count.h"
+#include "support/test.h"
 
 static bool is_copy_on_write;
 

@@ -1,26 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
 #include <signal.h>
 #include <sqlite3.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/disk.h"
 #include "base/text.h"
 #include "check.h"
 #include "fixture.h"
 #include "journal/cow_reserve.h"
+#include "support/test.h"
 
 /* These tests check how much the engine can still store on a full disk, and how far SQLite's log grows. */
 

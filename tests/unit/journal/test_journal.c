@@ -1,18 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/text.h"
 #include "check.h"
 #include "fixture.h"
 #include "journal/entries.h"
 #include "journal/internal.h"
+#include "support/test.h"
 #include "unseal.h"
 
 /* By it programs know that they are at another journal, where revisions mean something else. */

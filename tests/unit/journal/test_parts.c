@@ -1,12 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* The parts of a copy, written and read here by their description in journal/parts.h. */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "fixture.h"
@@ -14,6 +7,7 @@
 #include "journal/internal.h"
 #include "journal/parts.h"
 #include "support/count.h"
+#include "support/test.h"
 
 #define ID 77
 

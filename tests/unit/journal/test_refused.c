@@ -1,22 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <limits.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/text.h"
 #include "check.h"
 #include "fixture.h"
+#include "support/test.h"
 
 /* A commit whose write or sync fails, and the process that opens the journal next. SQLite and the
  * journal call these two instead of libc's. */

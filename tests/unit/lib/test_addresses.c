@@ -1,16 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include <arpa/inet.h>
-#include <errno.h>
 #include <netdb.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-
-#include <cmocka.h>
 
 #include "base/buffer.h"
 #include "base/error.h"
@@ -21,6 +13,7 @@
 #include "rpc/rpc_interface.h"
 #include "rpc/slow_job.h"
 #include "support/frozen_clock.h"
+#include "support/test.h"
 #include "windows/last_error.h"
 
 /* Where the library looks for the nodes of a remote cluster, in which order, and which name each must prove. The

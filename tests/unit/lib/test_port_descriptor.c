@@ -4,16 +4,13 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <semaphore.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/notify_port.h"
 #include "support/count.h"
+#include "support/test.h"
 
 #define WAIT_MS 20000 /* only a failure waits so long */
 

@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Which addresses a session tries, which calls it repeats, and how long it waits, when a service fails at a given step. */
 #include <sched.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <string.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "clusport.h"
 #include "scripted_nodes.h"
 #include "support/count.h"
+#include "support/test.h"
 
 #define UNAVAILABLE ERR_RPC_S_SERVER_UNAVAILABLE
 #define CALL_FAILED ERR_RPC_S_CALL_FAILED

@@ -1,17 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/text.h"
 #include "change/property_list.h"
 #include "clusapi.h"
 #include "lib/control_translate.h"
+#include "support/test.h"
 
 /* U+1F600 is two units on the wire and one or two WCHARs. */
 static const uint8_t wire_text[] = {'a', 0, 0xe4, 0, 0x3d, 0xd8, 0x00, 0xde, 0, 0};

@@ -2,17 +2,10 @@
 #ifndef TESTS_UNIT_MODEL_FIXTURE_H
 #define TESTS_UNIT_MODEL_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/error.h"
 #include "base/text.h"
 #include "model/model.h"
+#include "support/test.h"
 
 /* A model under a clock of its own, and what it stored. */
 struct fixture {

@@ -1,18 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "model/json_text.h"
+#include "support/test.h"
 
 /* A text that jansson writes is read as the same tree. */
 static void what_is_written_is_read(void **state)

@@ -1,14 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <stdio.h>
-
 #include "base/macro.h"
 #include "model/model.h"
+#include "support/test.h"
 
 /* Which parts of a message are hidden because a resource has a secret. */
 static void test_only_the_secret_is_hidden(void **state)

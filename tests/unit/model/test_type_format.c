@@ -1,14 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <string.h>
-
 #include "base/buffer.h"
 #include "model/type_format.h"
+#include "support/test.h"
 
 /* Definitions of resource types as people write them. */
 

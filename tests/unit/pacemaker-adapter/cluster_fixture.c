@@ -1,20 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "cluster_fixture.h"
 
-#include <cmocka.h>
 #include <crm/common/logging.h>
 #include <libxml/xpath.h>
 
 #include "base/text.h"
+#include "support/test.h"
 
 #define MAX_STEPS 50
 

@@ -1,14 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "history.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 /* The latest of its kind has its kind as id. */
 static void add_operation(struct buffer *cib, unsigned call, const char *text, int now)

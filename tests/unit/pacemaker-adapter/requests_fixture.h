@@ -2,18 +2,11 @@
 #ifndef TESTS_UNIT_PACEMAKER_ADAPTER_REQUESTS_FIXTURE_H
 #define TESTS_UNIT_PACEMAKER_ADAPTER_REQUESTS_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "cluster_fixture.h"
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "base/text.h"
+#include "support/test.h"
 
 /* Groups and steps that the tests of requests share. */
 

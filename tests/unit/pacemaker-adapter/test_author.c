@@ -1,15 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/text.h"
 #include "pacemaker-adapter/author.h"
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/report.h"
+#include "support/test.h"
 
 /* These are libcib's announcements, as recorded with Pacemaker 2.1.5 and 3.0.0; the name of a program is between the two parts. 2.1.7
  * to 2.1.9 write the user's name where 2.1.5 has the program. */

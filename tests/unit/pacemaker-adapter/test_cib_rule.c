@@ -1,16 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <time.h>
-
-#include <cmocka.h>
 
 #include "base/text.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "support/test.h"
 
 /* Times are UTC: "2026-12-23 06:40:00". "": never. */
 static int64_t seconds_of(const char *text)

@@ -1,19 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <time.h>
-
-#include <cmocka.h>
 
 #include "base/buffer.h"
 #include "base/text.h"
 #include "history.h"
 #include "pacemaker-adapter/cib/state.h"
+#include "support/test.h"
 
 /* The CIBs in tests/fuzz/seeds/cib, which crm_mon reads the same way. `make check-cluster` compares more. */
 

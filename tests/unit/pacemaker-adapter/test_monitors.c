@@ -1,14 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "pacemaker-adapter/cib/monitors.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "support/test.h"
 
 /* Tests which resources may run on a node, and with which monitor, according to its history. */
 

@@ -1,15 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "cluster_fixture.h"
-
-#include <cmocka.h>
 
 #include "base/text.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "support/test.h"
 
 /* Why a resource does not run. Pacemaker's scheduler proves each case: it does not start the resource, and starts it once the
  * reason that was given is gone. */

@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdlib.h>
-#include <unistd.h>
 
-#include <cmocka.h>
 #include <glib.h>
 
 #include "pacemaker-adapter/output.h"
+#include "support/test.h"
 
 static void on_drained(void *context)
 {

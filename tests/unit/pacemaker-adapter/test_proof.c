@@ -1,17 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/fencing_proof.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
 #include <glib.h>
 #include <libxml/parser.h>
 
 #include "pacemaker-adapter/output.h"
+#include "support/test.h"
 
 /* When a node counts as fenced. A mistake here lets two nodes go on alone. The test replaces fencer.c. */
 

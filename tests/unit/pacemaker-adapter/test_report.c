@@ -1,15 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <time.h>
-
-#include <cmocka.h>
 
 #include "history.h"
 #include "pacemaker-adapter/report/report.h"
+#include "support/test.h"
 
 /* Tests the reports while a cluster of two nodes changes. The CIB alone says less: a lost node leaves no trace there of
  * what ran on it, and nothing says whether Pacemaker will start again what failed. */

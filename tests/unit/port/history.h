@@ -2,15 +2,9 @@
 #ifndef TESTS_UNIT_PORT_HISTORY_H
 #define TESTS_UNIT_PORT_HISTORY_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "port/port.h"
+#include "support/test.h"
 
 #define HANDLE_CLOSE 0x80000000u
 #define CLUSTER_STATE 0x20000000u

@@ -1,19 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /* The call that clusport-remote shares among its followers. The test plays the service, and reads the clients' output
  * without a seal. */
-#include <errno.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <sys/un.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "change/change.h"
 #include "remote/connection.h"
 #include "rpc/rpc_interface.h"
+#include "support/test.h"
 
 #define CLIENTS 300 /* more than two rounds of delivery */
 #define CREDIT (256u << 10)

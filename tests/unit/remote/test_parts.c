@@ -1,16 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <arpa/inet.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 
 #include "remote/connection.h"
 #include "remote/log_limit.h"
 #include "remote/spnego.h"
+#include "support/test.h"
 
 /* These tests check the parts of clusport-remote that work without a KDC. */
 

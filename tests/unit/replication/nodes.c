@@ -2,19 +2,13 @@
 #include "nodes.h"
 
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/eventfd.h>
 #include <time.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "journal/entries.h"
 #include "replication/corosync/internal.h"
+#include "support/test.h"
 #include "unit/journal/fixture.h"
 
 struct test_node nodes[MAX_NODES];

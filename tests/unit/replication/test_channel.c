@@ -1,17 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <string.h>
 #include <sys/eventfd.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "replication/corosync/channel.h"
+#include "support/test.h"
 
 /* Tests the channel on a group of Corosync that the test plays. A part that was sent stays in `parts` until the test delivers it. */
 

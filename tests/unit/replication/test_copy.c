@@ -1,15 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "journal/entries.h"
 #include "replication/corosync/copy.h"
+#include "support/test.h"
 #include "unit/journal/fixture.h"
 
 /* The leader's copies, from a real journal to others. The channel between them is the test's: it has a place for each part. */

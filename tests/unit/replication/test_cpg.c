@@ -1,15 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include <corosync/cmap.h>
 #include <corosync/corotypes.h>
 #include <corosync/cpg.h>
@@ -17,6 +6,7 @@
 #include "base/buffer.h"
 #include "base/macro.h"
 #include "replication/corosync/group.h"
+#include "support/test.h"
 
 /* Checks the module for Corosync with the answers that real nodes rarely give. The test is libcpg and libcmap.
  * test_group.py uses real nodes. */

@@ -1,15 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "replication/corosync/internal.h"
+#include "support/test.h"
 
 /* Checks what a node tells the administrator in each state, and which decisions it accepts. The test sets the state. */
 

@@ -1,17 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "base/macro.h"
 #include "steps.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 /* Checks what node 1 tells and accepts while node 2 leads, and the limits of the messages. */
 

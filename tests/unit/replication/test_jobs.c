@@ -1,16 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "journal/entries.h"
 #include "replication/corosync/internal.h"
+#include "support/test.h"
 
 /* Checks jobs.c and membership.c step by step. The test replaces all their neighbours, and compares the calls that these get. So it
  * reaches the orders of events that depend on the speed of the disk in test_nodes.c. */

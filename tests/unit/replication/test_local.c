@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "replication/replication.h"
+#include "support/test.h"
 #include "unit/journal/fixture.h"
 
 /* Checks what the service of a single node sees of replication.h. */

@@ -1,17 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <time.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "journal/entries.h"
 #include "nodes.h"
 #include "replication/corosync/internal.h"
+#include "support/test.h"
 #include "unit/journal/fixture.h"
 
 /* Checks what the service of a cluster's node sees of replication.h. Requests are static, because a node may still hold one

@@ -1,18 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "base/macro.h"
 #include "replication/corosync/calls.h"
 #include "support/frozen_clock.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 /* Checks the questions between nodes on one node, under a frozen clock. The test carries the messages. */
 

@@ -1,17 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "journal/entries.h"
 #include "replication/corosync/internal.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 #include "unit/journal/fixture.h"
 
 /* Checks that each request is carried out once: node 1 leads, node 2 asks, and the test carries the messages and

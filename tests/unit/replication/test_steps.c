@@ -1,14 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "steps.h"
+#include "support/test.h"
 
 /* A node's STATE must still be true when the others receive it. */
 static void test_promises_after_its_own_states(void **state)

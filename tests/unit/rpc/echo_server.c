@@ -3,12 +3,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -16,12 +11,11 @@
 #include <sys/wait.h>
 #include <systemd/sd-event.h>
 
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "rpc/principal.h"
 #include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
+#include "support/test.h"
 
 static int events = -1;
 static sd_event *loop;

@@ -1,18 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "raw_client.h"
 
-#include <errno.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "rpc/rpc_interface.h"
+#include "support/test.h"
 
 int set_up(void **state)
 {

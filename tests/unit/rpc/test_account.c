@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "rpc/server_account.h"
+#include "support/test.h"
 
 #define MS 1000000ull
 

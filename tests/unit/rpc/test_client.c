@@ -1,16 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <pthread.h>
 #include <sched.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "base/macro.h"
@@ -20,6 +12,7 @@
 #include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 /* These tests check the errors that a program gets when the service misbehaves. Whether it repeats a request depends on the
  * error. The answers of each connection are written before the client asks. */

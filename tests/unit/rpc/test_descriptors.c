@@ -1,25 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <linux/fuse.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sched.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "raw_client.h"
@@ -27,6 +18,7 @@
 #include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
 #include "support/connect.h"
+#include "support/test.h"
 
 /* Descriptors that programs send without being asked: the server has to close them all. */
 

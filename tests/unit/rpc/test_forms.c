@@ -1,18 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* The bytes of stubs and PDUs, by C706 and the IDL of MS-CMRP. One walker writes and reads them, so a wrong order or size
  * would show only with another implementation. */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "base/text.h"
 #include "rpc/pdu.h"
 #include "rpc/rpc_interface.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 #define NO_REPEAT SIZE_MAX
 

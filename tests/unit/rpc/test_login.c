@@ -3,14 +3,8 @@
  * tests/system/remote/ has the real ones. */
 #include <arpa/inet.h>
 #include <dlfcn.h>
-#include <errno.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <sys/resource.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "base/macro.h"
@@ -18,6 +12,7 @@
 #include "rpc/pdu.h"
 #include "rpc/rpc_interface.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 enum step { FIND_CACHE = 1, FIND_PRINCIPAL, BEGIN_LOGIN, FINISH_LOGIN, UNSEAL, SEAL };
 

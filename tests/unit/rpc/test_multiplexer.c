@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <sched.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdatomic.h>
 #include <sys/socket.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "base/macro.h"
 #include "rpc/client_internal.h"
+#include "support/test.h"
 
 /* The test is the other end of the connection. The follower looks up only after NEVER_MS, which is longer than the test
  * waits, so each step needs its wake-up. */

@@ -1,14 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <string.h>
-
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "rpc/ndr.h"
 #include "rpc/rpc_interface.h"
+#include "support/test.h"
 
 /* Every operation, both directions: what is written is read back the same, no prefix of it is taken
  * for the whole, and no damage does worse than fail. */

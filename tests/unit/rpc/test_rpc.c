@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdatomic.h>
-#include <stdint.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -17,9 +12,6 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "base/macro.h"
@@ -27,6 +19,7 @@
 #include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
 #include "support/connect.h"
+#include "support/test.h"
 
 /* A real client and a real server, over a real socket. */
 

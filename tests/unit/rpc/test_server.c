@@ -2,18 +2,12 @@
 /* A server on the test's own thread. Its handlers only keep their calls, so the test decides when and how each one ends,
  * and sees the quotas at any moment. */
 
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
-
-#include <cmocka.h>
 
 #include "base/error.h"
 #include "base/macro.h"
@@ -21,6 +15,7 @@
 #include "rpc/rpc_interface.h"
 #include "rpc/server_internal.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 #define ENDED (-1)  /* the server has ended the connection */
 #define SILENT (-2) /* it has sent nothing */

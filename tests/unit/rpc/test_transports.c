@@ -1,26 +1,21 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests the parts below a client: sockets, deadlines and slow jobs. The test owns both ends of each connection. */
 #include <arpa/inet.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <semaphore.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <sys/time.h>
 #include <sys/un.h>
 
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "rpc/client_internal.h"
 #include "rpc/slow_job.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 static int lowest_free_descriptor(void)
 {

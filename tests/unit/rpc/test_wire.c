@@ -1,16 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <unistd.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "raw_client.h"
@@ -19,6 +11,7 @@
 #include "rpc/transport.h"
 #include "support/connect.h"
 #include "support/rounds.h"
+#include "support/test.h"
 
 static void expect_nak(struct rpc_transport *t, const struct buffer *bind)
 {

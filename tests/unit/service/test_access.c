@@ -1,15 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests who has which access, and what the others are told. Each machine has the accounts and groups "root" and "daemon". */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "service/options.h"
+#include "support/test.h"
 
 enum { READERS = 10, ADMINS = 11, OTHERS = 12, FORWARDER = 20 };
 

@@ -1,17 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests accounts that are larger than any of this machine. The test plays the system's databases. */
-#include <errno.h>
 #include <grp.h>
 #include <pwd.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
-
-#include <cmocka.h>
 
 #include "base/macro.h"
 #include "service/account_groups.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 static const struct account {
     size_t size; /* of its texts; 0 if it does not exist */

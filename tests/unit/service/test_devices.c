@@ -1,24 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 /* The answers about disks and about the machine, field by field. The disks are files, and this test plays sd-device for them,
  * because a loop device is never removable, encrypted or on SCSI. test_disks.c uses the real one. */
-#include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
-
-#include <cmocka.h>
 
 #include "base/text.h"
 #include "service/node/disk.h"
 #include "service/node/disk_internal.h"
 #include "service/service.h"
 #include "support/no_memory.h"
+#include "support/test.h"
 
 #define MAJOR 240 /* is for local use; no device is opened */
 #define PART_UUID "01020304-0506-0708-090a-0b0c0d0e0f10"

@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "service/old_library.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 /* The library of 2026-11-30 asks five times a second; a later one accepts another history within 60 s. */
 #define STEP_MS 200

@@ -1,18 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests how the service asks whether the machine shuts down. The test plays systemd, at the other end of a socket pair. */
-#include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <sys/socket.h>
 #include <systemd/sd-bus.h>
 #include <systemd/sd-daemon.h>
 
-#include <cmocka.h>
-
 #include "base/macro.h"
 #include "service/shutdown.h"
+#include "support/test.h"
 
 #define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
 
