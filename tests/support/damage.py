@@ -5,16 +5,21 @@ import os
 import pathlib
 
 
-def flip_text(path, text):
-    """Changes one bit of the last character, wherever the file has the text."""
+def try_flip_text(path, text):
+    """Changes one bit of the last character, wherever the file has the text. Returns the number of places."""
     data = bytearray(pathlib.Path(path).read_bytes())
     found = 0
     for encoded, width in (text.encode(), 1), (text.encode("utf-16le"), 2):
         while (at := data.find(encoded)) >= 0:
             data[at + len(encoded) - width] ^= 1
             found += 1
-    assert found, f"{path} does not have {text}"
     pathlib.Path(path).write_bytes(data)
+    return found
+
+
+def flip_text(path, text):
+    found = try_flip_text(path, text)
+    assert found, f"{path} does not have {text}"
 
 
 def damage_at_random(random, path):

@@ -7,19 +7,38 @@ import shutil
 import sqlite3
 import sys
 
-from damage import flip_text
+from damage import try_flip_text
 from test_faults import Broken, Case, run
 from test_first_start import clusport, wait_for
 
 
 class DamagedJournals(Case):
     """A damaged node takes the cluster's journal. Damaged nodes begin nothing by themselves, and pass nothing on."""
+    def store_value(self):
+        """Equal journals are not enough: they are equal too while no node has applied the change."""
+        clusport(self.nodes[0], "registry", "set", "Test", "Precious", "kept")
+        wait_for("all have the value", lambda: all(b"Precious" in node.dump() for node in self.nodes))
+        self.compare_journals()
+
     def damage_value(self, node):
+        """Damages both files. After a checkpoint the log may have the value only in old pages, or in commits after the last
+        sync, and their loss is no damage."""
         node.kill()
-        flip_text(node.journal + "-wal", "Precious")
+        if not sum(try_flip_text(node.journal + ending, "Precious") for ending in ("", "-wal")):
+            raise Broken(f"node {node.number} does not have the value")
 
     def wait_for_reason(self, node, reason):
-        wait_for(reason, lambda: reason in (node.journals() or {"away": ""})["away"])
+        answer = None
+
+        def has_reason():
+            nonlocal answer
+            answer = node.journals()
+            return answer and reason in answer["away"]
+
+        try:
+            wait_for(reason, has_reason)
+        except Broken as error:
+            raise Broken(f"{error}; node {node.number} last answered {answer}, exit code {node.process.poll()}") from None
 
     def expect_value(self, node, copies):
         self.wait_until_well()
@@ -34,8 +53,7 @@ class DamagedJournals(Case):
         for node in self.nodes:
             node.start()
         self.wait_until_well()
-        clusport(first, "registry", "set", "Test", "Precious", "kept")
-        self.compare_journals()
+        self.store_value()
         self.damage_value(third)
         third.start()
         self.expect_value(third, 1)
@@ -47,7 +65,8 @@ class DamagedJournals(Case):
             for node in second, third:
                 node.kill()
                 node.start()
-            self.wait_for_reason(second, "waits for node1")
+            for node in second, third:
+                self.wait_for_reason(node, "waits for node1, because the cluster's journal is there")
         first.start()
         self.wait_for_reason(first, "former journal")
         clusport(first, "recover", "--yes")
@@ -71,15 +90,15 @@ class DamagedLeader(DamagedJournals):
         for node in self.nodes:
             node.start()
         self.wait_until_well()
-        clusport(self.nodes[0], "registry", "set", "Test", "Precious", "kept")
-        self.compare_journals()
+        self.store_value()
         new = self.nodes[-1]
         for node in self.nodes:
             node.kill()
         shutil.rmtree(new.state)
         for node in self.nodes[:-1]:
             node.start()
-        wait_for("a node leads", lambda: (self.nodes[1].journals() or {"leader": ""})["leader"])
+        for node in self.nodes[:-1]:  # each node that joins causes an election
+            wait_for("it takes changes", lambda: clusport(node, "registry", "set", "Other", "value", "new").returncode == 0)
         leader = self.nodes[int(self.nodes[1].journals()["leader"][-1]) - 1]
         with sqlite3.connect(leader.journal, timeout=60) as journal:
             journal.execute("UPDATE object SET json = replace(json, 'Precious', 'Worthless')")
