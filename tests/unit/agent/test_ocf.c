@@ -225,8 +225,11 @@ static void test_flood_is_bounded(void **state)
 {
     struct agent_fixture *f = *state;
 
-    act(f, "flood");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_NOT_RUNNING);
+    /* A line that is written during the cut may be lost. So the runner's loop runs only after the last one. */
+    begin_lasting(f, "flood", 60000);
+    read_pid(f, "flood.pid");
+    await_result(f);
+    assert_int_equal(f->exit_code, AGENT_NOT_RUNNING);
     assert_string_equal(f->detail, "line 19999 of a program that does not know when to stop.");
 }
 
