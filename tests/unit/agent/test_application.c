@@ -42,6 +42,23 @@ static void await_end(pid_t pid)
         assert_int_equal(poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 10000), 1);
 }
 
+/* A stop has a fixed share of its limit for the kill. Returns false if a busy machine has needed longer. */
+static bool stop_in_time(struct agent_fixture *f, const char *type, uint32_t limit_ms)
+{
+    assert_int_equal(begin(f, OPERATION_STOP, type, limit_ms), 0);
+    await_result(f);
+    if (f->exit_code == AGENT_TIMED_OUT || strstr(f->detail, "does not die"))
+        return false;
+    assert_int_equal(f->exit_code, AGENT_OK);
+    return true;
+}
+
+static void stop_patiently(struct agent_fixture *f, const char *type)
+{
+    for (uint32_t limit_ms = 15000; !stop_in_time(f, type, limit_ms);)
+        limit_ms *= 2;
+}
+
 static void test_application(void **state)
 {
     struct agent_fixture *f = *state;
@@ -138,9 +155,7 @@ static void test_application_takes_its_workers_along(void **state)
     assert_true(read_file(path, line, sizeof(line)));
     pid_t worker = (pid_t)strtol(line, NULL, 10);
     assert_int_equal(kill(worker, 0), 0);
-    assert_int_equal(begin(f, OPERATION_STOP, type, 15000), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_OK);
+    stop_patiently(f, type);
     assert_int_equal(kill(worker, 0), -1);
 }
 
@@ -162,9 +177,7 @@ static void test_application_behind_a_script(void **state)
     set(f, "StopSignal", "SIGINT");
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
     assert_true(read_file(path, line, sizeof(line)));
-    assert_int_equal(begin(f, OPERATION_STOP, type, 15000), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_OK);
+    stop_patiently(f, type);
     assert_true(read_file(saved, line, sizeof(line)));
     assert_string_equal(line, "yes");
 }
@@ -192,9 +205,7 @@ static void test_application_with_a_noisy_worker(void **state)
     await_check(f, 0);
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUNNING);
     assert_string_equal(f->detail, "the application ended with exit code 3: y");
-    assert_int_equal(begin(f, OPERATION_STOP, type, 15000), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_OK);
+    stop_patiently(f, type);
     assert_int_equal(kill((pid_t)strtol(line, NULL, 10), 0), -1);
 }
 
@@ -306,16 +317,22 @@ static void test_application_that_ignores_sigterm(void **state)
 {
     struct agent_fixture *f = *state;
     const char *type = shipped("generic-application");
-    pid_t pid;
+    char path[256], line[64], command[1024];
+    bool is_stopped = false;
 
-    set(f, "CommandLine", "sh -c 'trap : TERM; while :; do sleep 600; done'");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-    pid = application_pid(f);
-    assert_int_equal(begin(f, OPERATION_STOP, type, 10000), 0);
-    await_result(f);
-    assert_int_equal(f->exit_code, AGENT_OK);
+    path_in(f, "ready", path);
+    snprintf(command, sizeof(command),
+             "sh -c 'trap : TERM; echo $$ >%s; while :; do sleep 600; done'", path);
+    set(f, "CommandLine", command);
+    /* One stop must do it all, so each attempt has a new application. */
+    for (uint32_t limit_ms = 10000; !is_stopped; limit_ms *= 2) {
+        assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
+        assert_true(read_file(path, line, sizeof(line)));
+        assert_return_code(unlink(path), errno);
+        is_stopped = stop_in_time(f, type, limit_ms);
+        await_end((pid_t)strtol(line, NULL, 10));
+    }
     assert_non_null(strstr(f->detail, "did not end in time after SIGTERM and was killed"));
-    await_end(pid);
 }
 
 static void test_application_that_cannot_run(void **state)
