@@ -26,14 +26,17 @@ static bool move_journal_file(const char *journal, const char *aside, const char
     return false;
 }
 
-/* Returns a path with the current time, or with the next second that no earlier journal has. */
+/* Returns a path with the current time, or with the next second that no earlier journal has. A service that was killed
+ * may have moved only the log. */
 static char *unused_aside_path(const char *state_dir, const char *prefix)
 {
     for (int64_t now = time(NULL);; now++) {
-        char *path = text_format("%s/%s-%" PRId64 ".db", state_dir, prefix, now);
-        if (!path || access(path, F_OK) < 0)
-            return path;
-        free(path);
+        _cleanup_free_ char *path = text_format("%s/%s-%" PRId64 ".db", state_dir, prefix, now);
+        _cleanup_free_ char *log = path ? text_format("%s-wal", path) : NULL;
+        if (!log)
+            return NULL;
+        if (access(path, F_OK) < 0 && access(log, F_OK) < 0)
+            return TAKE_PTR(path);
     }
 }
 
