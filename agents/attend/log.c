@@ -14,6 +14,7 @@
 #include "base/buffer.h"
 #include "base/clock.h"
 #include "base/macro.h"
+#include "base/proc.h"
 #include "base/quote.h"
 
 /* Lines go to /dev/log, or without a log daemon to the log of clusportd or Pacemaker. They wait in a queue while the
@@ -76,20 +77,16 @@ static bool connect_log_daemon(int type)
 /* Returns the process id that clusportd has noted, or 0. It may have exited, and another program may have its id. */
 static pid_t find_service_process(void)
 {
-    char path[4096], name[32] = "";
+    char path[4096], name[PROC_NAME_SIZE] = "";
     int pid = 0;
     snprintf(path, sizeof(path), "%s/service", queue.scratch);
     FILE *note = fopen(path, "re");
     const bool is_noted = note && fscanf(note, "%d", &pid) == 1;
     if (note)
         fclose(note);
-    snprintf(path, sizeof(path), "/proc/%d/comm", pid);
-    FILE *comm = is_noted ? fopen(path, "re") : NULL;
-    const bool is_service =
-        comm && fgets(name, sizeof(name), comm) && strcmp(name, "clusportd\n") == 0;
-    if (comm)
-        fclose(comm);
-    return is_service ? pid : 0;
+    if (is_noted)
+        proc_read_name(pid, name);
+    return strcmp(name, "clusportd") == 0 ? pid : 0;
 }
 
 /* Opens the log of the program that runs the agent: the standard error of clusportd, or Pacemaker's file. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <inttypes.h>
 #include <pwd.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -15,6 +15,7 @@
 
 #include "attend.h"
 #include "base/macro.h"
+#include "base/proc.h"
 #include "base/shell_words.h"
 #include "base/signals.h"
 
@@ -24,42 +25,19 @@ extern char **environ;
 
 /* ---- descendants ---- */
 
-struct process {
-    pid_t parent;
-    unsigned long long started;
-};
-
-static bool read_process_stat(pid_t pid, struct process *ret)
-{
-    char path[32], text[1024];
-    snprintf(path, sizeof(path), "/proc/%d/stat", pid);
-    FILE *f = fopen(path, "re");
-    size_t size = f ? fread(text, 1, sizeof(text) - 1, f) : 0;
-    if (f)
-        fclose(f);
-    text[size] = '\0';
-    /* The name in brackets may contain anything. */
-    const char *rest = strrchr(text, ')');
-    return rest && sscanf(rest,
-                          ") %*c %d %*d %*d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d "
-                          "%*d %*d %llu",
-                          &ret->parent, &ret->started) == 2;
-}
-
 static bool is_descendant(pid_t pid)
 {
-    struct process p = {0};
-    while (pid > 1 && read_process_stat(pid, &p) && p.parent != getpid())
+    struct proc_stat p = {0};
+    while (pid > 1 && proc_read_stat(pid, &p) && p.parent != getpid())
         pid = p.parent;
     return pid > 1 && p.parent == getpid();
 }
 
 void descendants_signal(int signal, pid_t skipped)
 {
-    DIR *all = opendir("/proc");
-    const struct dirent *e;
-    while (all && (e = readdir(all))) {
-        const pid_t pid = (pid_t)strtol(e->d_name, NULL, 10);
+    _cleanup_(proc_list_close) struct proc_list all = {0};
+    proc_list_open(&all);
+    for (pid_t pid; (pid = proc_list_next(&all));) {
         /* The descriptor comes before the check, so the signal cannot reach a later process with this id. */
         _cleanup_close_ int process = pid > 1 ? pidfd_open(pid, 0) : -1;
         if (!is_descendant(pid) || (skipped != 0 && getpgid(pid) == skipped))
@@ -69,8 +47,6 @@ void descendants_signal(int signal, pid_t skipped)
         else
             kill(pid, signal); /* some sandboxes refuse pidfd_open() */
     }
-    if (all)
-        closedir(all);
 }
 
 /* ---- starting a command ---- */
@@ -89,14 +65,14 @@ _Noreturn static void exit_cannot_run(const char *format, ...)
  * agent is killed. An earlier file is overwritten, because a full disk has no block for a new one. */
 static void store_pid(const char *path)
 {
-    struct process own, parent;
+    struct proc_stat own, parent;
     char line[64], new[4096];
     snprintf(new, sizeof(new), "%s.new", path);
     int fd = open(new, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
-    if (fd < 0 || !read_process_stat(getpid(), &own) || !read_process_stat(getppid(), &parent))
+    if (fd < 0 || !proc_read_stat(getpid(), &own) || !proc_read_stat(getppid(), &parent))
         exit_cannot_run("the process id could not be stored: %s", strerror(errno));
-    int size = snprintf(line, sizeof(line), "%d %llu %d %llu", getpid(), own.started, getppid(),
-                        parent.started);
+    int size = snprintf(line, sizeof(line), "%d %" PRIu64 " %d %" PRIu64, getpid(), own.start_ticks,
+                        getppid(), parent.start_ticks);
     memset(line + size, ' ', sizeof(line) - (size_t)size);
     line[sizeof(line) - 1] = '\n';
     if (write(fd, line, sizeof(line)) != sizeof(line) || rename(new, path) < 0)

@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "agent/dead_start.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
-#include <inttypes.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -19,13 +16,12 @@
 #include "base/buffer.h"
 #include "base/child.h"
 #include "base/macro.h"
-#include "base/text.h"
+#include "base/proc.h"
 
 #define LOOK_US 500000u
 #define LOOKS 3 /* the agent sleeps at this many checks in a row before its monitor is asked */
 #define LOOKS_AFTER_ANSWER 10 /* the same, after the monitor has found a program */
 #define MAX_DEPTH 8           /* depth of the tree of an agent's processes */
-#define MAX_ENVIRONMENT (64 << 10)
 
 struct dead_start {
     struct dead_start_options o;
@@ -38,29 +34,15 @@ struct dead_start {
 
 /* ---- the agent ---- */
 
-static bool read_proc_file(const char *path, struct buffer *ret)
-{
-    _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-    char part[4096];
-    ssize_t n = fd < 0 ? -1 : 1;
-
-    while (n > 0 && ret->size < MAX_ENVIRONMENT) {
-        n = read(fd, part, sizeof(part));
-        if (n > 0 && buffer_append(ret, part, (size_t)n) < 0)
-            return false;
-    }
-    return n >= 0 && buffer_append(ret, "", 1) == 0;
-}
-
 /* Returns whether the process waits only for `sleep`. */
 static bool only_sleeps(pid_t pid, int depth)
 {
-    _cleanup_(buffer_fini) struct buffer children = {0}, name = {0};
-    char path[64];
+    _cleanup_(buffer_fini) struct buffer children = {0};
+    char file[32], name[PROC_NAME_SIZE];
     bool has_children = false;
 
-    snprintf(path, sizeof(path), "/proc/%d/task/%d/children", (int)pid, (int)pid);
-    if (depth > MAX_DEPTH || !read_proc_file(path, &children))
+    snprintf(file, sizeof(file), "task/%d/children", (int)pid);
+    if (depth > MAX_DEPTH || proc_read_file(pid, file, &children) < 0)
         return false;
     for (char *at = (char *)children.data, *end; *at; at = end) {
         pid_t child = (pid_t)strtol(at, &end, 10);
@@ -72,8 +54,8 @@ static bool only_sleeps(pid_t pid, int depth)
     }
     if (has_children)
         return true;
-    snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
-    return read_proc_file(path, &name) && text_equal((char *)name.data, "sleep\n");
+    proc_read_name(pid, name);
+    return strcmp(name, "sleep") == 0;
 }
 
 /* ---- the processes that it has started ---- */
@@ -82,46 +64,38 @@ static bool only_sleeps(pid_t pid, int depth)
  * blocks. The thread owns this struct, so that the loop never waits for its end. */
 struct leftover_search {
     pid_t agent;
-    char *entries[2]; /* variables in the environment of the agent's processes */
-    int fd;           /* gets one byte if no process is left */
+    char *resource_id, *scratch;
+    int fd; /* gets one byte if no process is left */
 };
 
 static void leftover_search_free(struct leftover_search *s)
 {
     close(s->fd);
-    free(s->entries[0]);
-    free(s->entries[1]);
+    free(s->resource_id);
+    free(s->scratch);
     free(s);
 }
 
-static bool has_environment(const char *pid, char *const entries[2])
+static bool is_process_of_start(const struct leftover_search *s, pid_t pid)
 {
     _cleanup_(buffer_fini) struct buffer environment = {0};
-    char path[300];
-    unsigned found = 0;
 
-    snprintf(path, sizeof(path), "/proc/%s/environ", pid);
-    if (!read_proc_file(path, &environment))
+    if (proc_read_file(pid, "environ", &environment) < 0)
         return false;
-    for (const char *at = (char *)environment.data, *end = at + environment.size; at < end;
-         at += strlen(at) + 1)
-        found += strcmp(at, entries[0]) == 0 || strcmp(at, entries[1]) == 0;
-    return found == 2;
+    const char *instance = proc_find_variable(&environment, "OCF_RESOURCE_INSTANCE"),
+               *scratch = proc_find_variable(&environment, "HA_RSCTMP");
+    return instance && scratch && strcmp(instance, s->resource_id) == 0 &&
+           strcmp(scratch, s->scratch) == 0;
 }
 
-/* Returns whether a process outside the agent's session was started for the resource. */
+/* Returns whether a process outside the agent's session was started for the resource, or may have been. */
 static bool has_left_a_process(const struct leftover_search *s)
 {
-    DIR *all = opendir("/proc");
-    const struct dirent *e;
-    bool found = !all;
+    _cleanup_(proc_list_close) struct proc_list all = {0};
+    bool found = proc_list_open(&all) < 0;
 
-    while (!found && (e = readdir(all))) {
-        const pid_t pid = (pid_t)strtol(e->d_name, NULL, 10);
-        found = pid > 0 && getsid(pid) != s->agent && has_environment(e->d_name, s->entries);
-    }
-    if (all)
-        closedir(all);
+    for (pid_t pid; !found && (pid = proc_list_next(&all));)
+        found = getsid(pid) != s->agent && is_process_of_start(s, pid);
     return found;
 }
 
@@ -146,15 +120,13 @@ static int leftover_search_start(const struct dead_start_options *o)
         free(s);
         return -1;
     }
-    *s = (struct leftover_search){
-        .agent = o->agent,
-        .entries = {text_format("OCF_RESOURCE_INSTANCE=%s", o->resource_id),
-                    text_format("HA_RSCTMP=%s", o->scratch)},
-        .fd = ends[1]};
+    *s = (struct leftover_search){.agent = o->agent,
+                                  .resource_id = strdup(o->resource_id),
+                                  .scratch = strdup(o->scratch),
+                                  .fd = ends[1]};
     sigfillset(&all); /* signals are for the loop */
     pthread_sigmask(SIG_SETMASK, &all, &before);
-    if (s->entries[0] && s->entries[1] &&
-        pthread_create(&thread, NULL, run_leftover_search, s) == 0)
+    if (s->resource_id && s->scratch && pthread_create(&thread, NULL, run_leftover_search, s) == 0)
         pthread_detach(thread);
     else
         leftover_search_free(s); /* the result is that a process may be left */

@@ -16,14 +16,13 @@
 #include "base/child.h"
 #include "base/log.h"
 #include "base/macro.h"
+#include "base/proc.h"
 #include "base/text.h"
 
 /* Each agent has an empty file. Its name has the process id, the start time, the deadline and the resource. The
  * start time is there because another process may have the id when the service returns. */
 #define NOTE_NAME "operation-%" PRId32 "-%" PRIu64 "-%" PRIu64 "-%s"
 #define NOTE_FORMAT "operation-%" SCNd32 "-%" SCNu64 "-%" SCNu64 "-%n"
-#define STAT_SIZE 1024
-#define START_TIME_FIELD 22
 #define GRACE_US 2000000 /* time between SIGTERM and SIGKILL after the deadline */
 
 struct orphan {
@@ -48,32 +47,13 @@ static void close_notes_folder(DIR **d)
         closedir(*d);
 }
 
-static bool read_process_start_ticks(pid_t pid, uint64_t *ret)
-{
-    char path[32], stat[STAT_SIZE];
-    ssize_t n;
-    const char *at;
-
-    snprintf(path, sizeof(path), "/proc/%" PRId32 "/stat", (int32_t)pid);
-    _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-    n = fd < 0 ? -1 : read(fd, stat, sizeof(stat) - 1);
-    if (n <= 0)
-        return false;
-    stat[n] = '\0';
-    /* The name, field 2, may contain anything. It ends with the last bracket. */
-    at = strrchr(stat, ')');
-    for (int field = 2; at && field < START_TIME_FIELD; field++)
-        at = strchr(at + 1, ' ');
-    return at && sscanf(at, "%" SCNu64, ret) == 1;
-}
-
 char *orphan_note(const char *scratch, pid_t pid, const char *resource_id, uint64_t deadline_us)
 {
-    uint64_t started;
-    char *path =
-        read_process_start_ticks(pid, &started)
-            ? text_format("%s/" NOTE_NAME, scratch, (int32_t)pid, started, deadline_us, resource_id)
-            : NULL;
+    struct proc_stat agent;
+    char *path = proc_read_stat(pid, &agent)
+                     ? text_format("%s/" NOTE_NAME, scratch, (int32_t)pid, agent.start_ticks,
+                                   deadline_us, resource_id)
+                     : NULL;
     int fd = path ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600) : -1;
     if (fd >= 0)
         close(fd);
@@ -136,7 +116,8 @@ static int on_orphan_deadline(sd_event_source *source, uint64_t usec, void *user
 static int orphan_adopt(struct orphans *all, sd_event *loop, const char *scratch, const char *name)
 {
     int32_t pid;
-    uint64_t started, now, deadline_us;
+    uint64_t started, deadline_us;
+    struct proc_stat now;
     int length = 0;
 
     if (sscanf(name, NOTE_FORMAT, &pid, &started, &deadline_us, &length) != 3 || length == 0 ||
@@ -145,7 +126,7 @@ static int orphan_adopt(struct orphans *all, sd_event *loop, const char *scratch
     int pidfd = pidfd_open(pid, 0);
     if (pidfd < 0 && errno != ESRCH)
         return -errno;
-    if (pidfd < 0 || !read_process_start_ticks(pid, &now) || now != started) {
+    if (pidfd < 0 || !proc_read_stat(pid, &now) || now.start_ticks != started) {
         if (pidfd >= 0)
             close(pidfd);
         return 1;

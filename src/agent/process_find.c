@@ -331,16 +331,15 @@ static bool try_namesakes(struct process_search *s)
 static bool is_agent_process(const struct process_search *s, const struct process_entry *e)
 {
     _cleanup_free_ char *agent = text_format("/%s", s->agent);
-    char path[32];
-    size_t size;
+    _cleanup_(buffer_fini) struct buffer arguments = {0};
 
     if (!agent)
         return true;
     *strrchr(agent, ':') = '/';
-    snprintf(path, sizeof(path), "/proc/%" PRId32 "/cmdline", (int32_t)e->pid);
-    _cleanup_free_ char *arguments = read_small_file(path, MAX_CONFIGURATION_SIZE, &size);
-    const bool has_arguments = arguments && size > 1; /* the size counts the added NUL */
-    return !has_arguments || memmem(arguments, size, agent, strlen(agent) + 1);
+    /* The size counts the added NUL. */
+    const bool has_arguments =
+        proc_read_file(e->pid, "cmdline", &arguments) == 0 && arguments.size > 1;
+    return !has_arguments || memmem(arguments.data, arguments.size, agent, strlen(agent) + 1);
 }
 
 /* Returns whether the process was adopted by process 1, by this process or by one of its ancestors, like a daemon

@@ -7,7 +7,9 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Lists the processes that this one can see in /proc. */
+#include "base/proc.h"
+
+/* Lists the processes that this one can see, with the resources for which they were started. */
 
 enum process_owner {
     OWNER_UNKNOWN,  /* its environment names no resource, or cannot be read */
@@ -18,7 +20,7 @@ enum process_owner {
 struct process_entry {
     pid_t pid, parent;
     uint64_t start_ticks; /* since the machine's start */
-    char name[64];        /* the kernel keeps 15 bytes of a program's name */
+    char name[PROC_NAME_SIZE];
     enum process_owner owner;
 };
 

@@ -1,6 +1,6 @@
 base_lib = static_library('base',
-  'base64.c', 'buffer.c', 'child.c', 'fd_limit.c', 'disk.c', 'error.c', 'guid.c', 'handle.c', 'json_write.c',
-  'log.c', 'map.c', 'own_fd.c', 'quota.c', 'quote.c', 'secret_name.c', 'signals.c', 'edit_distance.c', 'text.c', 'safe_path.c', 'shell_words.c',
+  'base64.c', 'buffer.c', 'child.c', 'disk.c', 'edit_distance.c', 'error.c', 'fd_limit.c', 'guid.c', 'handle.c', 'json_write.c',
+  'log.c', 'map.c', 'own_fd.c', 'proc.c', 'quota.c', 'quote.c', 'safe_path.c', 'secret_name.c', 'shell_words.c', 'signals.c', 'text.c',
   include_directories: include_dir)
 base_dep = declare_dependency(link_with: base_lib, include_directories: include_dir,
   dependencies: [threads_dep, dl_dep, rt_dep])

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <ctype.h>
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,31 +6,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "object.h"
+#include "base/proc.h"
+#include "cli/object.h"
 
 /* When a disk stops, its agent also ends programs that the cluster did not start. The warning names only programs with a
  * terminal: a person uses them, and the cluster's own programs have none. */
-
-#define TERMINAL_FIELD 7 /* number of the field tty_nr in /proc/PID/stat */
-
-/* Reads the name of the program, and returns whether it has a terminal. */
-static bool read_terminal_program(const char *pid, char ret_name[32])
-{
-    char path[300], stat[512] = "";
-    snprintf(path, sizeof(path), "/proc/%s/stat", pid);
-    FILE *f = fopen(path, "re");
-    size_t size = f ? fread(stat, 1, sizeof(stat) - 1, f) : 0;
-    if (f)
-        fclose(f);
-    /* The name in parentheses may contain any character. */
-    const char *name = strchr(stat, '('), *end = strrchr(stat, ')'), *at = end;
-    if (size == 0 || !name || !end)
-        return false;
-    snprintf(ret_name, 32, "%.*s", (int)(end - name - 1), name + 1);
-    for (int field = 2; at && field < TERMINAL_FIELD; field++)
-        at = strchr(at + 1, ' ');
-    return at && strtol(at, NULL, 10) != 0;
-}
 
 static bool link_points_into(const char *link, const char *folder)
 {
@@ -42,15 +21,15 @@ static bool link_points_into(const char *link, const char *folder)
     return strncmp(target, folder, length) == 0 && (target[length] == '/' || !target[length]);
 }
 
-static bool uses_folder(const char *pid, const char *folder)
+static bool uses_folder(pid_t pid, const char *folder)
 {
     char path[600];
-    snprintf(path, sizeof(path), "/proc/%s/cwd", pid);
+    snprintf(path, sizeof(path), "/proc/%d/cwd", pid);
     bool uses = link_points_into(path, folder);
-    snprintf(path, sizeof(path), "/proc/%s/fd", pid);
+    snprintf(path, sizeof(path), "/proc/%d/fd", pid);
     DIR *d = uses ? NULL : opendir(path); /* only root can read those of other users */
     for (const struct dirent *e; d && !uses && (e = readdir(d));) {
-        snprintf(path, sizeof(path), "/proc/%s/fd/%s", pid, e->d_name);
+        snprintf(path, sizeof(path), "/proc/%d/fd/%s", pid, e->d_name);
         uses = link_points_into(path, folder);
     }
     if (d)
@@ -70,18 +49,18 @@ static bool is_mount_point(const char *folder)
 
 static void warn_of_folder(const struct cli *cli, const char *folder)
 {
-    char *users = or_exit(strdup("")), name[32];
-    DIR *all = is_mount_point(folder) ? opendir("/proc") : NULL;
-    for (const struct dirent *e; all && (e = readdir(all));) {
-        if (!isdigit((unsigned char)e->d_name[0]) || !read_terminal_program(e->d_name, name) ||
-            !uses_folder(e->d_name, folder))
+    char *users = or_exit(strdup(""));
+    _cleanup_(proc_list_close) struct proc_list all = {0};
+    struct proc_stat p;
+    if (is_mount_point(folder))
+        proc_list_open(&all);
+    for (pid_t pid; (pid = proc_list_next(&all));) {
+        if (!proc_read_stat(pid, &p) || !p.has_terminal || !uses_folder(pid, folder))
             continue;
-        char *user = formatted_text("%s (%s)", name, e->d_name);
+        char *user = formatted_text("%s (%d)", p.name, pid);
         append_piece(&users, ", ", user);
         free(user);
     }
-    if (all)
-        closedir(all);
     if (*users)
         cli_note(cli, "these programs use %s, and are ended when it is unmounted: %s", folder,
                  users);

@@ -9,6 +9,7 @@
 
 #include "base/macro.h"
 #include "base/own_fd.h"
+#include "base/proc.h"
 #include "base/text.h"
 #include "rpc/transport.h"
 
@@ -130,15 +131,7 @@ static int unix_take_descriptor(struct rpc_transport *t)
 
 static void read_program_name(struct principal *p)
 {
-    _cleanup_close_ int fd = -1;
-    char path[32];
-    ssize_t n;
-
-    snprintf(path, sizeof(path), "/proc/%u/comm", p->pid);
-    fd = open(path, O_RDONLY | O_CLOEXEC);
-    n = fd >= 0 ? read(fd, p->program, sizeof(p->program) - 1) : 0;
-    p->program[MAX(n, 0)] = '\0';
-    p->program[strcspn(p->program, "\n")] = '\0';
+    proc_read_name((pid_t)p->pid, p->program);
     text_make_utf8(p->program);
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/error.h"
+#include "base/proc.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/schema.h"
@@ -255,15 +256,10 @@ char *explain_refusal(const struct model *m, const struct model_command *in, uin
 
 static void describe_process(pid_t pid, char out[64])
 {
-    char path[32], name[32] = "";
-    snprintf(path, sizeof(path), "/proc/%" PRId32 "/comm", (int32_t)pid);
-    FILE *f = pid > 0 ? fopen(path, "re") : NULL;
-    if (f && fgets(name, sizeof(name), f))
-        name[strcspn(name, "\n")] = '\0';
-    if (f)
-        fclose(f);
+    char name[PROC_NAME_SIZE];
+    proc_read_name(pid, name);
     if (name[0])
-        snprintf(out, 64, "process %" PRId32 " (%s)", (int32_t)pid, name);
+        snprintf(out, 64, "process %" PRId32 " (%.31s)", (int32_t)pid, name);
     else
         snprintf(out, 64, "a process");
 }

@@ -1,4 +1,4 @@
-foreach name : ['text', 'map', 'handle', 'misc', 'quota', 'quote', 'safe_path', 'shell_words', 'worker']
+foreach name : ['text', 'map', 'handle', 'misc', 'proc', 'quota', 'quote', 'safe_path', 'shell_words', 'worker']
   test('base-' + name,
     executable('test_base_' + name, 'test_' + name + '.c', dependencies: [support_dep, worker_dep]),
     suite: name == 'handle' ? ['unit', 'threads', 'long'] : ['unit'], timeout: 60)
