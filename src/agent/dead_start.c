@@ -195,7 +195,7 @@ static void ask_monitor(struct dead_start *v)
         end_monitor(v);
 }
 
-static int on_vain_start_timer(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_dead_start_timer(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct dead_start *v = userdata;
 
@@ -208,22 +208,6 @@ static int on_vain_start_timer(sd_event_source *source, uint64_t usec, void *use
     return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
-bool dead_start_knows(const char *agent)
-{
-    static const char *const known[] = {
-        "anything", "apache", "asterisk", "dhcpd",   "dovecot", "galera",  "garbd",
-        "mariadb",  "mysql",  "named",    "nginx",   "pgsql",   "pound",   "redis",
-        "slapd",    "squid",  "Squid",    "varnish", "vsftpd",  "proftpd", "zabbixserver"};
-    const char *name = strchr(agent, ':');
-
-    if (strncmp(agent, "heartbeat:", strlen("heartbeat:")) != 0)
-        return false;
-    for (size_t i = 0; i < ARRAY_SIZE(known); i++)
-        if (strcmp(name + 1, known[i]) == 0)
-            return true;
-    return false;
-}
-
 int dead_start_watch(const struct dead_start_options *options, struct dead_start **ret)
 {
     struct dead_start *v = calloc(1, sizeof(*v));
@@ -232,7 +216,7 @@ int dead_start_watch(const struct dead_start_options *options, struct dead_start
         return -ENOMEM;
     *v = (struct dead_start){.o = *options, .looks_left = LOOKS};
     int r = sd_event_add_time_relative(options->loop, &v->look, CLOCK_MONOTONIC, LOOK_US, 0,
-                                       on_vain_start_timer, v);
+                                       on_dead_start_timer, v);
     if (r < 0) {
         dead_start_free(v);
         return r;

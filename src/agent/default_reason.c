@@ -4,23 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/stock_agents.h"
 #include "base/macro.h"
-
-/* Lists what stock agents mean by "not running", and the parameter that names it. */
-static const struct {
-    const char *spec, *parameter, *before, *after;
-} missing_things[] = {
-    {"heartbeat:Filesystem", "directory", "", " is not mounted"},
-    {"heartbeat:IPaddr", "ip", "this machine does not have the address ", ""},
-    {"heartbeat:IPaddr2", "ip", "this machine does not have the address ", ""},
-    {"heartbeat:IPv6addr", "ipv6addr", "this machine does not have the address ", ""},
-    {"heartbeat:IPsrcaddr", "ipaddress", "this machine does not send from ", ""},
-    {"heartbeat:Route", "destination", "there is no route to ", ""},
-    {"heartbeat:exportfs", "directory", "", " is not exported"},
-    {"heartbeat:LVM-activate", "vgname", "the volume group ", " is not active"},
-    {"heartbeat:Dummy", "state", "", " is gone"},
-    {"pacemaker:Dummy", "state", "", " is gone"},
-};
 
 /* Returns what an exit code of the OCF standard says, or NULL. */
 static const char *ocf_exit_code_meaning(int exit_code)
@@ -39,14 +24,13 @@ static const char *ocf_exit_code_meaning(int exit_code)
 
 void default_reason_explain(const struct operation *o, int exit_code, char ret[OUTPUT_LINE_SIZE])
 {
-    for (size_t i = 0; exit_code == AGENT_NOT_RUNNING && i < ARRAY_SIZE(missing_things); i++) {
-        const char *name = strcmp(missing_things[i].spec, o->spec) == 0
-                               ? parameters_find(&o->parameters, missing_things[i].parameter)
-                               : NULL;
-        if (!name)
-            continue;
-        snprintf(ret, OUTPUT_LINE_SIZE, "%s%.300s%s", missing_things[i].before, name,
-                 missing_things[i].after);
+    const struct stock_agent *known = stock_agent_find(o->spec);
+    const char *name = exit_code == AGENT_NOT_RUNNING && known->missing.parameter
+                           ? parameters_find(&o->parameters, known->missing.parameter)
+                           : NULL;
+    if (name) {
+        snprintf(ret, OUTPUT_LINE_SIZE, "%s%.300s%s", known->missing.before, name,
+                 known->missing.after);
         parameters_hide(&o->parameters, ret);
         return;
     }

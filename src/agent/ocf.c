@@ -21,6 +21,7 @@
 #include "agent/orphan.h"
 #include "agent/output.h"
 #include "agent/scratch.h"
+#include "agent/stock_agents.h"
 #include "base/child.h"
 #include "base/fd_limit.h"
 #include "base/log.h"
@@ -46,7 +47,7 @@ struct ocf_operation {
     char *note; /* path of the note for the next service: orphan.h */
     sd_event_source *exited, *grace, *output_timer;
     struct dead_start *dead_start;    /* NULL if nothing is known of the agent */
-    bool is_in_vain;                  /* its start was ended early */
+    bool is_dead_start;               /* its start was ended early */
     uint64_t output_size;             /* size of the output when it was last read */
     char last_line[OUTPUT_LINE_SIZE]; /* last line of the output when the time limit expired */
 };
@@ -183,7 +184,7 @@ static void describe_exit(struct ocf_operation *p, const siginfo_t *info, const 
 }
 
 /* Explains a start that the service has ended early. The agent's last output is the reason. */
-static void explain_vain_start(const struct operation *o, const char *output,
+static void explain_dead_start(const struct operation *o, const char *output,
                                char ret[OUTPUT_LINE_SIZE])
 {
     char line[OUTPUT_LINE_SIZE];
@@ -215,8 +216,8 @@ static int on_agent_exit(sd_event_source *source, int fd, uint32_t events, void 
     if (has_output)
         parameters_hide(&o->parameters, text);
     describe_exit(p, &info, text, detail);
-    if (p->is_in_vain)
-        explain_vain_start(o, text, detail);
+    if (p->is_dead_start)
+        explain_dead_start(o, text, detail);
     if (o->metadata)
         operation_done(o, exit_code_of(&info), text);
     else if (o->has_timed_out)
@@ -333,23 +334,24 @@ static int spawn_monitor(void *context, pid_t *ret)
     return r;
 }
 
-static void on_vain_start(void *context)
+static void on_dead_start(void *context)
 {
     struct ocf_operation *p = context;
     log_info("agent_start_in_vain resource=%s agent=%s", log_quote(p->o.resource_name), p->o.spec);
-    p->is_in_vain = true;
+    p->is_dead_start = true;
     ocf_expire(&p->o);
 }
 
-static void watch_for_vain_start(struct ocf_operation *p)
+static void watch_for_dead_start(struct ocf_operation *p)
 {
-    if (p->o.kind == OPERATION_START && !p->o.metadata && dead_start_knows(p->o.spec))
+    if (p->o.kind == OPERATION_START && !p->o.metadata &&
+        stock_agent_find(p->o.spec)->monitors_process)
         dead_start_watch(&(struct dead_start_options){.loop = runner_loop(p->o.runner),
                                                       .agent = p->pid,
                                                       .resource_id = p->o.resource_id,
                                                       .scratch = runner_scratch(p->o.runner),
                                                       .spawn_monitor = spawn_monitor,
-                                                      .found = on_vain_start,
+                                                      .found = on_dead_start,
                                                       .context = p},
                          &p->dead_start);
 }
@@ -412,7 +414,7 @@ static int ocf_start(struct operation *o)
         operation_retry(o, strerror(-r));
         return 0;
     }
-    watch_for_vain_start(p);
+    watch_for_dead_start(p);
     return 0;
 }
 

@@ -16,6 +16,7 @@
 #include "agent/operation.h"
 #include "agent/process_table.h"
 #include "agent/start_note.h"
+#include "agent/stock_agents.h"
 #include "base/buffer.h"
 #include "base/macro.h"
 #include "base/text.h"
@@ -460,23 +461,10 @@ static void search_all_processes(struct process_search *s)
 
 /* ---- the search ---- */
 
-/* Returns whether an agent only sets up an address. Its one process announces the address, and ends after a second. */
-static bool is_address_agent(const char *agent)
-{
-    static const char *const agents[] = {"clusport:ip-address", "heartbeat:IPaddr2",
-                                         "heartbeat:IPaddr", "heartbeat:IPv6addr",
-                                         "heartbeat:SendArp"};
-
-    for (size_t i = 0; i < ARRAY_SIZE(agents); i++)
-        if (strcmp(agent, agents[i]) == 0)
-            return true;
-    return false;
-}
-
 void process_search_run(struct process_search *s)
 {
     s->pidfd = -1;
-    if (is_address_agent(s->agent))
+    if (stock_agent_find(s->agent)->has_no_daemon)
         return;
     if (s->start_began == 0)
         start_note_read(s->scratch, s->resource_id, &s->start_began, &s->start_ended);

@@ -8,6 +8,7 @@
 #include "agent/environment.h"
 #include "agent/metadata.h"
 #include "agent/start_note.h"
+#include "agent/stock_agents.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "fixture.h"
@@ -274,9 +275,11 @@ static void test_names_of_agents(void **state)
         _cleanup_free_ char *whole = text_format("a.%s", kind), *name = systemd_unit_name(whole);
         assert_string_equal(name, whole);
     }
-    assert_true(dead_start_knows("heartbeat:redis") && dead_start_knows("heartbeat:anything") &&
-                dead_start_knows("heartbeat:zabbixserver"));
-    assert_false(dead_start_knows("own:redis") || dead_start_knows("heartbeat:Dummy"));
+    assert_true(stock_agent_find("heartbeat:redis")->monitors_process &&
+                stock_agent_find("heartbeat:anything")->monitors_process &&
+                stock_agent_find("heartbeat:zabbixserver")->monitors_process);
+    assert_false(stock_agent_find("own:redis")->monitors_process ||
+                 stock_agent_find("heartbeat:Dummy")->monitors_process);
 }
 
 static void test_control_codes(void **state)
@@ -484,7 +487,7 @@ static void test_what_stock_agents_miss(void **state)
         parameters_fini(&o.parameters);
     }
     for (size_t i = 0; i < ARRAY_SIZE(meanings); i++) {
-        default_reason_explain(&(struct operation){.name = "stop"}, (int)i, reason);
+        default_reason_explain(&(struct operation){.name = "stop", .spec = "a:b"}, (int)i, reason);
         assert_string_equal(reason + strlen("stop gave exit code "), meanings[i]);
     }
 }
