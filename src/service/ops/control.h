@@ -5,7 +5,7 @@
 #include "service/node/node_work.h"
 #include "service/request.h"
 
-/* A call with a control code. ops_control.c has the table of all codes, and answers from the model. control_node.c has the
+/* A call with a control code. control.c has the table of all codes, and answers from the model. control_node.c has the
  * codes that only a certain node can answer. */
 
 struct control {

@@ -21,7 +21,7 @@
  *   spin -a -DR=2 -DD=2 replica.pml && gcc -O2 -w -DSAFETY -DHC4 -DMEMLIM=11000 -o pan pan.c && ./pan -m200000 -w28
  * Small ones do with -DCOLLAPSE instead of -DHC4 and -w24. spin's options:
  *   -DNN=3|2 nodes    -DR=1|2 requests    -DD=n cuts and crashes    -DLIVE    -DSCRATCH: begin before the first epoch
- *   -DM_name: with a mistake, which must be found. Three nodes, with -DD=1 -DROOMY: ACK LENGTH ANY TWICE PROMISE DELIVERY
+ *   -DM_name: with a mutation, which must be found. Three nodes, with -DD=1 -DROOMY: ACK LENGTH ANY TWICE PROMISE DELIVERY
  *             DISK EMPTY, with -DD=2 -DROOMY: EPOCH; two nodes, with -DR=1 -DD=2: EARLY FENCE BROKEN GUEST. CAUGHT is harmless.
  * Endless runs: spin -a -DLIVE -DNOHOLE -DR=2 -DD=1 replica.pml && gcc -O2 -w -DNP -DCOLLAPSE -o pan pan.c && ./pan -l -m200000
  * A counterexample in words, with the same options:  spin -T -k replica.pml.trail -D... replica.pml | grep -E '^ *(node|side)'
