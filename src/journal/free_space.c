@@ -18,7 +18,7 @@
  * - The log file has blocks for all commits between two checkpoints.
  * - A row of RESERVE_SIZE bytes in the database. Without it there are free pages for new changes.
  *
- * journal/spare.h has the additional reserve for copy-on-write file systems. */
+ * journal/cow_reserve.h has the additional reserve for copy-on-write file systems. */
 
 #define RESERVE_SIZE (256 << 10)
 #define LOG_SIZE (6 << 20) /* holds more than JOURNAL_LOG_PAGES */
