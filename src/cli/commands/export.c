@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/quote.h"
-#include "cli/export_values.h"
+#include "cli/commands/export_values.h"
 
 /* `clusport export` prints the commands that create or update groups, on this cluster or another. People keep the script in
  * version control, so it has no times and no ids, and each of its commands can be repeated. */

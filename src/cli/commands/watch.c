@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "cli/hook.h"
+#include "cli/commands/watch_hook.h"
 
 #define EVENT_INDENT 17 /* column where an event's kind begins */
 #define HOOK_LIMIT_MS 60000

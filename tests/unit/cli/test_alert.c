@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/hook.h"
+#include "cli/commands/watch_hook.h"
 #include "support/test.h"
 
 /* These tests check the variables that agents for Pacemaker's alerts get for events on a Pacemaker cluster. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/macro.h"
-#include "cli/hook.h"
+#include "cli/commands/watch_hook.h"
 #include "support/test.h"
 
 /* Checks two parts that take seconds with a real cluster: the reports during a drain, and the position of --once-per-cluster. The

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "object.h"
+#include "cli/object.h"
 
 /* This file prints the start of `clusport status`: the number of resources in each state, and the problems. */
 

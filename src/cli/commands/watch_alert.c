@@ -4,7 +4,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "hook.h"
+#include "cli/commands/watch_hook.h"
 
 /* ---- which operation has ended ---- */
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "cli.h"
+#include "cli/cli.h"
 
 /* This file reports which resources still run on a node that is being drained, and whether its groups arrive elsewhere. */
 

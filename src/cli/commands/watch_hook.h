@@ -2,7 +2,7 @@
 #ifndef CLI_HOOK_H
 #define CLI_HOOK_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* A hook is a program of the user's to which `watch` passes each event instead of printing it.
  *

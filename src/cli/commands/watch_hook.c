@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "hook.h"
+#include "cli/commands/watch_hook.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "export_values.h"
+#include "cli/commands/export_values.h"
 
 #include <stdlib.h>
 #include <string.h>

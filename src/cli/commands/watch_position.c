@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "hook.h"
+#include "cli/commands/watch_hook.h"
 
 /* The position file has one line of fixed size: a revision and the name of its history, padded with blanks. It is written in
  * place. After a power cut it may hold an older revision; then events are repeated, but none is skipped. Files of 0.2.0 have

@@ -2,7 +2,7 @@
 #ifndef CLI_EXPORT_VALUES_H
 #define CLI_EXPORT_VALUES_H
 
-#include "object.h"
+#include "cli/object.h"
 
 /* These functions choose the properties that `clusport export` writes. They return an array of NAME=VALUE strings, without
  * the values that a new object has anyway. Properties that the script cannot set are named on standard error. */
