@@ -100,6 +100,10 @@ int cli_last_error(struct cli *cli, const char *what, const char *name);
 void cli_note(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Returns why this thread's last call failed, as a malloc'ed text for people. */
 char *error_text(DWORD error);
+/* Prints an error whose text already contains the reason. */
+void cli_print_error(const struct cli *cli, DWORD error, const char *text);
+/* Returns the CLUSTER_ENUM_* type of the object that does not exist, or 0 if the error means something else. */
+DWORD missing_object_type(DWORD error);
 
 /* ---- suggest.c ---- */
 /* A suggestion collects the known word that is nearest to a mistyped one. The caller sets `given` first. */
@@ -166,8 +170,8 @@ char *read_duration(const char *text, DWORD *ret_ms);
 /* Reads a value of a common property that is not a plain number: "5m" for a time, "22:00" for an hour of the day. Returns
  * NULL, or a malloc'ed error message. */
 char *read_common_time(const char *name, const char *text, uint64_t *ret);
-/* Prints a note if the number, which counts milliseconds, was probably meant in seconds. */
-void warn_of_short_time(const struct cli *cli, const char *name, const char *text);
+/* Returns a malloc'ed warning if the number, which counts milliseconds, was probably meant in seconds; otherwise NULL. */
+char *short_time_warning(const char *name, const char *text);
 /* Returns the number with its unit if the property is a time, such as "180000 ms (3 min)". malloc'ed. */
 char *common_number_text(const char *name, uint64_t number);
 
@@ -289,6 +293,8 @@ int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struc
 /* Returns the object that `status --format json` prints; its objects are of one revision. On failure it returns NULL and
  * sets *ret_error. */
 json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
+/* Returns the last known status from the database in the directory `state`, or NULL after printing the error. */
+json_t *stored_cluster_status(const char *state);
 /* Appends '?' to each state in a status for people, if the states are only the last known ones. */
 void mark_stale_states(json_t *status);
 
@@ -359,6 +365,7 @@ char *actor_text(const CLUSPORT_NOTIFICATION *n, const struct actor_context *c);
 typedef json_t *(*describe_fn)(struct cli *cli, const char *name);
 json_t *cluster_objects(struct cli *cli, DWORD type, describe_fn describe);
 json_t *cluster_names(struct cli *cli, DWORD type); /* returns only the names */
+/* Prints the objects of a CLUSTER_ENUM_* type, as print_list() does. Returns an exit code. */
 int list_objects(struct cli *cli, DWORD type, const char *key, describe_fn describe,
                  const struct column *columns);
 
@@ -368,6 +375,10 @@ json_t *group_provider_sets(HGROUP group);   /* names of the group sets after wh
 /* Returns "clone", "group" and so on, malloc'ed, if Pacemaker's own tools have configured the group; otherwise NULL. */
 char *pacemaker_kind(HGROUP group);
 bool runs_on_several_nodes(HGROUP group); /* true for a clone or bundle */
+/* Returns the resource's row in `resource list`. */
+json_t *describe_resource(HRESOURCE resource, const char *name);
+/* Returns whether changed properties take effect only after a restart. */
+bool resource_needs_restart(HRESOURCE resource);
 /* Returns the object that `resource show` prints, or NULL after printing the error. */
 json_t *resource_details(struct cli *cli, const char *name);
 
@@ -435,6 +446,20 @@ int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD time
 void warn_of_disk_users(struct cli *cli, const struct cli_object *o);
 
 /* ---- wait.c ---- */
+enum goal { GOAL_STATE, GOAL_EXISTS, GOAL_DELETED };
+
+struct target {
+    enum cli_object_type type;
+    const char *name;
+    enum goal goal;
+    const char *state;
+    bool ends_at_failure;         /* after a request, Failed ends the wait */
+    struct sent_request *request; /* NULL for `clusport wait` */
+};
+
+/* Waits until the target meets its goal, and prints the result. Returns an exit code. */
+int wait_for_condition(struct cli *cli, const struct target *t, DWORD timeout_ms);
+
 /* Waits after a request until the object is in that state, and prints the result. Returns EXIT_FALSE if the object has
  * failed or is gone, or a later request has overtaken this one. */
 int wait_for_state(struct cli *cli, const struct cli_object *o, const char *state,

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <dirent.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -135,65 +134,28 @@ static const struct missing *find_not_found_error(DWORD error)
     return NULL;
 }
 
-/* Finds the installed agent that was meant by "ocf:heartbeat:ngnix" or "nginx". */
-static void suggest_agent(struct suggestion *s)
+DWORD missing_object_type(DWORD error)
 {
-    const bool is_whole = strncmp(s->given, "ocf:", 4) == 0;
-    const char *provider = is_whole ? s->given + 4 : "heartbeat", *colon = strrchr(s->given, ':');
-    struct suggestion plain = {.given = colon ? colon + 1 : s->given};
-    char *folder =
-        formatted_text("/usr/lib/ocf/resource.d/%.*s", (int)strcspn(provider, ":"), provider);
-    DIR *agents = opendir(folder);
-    for (const struct dirent *e; agents && (e = readdir(agents));)
-        if (e->d_name[0] != '.')
-            suggestion_consider(&plain, e->d_name);
-    if (agents)
-        closedir(agents);
-    free(folder);
-    if (*plain.best)
-        snprintf(s->best, sizeof(s->best), "ocf:%.*s:%.30s", (int)strcspn(provider, ":"), provider,
-                 plain.best);
+    const struct missing *m = find_not_found_error(error);
+    return m ? m->type : 0;
 }
 
-/* Returns "; did you mean 'web'?", or "". malloc'ed. */
-static char *suggest_name(struct cli *cli, const struct missing *m, const char *given)
+void cli_print_error(const struct cli *cli, DWORD error, const char *text)
 {
-    struct suggestion s = {.given = given};
-    /* The names of agents begin alike, so only their ends are compared. */
-    const bool is_agent = m && m->type == CLUSTER_ENUM_RESTYPE && strncmp(given, "ocf:", 4) == 0;
-    json_t *names = m && cli->cluster && !is_agent ? cluster_names(cli, m->type) : NULL, *each;
-    size_t i;
-    json_array_foreach(names, i, each) suggestion_consider(&s, json_string_value(each));
-    json_decref(names);
-    if (m && m->type == CLUSTER_ENUM_RESTYPE && !*s.best && !cli_is_elsewhere(cli))
-        suggest_agent(&s);
-    return suggestion_text(&s);
+    const struct missing *m = find_not_found_error(error);
+    print_complaint(cli, "error", text, error, m ? m->hint : NULL);
 }
 
 int cli_fail(const struct cli *cli, DWORD error, const char *format, ...)
 {
     char *why = error == ERROR_SUCCESS ? or_exit(strdup("")) : error_text(error);
-    const struct missing *m = find_not_found_error(error);
     va_list args;
     va_start(args, format);
     char *text = vformatted_text(format, args), *whole = join_two(text, *why ? ": " : "", why);
     va_end(args);
-    print_complaint(cli, "error", whole, error, m ? m->hint : NULL);
+    cli_print_error(cli, error, whole);
     free(whole);
     free(text);
-    free(why);
-    return EXIT_ERROR;
-}
-
-int cli_last_error(struct cli *cli, const char *what, const char *name)
-{
-    const DWORD error = GetLastError();
-    const struct missing *m = find_not_found_error(error);
-    char *why = error_text(error), *suggested = suggest_name(cli, m, name);
-    char *whole = formatted_text("%s '%s': %s%s", what, name, why, suggested);
-    print_complaint(cli, "error", whole, error, m ? m->hint : NULL);
-    free(whole);
-    free(suggested);
     free(why);
     return EXIT_ERROR;
 }

@@ -41,11 +41,3 @@ json_t *cluster_names(struct cli *cli, DWORD type)
 {
     return cluster_objects(cli, type, name_to_json);
 }
-
-int list_objects(struct cli *cli, DWORD type, const char *key, describe_fn describe,
-                 const struct column *columns)
-{
-    json_t *objects = cluster_objects(cli, type, describe);
-    return objects ? print_list(cli, key, objects, columns)
-                   : cli_last_error(cli, "cannot list", key);
-}

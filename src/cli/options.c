@@ -152,3 +152,9 @@ int cli_take_no_arguments(const struct cli *cli, int argc, char **argv)
     int exit_code = cli_take_options(cli, &argc, argv, (struct option[]){{0}}, 0);
     return exit_code == 0 && argc > 1 ? cli_bad_argument(cli, argv[1]) : exit_code;
 }
+
+bool registry_set_is_positional(int argc, char **argv)
+{
+    return (argc == 4 || (argc == 6 && strcmp(argv[4], "--type") == 0)) &&
+           strcmp(argv[1], "--") != 0;
+}

@@ -11,14 +11,6 @@
 
 #define ROOM_FOR_TEXT 30 /* with fewer columns left, a row's last cell wraps to the left edge */
 
-char *json_text(const json_t *j, size_t flags)
-{
-    char *text = or_exit(json_dumps(j, flags | JSON_ENCODE_ANY)),
-         *safe = escape_controls(text, "\n");
-    free(text);
-    return safe;
-}
-
 static void print_json(const json_t *j, size_t flags)
 {
     char *text = json_text(j, flags);

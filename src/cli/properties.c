@@ -520,8 +520,10 @@ static void warn_of_short_times(const struct cli *cli, char **pairs, int count)
     for (int i = 0; i < count; i++) {
         const size_t length = strcspn(pairs[i], "=");
         char *name = or_exit(strndup(pairs[i], length));
-        if (pairs[i][length])
-            warn_of_short_time(cli, name, pairs[i] + length + 1);
+        char *warning = pairs[i][length] ? short_time_warning(name, pairs[i] + length + 1) : NULL;
+        if (warning)
+            cli_note(cli, "%s", warning);
+        free(warning);
         free(name);
     }
 }

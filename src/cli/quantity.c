@@ -194,13 +194,14 @@ char *read_common_time(const char *name, const char *text, uint64_t *ret)
     return NULL;
 }
 
-void warn_of_short_time(const struct cli *cli, const char *name, const char *text)
+char *short_time_warning(const char *name, const char *text)
 {
     const struct time_property *p = find_time_property(name);
     uint64_t number;
     if (p && parse_unsigned(text, &number) && number > 0 && (double)number < p->shortest)
-        cli_note(cli, "%s=%s is %s %s; for seconds: %s=%ss", p->name, text, text, p->unit, p->name,
-                 text);
+        return formatted_text("%s=%s is %s %s; for seconds: %s=%ss", p->name, text, text, p->unit,
+                              p->name, text);
+    return NULL;
 }
 
 /* Writes " (3 min)" for 180000 ms, or "" if no larger unit fits exactly. */

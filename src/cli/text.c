@@ -28,27 +28,6 @@ char *text_from_wide(const WCHAR *text)
     return out;
 }
 
-WCHAR *wide_from_text(const char *text)
-{
-    if (!text)
-        return NULL;
-    size_t length = mbstowcs(NULL, text, 0);
-    if (length == (size_t)-1) {
-        cli_fail(NULL, ERROR_SUCCESS,
-                 "an argument is not valid UTF-8; if it comes from a file, save the file as UTF-8");
-        exit(EXIT_USAGE);
-    }
-    WCHAR *out = or_exit(calloc(length + 1, sizeof(*out)));
-    mbstowcs(out, text, length + 1);
-    return out;
-}
-
-void require_utf8(int count, char **texts)
-{
-    for (int i = 0; i < count; i++)
-        free(wide_from_text(texts[i]));
-}
-
 char *vformatted_text(const char *format, va_list args)
 {
     char *text = NULL;
@@ -110,6 +89,14 @@ char *escape_controls(const char *text, const char *keep)
     char *out = or_exit(malloc(size));
     quote_for_terminal(out, size, text, keep);
     return out;
+}
+
+char *json_text(const json_t *j, size_t flags)
+{
+    char *text = or_exit(json_dumps(j, flags | JSON_ENCODE_ANY)),
+         *safe = escape_controls(text, "\n");
+    free(text);
+    return safe;
 }
 
 json_t *json_wide(const WCHAR *text)

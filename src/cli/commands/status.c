@@ -1,193 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "cli/cli.h"
 
 #define DEFAULT_STATE "/var/lib/clusport"
-
-/* Converts an object of a snapshot to the form that `clusportd --print-status` prints too. */
-static json_t *snapshot_object_to_json(const CLUSPORT_NOTIFICATION *n)
-{
-    json_t *o = or_exit(
-        json_pack("{s:s, s:o, s:o, s:o, s:o, s:o, s:I}", "type", n->pszObject, "name",
-                  json_wide(n->pszName), "id", json_wide(n->pszObjectId), "parent",
-                  json_wide(n->pszParentId), "node", json_wide(n->pszNodeId), "resource_type",
-                  json_wide(n->pszTypeName), "revision", (json_int_t)n->ullRevision));
-    if (n->dwNewState != NO_STATE)
-        json_object_set_new(o, "state", json_string(state_name(n->pszObject, n->dwNewState)));
-    if (*n->pszDetail)
-        json_object_set_new(o, "detail", json_wide(n->pszDetail));
-    return o;
-}
-
-/* Returns all objects at one revision. On failure it returns NULL and sets *ret_error. */
-static json_t *read_live_objects(HCLUSTER cluster, DWORD *ret_error)
-{
-    CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
-    CLUSPORT_FILTER filter = {.cbSize = sizeof(filter),
-                              .pszKinds =
-                                  "cluster.*,node.*,group.*,resource.*,network.*,netinterface.*"};
-    HCHANGE port;
-    *ret_error = ClusportCreatePort(cluster, &filter, 1, &options, &port);
-    if (*ret_error != ERROR_SUCCESS)
-        return NULL;
-    json_t *objects = or_exit(json_array());
-    CLUSPORT_NOTIFICATION *n;
-    bool initial = true;
-    while (initial && ClusportGetNotification(port, 0, &n) == ERROR_SUCCESS) {
-        initial = n->fInitial;
-        if (initial)
-            json_array_append_new(objects, snapshot_object_to_json(n));
-        ClusportFreeNotification(n);
-    }
-    CloseClusterNotifyPort(port);
-    return objects;
-}
-
-/* Executes the clusportd that was installed or built with this program, or else the one in PATH. */
-static void exec_service(const char *state)
-{
-    static const char *const places[] = {"../sbin/clusportd",
-                                         "../service/clusportd" /* in the build folder */};
-    char own[4096];
-    ssize_t size = readlink("/proc/self/exe", own, sizeof(own) - 1);
-    own[size > 0 ? size : 0] = '\0';
-    char *slash = strrchr(own, '/');
-    for (size_t i = 0; slash && i < sizeof(places) / sizeof(places[0]); i++) {
-        *slash = '\0';
-        char *path = join_two(own, "/", places[i]);
-        execl(path, "clusportd", "--print-status", "--state", state, (char *)NULL);
-        free(path);
-    }
-    execlp("clusportd", "clusportd", "--print-status", "--state", state, (char *)NULL);
-    perror("clusportd");
-    _exit(EXIT_ERROR);
-}
-
-/* Returns the objects that the database holds, or NULL after printing the error. The service's program reads them. Its errors
- * share the pipe with its output, so that they can be passed on in the chosen format. */
-static json_t *read_stored_objects(const char *state)
-{
-    int ends[2];
-    const pid_t pid = pipe2(ends, O_CLOEXEC) == 0 ? fork() : -1;
-    if (pid < 0) {
-        cli_fail(NULL, ERROR_SUCCESS, "cannot start clusportd: %s", strerror(errno));
-        return NULL;
-    }
-    if (pid == 0) {
-        dup2(ends[1], STDOUT_FILENO);
-        dup2(ends[1], STDERR_FILENO);
-        exec_service(state);
-    }
-    close(ends[1]);
-    FILE *in = or_exit(fdopen(ends[0], "r"));
-    json_t *objects = or_exit(json_array());
-    char *line = NULL;
-    size_t capacity = 0;
-    while (getline(&line, &capacity, in) > 0)
-        if (json_array_append_new(objects, json_loads(line, 0, NULL)) < 0)
-            cli_fail(NULL, ERROR_SUCCESS, "%.*s", (int)strcspn(line, "\n"), line);
-    free(line);
-    fclose(in);
-    int status = -1;
-    waitpid(pid, &status, 0);
-    if (status == 0)
-        return objects;
-    json_decref(objects);
-    return NULL;
-}
-
-/* Returns the names of all objects, by type and then by id. */
-static json_t *names_of_objects(const json_t *objects)
-{
-    json_t *by_type = or_exit(json_object()), *o;
-    size_t i;
-    json_array_foreach(objects, i, o)
-    {
-        json_t *by_id = json_object_get(by_type, json_text_field(o, "type"));
-        if (!by_id) {
-            by_id = or_exit(json_object());
-            if (json_object_set_new(by_type, json_text_field(o, "type"), by_id) < 0)
-                or_exit(NULL);
-        }
-        if (json_object_set(by_id, json_text_field(o, "id"), json_object_get(o, "name")) < 0)
-            or_exit(NULL);
-    }
-    return by_type;
-}
-
-static const char *name_by_id(const json_t *names, const char *type, const char *id)
-{
-    const char *name = json_string_value(json_object_get(json_object_get(names, type), id));
-    return name ? name : "";
-}
-
-static json_t *status_row(const json_t *names, const json_t *o, const char *type)
-{
-    json_t *row =
-        or_exit(json_pack("{s:s, s:s, s:s}", "name", json_text_field(o, "name"), "id",
-                          json_text_field(o, "id"), "state", json_text_field(o, "state")));
-    json_object_set_new(row, "detail", json_string(json_text_field(o, "detail")));
-    if (strcmp(type, "group") == 0 || strcmp(type, "resource") == 0)
-        json_object_set_new(row, "owner",
-                            json_string(name_by_id(names, "node", json_text_field(o, "node"))));
-    if (strcmp(type, "resource") == 0) {
-        json_object_set_new(row, "group",
-                            json_string(name_by_id(names, "group", json_text_field(o, "parent"))));
-        json_object_set_new(row, "type", json_string(json_text_field(o, "resource_type")));
-    }
-    if (strcmp(type, "netinterface") == 0)
-        json_object_set_new(
-            row, "network",
-            json_string(name_by_id(names, "network", json_text_field(o, "parent"))));
-    return row;
-}
-
-static json_t *status_rows(const json_t *objects, const json_t *names, const char *type)
-{
-    json_t *rows = or_exit(json_array());
-    size_t i;
-    json_t *o;
-    json_array_foreach(objects, i, o) if (strcmp(json_text_field(o, "type"), type) == 0)
-        json_array_append_new(rows, status_row(names, o, type));
-    return rows;
-}
-
-/* Builds the status. With `stale` the states are the last known ones. `quorate` and `maintenance` are JSON null if they are
- * unknown. */
-static json_t *build_status(const json_t *objects, bool stale, json_t *quorate, json_t *maintenance)
-{
-    const json_t *first = json_array_get(objects, 0);
-    json_t *revision = json_object_get(first, "revision");
-    const char *cluster = "", *warning = "";
-    size_t i;
-    json_t *o;
-    json_array_foreach(objects, i, o)
-    {
-        if (strcmp(json_text_field(o, "type"), "cluster") != 0)
-            continue;
-        cluster = json_text_field(o, "name");
-        warning = json_text_field(o, "detail");
-    }
-    json_t *names = names_of_objects(objects);
-    json_t *summary = or_exit(json_pack(
-        "{s:i, s:s, s:s, s:I, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "version", 1, "cluster",
-        cluster, "warning", warning, "revision", (json_int_t)json_integer_value(revision), "stale",
-        stale, "quorate", quorate, "maintenance", maintenance, "nodes",
-        status_rows(objects, names, "node"), "networks", status_rows(objects, names, "network"),
-        "interfaces", status_rows(objects, names, "netinterface"), "groups",
-        status_rows(objects, names, "group"), "resources",
-        status_rows(objects, names, "resource")));
-    json_decref(names);
-    return summary;
-}
 
 /* Keeps only the objects with that name and those that belong to that group, node or network. Returns their number. */
 static size_t filter_status(json_t *summary, const char *name)
@@ -208,21 +28,6 @@ static size_t filter_status(json_t *summary, const char *name)
         kept += json_array_size(rows);
     }
     return kept;
-}
-
-void mark_stale_states(json_t *summary)
-{
-    const char *key;
-    json_t *rows, *row;
-    size_t i;
-    if (!json_is_true(json_object_get(summary, "stale")))
-        return;
-    json_object_foreach(summary, key, rows) json_array_foreach(rows, i, row)
-    {
-        char *state = join_two(json_text_field(row, "state"), "?", "");
-        json_object_set_new(row, "state", or_exit(json_string(state)));
-        free(state);
-    }
 }
 
 static void print_status_table(struct cli *cli, json_t *summary, const char *key,
@@ -363,70 +168,6 @@ static int print_summary(struct cli *cli, json_t *summary, const char *only)
     return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
 }
 
-/* Returns whether Pacemaker is in maintenance mode, whichever tool has set it. Other clusters have no such mode. */
-static json_t *read_maintenance(HCLUSTER cluster)
-{
-    json_t *properties = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
-    const bool is_on =
-        strcmp(json_text_field(properties, "Pacemaker.maintenance-mode"), "true") == 0;
-    json_decref(properties);
-    return json_boolean(is_on);
-}
-
-/* Returns whether the node has quorum, or JSON null if the service is too old to tell. */
-static json_t *read_quorum(HCLUSTER cluster)
-{
-    BOOL has_quorum;
-    return ClusportGetQuorum(cluster, &has_quorum) == ERROR_SUCCESS ? json_boolean(has_quorum)
-                                                                    : json_null();
-}
-
-/* Returns the state of the nodes' journals, or JSON null if the service is too old to tell. */
-static json_t *read_journals(HCLUSTER cluster)
-{
-    json_t *journals = NULL;
-    char *text = NULL;
-    DWORD size = 0, r = ClusportGetJournalStatus(cluster, NULL, &size);
-    while (r == ERROR_SUCCESS || r == ERROR_MORE_DATA) { /* the text may grow between two calls */
-        free(text);
-        text = or_exit(malloc(size));
-        r = ClusportGetJournalStatus(cluster, text, &size);
-        if (r == ERROR_SUCCESS) {
-            journals = json_loads(text, 0, NULL);
-            break;
-        }
-    }
-    free(text);
-    return journals ? journals : json_null();
-}
-
-json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
-{
-    /* Quorum is read before and after the snapshot, because it may be regained in between. */
-    const bool was_lost = json_is_false(read_quorum(cluster));
-    json_t *objects = read_live_objects(cluster, ret_error);
-    if (!objects)
-        return NULL;
-    json_t *quorate = read_quorum(cluster);
-    json_t *summary = build_status(objects, was_lost || json_is_false(quorate), quorate,
-                                   read_maintenance(cluster));
-    json_decref(objects);
-    json_object_set_new(summary, "journals", read_journals(cluster));
-    json_t *settings = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
-    json_object_set_new(summary, "watch_resources",
-                        json_string(property_text(settings, "WatchResources")));
-    json_decref(settings);
-    return summary;
-}
-
-static json_t *last_status(const struct cli *cli)
-{
-    json_t *objects = read_stored_objects(cli->state ? cli->state : DEFAULT_STATE);
-    json_t *summary = objects ? build_status(objects, true, json_null(), json_null()) : NULL;
-    json_decref(objects);
-    return summary;
-}
-
 /* Returns whether the default state folder applies. It belongs to the default socket: another socket or a name may lead to another
  * cluster. */
 static bool has_default_state(const struct cli *cli)
@@ -448,8 +189,9 @@ static int verb_status(struct cli *cli, int argc, char **argv)
     if (connected != EXIT_DONE && !cli->state && !has_default_state(cli))
         return connected;
     DWORD error = ERROR_SUCCESS;
-    json_t *summary =
-        connected == EXIT_DONE ? cluster_status(cli->cluster, &error) : last_status(cli);
+    json_t *summary = connected == EXIT_DONE
+                          ? cluster_status(cli->cluster, &error)
+                          : stored_cluster_status(cli->state ? cli->state : DEFAULT_STATE);
     if (error)
         return cli_fail(cli, error, "cannot read the status");
     if (!summary)

@@ -206,13 +206,11 @@ static void test_short_times_get_a_note(void **state)
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const char *name = cases[i][0], *low = cases[i][1];
-        char *expected = formatted_text("clusport: %s=%s is %s ms; for seconds: %s=%ss\n", name,
-                                        low, low, name, low);
-        capture_begin(STDERR_FILENO);
-        warn_of_short_time(NULL, name, low);
-        warn_of_short_time(NULL, name, cases[i][2]);
-        warn_of_short_time(NULL, "RestartDelay", low);
-        assert_text(capture_end(), expected);
+        char *expected =
+            formatted_text("%s=%s is %s ms; for seconds: %s=%ss", name, low, low, name, low);
+        assert_text(short_time_warning(name, low), expected);
+        assert_null(short_time_warning(name, cases[i][2]));
+        assert_null(short_time_warning("RestartDelay", low));
         free(expected);
     }
 }

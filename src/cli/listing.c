@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/cli.h"
+
+int list_objects(struct cli *cli, DWORD type, const char *key, describe_fn describe,
+                 const struct column *columns)
+{
+    json_t *objects = cluster_objects(cli, type, describe);
+    return objects ? print_list(cli, key, objects, columns)
+                   : cli_last_error(cli, "cannot list", key);
+}
