@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/actor.h"
+
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,7 +8,9 @@
 #include <unistr.h>
 #include <wchar.h>
 
-#include "cli.h"
+#include "cli/connection.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 /* This file says who has caused an event, and why. */
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/cluster_status.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -7,7 +9,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <clusport.h>
+
 #include "cli/cli.h"
+#include "cli/diagnostics.h"
+#include "cli/names.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 /* This file reads the states of all objects, from the service or from its database. */
 

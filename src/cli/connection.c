@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/connection.h"
+
 #include <stdlib.h>
 
-#include "cli.h"
+#include <clusport.h>
+
+#include "cli/diagnostics.h"
+#include "cli/host.h"
+#include "cli/text.h"
 
 /* This file decides which cluster the program uses. The choice goes into the environment, where OpenCluster(NULL) reads it. So
  * each thread of this program reaches the same cluster, and so does each program that a hook runs. */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/deadline.h"
+
 #include <time.h>
 
 #include "base/clock.h"
-#include "cli/cli.h"
 
 struct deadline deadline_after(DWORD ms)
 {

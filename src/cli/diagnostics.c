@@ -1,11 +1,17 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/diagnostics.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistr.h>
 
-#include "cli/cli.h"
+#include <clusport.h>
+#include <jansson.h>
+
+#include "cli/text.h"
+#include "cli/times.h"
 
 /* This file prints all messages on standard error: lines for people, or with --format json one object per line. */
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/disk_users.h"
+
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,8 +8,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <jansson.h>
+
 #include "base/proc.h"
-#include "cli/object.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 /* When a disk stops, its agent also ends programs that the cluster did not start. The warning names only programs with a
  * terminal: a person uses them, and the cluster's own programs have none. */

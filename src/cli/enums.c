@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/enums.h"
+
 #include <stdlib.h>
 
-#include "cli.h"
+#include "cli/text.h"
 
 #define MAX_NAME 1024
 

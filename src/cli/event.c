@@ -1,11 +1,18 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/event.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "cli.h"
+#include "cli/names.h"
+#include "cli/properties.h"
+#include "cli/quantity.h"
+#include "cli/registry_value.h"
+#include "cli/text.h"
+#include "cli/times.h"
 
 #define LONGEST_VALUE 2000 /* in bytes, on a terminal; a script gets the whole value */
 

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/group_details.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/cli.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 static json_t *ask_names(HGROUP group, DWORD code)
 {

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/host.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -7,7 +9,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/text.h"
 
 /* --host reaches services on other machines: for each host, ssh forwards the socket to one in a private folder. The library
  * chooses among these sockets. Login settings in ssh's configuration, such as RemoteCommand, are overridden, and a LocalForward

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/known_names.h"
+
 #include <string.h>
 
-#include "cli.h"
+#include "cli/text.h"
 
 #define SPARE_NAMES 200 /* room for names of deleted objects whose deletion a filter hides */
 

@@ -1,10 +1,19 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/last_error.h"
+
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/cli.h"
+#include <clusapi.h>
+#include <jansson.h>
+
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/enums.h"
+#include "cli/suggest.h"
+#include "cli/text.h"
 
 /* Finds the installed agent that was meant by "ocf:heartbeat:ngnix" or "nginx". */
 static void suggest_agent(struct suggestion *s)

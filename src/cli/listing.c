@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/cli.h"
+#include "cli/listing.h"
+
+#include <jansson.h>
+
+#include "cli/last_error.h"
 
 int list_objects(struct cli *cli, DWORD type, const char *key, describe_fn describe,
                  const struct column *columns)

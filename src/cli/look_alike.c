@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/look_alike.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <unicase.h>
@@ -7,7 +9,9 @@
 #include <unistr.h>
 #include <wchar.h>
 
-#include "cli.h"
+#include "cli/diagnostics.h"
+#include "cli/enums.h"
+#include "cli/text.h"
 
 /* Two names can differ for the cluster and look the same to people: by a blank at the end, by the encoding of a letter, or
  * by its alphabet. */

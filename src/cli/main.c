@@ -6,9 +6,18 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include <clusapi.h>
+
 #include "base/macro.h"
 #include "base/quote.h"
-#include "cli.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/suggest.h"
+#include "cli/text.h"
 
 static const struct command *const commands[] = {
     &command_status, &command_watch,   &command_wait,    &command_group,   &command_resource,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <string.h>
+#include "cli/names.h"
 
-#include "cli.h"
+#include <string.h>
 
 struct named_state {
     DWORD number;

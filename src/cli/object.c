@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "object.h"
+#include "cli/object.h"
+
+#include "cli/last_error.h"
+#include "cli/properties.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 #define MAX_NAME 1024
 

@@ -1,6 +1,24 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/object_verbs.h"
+
+#include <clusapi.h>
+#include <jansson.h>
+
+#include "base/macro.h"
 #include "base/quote.h"
-#include "object.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/disk_users.h"
+#include "cli/look_alike.h"
+#include "cli/object.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/overtaken.h"
+#include "cli/properties.h"
+#include "cli/reasons.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
+#include "cli/waiting.h"
 
 /* This file has the verbs that `clusport group` and `clusport resource` share. */
 

@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/options.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <unistr.h>
 
-#include "object.h"
+#include "cli/diagnostics.h"
+#include "cli/object.h"
+#include "cli/quantity.h"
+#include "cli/text.h"
 
 /* This file separates a command's options from its other arguments. */
 

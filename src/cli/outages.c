@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/outages.h"
+
 #include <pthread.h>
 #include <signal.h>
 
-#include "cli.h"
+#include <clusport.h>
+
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
 
 /* Commands that run for long tell the user when the service is unreachable, and when it is back. A short interruption or a change to
  * another node is not reported. */

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/output.h"
+
 #include <limits.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +10,12 @@
 #include <unistd.h>
 #include <wchar.h>
 
-#include "cli.h"
+#include <clusapi.h>
+
+#include "cli/quantity.h"
+#include "cli/text.h"
+#include "cli/times.h"
+#include "cli/utf8.h"
 
 #define ROOM_FOR_TEXT 30 /* with fewer columns left, a row's last cell wraps to the left edge */
 

@@ -1,8 +1,15 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/overtaken.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "object.h"
+#include <clusapi.h>
+
+#include "cli/group_details.h"
+#include "cli/names.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 /* This file notices that a later request has replaced the one for which a command waits. Both engines keep the last request
  * for a resource or group as its PersistentState. */

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/properties.h"
+
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +10,11 @@
 #include <unistd.h>
 
 #include "base/shell_words.h"
-#include "cli.h"
+#include "cli/diagnostics.h"
+#include "cli/quantity.h"
+#include "cli/suggest.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 /* Calls the control function for the kind of handle that the code names. */
 static DWORD control_by_code(void *object, DWORD code, void *input, DWORD input_size, void *answer,

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/property_scope.h"
+
 #include <string.h>
 
-#include "cli.h"
+#include "cli/properties.h"
 
 /* The API sets private and common properties with separate calls. This file lets one command name both. */
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/quantity.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -8,7 +10,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "cli.h"
+#include "cli/text.h"
 
 /* This file reads numbers and durations as people type them, and formats them. */
 

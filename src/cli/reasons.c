@@ -1,8 +1,18 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/reasons.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "object.h"
+#include <clusport.h>
+#include <jansson.h>
+
+#include "cli/diagnostics.h"
+#include "cli/names.h"
+#include "cli/object.h"
+#include "cli/overtaken.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 /* This file explains why a resource or group has not reached the requested state. */
 

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/registry_value.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/cli.h"
+#include "cli/text.h"
 
 json_t *registry_value_to_json(DWORD type, const BYTE *data, DWORD size)
 {

@@ -1,8 +1,15 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/resource_details.h"
+
 #include <stdlib.h>
 #include <wchar.h>
 
+#include <clusport.h>
+
+#include "cli/names.h"
 #include "cli/object.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 json_t *describe_resource(HRESOURCE resource, const char *name)
 {

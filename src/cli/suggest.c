@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/suggest.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/edit_distance.h"
-#include "cli.h"
+#include "cli/text.h"
 
 /* This file finds the known word that a mistyped one was meant to be. */
 

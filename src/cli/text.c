@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/text.h"
+
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -7,7 +9,7 @@
 #include <wchar.h>
 
 #include "base/quote.h"
-#include "cli.h"
+#include "cli/cli.h"
 
 void *or_exit(void *p)
 {

@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/times.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#include "cli.h"
+#include <clusapi.h>
+
+#include "cli/quantity.h"
+#include "cli/text.h"
 
 /* This file reads and formats points in time, in this program's time zone. The C library handles the calendar and daylight
  * saving. The program `date` knows more words, but takes "2h" for a time zone and 01/02 for January. */

@@ -1,10 +1,19 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/type_definition.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include <clusport.h>
+
 #include "base/quote.h"
-#include "cli/cli.h"
+#include "cli/diagnostics.h"
+#include "cli/enums.h"
+#include "cli/properties.h"
+#include "cli/suggest.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 /* This file reads the definitions of resource types, and checks properties against them. */
 

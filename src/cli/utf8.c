@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/utf8.h"
+
 #include <stdlib.h>
 
 #include "cli/cli.h"
+#include "cli/diagnostics.h"
+#include "cli/text.h"
 
 WCHAR *wide_from_text(const char *text)
 {

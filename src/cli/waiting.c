@@ -1,9 +1,23 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/waiting.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#include "cli/object.h"
+#include <clusport.h>
+#include <jansson.h>
+
+#include "base/macro.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/names.h"
+#include "cli/outages.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/reasons.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 /* This file waits until a group, resource or node meets a condition, and says why if it does not. */
 

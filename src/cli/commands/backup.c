@@ -7,8 +7,19 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <clusport.h>
+
 #include "base/quote.h"
 #include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/connection.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/host.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 #define RESTART_LIMIT_MS 300000
 #define RESTART_REPORT_MS 3000

@@ -2,8 +2,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusapi.h>
+#include <jansson.h>
+
 #include "base/shell_words.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/diagnostics.h"
+#include "cli/last_error.h"
 #include "cli/object.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/property_scope.h"
+#include "cli/suggest.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 #define WATCH_RESOURCES "WatchResources"
 

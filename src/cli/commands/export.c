@@ -3,8 +3,27 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusapi.h>
+#include <jansson.h>
+
+#include "base/macro.h"
 #include "base/quote.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
 #include "cli/commands/export_values.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/enums.h"
+#include "cli/group_details.h"
+#include "cli/last_error.h"
+#include "cli/look_alike.h"
+#include "cli/object.h"
+#include "cli/options.h"
+#include "cli/properties.h"
+#include "cli/resource_details.h"
+#include "cli/text.h"
+#include "cli/type_definition.h"
+#include "cli/utf8.h"
 
 /* `clusport export` prints the commands that create or update groups, on this cluster or another. People keep the script in
  * version control, so it has no times and no ids, and each of its commands can be repeated. */

@@ -6,6 +6,10 @@
 #include <strings.h>
 
 #include "base/secret_name.h"
+#include "cli/diagnostics.h"
+#include "cli/properties.h"
+#include "cli/text.h"
+#include "cli/type_definition.h"
 
 /* Returns one text of a list, malloc'ed, and quoted if necessary. */
 static char *quoted_word(const char *word)

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_EXPORT_VALUES_H
-#define CLI_EXPORT_VALUES_H
+#ifndef CLI_COMMANDS_EXPORT_VALUES_H
+#define CLI_COMMANDS_EXPORT_VALUES_H
 
+#include <jansson.h>
+
+#include "cli/cli.h"
 #include "cli/object.h"
 
 /* These functions choose the properties that `clusport export` writes. They return an array of NAME=VALUE strings, without

@@ -2,8 +2,26 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusapi.h>
+#include <jansson.h>
+
 #include "base/quote.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/diagnostics.h"
+#include "cli/group_details.h"
+#include "cli/last_error.h"
+#include "cli/listing.h"
+#include "cli/look_alike.h"
+#include "cli/names.h"
 #include "cli/object.h"
+#include "cli/object_verbs.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
+#include "cli/waiting.h"
 
 static json_t *describe_group(const struct cli_object *o)
 {

@@ -1,7 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 
+#include <clusapi.h>
+#include <jansson.h>
+
 #include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/enums.h"
+#include "cli/last_error.h"
+#include "cli/names.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 static json_t *describe_network(struct cli *cli, const char *name)
 {

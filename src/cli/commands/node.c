@@ -2,7 +2,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusapi.h>
+#include <jansson.h>
+
+#include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/commands/node_drain.h"
+#include "cli/diagnostics.h"
+#include "cli/listing.h"
+#include "cli/names.h"
 #include "cli/object.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/text.h"
 
 static json_t *describe_node(HNODE node)
 {

@@ -1,9 +1,19 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/commands/node_drain.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusport.h>
+
 #include "base/macro.h"
-#include "cli/cli.h"
+#include "cli/cluster_status.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/outages.h"
+#include "cli/output.h"
+#include "cli/reasons.h"
+#include "cli/text.h"
 
 /* This file reports which resources still run on a node that is being drained, and whether its groups arrive elsewhere. */
 

@@ -1,7 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 
+#include <clusport.h>
+#include <jansson.h>
+
 #include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/text.h"
 
 static json_t *port_to_json(const CLUSPORT_PORT *p)
 {

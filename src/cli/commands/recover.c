@@ -1,7 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
 
+#include <clusport.h>
+#include <jansson.h>
+
 #include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/host.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/text.h"
 
 static int verb_recover(struct cli *cli, int argc, char **argv)
 {

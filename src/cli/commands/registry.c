@@ -4,7 +4,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusapi.h>
+#include <jansson.h>
+
 #include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/diagnostics.h"
+#include "cli/last_error.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/quantity.h"
+#include "cli/registry_value.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
 
 #define MAX_TEXT 16384 /* size of a value's longest name, with its NUL */
 

@@ -2,8 +2,28 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusport.h>
+#include <jansson.h>
+
 #include "base/quote.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/diagnostics.h"
+#include "cli/enums.h"
+#include "cli/last_error.h"
+#include "cli/listing.h"
+#include "cli/look_alike.h"
 #include "cli/object.h"
+#include "cli/object_verbs.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/property_scope.h"
+#include "cli/resource_details.h"
+#include "cli/text.h"
+#include "cli/type_definition.h"
+#include "cli/utf8.h"
+#include "cli/waiting.h"
 
 static json_t *describe_resource_by_name(struct cli *cli, const char *name)
 {

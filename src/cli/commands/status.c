@@ -5,7 +5,19 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include <clusapi.h>
+#include <jansson.h>
+
 #include "cli/cli.h"
+#include "cli/cluster_status.h"
+#include "cli/commands.h"
+#include "cli/commands/status_summary.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/group_details.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/text.h"
 
 #define DEFAULT_STATE "/var/lib/clusport"
 

@@ -1,10 +1,19 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/commands/status_summary.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include <clusport.h>
+
 #include "base/macro.h"
+#include "cli/cli.h"
 #include "cli/object.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/text.h"
+#include "cli/times.h"
 
 /* This file prints the start of `clusport status`: the number of resources in each state, and the problems. */
 

@@ -12,8 +12,25 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include <clusport.h>
+#include <jansson.h>
+
 #include "base/macro.h"
+#include "cli/cli.h"
+#include "cli/cluster_status.h"
+#include "cli/commands.h"
+#include "cli/connection.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/event.h"
+#include "cli/known_names.h"
+#include "cli/names.h"
 #include "cli/object.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/text.h"
+#include "cli/times.h"
+#include "cli/utf8.h"
 
 /* `clusport top` shows the cluster live on a terminal. Each event makes the picture stale. The status is then read and drawn
  * again as a whole, at most once in REDRAW_MS. */

@@ -2,7 +2,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include <jansson.h>
+
 #include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/last_error.h"
+#include "cli/listing.h"
+#include "cli/output.h"
+#include "cli/text.h"
+#include "cli/type_definition.h"
 
 #define LONGEST_DEFAULT 24 /* in bytes; a table shortens longer defaults */
 

@@ -8,7 +8,21 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include <clusapi.h>
+
+#include "base/macro.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/connection.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/names.h"
 #include "cli/object.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/suggest.h"
+#include "cli/text.h"
+#include "cli/waiting.h"
 
 /* ---- the service itself ---- */
 

@@ -10,7 +10,29 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <clusport.h>
+#include <jansson.h>
+
+#include "cli/actor.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
 #include "cli/commands/watch_hook.h"
+#include "cli/commands/watch_position.h"
+#include "cli/commands/watch_stored_events.h"
+#include "cli/connection.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/event.h"
+#include "cli/known_names.h"
+#include "cli/names.h"
+#include "cli/options.h"
+#include "cli/outages.h"
+#include "cli/output.h"
+#include "cli/quantity.h"
+#include "cli/suggest.h"
+#include "cli/text.h"
+#include "cli/times.h"
+#include "cli/utf8.h"
 
 #define EVENT_INDENT 17 /* column where an event's kind begins */
 #define HOOK_LIMIT_MS 60000

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/commands/watch_alert.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "cli/commands/watch_hook.h"
+#include "cli/text.h"
 
 /* ---- which operation has ended ---- */
 

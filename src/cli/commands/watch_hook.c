@@ -14,6 +14,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/text.h"
+
 #define GRACE_MS 5000 /* time between SIGTERM and SIGKILL */
 #define TRIES 3       /* attempts per event with --pipe */
 /* Linux starts no program with a longer variable. Its name counts too. */

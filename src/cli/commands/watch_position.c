@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/commands/watch_position.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -9,7 +11,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cli/commands/watch_hook.h"
+#include "cli/diagnostics.h"
+#include "cli/quantity.h"
+#include "cli/utf8.h"
 
 /* The position file has one line of fixed size: a revision and the name of its history, padded with blanks. It is written in
  * place. After a power cut it may hold an older revision; then events are repeated, but none is skipped. Files of 0.2.0 have

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/cli.h"
+#include "cli/commands/watch_stored_events.h"
 
 #include "base/clock.h"
+#include "cli/diagnostics.h"
 
 /* This file reads events that are already stored. */
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/serve/metrics.h"
+
 #include <poll.h>
 #include <pthread.h>
 #include <stdarg.h>
@@ -8,8 +10,18 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <clusport.h>
+#include <jansson.h>
+
 #include "base/clock.h"
+#include "base/macro.h"
+#include "cli/cluster_status.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/names.h"
 #include "cli/object.h"
+#include "cli/outages.h"
+#include "cli/text.h"
 
 /* This file produces /metrics of `clusport serve`. It reads the states from the service for each request. A thread counts
  * all events from the start of the program. */

@@ -14,10 +14,23 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <clusport.h>
+#include <jansson.h>
 #include <microhttpd.h>
 
 #include "base/macro.h"
+#include "cli/actor.h"
 #include "cli/cli.h"
+#include "cli/cluster_status.h"
+#include "cli/commands.h"
+#include "cli/diagnostics.h"
+#include "cli/event.h"
+#include "cli/known_names.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/quantity.h"
+#include "cli/serve/metrics.h"
+#include "cli/text.h"
 #include "page.h" /* generated from page.html */
 
 #if MHD_VERSION < 0x00097002

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Replaces serve.c in a build without libmicrohttpd. */
 #include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/diagnostics.h"
 
 static int refuse_to_serve(struct cli *cli, int argc, char **argv)
 {

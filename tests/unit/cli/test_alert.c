@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_hook.h"
+#include <time.h>
+
+#include "cli/commands/watch_alert.h"
 #include "support/test.h"
 
 /* These tests check the variables that agents for Pacemaker's alerts get for events on a Pacemaker cluster. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <time.h>
 
-#include "cli/cli.h"
+#include "cli/times.h"
 #include "support/test.h"
 
 /* Points in time as people type them, in a zone with daylight saving. */

@@ -1,6 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/macro.h"
-#include "cli/commands/watch_hook.h"
+#include "cli/cli.h"
+#include "cli/cluster_status.h"
+#include "cli/commands.h"
+#include "cli/commands/node_drain.h"
+#include "cli/commands/watch_position.h"
+#include "cli/deadline.h"
+#include "cli/diagnostics.h"
+#include "cli/output.h"
 #include "support/test.h"
 
 /* Checks two parts that take seconds with a real cluster: the reports during a drain, and the position of --once-per-cluster. The

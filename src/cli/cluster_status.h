@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_CLUSTER_STATUS_H
+#define CLI_CLUSTER_STATUS_H
+
+#include <clusapi.h>
+#include <jansson.h>
+
+/* Returns the object that `status --format json` prints; its objects are of one revision. On failure it returns NULL and
+ * sets *ret_error. */
+json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
+/* Returns the last known status from the database in the directory `state`, or NULL after printing the error. */
+json_t *stored_cluster_status(const char *state);
+/* Appends '?' to each state in a status for people, if the states are only the last known ones. */
+void mark_stale_states(json_t *status);
+
+#endif

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_COMMANDS_WATCH_POSITION_H
+#define CLI_COMMANDS_WATCH_POSITION_H
+
+#include <stdbool.h>
+
+#include <clusport.h>
+
+#include "cli/cli.h"
+
+/* A position records which events are handled. */
+struct position {
+    int fd; /* the position file, or -1 */
+    const char *path;
+    bool is_new;          /* the file did not exist, or was empty */
+    const char *reader;   /* name under which the cluster keeps the position instead, or NULL */
+    bool is_lost;         /* another program may have claimed the reader */
+    CLUSPORT_POSITION at; /* position that was saved last */
+};
+
+/* Opens or creates the file, and sets `port` to begin after its position. Returns an exit code. */
+int position_open(struct cli *cli, struct position *p, const char *path, CLUSPORT_OPTIONS *port);
+/* Waits until this program holds the reader's name in the cluster, and sets `port` to begin where the previous holder ended.
+ * Returns an exit code. */
+int position_claim(struct cli *cli, struct position *p, CLUSPORT_OPTIONS *port);
+/* Returns whether this program must handle the event. It may have lost its connection, and the reader with it. */
+bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision);
+/* Writes the port's first position to a new file and syncs it: if a power cut lost the file, the next start would skip
+ * events. With a snapshot there is no position before its end. Returns an exit code. */
+int position_begin(struct cli *cli, struct position *p, HCHANGE port);
+/* Records that all events which the port has delivered are handled. Returns an exit code. */
+int position_save(struct cli *cli, struct position *p, HCHANGE port);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_KNOWN_NAMES_H
+#define CLI_KNOWN_NAMES_H
+
+#include <stddef.h>
+
+#include <clusport.h>
+#include <jansson.h>
+
+/* This table maps the ids in events to the names of groups, resources and nodes. It does not grow with objects that come and
+ * go. */
+struct known_names {
+    HCLUSTER cluster;
+    json_t *by_id;
+    json_t *deleted; /* ids that the current transaction has deleted */
+    ULONGLONG transaction;
+    json_t *absent; /* ids that the cluster no longer had at the revision absent_at, or NULL */
+    ULONGLONG absent_at;
+    size_t max; /* size at which the table is compared with the cluster */
+};
+void known_names_read(struct known_names *k, HCLUSTER cluster);
+/* Updates the table from an event, before the event is shown. */
+void known_names_learn(struct known_names *k, const CLUSPORT_NOTIFICATION *n);
+void known_names_fini(struct known_names *k);
+
+#endif

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_OPTIONS_H
+#define CLI_OPTIONS_H
+
+#include <stdbool.h>
+
+#include <clusapi.h>
+
+#include "cli/cli.h"
+#include "cli/suggest.h"
+
+#define MAX_VALUES 64
+struct value_list {
+    const char *items[MAX_VALUES];
+    int count;
+};
+
+/* An option has a name and a place for its value. Exactly one of the four pointers to places is set. */
+struct option {
+    const char *name; /* name with its dashes */
+    bool *is_given;   /* for an option without a value */
+    const char **text;
+    DWORD *duration_ms;
+    struct value_list *list; /* for an option that may be repeated */
+    const char *wanted;      /* description of the value for error messages, or NULL */
+};
+
+enum {
+    /* names may begin with one "-", and those of existing groups and resources with two */
+    ACCEPT_DASH = 1,
+    ACCEPT_PROPERTIES = 2,    /* after the first name "--x=1" may be a property */
+    ACCEPT_PROPERTY_NAMES = 4 /* after the first name "--x" may be the name of a property */
+};
+
+/* Offers the options that all commands have as candidates for the suggestion. */
+void suggest_global_options(struct suggestion *s);
+
+/* Removes the options and the first "--" from argv, wherever they are; the other arguments stay after argv[0]. No argument
+ * after "--" is an option. `options` ends with an entry without a name. Returns 0 or an exit code. */
+int cli_take_options(const struct cli *cli, int *argc, char **argv, const struct option *options,
+                     unsigned accepted);
+/* Works as cli_take_options(), for a command with exactly one name. The error for a missing name calls it `what`. */
+int cli_take_name(const struct cli *cli, int *argc, char **argv, const struct option *options,
+                  unsigned accepted, const char *what, const char **ret);
+
+/* Refuses all options and arguments. Returns 0 or an exit code. */
+int cli_take_no_arguments(const struct cli *cli, int argc, char **argv);
+/* Returns whether the arguments of `registry set` are exactly KEY VALUE DATA [--type TYPE]. The three leave no room for an
+ * option, so they may begin with "--". argv[0] is the verb. */
+bool registry_set_is_positional(int argc, char **argv);
+
+#endif

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_OVERTAKEN_H
+#define CLI_OVERTAKEN_H
+
+#include <stdbool.h>
+
+#include <jansson.h>
+
+#include "cli/cli.h"
+#include "cli/object.h"
+
+/* A request for online or offline whose result a command waits for. */
+struct sent_request {
+    enum cli_object_type type;
+    json_t *id; /* id of the resource or group, which may get another name meanwhile */
+    bool wants_online;
+    json_t *members;    /* names of the resources at the time of the request, as keys */
+    bool has_instances; /* the group is a clone or bundle */
+    bool was_wanted;    /* the group's PersistentState has shown the request */
+};
+
+struct sent_request sent_request_begin(const struct cli_object *o, bool wants_online);
+const char *sent_request_id(const struct sent_request *r);
+/* Returns what the request that has overtaken r asks for, such as "take it offline", malloc'ed. Returns NULL if there is none. */
+char *sent_request_find_later(struct cli *cli, struct sent_request *r);
+void sent_request_fini(struct sent_request *r);
+/* Returns whether the last request for a resource or group was that for online, or for offline. False on failure. */
+bool has_persistent_state(const struct cli_object *o, bool is_online);
+
+#endif

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_PROPERTIES_H
+#define CLI_PROPERTIES_H
+
+#include <stdbool.h>
+
+#include <clusapi.h>
+#include <jansson.h>
+
+#include "cli/cli.h"
+
+json_t *properties_to_json(const void *list, DWORD size);
+/* Returns an object with the digits of the 64-bit numbers in the list, or NULL if there are none. */
+json_t *digits_of_properties(const void *list, DWORD size);
+/* Returns the malloc'ed answer to a control code without input. `object` is a handle of the kind that the code is for. On
+ * failure it returns NULL and sets *ret_error. */
+void *ask_object(void *object, DWORD code, DWORD *ret_size, DWORD *ret_error);
+json_t *ask_text(void *object, DWORD code);
+/* Returns the text of a property, or "". The service keeps each name in the letter case in which it was set. */
+const char *property_text(const json_t *properties, const char *name);
+/* Returns the answer to a GET_*_PROPERTIES code as an object, which is empty on failure. */
+json_t *ask_properties(void *object, DWORD code);
+/* Sets to[key] to the result of ask_properties(), and to[key + "_digits"] to the digits of the 64-bit numbers: in JSON they
+ * are signed, and many readers round them. */
+void add_properties(json_t *to, const char *key, void *object, DWORD code);
+/* Returns the properties of both codes in one object. */
+json_t *ask_all_properties(void *object, DWORD common, DWORD read_only);
+/* Returns an object whose keys are the names in the answer to a *_FMTS code. A value is false for a binary property, which
+ * only programs can set. */
+json_t *formats_to_json(const void *list, DWORD size);
+json_t *ask_formats(void *object, DWORD code);
+/* Returns whether the object has a key that is the NAME of `item`, ignoring case. `item` is NAME or NAME=VALUE. */
+bool has_property_of(const json_t *properties, const char *item);
+/* A property change applies to a group, a resource or the cluster. */
+struct property_change {
+    void *handle;
+    DWORD formats_code, set_code; /* the object's GET_*_PROPERTY_FMTS and SET_*_PROPERTIES */
+    bool are_common;
+    char **items; /* NAME=VALUE for properties_set(), NAME for properties_unset() */
+    int count;
+};
+/* Both print `failure` and the reason if the service refuses the change, and suggest names for mistyped ones. They return an exit
+ * code. properties_unset() restores the defaults, and removes properties that have none. */
+int properties_set(struct cli *cli, const struct property_change *change, const char *failure);
+int properties_unset(struct cli *cli, const struct property_change *change, const char *failure);
+/* Returns one malloc'ed line of standard input without its end, or NULL. A terminal does not echo the line; Ctrl-C restores
+ * the echo. */
+char *read_hidden_line(const char *name);
+
+#endif

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_REASONS_H
+#define CLI_REASONS_H
+
+#include <stdbool.h>
+
+#include "cli/cli.h"
+
+/* Both print why a resource, or each resource of a group, waits or has failed. They return whether they printed a reason. */
+bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *name);
+bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name);
+/* Returns the reasons why a resource or group waits or has failed as one malloc'ed text, "" if there is none. */
+char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name);
+/* Returns whether the resource depends on one that is down and is not started again soon. */
+bool lacks_provider(struct cli *cli, const char *resource);
+
+#endif

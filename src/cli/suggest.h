@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_SUGGEST_H
+#define CLI_SUGGEST_H
+
+#include <stddef.h>
+
+/* A suggestion collects the known word that is nearest to a mistyped one. The caller sets `given` first. */
+struct suggestion {
+    const char *given;
+    char best[48]; /* nearest word; "" if none is near */
+    size_t slips;
+};
+void suggestion_consider(struct suggestion *s, const char *known);
+/* Returns "; did you mean 'create'?", or "". malloc'ed. */
+char *suggestion_text(const struct suggestion *s);
+
+#endif

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_TEXT_H
+#define CLI_TEXT_H
+
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <clusapi.h>
+#include <jansson.h>
+
+/* Results are malloc'ed, and the program exits when it is out of memory. */
+
+char *text_from_wide(const WCHAR *text);
+char *join_two(const char *a, const char *between, const char *b);
+/* Returns a malloc'ed copy of at most `max_size` bytes, which ends with "..." if it lacks something. */
+char *shortened_text(const char *text, size_t max_size);
+/* Appends `piece` to the malloc'ed *text, after `between` unless *text is empty. */
+void append_piece(char **text, const char *between, const char *piece);
+char *join_arguments(int count, char **texts); /* with ", " between them */
+char *join_texts(const json_t *array, const char *between);
+char *formatted_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
+char *vformatted_text(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
+/* Returns the result of quote_for_terminal(). All names, properties and messages are printed through
+ * this function: other users choose them, and a terminal obeys control characters. */
+char *escape_controls(const char *text, const char *keep);
+void *or_exit(void *p);
+json_t *json_wide(const WCHAR *text);                      /* JSON null for NULL */
+json_t *digits_of_number(uint64_t number, bool is_signed); /* JSON text with the digits */
+const char *json_text_field(const json_t *object,
+                            const char *key); /* "" if the object has no such text */
+/* Returns malloc'ed JSON in which control characters are escaped. */
+char *json_text(const json_t *j, size_t flags);
+
+#endif

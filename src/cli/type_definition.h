@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_TYPE_DEFINITION_H
+#define CLI_TYPE_DEFINITION_H
+
+#include <stdbool.h>
+
+#include <clusapi.h>
+#include <jansson.h>
+
+#include "cli/cli.h"
+
+/* Returns the type's definition. On failure it returns NULL, and the last error says why. */
+json_t *read_type_definition(struct cli *cli, const char *type);
+/* Returns the definition's entry for the NAME of `item`, or NULL. `item` is NAME or NAME=VALUE. */
+const json_t *find_type_property(const json_t *definition, const char *item);
+/* Returns the properties in a type's answer to a control code, as `convert` reads them. The object is empty on failure. */
+json_t *ask_type(struct cli *cli, const char *type, DWORD code,
+                 json_t *(*convert)(const void *list, DWORD size));
+/* Returns an object whose keys are the common properties that cannot be mistaken for private ones of a resource: neither
+ * its type nor `own`, which may be NULL, has such a name. It is empty if the type accepts any name. */
+json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own);
+/* Prints a note for each name of a common property if the type accepts any name, and so takes it for a private one. */
+void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int count);
+/* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs or, with is_new, requires more. Returns
+ * NULL if it accepts them or if its properties are unknown. */
+char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count,
+                            bool is_new);
+
+#endif
