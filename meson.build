@@ -130,6 +130,7 @@ endif
 if builds['clusport-remote']
   subdir('src/remote')
 endif
+subdir('src/cli/commands') # The manual pages need the table in each build.
 if builds['clusport']
   subdir('src/cli')
 endif

@@ -5,6 +5,22 @@ _clusport_ask() { # ARGUMENT...: runs clusport for the cluster that the line nam
     clusport "${target[@]}" "$@" 2>/dev/null
 }
 
+_clusport_help() { # [COMMAND]: prints the help, which needs no cluster; the program may be outside PATH
+    "$(type -P clusport || echo "${words[0]}")" help "$@" 2>/dev/null
+}
+
+_clusport_commands() { # prints all commands
+    _clusport_help | sed -n '/^Commands:/,/^$/s/^  \([^ ]*\).*/\1/p'
+}
+
+_clusport_verbs() { # COMMAND: prints the verbs in its usage, which ends at the first empty line
+    _clusport_help "$1" | sed -n '/^$/q; s/.*clusport [^ ]* \([a-z][a-z-]*\).*/\1/p'
+}
+
+_clusport_options() { # COMMAND: prints the options in its usage
+    _clusport_help "$1" | sed '/^$/q' | tr -s '][| ' '\n' | grep '^-' | sort -u
+}
+
 _clusport_clusters() { # prints the names in the list of clusters
     sed -n 's/^[[:space:]]*\([^#[:space:]]\{1,\}\).*/\1/p' "${CLUSPORT_CLUSTERS_FILE:-/etc/clusport/clusters}" 2>/dev/null
 }
@@ -77,17 +93,17 @@ _clusport() {
     --type) if [ "$command" = registry ]; then choices=$'sz\nexpand-sz\ndword\nqword'; else choices=$(_clusport_types); fi ;;
     *)
         case $command in
-        '') choices=$'status\ntop\nwatch\nwait\ngroup\nresource\nexport\nnode\nnetwork\ncluster\nregistry\nports\ntype\nserve\nrecover\nbackup\nversion' ;;
+        '') choices=$(_clusport_commands) ;;
         backup) [[ $cur == -* ]] || { _filedir -d; return; } ;;
         export) choices=$(_clusport_names group) ;;
         group)
-            if [ -z "$verb" ]; then choices=$'list\nshow\ncreate\ndelete\nrename\nonline\noffline\nmove\nset\nowners\ndepend\nundepend'
+            if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command")
             elif [ "$verb" = owners ] && [ -n "$name" ]; then choices=$(_clusport_names node)
             elif [ "$verb" = set ] && [ -n "$name" ]; then choices=$(_clusport_common group "$name" =)
             else choices=$(_clusport_names group); fi
             ;;
         resource)
-            if [ -z "$verb" ]; then choices=$'list\nshow\ncreate\ndelete\nset\nunset\nrename\nmove\ndepend\nundepend\nowners\nonline\noffline\nrestart\nfail\nmaintenance'
+            if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command")
             elif [ -n "$type" ]; then
                 choices=$(_clusport_properties "$type" =)
                 [ -z "$choices" ] || choices+=$'\nDescription=\nIsAlivePollInterval=\nLooksAlivePollInterval=\nPendingTimeout=\nRestartAction=\nRestartDelay=\nRestartPeriod=\nRestartThreshold=\nRetryPeriodOnFailure='
@@ -100,17 +116,16 @@ _clusport() {
             elif [ "$verb" = depend ] || [ "$verb" = undepend ]; then choices=$(_clusport_names resource); fi
             ;;
         node)
-            if [ -z "$verb" ]; then choices=$'list\nshow\npause\nresume\nevict'; else choices=$(_clusport_names node); fi
+            if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); else choices=$(_clusport_names node); fi
             ;;
-        type) if [ -z "$verb" ]; then choices=$'list\nshow'; elif [ "$verb" = show ]; then choices=$(_clusport_types); fi ;;
-        cluster) [ -n "$verb" ] || choices=$'show\nrename\nset\nunset' ;;
+        type) if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); elif [ "$verb" = show ]; then choices=$(_clusport_types); fi ;;
         network)
-            if [ -z "$verb" ]; then choices=$'list\nshow'; else choices=$(_clusport_names network); fi
+            if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); else choices=$(_clusport_names network); fi
             ;;
-        registry) [ -n "$verb" ] || choices=$'list\nget\nset\ncreate\ndelete' ;;
         wait)
             if [ -z "$verb" ]; then choices=$'resource\ngroup\nnode'; else choices=$(_clusport_names "$verb"); fi
             ;;
+        *) [ -n "$verb" ] || choices=$(_clusport_verbs "$command") ;;
         esac
         ;;
     esac
@@ -118,17 +133,9 @@ _clusport() {
     -*)
         choices=$'--cluster\n--host\n--format\n--socket\n--help'
         case $command in
-        watch) choices+=$'\n--filter\n--object\n--since\n--initial\n--count\n--timeout\n--kinds\n--exec\n--pipe\n--limit\n--position\n--once-per-cluster' ;;
-        wait) choices+=$'\n--for\n--timeout' ;;
-        status) choices+=$'\n--state' ;;
-        top) choices+=$'\n-1' ;;
-        node) choices+=$'\n--drain\n--to\n--wait\n--timeout' ;;
-        backup) choices+=$'\n--restore\n--force' ;;
-        recover) choices+=$'\n--join\n--yes' ;;
-        registry) choices+=$'\n--type' ;;
-        cluster) choices+=$'\n--common' ;;
-        serve) choices+=$'\n--listen' ;;
+        # Their usage leaves out the rare options.
         group | resource) choices+=$'\n--wait\n--timeout\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive' ;;
+        ?*) choices+=$'\n'$(_clusport_options "$command") ;;
         esac
         ;;
     esac

@@ -4,9 +4,8 @@
 
 #include "cli/cli.h"
 
-extern const struct command command_status, command_watch, command_wait, command_group,
-    command_resource, command_export, command_node, command_network, command_registry,
-    command_ports, command_recover, command_backup, command_type, command_serve, command_top,
-    command_cluster, command_version;
+#define COMMAND(name, description) extern const struct command command_##name;
+#include "cli/commands.def"
+#undef COMMAND
 
 #endif

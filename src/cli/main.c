@@ -19,12 +19,11 @@
 #include "cli/suggest.h"
 #include "cli/text.h"
 
+#define COMMAND(name, description) &command_##name,
 static const struct command *const commands[] = {
-    &command_status, &command_watch,   &command_wait,    &command_group,   &command_resource,
-    &command_export, &command_node,    &command_network, &command_cluster, &command_registry,
-    &command_ports,  &command_type,    &command_serve,   &command_top,     &command_recover,
-    &command_backup, &command_version,
+#include "cli/commands.def"
 };
+#undef COMMAND
 
 static void print_help(void)
 {

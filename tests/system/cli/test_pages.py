@@ -8,7 +8,7 @@ import subprocess
 import sys
 import unittest
 
-from commands import CLUSPORTD, SOURCE, run
+from commands import BUILD, CLUSPORTD, SOURCE, run
 
 PAGES = os.path.join(SOURCE, "docs/man")
 OPTION = r"(?<![\w-])--[a-z][a-z-]*"
@@ -44,11 +44,10 @@ class Pages(unittest.TestCase):
             self.assertIn(name, asked.stdout)
 
     def test_each_command_has_its_page(self):
-        overview = section(os.path.join(PAGES, "clusport.1"), "COMMANDS")
+        overview = section(os.path.join(BUILD, "docs/man/clusport.1"), "COMMANDS")
         for name in commands():
             with self.subTest(name):
                 self.assertTrue(os.path.exists(os.path.join(PAGES, f"clusport-{name}.1")))
-                self.assertIn(f"'clusport-{name}.1'", read("docs/man/meson.build"))
                 self.assertIn(f"clusport-{name}(1)", overview)
                 self.assertIn(f"clusport-{name}(1)", run("help", name).stdout)
 
