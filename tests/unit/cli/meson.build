@@ -5,8 +5,8 @@ foreach name : ['alert', 'times', 'values']
 endforeach
 
 test('cli-waiting',
-  executable('test_cli_waiting', 'test_waiting.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep],
-    link_args: '-Wl,--wrap=cli_note,--wrap=cli_fail,--wrap=print_done,--wrap=deadline_after,--wrap=deadline_left,--wrap=cluster_status,'
-      + '--wrap=ClusportCreatePort,--wrap=CloseClusterNotifyPort,--wrap=ClusportGetNotification,--wrap=Sleep,'
+  executable('test_cli_waiting', 'test_waiting.c', c_args: '-Wno-unused-parameter', link_with: cli_lib,
+    dependencies: [cli_dependencies, frozen_clock_dep],
+    link_args: '-Wl,--wrap=cluster_status,--wrap=ClusportCreatePort,--wrap=ClusportGetNotification,--wrap=Sleep,'
       + '--wrap=ClusportGetRevision,--wrap=ClusportGetPosition,--wrap=ClusportClaimReader,--wrap=ClusportSaveReader'),
   suite: 'unit')

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <time.h>
 
+#include "base/macro.h"
 #include "cli/commands/watch_alert.h"
 #include "support/test.h"
 
@@ -23,7 +24,7 @@ static const char *alert_of(struct alert *a, const char *event)
         *at = '"';
     json_t *j = json_loads(json, 0, NULL);
     assert_non_null(j);
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         unsetenv(names[i]);
     alert_read_event(a, j);
     alert_set_variables(a, j);
@@ -36,12 +37,11 @@ static const char *alert_of(struct alert *a, const char *event)
     return text;
 }
 
-#define STATE(from, to, more)                                                                      \
-    "{'kind':'resource.state','id':'1','name':'db@node1','owner':'node1','time':"                  \
-    "'2026-12-24T12:00:00.5Z','revision':7,'old':'" from "','new':'" to "'" more "}"
-#define ROLE(from, to)                                                                             \
-    "{'kind':'resource.role','id':'1','name':'db@node1','owner':'node1','time':"                   \
-    "'2026-12-24T12:00:00.5Z','revision':7,'old':'" from "','new':'" to "'}"
+#define INSTANCE(kind, from, to)                                                                   \
+    "{'kind':'" kind "','id':'1','name':'db@node1','old':'" from "','new':'" to "'"
+#define STATE(from, to, more) INSTANCE("resource.state", from, to) ",'owner':'node1'" more "}"
+#define ROLE(from, to) INSTANCE("resource.role", from, to) ",'owner':'node1'}"
+#define NODE(from, to) "{'kind':'node.state','name':'node1','old':'" from "','new':'" to "'}"
 
 static void each_operation_has_one_alert(void **state)
 {
@@ -59,19 +59,12 @@ static void each_operation_has_one_alert(void **state)
         /* Nothing stopped it: its node is lost. */
         {STATE("Online", "Offline", ",'actor':{'reason':'failover'}"), ""},
         {STATE("OnlinePending", "Online", ""), "db start node1 0 0"},
-        {"{'kind':'node.state','name':'node1','id':'1','old':'Up','new':'Down','time':'','revision'"
-         ":7}",
-         "- - node1 - -"},
+        {NODE("Up", "Down"), "- - node1 - -"},
         {STATE("Online", "Offline", ""), ""},
-        {"{'kind':'node.state','name':'node1','id':'1','old':'Down','new':'Up','time':'','revision'"
-         ":7}",
-         "- - node1 - -"},
+        {NODE("Down", "Up"), "- - node1 - -"},
         {STATE("OnlinePending", "Online", ""), "db start node1 0 0"},
         /* Its group is elsewhere by now. */
-        {"{'kind':'resource.state','id':'1','name':'db@node1','owner':'node2','time':'','revision':"
-         "7,"
-         "'old':'Online','new':'Offline'}",
-         "db stop node1 0 0"},
+        {INSTANCE("resource.state", "Online", "Offline") ",'owner':'node2'}", "db stop node1 0 0"},
         {STATE("Offline", "Offline", ""), ""},
         {STATE("Failed", "Failed", ""), ""},
         {STATE("Online", "Failed", ""), "db monitor node1 1 4"},
@@ -80,24 +73,26 @@ static void each_operation_has_one_alert(void **state)
         {STATE("OnlinePending", "Online", ",'detail':'promoted by hand'"), ""},
         {STATE("Online", "Failed", ",'actor':{'reason':'failover'}"), "db monitor node1 1 4"},
         {STATE("Failed", "Online", ",'detail':'start on node2 timed out'"), "db start node1 0 0"},
-        {"{'kind':'resource.state','id':'2','name':'a@b','owner':'node2','old':'Offline','new':"
-         "'Online'}",
+        {"{'kind':'resource.state','id':'2','name':'a@b','owner':'node2',"
+         "'old':'Offline','new':'Online'}",
          "a@b start node2 0 0"},
-        {"{'kind':'resource.state','id':'3','name':'a@b@node2','owner':'node2','old':'Offline','"
-         "new':"
-         "'Online'}",
+        {"{'kind':'resource.state','id':'3','name':'a@b@node2','owner':'node2',"
+         "'old':'Offline','new':'Online'}",
          "a@b start node2 0 0"},
         {"{'kind':'group.state','id':'4','name':'g','old':'Offline','new':'Online'}", ""},
         {"{'kind':'network.state','name':'node1','old':'Up','new':'Down'}", ""},
-        {"{'kind':'node.state','name':'node1','old':'Up','new':'Paused'}", ""},
+        {NODE("Up", "Paused"), ""},
         {ROLE("Promoted", "Unpromoted"), "db demote node1 0 0"},
-        {"{'kind':'node.state','name':'node1','old':'Up','new':'Down'}", "- - node1 - -"},
+        {NODE("Up", "Down"), "- - node1 - -"},
         {ROLE("Promoted", "Unpromoted"), ""},
     };
     struct alert a = {0};
     (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-        assert_string_equal(alert_of(&a, cases[i][0]), cases[i][1]);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        const char *alert = alert_of(&a, cases[i][0]);
+        if (strcmp(alert, cases[i][1]) != 0)
+            fail_msg("step %zu, %s, gives '%s'", i, cases[i][0], alert);
+    }
     alert_fini(&a);
 }
 
@@ -121,7 +116,7 @@ static void failures_have_their_exit_code_and_node(void **state)
     struct alert a = {0};
     char event[512];
     (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         snprintf(event, sizeof(event), STATE("OnlinePending", "Failed", ",'detail':'%s'"),
                  cases[i][0]);
         assert_string_equal(alert_of(&a, event), cases[i][1]);

@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <locale.h>
-#include <sys/mman.h>
-
-#include <windows.h>
+#include <time.h>
 
 #include "base/buffer.h"
 #include "base/macro.h"
+#include "capture.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/event.h"
 #include "cli/known_names.h"
@@ -39,30 +37,6 @@ static void assert_json(json_t *j, const char *expected)
         *at = '\'';
     json_decref(j);
     assert_text(text, expected);
-}
-
-static int captured_fd, saved_fd;
-
-static void capture_begin(int fd)
-{
-    const int file = memfd_create("captured", 0);
-    fflush(NULL);
-    captured_fd = fd;
-    saved_fd = dup(fd);
-    dup2(file, fd);
-    close(file);
-}
-
-/* Returns what was printed since capture_begin(), malloc'ed. */
-static char *capture_end(void)
-{
-    char text[2048] = "";
-    fflush(NULL);
-    const ssize_t size = pread(captured_fd, text, sizeof(text) - 1, 0);
-    dup2(saved_fd, captured_fd);
-    close(saved_fd);
-    assert_true(size >= 0);
-    return strdup(text);
 }
 
 /* ---- numbers and times ---- */
@@ -343,9 +317,9 @@ static char *parse_line(const char *line, unsigned accepted)
                                      {0}};
     while (rest)
         argv[argc++] = strsep(&rest, " ");
-    capture_begin(STDERR_FILENO);
+    const struct capture c = capture_begin(STDERR_FILENO);
     const int exit_code = cli_take_options(&(struct cli){0}, &argc, argv, options, accepted);
-    char *text = capture_end();
+    char *text = capture_end(c);
     assert_int_equal(exit_code, *text ? EXIT_USAGE : 0);
     text[strcspn(text, "\n")] = '\0';
     if (exit_code == 0) {
@@ -649,9 +623,9 @@ static void test_objects_for_people(void **state)
                   "common", "RestartDelay", 1, "ResourceSpecificStatus", "2026-01-02 18:00:05 UTC",
                   "properties", "RestartDelay", 1, "_digits", 2, "value_digits", "3");
     (void)state;
-    capture_begin(STDOUT_FILENO);
+    const struct capture c = capture_begin(STDOUT_FILENO);
     const int exit_code = print_object(&(struct cli){.color = true}, object);
-    assert_text(capture_end(),
+    assert_text(capture_end(c),
                 "a: yes\nb: no\nc\\u000a: -\nd: , -5, {\"k\":\"\\u007f\"}\n"
                 "state: \033[32mUp\033[0m\nname: Up\ndetail: \\u00092026-01-02 19:00:05\n"
                 "other: 2026-01-02 18:00:05 UTC\ncommon:\n  RestartDelay: 1 ms\n"
@@ -666,22 +640,22 @@ static void test_tables(void **state)
         {"NAME", "name"}, {"STATE", "state"}, {"NOTE", "note"}, {NULL, NULL}};
     struct cli cli = {.color = true};
     (void)state;
-    capture_begin(STDOUT_FILENO);
+    const struct capture c = capture_begin(STDOUT_FILENO);
     print_list(&cli, "rows",
                json_pack("[{s:s, s:s}, {s:s, s:s, s:s}, {s:s, s:s, s:s}]", "name", "データ",
                          "state", "Up", "name", "Down", "state", "Down", "note", "", "name", "",
                          "state", "", "note", ""),
                columns);
     print_done(&cli, "set", "a\033b");
-    assert_text(capture_end(), "NAME    STATE  NOTE\nデータ  \033[32mUp   \033[0m  -\n"
-                               "Down    \033[31mDown\033[0m\n\na\\u001bb set\n");
+    assert_text(capture_end(c), "NAME    STATE  NOTE\nデータ  \033[32mUp   \033[0m  -\n"
+                                "Down    \033[31mDown\033[0m\n\na\\u001bb set\n");
 }
 
 static void test_messages(void **state)
 {
     const struct cli cli = {.command = &command_node};
     (void)state;
-    capture_begin(STDERR_FILENO);
+    const struct capture c = capture_begin(STDERR_FILENO);
     for (int as_json = 1; as_json >= 0; as_json--) {
         complain_as_json(as_json);
         cli_note(NULL, "since %s\n", "2026-01-02 18:00:05 UTC");
@@ -689,7 +663,7 @@ static void test_messages(void **state)
         cli_fail(&cli, 54321, "b");
         cli_usage(&cli, "c");
     }
-    assert_text(capture_end(),
+    assert_text(capture_end(c),
                 "{\"note\":\"since 2026-01-02 18:00:05 UTC\\n\"}\n"
                 "{\"error\":\"a\",\"command\":\"node\"}\n"
                 "{\"error\":\"b: error 54321\",\"command\":\"node\",\"code\":54321}\n"
@@ -698,20 +672,6 @@ static void test_messages(void **state)
                 "clusport: node: b: error 54321\nclusport: node: c\nTry 'clusport node --help'.\n");
     assert_text(error_text(ERROR_GROUP_NOT_FOUND), "There is no such group. (error 5013)");
     assert_text(text_from_wide(L"a\xd800"), "?");
-}
-
-static void test_deadlines(void **state)
-{
-    const ULONGLONG began = GetTickCount64();
-    const struct deadline never = deadline_after(INFINITE), now = deadline_after(0),
-                          hour = deadline_after(3600000), soon = deadline_after(2);
-    (void)state;
-    assert_int_equal(deadline_left(&never), INFINITE);
-    assert_int_equal(deadline_left(&now), 0);
-    Sleep(3);
-    assert_int_equal(deadline_left(&soon), 0);
-    const DWORD left = deadline_left(&hour);
-    assert_in_range(left, 3600000 - (GetTickCount64() - began) - 1, 3599997);
 }
 
 int main(void)
@@ -739,7 +699,6 @@ int main(void)
         cmocka_unit_test(test_objects_for_people),
         cmocka_unit_test(test_tables),
         cmocka_unit_test(test_messages),
-        cmocka_unit_test(test_deadlines),
     };
     setlocale(LC_ALL, "C.UTF-8");
     setenv("TZ", "Europe/Berlin", 1);
