@@ -50,7 +50,7 @@ static json_t *describe_watched(HRESOURCE resource)
     return or_exit(json_string(*text ? text : "nothing, it is only checked at its intervals"));
 }
 
-bool resource_needs_restart(HRESOURCE resource)
+bool resource_awaits_restart(HRESOURCE resource)
 {
     json_t *status = ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
     const json_int_t bits = json_integer_value(json_object_get(status, "StatusInformation"));
@@ -68,7 +68,7 @@ json_t *resource_details(struct cli *cli, const char *name)
     json_object_set_new(j, "name", ask_text(resource, CLUSCTL_RESOURCE_GET_NAME));
     json_t *status = ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
     json_object_set(j, "detail", json_object_get(status, "ResourceSpecificStatus"));
-    json_object_set_new(j, "needs_restart", json_boolean(resource_needs_restart(resource)));
+    json_object_set_new(j, "needs_restart", json_boolean(resource_awaits_restart(resource)));
     json_object_set_new(j, "watched", describe_watched(resource));
     json_decref(status);
     json_object_set_new(j, "id", ask_text(resource, CLUSCTL_RESOURCE_GET_ID));

@@ -11,7 +11,7 @@
 /* Returns the resource's row in `resource list`. */
 json_t *describe_resource(HRESOURCE resource, const char *name);
 /* Returns whether changed properties take effect only after a restart. */
-bool resource_needs_restart(HRESOURCE resource);
+bool resource_awaits_restart(HRESOURCE resource);
 /* Returns the object that `resource show` prints, or NULL after printing the error. */
 json_t *resource_details(struct cli *cli, const char *name);
 

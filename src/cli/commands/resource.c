@@ -125,7 +125,7 @@ static int print_stored(struct cli *cli, const struct cli_object *o, const struc
                         const char *what)
 {
     int exit_code = print_done(cli, what, o->name);
-    if (!cli->json && s->given.private_count > 0 && resource_needs_restart(o->resource))
+    if (!cli->json && s->given.private_count > 0 && resource_awaits_restart(o->resource))
         printf("This takes effect at its next start: clusport resource restart %s\n",
                shell_name(o->name, ""));
     return exit_code;
