@@ -18,7 +18,7 @@ struct leg_result {
     gss_buffer_desc reply; /* the token for the client; may be empty */
     gss_name_t user;       /* set with LEG_COMPLETE */
     uint32_t lifetime_s;   /* set with LEG_COMPLETE: the time until the ticket ends */
-    const char *refusal;   /* set with LEG_FAILED: the cause, in words that a stranger may read */
+    const char *refusal;   /* set with LEG_FAILED: the cause, in words that any client may read */
 };
 
 /* Logs what is wrong with the keytab, if anything is. */

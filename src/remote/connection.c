@@ -22,7 +22,7 @@ void remote_connection_destroy(struct remote_connection *c)
     release_service_side(c);
     stream_close(&c->client);
     sd_event_source_disable_unref(c->timer);
-    strangers_remove(&c->remote->strangers, &c->stranger);
+    unauthenticated_remove(&c->remote->unauthenticated, &c->unauthenticated);
     map_remove_number(c->remote->connections, (uintptr_t)c);
     seal_fini(&c->seal);
     buffer_fini(&c->mechanisms);
@@ -44,9 +44,9 @@ void remote_connection_enter(struct remote_connection *c, enum remote_state stat
     if (state == REMOTE_LOGIN || state == REMOTE_ADMITTING || state == REMOTE_ENDED)
         return;
     if (state == REMOTE_OPEN)
-        strangers_remove(&c->remote->strangers, &c->stranger);
-    else if (!c->stranger.origin)
-        r = strangers_add(&c->remote->strangers, &c->stranger, &c->address);
+        unauthenticated_remove(&c->remote->unauthenticated, &c->unauthenticated);
+    else if (!c->unauthenticated.origin)
+        r = unauthenticated_add(&c->remote->unauthenticated, &c->unauthenticated, &c->address);
     if (r < 0 || sd_event_source_set_time_relative(c->timer, seconds * USEC_PER_S) < 0 ||
         sd_event_source_set_enabled(c->timer, SD_EVENT_ONESHOT) < 0)
         c->state = REMOTE_ENDED;

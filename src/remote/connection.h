@@ -20,7 +20,7 @@
  *   MAPPING --> ENDED
  *
  * Every state leads to ENDED when the client goes away or breaks the protocol. Every state has a time limit. In all states
- * but OPEN the connection is a stranger. */
+ * but OPEN the client counts as unauthenticated. */
 enum remote_state {
     REMOTE_MAPPING, /* the client talks to the endpoint mapper */
     REMOTE_UNBOUND,
@@ -38,7 +38,7 @@ struct remote_connection {
     enum remote_state state;
     struct stream client, service;
     sd_event_source *timer;
-    struct stranger stranger;
+    struct unauthenticated_client unauthenticated;
     struct in6_addr address;     /* the client's address; mapped if it is IPv4 */
     char peer[INET6_ADDRSTRLEN]; /* the same for the log */
 

@@ -55,15 +55,16 @@ static void set_client_socket_options(int fd)
     setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &(int){SILENCE_LIMIT_MS}, sizeof(int));
 }
 
-/* Closes a stranger if the newest connection exceeds a limit. That may be the newest one itself. */
+/* Closes an unauthenticated client if the newest connection exceeds a limit. That may be the newest one itself. */
 static void enforce_connection_limits(struct remote *remote)
 {
     const bool is_full = map_count(remote->connections) > remote->max_connections;
 
-    if (!is_full && remote->strangers.count <= remote->max_strangers)
+    if (!is_full && remote->unauthenticated.count <= remote->max_unauthenticated)
         return;
-    struct remote_connection *victim = container_of(strangers_choose_victim(&remote->strangers),
-                                                    struct remote_connection, stranger);
+    struct remote_connection *victim =
+        container_of(unauthenticated_choose_victim(&remote->unauthenticated),
+                     struct remote_connection, unauthenticated);
     if (is_full)
         log_limited(
             "too_many_connections dropped=%s limit=%zu advice=%s", victim->peer,
@@ -71,7 +72,8 @@ static void enforce_connection_limits(struct remote *remote)
             log_quote(
                 "each connection needs two open files; check LimitNOFILE, or use more nodes"));
     else
-        log_limited("too_many_logins dropped=%s limit=%zu", victim->peer, remote->max_strangers);
+        log_limited("too_many_logins dropped=%s limit=%zu", victim->peer,
+                    remote->max_unauthenticated);
     remote_connection_destroy(victim);
 }
 

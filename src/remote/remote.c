@@ -9,8 +9,9 @@
 
 #define LOOKUP_THREADS 8
 #define LOOKUP_PATIENCE_S 1
-#define MAX_STRANGERS 4096u                      /* each can hold a fragment of 64 KiB */
-#define MAX_CONNECTIONS (20480u + MAX_STRANGERS) /* the service admits no more than 20,480 */
+#define MAX_UNAUTHENTICATED 4096u /* each can hold a fragment of 64 KiB */
+/* The service admits no more than 20,480 connections. */
+#define MAX_CONNECTIONS (20480u + MAX_UNAUTHENTICATED)
 /* Kerberos opens the keytab and its configuration for each login, and reports a lack of descriptors as a missing key. */
 #define RESERVED_DESCRIPTORS 64u
 
@@ -35,12 +36,13 @@ int remote_create(sd_event *loop, const struct remote_options *options, struct r
     remote->acceptor.keytab = options->keytab;
     remote->acceptor.is_fips_mode = kerberos_is_fips_mode();
     remote->max_connections = count_possible_connections();
-    remote->max_strangers = MIN(remote->max_connections / 2, (size_t)MAX_STRANGERS);
+    remote->max_unauthenticated = MIN(remote->max_connections / 2, (size_t)MAX_UNAUTHENTICATED);
     remote->connections = map_create();
     remote->associations = map_create();
-    remote->strangers.origins = map_create();
+    remote->unauthenticated.origins = map_create();
     int r = stream_set_init(&remote->streams, loop);
-    if (r == 0 && (!remote->connections || !remote->associations || !remote->strangers.origins))
+    if (r == 0 &&
+        (!remote->connections || !remote->associations || !remote->unauthenticated.origins))
         r = -ENOMEM;
     if (r == 0)
         r = followers_init(remote);
@@ -67,6 +69,6 @@ void remote_destroy(struct remote *remote)
     acceptor_fini(&remote->acceptor);
     map_destroy(remote->connections);
     map_destroy(remote->associations);
-    map_destroy(remote->strangers.origins);
+    map_destroy(remote->unauthenticated.origins);
     free(remote);
 }

@@ -13,7 +13,7 @@
  * connection whose user has logged in it opens one to the service, says whose it is, and passes the fragments on. It
  * decides nothing about access: the service does not trust it with that. The only call that it reads is FollowJournal.
  *
- *   listener.c    accepts connections, within the limits of strangers.c
+ *   listener.c    accepts connections, within the limits of unauthenticated.c
  *   connection.c  has the states of a connection, and gives each fragment to one of these:
  *     mapper.c      answers at the port of the endpoint mapper
  *     login.c       answers binds, with acceptor.c, spnego.c, contexts.c and association.c
@@ -31,10 +31,10 @@ struct remote {
     size_t lookup_count;      /* lookups that are submitted and not done */
     struct map *connections;  /* all connections, by their address in memory */
     struct map *associations; /* by number */
-    struct strangers strangers;
+    struct unauthenticated_clients unauthenticated;
     struct followers followers;
     struct remote_listener *listeners;
-    size_t max_connections, max_strangers;
+    size_t max_connections, max_unauthenticated;
     uint16_t port; /* the port that the endpoint mapper names */
 };
 

@@ -4,10 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
-struct stranger_origin {
+struct unauthenticated_origin {
     uint64_t key;
     size_t count;
-    struct stranger ring; /* ring.newer is the oldest stranger */
+    struct unauthenticated_client ring; /* ring.newer is the oldest client */
 };
 
 /* One machine can use all addresses of an IPv6 network, so these count as one origin. */
@@ -19,10 +19,11 @@ static uint64_t origin_key(const struct in6_addr *address)
     return key;
 }
 
-int strangers_add(struct strangers *all, struct stranger *s, const struct in6_addr *address)
+int unauthenticated_add(struct unauthenticated_clients *all, struct unauthenticated_client *client,
+                        const struct in6_addr *address)
 {
     const uint64_t key = origin_key(address);
-    struct stranger_origin *o = map_get_number(all->origins, key);
+    struct unauthenticated_origin *o = map_get_number(all->origins, key);
 
     if (!o) {
         o = calloc(1, sizeof(*o));
@@ -33,32 +34,35 @@ int strangers_add(struct strangers *all, struct stranger *s, const struct in6_ad
         o->key = key;
         o->ring.older = o->ring.newer = &o->ring;
     }
-    *s = (struct stranger){.origin = o, .older = o->ring.older, .newer = &o->ring};
-    s->older->newer = s->newer->older = s;
+    *client =
+        (struct unauthenticated_client){.origin = o, .older = o->ring.older, .newer = &o->ring};
+    client->older->newer = client->newer->older = client;
     o->count++;
     all->count++;
     return 0;
 }
 
-void strangers_remove(struct strangers *all, struct stranger *s)
+void unauthenticated_remove(struct unauthenticated_clients *all,
+                            struct unauthenticated_client *client)
 {
-    struct stranger_origin *o = TAKE_PTR(s->origin);
+    struct unauthenticated_origin *o = TAKE_PTR(client->origin);
 
     if (!o)
         return;
-    s->older->newer = s->newer;
-    s->newer->older = s->older;
+    client->older->newer = client->newer;
+    client->newer->older = client->older;
     all->count--;
     if (--o->count == 0)
         free(map_remove_number(all->origins, o->key));
 }
 
-struct stranger *strangers_choose_victim(const struct strangers *all)
+struct unauthenticated_client *
+unauthenticated_choose_victim(const struct unauthenticated_clients *all)
 {
-    const struct stranger_origin *busiest = NULL;
+    const struct unauthenticated_origin *busiest = NULL;
 
     for (const struct map_entry *e = map_first(all->origins); e; e = map_next(all->origins, e)) {
-        const struct stranger_origin *o = e->value;
+        const struct unauthenticated_origin *o = e->value;
 
         if (!busiest || o->count > busiest->count)
             busiest = o;

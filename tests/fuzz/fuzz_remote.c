@@ -262,7 +262,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     shutdown(ends[1], SHUT_RDWR);
     run_until_idle(remote, services, listener, ends[1]);
     CHECK(map_count(remote->connections) == 0 && map_count(remote->associations) == 0 &&
-          remote->strangers.count == 0);
+          remote->unauthenticated.count == 0);
     close(ends[1]);
     for (size_t i = 0; i < ARRAY_SIZE(services); i++) {
         cleanup_close(&services[i].fd);

@@ -9,44 +9,45 @@
 
 /* These tests check the parts of clusport-remote that work without a KDC. */
 
-static void add_stranger(struct strangers *all, struct stranger *s, const char *text)
+static void add_client(struct unauthenticated_clients *all, struct unauthenticated_client *s,
+                       const char *text)
 {
     struct in6_addr address;
 
     assert_int_equal(inet_pton(AF_INET6, text, &address), 1);
-    assert_int_equal(strangers_add(all, s, &address), 0);
+    assert_int_equal(unauthenticated_add(all, s, &address), 0);
 }
 
-static void test_oldest_stranger_of_the_busiest_origin_goes(void **state)
+static void test_oldest_client_of_the_busiest_origin_goes(void **state)
 {
     static const char *const addresses[] = {
         "::ffff:10.0.0.1", "::ffff:10.0.0.2", "::ffff:10.0.0.3",   "::ffff:10.0.0.4",
         "2001:db8:0:1::1", "2001:db8::1",     "2001:db8::8:0:0:2", "2001:db8::3",
         "2001:db8::4",     "::ffff:10.0.0.2"};
-    struct strangers all = {.origins = map_create()};
-    struct stranger s[ARRAY_SIZE(addresses)];
+    struct unauthenticated_clients all = {.origins = map_create()};
+    struct unauthenticated_client s[ARRAY_SIZE(addresses)];
 
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(s); i++)
-        add_stranger(&all, &s[i], addresses[i]);
+        add_client(&all, &s[i], addresses[i]);
     assert_int_equal(all.count, ARRAY_SIZE(s));
     assert_int_equal(map_count(all.origins), 6);
-    assert_ptr_equal(strangers_choose_victim(&all), &s[5]);
-    strangers_remove(&all, &s[8]);
-    strangers_remove(&all, &s[8]);
-    add_stranger(&all, &s[8], addresses[8]);
-    strangers_remove(&all, &s[6]);
-    strangers_remove(&all, &s[9]);
+    assert_ptr_equal(unauthenticated_choose_victim(&all), &s[5]);
+    unauthenticated_remove(&all, &s[8]);
+    unauthenticated_remove(&all, &s[8]);
+    add_client(&all, &s[8], addresses[8]);
+    unauthenticated_remove(&all, &s[6]);
+    unauthenticated_remove(&all, &s[9]);
     for (size_t i = 5; i <= 7; i += 2) {
-        assert_ptr_equal(strangers_choose_victim(&all), &s[i]);
-        strangers_remove(&all, &s[i]);
+        assert_ptr_equal(unauthenticated_choose_victim(&all), &s[i]);
+        unauthenticated_remove(&all, &s[i]);
     }
-    add_stranger(&all, &s[9], addresses[9]);
-    assert_ptr_equal(strangers_choose_victim(&all), &s[1]);
+    add_client(&all, &s[9], addresses[9]);
+    assert_ptr_equal(unauthenticated_choose_victim(&all), &s[1]);
     for (size_t i = 0; i < ARRAY_SIZE(s); i++)
-        strangers_remove(&all, &s[i]);
+        unauthenticated_remove(&all, &s[i]);
     assert_int_equal(all.count, 0);
-    assert_null(strangers_choose_victim(&all));
+    assert_null(unauthenticated_choose_victim(&all));
     map_destroy(all.origins);
 }
 
@@ -279,7 +280,7 @@ static void test_streams(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_oldest_stranger_of_the_busiest_origin_goes),
+        cmocka_unit_test(test_oldest_client_of_the_busiest_origin_goes),
         cmocka_unit_test(test_association_lasts_as_long_as_its_connections),
         cmocka_unit_test(test_each_minute_has_its_lines),
         cmocka_unit_test(test_verifier_is_appended_and_cut),
