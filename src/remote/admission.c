@@ -100,7 +100,7 @@ static void on_service_ready(struct stream *s, bool has_input)
         else
             remote_connection_enter(c, REMOTE_CLOSING);
     }
-    remote_connection_continue(c);
+    c->resume(c);
 }
 
 /* The service is asked for fragments that still fit the client's limit when they are sealed. */
@@ -161,7 +161,7 @@ static void on_user_lookup_done(struct worker_job *job)
     if (c) {
         c->lookup = NULL;
         ask_for_admission(c, l);
-        remote_connection_continue(c);
+        c->resume(c);
     }
     cleanup_close(&l->fd);
     gss_release_name(&minor, &l->user);

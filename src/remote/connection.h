@@ -36,6 +36,9 @@ enum remote_state {
 struct remote_connection {
     struct remote *remote;
     enum remote_state state;
+    /* Handles the input that the state allows, and sends the output. This is the way back to connection.c. It may destroy
+     * the connection, so a callback of the loop calls it last, and a handler of fragments never does. */
+    void (*resume)(struct remote_connection *c);
     struct stream client, service;
     sd_event_source *timer;
     struct unauthenticated_client unauthenticated;
@@ -70,13 +73,6 @@ struct remote_connection {
 int remote_connection_create(struct remote *remote, int fd, const struct in6_addr *address,
                              enum remote_state state);
 void remote_connection_destroy(struct remote_connection *c);
-/* Changes the state and starts its time limit. The state becomes REMOTE_ENDED instead if that fails. */
-void remote_connection_enter(struct remote_connection *c, enum remote_state state);
-/* Handles the input that the state allows, and sends the output. Each callback ends with this, since it may destroy c. */
-void remote_connection_continue(struct remote_connection *c);
-/* Answers a call with a fault, and closes the connection. Only our own library gets the text, which may be NULL. */
-void remote_connection_fail_call(struct remote_connection *c, uint32_t call_id, uint32_t status,
-                                 const char *text);
 
 /* The handlers of fragments return 0, or -errno to end the connection without a word. */
 
@@ -85,6 +81,10 @@ int login_handle_bind(struct remote_connection *c, uint8_t *fragment, struct pdu
 int login_handle_leg(struct remote_connection *c, uint8_t *fragment, struct pdu_header *h);
 int login_handle_later_alter(struct remote_connection *c, const uint8_t *fragment,
                              const struct pdu_header *h);
+
+/* relay.c */
+int relay_to_service(struct remote_connection *c, uint8_t *fragment, const struct pdu_header *h);
+int relay_to_client(struct remote_connection *c, uint8_t *fragment, const struct pdu_header *h);
 
 /* admission.c */
 int admission_begin(struct remote_connection *c, gss_name_t user); /* takes the name */
@@ -99,8 +99,12 @@ int admission_handle_answer(struct remote_connection *c, const uint8_t *fragment
 void admission_refuse(struct remote_connection *c, uint32_t status, const char *format, ...)
     _printf_(3, 4);
 
-/* relay.c */
-int relay_to_service(struct remote_connection *c, uint8_t *fragment, const struct pdu_header *h);
-int relay_to_client(struct remote_connection *c, uint8_t *fragment, const struct pdu_header *h);
+/* connection_state.c */
+
+/* Changes the state and starts its time limit. The state becomes REMOTE_ENDED instead if that fails. */
+void remote_connection_enter(struct remote_connection *c, enum remote_state state);
+/* Answers a call with a fault, and closes the connection. Only our own library gets the text, which may be NULL. */
+void remote_connection_fail_call(struct remote_connection *c, uint32_t call_id, uint32_t status,
+                                 const char *text);
 
 #endif

@@ -104,7 +104,7 @@ static int on_delivery_round(sd_event_source *source, void *userdata)
         follower_unlink(&c->follower);
         if ((all->answer.size > 0 ? answer_follower(all, c) : dismiss_follower(c)) < 0)
             c->state = REMOTE_ENDED;
-        remote_connection_continue(c);
+        c->resume(c);
     }
     if (all->due) {
         stream_set_serve(&remote->streams); /* the loop prefers this source while it is enabled */
@@ -117,7 +117,7 @@ static int on_delivery_round(sd_event_source *source, void *userdata)
     return 0;
 }
 
-void followers_deliver(struct followers *all)
+static void followers_deliver(struct followers *all)
 {
     while (all->waiting) {
         struct follower *f = all->waiting;
@@ -133,6 +133,7 @@ int followers_init(struct remote *remote)
     struct followers *all = &remote->followers;
     const int r = sd_event_add_defer(remote->loop, &all->delivery, on_delivery_round, remote);
 
+    all->deliver = followers_deliver;
     return MIN(r, 0);
 }
 

@@ -32,6 +32,9 @@ struct followers {
     struct follower *waiting, *due;
     struct buffer answer; /* a stub of FollowJournal; empty if the due followers are dismissed */
     sd_event_source *delivery;
+    /* Begins to give `answer` to all waiting followers. If it is empty, their calls end. This is the way back from
+     * shared_call.c to followers.c. */
+    void (*deliver)(struct followers *all);
 
     enum shared_state state;
     struct stream service;
@@ -57,8 +60,6 @@ void followers_fini(struct remote *remote);
 /* Takes an unsealed request if it can share the answers. Otherwise the caller passes it to the service. */
 bool followers_take_call(struct remote_connection *c, const uint8_t *fragment, uint32_t call_id);
 void follower_unlink(struct follower *f); /* accepts one without a call */
-/* Begins to give `answer` to all waiting followers. If it is empty, their calls end. */
-void followers_deliver(struct followers *all);
 
 /* shared_call.c */
 

@@ -13,13 +13,21 @@
  * connection whose user has logged in it opens one to the service, says whose it is, and passes the fragments on. It
  * decides nothing about access: the service does not trust it with that. The only call that it reads is FollowJournal.
  *
- *   listener.c    accepts connections, within the limits of unauthenticated.c
- *   connection.c  has the states of a connection, and gives each fragment to one of these:
- *     mapper.c      answers at the port of the endpoint mapper
- *     login.c       answers binds, with acceptor.c, spnego.c, contexts.c and association.c
- *     admission.c   asks the service to admit the user
- *     relay.c       unseals requests and seals answers
- *   followers.c   gives the answers of one FollowJournal to all programs that wait for events; shared_call.c makes that call
+ * A file calls only files below it:
+ *
+ *   remote.c            creates and destroys all parts
+ *   listener.c          accepts connections, within the limits of unauthenticated.c
+ *   connection.c        owns a connection, and gives each fragment to mapper.c, login.c, relay.c or admission.c
+ *   mapper.c            answers at the port of the endpoint mapper
+ *   login.c             answers binds, with acceptor.c and spnego.c
+ *   relay.c             unseals requests and seals answers
+ *   followers.c         gives the answers of one FollowJournal to all programs that wait for events
+ *   shared_call.c       makes that call
+ *   admission.c         asks the service to admit the user
+ *   connection_state.c  changes the state of a connection, and starts its time limit
+ *   acceptor.c, spnego.c, contexts.c, association.c, unauthenticated.c, stream.c and log_limit.c know no connection
+ *
+ * Two callbacks lead back up: `resume` of a connection, and `deliver` of the followers.
  *
  * One thread does all this. Other threads only wait for local names and for the service to accept. */
 struct remote {

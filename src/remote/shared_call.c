@@ -25,7 +25,7 @@ static void shared_call_close(struct remote *remote, int reason)
     remote_association_leave(remote->associations, TAKE_PTR(all->association));
     all->state = SHARED_CLOSED;
     buffer_fini(&all->answer);
-    followers_deliver(all);
+    all->deliver(all);
 }
 
 static int queue_shared_request(struct followers *all, uint32_t call_id, const struct rpc_op *op,
@@ -105,7 +105,7 @@ static int share_answer(struct followers *all, const struct pdu_stub *stub)
         return r;
     all->has_quorum = a.quorate;
     all->state = SHARED_DELIVERING;
-    followers_deliver(all);
+    all->deliver(all);
     return 0;
 }
 

@@ -24,9 +24,8 @@ int seal_fragment(struct seal *s, const uint8_t *fragment, size_t size, struct b
     return s->token_size > 0 ? -EIO : buffer_append(out, fragment, size);
 }
 
-void remote_connection_continue(struct remote_connection *c)
+static void count_resumption(_unused_ struct remote_connection *c)
 {
-    (void)c;
     continued++;
 }
 
@@ -55,8 +54,10 @@ static int begin_test(void **state)
     assert_int_equal(stream_set_init(&remote.streams, remote.loop), 0);
     assert_int_equal(followers_init(&remote), 0);
     for (unsigned i = 0; i < CLIENTS; i++)
-        clients[i] = (struct remote_connection){
-            .remote = &remote, .state = REMOTE_OPEN, .max_sent = PDU_MAX_FRAGMENT};
+        clients[i] = (struct remote_connection){.remote = &remote,
+                                                .state = REMOTE_OPEN,
+                                                .resume = count_resumption,
+                                                .max_sent = PDU_MAX_FRAGMENT};
     return map_put(remote.connections, "client", clients);
 }
 
@@ -270,7 +271,7 @@ static void test_other_input_is_served_during_a_delivery(void **state)
     assert_int_equal(stream_open(&other, &remote.streams, ends[0], on_other_input), 0);
     assert_int_equal(write(ends[1], "", 1), 1);
     continued = 0;
-    followers_deliver(&remote.followers);
+    remote.followers.deliver(&remote.followers);
     run_until_idle();
     assert_in_range(continued_at_input, 1, CLIENTS - 1);
     for (unsigned i = 0; i < CLIENTS; i++)
