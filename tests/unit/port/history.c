@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "history.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
 #include "port/filter.h"
+
+struct port *port;
+struct history history;
 
 static enum port_source_result history_next(struct port_source *s, uint64_t from,
                                             const uint64_t *kinds, const void **ret,
@@ -32,103 +32,126 @@ static enum port_source_result history_next(struct port_source *s, uint64_t from
 
 static const struct port_source_methods history_methods = {history_next};
 
-struct history *history_create(void)
+void start_port(enum port_version version)
 {
-    struct history *h = calloc(1, sizeof(*h));
-    h->source.methods = &history_methods;
-    return h;
+    stop_port(NULL);
+    history = (struct history){.source.methods = &history_methods};
+    port = port_create(version, "cluster", 1);
+    assert_non_null(port);
 }
 
-void history_destroy(struct history *h)
+int start_v1_port(_unused_ void **state)
 {
-    buffer_fini(&h->records);
-    free(h);
+    start_port(PORT_V1);
+    return 0;
 }
 
-uint64_t happen_as(struct history *h, struct change c)
+int stop_port(_unused_ void **state)
 {
-    c.revision = ++h->last;
+    port_destroy(TAKE_PTR(port));
+    buffer_fini(&history.records);
+    return 0;
+}
+
+uint64_t happen_as(struct change c)
+{
+    c.revision = ++history.last;
     c.transaction = c.revision;
-    h->offsets[c.revision] = h->records.size;
-    assert_int_equal(change_encode(&c, &h->records), 0);
+    history.offsets[c.revision] = history.records.size;
+    assert_int_equal(change_encode(&c, &history.records), 0);
     return c.revision;
 }
 
-uint64_t happen(struct history *h, enum change_kind kind, const char *name)
+uint64_t happen(enum change_kind kind, const char *name)
 {
     char id[64];
     snprintf(id, sizeof(id), "id-%s", name);
-    return happen_as(h, (struct change){.kind = kind,
-                                        .object_id = id,
-                                        .parent_id = "P",
-                                        .node_id = "N",
-                                        .name = name,
-                                        .type_name = "T",
-                                        .new_value = {VALUE_NUMBER, 2, NULL, 0}});
+    return happen_as((struct change){.kind = kind,
+                                     .object_id = id,
+                                     .parent_id = "P",
+                                     .node_id = "N",
+                                     .name = name,
+                                     .type_name = "T",
+                                     .new_value = {VALUE_NUMBER, 2, NULL, 0}});
 }
 
-struct port *make(enum port_version version, uint64_t next)
+void happen_often(unsigned count, enum change_kind kind, const char *name)
 {
-    struct port *p = port_create(version, "cluster", next);
-    assert_non_null(p);
-    return p;
+    while (count-- > 0)
+        happen(kind, name);
 }
 
-void expect(struct port *p, struct history *h, uint64_t key, uint32_t flag, const char *name)
+struct port_notification peek(void)
 {
     struct port_notification n;
-    assert_int_equal(port_peek(p, &h->source, &n), PORT_NOTIFICATION);
+    memset(&n, 1, sizeof(n)); /* the port must set each field */
+    assert_int_equal(port_peek(port, &history.source, &n), PORT_NOTIFICATION);
+    return n;
+}
+
+void expect(uint64_t key, uint32_t flag, const char *name)
+{
+    const struct port_notification n = peek();
     assert_int_equal(n.v1_flag, flag);
     assert_string_equal(n.name, name);
     assert_int_equal(n.key, key);
-    port_consume(p);
+    port_consume(port);
 }
 
-void expect_v2(struct port *p, struct history *h, uint64_t key, uint32_t type, int64_t flag,
-               const char *name)
+void expect_v2(uint64_t key, uint32_t type, int64_t flag, const char *name)
 {
-    struct port_notification n;
-    assert_int_equal(port_peek(p, &h->source, &n), PORT_NOTIFICATION);
+    const struct port_notification n = peek();
     assert_int_equal(n.v2_type, type);
     assert_int_equal(n.v2_flag, flag);
     assert_string_equal(n.name, name);
     assert_int_equal(n.key, key);
-    port_consume(p);
+    port_consume(port);
 }
 
-void expect_nothing(struct port *p, struct history *h)
+void expect_nothing(void)
 {
-    struct port_notification n;
-    assert_int_equal(port_peek(p, &h->source, &n), PORT_EMPTY);
+    assert_int_equal(port_peek(port, &history.source, &(struct port_notification){0}), PORT_EMPTY);
 }
 
-/* id NULL: cluster-wide. */
-int add_v1(struct port *p, uint32_t flags, enum object_type type, const char *id, uint64_t key,
-           const struct history *h)
+void expect_unavailable(void)
 {
-    return add(p, (struct port_registration){.v1_flags = flags,
-                                             .handle_type = id ? type : OBJECT_NONE,
-                                             .object_id = id,
-                                             .key = key,
-                                             .owner = key + 1000,
-                                             .owner_name = "owner",
-                                             .from = h->last + 1});
+    assert_int_equal(port_peek(port, &history.source, &(struct port_notification){0}),
+                     PORT_UNAVAILABLE);
 }
 
-int add_v2(struct port *p, uint32_t type, int64_t flags, enum object_type handle, const char *id,
-           uint64_t key, const struct history *h)
+void add(struct port_registration r)
 {
-    return add(p, (struct port_registration){.v2_type = type,
-                                             .v2_flags = flags,
-                                             .handle_type = id ? handle : OBJECT_NONE,
-                                             .object_id = id,
-                                             .key = key,
-                                             .owner = key + 1000,
-                                             .owner_name = "owner",
-                                             .from = h->last + 1});
+    r.from = history.last + 1;
+    assert_int_equal(port_add(port, &r, 1), 0);
 }
 
-int add(struct port *p, struct port_registration r)
+static int try_with_handle(struct port_registration r, enum object_type handle, const char *id)
 {
-    return port_add(p, &r, 1);
+    r.handle_type = id ? handle : OBJECT_NONE;
+    r.object_id = id;
+    r.owner = r.key + 1000;
+    r.owner_name = "owner";
+    r.from = history.last + 1;
+    return port_add(port, &r, 1);
+}
+
+int try_v1(uint32_t flags, enum object_type handle, const char *id, uint64_t key)
+{
+    return try_with_handle((struct port_registration){.v1_flags = flags, .key = key}, handle, id);
+}
+
+int try_v2(uint32_t type, int64_t flags, enum object_type handle, const char *id, uint64_t key)
+{
+    return try_with_handle(
+        (struct port_registration){.v2_type = type, .v2_flags = flags, .key = key}, handle, id);
+}
+
+void add_v1(uint32_t flags, uint64_t key)
+{
+    assert_int_equal(try_v1(flags, OBJECT_NONE, NULL, key), 0);
+}
+
+void add_v2(uint32_t type, int64_t flags, uint64_t key)
+{
+    assert_int_equal(try_v2(type, flags, OBJECT_NONE, NULL, key), 0);
 }

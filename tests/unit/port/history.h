@@ -26,25 +26,38 @@ struct history {
     unsigned calls;
 };
 
-struct history *history_create(void);
-void history_destroy(struct history *h);
+/* The test's port, and the source that it reads. */
+extern struct port *port;
+extern struct history history;
 
-/* The next change; its revision. */
-uint64_t happen_as(struct history *h, struct change c);
+/* Replaces both: the history is empty, and the port begins at revision 1. */
+void start_port(enum port_version version);
+int stop_port(void **state);
+/* A test begins with a port of version 1. */
+int start_v1_port(void **state);
+#define PORT_TEST(name) cmocka_unit_test_setup_teardown(name, start_v1_port, stop_port)
+
+/* Adds the next change, and returns its revision. */
+uint64_t happen_as(struct change c);
 /* Adds a change of an object "id-NAME" in parent "P" on node "N". */
-uint64_t happen(struct history *h, enum change_kind kind, const char *name);
+uint64_t happen(enum change_kind kind, const char *name);
+void happen_often(unsigned count, enum change_kind kind, const char *name);
 
-struct port *make(enum port_version version, uint64_t next);
-int add(struct port *p, struct port_registration r);
-int add_v1(struct port *p, uint32_t flags, enum object_type type, const char *id, uint64_t key,
-           const struct history *h);
-int add_v2(struct port *p, uint32_t type, int64_t flags, enum object_type handle, const char *id,
-           uint64_t key, const struct history *h);
+/* Registrations begin with the next change. An id of NULL stands for the whole cluster. */
+void add(struct port_registration r);
+/* These use the handle `key` + 1000, whose name is "owner". They return the result of port_add(). */
+int try_v1(uint32_t flags, enum object_type handle, const char *id, uint64_t key);
+int try_v2(uint32_t type, int64_t flags, enum object_type handle, const char *id, uint64_t key);
+/* These register for the whole cluster, and must succeed. */
+void add_v1(uint32_t flags, uint64_t key);
+void add_v2(uint32_t type, int64_t flags, uint64_t key);
 
-/* The next one must be this. */
-void expect(struct port *p, struct history *h, uint64_t key, uint32_t flag, const char *name);
-void expect_v2(struct port *p, struct history *h, uint64_t key, uint32_t type, int64_t flag,
-               const char *name);
-void expect_nothing(struct port *p, struct history *h);
+/* Returns the next notification, which must exist, and leaves it in the port. */
+struct port_notification peek(void);
+/* These check and consume the next notification. */
+void expect(uint64_t key, uint32_t flag, const char *name);
+void expect_v2(uint64_t key, uint32_t type, int64_t flag, const char *name);
+void expect_nothing(void);
+void expect_unavailable(void);
 
 #endif

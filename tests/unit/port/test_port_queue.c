@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "history.h"
 #include "support/rounds.h"
@@ -38,8 +36,6 @@ struct queue {
         half_delivered; /* the change that was delivered last: the others who ask for it are next */
     bool quorum_lost;
     uint64_t delivered;
-    struct history *history;
-    struct port *port;
     struct test_random random;
 };
 
@@ -77,7 +73,7 @@ static size_t find_next(const struct queue *q)
         const struct entry *e = &q->entries[i]; /* those of one change are in their order */
         if ((q->peeked.registration != 0 && is_same(e, &q->peeked)) ||
             (e->is_change && e->revision == q->half_delivered) ||
-            (e->is_loss && q->port->lost_first > 0))
+            (e->is_loss && port->lost_first > 0))
             return i;
         if (first == q->count || is_before(&q->entries[i], &q->entries[first]))
             first = i;
@@ -100,8 +96,7 @@ static size_t find_pending(const struct queue *q, uint64_t registration, uint32_
  * registrations have had. */
 static uint64_t present_moment(const struct queue *q)
 {
-    const struct port *p = q->port;
-    return MAX(p->peeked_before, MAX(p->revision, q->half_delivered + 1));
+    return MAX(port->peeked_before, MAX(port->revision, q->half_delivered + 1));
 }
 
 static bool is_open(const struct registered *r)
@@ -115,7 +110,7 @@ static void change(struct queue *q)
                                              CHANGE_NODE_STATE};
     static const uint32_t flags[] = {RESOURCE_STATE, GROUP_STATE, 0};
     unsigned which = random_below(&q->random, ARRAY_SIZE(kinds));
-    uint64_t revision = happen(q->history, kinds[which], "o");
+    uint64_t revision = happen(kinds[which], "o");
     for (size_t i = 0; i < q->all_count; i++)
         if (is_open(&q->all[i]) && q->all[i].flags & flags[which])
             put(q, (struct entry){.revision = revision,
@@ -139,24 +134,20 @@ static void register_one(struct queue *q)
                                      CLUSTER_STATE,  HANDLE_CLOSE, QUORUM_STATE};
     struct registered r = {.key = q->all_count + 1,
                            .owner = 1 + random_below(&q->random, 4),
-                           .from = q->history->last + 1,
+                           .from = history.last + 1,
                            .until = UINT64_MAX};
     for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
         r.flags |= random_below(&q->random, 2) * flags[i];
-    assert_int_equal(add(q->port, (struct port_registration){.v1_flags = r.flags,
-                                                             .key = r.key,
-                                                             .owner = r.owner,
-                                                             .owner_name = "owner",
-                                                             .from = r.from}),
-                     0);
+    add((struct port_registration){
+        .v1_flags = r.flags, .key = r.key, .owner = r.owner, .owner_name = "owner"});
     q->all[q->all_count++] = r;
     q->open_count++;
-    if (q->port->new_history && r.flags & RECONNECT)
+    if (port->new_history && r.flags & RECONNECT)
         put(q, loss_report(r.key, 0));
     if (!q->quorum_lost)
         return;
     q->quorum_news.registration = r.key;
-    q->quorum_news.revision = MAX(q->quorum_news.revision, q->port->peeked_before);
+    q->quorum_news.revision = MAX(q->quorum_news.revision, port->peeked_before);
     if (r.flags & QUORUM_STATE)
         put(q, q->quorum_news);
     for (size_t i = 0; i < q->count; i++) /* it is one event for all */
@@ -167,13 +158,13 @@ static void register_one(struct queue *q)
 static void close_one(struct queue *q)
 {
     uint64_t owner = 1 + random_below(&q->random, 4);
-    port_handle_closed(q->port, owner, q->history->last + 1);
+    port_handle_closed(port, owner, history.last + 1);
     q->serial++;
     for (size_t i = 0; i < q->all_count; i++) {
         struct registered *r = &q->all[i];
         if (r->owner != owner || !is_open(r))
             continue;
-        r->until = q->history->last + 1;
+        r->until = history.last + 1;
         q->open_count--;
         if (r->flags & HANDLE_CLOSE)
             put(q, (struct entry){.revision = r->until,
@@ -186,7 +177,7 @@ static void close_one(struct queue *q)
 /* An event that is still to come is not doubled, and others join it. */
 static void connection(struct queue *q, uint32_t flag)
 {
-    struct entry e = {.revision = q->history->last + 1, .serial = ++q->serial, .flag = flag};
+    struct entry e = {.revision = history.last + 1, .serial = ++q->serial, .flag = flag};
     size_t pending = find_pending(q, 0, flag);
     if (pending < q->count)
         e = q->entries[pending];
@@ -196,7 +187,7 @@ static void connection(struct queue *q, uint32_t flag)
             find_pending(q, e.registration, flag) == q->count)
             put(q, e);
     }
-    (flag == RECONNECT ? port_reconnected : port_cluster_lost)(q->port, q->history->last + 1);
+    (flag == RECONNECT ? port_reconnected : port_cluster_lost)(port, history.last + 1);
 }
 
 /* A registration that did not learn of the last change yet needs to know of neither. */
@@ -218,7 +209,7 @@ static void change_quorum(struct queue *q)
         if (is_open(&q->all[i]) && q->all[i].flags & QUORUM_STATE && !knows_not[q->all[i].key])
             put(q, q->quorum_news);
     }
-    port_set_quorum(q->port, !q->quorum_lost);
+    port_set_quorum(port, !q->quorum_lost);
 }
 
 static bool has_entry(const struct queue *q, uint64_t registration)
@@ -243,28 +234,27 @@ static void replace_by_loss(struct queue *q, uint64_t first, uint64_t end)
 /* The journal drops old changes. A change that is half delivered, or was peeked at, stays (port/port.h). */
 static void lose_changes(struct queue *q)
 {
-    const struct port *p = q->port;
-    uint64_t next = q->history->last + 1;
-    if (q->peeked.registration != 0 || p->next_registration > 0 || p->lost_first > 0 ||
-        p->revision == next || q->history->kept > p->revision)
+    uint64_t next = history.last + 1;
+    if (q->peeked.registration != 0 || port->next_registration > 0 || port->lost_first > 0 ||
+        port->revision == next || history.kept > port->revision)
         return;
-    q->history->kept = p->revision + 1 + random_below(&q->random, (uint32_t)(next - p->revision));
-    replace_by_loss(q, p->revision, q->history->kept);
+    history.kept = port->revision + 1 + random_below(&q->random, (uint32_t)(next - port->revision));
+    replace_by_loss(q, port->revision, history.kept);
 }
 
 /* The service has a different history. It is unknown which changes of the old one were lost. So each registration
  * that asks for losses gets this one, even if its handle was closed and it has a pending event. */
 static void begin_history(struct queue *q)
 {
-    if (q->peeked.registration != 0 || q->port->lost_first > 0)
+    if (q->peeked.registration != 0 || port->lost_first > 0)
         return;
-    const uint64_t next = 2 + random_below(&q->random, (uint32_t)q->history->last + 10);
-    q->history->last = next - 1;
-    q->history->kept = 0;
+    const uint64_t next = 2 + random_below(&q->random, (uint32_t)history.last + 10);
+    history.last = next - 1;
+    history.kept = 0;
     q->half_delivered = 0;
     q->quorum_news.revision = next;
     for (size_t i = 0; i < q->all_count; i++)
-        if (q->all[i].until <= q->port->revision && !has_entry(q, q->all[i].key))
+        if (q->all[i].until <= port->revision && !has_entry(q, q->all[i].key))
             q->all[i].flags = 0; /* it ended long ago */
     replace_by_loss(q, 0, UINT64_MAX);
     for (size_t i = 0; i < q->count; i++)
@@ -275,8 +265,8 @@ static void begin_history(struct queue *q)
         if (!is_open(&q->all[i]))
             q->all[i].until = next;
     }
-    port_begin_history(q->port, next);
-    port_consume(q->port); /* what was peeked at is of the old one */
+    port_begin_history(port, next);
+    port_consume(port); /* what was peeked at is of the old one */
 }
 
 /* ---- delivery ---- */
@@ -288,16 +278,16 @@ static void look(struct queue *q, bool consume)
     memset(&n, 0x55, sizeof(n)); /* the port sets everything */
     if (next == q->count) {
         uint64_t position;
-        assert_int_equal(port_peek(q->port, &q->history->source, &n), PORT_EMPTY);
-        assert_true(port_position(q->port, &position));
-        assert_int_equal(position, q->history->last);
-        port_consume(q->port); /* nothing was peeked at */
-        assert_int_equal(q->port->delivered, q->delivered);
-        assert_int_equal(q->port->registration_count, q->open_count);
+        assert_int_equal(port_peek(port, &history.source, &n), PORT_EMPTY);
+        assert_true(port_position(port, &position));
+        assert_int_equal(position, history.last);
+        port_consume(port); /* nothing was peeked at */
+        assert_int_equal(port->delivered, q->delivered);
+        assert_int_equal(port->registration_count, q->open_count);
         return;
     }
     struct entry e = q->entries[next];
-    assert_int_equal(port_peek(q->port, &q->history->source, &n), PORT_NOTIFICATION);
+    assert_int_equal(port_peek(port, &history.source, &n), PORT_NOTIFICATION);
     assert_int_equal(n.key, e.registration);
     assert_int_equal(n.v1_flag, e.flag);
     assert_int_equal(n.lost_first != 0, e.is_loss);
@@ -305,15 +295,15 @@ static void look(struct queue *q, bool consume)
         assert_int_equal(n.change.revision, e.revision);
     q->peeked = e;
     if (consume) {
-        port_consume(q->port);
-        port_consume(q->port); /* counts once */
-        assert_int_equal(q->port->delivered, ++q->delivered);
+        port_consume(port);
+        port_consume(port); /* counts once */
+        assert_int_equal(port->delivered, ++q->delivered);
         drop(q, next);
         q->half_delivered = e.is_change && !e.is_loss ? e.revision : 0;
         q->peeked = (struct entry){0};
     }
     uint64_t position;
-    if (!port_position(q->port, &position))
+    if (!port_position(port, &position))
         return;
     for (size_t i = 0; i < q->count; i++) /* another port that begins after it misses nothing */
         assert_true(!q->entries[i].is_change || q->entries[i].revision > position);
@@ -321,8 +311,8 @@ static void look(struct queue *q, bool consume)
 
 static void compare_with_a_queue(uint64_t seed)
 {
-    struct queue q = {
-        .history = history_create(), .port = make(PORT_V1, 1), .random = random_of(seed)};
+    struct queue q = {.random = random_of(seed)};
+    start_port(PORT_V1);
     const uint32_t looks =
         random_below(&q.random, 40); /* a fast reader has often read everything */
     for (int step = 0; step < STEPS; step++) {
@@ -362,8 +352,6 @@ static void compare_with_a_queue(uint64_t seed)
     while (q.count > 0)
         look(&q, true);
     look(&q, true);
-    port_destroy(q.port);
-    history_destroy(q.history);
 }
 
 static uint64_t current_seed;
@@ -371,14 +359,12 @@ static uint64_t current_seed;
 /* A failed assertion leaves the test. */
 static int print_seed(void **state)
 {
-    (void)state;
     printf("the last seed was CLUSPORT_SEED=%" PRIu64 "\n", current_seed);
-    return 0;
+    return stop_port(state);
 }
 
-static void a_port_delivers_what_a_queue_would(void **state)
+static void a_port_delivers_what_a_queue_would(_unused_ void **state)
 {
-    (void)state;
     uint64_t first = test_seed(1), rounds = test_rounds(1000, 1000000);
     for (uint64_t seed = first; seed < first + rounds; seed++) {
         current_seed = seed;

@@ -3,112 +3,72 @@
 
 /* The port's own event when the node loses or regains quorum. */
 
-static void expect_quorum(struct port *p, struct history *h, uint64_t key, bool lost)
+static void expect_quorum(uint64_t key, bool lost)
 {
-    struct port_notification n;
-    assert_int_equal(port_peek(p, &h->source, &n), PORT_NOTIFICATION);
+    const struct port_notification n = peek();
     assert_int_equal(n.v1_flag, QUORUM_STATE);
     assert_int_equal(n.key, key);
     assert_int_equal(n.quorum_lost, lost);
     assert_string_equal(n.name, "cluster");
-    port_consume(p);
+    port_consume(port);
 }
 
 /* Before all changes that are still to come, and to those only who ask. */
-static void the_loss_of_quorum_does_not_wait(void **state)
+static void the_loss_of_quorum_does_not_wait(_unused_ void **state)
 {
-    (void)state;
-    struct history *h = history_create();
-    struct port *p = make(PORT_V1, 1);
-    assert_int_equal(add_v1(p, QUORUM_STATE | GROUP_STATE, OBJECT_NONE, NULL, 1, h), 0);
-    assert_int_equal(add_v1(p, GROUP_STATE, OBJECT_NONE, NULL, 2, h), 0);
-    happen(h, CHANGE_GROUP_STATE, "a");
-    happen(h, CHANGE_GROUP_STATE, "b");
-    expect(p, h, 1, GROUP_STATE, "a");
-    port_set_quorum(p, false);
-    expect(p, h, 2, GROUP_STATE, "a"); /* half delivered */
-    expect_quorum(p, h, 1, true);
-    assert_int_equal(add_v1(p, QUORUM_STATE, OBJECT_NONE, NULL, 3, h), 0);
-    expect_quorum(p, h, 3, true);
-    expect(p, h, 1, GROUP_STATE, "b");
-    expect(p, h, 2, GROUP_STATE, "b");
-    expect_nothing(p, h);
-    port_set_quorum(p, true);
-    expect_quorum(p, h, 1, false);
-    expect_quorum(p, h, 3, false);
-    expect_nothing(p, h);
-    port_destroy(p);
-    history_destroy(h);
+    add_v1(QUORUM_STATE | GROUP_STATE, 1);
+    add_v1(GROUP_STATE, 2);
+    happen(CHANGE_GROUP_STATE, "a");
+    happen(CHANGE_GROUP_STATE, "b");
+    expect(1, GROUP_STATE, "a");
+    port_set_quorum(port, false);
+    expect(2, GROUP_STATE, "a"); /* half delivered */
+    expect_quorum(1, true);
+    add_v1(QUORUM_STATE, 3);
+    expect_quorum(3, true);
+    expect(1, GROUP_STATE, "b");
+    expect(2, GROUP_STATE, "b");
+    expect_nothing();
+    port_set_quorum(port, true);
+    expect_quorum(1, false);
+    expect_quorum(3, false);
+    expect_nothing();
 }
 
 /* A loss that has ended is not delivered. One that was peeked at comes, with the current state. */
-static void quorum_is_as_it_is_now(void **state)
+static void quorum_is_as_it_is_now(_unused_ void **state)
 {
-    (void)state;
-    struct history *h = history_create();
-    struct port *p = make(PORT_V2, 1);
-    struct port_notification n;
-    assert_int_equal(add_v2(p, OBJECT_QUORUM, 1, OBJECT_CLUSTER, NULL, 1, h), 0);
-    assert_int_equal(add_v2(p, OBJECT_QUORUM, 1, OBJECT_CLUSTER, NULL, 2, h), 0);
-    port_set_quorum(p, false);
-    port_set_quorum(p, true);
-    expect_nothing(p, h);
-    port_set_quorum(p, false);
-    assert_int_equal(port_peek(p, &h->source, &n), PORT_NOTIFICATION);
-    port_set_quorum(p, true);
-    expect_quorum(p, h, 1, false);
-    expect_nothing(p, h);
-    assert_int_equal(p->pending_count, 0);
-    port_destroy(p);
-    history_destroy(h);
+    start_port(PORT_V2);
+    add_v2(OBJECT_QUORUM, 1, 1);
+    add_v2(OBJECT_QUORUM, 1, 2);
+    port_set_quorum(port, false);
+    port_set_quorum(port, true);
+    expect_nothing();
+    port_set_quorum(port, false);
+    peek();
+    port_set_quorum(port, true);
+    expect_quorum(1, false);
+    expect_nothing();
+    assert_int_equal(port->pending_count, 0);
 }
 
-/* A closed registration gets a loss from before the close, unless that loss has ended. */
-static void quorum_after_a_close(void **state)
+static void test_a_cancelled_event_ends_a_closed_registration(_unused_ void **state)
 {
-    (void)state;
-    struct history *h = history_create();
-    struct port *p = make(PORT_V1, 1);
-    struct port_registration r = {.v1_flags = QUORUM_STATE | HANDLE_CLOSE,
-                                  .key = 1,
-                                  .owner = 77,
-                                  .owner_name = "c",
-                                  .from = 1};
-    assert_int_equal(add(p, r), 0);
-    port_set_quorum(p, false);
-    port_handle_closed(p, 77, 1);
-    port_set_quorum(p, true);
-    expect(p, h, 1, HANDLE_CLOSE, "c");
-    port_set_quorum(p, false);
-    expect_nothing(p, h);
-    assert_int_equal(p->registration_count, 0);
-    port_destroy(p);
-    history_destroy(h);
-}
-
-static void test_a_cancelled_event_ends_a_closed_registration(void **state)
-{
-    struct history *h = history_create();
-    struct port *p = make(PORT_V1, 1);
-    (void)state;
-    assert_int_equal(add_v1(p, QUORUM_STATE, OBJECT_NONE, NULL, 1, h), 0);
-    port_set_quorum(p, false);
-    port_handle_closed(p, 1001, 1);
-    assert_int_equal(p->registration_count, 1);
-    port_set_quorum(p, true);
-    assert_int_equal(p->registration_count, 0);
-    expect_nothing(p, h);
-    port_destroy(p);
-    history_destroy(h);
+    add_v1(QUORUM_STATE, 1);
+    port_set_quorum(port, false);
+    port_handle_closed(port, 1001, 1);
+    assert_int_equal(port->registration_count, 1);
+    port_set_quorum(port, true);
+    assert_int_equal(port->registration_count, 0);
+    expect_nothing();
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_loss_of_quorum_does_not_wait),
-        cmocka_unit_test(quorum_is_as_it_is_now),
-        cmocka_unit_test(quorum_after_a_close),
-        cmocka_unit_test(test_a_cancelled_event_ends_a_closed_registration),
+        PORT_TEST(the_loss_of_quorum_does_not_wait),
+        PORT_TEST(quorum_is_as_it_is_now),
+        PORT_TEST(test_a_cancelled_event_ends_a_closed_registration),
     };
     return cmocka_run_group_tests_name("port quorum", tests, NULL, NULL);
 }

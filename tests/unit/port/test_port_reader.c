@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <stdlib.h>
-
 #include "base/error.h"
 #include "history.h"
 #include "port/reader.h"
@@ -10,456 +8,403 @@
 #define RING (64u << 10)
 #define CLOSED 7 /* a handle that a test may close */
 
-struct fixture {
+struct node {
     struct feed_writer *writer;
     struct feed *feed;
     struct buffer journal;
     uint64_t last;
-    struct port *port;
-    struct port_reader reader;
-    unsigned fetches;
-    uint64_t from; /* of the last fetch */
-    uint32_t number;
 };
 
-static uint32_t fetch(struct port_reader *r, uint64_t from, uint32_t number)
+static struct node here, other;
+static struct port_reader reader;
+static struct {
+    unsigned count;
+    uint64_t from;   /* of the last fetch */
+    uint32_t number; /* of the last fetch */
+    uint32_t error;  /* result of beginning a fetch */
+} fetches;
+
+static uint32_t fetch(_unused_ struct port_reader *r, uint64_t from, uint32_t number)
 {
-    struct fixture *w = container_of(r, struct fixture, reader);
-    w->fetches++;
-    w->from = from;
-    w->number = number;
-    return 0;
+    fetches.count++;
+    fetches.from = from;
+    fetches.number = number;
+    return fetches.error;
 }
 
-static void start(struct fixture *w, size_t max_chunk)
+static void start_node(struct node *n)
 {
-    *w = (struct fixture){0};
-    assert_int_equal(feed_writer_create(RING, &w->writer), 0);
-    assert_int_equal(feed_open(feed_writer_fd(w->writer), -1, &w->feed), 0);
-    port_reader_init(&w->reader, w->feed, max_chunk, fetch);
-    w->port = make(PORT_V1, 1);
-    const struct port_registration registrations[] = {
-        {.v1_flags = HANDLE_CLOSE, .key = CLOSED, .owner = CLOSED, .from = 1},
-        {.v1_flags = RESOURCE_STATE, .from = 1}};
-    assert_int_equal(port_add(w->port, registrations, ARRAY_SIZE(registrations)), 0);
+    *n = (struct node){0};
+    assert_int_equal(feed_writer_create(RING, &n->writer), 0);
+    assert_int_equal(feed_open(feed_writer_fd(n->writer), -1, &n->feed), 0);
 }
 
-static void end(struct fixture *w)
+static void stop_node(struct node *n)
 {
-    port_reader_fini(&w->reader);
-    port_destroy(w->port);
-    feed_unref(w->feed);
-    feed_writer_destroy(w->writer);
-    buffer_fini(&w->journal);
+    feed_unref(n->feed);
+    feed_writer_destroy(n->writer);
+    buffer_fini(&n->journal);
 }
 
-static void publish(struct fixture *w, unsigned count)
+static void start(size_t max_chunk)
+{
+    memset(&fetches, 0, sizeof(fetches));
+    start_node(&here);
+    start_node(&other);
+    port_reader_init(&reader, here.feed, max_chunk, fetch);
+    start_port(PORT_V1);
+    add((struct port_registration){.v1_flags = HANDLE_CLOSE, .key = CLOSED, .owner = CLOSED});
+    add((struct port_registration){.v1_flags = RESOURCE_STATE});
+}
+
+static int stop(void **state)
+{
+    port_reader_fini(&reader);
+    stop_node(&here);
+    stop_node(&other);
+    return stop_port(state);
+}
+
+static void publish_kind(struct node *n, unsigned count, enum change_kind kind)
 {
     for (unsigned i = 0; i < count; i++) {
-        size_t before = w->journal.size;
-        struct change c = {.kind = CHANGE_RESOURCE_STATE,
-                           .revision = ++w->last,
-                           .transaction = w->last,
-                           .object_id = "r",
-                           .name = "r"};
-        assert_int_equal(change_encode(&c, &w->journal), 0);
-        feed_publish(w->writer, w->journal.data + before, w->journal.size - before);
+        const size_t before = n->journal.size;
+        n->last++;
+        const struct change c = {.kind = kind,
+                                 .revision = n->last,
+                                 .transaction = n->last,
+                                 .object_id = "r",
+                                 .name = "r"};
+        assert_int_equal(change_encode(&c, &n->journal), 0);
+        feed_publish(n->writer, n->journal.data + before, n->journal.size - before);
     }
+}
+
+static void publish(struct node *n, unsigned count)
+{
+    publish_kind(n, count, CHANGE_RESOURCE_STATE);
 }
 
 /* The journal's answer: records from..until; those before `kept` are gone. */
-static bool answer(struct fixture *w, uint32_t number, uint64_t until, uint64_t kept)
+static bool answer(uint32_t number, uint64_t until, uint64_t kept)
 {
     _cleanup_(buffer_fini) struct buffer records = {0};
-    for (size_t at = 0; at < w->journal.size; at += change_size(w->journal.data + at)) {
-        const uint8_t *record = w->journal.data + at;
+    for (size_t at = 0; at < here.journal.size; at += change_size(here.journal.data + at)) {
+        const uint8_t *record = here.journal.data + at;
         uint64_t revision = change_peek_revision(record);
-        if (revision >= w->from && revision >= kept && revision <= until)
+        if (revision >= fetches.from && revision >= kept && revision <= until)
             buffer_append(&records, record, change_size(record));
     }
-    return port_reader_fetched(&w->reader, number, 0, &records, kept);
+    return port_reader_fetched(&reader, number, 0, &records, kept);
 }
 
-static void expect_revisions(struct fixture *w, uint64_t from, uint64_t to)
+static void expect_revisions(uint64_t from, uint64_t to)
 {
     struct port_notification n;
     for (uint64_t r = from; r <= to; r++) {
-        assert_int_equal(port_peek(w->port, &w->reader.source, &n), PORT_NOTIFICATION);
+        assert_int_equal(port_peek(port, &reader.source, &n), PORT_NOTIFICATION);
         assert_int_equal(n.change.revision, r);
-        port_consume(w->port);
+        port_consume(port);
     }
 }
 
-static void expect_result(struct fixture *w, enum port_result result, uint32_t error)
+static void expect_result(enum port_result result, uint32_t error)
 {
     struct port_notification n;
-    assert_int_equal(port_peek(w->port, &w->reader.source, &n), result);
-    assert_int_equal(w->reader.error, error);
+    assert_int_equal(port_peek(port, &reader.source, &n), result);
+    assert_int_equal(reader.error, error);
+}
+
+/* Leaves the reader waiting for its first fetch. */
+static void start_behind_the_feed(void)
+{
+    start(4096);
+    publish(&here, 3000);
+    expect_result(PORT_UNAVAILABLE, 0);
 }
 
 /* A close comes only when the port has everything from before it. */
-static void expect_close(struct fixture *w)
+static void expect_close(void)
 {
     struct port_notification n;
-    assert_int_equal(port_peek(w->port, &w->reader.source, &n), PORT_NOTIFICATION);
+    assert_int_equal(port_peek(port, &reader.source, &n), PORT_NOTIFICATION);
     assert_int_equal(n.v1_flag, HANDLE_CLOSE);
-    port_consume(w->port);
+    port_consume(port);
 }
 
 static void the_feed_is_enough_for_a_fast_reader(void **state)
 {
-    (void)state;
     for (size_t max = CHANGE_ALIGNMENT; max <= 32u << 10; max *= 8) {
-        struct fixture w;
-        start(&w, max);
-        expect_result(&w, PORT_EMPTY, 0);
+        start(max);
+        expect_result(PORT_EMPTY, 0);
         for (unsigned round = 1; round <= 40; round++) {
-            publish(&w, 50);
-            expect_revisions(&w, round * 50 - 49, round * 50);
-            expect_result(&w, PORT_EMPTY, 0);
+            publish(&here, 50);
+            expect_revisions(round * 50 - 49, round * 50);
+            expect_result(PORT_EMPTY, 0);
         }
-        assert_int_equal(w.fetches, 0);
-        assert_null(w.reader.records.data); /* a port that waits holds no memory */
-        end(&w);
+        assert_int_equal(fetches.count, 0);
+        assert_null(reader.records.data); /* a port that waits holds no memory */
+        stop(state);
     }
 }
 
-static void a_slow_reader_goes_on_in_the_journal_and_returns(void **state)
+static void a_slow_reader_goes_on_in_the_journal_and_returns(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w;
-    start(&w, 4096);
-    publish(&w, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    expect_result(&w, PORT_UNAVAILABLE, 0); /* one fetch at a time */
-    assert_int_equal(w.fetches, 1);
-    assert_int_equal(w.from, 1);
-    assert_false(answer(&w, w.number - 1, 10, 1)); /* the reader does not wait for this number */
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_true(answer(&w, w.number, 2000, 1));
-    expect_revisions(&w, 1, 2000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_int_equal(w.from, 2001);
-    assert_true(answer(&w, w.number, 2999, 1));
-    expect_revisions(&w, 2001, 3000); /* the last one is from the feed */
-    expect_result(&w, PORT_EMPTY, 0);
-    assert_int_equal(w.fetches, 2);
-    end(&w);
+    start_behind_the_feed();
+    expect_result(PORT_UNAVAILABLE, 0); /* one fetch at a time */
+    assert_int_equal(fetches.count, 1);
+    assert_int_equal(fetches.from, 1);
+    assert_false(answer(fetches.number - 1, 10, 1)); /* the reader does not wait for this number */
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_true(answer(fetches.number, 2000, 1));
+    expect_revisions(1, 2000);
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_int_equal(fetches.from, 2001);
+    assert_true(answer(fetches.number, 2999, 1));
+    expect_revisions(2001, 3000); /* the last one is from the feed */
+    expect_result(PORT_EMPTY, 0);
+    assert_int_equal(fetches.count, 2);
 }
 
-static void what_the_journal_has_lost_is_counted(void **state)
+static void what_the_journal_has_lost_is_counted(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w;
-    start(&w, 4096);
-    publish(&w, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_true(answer(&w, w.number, 3000, 2500));
-    expect_revisions(&w, 2500, 3000);
-    assert_int_equal(w.port->lost, 2499);
-    expect_result(&w, PORT_EMPTY, 0);
-    end(&w);
+    start_behind_the_feed();
+    assert_true(answer(fetches.number, 3000, 2500));
+    expect_revisions(2500, 3000);
+    assert_int_equal(port->lost, 2499);
+    expect_result(PORT_EMPTY, 0);
 }
 
-static void a_failed_fetch_is_repeated_when_the_owner_says_so(void **state)
+static void a_failed_fetch_is_repeated_when_the_owner_says_so(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w;
     _cleanup_(buffer_fini) struct buffer part = {0}; /* that was read before the error */
-    start(&w, 4096);
-    publish(&w, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    buffer_append(&part, w.journal.data, change_size(w.journal.data));
-    assert_true(port_reader_fetched(&w.reader, w.number, ERR_IO_DEVICE, &part, 1000));
-    expect_result(&w, PORT_UNAVAILABLE, ERR_IO_DEVICE);
-    expect_result(&w, PORT_UNAVAILABLE, ERR_IO_DEVICE);
-    assert_int_equal(w.fetches, 1);
-    port_reader_retry(&w.reader);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_int_equal(w.fetches, 2);
-    assert_true(answer(&w, w.number, 3000, 1));
-    expect_revisions(&w, 1, 3000);
-    end(&w);
+    start_behind_the_feed();
+    buffer_append(&part, here.journal.data, change_size(here.journal.data));
+    assert_true(port_reader_fetched(&reader, fetches.number, ERR_IO_DEVICE, &part, 1000));
+    expect_result(PORT_UNAVAILABLE, ERR_IO_DEVICE);
+    expect_result(PORT_UNAVAILABLE, ERR_IO_DEVICE);
+    assert_int_equal(fetches.count, 1);
+    port_reader_retry(&reader);
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_int_equal(fetches.count, 2);
+    assert_true(answer(fetches.number, 3000, 1));
+    expect_revisions(1, 3000);
 }
 
 /* A peeked change is held when the feed overwrites it. */
-static void a_peeked_change_outlives_the_ring(void **state)
+static void a_peeked_change_outlives_the_ring(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w;
     struct port_notification n;
-    start(&w, 4096);
-    publish(&w, 1);
-    assert_int_equal(port_peek(w.port, &w.reader.source, &n), PORT_NOTIFICATION);
-    publish(&w, 3000);
-    expect_revisions(&w, 1, 1);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_int_equal(w.from, 2);
-    end(&w);
+    start(4096);
+    publish(&here, 1);
+    assert_int_equal(port_peek(port, &reader.source, &n), PORT_NOTIFICATION);
+    publish(&here, 3000);
+    expect_revisions(1, 1);
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_int_equal(fetches.from, 2);
 }
 
 /* The journal is ahead of the feed. While the owner does not know yet whether a handle was closed
  * before the changes that are new to it, they are held back. */
-static void unpublished_changes_are_held_back_on_request(void **state)
+static void unpublished_changes_are_held_back_on_request(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w;
-    start(&w, 4096);
-    publish(&w, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
+    start_behind_the_feed();
     struct change c = {
         .kind = CHANGE_RESOURCE_STATE, .revision = 3001, .object_id = "r", .name = "r"};
-    assert_int_equal(change_encode(&c, &w.journal), 0);
-    assert_true(answer(&w, w.number, 3001, 1));
-    w.reader.published_only = true;
-    expect_revisions(&w, 1, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    w.reader.published_only = false;
-    expect_revisions(&w, 3001, 3001);
-    end(&w);
+    assert_int_equal(change_encode(&c, &here.journal), 0);
+    assert_true(answer(fetches.number, 3001, 1));
+    reader.published_only = true;
+    expect_revisions(1, 3000);
+    expect_result(PORT_UNAVAILABLE, 0);
+    reader.published_only = false;
+    expect_revisions(3001, 3001);
 }
 
 /* A chunk that is held counts; then the port waits for what the other node is still to get. */
-static void a_node_that_is_behind_is_waited_for(void **state)
+static void a_node_that_is_behind_is_waited_for(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w, other;
-    start(&w, 32u << 10);
-    start(&other, 4096);
-    publish(&w, 100);
-    expect_revisions(&w, 1, 10); /* all 100 are in the chunk */
+    start(32u << 10);
+    publish(&here, 100);
+    expect_revisions(1, 10); /* all 100 are in the chunk */
     publish(&other, 50);
-    port_reader_set_feed(&w.reader, other.feed);
-    expect_revisions(&w, 11, 100);
-    expect_result(&w, PORT_EMPTY, 0);
+    port_reader_set_feed(&reader, other.feed);
+    expect_revisions(11, 100);
+    expect_result(PORT_EMPTY, 0);
     publish(&other, 55);
-    expect_revisions(&w, 101, 105);
-    end(&w);
-    end(&other);
+    expect_revisions(101, 105);
 }
 
-static void a_close_waits_for_what_the_other_node_lacks(void **state)
+static void a_close_waits_for_what_the_other_node_lacks(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w, other;
-    start(&w, CHANGE_ALIGNMENT);
-    start(&other, CHANGE_ALIGNMENT);
-    publish(&w, 100);
-    expect_revisions(&w, 1, 10);
+    start(CHANGE_ALIGNMENT);
+    publish(&here, 100);
+    expect_revisions(1, 10);
     publish(&other, 50);
-    port_reader_set_feed(&w.reader, other.feed);
-    port_handle_closed(w.port, CLOSED, port_reader_end(&w.reader));
-    expect_revisions(&w, 11, 50);
-    expect_result(&w, PORT_EMPTY, 0);
+    port_reader_set_feed(&reader, other.feed);
+    port_handle_closed(port, CLOSED, port_reader_end(&reader));
+    expect_revisions(11, 50);
+    expect_result(PORT_EMPTY, 0);
     publish(&other, 49);
-    expect_revisions(&w, 51, 99);
-    expect_result(&w, PORT_EMPTY, 0);
+    expect_revisions(51, 99);
+    expect_result(PORT_EMPTY, 0);
     publish(&other, 1);
-    expect_revisions(&w, 100, 100);
-    expect_close(&w);
-    expect_result(&w, PORT_EMPTY, 0);
-    end(&w);
-    end(&other);
+    expect_revisions(100, 100);
+    expect_close();
+    expect_result(PORT_EMPTY, 0);
 }
 
 /* The revisions continue, but the feed is new: the port has another position in it. */
-static void a_restarted_service_is_read_on(void **state)
+static void a_restarted_service_is_read_on(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w, after;
-    start(&w, 4096);
-    start(&after, 4096);
-    publish(&w, 100);
-    expect_revisions(&w, 1, 100);
-    expect_result(&w, PORT_EMPTY, 0);
-    feed_writer_begin(after.writer, 100);
-    after.last = 100;
-    port_reader_set_feed(&w.reader, after.feed);
-    publish(&after, 50);
-    expect_revisions(&w, 101, 150);
-    expect_result(&w, PORT_EMPTY, 0);
-    assert_int_equal(w.fetches, 0);
-    end(&w);
-    end(&after);
+    start(4096);
+    publish(&here, 100);
+    expect_revisions(1, 100);
+    expect_result(PORT_EMPTY, 0);
+    feed_writer_begin(other.writer, 100);
+    other.last = 100;
+    port_reader_set_feed(&reader, other.feed);
+    publish(&other, 50);
+    expect_revisions(101, 150);
+    expect_result(PORT_EMPTY, 0);
+    assert_int_equal(fetches.count, 0);
 }
 
-static void a_new_history_is_reported_and_read(void **state)
+static void a_new_history_is_reported_and_read(_unused_ void **state)
 {
-    (void)state;
-    struct fixture w, other;
     struct port_notification n;
     uint64_t position;
-    start(&w, 32u << 10);
-    start(&other, 4096);
-    publish(&w, 100);
-    expect_revisions(&w, 1, 10);
-    assert_true(port_position(w.port, &position));
+    start(32u << 10);
+    publish(&here, 100);
+    expect_revisions(1, 10);
+    assert_true(port_position(port, &position));
     assert_int_equal(position, 10);
     publish(&other, 50);
-    w.port->report_lost = true;
-    port_begin_history(w.port, 51);
-    port_reader_begin_history(&w.reader, other.feed);
-    assert_false(port_position(w.port, &position));
-    assert_int_equal(port_peek(w.port, &w.reader.source, &n), PORT_NOTIFICATION);
+    port->report_lost = true;
+    port_begin_history(port, 51);
+    port_reader_begin_history(&reader, other.feed);
+    assert_false(port_position(port, &position));
+    assert_int_equal(port_peek(port, &reader.source, &n), PORT_NOTIFICATION);
     assert_true(n.new_history);
-    port_consume(w.port);
-    assert_true(port_position(w.port, &position));
+    port_consume(port);
+    assert_true(port_position(port, &position));
     assert_int_equal(position, 50);
-    expect_result(&w, PORT_EMPTY, 0);
+    expect_result(PORT_EMPTY, 0);
     publish(&other, 5);
-    expect_revisions(&w, 51, 55);
-    port_handle_closed(w.port, CLOSED, port_reader_end(&w.reader));
-    expect_close(&w); /* it waits for nothing of the old one */
-    end(&w);
-    end(&other);
+    expect_revisions(51, 55);
+    port_handle_closed(port, CLOSED, port_reader_end(&reader));
+    expect_close(); /* it waits for nothing of the old one */
 }
 
-static void publish_unwanted(struct fixture *w, unsigned count)
+static void test_unwanted_changes_are_fetched_once(_unused_ void **state)
 {
-    for (unsigned i = 0; i < count; i++) {
-        const size_t before = w->journal.size;
-        const struct change c = {.kind = CHANGE_GROUP_STATE, .revision = ++w->last};
-        assert_int_equal(change_encode(&c, &w->journal), 0);
-        feed_publish(w->writer, w->journal.data + before, w->journal.size - before);
-    }
+    start(4096);
+    publish_kind(&here, 3000, CHANGE_GROUP_STATE);
+    publish(&here, 1);
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_true(answer(fetches.number, 1000, 1));
+    assert_false(answer(fetches.number, 1000, 1));
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_int_equal(fetches.from, 1001);
+    assert_int_equal(port->revision, 1001);
+    assert_true(answer(fetches.number, 2990, 1));
+    expect_revisions(3001, 3001);
+    publish_kind(&here, 10, CHANGE_GROUP_STATE);
+    expect_result(PORT_EMPTY, 0);
+    assert_int_equal(port->revision, 3012);
+    assert_int_equal(port->lost, 0);
+    assert_int_equal(fetches.count, 2);
 }
 
-static void test_unwanted_changes_are_fetched_once(void **state)
+static void test_an_empty_answer_causes_no_fetch_at_once(_unused_ void **state)
 {
-    struct fixture w;
-    (void)state;
-    start(&w, 4096);
-    publish_unwanted(&w, 3000);
-    publish(&w, 1);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_true(answer(&w, w.number, 1000, 1));
-    assert_false(answer(&w, w.number, 1000, 1));
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_int_equal(w.from, 1001);
-    assert_int_equal(w.port->revision, 1001);
-    assert_true(answer(&w, w.number, 2990, 1));
-    expect_revisions(&w, 3001, 3001);
-    publish_unwanted(&w, 10);
-    expect_result(&w, PORT_EMPTY, 0);
-    assert_int_equal(w.port->revision, 3012);
-    assert_int_equal(w.port->lost, 0);
-    assert_int_equal(w.fetches, 2);
-    end(&w);
-}
-
-static void test_an_empty_answer_causes_no_fetch_at_once(void **state)
-{
-    struct fixture w;
-    (void)state;
-    start(&w, 4096);
-    publish(&w, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_true(answer(&w, w.number, 0, 1));
-    expect_result(&w, PORT_EMPTY, 0);
-    assert_int_equal(w.fetches, 1);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_int_equal(w.fetches, 2);
-    assert_int_equal(w.from, 1);
-    end(&w);
+    start_behind_the_feed();
+    assert_true(answer(fetches.number, 0, 1));
+    expect_result(PORT_EMPTY, 0);
+    assert_int_equal(fetches.count, 1);
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_int_equal(fetches.count, 2);
+    assert_int_equal(fetches.from, 1);
 }
 
 static void test_a_fetch_that_is_given_up_is_repeated(void **state)
 {
-    (void)state;
     for (int way = 0; way < 3; way++) {
-        struct fixture w;
-        start(&w, 4096);
-        publish(&w, 3000);
-        expect_result(&w, PORT_UNAVAILABLE, 0);
+        start_behind_the_feed();
         if (way == 0)
-            port_reader_retry(&w.reader);
+            port_reader_retry(&reader);
         else if (way == 1)
-            port_reader_set_feed(&w.reader, w.feed);
+            port_reader_set_feed(&reader, here.feed);
         else
-            port_reader_begin_history(&w.reader, w.feed);
-        assert_false(answer(&w, w.number, 10, 1));
-        expect_result(&w, PORT_UNAVAILABLE, 0);
-        assert_int_equal(w.fetches, 2);
-        assert_true(port_reader_fetched(&w.reader, w.number, ERR_TIMEOUT, NULL, 0));
-        expect_result(&w, PORT_UNAVAILABLE, ERR_TIMEOUT);
-        port_reader_retry(&w.reader);
-        assert_int_equal(w.reader.error, 0);
-        end(&w);
+            port_reader_begin_history(&reader, here.feed);
+        assert_false(answer(fetches.number, 10, 1));
+        expect_result(PORT_UNAVAILABLE, 0);
+        assert_int_equal(fetches.count, 2);
+        assert_true(port_reader_fetched(&reader, fetches.number, ERR_TIMEOUT, NULL, 0));
+        expect_result(PORT_UNAVAILABLE, ERR_TIMEOUT);
+        port_reader_retry(&reader);
+        assert_int_equal(reader.error, 0);
+        stop(state);
     }
 }
 
-static uint32_t refuse_fetch(struct port_reader *r, uint64_t from, uint32_t number)
+static void test_a_fetch_that_cannot_begin_is_tried_again(_unused_ void **state)
 {
-    fetch(r, from, number);
-    return ERR_NOT_ENOUGH_MEMORY;
+    start(4096);
+    fetches.error = ERR_NOT_ENOUGH_MEMORY;
+    publish(&here, 3000);
+    expect_result(PORT_UNAVAILABLE, ERR_NOT_ENOUGH_MEMORY);
+    fetches.error = 0;
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_int_equal(fetches.count, 2);
 }
 
-static void test_a_fetch_that_cannot_begin_is_tried_again(void **state)
-{
-    struct fixture w;
-    (void)state;
-    start(&w, 4096);
-    w.reader.fetch = refuse_fetch;
-    publish(&w, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, ERR_NOT_ENOUGH_MEMORY);
-    w.reader.fetch = fetch;
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_int_equal(w.fetches, 2);
-    end(&w);
-}
-
-static void test_a_record_that_is_cut_short_is_not_read(void **state)
+static void test_a_record_that_is_cut_short_is_not_read(_unused_ void **state)
 {
     _cleanup_(buffer_fini) struct buffer records = {0};
-    struct fixture w;
-    (void)state;
-    start(&w, 4096);
-    publish(&w, 3000);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    buffer_append(&records, w.journal.data, 3 * change_size(w.journal.data) - CHANGE_ALIGNMENT);
-    assert_true(port_reader_fetched(&w.reader, w.number, 0, &records, 1));
-    expect_revisions(&w, 1, 2);
-    expect_result(&w, PORT_UNAVAILABLE, 0);
-    assert_int_equal(w.from, 3);
-    assert_int_equal(w.port->lost, 0);
-    end(&w);
+    start_behind_the_feed();
+    buffer_append(&records, here.journal.data,
+                  3 * change_size(here.journal.data) - CHANGE_ALIGNMENT);
+    assert_true(port_reader_fetched(&reader, fetches.number, 0, &records, 1));
+    expect_revisions(1, 2);
+    expect_result(PORT_UNAVAILABLE, 0);
+    assert_int_equal(fetches.from, 3);
+    assert_int_equal(port->lost, 0);
 }
 
-static void test_a_close_follows_the_last_expected_change(void **state)
+static void test_a_close_follows_the_last_expected_change(_unused_ void **state)
 {
-    struct fixture w;
-    (void)state;
-    start(&w, 4096);
-    publish(&w, 1);
-    w.reader.expected = 3;
-    port_handle_closed(w.port, CLOSED, 5);
-    expect_revisions(&w, 1, 1);
-    expect_result(&w, PORT_EMPTY, 0);
-    publish(&w, 1);
-    expect_revisions(&w, 2, 2);
-    expect_close(&w);
-    end(&w);
+    start(4096);
+    publish(&here, 1);
+    reader.expected = 3;
+    port_handle_closed(port, CLOSED, 5);
+    expect_revisions(1, 1);
+    expect_result(PORT_EMPTY, 0);
+    publish(&here, 1);
+    expect_revisions(2, 2);
+    expect_close();
 }
+
+#define TEST(name) cmocka_unit_test_teardown(name, stop)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_feed_is_enough_for_a_fast_reader),
-        cmocka_unit_test(a_slow_reader_goes_on_in_the_journal_and_returns),
-        cmocka_unit_test(what_the_journal_has_lost_is_counted),
-        cmocka_unit_test(a_failed_fetch_is_repeated_when_the_owner_says_so),
-        cmocka_unit_test(a_peeked_change_outlives_the_ring),
-        cmocka_unit_test(unpublished_changes_are_held_back_on_request),
-        cmocka_unit_test(a_node_that_is_behind_is_waited_for),
-        cmocka_unit_test(a_close_waits_for_what_the_other_node_lacks),
-        cmocka_unit_test(a_restarted_service_is_read_on),
-        cmocka_unit_test(a_new_history_is_reported_and_read),
-        cmocka_unit_test(test_unwanted_changes_are_fetched_once),
-        cmocka_unit_test(test_an_empty_answer_causes_no_fetch_at_once),
+        TEST(a_slow_reader_goes_on_in_the_journal_and_returns),
+        TEST(what_the_journal_has_lost_is_counted),
+        TEST(a_failed_fetch_is_repeated_when_the_owner_says_so),
+        TEST(a_peeked_change_outlives_the_ring),
+        TEST(unpublished_changes_are_held_back_on_request),
+        TEST(a_node_that_is_behind_is_waited_for),
+        TEST(a_close_waits_for_what_the_other_node_lacks),
+        TEST(a_restarted_service_is_read_on),
+        TEST(a_new_history_is_reported_and_read),
+        TEST(test_unwanted_changes_are_fetched_once),
+        TEST(test_an_empty_answer_causes_no_fetch_at_once),
         cmocka_unit_test(test_a_fetch_that_is_given_up_is_repeated),
-        cmocka_unit_test(test_a_fetch_that_cannot_begin_is_tried_again),
-        cmocka_unit_test(test_a_record_that_is_cut_short_is_not_read),
-        cmocka_unit_test(test_a_close_follows_the_last_expected_change),
+        TEST(test_a_fetch_that_cannot_begin_is_tried_again),
+        TEST(test_a_record_that_is_cut_short_is_not_read),
+        TEST(test_a_close_follows_the_last_expected_change),
     };
     return cmocka_run_group_tests_name("port-reader", tests, NULL, NULL);
 }
