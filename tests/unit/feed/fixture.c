@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include "base/macro.h"
-#include "support/test.h"
+#include <fcntl.h>
+#include <sched.h>
+
+struct feed_writer *writer;
+struct feed *feed;
+struct feed_cursor cursor;
+struct buffer chunk;
 
 void append(struct buffer *out, uint64_t revision, enum change_kind kind, size_t payload)
 {
@@ -22,23 +27,60 @@ void append(struct buffer *out, uint64_t revision, enum change_kind kind, size_t
     free(data);
 }
 
-void publish(struct feed_writer *w, uint64_t revision, enum change_kind kind, size_t payload)
+void publish(uint64_t revision, enum change_kind kind, size_t payload)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     append(&b, revision, kind, payload);
-    feed_publish(w, b.data, b.size);
+    feed_publish(writer, b.data, b.size);
 }
 
-int try_to_open(struct feed_writer *w, struct feed **ret)
+int try_to_open(struct feed **ret)
 {
     struct feed_wake_word *word;
-    int r = feed_wake_word_open(w, USER, &word);
-    return r < 0 ? r : feed_open(feed_writer_fd(w), feed_wake_word_fd(word), ret);
+    int r = feed_wake_word_open(writer, USER, &word);
+    return r < 0 ? r : feed_open(feed_writer_fd(writer), feed_wake_word_fd(word), ret);
 }
 
-struct feed *open_reader(struct feed_writer *w)
+void start_feed(size_t ring_size, uint64_t last)
 {
-    struct feed *f = NULL;
-    assert_int_equal(try_to_open(w, &f), 0);
-    return f;
+    tear_down(NULL);
+    assert_int_equal(feed_writer_create(ring_size, &writer), 0);
+    if (last > 0)
+        feed_writer_begin(writer, last);
+    assert_int_equal(try_to_open(&feed), 0);
+}
+
+int set_up(_unused_ void **state)
+{
+    start_feed(RING, 0);
+    return 0;
+}
+
+int tear_down(_unused_ void **state)
+{
+    feed_unref(TAKE_PTR(feed));
+    feed_writer_destroy(TAKE_PTR(writer));
+    buffer_fini(&chunk);
+    return 0;
+}
+
+void seek(uint64_t revision)
+{
+    assert_int_equal(feed_seek(feed, revision, &cursor), 0);
+}
+
+void await_in_futex(pid_t pid)
+{
+    char path[64], text[256];
+    snprintf(path, sizeof(path), "/proc/%d/syscall", (int)pid);
+    for (;;) {
+        _cleanup_close_ int fd = open(path, O_RDONLY);
+        assert_true(fd >= 0);
+        ssize_t n = read(fd, text, sizeof(text) - 1);
+        assert_true(n >= 0);
+        text[n] = '\0';
+        if (strtol(text, NULL, 10) == 202 /* futex on x86-64 */ || strncmp(text, "98 ", 3) == 0)
+            return;
+        sched_yield();
+    }
 }

@@ -1,152 +1,193 @@
 /* SPDX-License-Identifier: MIT */
+#include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
+#include <stdatomic.h>
+#include <sys/syscall.h>
 
-#include "base/macro.h"
-#include "feed/layout.h"
 #include "fixture.h"
-#include "support/test.h"
 
-/* A private feed, and how its waiting threads use the supply. The supply's attend() waits for interrupt(). */
+/* A private feed, and how its waiting threads use the supply. */
 
-static struct feed_writer *writer;
-static struct feed *feed;
-static sem_t interrupted;
-static _Atomic unsigned attends, resumes, releases;
-static _Atomic int attend_result;
-
-static int count_attend(_unused_ struct feed_supply *s, _unused_ const struct feed *f,
-                        _unused_ uint32_t ticket, _unused_ const struct timespec *deadline)
-{
-    attends++;
-    if (attend_result == 0)
-        sem_wait(&interrupted);
-    return attend_result;
-}
-
-static void post_interrupt(_unused_ struct feed_supply *s)
-{
-    sem_post(&interrupted);
-}
-
-static void count_resume(_unused_ struct feed_supply *s)
-{
-    resumes++;
-}
-
-static void count_release(_unused_ struct feed_supply *s)
-{
-    releases++;
-}
-
-static struct feed_supply supply = {count_attend, post_interrupt, count_resume, count_release};
-
-static void create_feed(struct feed_supply *s)
-{
-    attends = resumes = releases = 0;
-    attend_result = 0;
-    sem_init(&interrupted, 0, 0);
-    assert_int_equal(feed_create_private(RING, s, &writer, &feed), 0);
-    assert_int_equal(feed_has_supply(feed), s != NULL);
-}
-
-/* A reader keeps the memory and the supply after the writer's end. */
-static int destroy_feed(_unused_ void **state)
-{
-    const bool has_supply = feed_has_supply(feed);
-    feed_writer_destroy(writer);
-    assert_true(feed_has_quorum(feed) && releases == 0);
-    feed_unref(feed);
-    assert_int_equal(releases, has_supply);
-    return 0;
-}
-
-static void *wait_for_a_node(_unused_ void *argument)
-{
-    return (void *)(intptr_t)feed_wait(feed, 0, feed_bits_of_kind(CHANGE_NODE_STATE), NULL);
-}
-
-/* Returns when the thread has increased the counter. */
-static pthread_t begin_to_wait(_Atomic unsigned *counter)
-{
-    const unsigned before = *counter;
+struct waiting_thread {
+    uint32_t ticket;
     pthread_t thread;
-    assert_int_equal(pthread_create(&thread, NULL, wait_for_a_node, NULL), 0);
-    while (*counter == before)
+    _Atomic pid_t id;
+    atomic_int result; /* 1 while the thread waits */
+};
+
+static void *wait_once(void *argument)
+{
+    struct waiting_thread *t = argument;
+    const struct timespec deadline = clock_deadline(20000 * NS_PER_MS);
+    t->id = (pid_t)syscall(SYS_gettid);
+    t->result = feed_wait(
+        feed, t->ticket,
+        feed_bits_of_kind(CHANGE_NODE_STATE) | feed_bits_of_kind(CHANGE_QUORUM_STATE), &deadline);
+    return NULL;
+}
+
+static void start_waiting(struct waiting_thread *t)
+{
+    *t = (struct waiting_thread){.ticket = feed_ticket(feed), .result = 1};
+    assert_int_equal(pthread_create(&t->thread, NULL, wait_once, t), 0);
+}
+
+static void await_sleep(const struct waiting_thread *t)
+{
+    while (feed->sleeping == 0 && t->result == 1)
         sched_yield();
-    return thread;
+    assert_int_equal(t->result, 1);
+    await_in_futex(t->id);
 }
 
-static void end_wait(pthread_t thread)
+static void expect_woken(struct waiting_thread *t)
 {
-    void *result = &result;
-    pthread_join(thread, &result);
-    assert_null(result);
+    assert_int_equal(pthread_join(t->thread, NULL), 0);
+    assert_int_equal(t->result, 0);
 }
 
-static void changes_wake_and_are_read(_unused_ void **state)
+static void test_each_reason_ends_a_wait_on_a_private_feed(_unused_ void **state)
 {
-    _cleanup_(buffer_fini) struct buffer chunk = {0}, expected = {0};
-    struct feed_cursor cursor;
-    create_feed(NULL);
-    assert_int_equal(feed_wait(feed, 0, 1, &(struct timespec){0}), -ETIMEDOUT);
-    pthread_t thread = begin_to_wait(&feed->sleeping);
-    while (pthread_tryjoin_np(thread, NULL) != 0)
+    const struct timespec past = clock_deadline(0);
+    struct waiting_thread t;
+    assert_int_equal(feed_create_private(RING, NULL, &writer, &feed), 0);
+    assert_false(feed_has_supply(feed));
+    assert_int_equal(feed_writer_fd(writer), -1);
+    assert_int_equal(feed_wait(feed, feed_ticket(feed), 1, &past), -ETIMEDOUT);
+    const uint32_t ticket = feed_ticket(feed);
+    publish(1, CHANGE_GROUP_STATE, 8000);
+    assert_int_equal(feed_wait(feed, ticket, 1, &past), 0);
+
+    start_waiting(&t);
+    await_sleep(&t);
+    publish(2, CHANGE_NODE_STATE, 0);
+    expect_woken(&t);
+    start_waiting(&t);
+    await_sleep(&t);
+    feed_set_quorum(writer, false);
+    expect_woken(&t);
+    start_waiting(&t);
+    for (; t.result == 1; sched_yield())
         feed_wake_local(feed);
-    thread = begin_to_wait(&feed->sleeping);
-    publish(writer, 1, CHANGE_NODE_STATE, 5000);
-    end_wait(thread);
+    expect_woken(&t);
     assert_int_equal(feed->sleeping, 0);
-    append(&expected, 1, CHANGE_NODE_STATE, 5000);
-    assert_int_equal(feed_seek(feed, 1, &cursor), 0);
+
+    feed_writer_destroy(TAKE_PTR(writer)); /* the reader keeps the memory */
+    seek(1);
     assert_int_equal(feed_read(feed, &cursor, NULL, RING, &chunk), FEED_RECORD);
-    assert_int_equal(chunk.size, expected.size);
-    assert_memory_equal(chunk.data, expected.data, chunk.size);
+    assert_int_equal(cursor.revision, 3);
+    _cleanup_(buffer_fini) struct buffer expected = {0};
+    append(&expected, 1, CHANGE_GROUP_STATE, 8000);
+    assert_memory_equal(chunk.data, expected.data, expected.size);
 }
 
-static void a_single_thread_attends_and_leaves_silently(_unused_ void **state)
+struct counting_supply {
+    struct feed_supply supply;
+    int result; /* of attend(); with 0 it waits for an interrupt first */
+    sem_t interrupted;
+    atomic_uint attends, resumes, releases;
+};
+
+static struct counting_supply *counts_of(struct feed_supply *s)
 {
-    create_feed(&supply);
-    for (int i = 0; i < 2; i++) {
-        const pthread_t thread = begin_to_wait(&attends);
+    return container_of(s, struct counting_supply, supply);
+}
+
+static int attend(struct feed_supply *supply, const struct feed *f, uint32_t ticket,
+                  const struct timespec *deadline)
+{
+    struct counting_supply *s = counts_of(supply);
+    if (ticket != feed_ticket(f) || !deadline)
+        return -EINVAL;
+    s->attends++;
+    return s->result == 0 ? sem_wait(&s->interrupted) : s->result;
+}
+
+static void interrupt(struct feed_supply *s)
+{
+    sem_post(&counts_of(s)->interrupted);
+}
+
+static void resume(struct feed_supply *s)
+{
+    counts_of(s)->resumes++;
+}
+
+static void release(struct feed_supply *s)
+{
+    counts_of(s)->releases++;
+}
+
+static void test_a_supply_publishes_for_the_threads_that_do_not_attend(_unused_ void **state)
+{
+    struct counting_supply s = {.supply = {attend, interrupt, resume, release},
+                                .result = -ETIMEDOUT};
+    const struct timespec past = clock_deadline(0);
+    struct waiting_thread first, second;
+    assert_int_equal(sem_init(&s.interrupted, 0, 0), 0);
+    assert_int_equal(feed_create_private(RING, &s.supply, &writer, &feed), 0);
+    assert_true(feed_has_supply(feed));
+    publish(1, CHANGE_NODE_STATE, 0);
+    assert_int_equal(feed_wait(feed, feed_ticket(feed), 1, &past), -ETIMEDOUT);
+    assert_true(s.attends == 1 && s.resumes == 0);
+    s.result = -EPIPE;
+    assert_int_equal(feed_wait(feed, feed_ticket(feed), 1, &past), -ETIMEDOUT);
+    assert_true(s.attends == 2 && s.resumes == 1);
+
+    s.result = 0;
+    start_waiting(&first);
+    while (s.attends < 3 && first.result == 1)
+        sched_yield();
+    assert_int_equal(feed_wait(feed, feed_ticket(feed), 1, &past), -ETIMEDOUT);
+    assert_true(s.attends == 3 && s.resumes == 2);
+    start_waiting(&second);
+    await_sleep(&second);
+    assert_int_equal(s.resumes, 3);
+    interrupt(&s.supply);
+    expect_woken(&first);
+    assert_int_equal(s.resumes, 4); /* the second thread still waits */
+    publish(2, CHANGE_NODE_STATE, 0);
+    expect_woken(&second);
+    assert_true(s.attends == 3 && s.resumes == 4);
+
+    feed_wake_local(feed);
+    assert_int_equal(sem_trywait(&s.interrupted), 0);
+    feed_unref(TAKE_PTR(feed));
+    assert_int_equal(s.releases, 0);
+    feed_writer_destroy(TAKE_PTR(writer));
+    assert_int_equal(s.releases, 1);
+    sem_destroy(&s.interrupted);
+}
+
+static void test_a_single_thread_attends_and_leaves_silently(_unused_ void **state)
+{
+    struct counting_supply s = {.supply = {attend, interrupt, resume, release}};
+    struct waiting_thread t;
+    assert_int_equal(sem_init(&s.interrupted, 0, 0), 0);
+    assert_int_equal(feed_create_private(RING, &s.supply, &writer, &feed), 0);
+    for (unsigned round = 1; round <= 2; round++) {
+        start_waiting(&t);
+        while (s.attends < round && t.result == 1)
+            sched_yield();
         feed_wake_local(feed);
-        end_wait(thread);
+        expect_woken(&t);
     }
-    assert_int_equal(resumes, 0);
-}
+    assert_int_equal(s.resumes, 0);
 
-static void a_second_thread_never_depends_on_the_first(_unused_ void **state)
-{
-    create_feed(&supply);
-    const pthread_t first = begin_to_wait(&attends), second = begin_to_wait(&feed->sleeping);
-    assert_int_equal(resumes, 1);
-    sem_post(&interrupted);
-    end_wait(first);
-    assert_int_equal(resumes, 2);
-    publish(writer, 1, CHANGE_NODE_STATE, 0);
-    end_wait(second);
-    assert_int_equal(attends, 1);
-}
-
-static void a_supply_that_cannot_wait_publishes_by_itself(_unused_ void **state)
-{
-    create_feed(&supply);
-    attend_result = -EPIPE;
-    const pthread_t thread = begin_to_wait(&feed->sleeping);
-    assert_int_equal(resumes, 1);
-    publish(writer, 1, CHANGE_NODE_STATE, 0);
-    end_wait(thread);
-    attend_result = -ETIMEDOUT;
-    assert_int_equal(feed_wait(feed, 0, 1, NULL), -ETIMEDOUT);
+    feed_writer_destroy(TAKE_PTR(writer)); /* the reader keeps the supply */
+    assert_true(feed_has_quorum(feed) && s.releases == 0);
+    feed_unref(TAKE_PTR(feed));
+    assert_int_equal(s.releases, 1);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_teardown(changes_wake_and_are_read, destroy_feed),
-        cmocka_unit_test_teardown(a_single_thread_attends_and_leaves_silently, destroy_feed),
-        cmocka_unit_test_teardown(a_second_thread_never_depends_on_the_first, destroy_feed),
-        cmocka_unit_test_teardown(a_supply_that_cannot_wait_publishes_by_itself, destroy_feed),
+        cmocka_unit_test_teardown(test_each_reason_ends_a_wait_on_a_private_feed, tear_down),
+        cmocka_unit_test_teardown(test_a_supply_publishes_for_the_threads_that_do_not_attend,
+                                  tear_down),
+        cmocka_unit_test_teardown(test_a_single_thread_attends_and_leaves_silently, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
