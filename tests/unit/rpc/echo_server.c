@@ -6,17 +6,14 @@
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <systemd/sd-event.h>
 
-#include "base/macro.h"
 #include "rpc/principal.h"
-#include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
-#include "support/test.h"
+#include "support/connect.h"
 
+struct echo_server echo;
 static int events = -1;
 static sd_event *loop;
 
@@ -57,76 +54,69 @@ static uint32_t open_thing(struct rpc_call *call, unsigned kind, const char *nam
     return 8;
 }
 
-#define HANDLER(prefix, name)                                                                      \
-    static void prefix##_on_##name(struct rpc_call *call, void *args_)                             \
-    {                                                                                              \
-        struct prefix##_##name *args = args_;                                                      \
-        prefix##_do_##name(call, args);                                                            \
-    }
-
-static void cmrp_do_GetClusterName(struct rpc_call *call, struct cmrp_GetClusterName *args)
+static void cmrp_on_GetClusterName(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_GetClusterName *args = arguments;
     args->cluster_name = rpc_arena_text(rpc_call_arena(call), "Gr\xc3\xbc\xc3\x9f");
     args->node_name = rpc_arena_text(rpc_call_arena(call), rpc_call_principal(call)->program);
     args->result =
         rpc_call_principal(call)->uid == getuid() && rpc_call_take_question(call) ? 0 : 5;
     rpc_reply(call);
 }
-HANDLER(cmrp, GetClusterName)
 
-static void cmrp_do_OpenCluster(struct rpc_call *call, struct cmrp_OpenCluster *args)
+static void cmrp_on_OpenCluster(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_OpenCluster *args = arguments;
     args->status = open_thing(call, RPC_CONTEXT_CLUSTER, "", &args->cluster);
     rpc_reply(call);
 }
-HANDLER(cmrp, OpenCluster)
 
-static void cmrp_do_OpenResource(struct rpc_call *call, struct cmrp_OpenResource *args)
+static void cmrp_on_OpenResource(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_OpenResource *args = arguments;
     args->status = open_thing(call, RPC_CONTEXT_RESOURCE, args->name, &args->resource);
     rpc_reply(call);
 }
-HANDLER(cmrp, OpenResource)
 
-static void cmrp_do_CloseResource(struct rpc_call *call, struct cmrp_CloseResource *args)
+static void cmrp_on_CloseResource(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_CloseResource *args = arguments;
     rpc_context_close(rpc_call_association(call), &args->resource);
     rpc_reply(call);
 }
-HANDLER(cmrp, CloseResource)
 
-static void cmrp_do_GetResourceId(struct rpc_call *call, struct cmrp_GetResourceId *args)
+static void cmrp_on_GetResourceId(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_GetResourceId *args = arguments;
     struct thing *thing = args->resource.object;
 
     args->id = rpc_arena_text(rpc_call_arena(call), thing->name);
     rpc_reply(call);
 }
-HANDLER(cmrp, GetResourceId)
 
-static void cmrp_do_ResourceControl(struct rpc_call *call, struct cmrp_ResourceControl *args)
+static void cmrp_on_ResourceControl(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_ResourceControl *args = arguments;
     args->required = args->input.size;
     args->output.data = args->input.data;
     args->output.size = MIN(args->input.size, args->output.capacity);
     args->result = args->output.size < args->input.size ? 234 : 0;
     rpc_reply(call);
 }
-HANDLER(cmrp, ResourceControl)
 
-static void cmrp_do_AddNotifyV2(struct rpc_call *call, struct cmrp_AddNotifyV2 *args)
+static void cmrp_on_AddNotifyV2(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_AddNotifyV2 *args = arguments;
     args->result = args->object.kind;
     rpc_reply(call);
 }
-HANDLER(cmrp, AddNotifyV2)
 
-static void cmrp_do_CreateNotify(struct rpc_call *call, struct cmrp_CreateNotify *args)
+static void cmrp_on_CreateNotify(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_CreateNotify *args = arguments;
     args->status = open_thing(call, RPC_CONTEXT_NOTIFY, "", &args->notify);
     rpc_reply(call);
 }
-HANDLER(cmrp, CreateNotify)
 
 static void on_gone(struct rpc_call *call, void *data)
 {
@@ -137,29 +127,29 @@ static void on_gone(struct rpc_call *call, void *data)
     rpc_reply(call);
 }
 
-static void cmrp_do_GetNotify(struct rpc_call *call, struct cmrp_GetNotify *args)
+static void cmrp_on_GetNotify(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_GetNotify *args = arguments;
     struct thing *thing = args->notify.object;
 
     thing->waiting = call;
     rpc_call_on_gone(call, on_gone, thing);
     tell('w');
 }
-HANDLER(cmrp, GetNotify)
 
-static void cmrp_do_UnblockGetNotifyCall(struct rpc_call *call,
-                                         struct cmrp_UnblockGetNotifyCall *args)
+static void cmrp_on_UnblockGetNotifyCall(struct rpc_call *call, void *arguments)
 {
+    struct cmrp_UnblockGetNotifyCall *args = arguments;
     struct thing *thing = args->notify.object;
 
     if (thing->waiting)
         rpc_reply(TAKE_PTR(thing->waiting));
     rpc_reply(call);
 }
-HANDLER(cmrp, UnblockGetNotifyCall)
 
-static void private_do_OpenFeed(struct rpc_call *call, struct private_OpenFeed *args)
+static void private_on_OpenFeed(struct rpc_call *call, void *arguments)
 {
+    struct private_OpenFeed *args = arguments;
     _cleanup_close_ int fd = memfd_create("feed", MFD_CLOEXEC);
 
     if (write(fd, "feed", 4) != 4)
@@ -168,20 +158,20 @@ static void private_do_OpenFeed(struct rpc_call *call, struct private_OpenFeed *
     rpc_reply_fd(call, fd);
     rpc_reply(call);
 }
-HANDLER(private, OpenFeed)
 
-static void private_do_ReadJournal(struct rpc_call *call, struct private_ReadJournal *args)
+static void private_on_ReadJournal(struct rpc_call *call, void *arguments)
 {
+    struct private_ReadJournal *args = arguments;
     args->changes.size = args->max_bytes;
     args->changes.data = rpc_arena_alloc(rpc_call_arena(call), args->max_bytes);
     if (args->changes.data)
         memset(args->changes.data, 'j', args->max_bytes);
     rpc_reply(call);
 }
-HANDLER(private, ReadJournal)
 
-static void private_do_ServiceInfo(struct rpc_call *call, struct private_ServiceInfo *args)
+static void private_on_ServiceInfo(struct rpc_call *call, void *arguments)
 {
+    struct private_ServiceInfo *args = arguments;
     uint64_t turns = 0;
 
     if (sd_event_get_iteration(loop, &turns) < 0)
@@ -189,7 +179,6 @@ static void private_do_ServiceInfo(struct rpc_call *call, struct private_Service
     args->last_revision = (int64_t)turns;
     rpc_reply(call);
 }
-HANDLER(private, ServiceInfo)
 
 #define CMRP(name) [CMRP_OPNUM_##name] = cmrp_on_##name
 #define PRIVATE(name) [PRIVATE_OPNUM_##name] = private_on_##name
@@ -203,34 +192,32 @@ static const rpc_handler_fn private_handlers[PRIVATE_OPNUM_COUNT] = {
 static const struct rpc_service services[] = {{&rpc_cmrp, cmrp_handlers},
                                               {&rpc_private, private_handlers}};
 
-static int on_term(sd_event_source *source, const struct signalfd_siginfo *info, void *userdata)
+static int on_term(sd_event_source *source, _unused_ const struct signalfd_siginfo *info,
+                   _unused_ void *userdata)
 {
-    (void)info;
-    (void)userdata;
     return sd_event_exit(sd_event_source_get_event(source), 0);
 }
 
-static void serve(const struct echo_server *s, int listener, unsigned max_connections,
-                  unsigned max_contexts)
+static void serve(const struct echo_options *o, int listener)
 {
     struct rpc_server_options options = {
         .services = services,
         .service_count = ARRAY_SIZE(services),
-        .transports = s->transports,
-        .max = {[RPC_CONNECTIONS] = max_connections, [RPC_CONTEXTS] = max_contexts}};
+        .transports = o->transports,
+        .max = {[RPC_CONNECTIONS] = o->max_connections, [RPC_CONTEXTS] = o->max_contexts}};
     struct rpc_server *server;
     int r;
 
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     char log[64];
-    snprintf(log, sizeof(log), "%s/log", s->directory);
+    snprintf(log, sizeof(log), "%s/log", echo.directory);
     if (!freopen(log, "we", stderr))
         _exit(2);
     if (sd_event_new(&options.loop) < 0 ||
         sd_event_add_signal(options.loop, NULL, SIGTERM, on_term, NULL) < 0 ||
         rpc_server_create(&options, &server) < 0 || rpc_server_listen(server, listener) < 0)
         _exit(2);
-    if (s->kernel_passes_descriptors)
+    if (o->kernel_passes_descriptors)
         setsockopt(listener, SOL_SOCKET, SO_PASSRIGHTS, &(int){1}, sizeof(int));
     tell('r');
     loop = options.loop;
@@ -240,43 +227,44 @@ static void serve(const struct echo_server *s, int listener, unsigned max_connec
     exit(r < 0 ? 1 : 0); /* with the leak check of a sanitizer */
 }
 
-void echo_server_start(struct echo_server *s, unsigned max_connections, unsigned max_contexts)
+void echo_server_start(struct echo_options options)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     int listener, ends[2];
     sigset_t term;
 
-    snprintf(s->directory, sizeof(s->directory), "/tmp/rpc-test-XXXXXX");
-    assert_non_null(mkdtemp(s->directory));
-    snprintf(s->path, sizeof(s->path), "%s/socket", s->directory);
-    strcpy(address.sun_path, s->path);
+    snprintf(echo.directory, sizeof(echo.directory), "/tmp/rpc-test-XXXXXX");
+    assert_non_null(mkdtemp(echo.directory));
+    snprintf(echo.path, sizeof(echo.path), "%s/socket", echo.directory);
+    strcpy(address.sun_path, echo.path);
     listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     assert_return_code(bind(listener, (struct sockaddr *)&address, sizeof(address)), 0);
     assert_return_code(listen(listener, 128), 0);
+    raw_server = (struct raw_server){address, sizeof(address)};
     assert_return_code(pipe2(ends, O_CLOEXEC), 0);
     sigemptyset(&term);
     sigaddset(&term, SIGTERM);
     sigprocmask(SIG_BLOCK, &term, NULL);
-    s->pid = fork();
-    if (s->pid == 0) {
+    echo.pid = fork();
+    if (echo.pid == 0) {
         close(ends[0]);
         events = ends[1];
-        serve(s, listener, max_connections, max_contexts);
+        serve(&options, listener);
     }
     sigprocmask(SIG_UNBLOCK, &term, NULL);
     close(listener);
     close(ends[1]);
-    s->events = ends[0];
-    echo_server_expect(s, 'r');
+    echo.events = ends[0];
+    echo_server_expect('r');
 }
 
 /* The server logs quota that a client took and that was not returned. */
-static void check_log(const struct echo_server *s)
+static void check_log(void)
 {
     char path[64], line[1000];
     bool is_missing = false;
 
-    snprintf(path, sizeof(path), "%s/log", s->directory);
+    snprintf(path, sizeof(path), "%s/log", echo.directory);
     FILE *log = fopen(path, "re");
     assert_non_null(log);
     while (fgets(line, sizeof(line), log)) {
@@ -288,37 +276,49 @@ static void check_log(const struct echo_server *s)
     assert_false(is_missing);
 }
 
-static int end_server(struct echo_server *s, int how)
+static int end_server(int how)
 {
     int status = -1;
 
-    kill(s->pid, how);
-    waitpid(s->pid, &status, 0);
-    close(s->events);
-    unlink(s->path);
-    check_log(s);
-    rmdir(s->directory);
+    kill(echo.pid, how);
+    waitpid(echo.pid, &status, 0);
+    echo.pid = 0;
+    close(echo.events);
+    unlink(echo.path);
+    check_log();
+    rmdir(echo.directory);
     return status;
 }
 
-void echo_server_stop(struct echo_server *s)
+int echo_server_stop(_unused_ void **state)
 {
-    assert_int_equal(end_server(s, SIGTERM), 0);
+    return echo.pid > 0 ? end_server(SIGTERM) : 0;
 }
 
-void echo_server_kill(struct echo_server *s)
+void echo_server_kill(void)
 {
-    assert_int_equal(end_server(s, SIGKILL), SIGKILL);
+    assert_int_equal(end_server(SIGKILL), SIGKILL);
 }
 
-void echo_server_expect(struct echo_server *s, char event)
+void echo_server_expect(char event)
 {
     char there = 0;
 
     while (there != event) {
-        struct pollfd p = {.fd = s->events, .events = POLLIN};
+        struct pollfd p = {.fd = echo.events, .events = POLLIN};
 
         assert_int_equal(poll(&p, 1, 10000), 1);
-        assert_int_equal(read(s->events, &there, 1), 1);
+        assert_int_equal(read(echo.events, &there, 1), 1);
     }
+}
+
+void expect_served(void)
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct cmrp_GetClusterName name = {0};
+    struct rpc_client *other;
+
+    assert_int_equal(connect_unix(echo.path, &other), 0);
+    assert_int_equal(rpc_client_call(other, &rpc_cmrp, &cmrp_op_GetClusterName, &name, &arena), 0);
+    rpc_client_unref(other);
 }

@@ -1,27 +1,22 @@
-test('rpc-ndr', executable('test_ndr', 'test_ndr.c', dependencies: [rpc_dep, cmocka_dep]),
-  suite: 'unit', timeout: 60)
+rounds = files('../../support/rounds.c')
+echo_server = [files('echo_server.c', 'raw_client.c'), rounds]
+strict = [no_memory_dep, checked_locks_dep]
 
-test('rpc-account', executable('test_account', 'test_account.c', dependencies: [rpc_server_dep, cmocka_dep]),
-  suite: 'unit', timeout: 30)
-
-test('rpc-login',
-  executable('test_login', 'test_login.c', dependencies: [rpc_dep, no_memory_dep, checked_locks_dep, cmocka_dep],
-    include_directories: tests_include, link_args: '-Wl,--wrap=dlopen', export_dynamic: true),
-  suite: 'unit', timeout: 30)
-
-foreach name : ['rpc', 'wire', 'descriptors']
+foreach name, t : {
+  'account': {},
+  'client': {'needs': strict},
+  'descriptors': {'sources': echo_server, 'suite': 'threads'},
+  'forms': {'needs': strict},
+  'login': {'needs': strict, 'link': ['-Wl,--wrap=dlopen', '-Wl,--export-dynamic']},
+  'multiplexer': {'suite': 'threads'},
+  'ndr': {'sources': rounds},
+  'rpc': {'sources': echo_server, 'suite': 'threads'},
+  'server': {'sources': 'raw_client.c', 'needs': strict},
+  'transports': {'needs': strict},
+  'wire': {'sources': echo_server, 'suite': 'threads'},
+}
   test(name == 'rpc' ? name : 'rpc-' + name,
-    executable('test_' + name, 'test_' + name + '.c', 'echo_server.c', 'raw_client.c', '../../support/rounds.c',
-      dependencies: [rpc_server_dep, cmocka_dep], include_directories: tests_include),
-    suite: ['unit', 'threads'], timeout: 60)
+    executable('test_' + name, 'test_' + name + '.c', t.get('sources', []), link_args: t.get('link', []),
+      dependencies: [rpc_server_dep, cmocka_dep, t.get('needs', [])]),
+    suite: ['unit', t.get('suite', [])], timeout: 60)
 endforeach
-
-foreach name : ['client', 'forms', 'server', 'transports']
-  test('rpc-' + name,
-    executable('test_' + name, 'test_' + name + '.c', dependencies: [rpc_server_dep, no_memory_dep, checked_locks_dep, cmocka_dep],
-      include_directories: tests_include),
-    suite: 'unit', timeout: 30)
-endforeach
-
-test('rpc-multiplexer', executable('test_multiplexer', 'test_multiplexer.c', dependencies: [rpc_dep, cmocka_dep]),
-  suite: ['unit', 'threads'], timeout: 60)

@@ -3,83 +3,81 @@
 
 #include <poll.h>
 
-#include "base/macro.h"
-#include "rpc/rpc_interface.h"
-#include "support/test.h"
+struct raw_server raw_server;
+struct heard heard;
 
-int set_up(void **state)
+struct buffer *pdu(void)
 {
-    struct fixture *f = calloc(1, sizeof(*f));
-
-    f->server.kernel_passes_descriptors = true;
-    echo_server_start(&f->server, 0, 0);
-    assert_int_equal(rpc_transport_unix_connect(f->server.path, 0, -1, &f->raw), 0);
-    *state = f;
-    return 0;
+    static uint8_t bytes[1 << 17];
+    static struct buffer b;
+    b = (struct buffer){.data = bytes, .capacity = sizeof(bytes)};
+    return &b;
 }
 
-int tear_down(void **state)
+void send_pdu(int fd, const struct buffer *b)
 {
-    struct fixture *f = *state;
-
-    f->raw->methods->destroy(f->raw);
-    echo_server_stop(&f->server);
-    free(f);
-    return 0;
+    send(fd, b->data, b->size, MSG_NOSIGNAL);
 }
 
-void say(struct rpc_transport *t, const struct buffer *b)
+int hear(int fd)
 {
-    assert_int_equal(t->methods->send(t, b->data, b->size, -1), b->size);
+    if (raw_server.run)
+        raw_server.run();
+    else
+        assert_int_equal(poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 10000), 1);
+    const ssize_t n = recv(fd, heard.bytes, PDU_HEADER_SIZE, MSG_DONTWAIT);
+    if (n <= 0)
+        return n < 0 && errno == EAGAIN ? SILENT : ENDED;
+    assert_int_equal(pdu_header_decode(heard.bytes, &heard.header), 0);
+    recv(fd, heard.bytes + PDU_HEADER_SIZE, heard.header.fragment_size - PDU_HEADER_SIZE,
+         raw_server.run ? MSG_DONTWAIT : MSG_WAITALL);
+    if (pdu_bind_ack_decode(heard.bytes, &heard.header, &heard.ack) < 0)
+        heard.ack.count = 0;
+    pdu_stub_decode(heard.bytes, &heard.header, &heard.stub);
+    return heard.header.type;
 }
 
-int hear(struct rpc_transport *t, struct buffer *b, struct pdu_header *h)
+void expect_fault(int fd, uint32_t status)
 {
-    buffer_clear(b);
-    buffer_reserve(b, PDU_MAX_FRAGMENT);
-    for (size_t want = PDU_HEADER_SIZE; b->size < want;) {
-        struct pollfd p = {.fd = t->methods->fd(t), .events = POLLIN};
-        ssize_t n;
-
-        assert_int_equal(poll(&p, 1, 10000), 1);
-        n = t->methods->receive(t, b->data + b->size, want - b->size);
-        if (n == 0 || n == -ECONNRESET)
-            return -1;
-        assert_true(n > 0);
-        b->size += (size_t)n;
-        if (b->size == PDU_HEADER_SIZE) {
-            assert_int_equal(pdu_header_decode(b->data, h), 0);
-            want = h->fragment_size;
-        }
-    }
-    return h->type;
+    assert_int_equal(hear(fd), PDU_FAULT);
+    assert_int_equal(heard.stub.status, status);
 }
 
-struct pdu_bind a_bind(uint32_t group)
+int connect_only(void)
 {
-    struct pdu_bind bind = {.max_sent = 5840, .max_received = 5840, .group = group, .count = 2};
+    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    assert_int_equal(connect(fd, (struct sockaddr *)&raw_server.address, raw_server.address_size),
+                     0);
+    return fd;
+}
 
-    for (unsigned i = 0; i < 2; i++) {
-        const struct rpc_interface *interface = i == 0 ? &rpc_cmrp : &rpc_private;
-
-        bind.contexts[i].id = (uint16_t)(7 + i);
-        memcpy(bind.contexts[i].uuid, interface->uuid, 16);
-        bind.contexts[i].major = interface->major;
-    }
+struct pdu_bind bind_of(const struct rpc_interface *i, uint32_t group)
+{
+    struct pdu_bind bind = {5000, 6000, group, 1, {{CONTEXT_ID, {0}, i->major, i->minor}}};
+    memcpy(bind.contexts[0].uuid, i->uuid, 16);
     return bind;
 }
 
-uint32_t do_bind(struct rpc_transport *t, const struct pdu_bind *bind)
+int send_bind(int fd, struct pdu_bind bind, enum pdu_type type)
 {
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    struct pdu_bind_ack ack;
-    struct pdu_header h;
+    struct buffer *b = pdu();
+    pdu_bind_encode(b, 9, &bind);
+    b->data[2] = (uint8_t)type;
+    send_pdu(fd, b);
+    return hear(fd);
+}
 
-    pdu_bind_encode(&b, 1, bind);
-    say(t, &b);
-    assert_int_equal(hear(t, &b, &h), PDU_BIND_ACK);
-    assert_int_equal(pdu_bind_ack_decode(b.data, &h, &ack), 0);
-    assert_int_equal(ack.count, bind->count);
-    assert_int_equal(ack.results[0].result, PDU_ACCEPTED);
-    return ack.group;
+int connect_client(uint32_t group)
+{
+    const int fd = connect_only();
+    assert_int_equal(send_bind(fd, bind_of(&rpc_cmrp, group), PDU_BIND), PDU_BIND_ACK);
+    assert_int_equal(heard.ack.results[0].result, PDU_ACCEPTED);
+    return fd;
+}
+
+void send_request(int fd, uint32_t id, uint16_t opnum, const void *stub, size_t size)
+{
+    struct buffer *b = pdu();
+    pdu_request_encode(b, 5000, id, CONTEXT_ID, opnum, stub, size);
+    send_pdu(fd, b);
 }

@@ -5,41 +5,47 @@
 
 #define MS 1000000ull
 
-static bool root_only(void *context, const struct principal *client)
-{
-    unsigned *asked = context;
+static struct account *whole;
+static unsigned asked; /* number of calls of root_only() */
 
-    ++*asked;
+static bool root_only(_unused_ void *context, const struct principal *client)
+{
+    asked++;
     return client->privileged;
 }
 
-static struct account *process(struct account *whole, uint32_t uid, uint32_t pid, unsigned *asked)
+static struct account *process(uint32_t uid, uint32_t pid)
 {
     const struct principal client = {.user.bytes = {1, (uint8_t)uid},
                                      .process.bytes = {1, (uint8_t)pid},
                                      .privileged = uid == 0};
-    struct account *a = account_of_process(whole, &client, root_only, asked);
+    struct account *a = account_of_process(whole, &client, root_only, NULL);
 
     assert_non_null(a);
     return a;
 }
 
-static struct account *whole_of(uint64_t memory)
+static void create_whole(uint64_t memory)
 {
-    const uint64_t max[RPC_LIMIT_COUNT] = {[RPC_MEMORY] = memory};
-    struct account *whole = account_create(max);
-
+    asked = 0;
+    whole = account_create((uint64_t[RPC_LIMIT_COUNT]){[RPC_MEMORY] = memory});
     assert_non_null(whole);
-    return whole;
 }
 
-static void shares(void **state)
+/* Releases a list of accounts that ends with NULL, and then the whole. */
+static void release_all(struct account *const *all)
 {
-    (void)state;
-    unsigned asked = 0;
-    struct account *whole = whole_of(80);
-    struct account *a = process(whole, 7, 1, &asked), *b = process(whole, 7, 2, &asked),
-                   *c = process(whole, 8, 3, &asked), *root = process(whole, 0, 4, &asked);
+    for (; *all; all++)
+        account_unref(*all);
+    assert_int_equal(whole->references, 1); /* unused accounts are freed */
+    account_unref(whole);
+}
+
+static void shares(_unused_ void **state)
+{
+    create_whole(80);
+    struct account *a = process(7, 1), *b = process(7, 2), *c = process(8, 3),
+                   *root = process(0, 4);
 
     assert_int_equal(asked, 3); /* once a user */
     assert_ptr_equal(a->parent, b->parent);
@@ -49,23 +55,17 @@ static void shares(void **state)
     assert_ptr_equal(root->parent->parent, whole);
     assert_int_equal(root->parent->of[RPC_MEMORY].max, 80);
 
-    struct account *same = process(whole, 7, 1, &asked);
+    struct account *same = process(7, 1);
     assert_ptr_equal(same, a);
     account_unref(same);
-    struct account *all[] = {a, b, c, root};
-    for (size_t i = 0; i < ARRAY_SIZE(all); i++)
-        account_unref(all[i]);
-    assert_int_equal(whole->references, 1); /* accounts that nobody uses are freed */
-    account_unref(whole);
+    release_all((struct account *[]){a, b, c, root, NULL});
 }
 
-static void the_trusted_come_first_then_those_who_took_least(void **state)
+static void the_trusted_come_first_then_those_who_took_least(_unused_ void **state)
 {
-    (void)state;
-    unsigned asked = 0;
-    struct account *whole = whole_of(80);
-    struct account *heavy = process(whole, 7, 1, &asked), *light = process(whole, 8, 2, &asked),
-                   *root = process(whole, 0, 3, &asked), *second = process(whole, 0, 4, &asked);
+    create_whole(80);
+    struct account *heavy = process(7, 1), *light = process(8, 2), *root = process(0, 3),
+                   *second = process(0, 4);
     uint64_t now = 1000 * MS;
 
     assert_true(account_turn(heavy, now) == account_turn(light, now));
@@ -78,19 +78,13 @@ static void the_trusted_come_first_then_those_who_took_least(void **state)
     assert_true(account_turn(second, now) < account_turn(root, now)); /* root's other program */
     now += 1000 * MS;                                                 /* a rest is enough */
     assert_true(account_turn(heavy, now) == account_turn(light, now));
-    struct account *all[] = {heavy, light, root, second};
-    for (size_t i = 0; i < ARRAY_SIZE(all); i++)
-        account_unref(all[i]);
-    account_unref(whole);
+    release_all((struct account *[]){heavy, light, root, second, NULL});
 }
 
-static void busy_time_halves_while_an_account_rests(void **state)
+static void busy_time_halves_while_an_account_rests(_unused_ void **state)
 {
-    (void)state;
-    unsigned asked = 0;
-    struct account *whole = whole_of(81);
-    struct account *root = process(whole, 0, 1, &asked), *a = process(whole, 7, 2, &asked),
-                   *b = process(whole, 7, 3, &asked);
+    create_whole(81);
+    struct account *root = process(0, 1), *a = process(7, 2), *b = process(7, 3);
 
     assert_int_equal(a->of[RPC_MEMORY].max, 21); /* a share is rounded up */
     account_add_time(root, 1000 * MS, 1040 * MS);
@@ -104,26 +98,21 @@ static void busy_time_halves_while_an_account_rests(void **state)
     assert_int_equal(account_turn(root, 1199 * MS), 10);
     account_add_time(a, 1000 * MS, 1010 * MS); /* the processes of an untrusted user share a rank */
     assert_int_equal(account_turn(b, 1010 * MS), UINT32_MAX + 2ull);
-    account_unref(root);
-    account_unref(a);
-    account_unref(b);
-    account_unref(whole);
+    release_all((struct account *[]){root, a, b, NULL});
 }
 
 /* There are enough accounts to share buckets of the table. */
-static void each_process_of_each_user_has_its_account(void **state)
+static void each_process_of_each_user_has_its_account(_unused_ void **state)
 {
-    (void)state;
     static struct account *all[60][60];
-    unsigned asked = 0;
-    struct account *whole = whole_of(80);
+    create_whole(80);
 
     for (uint32_t i = 0; i < 60 * 60; i++) {
-        all[i / 60][i % 60] = process(whole, i / 60, i % 60, &asked);
+        all[i / 60][i % 60] = process(i / 60, i % 60);
         assert_int_equal(all[i / 60][i % 60]->references, 1);
     }
     for (uint32_t i = 0; i < 60 * 60; i++) {
-        struct account *again = process(whole, i / 60, i % 60, &asked);
+        struct account *again = process(i / 60, i % 60);
 
         assert_ptr_equal(again, all[i / 60][i % 60]);
         account_unref(again);

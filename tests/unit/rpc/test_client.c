@@ -28,6 +28,7 @@ static struct {
     int error;         /* result of connecting */
 } script[70];
 static _Atomic unsigned connections, made;
+static struct rpc_client *client;
 
 static struct rpc_transport_methods breaking;
 static unsigned sends_left;
@@ -74,29 +75,30 @@ static int connect_scripted(const char *address, unsigned timeout_ms, int cancel
 static const struct rpc_transport_type scripted[] = {
     {.family = AF_UNIX, .prefix = "", .connect = connect_scripted}, {0}};
 
-static void accept_bind(unsigned connection)
+/* Replaces all answers of a connection. */
+static void answer_bind(unsigned connection, const struct pdu_bind_ack *ack)
 {
-    const struct pdu_bind_ack ack = {
-        .max_sent = 5840, .max_received = 5840, .group = 1, .count = 2};
-    pdu_bind_ack_encode(&script[connection].answers, PDU_BIND_ACK, 1, &ack);
+    buffer_clear(&script[connection].answers);
+    pdu_bind_ack_encode(&script[connection].answers, PDU_BIND_ACK, 1, ack);
 }
 
 /* Each connection is accepted, and the service says no more. */
-static int set_up(void **state)
+static int set_up(_unused_ void **state)
 {
-    (void)state;
+    const struct pdu_bind_ack ack = {
+        .max_sent = 5840, .max_received = 5840, .group = 1, .count = 2};
     memset(script, 0, sizeof(script));
     for (unsigned i = 0; i < ARRAY_SIZE(script); i++) {
         script[i].service = -1;
-        accept_bind(i);
+        answer_bind(i, &ack);
     }
     connections = made = 0;
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(_unused_ void **state)
 {
-    (void)state;
+    rpc_client_unref(TAKE_PTR(client));
     for (unsigned i = 0; i < ARRAY_SIZE(script); i++) {
         buffer_fini(&script[i].answers);
         cleanup_close(&script[i].service);
@@ -104,24 +106,28 @@ static int tear_down(void **state)
     return 0;
 }
 
-static uint32_t try_connect(struct rpc_client **ret, char *refusal)
+static void reset_script(void)
+{
+    tear_down(NULL);
+    set_up(NULL);
+}
+
+static uint32_t try_connect(char *refusal)
 {
     return rpc_client_connect(&(struct rpc_client_options){.path = "scripted",
                                                            .timeout_ms = 20,
                                                            .cancel_fd = -1,
                                                            .refusal = refusal,
                                                            .transports = scripted},
-                              ret);
+                              &client);
 }
 
-static struct rpc_client *client_of_script(void)
+static void connect_client(void)
 {
-    struct rpc_client *client = NULL;
-    assert_int_equal(try_connect(&client, NULL), 0);
-    return client;
+    assert_int_equal(try_connect(NULL), 0);
 }
 
-static uint32_t ask_name(struct rpc_client *client)
+static uint32_t ask_name(void)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct cmrp_GetClusterName a = {0};
@@ -140,27 +146,24 @@ static void answer_name(unsigned connection, uint16_t fragment, uint32_t call)
     buffer_fini(&stub);
 }
 
-static void test_refusals(void **state)
+static void test_refusals(_unused_ void **state)
 {
     char long_text[400], refusal[RPC_REFUSAL_SIZE + 1];
-    struct rpc_client *client;
     const struct {
         const char *text, *shown;
     } cases[] = {{"not you\033[1m, nor\nothers\177", "not you [1m, nor others "},
                  {"a\302\237b\302\240c\377", "a ?b\302\240c?"},
                  {long_text, NULL}};
-    (void)state;
     memset(long_text, 'x', sizeof(long_text) - 1);
     long_text[sizeof(long_text) - 1] = '\0';
-    for (unsigned i = 0; i < 2 * ARRAY_SIZE(cases);
-         i++) { /* it may also close the connection at once */
+    for (unsigned i = 0; i < 2 * ARRAY_SIZE(cases); i++) {
         buffer_clear(&script[WATCHED].answers);
         pdu_bind_nak_encode(&script[WATCHED].answers, 1, PDU_NAK_REASON_NOT_SPECIFIED,
                             cases[i / 2].text);
-        script[WATCHED].is_closed = i % 2;
+        script[WATCHED].is_closed = i % 2; /* the service may also close the connection at once */
         connections = 0;
         refusal[RPC_REFUSAL_SIZE] = '!';
-        assert_int_equal(try_connect(&client, refusal), ERR_ACCESS_DENIED);
+        assert_int_equal(try_connect(refusal), ERR_ACCESS_DENIED);
         assert_int_equal(refusal[RPC_REFUSAL_SIZE], '!');
         if (cases[i / 2].shown)
             assert_string_equal(refusal, cases[i / 2].shown);
@@ -170,43 +173,37 @@ static void test_refusals(void **state)
     }
 }
 
-static void test_no_connection(void **state)
+static void test_no_connection(_unused_ void **state)
 {
-    struct rpc_client *client;
     struct pdu_bind_ack ack = {.max_sent = 5840, .max_received = PDU_MIN_FRAGMENT - 1, .count = 2};
-    (void)state;
     buffer_clear(&script[0].answers);
     script[0].is_closed = true;
-    assert_int_equal(try_connect(&client, NULL), ERR_RPC_S_SERVER_UNAVAILABLE);
+    assert_int_equal(try_connect(NULL), ERR_RPC_S_SERVER_UNAVAILABLE);
     buffer_clear(&script[1].answers);
-    assert_int_equal(try_connect(&client, NULL), ERR_TIMEOUT);
-    buffer_clear(&script[2].answers);
-    pdu_bind_ack_encode(&script[2].answers, PDU_BIND_ACK, 1, &ack);
-    assert_int_equal(try_connect(&client, NULL), ERR_RPC_S_PROTOCOL_ERROR);
-    buffer_clear(&script[3].answers);
+    assert_int_equal(try_connect(NULL), ERR_TIMEOUT);
+    answer_bind(2, &ack);
+    assert_int_equal(try_connect(NULL), ERR_RPC_S_PROTOCOL_ERROR);
     ack.max_received = PDU_MIN_FRAGMENT;
-    pdu_bind_ack_encode(&script[3].answers, PDU_BIND_ACK, 1, &ack);
-    rpc_client_unref(client_of_script());
-    buffer_clear(&script[4].answers);
+    answer_bind(3, &ack);
+    connect_client();
+    rpc_client_unref(TAKE_PTR(client));
     ack.results[0].result = PDU_REJECTED;
-    pdu_bind_ack_encode(&script[4].answers, PDU_BIND_ACK, 1, &ack);
-    assert_int_equal(try_connect(&client, NULL), ERR_RPC_S_PROTOCOL_ERROR);
+    answer_bind(4, &ack);
+    assert_int_equal(try_connect(NULL), ERR_RPC_S_PROTOCOL_ERROR);
 }
 
-static void test_answer_in_pieces(void **state)
+static void test_answer_in_pieces(_unused_ void **state)
 {
-    (void)state;
     answer_name(CALLS, PDU_RESPONSE_HEADER_SIZE + 8, 2);
     answer_name(CALLS, 5840, 3);
-    struct rpc_client *client = client_of_script();
-    assert_int_equal(ask_name(client), 0);
-    assert_int_equal(ask_name(client), 0); /* by the same connection */
+    connect_client();
+    assert_int_equal(ask_name(), 0);
+    assert_int_equal(ask_name(), 0); /* by the same connection */
     assert_int_equal(connections, 2);
-    rpc_client_unref(client);
 }
 
 /* ERROR_... SERVER_UNAVAILABLE says that the service got nothing of the request, CALL_FAILED that it may have carried it out. */
-static void test_broken_connections(void **state)
+static void test_broken_connections(_unused_ void **state)
 {
     static const struct {
         bool is_closed;
@@ -219,18 +216,16 @@ static void test_broken_connections(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         script[CALLS].is_closed = cases[i].is_closed;
         script[CALLS].can_send = cases[i].can_send;
-        struct rpc_client *client = client_of_script();
+        connect_client();
         assert_false(rpc_client_broken(client));
         assert_int_equal(rpc_client_call(client, &rpc_cmrp, &cmrp_op_ResourceControl, &a, NULL),
                          cases[i].error);
         assert_true(rpc_client_broken(client));
-        rpc_client_unref(client);
-        tear_down(state);
-        set_up(state);
+        reset_script();
     }
 }
 
-static void test_wrong_answers(void **state)
+static void test_wrong_answers(_unused_ void **state)
 {
     for (unsigned i = 0; i < 4; i++) {
         struct buffer *b = &script[CALLS].answers;
@@ -242,49 +237,44 @@ static void test_wrong_answers(void **state)
             b->data[begin + 2] = PDU_BIND_ACK;
         else if (i == 3)
             b->data[begin] = 4; /* another protocol */
-        struct rpc_client *client = client_of_script();
-        assert_int_equal(ask_name(client), ERR_RPC_S_PROTOCOL_ERROR);
+        connect_client();
+        assert_int_equal(ask_name(), ERR_RPC_S_PROTOCOL_ERROR);
         assert_true(rpc_client_broken(client));
-        assert_int_equal(ask_name(client), ERR_RPC_S_SERVER_UNAVAILABLE);
+        assert_int_equal(ask_name(), ERR_RPC_S_SERVER_UNAVAILABLE);
         rpc_client_close(client);
-        rpc_client_unref(client);
-        tear_down(state);
-        set_up(state);
+        reset_script();
     }
 }
 
 /* A service that hangs for long, and then answers again on another connection. */
-static void test_time_limit(void **state)
+static void test_time_limit(_unused_ void **state)
 {
     const unsigned hangs = ARRAY_SIZE(script) - 2;
-    (void)state;
     answer_name(CALLS + hangs, 5840, 2);
-    struct rpc_client *client = client_of_script();
+    connect_client();
     for (unsigned i = 0; i < hangs; i++)
-        assert_int_equal(ask_name(client), ERR_TIMEOUT);
+        assert_int_equal(ask_name(), ERR_TIMEOUT);
     assert_true(rpc_client_unresponsive(client));
     assert_false(rpc_client_broken(client));
-    assert_int_equal(ask_name(client), 0);
+    assert_int_equal(ask_name(), 0);
     assert_false(rpc_client_unresponsive(client));
-    rpc_client_unref(client);
 }
 
-static void *ask_in_thread(void *client)
+static void *ask_in_thread(_unused_ void *argument)
 {
-    return (void *)(uintptr_t)ask_name(client);
+    return (void *)(uintptr_t)ask_name();
 }
 
 /* A client has 64 connections for calls. Further threads wait until a call gives up or the client is closed. */
-static void test_more_threads_than_connections(void **state)
+static void test_more_threads_than_connections(_unused_ void **state)
 {
     for (unsigned is_closed = 0; is_closed < 2; is_closed++) {
         const struct rpc_client_options o = {
             .path = "", .timeout_ms = is_closed ? 0 : 100, .cancel_fd = -1, .transports = scripted};
-        struct rpc_client *client;
         pthread_t threads[67];
         assert_int_equal(rpc_client_connect(&o, &client), 0);
         for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
-            assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, client), 0);
+            assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, NULL), 0);
         while (connections < 1 + 64)
             sched_yield();
         if (is_closed)
@@ -296,22 +286,18 @@ static void test_more_threads_than_connections(void **state)
             assert_int_equal((uintptr_t)result == ERR_TIMEOUT, !is_closed);
         }
         assert_int_equal(connections, 1 + (is_closed ? 64 : ARRAY_SIZE(threads)));
-        rpc_client_unref(client);
-        tear_down(state);
-        set_up(state);
+        reset_script();
     }
 }
 
-static void test_idle_connections_are_used_again(void **state)
+static void test_idle_connections_are_used_again(_unused_ void **state)
 {
     const struct rpc_client_options o = {.path = "", .cancel_fd = -1, .transports = scripted};
-    struct rpc_client *client;
-    (void)state;
     assert_int_equal(rpc_client_connect(&o, &client), 0);
     for (uint32_t call = 2; call <= 3; call++) {
         pthread_t threads[2];
         for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
-            assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, client), 0);
+            assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, NULL), 0);
         while (made < 3)
             sched_yield();
         for (unsigned i = 1; i < 3; i++) { /* both threads have asked before one gets its answer */
@@ -332,10 +318,9 @@ static void test_idle_connections_are_used_again(void **state)
         }
     }
     assert_int_equal(connections, 3);
-    rpc_client_unref(client);
 }
 
-static void test_faults(void **state)
+static void test_faults(_unused_ void **state)
 {
     static const uint32_t faults[][2] = {
         {NCA_CONTEXT_MISMATCH, ERR_INVALID_HANDLE},
@@ -347,17 +332,15 @@ static void test_faults(void **state)
         {NCA_UNSPECIFIED, ERR_RPC_S_CALL_FAILED},
         {0, ERR_RPC_S_CALL_FAILED},
     };
-    (void)state;
     for (uint32_t i = 0; i < ARRAY_SIZE(faults); i++)
         pdu_fault_encode(&script[CALLS].answers, i + 2, 0, faults[i][0]);
-    struct rpc_client *client = client_of_script();
+    connect_client();
     for (size_t i = 0; i < ARRAY_SIZE(faults); i++)
-        assert_int_equal(ask_name(client), faults[i][1]);
+        assert_int_equal(ask_name(), faults[i][1]);
     assert_false(rpc_client_broken(client));
-    rpc_client_unref(client);
 }
 
-static void test_errors_of_connecting(void **state)
+static void test_errors_of_connecting(_unused_ void **state)
 {
     static const int errors[][2] = {
         {EACCES, ERR_ACCESS_DENIED},           {EPERM, ERR_ACCESS_DENIED},
@@ -365,20 +348,18 @@ static void test_errors_of_connecting(void **state)
         {ENFILE, ERR_TOO_MANY_OPEN_FILES},     {EAGAIN, ERR_TIMEOUT},
         {ENOENT, ERR_RPC_S_SERVER_UNAVAILABLE}};
     char refusal[RPC_REFUSAL_SIZE] = "old";
-    struct rpc_client *client;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(errors); i++) {
         script[WATCHED].error = -errors[i][0];
-        assert_int_equal(try_connect(&client, refusal), errors[i][1]);
+        assert_int_equal(try_connect(refusal), errors[i][1]);
         assert_string_equal(refusal, "");
     }
     script[WATCHED].error = 0;
-    client = client_of_script();
+    connect_client();
     script[CALLS].error = -EMFILE;
     for (size_t i = 0; i < ARRAY_SIZE(script); i++) /* failed connections do not count */
-        assert_int_equal(ask_name(client), ERR_TOO_MANY_OPEN_FILES);
+        assert_int_equal(ask_name(), ERR_TOO_MANY_OPEN_FILES);
     assert_false(rpc_client_broken(client));
-    rpc_client_unref(client);
+    rpc_client_unref(TAKE_PTR(client));
 
     _cleanup_close_ int cancel = eventfd(1, 0);
     const struct rpc_client_options o = {.path = "", .cancel_fd = cancel, .transports = scripted};
@@ -399,7 +380,7 @@ static struct pdu_header read_fragment(unsigned connection, uint8_t *fragment)
     return h;
 }
 
-static void test_what_a_client_sends(void **state)
+static void test_what_a_client_sends(_unused_ void **state)
 {
     static uint8_t fragment[PDU_MAX_FRAGMENT];
     struct cmrp_ResourceControl a = {.input = {.data = fragment, .size = 2500}};
@@ -407,12 +388,10 @@ static void test_what_a_client_sends(void **state)
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct pdu_bind bind;
     struct pdu_header h;
-    (void)state;
     ack.results[1].result = PDU_REJECTED;
-    buffer_clear(&script[CALLS].answers);
-    pdu_bind_ack_encode(&script[CALLS].answers, PDU_BIND_ACK, 1, &ack);
+    answer_bind(CALLS, &ack);
     pdu_response_encode(&script[CALLS].answers, 5840, 2, 0, "bad", 3);
-    struct rpc_client *client = client_of_script();
+    connect_client();
     assert_int_equal(rpc_client_call(client, &rpc_private, &private_op_OpenFeed,
                                      &(struct private_OpenFeed){0}, NULL),
                      ERR_RPC_S_PROCNUM_OUT_OF_RANGE);
@@ -443,7 +422,6 @@ static void test_what_a_client_sends(void **state)
     assert_true(rpc_client_broken(client));
     for (unsigned i = WATCHED; i <= CALLS; i++)
         assert_int_equal(recv(script[i].service, fragment, 1, MSG_DONTWAIT), 0);
-    rpc_client_unref(client);
 }
 
 static unsigned answers_taken;
@@ -454,14 +432,13 @@ static uint32_t take_name(void *args)
     return answers_taken++ == 0 ? 0 : ERR_INVALID_DATA;
 }
 
-static void test_following_on_this_machine(void **state)
+static void test_following_on_this_machine(_unused_ void **state)
 {
     static const uint32_t results[] = {0, ERR_INVALID_DATA, ERR_INVALID_HANDLE};
-    (void)state;
     answer_name(CALLS, 5840, 2);
     answer_name(CALLS, 5840, 3);
     pdu_fault_encode(&script[CALLS].answers, 4, 0, NCA_CONTEXT_MISMATCH);
-    struct rpc_client *client = client_of_script();
+    connect_client();
     assert_false(rpc_client_is_remote(client));
     for (size_t i = 0; i < ARRAY_SIZE(results); i++)
         assert_int_equal(rpc_client_follow(client, &rpc_cmrp, &cmrp_op_GetClusterName,
@@ -469,17 +446,15 @@ static void test_following_on_this_machine(void **state)
                          results[i]);
     assert_int_equal(answers_taken, 2);
     assert_false(rpc_client_broken(client));
-    rpc_client_unref(client);
 }
 
 /* The other end of the socket pair shows whether the client still has the descriptor. */
-static void test_unwanted_descriptors_are_closed(void **state)
+static void test_unwanted_descriptors_are_closed(_unused_ void **state)
 {
     struct buffer *b = &script[CALLS].answers;
-    (void)state;
     answer_name(CALLS, 5840, 2);
-    struct rpc_client *client = client_of_script();
-    assert_int_equal(ask_name(client), 0);
+    connect_client();
+    assert_int_equal(ask_name(), 0);
     struct rpc_transport *service = rpc_transport_unix(TAKE_FD(script[CALLS].service), NULL);
     for (uint32_t call = 3; call <= 4; call++) {
         struct cmrp_GetClusterName a = {0};
@@ -490,7 +465,7 @@ static void test_unwanted_descriptors_are_closed(void **state)
         assert_int_equal(service->methods->send(service, b->data, b->size, ends[0]), b->size);
         close(ends[0]);
         answers_taken = 0;
-        assert_int_equal(call == 3 ? ask_name(client)
+        assert_int_equal(call == 3 ? ask_name()
                                    : rpc_client_follow(client, &rpc_cmrp, &cmrp_op_GetClusterName,
                                                        &a, take_name),
                          0);
@@ -498,39 +473,34 @@ static void test_unwanted_descriptors_are_closed(void **state)
         close(ends[1]);
     }
     service->methods->destroy(service);
-    rpc_client_unref(client);
 }
 
-static void test_the_last_reference_ends_the_connections(void **state)
+static void test_the_last_reference_ends_the_connections(_unused_ void **state)
 {
     uint8_t got[1000];
-    (void)state;
     answer_name(CALLS, 5840, 2);
-    struct rpc_client *client = client_of_script();
+    connect_client();
     rpc_client_ref(client);
     rpc_client_unref(client);
-    assert_int_equal(ask_name(client), 0);
-    rpc_client_unref(client);
+    assert_int_equal(ask_name(), 0);
+    rpc_client_unref(TAKE_PTR(client));
     for (unsigned i = WATCHED; i <= CALLS; i++) {
         assert_true(recv(script[i].service, got, sizeof(got), MSG_DONTWAIT) > 0);
         assert_int_equal(recv(script[i].service, got, sizeof(got), MSG_DONTWAIT), 0);
     }
 }
 
-static void test_the_address_chooses_the_transport(void **state)
+static void test_the_address_chooses_the_transport(_unused_ void **state)
 {
     static const struct rpc_transport_type types[] = {
         {.prefix = "first:"}, {.prefix = "s:", .connect = connect_scripted}, {0}};
     struct rpc_client_options o = {.path = "s", .cancel_fd = -1, .transports = types};
-    struct rpc_client *client;
-    (void)state;
     assert_int_equal(rpc_client_connect(&o, &client), ERR_RPC_S_SERVER_UNAVAILABLE);
     o.path = "s:first:";
     assert_int_equal(rpc_client_connect(&o, &client), 0);
     assert_false(rpc_client_broken(client) || rpc_client_unresponsive(client));
     cleanup_close(&script[WATCHED].service);
     assert_true(rpc_client_broken(client));
-    rpc_client_unref(client);
 }
 
 static struct buffer endless; /* the fragment that a service repeats for ever */
@@ -559,7 +529,7 @@ static int no_descriptor(struct rpc_transport *t)
     return -1;
 }
 
-static void test_endless_and_trickling_services(void **state)
+static void test_endless_and_trickling_services(_unused_ void **state)
 {
     static const struct rpc_transport_methods methods = {
         .receive = receive_endlessly, .send = send_one_byte, .take_descriptor = no_descriptor};
@@ -568,7 +538,6 @@ static void test_endless_and_trickling_services(void **state)
     struct client_answer answer = {.fd = -1};
     struct pdu_header h;
     bool sent = false;
-    (void)state;
     pdu_response_encode(&endless, PDU_MAX_FRAGMENT, 1, 0, stub, sizeof(stub));
     endless.data[3] = PDU_FIRST;
     assert_int_equal(client_send(&c, &endless, 0, &sent), -EAGAIN);
@@ -592,29 +561,26 @@ static void test_endless_and_trickling_services(void **state)
 }
 
 /* NOT_ENOUGH_MEMORY promises that the service has not got the request. */
-static void test_without_memory(void **state)
+static void test_without_memory(_unused_ void **state)
 {
     for (unsigned n = 1;; n++) {
-        struct rpc_client *client = NULL;
         uint8_t got[1000];
         answer_name(CALLS, 5840, 2);
         fail_allocation(n);
-        uint32_t error = try_connect(&client, NULL);
+        uint32_t error = try_connect(NULL);
         if (error == 0)
-            error = ask_name(client);
+            error = ask_name();
         const bool has_failed = allocation_has_failed();
         const ssize_t size = recv(script[CALLS].service, got, sizeof(got), MSG_DONTWAIT);
         const bool has_asked = size > PDU_HEADER_SIZE && size > got[8]; /* more than the bind */
         if (client && !has_asked)
             assert_false(rpc_client_broken(client));
-        rpc_client_unref(client);
         assert_int_equal(error, !has_failed ? 0
                                 : has_asked ? ERR_RPC_S_CALL_FAILED
                                             : ERR_NOT_ENOUGH_MEMORY);
         if (!has_failed)
             return;
-        tear_down(state);
-        set_up(state);
+        reset_script();
     }
 }
 

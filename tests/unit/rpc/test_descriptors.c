@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <dirent.h>
 #include <fcntl.h>
 #include <linux/fuse.h>
 #include <netinet/in.h>
@@ -8,37 +7,65 @@
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "base/macro.h"
-#include "raw_client.h"
-#include "rpc/pdu.h"
-#include "rpc/rpc_interface.h"
-#include "rpc/transport.h"
+#include "echo_server.h"
 #include "support/connect.h"
-#include "support/test.h"
+#include "support/count.h"
 
 /* Descriptors that programs send without being asked: the server has to close them all. */
 
-static void test_descriptors_unasked(void **state)
+#define MAX_SENT 253 /* the kernel's limit */
+
+/* Sends the bytes, and with them `count` descriptors: `first`, then `others`. */
+static ssize_t send_many(int fd, const struct buffer *b, int first, int others, unsigned count)
 {
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    struct pdu_bind bind = a_bind(0);
-    struct pdu_header h;
+    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(MAX_SENT * sizeof(int))] = {0};
+    struct iovec io = {.iov_base = b->data, .iov_len = b->size};
+    struct msghdr message = {.msg_iov = &io,
+                             .msg_iovlen = 1,
+                             .msg_control = control,
+                             .msg_controllen = CMSG_SPACE(count * sizeof(int))};
+    struct cmsghdr *c = CMSG_FIRSTHDR(&message);
+
+    c->cmsg_level = SOL_SOCKET;
+    c->cmsg_type = SCM_RIGHTS;
+    c->cmsg_len = CMSG_LEN(count * sizeof(int));
+    for (unsigned i = 0; i < count; i++)
+        memcpy(CMSG_DATA(c) + i * sizeof(int), i == 0 ? &first : &others, sizeof(int));
+    return sendmsg(fd, &message, MSG_NOSIGNAL);
+}
+
+static struct buffer *name_request(void)
+{
+    struct buffer *b = pdu();
+    pdu_request_encode(b, 5000, 2, CONTEXT_ID, CMRP_OPNUM_GetClusterName, NULL, 0);
+    return b;
+}
+
+/* Sends `count` descriptors: `first` unless it is -1, and then those of a pipe. Checks that the server ends the connection
+ * and closes the pipe. */
+static void expect_closed(int first, unsigned count)
+{
+    _cleanup_close_ int fd = connect_client(0);
+    const struct buffer *b = name_request();
     int ends[2];
-    char byte;
 
     assert_int_equal(pipe2(ends, O_CLOEXEC), 0);
-    do_bind(f->raw, &bind);
-    pdu_request_encode(&b, 5840, 2, 7, CMRP_OPNUM_GetClusterName, NULL, 0);
-    assert_int_equal(f->raw->methods->send(f->raw, b.data, b.size, ends[1]), b.size);
+    assert_int_equal(send_many(fd, b, first < 0 ? ends[1] : first, ends[1], count), b->size);
     close(ends[1]);
-    assert_int_equal(hear(f->raw, &b, &h), -1);   /* the server reads no more from the sender */
-    assert_int_equal(read(ends[0], &byte, 1), 0); /* the server's copy is closed as well */
+    assert_int_equal(hear(fd), ENDED);
+    assert_int_equal(poll(&(struct pollfd){.fd = ends[0], .events = POLLIN}, 1, 10000), 1);
+    assert_int_equal(read(ends[0], &(char){0}, 1), 0);
     close(ends[0]);
+}
+
+static void test_descriptors_unasked(_unused_ void **state)
+{
+    expect_closed(-1, 1);
+    expect_closed(-1, MAX_SENT);
+    expect_served();
 }
 
 /* Returns a socket with unsent data for a peer that does not read. Closing its last descriptor takes ten minutes. */
@@ -69,139 +96,61 @@ static int lingering_socket(int *ret_other)
 }
 
 /* Sends the bytes, and the descriptor with those from `at` on. The server then has its only copy. */
-static void give_away(const struct echo_server *s, struct rpc_transport *t, const struct buffer *b,
-                      size_t at, int fd)
+static void give_away(int connection, const struct buffer *b, size_t at, int fd)
 {
-    int status;
+    const struct buffer rest = {.data = b->data + at, .size = b->size - at};
 
-    assert_return_code(kill(s->pid, SIGSTOP), 0);
-    assert_int_equal(waitpid(s->pid, &status, WUNTRACED), s->pid);
-    if (at > 0)
-        assert_int_equal(t->methods->send(t, b->data, at, -1), at);
-    assert_int_equal(t->methods->send(t, b->data + at, b->size - at, fd), b->size - at);
+    assert_return_code(kill(echo.pid, SIGSTOP), 0);
+    assert_int_equal(waitpid(echo.pid, NULL, WUNTRACED), echo.pid);
+    assert_int_equal(send(connection, b->data, at, 0), at);
+    assert_int_equal(send_many(connection, &rest, fd, fd, 1), rest.size);
     close(fd);
-    assert_return_code(kill(s->pid, SIGCONT), 0);
+    assert_return_code(kill(echo.pid, SIGCONT), 0);
 }
 
-static void expect_served(const struct echo_server *s)
+static void test_descriptors_that_linger(_unused_ void **state)
 {
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct cmrp_GetClusterName name = {0};
-    struct rpc_client *other;
+    enum { WITH_BIND, WITH_HALF_A_HEADER, WITH_REQUEST, NEVER_READ, WAYS };
+    const struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
 
-    assert_int_equal(connect_unix(s->path, &other), 0);
-    assert_int_equal(rpc_client_call(other, &rpc_cmrp, &cmrp_op_GetClusterName, &name, &arena), 0);
-    rpc_client_unref(other);
-}
-
-/* With a bind, with bytes that begin nothing, with a request, and never read. */
-static void test_descriptors_that_linger(void **state)
-{
-    struct fixture *f = *state;
-
-    for (unsigned i = 0; i < 4; i++) {
-        _cleanup_(buffer_fini) struct buffer b = {0}, answer = {0};
-        struct pdu_bind bind = a_bind(0);
-        struct rpc_transport *t;
-        struct pdu_header h;
+    for (unsigned way = 0; way < WAYS; way++) {
         int other, fd = lingering_socket(&other);
+        const int connection = way == WITH_REQUEST ? connect_client(0) : connect_only();
+        struct buffer *b = way == WITH_REQUEST ? name_request() : pdu();
 
-        assert_int_equal(rpc_transport_unix_connect(f->server.path, 0, -1, &t), 0);
-        if (i == 2)
-            do_bind(t, &bind);
-        if (i == 2)
-            pdu_request_encode(&b, 5840, 2, 7, CMRP_OPNUM_GetClusterName, NULL, 0);
-        else
-            pdu_bind_encode(&b, 1, &bind);
-        if (i == 3)
-            b.data[0] = 4; /* another protocol: what comes after the header stays unread */
-        if (i == 1)
-            b.size = 10;
-        give_away(&f->server, t, &b, i == 3 ? PDU_HEADER_SIZE : 0, fd);
-        assert_int_equal(hear(t, &answer, &h), -1);
-        t->methods->destroy(t);
-        expect_served(&f->server);
+        if (way != WITH_REQUEST)
+            pdu_bind_encode(b, 1, &bind);
+        if (way == NEVER_READ)
+            b->data[0] = 4; /* another protocol: what comes after the header stays unread */
+        if (way == WITH_HALF_A_HEADER)
+            b->size = 10;
+        give_away(connection, b, way == NEVER_READ ? PDU_HEADER_SIZE : 0, fd);
+        assert_int_equal(hear(connection), ENDED);
+        close(connection);
+        expect_served();
         close(other);
     }
 }
 
-#define MAX_SENT 253 /* the kernel's */
-
-/* `b`, and with it `count` descriptors: `first`, then `others`. */
-static ssize_t send_many(struct rpc_transport *t, const struct buffer *b, int first, int others,
-                         unsigned count)
-{
-    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(MAX_SENT * sizeof(int))] = {0};
-    struct iovec io = {.iov_base = b->data, .iov_len = b->size};
-    struct msghdr message = {.msg_iov = &io,
-                             .msg_iovlen = 1,
-                             .msg_control = control,
-                             .msg_controllen = CMSG_SPACE(count * sizeof(int))};
-    struct cmsghdr *c = CMSG_FIRSTHDR(&message);
-
-    c->cmsg_level = SOL_SOCKET;
-    c->cmsg_type = SCM_RIGHTS;
-    c->cmsg_len = CMSG_LEN(count * sizeof(int));
-    for (unsigned i = 0; i < count; i++)
-        memcpy(CMSG_DATA(c) + i * sizeof(int), i == 0 ? &first : &others, sizeof(int));
-    return sendmsg(t->methods->fd(t), &message, MSG_NOSIGNAL);
-}
-
-/* The server closes what comes after `first` (-1: nothing before), too. */
-static void expect_closed(const struct echo_server *s, int first)
-{
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    struct pdu_bind bind = a_bind(0);
-    struct rpc_transport *t;
-    struct pdu_header h;
-    struct pollfd end;
-    int ends[2];
-    char byte;
-
-    assert_int_equal(rpc_transport_unix_connect(s->path, 0, -1, &t), 0);
-    do_bind(t, &bind);
-    assert_int_equal(pipe2(ends, O_CLOEXEC), 0);
-    pdu_request_encode(&b, 5840, 2, 8, PRIVATE_OPNUM_OpenPortTable, NULL, 0);
-    assert_int_equal(send_many(t, &b, first < 0 ? ends[1] : first, ends[1], MAX_SENT), b.size);
-    close(ends[1]);
-    assert_int_equal(hear(t, &b, &h), -1);
-    end = (struct pollfd){.fd = ends[0], .events = POLLIN};
-    assert_int_equal(poll(&end, 1, 10000), 1);
-    assert_int_equal(read(ends[0], &byte, 1), 0);
-    close(ends[0]);
-    t->methods->destroy(t);
-}
-
-static void test_many_descriptors_end_the_connection(void **state)
-{
-    struct fixture *f = *state;
-
-    expect_closed(&f->server, -1);
-    expect_served(&f->server);
-}
-
 /* One in a connection that is never read, itself in one. */
-static void test_descriptors_after_one_that_lingers(void **state)
+static void test_descriptors_after_one_that_lingers(_unused_ void **state)
 {
-    struct fixture *f = *state;
+    _cleanup_close_ int connection = connect_only();
     const struct buffer byte = {.data = (uint8_t *)"x", .size = 1};
     int other, fd = lingering_socket(&other);
 
     for (unsigned depth = 0; depth < 3; depth++) {
         int ends[2];
-        struct rpc_transport *t;
 
         assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends), 0);
-        t = rpc_transport_unix(ends[0], NULL);
-        assert_int_equal(t->methods->send(t, byte.data, byte.size, fd), 1);
+        assert_int_equal(send_many(ends[0], &byte, fd, fd, 1), 1);
         close(fd);
         close(ends[0]);
-        free(t);
         fd = ends[1];
     }
-    give_away(&f->server, f->raw, &byte, 0, fd);
-    f->raw->methods->shut_down(f->raw);
-    expect_closed(&f->server, -1);
+    give_away(connection, &byte, 0, fd);
+    shutdown(connection, SHUT_RDWR);
+    expect_closed(-1, MAX_SENT);
     close(other);
 }
 
@@ -263,90 +212,73 @@ static pid_t serve_file(const char *path)
     return pid;
 }
 
-/* "fd" or "task" */
-static unsigned count_of(const struct echo_server *s, const char *what)
-{
-    char path[64];
-    unsigned count = 0;
-
-    snprintf(path, sizeof(path), "/proc/%d/%s", (int)s->pid, what);
-    DIR *d = opendir(path);
-    assert_non_null(d);
-    while (readdir(d))
-        count++;
-    closedir(d);
-    return count;
-}
-
-static bool is_welcome(const struct echo_server *s)
+static bool is_welcome(void)
 {
     struct rpc_client *c;
 
-    if (connect_unix(s->path, &c) != 0)
+    if (connect_unix(echo.path, &c) != 0)
         return false;
     rpc_client_unref(c);
     return true;
 }
 
-/* Sends it until the server has too many of this process: each takes a thread. */
-static void send_unclosable(const struct echo_server *s, int fd)
+/* Counts the server's entries of "fd" or "task". */
+static size_t count_of(const char *directory)
 {
-    _cleanup_(buffer_fini) struct buffer b = {0}, answer = {0};
-    struct pdu_bind bind = a_bind(0);
-    struct rpc_transport *before, *t;
-    struct pdu_header h;
+    char pattern[64];
 
-    assert_int_equal(rpc_transport_unix_connect(s->path, 0, -1, &before), 0);
-    do_bind(before, &bind);
-    pdu_request_encode(&b, 5840, 2, 7, CMRP_OPNUM_GetClusterName, NULL, 0);
-    expect_closed(s, fd);
-    while (count_of(s, "task") < 300) {
-        assert_int_equal(rpc_transport_unix_connect(s->path, 0, -1, &t), 0);
-        send_many(t, &b, fd, fd, MAX_SENT);
-        assert_int_equal(hear(t, &answer, &h), -1);
-        t->methods->destroy(t);
-    }
-
-    assert_false(is_welcome(s));
-    /* It is still heard where it is connected, but may send no more descriptors. */
-    say(before, &b);
-    assert_int_equal(hear(before, &answer, &h), PDU_RESPONSE);
-    assert_int_equal(before->methods->send(before, b.data, b.size, STDIN_FILENO), b.size);
-    assert_int_equal(hear(before, &answer, &h), -1);
-    before->methods->destroy(before);
+    snprintf(pattern, sizeof(pattern), "/proc/%d/%s/*", (int)echo.pid, directory);
+    return count_paths(pattern);
 }
 
-static void test_descriptors_that_cannot_be_closed(void **state)
+/* Sends the descriptor until the server has too many of this process: each takes a thread. */
+static void send_unclosable(int fd)
 {
-    const struct fixture *f = *state;
-    const struct echo_server *s = &f->server;
-    struct pdu_bind bind = a_bind(0);
+    _cleanup_close_ int before = connect_client(0);
+
+    expect_closed(fd, MAX_SENT);
+    while (count_of("task") < 298) {
+        _cleanup_close_ int connection = connect_only();
+        send_many(connection, name_request(), fd, fd, MAX_SENT);
+        assert_int_equal(hear(connection), ENDED);
+    }
+
+    assert_false(is_welcome());
+    /* The process is still heard where it is connected, but may send no more descriptors. */
+    send_pdu(before, name_request());
+    assert_int_equal(hear(before), PDU_RESPONSE);
+    assert_true(send_many(before, name_request(), STDIN_FILENO, -1, 1) > 0);
+    assert_int_equal(hear(before), ENDED);
+}
+
+static void test_descriptors_that_cannot_be_closed(_unused_ void **state)
+{
     int sent[2], ended[2], status;
     char path[64], byte = 0;
 
-    snprintf(path, sizeof(path), "%s/file", s->directory);
+    snprintf(path, sizeof(path), "%s/file", echo.directory);
     pid_t program = serve_file(path);
     if (program < 0)
         skip();
-    do_bind(f->raw, &bind);
-    unsigned before = count_of(s, "fd");
+    const int connection = connect_client(0);
+    const size_t before = count_of("fd");
     assert_return_code(pipe2(sent, O_CLOEXEC), errno);
     assert_return_code(pipe2(ended, O_CLOEXEC), errno);
     pid_t sender = fork();
     if (sender == 0) {
         close(ended[1]);
-        send_unclosable(s, open(path, O_RDONLY | O_CLOEXEC));
+        send_unclosable(open(path, O_RDONLY | O_CLOEXEC));
         assert_int_equal(write(sent[1], &byte, 1), 1);
         assert_int_equal(read(ended[0], &byte, 1), 0);
-        while (!is_welcome(s))
+        while (!is_welcome())
             sched_yield();
         _exit(0);
     }
     close(sent[1]);
     assert_int_equal(read(sent[0], &byte, 1), 1);
-    expect_served(s);
-    expect_closed(s, -1);
-    while (count_of(s, "fd") > before)
+    expect_served();
+    expect_closed(-1, MAX_SENT);
+    while (count_of("fd") > before)
         sched_yield();
 
     kill(program, SIGKILL);
@@ -356,20 +288,26 @@ static void test_descriptors_that_cannot_be_closed(void **state)
     assert_int_equal(status, 0);
     assert_return_code(umount2(path, MNT_DETACH), errno);
     unlink(path);
+    close(connection);
     close(sent[0]);
     close(ended[0]);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
+static int set_up(_unused_ void **state)
+{
+    echo_server_start((struct echo_options){.kernel_passes_descriptors = true});
+    return 0;
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, echo_server_stop)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CASE(test_descriptors_unasked),
-        CASE(test_descriptors_that_linger),
-        CASE(test_many_descriptors_end_the_connection),
-        CASE(test_descriptors_after_one_that_lingers),
-        CASE(test_descriptors_that_cannot_be_closed),
+        TEST(test_descriptors_unasked),
+        TEST(test_descriptors_that_linger),
+        TEST(test_descriptors_after_one_that_lingers),
+        TEST(test_descriptors_that_cannot_be_closed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -100,7 +100,7 @@ static void expect_lack_of_memory_reported(const struct stub *s, const struct bu
     }
 }
 
-static void test_each_type_has_its_form(void **state)
+static void test_each_type_has_its_form(_unused_ void **state)
 {
     const struct stub stubs[] = {
         STUB(OpenResource, IN, "2 =0 2 .61000000", .name = "a"),
@@ -113,6 +113,8 @@ static void test_each_type_has_its_form(void **state)
         STUB(SetResourceDependencyExpression, IN, "H P 'e", .expression = "e"),
         STUB(SetResourceDependencyExpression, IN, "H 0", .expression = NULL),
         STUB(SetValue, IN, "H 'n 7 3 .61626300 =3", .value_name = "n", 7, BYTES("abc", 0)),
+        STUB(ResourceControl, IN, "H 7 P 3 .61626300 =3 9", .code = 7, BYTES("abc", 0),
+             .output.capacity = 9),
         STUB(ResourceControl, IN, "H 7 0 =0 9", .code = 7, .output.capacity = 9),
         STUB(ResourceControl, OUT, "9 =0 2 .61620000 =2 3 4 5", .output = BYTES("ab", 9), 3, 4, 5),
         STUB(QueryValue, OUT, "7 =5 .6162000000000000 3 4 5", .type = 7, BYTES("ab", 5), 3, 4, 5),
@@ -158,7 +160,6 @@ static void test_each_type_has_its_form(void **state)
         STUB(GetNotifyV2, OUT, "P 1 0 0 0 0 0 0 0 =0 0 0 0 0 =1 0",
              .notifications = {&(struct rpc_notification_v2){0}, 1}),
     };
-    (void)state;
     for (const struct stub *s = stubs; s < stubs + ARRAY_SIZE(stubs); s++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         assert_int_equal(ndr_encode(s->op, s->direction, s->args, &b), 0);
@@ -171,11 +172,15 @@ static void test_each_type_has_its_form(void **state)
     }
 }
 
-static void test_what_is_read_and_what_is_not(void **state)
+static void test_what_is_read_and_what_is_not(_unused_ void **state)
 {
     const struct stub malformed[] = {
         STUB(OpenResource, IN, "1 0 2 .61000000", 0),
         STUB(OpenResource, IN, "0 0 0", 0),
+        STUB(OpenResource, IN, "1 0 1 .64000000", 0),
+        STUB(OpenResource, IN, "2 0 2 .00000000", 0),
+        STUB(OpenResource, IN, "2 0 2 .3dd80000", 0),
+        STUB(SetGroupNodeList, IN, "H P 3 .3100000032000000 3", .result = 0),
         STUB(OpenResource, IN, "2 0 2 .61000001", 0),
         STUB(QueryValue, IN, "H 'n 4000001", .type = 0),
         STUB(ResourceControl, OUT, "9 0 2 .61620000 2 0 0 0", .output.capacity = 1),
@@ -195,7 +200,6 @@ static void test_what_is_read_and_what_is_not(void **state)
         STUB(SetGroupNodeList, IN, "H P 1 .61000000 1", .result = 0),
         STUB(SetGroupNodeList, IN, "H P 2 .00010000 2", .result = 0),
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(malformed); i++)
         if (decode_words(&malformed[i], NO_REPEAT) != -EBADMSG)
             fail_msg("%s is read", malformed[i].words);
@@ -204,10 +208,12 @@ static void test_what_is_read_and_what_is_not(void **state)
             fail_msg("%s is not read", valid[i].words);
 }
 
-static void test_what_cannot_be_written(void **state)
+static void test_what_cannot_be_written(_unused_ void **state)
 {
     const struct stub stubs[] = {
         STUB(OpenResource, IN, "no UTF-8", .name = "\xff"),
+        STUB(OpenResource, IN, "no name", .name = NULL),
+        STUB(ResourceControl, OUT, "too little room", .output = BYTES("ab", 1)),
         STUB(SetValue, IN, "no data", .value_name = "n", .data.size = 1),
         STUB(ExecuteBatch, IN, "no batch", .batch.size = 1),
         STUB(QueryValue, IN, "too much", .value_name = "n", .data.capacity = RPC_MAX_BYTES + 1),
@@ -226,7 +232,6 @@ static void test_what_cannot_be_written(void **state)
         STUB(GetNotifyV2, OUT, "no buffer",
              .notifications = {&(struct rpc_notification_v2){.buffer.size = 1}, 1}),
     };
-    (void)state;
     for (const struct stub *s = stubs; s < stubs + ARRAY_SIZE(stubs); s++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         if (ndr_encode(s->op, s->direction, s->args, &b) != -EINVAL)
@@ -234,12 +239,11 @@ static void test_what_cannot_be_written(void **state)
     }
 }
 
-static void test_the_longest_list_of_texts(void **state)
+static void test_the_longest_list_of_texts(_unused_ void **state)
 {
     static char text[RPC_MAX_STRING_UNITS];
     const struct stub s = STUB(SetGroupNodeList, IN, "", .nodes = {(char *[]){text}, 1});
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     memset(text, 'x', RPC_MAX_STRING_UNITS - 1);
     assert_int_equal(ndr_encode(s.op, RPC_IN, s.args, &b), -EINVAL);
     text[RPC_MAX_STRING_UNITS - 2] = '\0';
@@ -253,7 +257,7 @@ static void test_the_longest_list_of_texts(void **state)
 
 /* A count gets memory only if it is within the limit, and the stub has the bytes for so many entries. The arena refuses that
  * memory, so the result shows whether the decoder has asked for it. */
-static void test_a_false_count_gets_no_memory(void **state)
+static void test_a_false_count_gets_no_memory(_unused_ void **state)
 {
     const struct {
         struct stub head; /* `=` marks the count */
@@ -274,7 +278,6 @@ static void test_a_false_count_gets_no_memory(void **state)
                  {RPC_MAX_ENTRIES, 1, -EBADMSG},
                  {RPC_MAX_ENTRIES + 1, 0, -EBADMSG}};
     _cleanup_free_ uint8_t *bytes = calloc(RPC_MAX_ENTRIES + 2, 48);
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
         const bool has_limit = lists[i].entry_size > 1;
         for (size_t k = 0; k < ARRAY_SIZE(cases) - !has_limit; k++) {
@@ -291,14 +294,13 @@ static void test_a_false_count_gets_no_memory(void **state)
 }
 
 /* Samba's IDL has one byte for the last flag of some requests. */
-static void test_a_last_flag_may_be_short(void **state)
+static void test_a_last_flag_may_be_short(_unused_ void **state)
 {
     static const struct {
         const char *words;
         int result;
         uint32_t force;
     } cases[] = {{"H", -EBADMSG}, {"H .07", 0, 7}, {"H .070101", 0, 7}, {"H 107", 0, 0x107}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         struct cmrp_DeleteGroup a = {0};
@@ -309,7 +311,7 @@ static void test_a_last_flag_may_be_short(void **state)
     }
 }
 
-static void test_reasons(void **state)
+static void test_reasons(_unused_ void **state)
 {
     static const char *const cases[][2] = {{".6162 2 59485721", "ab"}, {"7 .61ff 2 59485721", "a?"},
                                            {"0 59485721", ""},         {".6162 3 59485721", NULL},
@@ -317,7 +319,6 @@ static void test_reasons(void **state)
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     _cleanup_(buffer_fini) struct buffer b = {0};
     char text[NDR_REASON_MAX + 2] = "";
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         make_bytes(cases[i][0], NO_REPEAT, &b);
         assert_true(text_equal(ndr_read_reason(b.data, b.size, &arena), cases[i][1]));
@@ -346,10 +347,9 @@ static void test_reasons(void **state)
 #define CONTEXT "10004 5 0 0 0 70006 "
 #define REFUSAL "9f0b3c52 4a776d1e 415e2b8c 360fa9d7"
 
-static void test_each_pdu_has_its_form(void **state)
+static void test_each_pdu_has_its_form(_unused_ void **state)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     pdu_bind_encode(&b, 7, &(struct pdu_bind){1, 2, 3, 1, {{4, {5}, 6, 7}}});
     expect_bytes(&b, BIND CONTEXT NDR32);
     pdu_bind_ack_encode(&b, PDU_BIND_ACK, 7, &(struct pdu_bind_ack){1, 2, 3, 2, {{0, 0}, {2, 1}}});
@@ -400,7 +400,7 @@ static void describe_pdu(struct buffer *b, char out[200])
     }
 }
 
-static void test_pdus_of_other_implementations(void **state)
+static void test_pdus_of_other_implementations(_unused_ void **state)
 {
     static const char *const cases[][2] = {
         {BIND CONTEXT NDR32, "1 2 3 1: 4 5 6.7 1"},
@@ -409,6 +409,8 @@ static void test_pdus_of_other_implementations(void **state)
         {BIND CONTEXT "8a885d04 11c91ceb 0008e89f 6048102b 1", "1 2 3 1: 4 5 6.7 0"},
         {BIND "20004 5 0 0 0 70006 " FEATURES " 1 " NDR32, "1 2 3 1: 4 5 6.7 1"},
         {BIND "20004 5 0 0 0 70006 " NDR32 " " FEATURES " 1", "1 2 3 1: 4 5 6.7 1"},
+        {BIND "20004 5 0 0 0 70006 H " NDR32, "1 2 3 1: 4 5 6.7 1"},
+        {BIND "20004 5 0 0 0 70006 " NDR32 " H", "1 2 3 1: 4 5 6.7 1"},
         {BIND CONTEXT FEATURES, "malformed"},
         {".05000b03 10 0 7 20001 3 0", "malformed"},
         {".05000b03 10 0 7 20001 3 11 H H H H H H H H H H H H H H H H H H H H H", "malformed"},
@@ -425,7 +427,6 @@ static void test_pdus_of_other_implementations(void **state)
         {".05000003 10 10000 7 3 20001 .6162", "malformed"},
         {".05000003 10 0 7 3 .010002", "malformed"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         char text[200];
@@ -436,7 +437,7 @@ static void test_pdus_of_other_implementations(void **state)
     }
 }
 
-static void test_headers(void **state)
+static void test_headers(_unused_ void **state)
 {
     static const struct {
         const char *words;
@@ -453,7 +454,6 @@ static void test_headers(void **state)
         {".05000203 10 f 7", -EBADMSG},
         {".05000203 10 50014 7", -EBADMSG},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         struct pdu_header h = {0};

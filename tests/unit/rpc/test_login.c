@@ -13,6 +13,7 @@
 #include "rpc/rpc_interface.h"
 #include "support/no_memory.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
 enum step { FIND_CACHE = 1, FIND_PRINCIPAL, BEGIN_LOGIN, FINISH_LOGIN, UNSEAL, SEAL };
 
@@ -94,8 +95,7 @@ __attribute__((visibility("default"))) const struct kerberos_module clusport_ker
     find_cache, find_principal, begin_login, finish_login, seal, unseal, end_login};
 
 /* The module "self" is this program. No other one exists. */
-__typeof__(dlopen) __real_dlopen, __wrap_dlopen;
-void *__wrap_dlopen(const char *path, int flags)
+WRAP(void *, dlopen, const char *path, int flags)
 {
     return __real_dlopen(strcmp(path, "self") == 0 ? NULL : "/nonexistent/module.so", flags);
 }
@@ -159,11 +159,10 @@ static uint32_t log_in(struct rpc_login *login)
     return error;
 }
 
-static void test_finding_the_user(void **state)
+static void test_finding_the_user(_unused_ void **state)
 {
     char reason[RPC_LOGIN_REASON_SIZE];
     struct kerberos_user user;
-    (void)state;
     setenv("CLUSPORT_KERBEROS_MODULE", "other", 1);
     assert_int_equal(rpc_find_kerberos_user(&user, reason), ERR_RPC_S_SERVER_UNAVAILABLE);
     assert_non_null(strstr(reason, "install it (/nonexistent/module.so"));
@@ -180,7 +179,7 @@ static void test_finding_the_user(void **state)
     assert_int_equal(rpc_find_kerberos_user(&user, reason), ERR_NOT_ENOUGH_MEMORY);
 }
 
-static void test_answers_of_the_node(void **state)
+static void test_answers_of_the_node(_unused_ void **state)
 {
     enum { DENIED = ERR_ACCESS_DENIED, GONE = ERR_RPC_S_SERVER_UNAVAILABLE };
     static const struct {
@@ -204,7 +203,6 @@ static void test_answers_of_the_node(void **state)
     };
     char expected[128];
     struct rpc_login login;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         write_answers(cases[i].answers);
         failing = cases[i].failing;
@@ -225,13 +223,12 @@ static void test_answers_of_the_node(void **state)
     }
 }
 
-static void test_no_connection(void **state)
+static void test_no_connection(_unused_ void **state)
 {
     struct rpc_login login = {.user = &ann, .host = "n1"};
     struct rpc_client_options o = {.path = "no address", .cancel_fd = -1, .login = &login};
     struct rpc_client *client;
     struct rlimit usual;
-    (void)state;
     assert_int_equal(rpc_client_connect(&o, &client), ERR_RPC_S_SERVER_UNAVAILABLE);
     assert_string_equal(login.reason, "n1 at no address cannot be reached: Invalid argument");
     o.path = address;
@@ -242,11 +239,10 @@ static void test_no_connection(void **state)
     assert_int_equal(error, ERR_TOO_MANY_OPEN_FILES);
 }
 
-static void test_without_memory(void **state)
+static void test_without_memory(_unused_ void **state)
 {
     struct rpc_login login;
     uint32_t error;
-    (void)state;
     failing = 0;
     write_answers("aA");
     for (unsigned n = 1;; n++) {
@@ -297,7 +293,7 @@ static int lowest_free_descriptors(void)
     return a + b + c + d;
 }
 
-static void test_followed_answers(void **state)
+static void test_followed_answers(_unused_ void **state)
 {
     static const struct {
         const char *answers, *taken;
@@ -318,7 +314,6 @@ static void test_followed_answers(void **state)
         {"aA1", "", ERR_RPC_S_CALL_FAILED, true, UNSEAL},
     };
     const int lowest = lowest_free_descriptors();
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const bool is_silent = cases[i].result == ERR_TIMEOUT;
         struct rpc_client *client = client_with_answers(cases[i].answers, is_silent ? 10 : 0);
@@ -337,9 +332,8 @@ static void test_followed_answers(void **state)
 }
 
 /* A call that was not sent for lack of memory leaves the connection to the other calls. */
-static void test_calls_without_memory(void **state)
+static void test_calls_without_memory(_unused_ void **state)
 {
-    (void)state;
     for (unsigned n = 1, has_failed = true; has_failed; n++) {
         struct rpc_client *client = client_with_answers("aA1", 0);
         fail_allocation(n);
@@ -356,12 +350,11 @@ static void test_calls_without_memory(void **state)
 }
 
 /* The node takes fragments of 5840 bytes, including the seal. */
-static void test_fragments_leave_room_for_the_seal(void **state)
+static void test_fragments_leave_room_for_the_seal(_unused_ void **state)
 {
     static uint8_t bytes[8000];
     struct cmrp_ResourceControl a = {.input = {.data = bytes, .size = sizeof(bytes)}};
     struct rpc_client *client = client_with_answers("aAh", 0);
-    (void)state;
     largest_sealed = 0;
     assert_int_equal(rpc_client_call(client, &rpc_cmrp, &cmrp_op_ResourceControl, &a, NULL),
                      ERR_INVALID_HANDLE);
@@ -375,10 +368,9 @@ static bool is_given(const void *context)
     return context;
 }
 
-static void test_attending(void **state)
+static void test_attending(_unused_ void **state)
 {
     struct rpc_client *client = client_with_answers("aA", 0);
-    (void)state;
     assert_int_equal(rpc_client_attend(client, NULL, is_given, client), 0);
     assert_int_equal(rpc_client_attend(client, &(struct timespec){0}, is_given, NULL), -ETIMEDOUT);
     rpc_client_close(client);

@@ -28,34 +28,7 @@ static int ends[2];
         assert_false(client_is_past(end_));                                                        \
     }
 
-/* ---- the transport ---- */
-
-static int pair_fd(_unused_ const struct rpc_transport *t)
-{
-    return ends[0];
-}
-
-static ssize_t pair_receive(_unused_ struct rpc_transport *t, void *data, size_t size)
-{
-    return read(ends[0], data, size);
-}
-
-static ssize_t pair_send(_unused_ struct rpc_transport *t, const void *data, size_t size,
-                         _unused_ int descriptor)
-{
-    const ssize_t n = send(ends[0], data, size, MSG_NOSIGNAL);
-    return n < 0 ? -errno : n;
-}
-
-static void pair_shut_down(_unused_ struct rpc_transport *t)
-{
-    shutdown(ends[0], SHUT_RDWR);
-}
-
-static int no_descriptor(_unused_ struct rpc_transport *t)
-{
-    return -1;
-}
+/* ---- the other end ---- */
 
 static void encode_answer(struct buffer *out, uint32_t call_id, uint8_t value, bool is_last)
 {
@@ -74,6 +47,7 @@ static void send_answer(uint32_t call_id, uint8_t value, bool is_last)
 /* ---- the threads ---- */
 
 struct caller {
+    struct buffer request;
     struct client_answer answer;
     pthread_t thread;
     uint32_t id, error;
@@ -104,8 +78,8 @@ static void *run_call(void *argument)
 {
     struct caller *c = argument;
     bool sent;
-    c->error = multiplexer_exchange(&m, &(struct client_request){.stub = &(struct buffer){0}},
-                                    &c->answer, &sent);
+    c->error =
+        multiplexer_exchange(&m, &(struct client_request){.stub = &c->request}, &c->answer, &sent);
     c->has_returned = true;
     return NULL;
 }
@@ -175,15 +149,10 @@ static void let_follower_rest(void)
 
 static int set_up(_unused_ void **state)
 {
-    static const struct rpc_transport_methods methods = {.fd = pair_fd,
-                                                         .receive = pair_receive,
-                                                         .send = pair_send,
-                                                         .shut_down = pair_shut_down,
-                                                         .take_descriptor = no_descriptor};
-    static struct rpc_transport transport = {.methods = &methods};
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
-    connection = (struct client_connection){
-        .transport = &transport, .fd = ends[0], .max_sent = PDU_MAX_FRAGMENT};
+    connection = (struct client_connection){.transport = rpc_transport_unix(ends[0], NULL),
+                                            .fd = ends[0],
+                                            .max_sent = PDU_MAX_FRAGMENT};
     multiplexer_init(&m, &connection);
     m.follower_look_ms = NEVER_MS;
     taken.count = 0;
@@ -202,7 +171,7 @@ static int tear_down(_unused_ void **state)
 {
     multiplexer_fini(&m);
     buffer_fini(&connection.input);
-    close(ends[0]);
+    connection.transport->methods->destroy(connection.transport);
     close(ends[1]);
     return 0;
 }
@@ -294,22 +263,11 @@ static void the_follower_takes_over_for_another_call(_unused_ void **state)
     expect_follower_to_take_over();
 }
 
-static void *send_much(void *argument)
-{
-    static uint8_t stub[1u << 20];
-    struct caller *c = argument;
-    bool sent;
-    c->error = multiplexer_exchange(
-        &m, &(struct client_request){.stub = &(struct buffer){.data = stub, .size = sizeof(stub)}},
-        &c->answer, &sent);
-    c->has_returned = true;
-    return NULL;
-}
-
 static void the_follower_receives_during_a_long_send(_unused_ void **state)
 {
-    struct caller other = {.answer.fd = -1};
-    assert_int_equal(pthread_create(&other.thread, NULL, send_much, &other), 0);
+    static uint8_t stub[1u << 20];
+    struct caller other = {.request = {.data = stub, .size = sizeof(stub)}, .answer.fd = -1};
+    assert_int_equal(pthread_create(&other.thread, NULL, run_call, &other), 0);
     expect_follower_to_take_over();
     shutdown(ends[1], SHUT_RDWR);
     assert_int_not_equal(end_call(&other), 0);

@@ -2,17 +2,17 @@
 #include "base/macro.h"
 #include "rpc/ndr.h"
 #include "rpc/rpc_interface.h"
+#include "support/rounds.h"
 #include "support/test.h"
 
 /* Every operation, both directions: what is written is read back the same, no prefix of it is taken
  * for the whole, and no damage does worse than fail. */
 
-static uint64_t seed;
+static struct test_random generator;
 
 static uint32_t rnd(uint32_t below)
 {
-    seed = seed * 6364136223846793005u + 1442695040888963407u;
-    return (uint32_t)(seed >> 33) % below;
+    return random_below(&generator, below);
 }
 
 static char *rnd_text(struct rpc_arena *a)
@@ -256,12 +256,11 @@ static void round_trip(const struct rpc_op *op, enum rpc_direction direction)
     }
 }
 
-static void test_every_operation(void **state)
+static void test_every_operation(_unused_ void **state)
 {
     const struct rpc_interface *const all[] = {&rpc_cmrp, &rpc_private};
     unsigned count = 0;
 
-    (void)state;
     for (unsigned i = 0; i < ARRAY_SIZE(all); i++)
         for (unsigned opnum = 0; opnum < all[i]->op_count; opnum++) {
             const struct rpc_op *op = rpc_interface_op(all[i], opnum);
@@ -271,7 +270,7 @@ static void test_every_operation(void **state)
             assert_int_equal(op->opnum, opnum);
             count++;
             for (unsigned n = 0; n < 4; n++) {
-                seed = opnum * 16 + n;
+                generator = random_of(opnum * 16 + n);
                 round_trip(op, RPC_IN);
                 round_trip(op, RPC_OUT);
             }
@@ -281,73 +280,16 @@ static void test_every_operation(void **state)
     assert_null(rpc_interface_op(&rpc_cmrp, 60000));
 }
 
-static void expect_bytes(const struct rpc_op *op, enum rpc_direction direction, const void *args,
-                         const uint8_t *bytes, size_t size)
-{
-    _cleanup_(buffer_fini) struct buffer b = {0};
-
-    assert_int_equal(ndr_encode(op, direction, args, &b), 0);
-    assert_int_equal(b.size, size);
-    assert_memory_equal(b.data, bytes, size);
-}
-
-/* Compares the bytes that other implementations of the protocol would see. */
-static void test_wire_forms(void **state)
-{
-    static const uint8_t name_in[] = {3, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 'd', 0, '1', 0, 0, 0};
-    static const uint8_t enum_out[] = {
-        0, 0, 2, 0, 1, 0, 0, 0, 1, 0, 0, 0, 4,   0, 0, 0, 4, 0, 2, 0, /* list, entry */
-        2, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 'x', 0, 0, 0, 0, 0, 0, 0, /* its name */
-        0, 0, 0, 0};                                                  /* rpc_status, result */
-    static const uint8_t control_in[] = {
-        0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, /* context */
-        5, 0, 0, 1, 0, 0, 2, 0, 3, 0, 0, 0, 7, 8, 9, 0, 3, 0, 0, 0, 100, 0, 0, 0};
-    static const uint8_t control_out[] = {100, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 1, 2, 0, 0,
-                                          2,   0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
-    static const uint8_t v2_out[] = {
-        0, 0, 2, 0, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, /* one, its key */
-        2, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, /* type, flags */
-        0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, /* buffer, ids */
-        0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0};
-    struct rpc_enum_entry entry = {4, (char *)"x"};
-    struct rpc_notification_v2 notification = {.key = 9, .filter = {2, 4}};
-    struct cmrp_OpenResource open = {.name = (char *)"d1"};
-    struct cmrp_CreateEnum list = {.list = {&entry, 1}};
-    struct cmrp_ResourceControl control = {.code = 0x01000005,
-                                           .input = {(char[]){7, 8, 9}, 3, 0},
-                                           .output = {(char[]){1, 2}, 2, 100},
-                                           .required = 2};
-    struct cmrp_GetNotifyV2 v2 = {.notifications = {&notification, 1}};
-
-    (void)state;
-    expect_bytes(&cmrp_op_OpenResource, RPC_IN, &open, name_in, sizeof(name_in));
-    expect_bytes(&cmrp_op_CreateEnum, RPC_OUT, &list, enum_out, sizeof(enum_out));
-    expect_bytes(&cmrp_op_ResourceControl, RPC_IN, &control, control_in, sizeof(control_in));
-    expect_bytes(&cmrp_op_ResourceControl, RPC_OUT, &control, control_out, sizeof(control_out));
-    expect_bytes(&cmrp_op_GetNotifyV2, RPC_OUT, &v2, v2_out, sizeof(v2_out));
-}
-
-static void test_refused(void **state)
+static void test_the_longest_string(_unused_ void **state)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};
-    static const uint8_t no_nul[] = {1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 'd', 0};
-    static const uint8_t two_nuls[] = {2, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0};
-    static const uint8_t half_pair[] = {2, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0x3d, 0xd8, 0, 0};
-    static const uint8_t no_end[] = {
-        0, 0, 0, 0, 0, 0, 0, 0, 0,   0, 0, 0, 0,   0, 0, 0, 0, 0, 0, 0, /* context */
-        0, 0, 2, 0, 3, 0, 0, 0, '1', 0, 0, 0, '2', 0, 0, 0, 3, 0, 0, 0};
-    struct cmrp_SetGroupNodeList set = {0};
     _cleanup_free_ char *long_name = malloc(RPC_MAX_STRING_UNITS + 1);
     struct cmrp_OpenResource a = {0};
-    struct cmrp_ResourceControl c = {.output = {(char[]){1, 2}, 2, 1}};
 
-    (void)state;
-    assert_int_equal(ndr_encode(&cmrp_op_OpenResource, RPC_IN, &a, &out), -EINVAL);
     memset(long_name, 'x', RPC_MAX_STRING_UNITS);
     long_name[RPC_MAX_STRING_UNITS] = '\0';
     a.name = long_name;
-    buffer_clear(&out);
     assert_int_equal(ndr_encode(&cmrp_op_OpenResource, RPC_IN, &a, &out), -EINVAL);
     long_name[RPC_MAX_STRING_UNITS - 1] = '\0'; /* it has its end now, and just fits */
     buffer_clear(&out);
@@ -359,40 +301,13 @@ static void test_refused(void **state)
     out.data[8]++;
     assert_int_equal(ndr_decode(&cmrp_op_OpenResource, RPC_IN, out.data, out.size, &arena, &a),
                      -EBADMSG);
-    buffer_clear(&out);
-    assert_int_equal(ndr_encode(&cmrp_op_ResourceControl, RPC_OUT, &c, &out), -EINVAL);
-    assert_int_equal(ndr_decode(&cmrp_op_OpenResource, RPC_IN, no_nul, sizeof(no_nul), &arena, &a),
-                     -EBADMSG);
-    assert_int_equal(
-        ndr_decode(&cmrp_op_OpenResource, RPC_IN, two_nuls, sizeof(two_nuls), &arena, &a),
-        -EBADMSG);
-    assert_int_equal(
-        ndr_decode(&cmrp_op_OpenResource, RPC_IN, half_pair, sizeof(half_pair), &arena, &a),
-        -EBADMSG);
-    assert_int_equal(
-        ndr_decode(&cmrp_op_SetGroupNodeList, RPC_IN, no_end, sizeof(no_end), &arena, &set),
-        -EBADMSG);
 }
 
-static void test_arena(void **state)
-{
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {.limit = 10000};
-
-    (void)state;
-    assert_non_null(rpc_arena_alloc(&arena, 9000));
-    assert_null(rpc_arena_alloc(&arena, 2000));
-    assert_non_null(rpc_arena_alloc(&arena, 0));
-    assert_null(rpc_arena_alloc(&arena, SIZE_MAX));
-    assert_string_equal(rpc_arena_text(&arena, "text"), "text");
-    assert_null(rpc_arena_text(&arena, NULL));
-}
-
-static void test_arena_has_its_limits_again_when_it_is_reused(void **state)
+static void test_arena_has_its_limits_again_when_it_is_reused(_unused_ void **state)
 {
     struct quota quota = {.max = 8192};
     struct rpc_arena arena = {.limit = 4096, .quota = &quota};
 
-    (void)state;
     for (unsigned round = 0; round < 3; round++) {
         assert_null(rpc_arena_alloc(&arena, SIZE_MAX));
         assert_null(rpc_arena_alloc(&arena, 4097));
@@ -402,6 +317,10 @@ static void test_arena_has_its_limits_again_when_it_is_reused(void **state)
         rpc_arena_fini(&arena);
         assert_int_equal(quota.used, 0);
     }
+    assert_non_null(rpc_arena_alloc(&arena, 3000));
+    assert_null(rpc_arena_alloc(&arena, 2000));
+    assert_non_null(rpc_arena_alloc(&arena, 0));
+    rpc_arena_fini(&arena);
     quota.max = 2000;
     assert_null(rpc_arena_alloc(&arena, 4000));
 }
@@ -410,10 +329,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_operation),
-        cmocka_unit_test(test_wire_forms),
         cmocka_unit_test(test_arena_has_its_limits_again_when_it_is_reused),
-        cmocka_unit_test(test_refused),
-        cmocka_unit_test(test_arena),
+        cmocka_unit_test(test_the_longest_string),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

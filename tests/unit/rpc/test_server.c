@@ -6,35 +6,21 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <sys/un.h>
 
 #include "base/error.h"
-#include "base/macro.h"
 #include "base/map.h"
-#include "rpc/rpc_interface.h"
+#include "raw_client.h"
 #include "rpc/server_internal.h"
 #include "support/no_memory.h"
-#include "support/test.h"
-
-#define ENDED (-1)  /* the server has ended the connection */
-#define SILENT (-2) /* it has sent nothing */
-#define CONTEXT_ID 7
 
 static struct {
     sd_event *loop;
     struct rpc_server *server;
-    struct sockaddr_un address;
-    socklen_t address_size;
     struct rpc_call *calls[100];
     unsigned call_count, descriptors;
-    char closed
-        [20]; /* a letter for each object that was closed, and for each call whose client is gone */
+    /* This has a letter for each object that was closed, and for each call whose client is gone. */
+    char closed[100];
     bool is_refusing;
-    uint8_t answer[PDU_MAX_FRAGMENT];
-    struct pdu_header header;
-    struct pdu_bind_ack ack;
-    struct pdu_stub stub;
 } f;
 
 static void keep_call(struct rpc_call *call, void *args)
@@ -69,6 +55,12 @@ static unsigned open_descriptors(void)
     return count;
 }
 
+static void settle(void)
+{
+    while (sd_event_run(f.loop, 0) > 0)
+        ;
+}
+
 static int start_server(const uint64_t max[RPC_LIMIT_COUNT])
 {
     static rpc_handler_fn handlers[CMRP_OPNUM_COUNT];
@@ -84,25 +76,19 @@ static int start_server(const uint64_t max[RPC_LIMIT_COUNT])
     if (r < 0)
         return r;
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    f.address.sun_family = AF_UNIX; /* the kernel chooses an abstract name */
-    f.address_size = sizeof(f.address);
-    assert_int_equal(bind(fd, (struct sockaddr *)&f.address, sizeof(sa_family_t)) |
-                         getsockname(fd, (struct sockaddr *)&f.address, &f.address_size) |
-                         listen(fd, 8),
-                     0);
+    /* The kernel chooses an abstract name. */
+    raw_server = (struct raw_server){{AF_UNIX}, sizeof(raw_server.address), settle};
+    assert_int_equal(
+        bind(fd, (struct sockaddr *)&raw_server.address, sizeof(sa_family_t)) |
+            getsockname(fd, (struct sockaddr *)&raw_server.address, &raw_server.address_size) |
+            listen(fd, 8),
+        0);
     return rpc_server_listen(f.server, fd);
 }
 
-static int set_up(void **state)
+static int set_up(_unused_ void **state)
 {
-    (void)state;
     return start_server((uint64_t[RPC_LIMIT_COUNT]){0});
-}
-
-static void settle(void)
-{
-    while (sd_event_run(f.loop, 0) > 0)
-        ;
 }
 
 static uint64_t used(enum rpc_limit limit)
@@ -111,9 +97,8 @@ static uint64_t used(enum rpc_limit limit)
 }
 
 /* Checks that all is given back, after the test has closed its connections and answered its calls. */
-static int tear_down(void **state)
+static int tear_down(_unused_ void **state)
 {
-    (void)state;
     settle();
     for (unsigned i = 0; f.server && i < RPC_LIMIT_COUNT; i++)
         assert_int_equal(used(i), 0);
@@ -127,78 +112,6 @@ static int tear_down(void **state)
 }
 
 /* ---- clients ---- */
-
-/* The clients' own memory is static, so that only allocations of the server fail. */
-static struct buffer *pdu(void)
-{
-    static uint8_t bytes[1 << 17];
-    static struct buffer b;
-    b = (struct buffer){.data = bytes, .capacity = sizeof(bytes)};
-    return &b;
-}
-
-static void send_pdu(int fd, const struct buffer *b)
-{
-    send(fd, b->data, b->size, MSG_NOSIGNAL);
-}
-
-/* Returns the type of the next PDU, which is decoded in `f`. */
-static int hear(int fd)
-{
-    settle();
-    const ssize_t n = recv(fd, f.answer, PDU_HEADER_SIZE, MSG_DONTWAIT);
-    if (n <= 0)
-        return n < 0 && errno == EAGAIN ? SILENT : ENDED;
-    assert_int_equal(pdu_header_decode(f.answer, &f.header), 0);
-    recv(fd, f.answer + PDU_HEADER_SIZE, f.header.fragment_size - PDU_HEADER_SIZE, MSG_DONTWAIT);
-    if (pdu_bind_ack_decode(f.answer, &f.header, &f.ack) < 0)
-        f.ack.count = 0;
-    pdu_stub_decode(f.answer, &f.header, &f.stub);
-    return f.header.type;
-}
-
-static void expect_fault(int fd, uint32_t status)
-{
-    assert_int_equal(hear(fd), PDU_FAULT);
-    assert_int_equal(f.stub.status, status);
-}
-
-static int connect_only(void)
-{
-    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    assert_int_equal(connect(fd, (struct sockaddr *)&f.address, f.address_size), 0);
-    return fd;
-}
-
-static struct pdu_bind bind_of(const struct rpc_interface *i, uint32_t group)
-{
-    struct pdu_bind bind = {5000, 6000, group, 1, {{CONTEXT_ID, {0}, i->major, i->minor}}};
-    memcpy(bind.contexts[0].uuid, i->uuid, 16);
-    return bind;
-}
-
-static int send_bind(int fd, struct pdu_bind bind, enum pdu_type type)
-{
-    struct buffer *b = pdu();
-    pdu_bind_encode(b, 9, &bind);
-    b->data[2] = (uint8_t)type;
-    send_pdu(fd, b);
-    return hear(fd);
-}
-
-static int connect_client(uint32_t group)
-{
-    const int fd = connect_only();
-    assert_int_equal(send_bind(fd, bind_of(&rpc_cmrp, group), PDU_BIND), PDU_BIND_ACK);
-    return fd;
-}
-
-static void send_request(int fd, uint32_t id, uint16_t opnum, const void *stub, size_t size)
-{
-    struct buffer *b = pdu();
-    pdu_request_encode(b, 5000, id, CONTEXT_ID, opnum, stub, size);
-    send_pdu(fd, b);
-}
 
 /* Returns the call that the handler gets, or NULL. */
 static struct rpc_call *ask(int fd, uint16_t opnum, const struct rpc_context *context)
@@ -219,7 +132,7 @@ static void expect_reply(int fd, struct rpc_call *call)
     const uint32_t id = call->id;
     rpc_reply(call);
     assert_int_equal(hear(fd), PDU_RESPONSE);
-    assert_true(f.header.call_id == id && f.stub.context_id == CONTEXT_ID);
+    assert_true(heard.header.call_id == id && heard.stub.context_id == CONTEXT_ID);
 }
 
 static int open_context(struct rpc_call *call, char *letter)
@@ -230,17 +143,16 @@ static int open_context(struct rpc_call *call, char *letter)
 
 /* ---- binds ---- */
 
-static void test_default_limits(void **state)
+static void test_default_limits(_unused_ void **state)
 {
     static const uint64_t max[] = {20480, 262144, 1 << 30, 16384, 1024, 128};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(max); i++)
         assert_int_equal(f.server->account->of[i].max, max[i]);
     assert_int_equal(rpc_server_listen(f.server, socket(AF_INET, SOCK_STREAM, 0)), -EAFNOSUPPORT);
     assert_int_equal(rpc_server_listen(f.server, open("/dev/null", O_RDONLY)), -EAFNOSUPPORT);
 }
 
-static void test_sizes_and_versions(void **state)
+static void test_sizes_and_versions(_unused_ void **state)
 {
     /* clusport-remote offers less than each client must accept, so that it can seal the fragments. */
     static const struct {
@@ -255,7 +167,6 @@ static void test_sizes_and_versions(void **state)
         {5000, 6000, 0, 0, PDU_BIND_ACK, PDU_REJECTED, 6000, 5000},
         {5000, 1303, 1, 1, PDU_BIND_NAK},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_close_ int fd = connect_only();
         struct pdu_bind bind = bind_of(&rpc_private, 0);
@@ -264,21 +175,20 @@ static void test_sizes_and_versions(void **state)
         bind.contexts[0].major = cases[i].major;
         bind.contexts[0].minor = cases[i].minor;
         assert_int_equal(send_bind(fd, bind, PDU_BIND), cases[i].type);
-        assert_int_equal(f.header.call_id, 9);
+        assert_int_equal(heard.header.call_id, 9);
         if (cases[i].type == PDU_BIND_NAK)
             continue;
-        assert_int_equal(f.ack.results[0].result, cases[i].result);
-        assert_int_equal(f.ack.max_sent, cases[i].ack_sent);
-        assert_int_equal(f.ack.max_received, cases[i].ack_received);
+        assert_int_equal(heard.ack.results[0].result, cases[i].result);
+        assert_int_equal(heard.ack.max_sent, cases[i].ack_sent);
+        assert_int_equal(heard.ack.max_received, cases[i].ack_received);
         assert_int_equal(rpc_association_minor(f.server->connections->association), i == 0);
     }
 }
 
-static void test_a_context_can_change_its_interface(void **state)
+static void test_a_context_can_change_its_interface(_unused_ void **state)
 {
     _cleanup_close_ int fd = connect_only(), unbound = connect_only();
     struct pdu_bind bind = bind_of(&rpc_private, 0);
-    (void)state;
     assert_int_equal(send_bind(unbound, bind, PDU_ALTER_CONTEXT), ENDED);
     bind.count = 2;
     bind.contexts[1] = bind.contexts[0];
@@ -296,11 +206,11 @@ static void test_a_context_can_change_its_interface(void **state)
         pdu_request_encode(b, 5000, 5, id, 999, NULL, 0);
         send_pdu(fd, b);
         expect_fault(fd, id == CONTEXT_ID + 1 ? NCA_OP_RANGE_ERROR : NCA_UNKNOWN_INTERFACE);
-        assert_int_equal(f.stub.context_id, id);
+        assert_int_equal(heard.stub.context_id, id);
     }
 }
 
-static void test_pdus_that_are_not_served(void **state)
+static void test_pdus_that_are_not_served(_unused_ void **state)
 {
     static const struct {
         bool is_bound;
@@ -315,28 +225,49 @@ static void test_pdus_that_are_not_served(void **state)
         {true, {5, 0, PDU_REQUEST, 3, 0x10, [8] = 0xf9, 0xff}, 16, ENDED, ENDED},
         {true, {5, 0, PDU_AUTH3, 3, 0x10, [8] = 16}, 16, SILENT, SILENT},
         {true, {5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16}, 16, SILENT, SILENT},
+        /* A bind is big-endian. */
+        {false, {5, 0, PDU_BIND, 3, 0, [9] = 72}, 72, PDU_BIND_NAK, ENDED},
+        /* A request comes before the bind, or lacks its beginning. */
+        {false, {5, 0, PDU_REQUEST, 3, 0x10, [8] = 24}, 24, ENDED, ENDED},
+        {true, {5, 0, PDU_REQUEST, PDU_LAST, 0x10, [8] = 24}, 24, ENDED, ENDED},
+        /* These have another protocol, are shorter than a header, and shorter than a request. */
+        {true, {4, 0, PDU_REQUEST, 3, 0x10, [8] = 24}, 24, ENDED, ENDED},
+        {true, {5, 0, PDU_REQUEST, 3, 0x10, [8] = 15}, 24, ENDED, ENDED},
+        {true, {5, 0, PDU_REQUEST, 3, 0x10, [8] = 16}, 16, ENDED, ENDED},
+        /* A client must not bind twice, nor send what only a server may. */
+        {true,
+         {5, 0, PDU_BIND, 3, 0x10, [8] = 72, [19] = 16, [24] = 1, [30] = 1},
+         72,
+         ENDED,
+         ENDED},
+        {true, {5, 0, PDU_SHUTDOWN, 3, 0x10, [8] = 16}, 16, ENDED, ENDED},
+        /* Another request ends than the one that has begun. */
+        {true,
+         {5, 0, 0, 1, 0x10, [8] = 24, [24] = 5, 0, 0, 2, 0x10, [32] = 24, [36] = 1},
+         48,
+         ENDED,
+         ENDED},
         /* A second request begins within the first. */
         {true, {5, 0, 0, 1, 0x10, [8] = 24, [24] = 5, 0, 0, 1, 0x10, [32] = 24}, 48, ENDED, ENDED},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_close_ int fd = cases[i].is_bound ? connect_client(0) : connect_only();
         send(fd, cases[i].bytes, cases[i].size, 0);
-        assert_int_equal(hear(fd), cases[i].answer);
-        assert_true(cases[i].answer != PDU_BIND_NAK || f.answer[16] == cases[i].reason);
+        if (hear(fd) != cases[i].answer)
+            fail_msg("case %zu has another answer", i);
+        assert_true(cases[i].answer != PDU_BIND_NAK || heard.bytes[16] == cases[i].reason);
         assert_int_equal(hear(fd), cases[i].then);
     }
 }
 
-static void test_a_refused_client_gets_the_reason_and_no_account(void **state)
+static void test_a_refused_client_gets_the_reason_and_no_account(_unused_ void **state)
 {
     _cleanup_close_ int fd = connect_only();
     const char *text = NULL;
-    (void)state;
     f.is_refusing = true;
     assert_int_equal(hear(fd), PDU_BIND_NAK);
-    assert_int_equal(f.header.call_id, 1);
-    assert_int_equal(pdu_bind_nak_text(f.answer, &f.header, &text), strlen("not now"));
+    assert_int_equal(heard.header.call_id, 1);
+    assert_int_equal(pdu_bind_nak_text(heard.bytes, &heard.header, &text), strlen("not now"));
     assert_int_equal(hear(fd), ENDED);
 }
 
@@ -346,16 +277,15 @@ static void count_association(struct rpc_association *a, const struct principal 
     *(uint64_t *)sum += a->group;
 }
 
-static void test_numbers_of_associations_are_unique_and_never_0(void **state)
+static void test_numbers_of_associations_are_unique_and_never_0(_unused_ void **state)
 {
     uint64_t sum = 0;
-    (void)state;
     f.server->last_group = UINT32_MAX;
     _cleanup_close_ int first = connect_client(0);
-    assert_int_equal(f.ack.group, 1);
+    assert_int_equal(heard.ack.group, 1);
     f.server->last_group = UINT32_MAX;
     _cleanup_close_ int second = connect_client(0), third = connect_client(2);
-    assert_int_equal(f.ack.group, 2);
+    assert_int_equal(heard.ack.group, 2);
     rpc_server_each_association(f.server, count_association, &sum);
     assert_int_equal(sum, 1 + 2);
     assert_true(first >= 0 && third >= 0);
@@ -365,12 +295,11 @@ static void test_numbers_of_associations_are_unique_and_never_0(void **state)
 
 /* ---- calls ---- */
 
-static void test_an_object_outlasts_the_calls_that_use_it(void **state)
+static void test_an_object_outlasts_the_calls_that_use_it(_unused_ void **state)
 {
     _cleanup_close_ int fd = connect_client(0);
     struct rpc_call *call = ask(fd, CMRP_OPNUM_OpenCluster, NULL);
     struct rpc_association *a = rpc_call_association(call);
-    (void)state;
     rpc_association_set_data(a, "d", note_closed);
     assert_int_equal(open_context(call, "a"), 0);
     const struct rpc_context handle = ((struct cmrp_OpenCluster *)call->args)->cluster;
@@ -414,11 +343,21 @@ static void test_an_object_outlasts_the_calls_that_use_it(void **state)
     assert_string_equal(f.closed, "bacd");
 }
 
-static void test_calls_end_in_any_order(void **state)
+/* Sends the first fragment of a request, with a stub of 8 bytes. */
+static void begin_request(int fd, uint8_t id)
+{
+    send(fd, (uint8_t[32]){5, 0, PDU_REQUEST, PDU_FIRST, 0x10, [8] = 32, [12] = id}, 32, 0);
+}
+
+static void give_up_call(int fd, uint8_t id)
+{
+    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = id}, 16, 0);
+}
+
+static void test_calls_end_in_any_order(_unused_ void **state)
 {
     static char *const letters[] = {"0", "1", "2", "3", "4"};
     _cleanup_close_ int fd = connect_client(0);
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(letters); i++)
         rpc_call_on_gone(ask_name(fd), on_gone, letters[i]);
     expect_reply(fd, f.calls[2]);
@@ -426,14 +365,14 @@ static void test_calls_end_in_any_order(void **state)
     expect_reply(fd, f.calls[4]);
 
     /* The client gives up a request of which it has sent only a part. */
-    send(fd, (uint8_t[32]){5, 0, PDU_REQUEST, PDU_FIRST, 0x10, [8] = 32, [12] = 5}, 32, 0);
+    begin_request(fd, 5);
     settle();
     const uint64_t memory = used(RPC_MEMORY);
-    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 5}, 16, 0);
+    give_up_call(fd, 5);
     assert_int_equal(hear(fd), SILENT);
     assert_int_equal(used(RPC_MEMORY), memory - 8);
-    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 6}, 16, 0); /* unknown */
-    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 100}, 16, 0);
+    give_up_call(fd, 6); /* unknown */
+    give_up_call(fd, 100);
     expect_reply(fd, ask_name(fd));
     assert_string_equal(f.closed, "0");
     cleanup_close(&fd);
@@ -441,14 +380,13 @@ static void test_calls_end_in_any_order(void **state)
     assert_string_equal(f.closed, "03");
 }
 
-static void test_a_call_is_given_up_within_another_request(void **state)
+static void test_a_call_is_given_up_within_another_request(_unused_ void **state)
 {
     _cleanup_close_ int fd = connect_client(0);
-    (void)state;
     rpc_call_on_gone(ask_name(fd), on_gone, "0");
     rpc_call_on_gone(ask_name(fd), on_gone, "1");
-    send(fd, (uint8_t[32]){5, 0, PDU_REQUEST, PDU_FIRST, 0x10, [8] = 32, [12] = 5}, 32, 0);
-    send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = 100}, 16, 0);
+    begin_request(fd, 5);
+    give_up_call(fd, 100);
     settle();
     assert_string_equal(f.closed, "0");
     cleanup_close(&fd);
@@ -456,10 +394,9 @@ static void test_a_call_is_given_up_within_another_request(void **state)
     assert_string_equal(f.closed, "01");
 }
 
-static void test_the_next_request_is_read_when_a_call_ends(void **state)
+static void test_the_next_request_is_read_when_a_call_ends(_unused_ void **state)
 {
     _cleanup_close_ int fd = connect_client(0);
-    (void)state;
     for (uint32_t i = 0; i < 66; i++)
         send_request(fd, i, CMRP_OPNUM_GetClusterName, NULL, 0);
     assert_int_equal(sd_event_run(f.loop, 0), 1);
@@ -471,9 +408,22 @@ static void test_the_next_request_is_read_when_a_call_ends(void **state)
     }
 }
 
-static void test_the_connection_that_has_waited_longest_is_first(void **state)
+/* The server has read one call more than it takes, and must still notice that the client is gone. */
+static void test_a_client_goes_with_calls_under_way(_unused_ void **state)
 {
-    (void)state;
+    const int fd = connect_client(0);
+    for (unsigned i = 0; i < 63; i++)
+        rpc_call_on_gone(ask_name(fd), on_gone, "g");
+    send_request(fd, 1, CMRP_OPNUM_GetClusterName, NULL, 0);
+    rpc_call_on_gone(ask_name(fd), on_gone, "g");
+    assert_int_equal(f.call_count, 64);
+    close(fd);
+    settle();
+    assert_int_equal(strlen(f.closed), 64);
+}
+
+static void test_the_connection_that_has_waited_longest_is_first(_unused_ void **state)
+{
     for (unsigned first = 0; first < 2; first++) {
         const int fds[] = {connect_client(0), connect_client(0)};
         expect_reply(fds[first], ask_name(fds[first]));
@@ -490,10 +440,9 @@ static void test_the_connection_that_has_waited_longest_is_first(void **state)
     }
 }
 
-static void test_a_reply_that_cannot_be_made(void **state)
+static void test_a_reply_that_cannot_be_made(_unused_ void **state)
 {
     _cleanup_close_ int fd = connect_client(0);
-    (void)state;
     struct rpc_call *call = ask_name(fd);
     ((struct cmrp_GetClusterName *)call->args)->node_name = "\xff";
     rpc_reply(call);
@@ -518,7 +467,7 @@ static void test_a_reply_that_cannot_be_made(void **state)
     assert_int_equal(used(RPC_QUESTIONS), 1);
     rpc_call_explain(call, "");
     expect_reply(fd, call);
-    assert_int_equal(f.stub.size, 12);
+    assert_int_equal(heard.stub.size, 12);
 }
 
 /* Returns a call whose client has not read a reply that is too long for the socket. */
@@ -534,9 +483,8 @@ static struct rpc_call *ask_without_reading(int fd)
     return next;
 }
 
-static void test_descriptors_of_unread_replies_count(void **state)
+static void test_descriptors_of_unread_replies_count(_unused_ void **state)
 {
-    (void)state;
     assert_int_equal(start_server((uint64_t[RPC_LIMIT_COUNT]){[RPC_DESCRIPTORS] = 4}), 0);
     int fd = connect_client(0);
     struct rpc_call *call = ask_without_reading(fd);
@@ -578,15 +526,14 @@ static int speak_for(struct rpc_call *call, uint8_t user, uint8_t process, uint3
     return r;
 }
 
-static void test_a_connection_is_given_to_another_client(void **state)
+static void test_a_connection_is_given_to_another_client(_unused_ void **state)
 {
-    (void)state;
     assert_int_equal(start_server((uint64_t[RPC_LIMIT_COUNT]){[RPC_CONNECTIONS] = 8}), 0);
     int fds[3];
     struct rpc_call *calls[3];
     for (size_t i = 0; i < ARRAY_SIZE(fds); i++) {
         fds[i] = connect_client(0);
-        const uint32_t group = f.ack.group;
+        const uint32_t group = heard.ack.group;
         calls[i] = ask_name(fds[i]);
         rpc_call_association(calls[i])->minor = i == 0;
         struct rpc_call *other = ask_name(fds[i]);
@@ -646,17 +593,16 @@ static bool converse(int fd)
     }
     type = hear(fd);
     if (type == PDU_FAULT)
-        assert_int_equal(f.stub.status, call ? NCA_UNSPECIFIED : NCA_REMOTE_NO_MEMORY);
+        assert_int_equal(heard.stub.status, call ? NCA_UNSPECIFIED : NCA_REMOTE_NO_MEMORY);
     else
         assert_true(type == ENDED || (call && type == PDU_RESPONSE));
     return type == PDU_RESPONSE && r == 0;
 }
 
-static void test_a_server_needs_descriptors(void **state)
+static void test_a_server_needs_descriptors(_unused_ void **state)
 {
     struct rpc_server *server = NULL;
     struct rlimit usual;
-    (void)state;
     getrlimit(RLIMIT_NOFILE, &usual);
     for (rlim_t limit = 0; !server; limit++) {
         setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit, usual.rlim_max});
@@ -699,6 +645,7 @@ int main(void)
         CASE(test_calls_end_in_any_order),
         CASE(test_a_call_is_given_up_within_another_request),
         CASE(test_the_next_request_is_read_when_a_call_ends),
+        CASE(test_a_client_goes_with_calls_under_way),
         CASE(test_the_connection_that_has_waited_longest_is_first),
         CASE(test_a_reply_that_cannot_be_made),
         cmocka_unit_test_teardown(test_descriptors_of_unread_replies_count, tear_down),

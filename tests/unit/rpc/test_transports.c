@@ -128,13 +128,12 @@ static void check_connecting(__typeof__(rpc_transport_tcp_connect) *connect_to, 
     assert_int_equal(rpc_socket_set_timeout(cancel, 1), -ENOTSOCK);
 }
 
-static void test_connecting_to_a_path(void **state)
+static void test_connecting_to_a_path(_unused_ void **state)
 {
     struct sockaddr_un address = {AF_UNIX, "/tmp/clusport-transports-XXXXXX"};
     char *const path = address.sun_path, longer[sizeof(address.sun_path) + 2];
     _cleanup_close_ int listener = socket(AF_UNIX, SOCK_STREAM, 0);
     struct rpc_transport *t;
-    (void)state;
     assert_non_null(mkdtemp(path));
     const size_t folder = strlen(path);
     memset(path + folder, 's', sizeof(address.sun_path) - 1 - folder); /* the longest path */
@@ -151,7 +150,7 @@ static void test_connecting_to_a_path(void **state)
     rmdir(path);
 }
 
-static void test_connecting_to_a_port(void **state)
+static void test_connecting_to_a_port(_unused_ void **state)
 {
     static const char *const wrong[] = {"",     "127.0.0.1",   ":1",
                                         "[]:1", "127.0.0.1:x", "[1.2.3.x]:1"};
@@ -159,7 +158,6 @@ static void test_connecting_to_a_port(void **state)
     _cleanup_close_ int listener = socket(AF_INET, SOCK_STREAM, 0);
     struct rpc_transport *t;
     char address[32];
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(wrong); i++)
         assert_int_equal(rpc_transport_tcp_connect(wrong[i], 0, -1, &t), -EINVAL);
     assert_return_code(bind(listener, (struct sockaddr *)&own, sizeof(own)), errno);
@@ -184,13 +182,12 @@ static void test_connecting_to_a_port(void **state)
     check_connecting(rpc_transport_tcp_connect, address, listener);
 }
 
-static void test_descriptors_for_a_client(void **state)
+static void test_descriptors_for_a_client(_unused_ void **state)
 {
     const int lowest = lowest_free_descriptor();
     struct rlimit usual;
     char bytes[4];
     int ends[2];
-    (void)state;
     assert_return_code(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), errno);
     struct rpc_transport *service = rpc_transport_unix(ends[0], NULL),
                          *client = rpc_transport_unix(ends[1], NULL);
@@ -234,13 +231,12 @@ static void test_descriptors_for_a_client(void **state)
     assert_int_equal(lowest_free_descriptor(), lowest);
 }
 
-static void test_identity_of_the_other_end(void **state)
+static void test_identity_of_the_other_end(_unused_ void **state)
 {
     static gid_t groups[1024];
     const int count = getgroups(ARRAY_SIZE(groups), groups);
     char name[32];
     int ends[2];
-    (void)state;
     assert_return_code(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), errno);
     struct rpc_transport *t = rpc_transport_unix(ends[0], NULL);
     struct principal *p = t->methods->principal(t);
@@ -272,10 +268,9 @@ static void test_identity_of_the_other_end(void **state)
     t->methods->destroy(t);
 }
 
-static void test_deadlines(void **state)
+static void test_deadlines(_unused_ void **state)
 {
     struct timespec now;
-    (void)state;
     clock_gettime(CLOCK_MONOTONIC, &now);
     const time_t later = now.tv_sec + 1000;
     assert_true(client_deadline(0) == INT64_MAX);
@@ -298,12 +293,11 @@ static void test_deadlines(void **state)
     assert_true(client_is_past(now_ms()) && !client_is_past(INT64_MAX));
 }
 
-static void test_waiting_for_a_condition(void **state)
+static void test_waiting_for_a_condition(_unused_ void **state)
 {
     pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     const int64_t deadline_ms = client_deadline(10);
     pthread_cond_t cond;
-    (void)state;
     client_cond_init(&cond);
     pthread_mutex_lock(&lock);
     client_cond_wait(&cond, &lock, deadline_ms);
@@ -330,12 +324,11 @@ static void destroy_job(struct slow_job *job)
     sem_post(&is_destroyed);
 }
 
-static void test_slow_jobs(void **state)
+static void test_slow_jobs(_unused_ void **state)
 {
     static struct slow_job job = {.run = run_job, .destroy = destroy_job};
     _cleanup_close_ int quiet = eventfd(0, 0), cancel = eventfd(1, 0);
     sigset_t blocked;
-    (void)state;
     sem_init(&may_finish, 0, 1);
     sem_init(&is_destroyed, 0, 0);
     assert_int_equal(slow_job_run(&job, 0, quiet), 0);
@@ -352,12 +345,11 @@ static void test_slow_jobs(void **state)
     }
 }
 
-static void test_arena(void **state)
+static void test_arena(_unused_ void **state)
 {
     static const uint8_t zeroes[1100];
     struct quota quota = {.max = 3000};
     struct rpc_arena arena = {.quota = &quota};
-    (void)state;
     fail_allocation(1);
     assert_null(rpc_arena_text(&arena, "text"));
     assert_null(rpc_arena_text(&arena, NULL));

@@ -1,495 +1,219 @@
 /* SPDX-License-Identifier: MIT */
-#include <fcntl.h>
-#include <poll.h>
-#include <sys/socket.h>
+/* A server in another process, and clients that use the protocol as our own client never does. */
 #include <sys/wait.h>
 
-#include "base/macro.h"
-#include "raw_client.h"
-#include "rpc/pdu.h"
-#include "rpc/rpc_interface.h"
-#include "rpc/transport.h"
-#include "support/connect.h"
+#include "echo_server.h"
 #include "support/rounds.h"
-#include "support/test.h"
 
-static void expect_nak(struct rpc_transport *t, const struct buffer *bind)
+#define UNKNOWN_OPNUM 80
+
+static void test_transfer_syntaxes(_unused_ void **state)
 {
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    struct pdu_header h;
-
-    say(t, bind);
-    assert_int_equal(hear(t, &b, &h), PDU_BIND_NAK);
-    assert_int_equal(hear(t, &b, &h), -1);
-}
-
-static void test_transfer_syntaxes(void **state)
-{
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    struct pdu_bind bind = a_bind(0);
-    struct pdu_bind_ack ack;
-    struct pdu_header h;
-    static const uint8_t features[] = {0x2c, 0x1c, 0xb7, 0x6c, 0x12, 0x98, 0x40, 0x45, 3, 0,
-                                       0,    0,    0,    0,    0,    0,    1,    0,    0, 0};
+    static const uint8_t features[20] = {0x2c, 0x1c, 0xb7, 0x6c, 0x12,
+                                         0x98, 0x40, 0x45, 3,    [16] = 1};
+    static const uint16_t results[][2] = {{PDU_ACCEPTED, 0},
+                                          {PDU_NEGOTIATED, 0},
+                                          {PDU_REJECTED, PDU_REASON_TRANSFER},
+                                          {PDU_REJECTED, PDU_REASON_INTERFACE}};
+    _cleanup_close_ int fd = connect_only();
+    struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
+    struct buffer *b = pdu();
 
     /* Context 0 is unchanged, 1 has the syntax of features, 2 an unknown syntax, and 3 an unknown interface. */
     bind.contexts[2] = bind.contexts[3] = bind.contexts[1] = bind.contexts[0];
     bind.contexts[3].uuid[0] ^= 1;
     bind.count = 4;
-    pdu_bind_encode(&b, 1, &bind);
-    memcpy(b.data + 28 + 44 + 24, features, sizeof(features));
-    memset(b.data + 28 + 2 * 44 + 24, 0x33, 16);
-    say(f->raw, &b);
-    assert_int_equal(hear(f->raw, &b, &h), PDU_BIND_ACK);
-    assert_int_equal(pdu_bind_ack_decode(b.data, &h, &ack), 0);
-    assert_int_equal(ack.count, 4);
-    assert_int_equal(ack.results[0].result, PDU_ACCEPTED);
-    assert_int_equal(ack.results[1].result, PDU_NEGOTIATED);
-    assert_int_equal(ack.results[1].reason, 0);
-    assert_int_equal(ack.results[2].result, PDU_REJECTED);
-    assert_int_equal(ack.results[2].reason, PDU_REASON_TRANSFER);
-    assert_int_equal(ack.results[3].result, PDU_REJECTED);
-    assert_int_equal(ack.results[3].reason, PDU_REASON_INTERFACE);
-    assert_int_equal(ack.max_sent, 5840);
-    assert_int_not_equal(ack.group, 0);
-}
-
-/* A client may offer NDR64 too. NDR32 must be found before and after a syntax that the server does not know. */
-static void test_several_syntaxes_in_one_context(void **state)
-{
-    struct fixture *f = *state;
-    enum { COUNT_AT = 30, SYNTAX_AT = 52, SYNTAX_SIZE = 20 };
-
-    for (size_t unknown = 0; unknown < 2; unknown++) {
-        _cleanup_(buffer_fini) struct buffer b = {0};
-        struct pdu_bind bind = a_bind(0);
-        struct pdu_bind_ack ack;
-        struct pdu_header h;
-        struct rpc_transport *t;
-        uint8_t ndr32[SYNTAX_SIZE];
-
-        bind.count = 1;
-        pdu_bind_encode(&b, 1, &bind);
-        memcpy(ndr32, b.data + SYNTAX_AT, sizeof(ndr32));
-        buffer_append(&b, ndr32, sizeof(ndr32));
-        b.data[8] = (uint8_t)b.size;
-        b.data[COUNT_AT] = 2;
-        b.data[SYNTAX_AT + unknown * SYNTAX_SIZE] ^= 1;
-        assert_int_equal(rpc_transport_unix_connect(f->server.path, 0, -1, &t), 0);
-        say(t, &b);
-        assert_int_equal(hear(t, &b, &h), PDU_BIND_ACK);
-        assert_int_equal(pdu_bind_ack_decode(b.data, &h, &ack), 0);
-        assert_int_equal(ack.results[0].result, PDU_ACCEPTED);
-        /* The answer ends with its one result, which names the accepted syntax. */
-        assert_int_equal(h.fragment_size, 36 + SYNTAX_SIZE);
-        assert_memory_equal(b.data + 36, ndr32, SYNTAX_SIZE);
-        t->methods->destroy(t);
+    pdu_bind_encode(b, 1, &bind);
+    memcpy(b->data + 28 + 44 + 24, features, sizeof(features));
+    memset(b->data + 28 + 2 * 44 + 24, 0x33, 16);
+    send_pdu(fd, b);
+    assert_int_equal(hear(fd), PDU_BIND_ACK);
+    assert_int_equal(heard.ack.count, 4);
+    for (size_t i = 0; i < ARRAY_SIZE(results); i++) {
+        assert_int_equal(heard.ack.results[i].result, results[i][0]);
+        assert_int_equal(heard.ack.results[i].reason, results[i][1]);
     }
 }
 
-static void test_big_endian_is_refused(void **state)
+static bool is_group_refused(uint32_t group)
 {
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    struct pdu_bind bind = a_bind(0);
-
-    pdu_bind_encode(&b, 1, &bind);
-    b.data[4] = 0;
-    b.data[9] = b.data[8];
-    b.data[8] = 0;
-    expect_nak(f->raw, &b);
+    _cleanup_close_ int fd = connect_only();
+    return send_bind(fd, bind_of(&rpc_cmrp, group), PDU_BIND) == PDU_BIND_NAK && hear(fd) == ENDED;
 }
 
-static void test_unknown_group_is_refused(void **state)
+static void test_only_its_own_process_joins_a_group(_unused_ void **state)
 {
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    struct pdu_bind bind = a_bind(12345);
-
-    pdu_bind_encode(&b, 1, &bind);
-    expect_nak(f->raw, &b);
-}
-
-static void test_group_of_another_process_is_refused(void **state)
-{
-    struct fixture *f = *state;
-    struct pdu_bind bind = a_bind(0);
+    const int fd = connect_client(0);
+    const uint32_t group = heard.ack.group;
     int status;
-    pid_t child;
 
-    bind.group = do_bind(f->raw, &bind);
-    child = fork();
-    if (child == 0) {
-        _cleanup_(buffer_fini) struct buffer b = {0};
-        struct rpc_transport *t;
-        struct pdu_header h;
-
-        if (rpc_transport_unix_connect(f->server.path, 0, -1, &t) < 0)
-            _exit(2);
-        pdu_bind_encode(&b, 1, &bind);
-        say(t, &b);
-        _exit(hear(t, &b, &h) == PDU_BIND_NAK ? 0 : 1);
-    }
+    assert_true(is_group_refused(12345));
+    assert_false(is_group_refused(group));
+    const pid_t child = fork();
+    if (child == 0)
+        _exit(!is_group_refused(group));
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_int_equal(status, 0);
+    close(fd);
 }
 
-static void test_protocol_errors_end_the_connection(void **state)
+static void test_small_fragments_and_alter_context(_unused_ void **state)
 {
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer answer = {0};
-    struct pdu_bind bind = a_bind(0);
-    struct pdu_header h;
-
-    for (unsigned i = 0; i < 7; i++) {
-        _cleanup_(buffer_fini) struct buffer b = {0};
-        struct rpc_transport *t;
-
-        assert_int_equal(rpc_transport_unix_connect(f->server.path, 0, -1, &t), 0);
-        if (i > 0)
-            do_bind(t, &bind);
-        if (i <= 1)
-            pdu_request_encode(&b, 5840, 2, 7, CMRP_OPNUM_GetClusterName, NULL, 0);
-        else
-            pdu_bind_encode(&b, 2, &bind);
-        if (i == 1)
-            b.data[3] = PDU_LAST; /* of a request that never began */
-        else if (i == 2)
-            b.data[0] = 4; /* another protocol; 0: nothing was bound */
-        else if (i == 3)
-            b.data[8] = 15; /* shorter than its header; 4: bound twice */
-        else if (i == 5)
-            b.data[2] = PDU_SHUTDOWN; /* a server's word */
-        if (i == 6) {                 /* the end of another request than the one that has begun */
-            buffer_clear(&b);
-            pdu_request_encode(&b, 5840, 2, 7, CMRP_OPNUM_GetClusterName, NULL, 0);
-            b.data[3] = PDU_FIRST;
-            const size_t second = b.size;
-            pdu_request_encode(&b, 5840, 3, 7, CMRP_OPNUM_GetClusterName, NULL, 0);
-            b.data[second + 3] = PDU_LAST;
-        }
-        say(t, &b);
-        assert_int_equal(hear(t, &answer, &h), -1);
-        t->methods->destroy(t);
-    }
-    do_bind(f->raw, &bind); /* other clients were not disturbed */
-}
-
-static void test_small_fragments_and_alter_context(void **state)
-{
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0}, stub = {0}, whole = {0};
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct pdu_bind bind = a_bind(0);
+    _cleanup_(buffer_fini) struct buffer stub = {0}, whole = {0};
+    _cleanup_close_ int fd = connect_only();
+    struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
     struct private_ReadJournal a = {.max_bytes = 10000};
-    struct pdu_stub part;
-    struct pdu_header h;
-    unsigned fragments = 0;
 
-    bind.count = 1;
     bind.max_received = PDU_MIN_FRAGMENT;
-    do_bind(f->raw, &bind);
-    bind = a_bind(0);
-    pdu_bind_encode(&b, 2, &bind);
-    b.data[2] = PDU_ALTER_CONTEXT;
-    say(f->raw, &b);
-    assert_int_equal(hear(f->raw, &b, &h), PDU_ALTER_CONTEXT_RESPONSE);
+    assert_int_equal(send_bind(fd, bind, PDU_BIND), PDU_BIND_ACK);
+    assert_int_equal(send_bind(fd, bind_of(&rpc_private, 0), PDU_ALTER_CONTEXT),
+                     PDU_ALTER_CONTEXT_RESPONSE);
 
     assert_int_equal(ndr_encode(&private_op_ReadJournal, RPC_IN, &a, &stub), 0);
-    for (unsigned i = 0; i < 2; i++) { /* the request itself in two parts, and a cancel between */
-        buffer_clear(&b);
-        pdu_request_encode(&b, 5840, 3, 8, PRIVATE_OPNUM_ReadJournal, stub.data + 8 * i,
+    for (unsigned i = 0; i < 2; i++) { /* the request has two parts, and a cancel follows each */
+        struct buffer *b = pdu();
+        pdu_request_encode(b, 5000, 3, CONTEXT_ID, PRIVATE_OPNUM_ReadJournal, stub.data + 8 * i,
                            i == 0 ? 8 : stub.size - 8);
-        b.data[3] = i == 0 ? PDU_FIRST : PDU_LAST;
-        say(f->raw, &b);
-        buffer_clear(&b);
-        pdu_fault_encode(&b, 3, 0, 0);
-        b.data[2] = PDU_CANCEL;
-        say(f->raw, &b);
+        b->data[PDU_FLAGS_OFFSET] = i == 0 ? PDU_FIRST : PDU_LAST;
+        buffer_append(b, (uint8_t[16]){5, 0, PDU_CANCEL, 3, 0x10, [8] = 16, [12] = 3}, 16);
+        send_pdu(fd, b);
     }
     do {
-        assert_int_equal(hear(f->raw, &b, &h), PDU_RESPONSE);
-        assert_int_equal(h.call_id, 3);
-        assert_true(h.fragment_size <= PDU_MIN_FRAGMENT);
-        assert_int_equal(pdu_stub_decode(b.data, &h, &part), 0);
-        buffer_append(&whole, part.data, part.size);
-        fragments++;
-    } while (!(h.flags & PDU_LAST));
-    assert_true(fragments > 7);
-    assert_int_equal(
-        ndr_decode(&private_op_ReadJournal, RPC_OUT, whole.data, whole.size, &arena, &a), 0);
+        assert_int_equal(hear(fd), PDU_RESPONSE);
+        assert_int_equal(heard.header.call_id, 3);
+        assert_true(heard.header.fragment_size <= PDU_MIN_FRAGMENT);
+        buffer_append(&whole, heard.stub.data, heard.stub.size);
+    } while (!(heard.header.flags & PDU_LAST));
+    assert_int_equal(ndr_decode(&private_op_ReadJournal, RPC_OUT, whole.data, whole.size, NULL, &a),
+                     0);
     assert_int_equal(a.changes.size, 10000);
 }
 
 /* A connection has so many contexts and no more. Those that it has can be negotiated again. */
-static void test_most_contexts(void **state)
+static void test_most_contexts(_unused_ void **state)
 {
-    struct fixture *f = *state;
-    struct pdu_bind bind = a_bind(0);
-    struct pdu_bind_ack ack;
-    struct pdu_header h;
+    _cleanup_close_ int fd = connect_only();
+    struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
+
     for (uint16_t i = 0; i < PDU_MAX_CONTEXTS; i++) {
         bind.contexts[i] = bind.contexts[0];
         bind.contexts[i].id = i;
     }
     bind.count = PDU_MAX_CONTEXTS;
-    do_bind(f->raw, &bind);
+    assert_int_equal(send_bind(fd, bind, PDU_BIND), PDU_BIND_ACK);
+    assert_int_equal(heard.ack.count, PDU_MAX_CONTEXTS);
     bind.count = 3;
     bind.contexts[1].id = PDU_MAX_CONTEXTS;
     bind.contexts[2].id = PDU_MAX_CONTEXTS - 1;
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    pdu_bind_encode(&b, 2, &bind);
-    b.data[2] = PDU_ALTER_CONTEXT;
-    say(f->raw, &b);
-    assert_int_equal(hear(f->raw, &b, &h), PDU_ALTER_CONTEXT_RESPONSE);
-    assert_int_equal(pdu_bind_ack_decode(b.data, &h, &ack), 0);
-    assert_int_equal(ack.results[0].result, PDU_ACCEPTED);
-    assert_int_equal(ack.results[1].result, PDU_REJECTED);
-    assert_int_equal(ack.results[2].result, PDU_ACCEPTED);
+    assert_int_equal(send_bind(fd, bind, PDU_ALTER_CONTEXT), PDU_ALTER_CONTEXT_RESPONSE);
+    for (size_t i = 0; i < 3; i++)
+        assert_int_equal(heard.ack.results[i].result, i == 1 ? PDU_REJECTED : PDU_ACCEPTED);
 }
 
-/* The stub of a call that waits. */
-static void make_port(struct rpc_transport *t, struct buffer *ret_stub)
+static void test_slow_reader(_unused_ void **state)
 {
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct cmrp_CreateNotify create = {0};
-    struct cmrp_GetNotify wait = {0};
-    struct pdu_stub part;
-    struct pdu_header h;
+    _cleanup_(buffer_fini) struct buffer stub = {0};
+    _cleanup_close_ int fd = connect_only();
+    const struct private_ReadJournal a = {.max_bytes = 4 << 20};
 
-    pdu_request_encode(&b, 5840, 2, 7, CMRP_OPNUM_CreateNotify, NULL, 0);
-    say(t, &b);
-    assert_int_equal(hear(t, &b, &h), PDU_RESPONSE);
-    assert_int_equal(pdu_stub_decode(b.data, &h, &part), 0);
-    assert_int_equal(
-        ndr_decode(&cmrp_op_CreateNotify, RPC_OUT, part.data, part.size, &arena, &create), 0);
-    wait.notify = create.notify;
-    assert_int_equal(ndr_encode(&cmrp_op_GetNotify, RPC_IN, &wait, ret_stub), 0);
-}
-
-#define CALLS 64u /* that the server takes of one connection */
-
-/* The server does nothing for `raw`, though it has served another client meanwhile. */
-static void expect_nothing(struct fixture *f)
-{
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct cmrp_GetClusterName name = {0};
-    struct pollfd events = {.fd = f->server.events, .events = POLLIN};
-    struct rpc_client *other;
-
-    assert_int_equal(connect_unix(f->server.path, &other), 0);
-    for (unsigned i = 0; i < 10; i++)
-        assert_int_equal(rpc_client_call(other, &rpc_cmrp, &cmrp_op_GetClusterName, &name, &arena),
-                         0);
-    rpc_client_unref(other);
-    assert_int_equal(poll(&events, 1, 0), 0);
-}
-
-/* The server has read one call more than it takes, and must still notice that the client is gone. */
-static void test_gone_with_calls_under_way(void **state)
-{
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0}, stub = {0};
-    struct pdu_bind bind = a_bind(0);
-
-    do_bind(f->raw, &bind);
-    make_port(f->raw, &stub);
-    for (uint32_t i = 0; i < CALLS - 1; i++) {
-        buffer_clear(&b);
-        pdu_request_encode(&b, 5840, 3 + i, 7, CMRP_OPNUM_GetNotify, stub.data, stub.size);
-        say(f->raw, &b);
-        echo_server_expect(&f->server, 'w');
-    }
-    buffer_clear(&b);
-    for (uint32_t i = CALLS - 1; i < CALLS + 1; i++)
-        pdu_request_encode(&b, 5840, 3 + i, 7, CMRP_OPNUM_GetNotify, stub.data, stub.size);
-    say(f->raw, &b);
-    echo_server_expect(&f->server, 'w');
-    expect_nothing(f);
-    f->raw->methods->destroy(f->raw);
-    assert_int_equal(rpc_transport_unix_connect(f->server.path, 0, -1, &f->raw), 0);
-    for (uint32_t i = 0; i < CALLS; i++)
-        echo_server_expect(&f->server, 'g');
-}
-
-static void test_orphaned_call(void **state)
-{
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0}, stub = {0};
-    struct pdu_bind bind = a_bind(0);
-    struct pdu_stub part;
-    struct pdu_header h;
-
-    do_bind(f->raw, &bind);
-    make_port(f->raw, &stub);
-    pdu_request_encode(&b, 5840, 3, 7, CMRP_OPNUM_GetNotify, stub.data, stub.size);
-    say(f->raw, &b);
-    echo_server_expect(&f->server, 'w');
-    b.data[2] = PDU_ORPHANED;
-    say(f->raw, &b);
-    echo_server_expect(&f->server, 'g');
-    buffer_clear(&b);
-    pdu_request_encode(&b, 5840, 4, 7, 80, NULL, 0); /* the connection still works */
-    say(f->raw, &b);
-    assert_int_equal(hear(f->raw, &b, &h), PDU_FAULT);
-    assert_int_equal(h.call_id, 4);
-    assert_int_equal(pdu_stub_decode(b.data, &h, &part), 0);
-    assert_int_equal(part.status, NCA_OP_RANGE_ERROR);
-}
-
-static void test_slow_reader(void **state)
-{
-    struct fixture *f = *state;
-    _cleanup_(buffer_fini) struct buffer b = {0}, stub = {0};
-    struct pdu_bind bind = a_bind(0);
-    struct private_ReadJournal a = {.max_bytes = 4 << 20};
-    struct cmrp_GetClusterName name = {0};
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct rpc_client *other;
-    struct pdu_header h;
-    ssize_t n;
-    unsigned sent = 0;
-
-    do_bind(f->raw, &bind);
+    assert_int_equal(send_bind(fd, bind_of(&rpc_private, 0), PDU_BIND), PDU_BIND_ACK);
     ndr_encode(&private_op_ReadJournal, RPC_IN, &a, &stub);
-    pdu_request_encode(&b, 5840, 2, 8, PRIVATE_OPNUM_ReadJournal, stub.data, stub.size);
-    fcntl(f->raw->methods->fd(f->raw), F_SETFL, O_NONBLOCK);
-    assert_int_equal(connect_unix(f->server.path, &other), 0);
-    /* It asks and asks, until the server no longer reads, however much it does for others meanwhile. */
-    for (unsigned refused = 0; refused < 200;) {
-        n = f->raw->methods->send(f->raw, b.data, b.size, -1);
-        assert_in_range(sent, 0, 20000);
-        if (n >= 0) {
+    struct buffer *b = pdu();
+    pdu_request_encode(b, 5000, 2, CONTEXT_ID, PRIVATE_OPNUM_ReadJournal, stub.data, stub.size);
+    /* The client asks until the server no longer reads, however much it does for others meanwhile. */
+    for (unsigned sent = 0, refused = 0; refused < 200;) {
+        if (send(fd, b->data, b->size, MSG_DONTWAIT) >= 0) {
             refused = 0;
-            sent++;
-            continue;
+            assert_in_range(++sent, 0, 20000);
+        } else {
+            assert_int_equal(errno, EAGAIN);
+            refused++;
+            expect_served();
         }
-        refused++;
-        assert_int_equal(n, -EAGAIN);
-        assert_int_equal(rpc_client_call(other, &rpc_cmrp, &cmrp_op_GetClusterName, &name, &arena),
-                         0);
     }
-    rpc_client_unref(other);
-
-    for (unsigned replies = 0; replies < 3;) { /* and what it asked for is still all there */
-        assert_int_equal(hear(f->raw, &b, &h), PDU_RESPONSE);
-        if (h.flags & PDU_LAST)
-            replies++;
-    }
+    for (unsigned replies = 0; replies < 3; replies += !!(heard.header.flags & PDU_LAST))
+        assert_int_equal(hear(fd), PDU_RESPONSE);
 }
 
-/* Our own client never sends such a request. */
-static void test_request_that_is_too_long(void **state)
+static void test_request_that_is_too_long(_unused_ void **state)
 {
-    struct fixture *f = *state;
     _cleanup_(buffer_fini) struct buffer b = {0};
     _cleanup_free_ uint8_t *stub = calloc(1, RPC_MAX_REQUEST + 1);
-    struct pdu_bind bind = a_bind(0);
-    struct pdu_stub part;
-    struct pdu_header h;
+    _cleanup_close_ int fd = connect_client(0);
 
-    do_bind(f->raw, &bind);
-    pdu_request_encode(&b, 5840, 2, 7, CMRP_OPNUM_ResourceControl, stub, RPC_MAX_REQUEST + 1);
-    for (size_t at = 0, n; at < b.size; at += n) {
-        n = (size_t)f->raw->methods->send(f->raw, b.data + at, b.size - at, -1);
-        assert_in_range(n, 1, b.size);
-    }
-    assert_int_equal(hear(f->raw, &b, &h), PDU_FAULT);
-    assert_int_equal(pdu_stub_decode(b.data, &h, &part), 0);
-    assert_int_equal(part.status, NCA_REMOTE_NO_MEMORY);
-    buffer_clear(&b);
-    pdu_request_encode(&b, 5840, 3, 7, CMRP_OPNUM_GetClusterName, NULL,
-                       0); /* the connection still works */
-    assert_int_equal(f->raw->methods->send(f->raw, b.data, b.size, -1), b.size);
-    assert_int_equal(hear(f->raw, &b, &h), PDU_RESPONSE);
+    pdu_request_encode(&b, 5000, 2, CONTEXT_ID, CMRP_OPNUM_ResourceControl, stub,
+                       RPC_MAX_REQUEST + 1);
+    send_pdu(fd, &b);
+    expect_fault(fd, NCA_REMOTE_NO_MEMORY);
+    send_request(fd, 3, CMRP_OPNUM_GetClusterName, NULL, 0);
+    assert_int_equal(hear(fd), PDU_RESPONSE); /* the connection still works */
 }
 
-#define REQUESTS 100u
-
 /* Whatever pieces they come in, many in one or one in many, each is answered, in order. */
-static void test_requests_in_pieces(void **state)
+static void test_requests_in_pieces(_unused_ void **state)
 {
-    struct fixture *f = *state;
-    struct pdu_bind bind = a_bind(0);
-    struct test_random random = random_of(1);
     static const uint8_t stub[4000];
-    uint32_t last = 1;
+    _cleanup_close_ int fd = connect_client(0);
+    struct test_random random = random_of(1);
 
-    do_bind(f->raw, &bind);
     for (unsigned round = 0; round < 14; round++) {
-        _cleanup_(buffer_fini) struct buffer all = {0}, b = {0};
-        const uint32_t first = last + 1, longest = round == 0 ? UINT32_MAX : 1u << (round % 13);
-        struct pdu_header h;
+        _cleanup_(buffer_fini) struct buffer all = {0};
+        const uint32_t first = 2 + 100 * round, end = first + 100;
+        const uint32_t longest = round == 0 ? UINT32_MAX : 1u << (round % 13);
 
-        while (last < first + REQUESTS - 1)
-            pdu_request_encode(&all, 1432, ++last, 7, 80, stub,
+        for (uint32_t id = first; id < end; id++)
+            pdu_request_encode(&all, 1432, id, CONTEXT_ID, UNKNOWN_OPNUM, stub,
                                round % 2 ? 0 : random_below(&random, sizeof(stub)));
         for (size_t at = 0, n; at < all.size; at += n) {
             n = (size_t)random_below(&random, longest) + 1;
             n = MIN(n, all.size - at);
-            assert_int_equal(f->raw->methods->send(f->raw, all.data + at, n, -1), n);
+            assert_int_equal(send(fd, all.data + at, n, 0), n);
         }
-        for (uint32_t id = first; id <= last; id++) {
-            assert_int_equal(hear(f->raw, &b, &h), PDU_FAULT);
-            assert_int_equal(h.call_id, id);
+        for (uint32_t id = first; id < end; id++) {
+            expect_fault(fd, NCA_OP_RANGE_ERROR);
+            assert_int_equal(heard.header.call_id, id);
         }
     }
 }
 
-static void test_damaged_requests(void **state)
+static void test_damaged_requests(_unused_ void **state)
 {
-    struct fixture *f = *state;
-    struct pdu_bind bind = a_bind(0);
-    uint32_t seed = 1;
-    struct cmrp_GetClusterName name = {0};
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct rpc_client *other;
+    const struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
+    struct test_random random = random_of(1);
 
     for (unsigned i = 0; i < 300; i++) {
-        _cleanup_(buffer_fini) struct buffer b = {0};
-        struct rpc_transport *t;
+        _cleanup_close_ int fd = i % 3 > 0 ? connect_client(0) : connect_only();
+        struct buffer *b = pdu();
         uint8_t stub[64];
 
-        assert_int_equal(rpc_transport_unix_connect(f->server.path, 0, -1, &t), 0);
-        if (i % 3 > 0)
-            do_bind(t, &bind);
         for (unsigned k = 0; k < sizeof(stub); k++)
-            stub[k] = (uint8_t)((seed = seed * 1664525 + 1013904223) >> 24);
+            stub[k] = (uint8_t)random_below(&random, 256);
         if (i % 3 < 2)
-            pdu_bind_encode(&b, 1, &bind);
+            pdu_bind_encode(b, 1, &bind);
         else
-            pdu_request_encode(&b, 5840, 2, 7, (uint16_t)(i % 186), stub, sizeof(stub));
+            pdu_request_encode(b, 5000, 2, CONTEXT_ID, (uint16_t)(i % 186), stub, sizeof(stub));
         for (unsigned k = 0; k < 3; k++)
-            b.data[stub[k] % b.size] = stub[k + 3];
-        t->methods->send(t, b.data, b.size, -1);
-        t->methods->destroy(t);
+            b->data[stub[k] % b->size] = stub[k + 3];
+        send_pdu(fd, b);
     }
-    assert_int_equal(connect_unix(f->server.path, &other), 0);
-    assert_int_equal(rpc_client_call(other, &rpc_cmrp, &cmrp_op_GetClusterName, &name, &arena), 0);
-    rpc_client_unref(other);
+    expect_served();
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
+static int set_up(_unused_ void **state)
+{
+    echo_server_start((struct echo_options){0});
+    return 0;
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, echo_server_stop)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CASE(test_transfer_syntaxes),
-        CASE(test_several_syntaxes_in_one_context),
-        CASE(test_big_endian_is_refused),
-        CASE(test_unknown_group_is_refused),
-        CASE(test_group_of_another_process_is_refused),
-        CASE(test_protocol_errors_end_the_connection),
-        CASE(test_most_contexts),
-        CASE(test_small_fragments_and_alter_context),
-        CASE(test_gone_with_calls_under_way),
-        CASE(test_orphaned_call),
-        CASE(test_slow_reader),
-        CASE(test_request_that_is_too_long),
-        CASE(test_requests_in_pieces),
-        CASE(test_damaged_requests),
+        TEST(test_transfer_syntaxes),  TEST(test_only_its_own_process_joins_a_group),
+        TEST(test_most_contexts),      TEST(test_small_fragments_and_alter_context),
+        TEST(test_slow_reader),        TEST(test_request_that_is_too_long),
+        TEST(test_requests_in_pieces), TEST(test_damaged_requests),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
