@@ -6,9 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "change/change.h"
 #include "lib/this_machine.h"
+#include "support/wrap.h"
 
 struct script script;
 sem_t thread_is_done;
@@ -30,44 +32,31 @@ void transcript_add(struct transcript *t, const char *word)
 
 /* ---- time ---- */
 
-__typeof__(clock_gettime) __wrap_clock_gettime;
-int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout_ms);
-__typeof__(poll) __real_poll;
-__typeof__(pthread_cond_timedwait) __wrap_pthread_cond_timedwait;
-__typeof__(pthread_cond_wait) __wrap_pthread_cond_wait, __real_pthread_cond_wait;
-
 static void pass_time(int64_t ms)
 {
     char word[24];
     snprintf(word, sizeof(word), "%jd", (intmax_t)ms);
     transcript_add(&script.pauses, word);
-    script.now_ms += ms;
+    clock_run_ms((uint64_t)ms);
 }
 
-int __wrap_clock_gettime(clockid_t clock, struct timespec *ret)
-{
-    INVARIANT(clock == CLOCK_MONOTONIC);
-    *ret = (struct timespec){script.now_ms / 1000, script.now_ms % 1000 * 1000000};
-    return 0;
-}
-
-int __wrap_pthread_cond_timedwait(pthread_cond_t *c, pthread_mutex_t *m, const struct timespec *t)
+WRAP(int, pthread_cond_timedwait, pthread_cond_t *c, pthread_mutex_t *m, const struct timespec *t)
 {
     (void)c, (void)m;
     if (t->tv_nsec >= 1000000000)
         return EINVAL;
-    pass_time(t->tv_sec * 1000 + t->tv_nsec / 1000000 - script.now_ms);
+    pass_time(timespec_to_ns(t) / NS_PER_MS - clock_now_ms(CLOCK_MONOTONIC));
     return ETIMEDOUT;
 }
 
-int __wrap_pthread_cond_wait(pthread_cond_t *c, pthread_mutex_t *m)
+WRAP(int, pthread_cond_wait, pthread_cond_t *c, pthread_mutex_t *m)
 {
     script.waiting_threads++;
     return __real_pthread_cond_wait(c, m);
 }
 
 /* The watch thread waits for its stop alone, or also for the hang-up of the connection. */
-int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
+WRAP(int, poll, struct pollfd *fds, nfds_t count, int timeout_ms)
 {
     if (count == 1 || script.quiet_looks > 0) {
         script.quiet_looks -= count > 1;
@@ -83,11 +72,9 @@ int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
     return __real_poll(fds, 1, -1);
 }
 
-/* A second thread would move the scripted clock at random. Without it, calls check the node. */
-void __wrap_session_majority_start(struct session *s);
-void __wrap_session_majority_start(struct session *s)
+/* A second thread would move the frozen clock at random. Without it, calls check the node. */
+WRAP(void, session_majority_start, _unused_ struct session *s)
 {
-    (void)s;
 }
 
 /* ---- DNS and Kerberos ---- */
@@ -122,9 +109,9 @@ void remote_cluster_destroy(struct remote_cluster *c)
     free(c);
 }
 
-uint32_t remote_cluster_find_first_addresses(struct remote_cluster *c, struct address_list *l)
+uint32_t remote_cluster_find_first_addresses(_unused_ struct remote_cluster *c,
+                                             struct address_list *l)
 {
-    (void)c;
     address_list_add_sockets(l, script.first_addresses);
     if (l->count > 0)
         return 0;
@@ -139,10 +126,9 @@ void remote_cluster_resolve(struct remote_cluster *c, int cancel_fd, struct addr
     address_list_add_sockets(l, script.later_addresses);
 }
 
-void remote_cluster_learn_nodes(struct remote_cluster *c, struct rpc_client *client,
+void remote_cluster_learn_nodes(_unused_ struct remote_cluster *c, struct rpc_client *client,
                                 size_t connected, struct address_list *l)
 {
-    (void)c;
     INVARIANT(l->items[connected].path[0] == client->node);
     transcript_add(&script.steps, "learn");
 }
@@ -161,7 +147,8 @@ uint32_t rpc_find_kerberos_user(struct kerberos_user *ret, char reason[RPC_LOGIN
 
 uint32_t rpc_client_connect(const struct rpc_client_options *o, struct rpc_client **ret)
 {
-    const int kind = script.now_ms < script.down_until_ms ? '-' : script.nodes[o->path[0] - 'a'];
+    const int kind =
+        frozen_clock_us() < script.down_until_us ? '-' : script.nodes[o->path[0] - 'a'];
     void (*on_connect)(void) = script.on_connect;
 
     script.on_connect = NULL;
@@ -294,9 +281,8 @@ uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
     return 0;
 }
 
-bool rpc_client_is_remote(const struct rpc_client *c)
+bool rpc_client_is_remote(_unused_ const struct rpc_client *c)
 {
-    (void)c;
     return true;
 }
 
@@ -307,20 +293,17 @@ int rpc_client_attend(struct rpc_client *c, const struct timespec *deadline,
     return is_over(context) ? 0 : -ETIMEDOUT;
 }
 
-void rpc_client_interrupt(struct rpc_client *c)
+void rpc_client_interrupt(_unused_ struct rpc_client *c)
 {
-    (void)c;
     script.interruptions++;
 }
 
-void rpc_client_resume(struct rpc_client *c)
+void rpc_client_resume(_unused_ struct rpc_client *c)
 {
-    (void)c;
 }
 
-int rpc_client_watch_fd(const struct rpc_client *c)
+int rpc_client_watch_fd(_unused_ const struct rpc_client *c)
 {
-    (void)c;
     return STDERR_FILENO;
 }
 

@@ -7,9 +7,10 @@
 
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
+#include "support/frozen_clock.h"
 
-/* These stand in for all that a session uses: the RPC client, DNS, Kerberos and the clock. So a test decides at which
- * step a connection fails, and no wait takes time. */
+/* These stand in for all that a session uses: the RPC client, DNS and Kerberos. So a test decides at which step a
+ * connection fails. A wait advances the frozen clock, and takes no time. */
 
 struct rpc_client {
     atomic_int references;
@@ -41,7 +42,7 @@ extern struct script {
     /* A letter for each of the addresses "a", "b" and so on. A digit is the history of a service. 'w' has history 1 and
      * is away. '-' is down, 'q' too but gives no reason, 'd' denies access, 't' times out, and 'k' has a silent KDC. */
     const char *nodes;
-    int64_t down_until_ms;
+    uint64_t down_until_us;   /* all services are down until this time of the frozen clock */
     void (*on_connect)(void); /* runs during the next attempt */
     struct failure failure;
     struct session *session; /* the session of FAILURE_AFTER_ANSWER */
@@ -56,11 +57,9 @@ extern struct script {
     unsigned follows; /* number of answers to the follower before it gets follow_error */
     uint32_t follow_error, follow_wait_ms;
 
-    unsigned
-        quiet_looks; /* number of times that the watch thread finds nothing before the hang-up */
+    unsigned quiet_looks; /* checks of the watch thread that find nothing before the hang-up */
     bool hangs_up;
 
-    int64_t now_ms;
     atomic_int clients, waiting_threads;
     struct transcript steps;  /* addresses that were tried, and operations other than Identify */
     struct transcript pauses; /* in milliseconds */

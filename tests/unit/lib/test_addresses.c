@@ -14,6 +14,7 @@
 #include "rpc/slow_job.h"
 #include "support/frozen_clock.h"
 #include "support/test.h"
+#include "support/wrap.h"
 #include "windows/last_error.h"
 
 /* Where the library looks for the nodes of a remote cluster, in which order, and which name each must prove. The
@@ -24,12 +25,8 @@ static unsigned granted_ms; /* the time that the last lookup got */
 static const char *told;    /* the node's list of nodes; NULL if the call fails */
 
 /* "nodeN" has the address 10.0.0.N, "twice" has two addresses, and DNS does not answer for "silent". */
-int __wrap_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints,
-                       struct addrinfo **ret);
-int __real_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints,
-                       struct addrinfo **ret);
-int __wrap_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints,
-                       struct addrinfo **ret)
+WRAP(int, getaddrinfo, const char *name, const char *service, const struct addrinfo *hints,
+     struct addrinfo **ret)
 {
     const struct addrinfo numeric = {.ai_flags = AI_NUMERICHOST, .ai_socktype = hints->ai_socktype};
     char address[16] = "10.0.0.x";
@@ -46,8 +43,7 @@ int __wrap_getaddrinfo(const char *name, const char *service, const struct addri
     return __real_getaddrinfo(address[7] != 'x' ? address : name, service, &numeric, ret);
 }
 
-int __wrap_slow_job_run(struct slow_job *job, unsigned timeout_ms, int cancel_fd);
-int __wrap_slow_job_run(struct slow_job *job, unsigned timeout_ms, int cancel_fd)
+WRAP(int, slow_job_run, struct slow_job *job, unsigned timeout_ms, int cancel_fd)
 {
     granted_ms = timeout_ms;
     if (cancel_fd >= 0) {
@@ -58,10 +54,8 @@ int __wrap_slow_job_run(struct slow_job *job, unsigned timeout_ms, int cancel_fd
     return 0;
 }
 
-uint32_t __wrap_rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
-                                const struct rpc_op *op, void *args, struct rpc_arena *arena);
-uint32_t __wrap_rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
-                                const struct rpc_op *op, void *args, struct rpc_arena *arena)
+WRAP(uint32_t, rpc_client_call, struct rpc_client *c, const struct rpc_interface *i,
+     const struct rpc_op *op, void *args, struct rpc_arena *arena)
 {
     (void)c, (void)i, (void)op;
     ((struct private_ListNodeAddresses *)args)->nodes = told ? rpc_arena_text(arena, told) : NULL;
@@ -109,7 +103,7 @@ static void expect_reason(const char *part)
         fail_msg("'%s' is not in: %s", part, ClusportGetReason());
 }
 
-static void test_hosts_and_ports(void **state)
+static void test_hosts_and_ports(_unused_ void **state)
 {
     static const char *const cases[][2] = {
         {"AZaz_09-.Example.", "azaz_09-.example.:7= "},
@@ -118,47 +112,32 @@ static void test_hosts_and_ports(void **state)
         {"::1", "[::1]:7= "},
         {"[2001:db8::1]", "[2001:db8::1]:7= "},
         {"[::1]:00009", "[::1]:9= "},
-        {""},
-        {":1"},
-        {".a"},
-        {"a b"},
-        {"a@b"},
-        {"a/b"},
-        {"a[b"},
-        {"a:"},
-        {"a:0"},
-        {"a:65536"},
-        {"a:65537"},
-        {"a:000009"},
-        {"a:1x"},
-        {"a:+1"},
-        {"a:1:2"},
-        {"[a]"},
-        {"[::1"},
-        {"::1]"},
-        {"[::1]x9"},
-        {"[10.0.0.1]"},
     };
+    static const char *const wrong[] = {"",        ":1",       ".a",   "a b",     "a@b",
+                                        "a/b",     "a[b",      "a:",   "a:0",     "a:65536",
+                                        "a:65537", "a:000009", "a:1x", "a:+1",    "a:1:2",
+                                        "[a]",     "[::1",     "::1]", "[::1]x9", "[10.0.0.1]"};
     char longest[255] = "";
     struct host_and_port h;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(address_list_fini) struct address_list l = {0};
-        if (host_and_port_parse(cases[i][0], 7, &h))
-            assert_int_equal(address_list_add_host(&l, &h, ""), 0);
-        assert_string_equal(shown(&l), cases[i][1] ? cases[i][1] : "");
+        assert_true(host_and_port_parse(cases[i][0], 7, &h));
+        assert_int_equal(address_list_add_host(&l, &h, ""), 0);
+        assert_string_equal(shown(&l), cases[i][1]);
     }
+    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++)
+        if (host_and_port_parse(wrong[i], 7, &h))
+            fail_msg("'%s' is accepted", wrong[i]);
     memset(longest, 'a', 254);
     assert_false(host_and_port_parse(longest, 7, &h));
     assert_true(host_and_port_parse(longest + 1, 7, &h));
 }
 
-static void test_a_list_has_each_path_once_and_an_end(void **state)
+static void test_a_list_has_each_path_once_and_an_end(_unused_ void **state)
 {
     _cleanup_(address_list_fini) struct address_list l = {0}, copy = {0};
 
-    (void)state;
     assert_int_equal(address_list_add_sockets(&l, "/a::/b:/a:/c"), 0);
     assert_int_equal(address_list_add(&l, "/b", "other") | address_list_add(&l, "d:1", "host"), 0);
     assert_int_equal(address_list_add_all(&copy, &l), 0);
@@ -177,7 +156,7 @@ static uint32_t read_nodes_of_shop(const char **ret)
     return error;
 }
 
-static void test_the_file_of_clusters(void **state)
+static void test_the_file_of_clusters(_unused_ void **state)
 {
     static const struct {
         const char *file, *nodes, *reason;
@@ -197,7 +176,6 @@ static void test_the_file_of_clusters(void **state)
     static char large[(1u << 20) + 2048];
     const char *nodes;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         write_clusters_file(cases[i].file, strlen(cases[i].file));
         assert_int_equal(read_nodes_of_shop(&nodes),
@@ -226,7 +204,7 @@ static void test_the_file_of_clusters(void **state)
     assert_string_equal(clusters_file_path(), "/etc/clusport/clusters");
 }
 
-static void test_the_first_attempt_needs_few_lookups(void **state)
+static void test_the_first_attempt_needs_few_lookups(_unused_ void **state)
 {
     static const struct {
         const char *name, *file, *asked, *addresses, *reason;
@@ -242,7 +220,6 @@ static void test_the_first_attempt_needs_few_lookups(void **state)
          "DNS does not answer for the name 'silent'"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(address_list_fini) struct address_list l = {0};
         struct remote_cluster *c = create_cluster(cases[i].name, cases[i].file);
@@ -269,12 +246,11 @@ static void expect_lookups(struct remote_cluster *c, int64_t later_ms, struct ad
     assert_string_equal(asked, names);
 }
 
-static void test_names_are_looked_up_again_after_ten_seconds(void **state)
+static void test_names_are_looked_up_again_after_ten_seconds(_unused_ void **state)
 {
     _cleanup_(address_list_fini) struct address_list l = {0}, both = {0};
     struct remote_cluster *c = create_cluster("shop:7", "shop node1 node2");
 
-    (void)state;
     assert_int_equal(remote_cluster_find_first_addresses(c, &l), 0);
     assert_int_equal(granted_ms, 7000);
     expect_lookups(c, 0, &l, "node1 node2 ");
@@ -299,7 +275,7 @@ static void test_names_are_looked_up_again_after_ten_seconds(void **state)
     remote_cluster_destroy(c);
 }
 
-static void test_each_learned_node_proves_the_right_name(void **state)
+static void test_each_learned_node_proves_the_right_name(_unused_ void **state)
 {
     static const struct {
         const char *name, *told, *addresses, *names;
@@ -315,7 +291,6 @@ static void test_each_learned_node_proves_the_right_name(void **state)
         {"shop", NULL, "[::5]:8=old 10.0.0.7:9=old ", ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(address_list_fini) struct address_list l = {0};
         struct remote_cluster *c = create_cluster(cases[i].name, "");
@@ -329,12 +304,11 @@ static void test_each_learned_node_proves_the_right_name(void **state)
     }
 }
 
-static void test_programs_turn_to_each_other_node(void **state)
+static void test_programs_turn_to_each_other_node(_unused_ void **state)
 {
     _cleanup_(address_list_fini) struct address_list l = {0}, orders = {0};
     struct remote_cluster *c = create_cluster("shop", "");
 
-    (void)state;
     told = "a ::1\nb ::2\nc ::3\nd ::4";
     assert_int_equal(address_list_add(&l, "[::1]:9", "shop"), 0);
     for (int i = 0; i < 500; i++) {
@@ -354,12 +328,11 @@ static void test_programs_turn_to_each_other_node(void **state)
     remote_cluster_destroy(c);
 }
 
-static void test_a_login_needs_four_descriptors(void **state)
+static void test_a_login_needs_four_descriptors(_unused_ void **state)
 {
     struct rlimit limit;
     int fds[4];
 
-    (void)state;
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
     for (size_t i = 0; i < 4; i++)
         fds[i] = dup(STDERR_FILENO);

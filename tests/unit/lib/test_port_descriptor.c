@@ -25,16 +25,14 @@ static atomic_bool is_ready, takes_signals;
 static void (*after_round)(void); /* runs once, after the thread has checked all ports */
 static sem_t round_is_over;
 
-struct feed *session_mapped_feed(struct session *s, uint64_t *ret_generation)
+struct feed *session_mapped_feed(_unused_ struct session *s, uint64_t *ret_generation)
 {
-    (void)s;
     *ret_generation = 1;
     return feed_ref(feed);
 }
 
-bool notify_port_ready_locked(struct notify_port *p)
+bool notify_port_ready_locked(_unused_ struct notify_port *p)
 {
-    (void)p;
     return is_ready;
 }
 
@@ -54,9 +52,8 @@ struct notify_port *notify_port_after(struct notify_port *previous)
     return NULL;
 }
 
-static int begin_test(void **state)
+static int begin_test(_unused_ void **state)
 {
-    (void)state;
     descriptors_before = count_descriptors();
     is_ready = false;
     session = (struct notify_session){.events.lock = PTHREAD_MUTEX_INITIALIZER};
@@ -65,9 +62,8 @@ static int begin_test(void **state)
            feed_create_private(64u << 10, NULL, &writer, &feed);
 }
 
-static int end_test(void **state)
+static int end_test(_unused_ void **state)
 {
-    (void)state;
     notify_event_thread_stop(&session);
     notify_event_close(port.event);
     feed_waiters_fini(&session.events.waiters);
@@ -91,9 +87,8 @@ static bool is_readable(int fd, int wait_ms)
     return poll(&p, 1, wait_ms) == 1 && p.revents == POLLIN;
 }
 
-static void test_the_descriptor_follows_the_port(void **state)
+static void test_the_descriptor_follows_the_port(_unused_ void **state)
 {
-    (void)state;
     is_ready = true;
     const int fd = descriptor_of_port();
     assert_true(is_readable(fd, 0));
@@ -107,11 +102,10 @@ static void test_the_descriptor_follows_the_port(void **state)
     assert_int_equal(notify_event_get(&port, &(int){0}, NULL), ERR_INVALID_HANDLE);
 }
 
-static void test_a_closed_descriptor_is_replaced_by_a_readable_one(void **state)
+static void test_a_closed_descriptor_is_replaced_by_a_readable_one(_unused_ void **state)
 {
     HANDLE first, second;
 
-    (void)state;
     is_ready = true;
     assert_int_equal(notify_event_get(&port, NULL, &first), 0);
     close(descriptor_of_port());
@@ -133,12 +127,11 @@ static void make_port_ready(void)
     notify_event_thread_look(&session);
 }
 
-static void test_a_change_just_before_the_thread_waits_is_noticed(void **state)
+static void test_a_change_just_before_the_thread_waits_is_noticed(_unused_ void **state)
 {
     const int fd = descriptor_of_port();
     sigset_t blocked;
 
-    (void)state;
     bind_port();
     after_round = make_port_ready;
     assert_int_equal(notify_event_thread_start(&session), 0);
@@ -159,9 +152,8 @@ static void await_stop(void)
     }
 }
 
-static void test_a_stop_just_before_the_thread_waits_is_noticed(void **state)
+static void test_a_stop_just_before_the_thread_waits_is_noticed(_unused_ void **state)
 {
-    (void)state;
     after_round = await_stop;
     assert_int_equal(notify_event_thread_start(&session), 0);
     assert_int_equal(sem_wait(&round_is_over), 0);
@@ -176,9 +168,8 @@ static void await_wait_of_thread(void)
     }
 }
 
-static void test_a_new_descriptor_wakes_the_thread(void **state)
+static void test_a_new_descriptor_wakes_the_thread(_unused_ void **state)
 {
-    (void)state;
     bind_port();
     assert_int_equal(notify_event_thread_start(&session), 0);
     await_wait_of_thread();

@@ -2,6 +2,7 @@
 /* Which addresses a session tries, which calls it repeats, and how long it waits, when a service fails at a given step. */
 #include <sched.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "clusport.h"
 #include "scripted_nodes.h"
@@ -26,24 +27,24 @@ static void reset_script(void)
                              .first_addresses = "a:b",
                              .later_addresses = "c",
                              .principal = "alice",
-                             .head = 10,
-                             .now_ms = 1000998};
+                             .head = 10};
+    /* The first pause ends in the next second. */
+    clock_run_ms(1998 - frozen_clock_us() / 1000 % 1000);
     setenv("CLUSPORT_SOCKET", "d", 1);
     unsetenv("CLUSPORT_CLUSTER");
     unsetenv("CLUSPORT_CALL_TIMEOUT");
 }
 
-static int begin_test(void **state)
+static int begin_test(_unused_ void **state)
 {
-    (void)state;
+    clock_freeze_system(0, 0);
     reset_script();
     descriptors_before = count_descriptors();
     return 0;
 }
 
-static int end_test(void **state)
+static int end_test(_unused_ void **state)
 {
-    (void)state;
     session_unref(script.session);
     return script.clients == 0 && count_descriptors() == descriptors_before ? 0 : -1;
 }
@@ -62,12 +63,12 @@ static struct session *open_session(const char *name, const char *sockets)
 
 /* ---- connecting ---- */
 
-static uint32_t reconnect(struct session *s, const char *nodes, int64_t later_ms)
+static uint32_t reconnect(struct session *s, const char *nodes, uint64_t later_ms)
 {
     _cleanup_(session_client_unrefp) struct rpc_client *client = NULL;
 
     script.nodes = nodes;
-    script.now_ms += later_ms;
+    clock_run_ms(later_ms);
     rpc_client_close(s->client);
     return session_attach(s, &client, &(uint64_t){0});
 }
@@ -95,7 +96,7 @@ static void expect_attempts(struct session *s, const struct attempt *a)
     }
 }
 
-static void test_sockets_are_tried_from_the_last_good_one_on(void **state)
+static void test_sockets_are_tried_from_the_last_good_one_on(_unused_ void **state)
 {
     static const struct attempt attempts[] = {
         {"-11", "a*2 b IsAway ", 0, "b"},
@@ -111,11 +112,10 @@ static void test_sockets_are_tried_from_the_last_good_one_on(void **state)
         {"122", "b c a IsAway ", 0, "a"},
         {0},
     };
-    (void)state;
     expect_attempts(open_session(NULL, "a:b:c"), attempts);
 }
 
-static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(void **state)
+static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(_unused_ void **state)
 {
     static const struct attempt attempts[] = {
         {"-11", "a b IsAway learn ", 0, "b"},          {"111", "a IsAway learn ", 0, "a"},
@@ -125,16 +125,14 @@ static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(voi
         {"w--", "a IsAway b c dns learn ", 0, "a"},    {0},
     };
     struct session *s = open_session("far", "d");
-    (void)state;
     expect_attempts(s, attempts);
     script.lacks_descriptors = true;
     assert_int_equal(reconnect(s, "---", 0), ERR_TOO_MANY_OPEN_FILES);
 }
 
-static void test_a_service_that_does_not_tell_its_history_is_not_used(void **state)
+static void test_a_service_that_does_not_tell_its_history_is_not_used(_unused_ void **state)
 {
     struct session *s = open_session(NULL, "a");
-    (void)state;
     script.failure = (struct failure){&private_op_Identify, FAILURE_OF_CALL, CALL_FAILED, 2};
     expect_attempts(s, (struct attempt[]){{"1", "a*2 ", UNAVAILABLE, ""}, {0}});
     script.failure = (struct failure){&private_op_Identify, FAILURE_OF_OPERATION, ERR_IO_DEVICE, 1};
@@ -142,11 +140,11 @@ static void test_a_service_that_does_not_tell_its_history_is_not_used(void **sta
                     (struct attempt[]){{"1", "a ", ERR_IO_DEVICE, ""}, {"w", "a ", 0, "a"}, {0}});
 }
 
-static void test_another_history_must_be_alone_for_a_time(void **state)
+static void test_another_history_must_be_alone_for_a_time(_unused_ void **state)
 {
     static const struct {
         const char *nodes;
-        int64_t later_ms;
+        uint64_t later_ms;
         const char *history; /* NULL if the attempt fails */
     } attempts[] = {
         {"22", 0, NULL},     {"22", 9999, NULL}, {"33", 1, NULL},     {"--", 9999, NULL},
@@ -156,7 +154,6 @@ static void test_another_history_must_be_alone_for_a_time(void **state)
     };
     static const char histories[] = "11322";
     struct session *s = open_session(NULL, "a:b");
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(attempts); i++) {
         assert_int_equal(reconnect(s, attempts[i].nodes, attempts[i].later_ms),
                          attempts[i].history ? 0 : UNAVAILABLE);
@@ -169,11 +166,11 @@ static void test_another_history_must_be_alone_for_a_time(void **state)
     assert_ptr_equal(session_history_of(s, 4), session_history(s));
 }
 
-static void test_a_call_leaves_a_node_without_quorum(void **state)
+static void test_a_call_leaves_a_node_without_quorum(_unused_ void **state)
 {
     static const struct {
         const char *nodes;
-        int64_t later_ms;
+        uint64_t later_ms;
         const char *steps;
         char node;
     } checks[] = {
@@ -190,10 +187,9 @@ static void test_a_call_leaves_a_node_without_quorum(void **state)
         {"2ww", 60000, "IsAway a IsAway b IsAway ", 'a'},
     };
     struct session *s = open_session(NULL, "a:b:c");
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {
         script.nodes = checks[i].nodes;
-        script.now_ms += checks[i].later_ms;
+        clock_run_ms(checks[i].later_ms);
         assert_int_equal(session_majority_check(s), 0);
         expect_transcript(steps, checks[i].steps);
         assert_int_equal(s->client->node, checks[i].node);
@@ -201,10 +197,9 @@ static void test_a_call_leaves_a_node_without_quorum(void **state)
     }
 }
 
-static void test_a_node_that_has_hung_is_tried_last(void **state)
+static void test_a_node_that_has_hung_is_tried_last(_unused_ void **state)
 {
     struct session *s = open_session(NULL, "a:b");
-    (void)state;
     s->client->is_unresponsive = true;
     expect_attempts(s, (struct attempt[]){{"1-", "b*2 a IsAway ", 0, "a"}, {0}});
 }
@@ -235,11 +230,10 @@ static void start_latecomers(void)
 }
 
 /* A refusal that began before a thread's call may be out of date, so one of the threads tries again. */
-static void test_threads_share_the_result_of_an_attempt(void **state)
+static void test_threads_share_the_result_of_an_attempt(_unused_ void **state)
 {
     static const struct attempt attempts[] = {
         {"t", "a ", ERR_TIMEOUT, ""}, {"d", "a*2 ", ERR_ACCESS_DENIED, ""}, {"1", "a ", 0, ""}};
-    (void)state;
     for (const struct attempt *a = attempts; a < attempts + ARRAY_SIZE(attempts); a++) {
         struct session *s = open_session(NULL, "a");
         script.on_connect = start_latecomers;
@@ -255,7 +249,7 @@ static void test_threads_share_the_result_of_an_attempt(void **state)
 
 /* ---- opening ---- */
 
-static void test_a_failed_open_names_the_likeliest_cause(void **state)
+static void test_a_failed_open_names_the_likeliest_cause(_unused_ void **state)
 {
     static const struct {
         const char *name, *nodes, *addresses, *principal;
@@ -274,7 +268,6 @@ static void test_a_failed_open_names_the_likeliest_cause(void **state)
         {"HERE", "---1", "", NULL, 0, ""},
         {"Node", "---1", "", NULL, 0, ""},
     };
-    (void)state;
     for (size_t i = 0; i < 2 * ARRAY_SIZE(cases); i++) {
         const size_t k = i / 2;
         struct session *s = NULL;
@@ -304,9 +297,8 @@ static bool shares_session(const char *name)
     return shares;
 }
 
-static void test_a_remote_session_is_shared_by_name_port_and_user(void **state)
+static void test_a_remote_session_is_shared_by_name_port_and_user(_unused_ void **state)
 {
-    (void)state;
     open_session("far", "d");
     assert_true(shares_session("FAR:1"));
     assert_false(shares_session("far:2") || shares_session("other") || shares_session(NULL));
@@ -314,9 +306,8 @@ static void test_a_remote_session_is_shared_by_name_port_and_user(void **state)
     assert_false(shares_session("far"));
 }
 
-static void test_a_new_handle_does_not_share_a_session_that_loses_its_service(void **state)
+static void test_a_new_handle_does_not_share_a_session_that_loses_its_service(_unused_ void **state)
 {
-    (void)state;
     open_session(NULL, "a");
     script.failure = (struct failure){&cmrp_op_GetClusterName, FAILURE_OF_CALL, ERR_TIMEOUT, 1};
     assert_int_equal(session_open(NULL, &(struct session *){NULL}), ERR_TIMEOUT);
@@ -341,7 +332,7 @@ static uint32_t call_operation(const struct rpc_op *op, bool once)
         &(struct session_call){.interface = &rpc_private, .op = op, .args = args, .once = once});
 }
 
-static void test_which_calls_are_repeated(void **state)
+static void test_which_calls_are_repeated(_unused_ void **state)
 {
     const struct rpc_op *query = &private_op_Sync, *command = &private_op_Recover;
     const struct {
@@ -366,10 +357,9 @@ static void test_which_calls_are_repeated(void **state)
         {{command, FAILURE_OF_CONNECTION, UNAVAILABLE, 1}, false, 0, "Recover a Recover ", "5 "},
         {{command, FAILURE_OF_OPERATION, ERR_DISK_FULL, 1}, false, ERR_DISK_FULL, "Recover ", ""},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         open_session(NULL, "a");
-        script.now_ms += 100000;
+        clock_run_ms(100000);
         script.failure = cases[i].failure;
         reason_set("of an earlier call");
         assert_int_equal(call_operation(script.failure.op, cases[i].once), cases[i].error);
@@ -382,10 +372,9 @@ static void test_which_calls_are_repeated(void **state)
     }
 }
 
-static void test_calls_wait_for_five_seconds_after_the_loss(void **state)
+static void test_calls_wait_for_five_seconds_after_the_loss(_unused_ void **state)
 {
     struct session *s = open_session(NULL, "a");
-    (void)state;
     rpc_client_close(s->client);
     script.nodes = "-";
     assert_int_equal(call_operation(&private_op_Sync, false), UNAVAILABLE);
@@ -397,35 +386,26 @@ static void test_calls_wait_for_five_seconds_after_the_loss(void **state)
     assert_int_equal(session_generation(s), 2);
     session_detach(s, 2);
     script.nodes = "-";
-    script.now_ms += 4995;
+    clock_run_ms(4995);
     assert_int_equal(call_operation(&private_op_Sync, false), UNAVAILABLE);
     expect_transcript(pauses, "5 ");
 }
 
 /* ---- the copy of the feed ---- */
 
-__typeof__(clock_gettime) __real_clock_gettime;
 __typeof__(pthread_cond_timedwait) __real_pthread_cond_timedwait;
 
-static int64_t real_now_ms(void)
-{
-    struct timespec now;
-    assert_int_equal(__real_clock_gettime(CLOCK_MONOTONIC, &now), 0);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 /* The other tests only note the pauses. By the wall clock, the end of each would be long past. */
-static void test_a_pause_lasts_until_its_monotonic_time(void **state)
+static void test_a_pause_lasts_until_its_monotonic_time(_unused_ void **state)
 {
     struct session *s = open_session(NULL, "a");
-    const int64_t until_ms = real_now_ms() + 50;
-    const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
-    (void)state;
+    clock_thaw_system();
+    const struct timespec until = clock_deadline(50 * NS_PER_MS);
     pthread_mutex_lock(&s->lock);
     while (__real_pthread_cond_timedwait(&s->settled, &s->lock, &until) == 0)
         ;
     pthread_mutex_unlock(&s->lock);
-    assert_true(real_now_ms() >= until_ms);
+    assert_true(clock_now_ns(CLOCK_MONOTONIC) >= timespec_to_ns(&until));
 }
 
 static void expect_feed(uint64_t generation, const char *steps)
@@ -440,10 +420,9 @@ static void expect_feed(uint64_t generation, const char *steps)
     assert_int_equal(feed_has_quorum(feed), !script.lacks_quorum);
 }
 
-static void test_a_copy_catches_up(void **state)
+static void test_a_copy_catches_up(_unused_ void **state)
 {
     struct session *s = open_session(NULL, "a");
-    (void)state;
     expect_feed(1, "OpenFeed FeedHead ");
     assert_int_equal(feed_incarnation_revision(s->feed), 11);
     script.lacks_quorum = true;
@@ -466,7 +445,7 @@ static void test_a_copy_catches_up(void **state)
     assert_int_equal(script.clients, 1);
 }
 
-static void test_the_feed_after_a_loss_at_each_step(void **state)
+static void test_the_feed_after_a_loss_at_each_step(_unused_ void **state)
 {
     static const struct {
         struct failure failure;
@@ -499,7 +478,6 @@ static void test_the_feed_after_a_loss_at_each_step(void **state)
          "OpenFeed FeedHead ",
          "OpenFeed FeedHead "},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         for (int once = 0; once < 2; once++) {
             _cleanup_(feed_unrefp) struct feed *feed = NULL;
@@ -514,10 +492,9 @@ static void test_the_feed_after_a_loss_at_each_step(void **state)
     expect_transcript(steps, "");
 }
 
-static void test_the_follower_keeps_the_connection_only_after_a_passing_error(void **state)
+static void test_the_follower_keeps_the_connection_only_after_a_passing_error(_unused_ void **state)
 {
     static const uint32_t errors[] = {ERR_IO_DEVICE, ERR_NOT_ENOUGH_MEMORY, ERR_ACCESS_DENIED};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(errors); i++) {
         struct session *s = open_session(NULL, "a");
         s->timeout_ms = i == 0 ? 10000 : s->timeout_ms;
@@ -540,9 +517,8 @@ static void test_the_follower_keeps_the_connection_only_after_a_passing_error(vo
     }
 }
 
-static void test_the_head_of_a_remote_cluster_needs_no_copy(void **state)
+static void test_the_head_of_a_remote_cluster_needs_no_copy(_unused_ void **state)
 {
-    (void)state;
     for (int i = 0; i < 4; i++) {
         struct session *s = open_session(i < 2 ? "far" : NULL, "d");
         uint64_t revision = 0;
@@ -562,7 +538,7 @@ static void on_read_done(struct session_read *r)
     sem_post(&thread_is_done);
 }
 
-static void test_reading_the_journal(void **state)
+static void test_reading_the_journal(_unused_ void **state)
 {
     static const struct {
         enum failure_kind kind;
@@ -576,7 +552,6 @@ static void test_reading_the_journal(void **state)
         {FAILURE_OF_CALL, 0, UNAVAILABLE, ""}, /* it does not reconnect */
     };
     struct session *s = open_session(NULL, "a");
-    (void)state;
     script.first_kept = 5;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct session_read r = {.from = 7,
@@ -610,26 +585,25 @@ static bool on_back(struct session *s)
     return refused_connections++ >= 2;
 }
 
-static void test_the_watch_reports_a_long_loss_once(void **state)
+static void test_the_watch_reports_a_long_loss_once(_unused_ void **state)
 {
     static const struct session_watch watch = {on_given_up, on_back};
     static const struct {
         const char *name;
         unsigned quiet_looks;
-        int64_t down_ms;
+        uint64_t down_ms;
         const char *pauses;
     } cases[] = {
         {NULL, 10, 0, "4 8 16 32 64 128 256 512 1024*2 back 5 back 10 back "},
         {NULL, 0, 6000, "5 10 20 40 80 160 200*24 given_up 200*5 back 5 back 10 back "},
         {"far", 0, 6000, "2499 5 2499 given_up 10 2499 back 5 back 10 back "},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct session *s = open_session(cases[i].name, "d");
         refused_connections = 0;
         script.quiet_looks = cases[i].quiet_looks;
         script.hangs_up = true;
-        script.down_until_ms = script.now_ms + cases[i].down_ms;
+        script.down_until_us = frozen_clock_us() + 1000 * cases[i].down_ms;
         assert_int_equal(session_watch_start(s, &watch), 0);
         sem_wait(&thread_is_done);
         assert_int_equal(session_watch_start(s, &watch), 0);
@@ -638,11 +612,10 @@ static void test_the_watch_reports_a_long_loss_once(void **state)
     }
 }
 
-static void test_ports_have_the_events_of_a_command_when_it_returns(void **state)
+static void test_ports_have_the_events_of_a_command_when_it_returns(_unused_ void **state)
 {
     static const struct session_watch watch = {on_given_up, on_back};
     struct session *s = open_session(NULL, "a");
-    (void)state;
     expect_feed(1, "OpenFeed FeedHead ");
     assert_int_equal(call_operation(&private_op_Recover, false), 0);
     expect_transcript(steps, "Recover "); /* the session has no port yet */

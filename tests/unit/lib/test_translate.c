@@ -29,33 +29,26 @@ static int result(int (*translate)(enum shape, const void *, size_t, struct buff
 }
 #endif
 
-static void texts(void **state)
+static void check_both_ways(enum shape shape, const void *wire, size_t wire_size,
+                            const void *native, size_t native_size)
 {
-    (void)state;
-    check(translate_from_wire, SHAPE_TEXT, wire_text, sizeof(wire_text), wide_text,
-          sizeof(wide_text));
-    check(translate_to_wire, SHAPE_TEXT, wide_text, sizeof(wide_text), wire_text,
-          sizeof(wire_text));
-    check(translate_from_wire, SHAPE_TEXT, NULL, 0, NULL, 0);
-    static const uint8_t wire_multi[] = {'x', 0, 0, 0, 'y', 0, 0, 0, 0, 0};
-    static const WCHAR wide_multi[] = L"x\0y\0";
-    check(translate_from_wire, SHAPE_TEXT, wire_multi, sizeof(wire_multi), wide_multi,
-          sizeof(wide_multi));
-    check(translate_to_wire, SHAPE_TEXT, wide_multi, sizeof(wide_multi), wire_multi,
-          sizeof(wire_multi));
+    check(translate_from_wire, shape, wire, wire_size, native, native_size);
+    check(translate_to_wire, shape, native, native_size, wire, wire_size);
 }
 
-static void bytes_stay(void **state)
+static void texts_and_bytes(_unused_ void **state)
 {
-    (void)state;
-    check(translate_from_wire, SHAPE_BYTES, wire_text, 3, wire_text, 3);
-    check(translate_to_wire, SHAPE_BYTES, wire_text, 3, wire_text, 3);
+    static const uint8_t wire_multi[] = {'x', 0, 0, 0, 'y', 0, 0, 0, 0, 0};
+    static const WCHAR wide_multi[] = L"x\0y\0";
+    check_both_ways(SHAPE_TEXT, wire_text, sizeof(wire_text), wide_text, sizeof(wide_text));
+    check_both_ways(SHAPE_TEXT, wire_multi, sizeof(wire_multi), wide_multi, sizeof(wide_multi));
+    check_both_ways(SHAPE_BYTES, wire_text, 3, wire_text, 3);
+    check(translate_from_wire, SHAPE_TEXT, NULL, 0, NULL, 0);
 }
 
 #if __SIZEOF_WCHAR_T__ == 4
-static void bad_texts(void **state)
+static void bad_texts(_unused_ void **state)
 {
-    (void)state;
     static const WCHAR beyond[] = {0x110000, 0}, surrogate[] = {0xd800, 0};
     assert_int_equal(result(translate_to_wire, SHAPE_TEXT, beyond, sizeof(beyond)), -EBADMSG);
     assert_int_equal(result(translate_to_wire, SHAPE_TEXT, surrogate, sizeof(surrogate)), -EBADMSG);
@@ -95,67 +88,61 @@ static const uint8_t *entry(const uint8_t **at, uint32_t syntax, uint32_t *ret_s
     return data;
 }
 
-static void property_lists(void **state)
+static void expect_entry(const uint8_t **at, uint32_t syntax, const void *data, size_t size)
 {
-    (void)state;
+    uint32_t found_size;
+    assert_memory_equal(entry(at, syntax, &found_size), data, size);
+    assert_int_equal(found_size, size);
+}
+
+#define expect_string_entry(at, syntax, string) expect_entry(at, syntax, string, sizeof(string))
+
+static void property_lists(_unused_ void **state)
+{
     _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
     make_list(&wire);
     assert_int_equal(translate_from_wire(SHAPE_PROPERTIES, wire.data, wire.size, &api), 0);
 
     const uint8_t *at = api.data;
-    uint32_t size;
     assert_int_equal(*(const uint32_t *)(const void *)at, 5);
     at += 4;
-    assert_memory_equal(entry(&at, CLUSPROP_SYNTAX_NAME, &size), L"Description",
-                        sizeof(L"Description"));
-    assert_int_equal(size, sizeof(L"Description"));
-    assert_memory_equal(entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_SZ, &size), wide_text,
-                        sizeof(wide_text));
-    assert_int_equal(size, sizeof(wide_text));
+    expect_string_entry(&at, CLUSPROP_SYNTAX_NAME, L"Description");
+    expect_string_entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_SZ, wide_text);
     at += 4;
-    entry(&at, CLUSPROP_SYNTAX_NAME, &size);
-    assert_int_equal(
-        *(const uint32_t *)(const void *)entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_DWORD, &size), 500);
+    expect_string_entry(&at, CLUSPROP_SYNTAX_NAME, L"RestartDelay");
+    expect_entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_DWORD, &(uint32_t){500}, 4);
     at += 4;
-    entry(&at, CLUSPROP_SYNTAX_NAME, &size);
-    assert_memory_equal(entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_MULTI_SZ, &size), L"one\0two\0",
-                        sizeof(L"one\0two\0"));
+    expect_string_entry(&at, CLUSPROP_SYNTAX_NAME, L"Owners");
+    expect_string_entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_MULTI_SZ, L"one\0two\0");
     at += 4;
-    entry(&at, CLUSPROP_SYNTAX_NAME, &size);
-    assert_memory_equal(entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_BINARY, &size), "\1\2\3", 3);
-    assert_int_equal(size, 3);
+    expect_string_entry(&at, CLUSPROP_SYNTAX_NAME, L"Odd");
+    expect_entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_BINARY, "\1\2\3", 3);
     at += 4;
-    entry(&at, CLUSPROP_SYNTAX_NAME, &size);
-    entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_EXPAND_SZ, &size);
-    assert_memory_equal(entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_EXPANDED_SZ, &size), L"%TEMP%",
-                        sizeof(L"%TEMP%"));
+    expect_string_entry(&at, CLUSPROP_SYNTAX_NAME, L"Path");
+    expect_string_entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_EXPAND_SZ, L"%TEMP%");
+    expect_string_entry(&at, CLUSPROP_SYNTAX_LIST_VALUE_EXPANDED_SZ, L"%TEMP%");
     assert_ptr_equal(at + 8, api.data + api.size); /* two end marks: the property's, the list's */
 
     check(translate_to_wire, SHAPE_PROPERTIES, api.data, api.size, wire.data, wire.size);
 }
 
-static void formats_and_values(void **state)
+static void formats_and_values(_unused_ void **state)
 {
-    (void)state;
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
     assert_int_equal(property_set_dword(&t, "RestartDelay", 500), 0);
     assert_int_equal(property_formats_encode(&t, &wire), 0);
     assert_int_equal(translate_from_wire(SHAPE_PROPERTIES, wire.data, wire.size, &api), 0);
     const uint8_t *at = api.data + 4;
-    uint32_t size;
-    entry(&at, CLUSPROP_SYNTAX_NAME, &size);
-    assert_int_equal(size, sizeof(L"RestartDelay"));
-    assert_int_equal(*(const uint16_t *)(const void *)entry(&at, 0x0001000b, &size),
-                     CLUSPROP_FORMAT_DWORD);
-    assert_int_equal(size, 2);
+    expect_string_entry(&at, CLUSPROP_SYNTAX_NAME, L"RestartDelay");
+    expect_entry(&at, 0x0001000b, &(uint16_t){CLUSPROP_FORMAT_DWORD}, 2);
 
     /* A value list has neither count nor names. The bytes after its end mark do not belong to it. */
     static const uint8_t wire_values[] = {3, 0, 4, 0, 4, 0, 0, 0, 'n', 0, 0, 0, 0, 0, 0, 0, 9};
     buffer_clear(&api);
     assert_int_equal(translate_from_wire(SHAPE_VALUES, wire_values, sizeof(wire_values), &api), 0);
     at = api.data;
-    assert_memory_equal(entry(&at, CLUSPROP_SYNTAX_NAME, &size), L"n", sizeof(L"n"));
+    expect_string_entry(&at, CLUSPROP_SYNTAX_NAME, L"n");
 #if __SIZEOF_WCHAR_T__ == 4
     assert_int_equal(api.size, 8 + sizeof(L"n") + 4);
 #endif
@@ -163,9 +150,8 @@ static void formats_and_values(void **state)
 
 #if __SIZEOF_WCHAR_T__ == 4
 /* Cut anywhere before its last end mark, a list is refused and nothing beyond it is read. */
-static void cut_lists(void **state)
+static void cut_lists(_unused_ void **state)
 {
-    (void)state;
     _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
     make_list(&wire);
     assert_int_equal(translate_from_wire(SHAPE_PROPERTIES, wire.data, wire.size, &api), 0);
@@ -180,37 +166,14 @@ static void cut_lists(void **state)
 }
 #endif
 
-static void shapes_of_codes(void **state)
-{
-    (void)state;
-    assert_int_equal(control_out_shape(CLUSCTL_RESOURCE_GET_RESOURCE_TYPE), SHAPE_TEXT);
-    assert_int_equal(control_out_shape(CLUSCTL_NODE_GET_ID), SHAPE_TEXT);
-    assert_int_equal(control_out_shape(CLUSCTL_GROUP_GET_RO_COMMON_PROPERTIES), SHAPE_PROPERTIES);
-    assert_int_equal(control_in_shape(CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES), SHAPE_PROPERTIES);
-    assert_int_equal(control_out_shape(CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES), SHAPE_BYTES);
-    assert_int_equal(control_out_shape(CLUSCTL_RESOURCE_GET_CHARACTERISTICS), SHAPE_BYTES);
-    assert_int_equal(control_out_shape(CLUSCTL_RESOURCE_GET_REQUIRED_DEPENDENCIES), SHAPE_VALUES);
-    assert_int_equal(control_in_shape(0x01234567), SHAPE_BYTES);
-    assert_int_equal(registry_shape(REG_MULTI_SZ), SHAPE_TEXT);
-    assert_int_equal(registry_shape(REG_QWORD), SHAPE_BYTES);
-}
-
-static void test_the_ends_of_the_surrogates(void **state)
+static void test_the_ends_of_the_surrogates(_unused_ void **state)
 {
     static const uint16_t wire[] = {0xd7ff, 0xe000, 0xffff, 0xd800, 0xdc00, 0xdbff, 0xdfff};
     static const WCHAR native[] = L"\ud7ff\ue000\uffff\U00010000\U0010ffff";
     static const uint16_t lone[][2] = {
         {0xd800, 0xdbff}, {0xd800, 0xe000}, {0xd7ff, 0xdfff}, {0xdc00, 0xdc00}};
     _cleanup_(buffer_fini) struct buffer out = {0};
-    (void)state;
-    assert_int_equal(translate_from_wire(SHAPE_TEXT, wire, sizeof(wire), &out), 0);
-    assert_int_equal(out.size, sizeof(native) - sizeof(WCHAR));
-    assert_memory_equal(out.data, native, out.size);
-    buffer_clear(&out);
-    assert_int_equal(translate_to_wire(SHAPE_TEXT, native, sizeof(native) - sizeof(WCHAR), &out),
-                     0);
-    assert_int_equal(out.size, sizeof(wire));
-    assert_memory_equal(out.data, wire, out.size);
+    check_both_ways(SHAPE_TEXT, wire, sizeof(wire), native, sizeof(native) - sizeof(WCHAR));
     for (size_t i = 0; i < ARRAY_SIZE(lone); i++) {
         buffer_clear(&out);
         assert_int_equal(translate_from_wire(SHAPE_TEXT, lone[i], sizeof(lone[i]), &out), 0);
@@ -228,7 +191,7 @@ static void test_the_ends_of_the_surrogates(void **state)
     assert_int_equal(*(const WCHAR *)(const void *)out.data, sizeof(WCHAR) == 4 ? 0xfffd : 0xd800);
 }
 
-static void test_each_code_with_text_has_its_shape(void **state)
+static void test_each_code_with_text_has_its_shape(_unused_ void **state)
 {
     static const struct {
         enum shape in, out;
@@ -236,13 +199,26 @@ static void test_each_code_with_text_has_its_shape(void **state)
     } shapes[] = {
         {SHAPE_BYTES,
          SHAPE_TEXT,
-         {CLCTL_GET_NAME, CLCTL_GET_NODE, CLCTL_GET_NETWORK, CLCTL_GET_FQDN,
-          CLCTL_GET_CLUSTER_SERVICE_ACCOUNT_NAME, CLCTL_ENUM_COMMON_PROPERTIES,
-          CLCTL_ENUM_PRIVATE_PROPERTIES, CLCTL_GET_REGISTRY_CHECKPOINTS,
-          CLCTL_GET_CRYPTO_CHECKPOINTS, CLCTL_GET_LOADBAL_PROCESS_LIST, CLCTL_GET_NETWORK_NAME,
-          CLCTL_GET_DNS_NAME, CLCTL_GROUPSET_GET_GROUPS, CLCTL_GROUPSET_GET_PROVIDER_GROUPS,
-          CLCTL_GROUPSET_GET_PROVIDER_GROUPSETS, CLCTL_GROUP_GET_PROVIDER_GROUPS,
-          CLCTL_GROUP_GET_PROVIDER_GROUPSETS, CLCTL_STORAGE_GET_MOUNTPOINTS}},
+         {CLCTL_GET_NAME,
+          CLCTL_GET_ID,
+          CLCTL_GET_RESOURCE_TYPE,
+          CLCTL_GET_NODE,
+          CLCTL_GET_NETWORK,
+          CLCTL_GET_FQDN,
+          CLCTL_GET_CLUSTER_SERVICE_ACCOUNT_NAME,
+          CLCTL_ENUM_COMMON_PROPERTIES,
+          CLCTL_ENUM_PRIVATE_PROPERTIES,
+          CLCTL_GET_REGISTRY_CHECKPOINTS,
+          CLCTL_GET_CRYPTO_CHECKPOINTS,
+          CLCTL_GET_LOADBAL_PROCESS_LIST,
+          CLCTL_GET_NETWORK_NAME,
+          CLCTL_GET_DNS_NAME,
+          CLCTL_GROUPSET_GET_GROUPS,
+          CLCTL_GROUPSET_GET_PROVIDER_GROUPS,
+          CLCTL_GROUPSET_GET_PROVIDER_GROUPSETS,
+          CLCTL_GROUP_GET_PROVIDER_GROUPS,
+          CLCTL_GROUP_GET_PROVIDER_GROUPSETS,
+          CLCTL_STORAGE_GET_MOUNTPOINTS}},
         {SHAPE_TEXT,
          SHAPE_BYTES,
          {CLCTL_ADD_REGISTRY_CHECKPOINT, CLCTL_ADD_REGISTRY_CHECKPOINT_64BIT,
@@ -254,28 +230,31 @@ static void test_each_code_with_text_has_its_shape(void **state)
         {SHAPE_TEXT, SHAPE_TEXT, {CLCTL_STORAGE_GET_RESOURCEID}},
         {SHAPE_BYTES,
          SHAPE_PROPERTIES,
-         {CLCTL_GET_COMMON_PROPERTIES, CLCTL_GET_COMMON_PROPERTY_FMTS,
-          CLCTL_GET_COMMON_RESOURCE_PROPERTY_FMTS, CLCTL_GET_RO_PRIVATE_PROPERTIES,
-          CLCTL_GET_PRIVATE_PROPERTIES, CLCTL_GET_PRIVATE_PROPERTY_FMTS,
-          CLCTL_GET_PRIVATE_RESOURCE_PROPERTY_FMTS}},
+         {CLCTL_GET_COMMON_PROPERTIES, CLCTL_GET_RO_COMMON_PROPERTIES,
+          CLCTL_GET_COMMON_PROPERTY_FMTS, CLCTL_GET_COMMON_RESOURCE_PROPERTY_FMTS,
+          CLCTL_GET_RO_PRIVATE_PROPERTIES, CLCTL_GET_PRIVATE_PROPERTIES,
+          CLCTL_GET_PRIVATE_PROPERTY_FMTS, CLCTL_GET_PRIVATE_RESOURCE_PROPERTY_FMTS}},
         {SHAPE_PROPERTIES,
          SHAPE_BYTES,
          {CLCTL_SET_COMMON_PROPERTIES, CLCTL_VALIDATE_COMMON_PROPERTIES,
-          CLCTL_VALIDATE_PRIVATE_PROPERTIES}},
+          CLCTL_SET_PRIVATE_PROPERTIES, CLCTL_VALIDATE_PRIVATE_PROPERTIES}},
         {SHAPE_BYTES,
          SHAPE_VALUES,
          {CLCTL_STORAGE_GET_DISK_INFO, CLCTL_STORAGE_GET_AVAILABLE_DISKS,
           CLCTL_STORAGE_GET_ALL_AVAILABLE_DISKS, CLCTL_STORAGE_GET_DISK_INFO_EX,
-          CLCTL_STORAGE_GET_AVAILABLE_DISKS_EX, CLCTL_STORAGE_GET_DISK_INFO_EX2}},
+          CLCTL_STORAGE_GET_AVAILABLE_DISKS_EX, CLCTL_STORAGE_GET_DISK_INFO_EX2,
+          CLCTL_GET_REQUIRED_DEPENDENCIES}},
+        {SHAPE_BYTES, SHAPE_BYTES, {CLCTL_GET_CHARACTERISTICS, 0x234567}},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(shapes); i++)
         for (const uint32_t *code = shapes[i].codes; *code; code++)
             if (control_in_shape(*code | 1u << 24) != shapes[i].in ||
                 control_out_shape(*code | 7u << 24) != shapes[i].out)
                 fail_msg("code %#x", *code);
     assert_int_equal(registry_shape(REG_EXPAND_SZ), SHAPE_TEXT);
+    assert_int_equal(registry_shape(REG_MULTI_SZ), SHAPE_TEXT);
+    assert_int_equal(registry_shape(REG_QWORD), SHAPE_BYTES);
 }
 
 static void append_array(struct buffer *wire, const char *text, size_t units)
@@ -286,7 +265,7 @@ static void append_array(struct buffer *wire, const char *text, size_t units)
     buffer_append_zero(wire, end - wire->size);
 }
 
-static void test_each_field_of_a_partition(void **state)
+static void test_each_field_of_a_partition(_unused_ void **state)
 {
     static const DWORD syntaxes[] = {CLUSPROP_SYNTAX_PARTITION_INFO,
                                      CLUSPROP_SYNTAX_PARTITION_INFO_EX,
@@ -295,7 +274,6 @@ static void test_each_field_of_a_partition(void **state)
                                    sizeof(CLUS_PARTITION_INFO_EX) +
                                        sizeof(CLUS_PARTITION_INFO_EX2)};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(syntaxes); i++) {
         _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
         CLUSPROP_PARTITION_INFO_EX2 p = {0};
@@ -336,11 +314,9 @@ static void test_each_field_of_a_partition(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(texts),
-        cmocka_unit_test(bytes_stay),
+        cmocka_unit_test(texts_and_bytes),
         cmocka_unit_test(property_lists),
         cmocka_unit_test(formats_and_values),
-        cmocka_unit_test(shapes_of_codes),
         cmocka_unit_test(test_the_ends_of_the_surrogates),
 #if __SIZEOF_WCHAR_T__ == 4
         cmocka_unit_test(bad_texts),

@@ -1,2 +1,3 @@
-test('remote-parts', executable('test_remote_parts', 'test_parts.c', dependencies: [remote_dep, cmocka_dep]), suite: 'unit')
-test('remote-followers', executable('test_remote_followers', 'test_followers.c', dependencies: [remote_dep, cmocka_dep]), suite: 'unit')
+foreach name : ['followers', 'parts']
+  test('remote-' + name, executable('test_remote_' + name, 'test_' + name + '.c', dependencies: [remote_dep, cmocka_dep]), suite: 'unit')
+endforeach

@@ -36,11 +36,10 @@ int admission_encode_request(const struct remote_connection *c, uint32_t associa
     return 0;
 }
 
-static int begin_test(void **state)
+static int begin_test(_unused_ void **state)
 {
     char folder[] = "/tmp/followers-XXXXXX";
 
-    (void)state;
     assert_non_null(mkdtemp(folder));
     snprintf(address.sun_path, sizeof(address.sun_path), "%s/s", folder);
     listener = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
@@ -61,9 +60,8 @@ static int begin_test(void **state)
     return map_put(remote.connections, "client", clients);
 }
 
-static int end_test(void **state)
+static int end_test(_unused_ void **state)
 {
-    (void)state;
     for (unsigned i = 0; i < CLIENTS; i++)
         buffer_fini(&clients[i].client.output);
     followers_fini(&remote);
@@ -211,9 +209,8 @@ static uint32_t begin_sharing(bool has_quorum)
 
 /* ---- the tests ---- */
 
-static void test_only_an_equal_call_is_shared(void **state)
+static void test_only_an_equal_call_is_shared(_unused_ void **state)
 {
-    (void)state;
     begin_sharing(true);
     assert_false(follow(0, 10, true, CREDIT) || follow(0, 12, true, CREDIT));
     assert_false(follow(0, 11, false, CREDIT));
@@ -228,11 +225,10 @@ static void test_only_an_equal_call_is_shared(void **state)
     assert_int_equal(accept(listener, NULL, NULL), -1);
 }
 
-static void test_each_follower_gets_each_answer(void **state)
+static void test_each_follower_gets_each_answer(_unused_ void **state)
 {
     const uint32_t call_id = begin_sharing(true);
 
-    (void)state;
     for (unsigned i = 0; i < CLIENTS; i++)
         assert_true(follow(i, 11, true, CREDIT));
     follower_unlink(&clients[1].follower);
@@ -258,12 +254,11 @@ static void on_other_input(struct stream *s, bool has_input)
         continued_at_input = continued;
 }
 
-static void test_other_input_is_served_during_a_delivery(void **state)
+static void test_other_input_is_served_during_a_delivery(_unused_ void **state)
 {
     struct stream other;
     int ends[2];
 
-    (void)state;
     begin_sharing(true);
     for (unsigned i = 0; i < CLIENTS; i++)
         assert_true(follow(i, 11, true, CREDIT));
@@ -280,13 +275,12 @@ static void test_other_input_is_served_during_a_delivery(void **state)
     close(ends[1]);
 }
 
-static void test_the_call_of_a_slow_follower_ends(void **state)
+static void test_the_call_of_a_slow_follower_ends(_unused_ void **state)
 {
     const uint32_t call_id = begin_sharing(true);
     const struct private_FollowJournal a = answer_of(11, 1, true);
     _cleanup_(buffer_fini) struct buffer stub = {0};
 
-    (void)state;
     ndr_encode(&private_op_FollowJournal, RPC_OUT, &a, &stub);
     const uint32_t enough = (uint32_t)(SHARED_MAX_BYTES + stub.size + PDU_MAX_PROTECTION);
     for (unsigned i = 0; i < 4; i++)
@@ -302,11 +296,10 @@ static void test_the_call_of_a_slow_follower_ends(void **state)
     assert_int_equal(clients[3].state, REMOTE_ENDED);
 }
 
-static void test_followers_are_dismissed_with_the_quorum_that_they_know(void **state)
+static void test_followers_are_dismissed_with_the_quorum_that_they_know(_unused_ void **state)
 {
     enum { GAP, REPEAT, CUT, TOO_LARGE, REFUSAL, HANG_UP, FAILURES };
 
-    (void)state;
     for (unsigned i = 0; i < 2 * FAILURES; i++) {
         const unsigned failure = i / 2;
         const bool has_quorum = i % 2;
@@ -335,11 +328,10 @@ static void test_followers_are_dismissed_with_the_quorum_that_they_know(void **s
     }
 }
 
-static void test_a_refused_connection_is_not_opened_again_at_once(void **state)
+static void test_a_refused_connection_is_not_opened_again_at_once(_unused_ void **state)
 {
     uint64_t now_us = 0;
 
-    (void)state;
     run_until_idle();
     sd_event_now(remote.loop, CLOCK_MONOTONIC, &now_us);
     assert_false(follow(0, 11, true, CREDIT));
@@ -353,12 +345,11 @@ static void test_a_refused_connection_is_not_opened_again_at_once(void **state)
     assert_int_equal(accept(listener, NULL, NULL), -1);
 }
 
-static void test_sharing_ends_with_the_last_client(void **state)
+static void test_sharing_ends_with_the_last_client(_unused_ void **state)
 {
     const uint32_t call_id = begin_sharing(true);
     const struct private_FollowJournal a = answer_of(11, 1, true);
 
-    (void)state;
     map_remove(remote.connections, "client");
     send_answer(&private_op_FollowJournal, &a, call_id);
     expect_closed_connection();

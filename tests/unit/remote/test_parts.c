@@ -18,7 +18,7 @@ static void add_client(struct unauthenticated_clients *all, struct unauthenticat
     assert_int_equal(unauthenticated_add(all, s, &address), 0);
 }
 
-static void test_oldest_client_of_the_busiest_origin_goes(void **state)
+static void test_oldest_client_of_the_busiest_origin_goes(_unused_ void **state)
 {
     static const char *const addresses[] = {
         "::ffff:10.0.0.1", "::ffff:10.0.0.2", "::ffff:10.0.0.3",   "::ffff:10.0.0.4",
@@ -27,7 +27,6 @@ static void test_oldest_client_of_the_busiest_origin_goes(void **state)
     struct unauthenticated_clients all = {.origins = map_create()};
     struct unauthenticated_client s[ARRAY_SIZE(addresses)];
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(s); i++)
         add_client(&all, &s[i], addresses[i]);
     assert_int_equal(all.count, ARRAY_SIZE(s));
@@ -51,13 +50,12 @@ static void test_oldest_client_of_the_busiest_origin_goes(void **state)
     map_destroy(all.origins);
 }
 
-static void test_association_lasts_as_long_as_its_connections(void **state)
+static void test_association_lasts_as_long_as_its_connections(_unused_ void **state)
 {
     struct map *all = map_create();
     struct remote_association *maker = remote_association_create(all), *second = NULL, *late = NULL;
     const uint32_t number = maker->number;
 
-    (void)state;
     assert_int_equal(remote_association_join(all, number, "alice", &second), 0);
     assert_int_equal(remote_association_join(all, number, "alice", &maker), 0);
     assert_int_equal(remote_association_join(all, number, "Alice", &late), -EPERM);
@@ -79,11 +77,10 @@ static unsigned count_allowed_lines(struct log_limit *limit)
     return count;
 }
 
-static void test_each_minute_has_its_lines(void **state)
+static void test_each_minute_has_its_lines(_unused_ void **state)
 {
     struct log_limit limit = {0};
 
-    (void)state;
     assert_int_equal(count_allowed_lines(&limit), 30);
     limit.begun_s -= 40;
     assert_int_equal(count_allowed_lines(&limit), 0);
@@ -93,11 +90,10 @@ static void test_each_minute_has_its_lines(void **state)
 
 /* ---- verifiers ---- */
 
-static void test_verifier_is_appended_and_cut(void **state)
+static void test_verifier_is_appended_and_cut(_unused_ void **state)
 {
     const struct verifier v = {.type = 9, .level = 6, .id = 0x04030201, .token = {3, "abc"}};
 
-    (void)state;
     for (size_t body = 0; body <= 4; body++) {
         _cleanup_(buffer_fini) struct buffer out = {0};
         const uint8_t padding = -body & 3,
@@ -127,12 +123,11 @@ static void test_verifier_is_appended_and_cut(void **state)
     }
 }
 
-static void test_sizes_that_a_fragment_cannot_have(void **state)
+static void test_sizes_that_a_fragment_cannot_have(_unused_ void **state)
 {
     _cleanup_(buffer_fini) struct buffer leg = {0}, out = {0};
     struct seal without_keys = {.token_size = 7};
 
-    (void)state;
     for (size_t token = 3; token <= 4; token++) {
         out.size = 0;
         buffer_append_zero(&out, 1 + UINT16_MAX - 11);
@@ -156,13 +151,12 @@ static void test_sizes_that_a_fragment_cannot_have(void **state)
     }
 }
 
-static void test_copies_of_a_connection_share_no_nonce(void **state)
+static void test_copies_of_a_connection_share_no_nonce(_unused_ void **state)
 {
     static const uint8_t plain[40] = "\5\0\2\3\20\0\0\0\50";
     const struct seal original = {.id = KERBEROS_OWN_ID, .token_size = CIPHER_TOKEN_SIZE};
     struct buffer sealed[2] = {0};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(sealed); i++) {
         struct seal copy = original;
         assert_int_equal(seal_fragment(&copy, plain, sizeof(plain), &sealed[i]), 0);
@@ -176,11 +170,10 @@ static void test_copies_of_a_connection_share_no_nonce(void **state)
     }
 }
 
-static void test_texts_of_gssapi(void **state)
+static void test_texts_of_gssapi(_unused_ void **state)
 {
     char text[200];
 
-    (void)state;
     kerberos_describe_status(GSS_S_DEFECTIVE_TOKEN, 0, text, sizeof(text));
     assert_string_equal(text, "Invalid token was supplied");
     kerberos_describe_status(GSS_S_DEFECTIVE_TOKEN, 12345, text, sizeof(text));
@@ -191,14 +184,13 @@ static void test_texts_of_gssapi(void **state)
 
 #define TOKEN(bytes) ((gss_buffer_desc){sizeof(bytes) - 1, bytes})
 
-static void test_signature_of_spnego_is_checked(void **state)
+static void test_signature_of_spnego_is_checked(_unused_ void **state)
 {
     _cleanup_(buffer_fini) struct buffer list = {0};
     const gss_buffer_desc with_both = TOKEN("\xa1\x0c\x30\x0a\xa2\x03\x04\x01t\xa3\x03\x04\x01s"),
                           only_token = TOKEN("\xa1\x07\x30\x05\xa2\x03\x04\x01t");
     gss_buffer_desc only_signature = TOKEN("\xa1\x07\x30\x05\xa3\x03\x04\x01s"), none = {0};
 
-    (void)state;
     spnego_copy_mechanisms(TOKEN("\x60\x09\xa0\x07\x30\x05\xa0\x04xyz"), &list);
     spnego_copy_mechanisms(
         TOKEN("\x60\x82\x00\x11\x06\x01o\xa0\x81\x0b\x30\x09\xa1\x00\xa0\x03xyz\xa2\x00"), &list);
@@ -233,13 +225,12 @@ static unsigned run_loop_once(sd_event *loop)
     return ready_count;
 }
 
-static void test_streams(void **state)
+static void test_streams(_unused_ void **state)
 {
     _cleanup_(sd_event_unrefp) sd_event *loop = NULL;
     struct stream_set set;
     int ends[2][2];
 
-    (void)state;
     assert_true(sd_event_new(&loop) >= 0);
     assert_int_equal(stream_set_init(&set, loop), 0);
     for (int i = 0; i < 2; i++) {

@@ -12,6 +12,10 @@
 
 _Static_assert(sizeof(INT64) == 8 && (INT64)-1 < 0 && (UINT64)-1 > 0, "INT64, UINT64");
 
+/* Checks that a call fails, and sets the last error itself. */
+#define assert_failure(has_failed, error)                                                          \
+    assert_int_equal((SetLastError(0), (has_failed)) ? GetLastError() : 0, error)
+
 static void *other_thread(void *argument)
 {
     *(DWORD *)argument = GetLastError();
@@ -19,12 +23,11 @@ static void *other_thread(void *argument)
     return NULL;
 }
 
-static void test_last_error_is_the_threads_own(void **state)
+static void test_last_error_is_the_threads_own(_unused_ void **state)
 {
     pthread_t t;
     DWORD there = 1234;
 
-    (void)state;
     SetLastError(ERROR_MORE_DATA);
     assert_int_equal(pthread_create(&t, NULL, other_thread, &there), 0);
     pthread_join(t, NULL);
@@ -37,11 +40,10 @@ static int sign(int n)
     return (n > 0) - (n < 0);
 }
 
-static void test_text(void **state)
+static void test_text(_unused_ void **state)
 {
     WCHAR out[4] = {'x', 'x', 'x', 'x'};
 
-    (void)state;
     assert_int_equal(lstrcmpi(L"Physical Disk", L"PHYSICAL DISK"), 0);
     assert_int_equal(lstrcmpi(L"Gro\u00df \u00c4rger", L"GRO\u00df \u00e4RGER"), 0);
     assert_int_equal(lstrcmpi(L"\u0416\u0430\u0431\u0430", L"\u0436\u0410\u0411\u0410"), 0);
@@ -78,7 +80,7 @@ static void test_text(void **state)
     assert_int_equal(lstrcmp(out, L"vw"), 0);
 }
 
-static void test_conversion(void **state)
+static void test_conversion(_unused_ void **state)
 {
     const char *text = "Gro\xc3\x9f \xf0\x90\x90\x80";
     const size_t length = sizeof(WCHAR) == 2 ? 7 : 6;
@@ -86,7 +88,6 @@ static void test_conversion(void **state)
     _cleanup_(buffer_fini) struct buffer wide = {0};
     char *back = NULL;
 
-    (void)state;
     assert_int_equal(wide_append(&wide, text, true), 0);
     assert_int_equal(wide_length((WCHAR *)(void *)wide.data), length);
     assert_int_equal(wide_to_utf8((WCHAR *)(void *)wide.data, &back), 0);
@@ -100,12 +101,11 @@ static void test_conversion(void **state)
     assert_null(back);
 }
 
-static void test_giving(void **state)
+static void test_giving(_unused_ void **state)
 {
     WCHAR out[6] = {'?', '?', '?', '?', '?', '?'};
     DWORD n = 6;
 
-    (void)state;
     assert_int_equal(wide_copy_to_caller("Disk1", out, &n), ERROR_SUCCESS);
     assert_int_equal(n, 5);
     assert_int_equal(lstrcmp(out, L"Disk1"), 0);
@@ -138,29 +138,25 @@ static void test_giving(void **state)
     assert_memory_equal(out, L"a\U0001F600z", (length + 1) * sizeof(WCHAR));
 }
 
-static void test_computer_name(void **state)
+static void test_computer_name(_unused_ void **state)
 {
     WCHAR name[MAX_COMPUTERNAME_LENGTH + 1];
     DWORD n = MAX_COMPUTERNAME_LENGTH + 1, length;
 
-    (void)state;
     assert_true(GetComputerName(name, &n));
     assert_int_equal(n, lstrlen(name));
     assert_true(n > 0);
     length = n;
     n = length; /* one too few */
-    assert_false(GetComputerName(name, &n));
-    assert_int_equal(GetLastError(), ERROR_BUFFER_OVERFLOW);
+    assert_failure(!GetComputerName(name, &n), ERROR_BUFFER_OVERFLOW);
     assert_int_equal(n, length + 1);
-    assert_false(GetComputerName(NULL, &n));
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_failure(!GetComputerName(NULL, &n), ERROR_INVALID_PARAMETER);
 }
 
-static void test_memory(void **state)
+static void test_memory(_unused_ void **state)
 {
     unsigned char *p = LocalAlloc(LPTR, 1000), sum = 0;
 
-    (void)state;
     assert_non_null(p);
     for (int i = 0; i < 1000; i++)
         sum |= p[i];
@@ -174,10 +170,8 @@ static void test_memory(void **state)
     assert_int_equal(sum, 0);
     assert_null(LocalFree(p));
     assert_null(LocalFree(NULL));
-    assert_null(LocalAlloc(0x8000, 1));
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
-    assert_null(LocalAlloc(LPTR, (SIZE_T)-1));
-    assert_int_equal(GetLastError(), ERROR_NOT_ENOUGH_MEMORY);
+    assert_failure(!LocalAlloc(0x8000, 1), ERROR_INVALID_PARAMETER);
+    assert_failure(!LocalAlloc(LPTR, (SIZE_T)-1), ERROR_NOT_ENOUGH_MEMORY);
     assert_null(LocalReAlloc(NULL, 1, 0));
 
     p = HeapAlloc(GetProcessHeap(), HEAP_ZERO_MEMORY, 10);
@@ -185,7 +179,7 @@ static void test_memory(void **state)
     assert_true(HeapFree(GetProcessHeap(), 0, HeapReAlloc(GetProcessHeap(), 0, p, 20)));
 }
 
-static void test_times(void **state)
+static void test_times(_unused_ void **state)
 {
     /* 2024-02-29 23:59:58.123, a Thursday */
     const ULARGE_INTEGER leap_day = {.QuadPart = 133537247981230000};
@@ -193,15 +187,13 @@ static void test_times(void **state)
     FILETIME local;
     SYSTEMTIME t;
 
-    (void)state;
     assert_true(FileTimeToSystemTime(&at, &t));
     assert_memory_equal(&t, (&(SYSTEMTIME){2024, 2, 4, 29, 23, 59, 58, 123}), sizeof t);
     setenv("TZ", "XYZ-2", 1);
     tzset();
     assert_true(FileTimeToLocalFileTime(&at, &local) && FileTimeToSystemTime(&local, &t));
     assert_memory_equal(&t, (&(SYSTEMTIME){2024, 3, 5, 1, 1, 59, 58, 123}), sizeof t);
-    assert_false(FileTimeToSystemTime(&bad, &t));
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_failure(!FileTimeToSystemTime(&bad, &t), ERROR_INVALID_PARAMETER);
     assert_false(FileTimeToLocalFileTime(NULL, &local));
 
     GetSystemTimeAsFileTime(&local);
@@ -211,31 +203,26 @@ static void test_times(void **state)
     unsetenv("TZ");
 }
 
-static void test_libraries(void **state)
+static void test_libraries(_unused_ void **state)
 {
-    (void)state;
-    assert_null(LoadLibrary(L"ntdsapi.dll"));
-    assert_int_equal(GetLastError(), ERROR_MOD_NOT_FOUND);
+    assert_failure(!LoadLibrary(L"ntdsapi.dll"), ERROR_MOD_NOT_FOUND);
     assert_null(LoadLibrary(NULL));
-    assert_null(GetProcAddress(NULL, "OpenCluster"));
-    assert_int_equal(GetLastError(), ERROR_PROC_NOT_FOUND);
-    assert_false(FreeLibrary(NULL));
-    assert_int_equal(GetLastError(), ERROR_INVALID_HANDLE);
+    assert_failure(!GetProcAddress(NULL, "OpenCluster"), ERROR_PROC_NOT_FOUND);
+    assert_failure(!FreeLibrary(NULL), ERROR_INVALID_HANDLE);
 }
 
-static void test_messages(void **state)
+static void test_messages(_unused_ void **state)
 {
     const DWORD flags = FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS;
     WCHAR text[200], *allocated = NULL;
     DWORD n;
 
-    (void)state;
     n = FormatMessage(flags, NULL, ERROR_GROUP_NOT_FOUND, 0, text, 200, NULL);
     assert_true(n > 2);
     assert_int_equal(n, lstrlen(text));
     assert_int_equal(lstrcmp(text + n - 2, L"\r\n"), 0);
-    assert_int_equal(FormatMessage(flags, NULL, ERROR_GROUP_NOT_FOUND, 0, text, n, NULL), 0);
-    assert_int_equal(GetLastError(), ERROR_INSUFFICIENT_BUFFER);
+    assert_failure(!FormatMessage(flags, NULL, ERROR_GROUP_NOT_FOUND, 0, text, n, NULL),
+                   ERROR_INSUFFICIENT_BUFFER);
     assert_int_equal(FormatMessage(flags | FORMAT_MESSAGE_ALLOCATE_BUFFER, NULL,
                                    ERROR_GROUP_NOT_FOUND, 0, (LPWSTR)(void *)&allocated, 0, NULL),
                      n);
@@ -245,19 +232,18 @@ static void test_messages(void **state)
     assert_int_equal(FormatMessageA(flags, NULL, ERROR_GROUP_NOT_FOUND, 0, narrow, 200, NULL), n);
     for (DWORD i = 0; i <= n; i++)
         assert_int_equal(narrow[i], text[i]);
-    assert_int_equal(FormatMessageA(flags, NULL, ERROR_GROUP_NOT_FOUND, 0, narrow, n, NULL), 0);
-    assert_int_equal(GetLastError(), ERROR_INSUFFICIENT_BUFFER);
+    assert_failure(!FormatMessageA(flags, NULL, ERROR_GROUP_NOT_FOUND, 0, narrow, n, NULL),
+                   ERROR_INSUFFICIENT_BUFFER);
     assert_int_equal(FormatMessageA(flags | FORMAT_MESSAGE_ALLOCATE_BUFFER, NULL,
                                     ERROR_GROUP_NOT_FOUND, 0, (LPSTR)&narrow_allocated, 0, NULL),
                      n);
     assert_string_equal(narrow_allocated, narrow);
     LocalFree(narrow_allocated);
-    assert_int_equal(FormatMessageA(flags, NULL, 0x0badcafe, 0, narrow, 200, NULL), 0);
-    assert_int_equal(GetLastError(), ERROR_MR_MID_NOT_FOUND);
-    assert_int_equal(FormatMessage(flags, NULL, 0x0badcafe, 0, text, 200, NULL), 0);
-    assert_int_equal(GetLastError(), ERROR_MR_MID_NOT_FOUND);
-    assert_int_equal(FormatMessage(0, NULL, 5, 0, text, 200, NULL), 0);
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_failure(!FormatMessageA(flags, NULL, 0x0badcafe, 0, narrow, 200, NULL),
+                   ERROR_MR_MID_NOT_FOUND);
+    assert_failure(!FormatMessage(flags, NULL, 0x0badcafe, 0, text, 200, NULL),
+                   ERROR_MR_MID_NOT_FOUND);
+    assert_failure(!FormatMessage(0, NULL, 5, 0, text, 200, NULL), ERROR_INVALID_PARAMETER);
 }
 
 /* CloseHandle needs all kinds of handles, and so the whole library. */
@@ -280,13 +266,12 @@ static DWORD WINAPI read_a_byte(LPVOID parameter)
     return read(*(int *)parameter, &c, 1) == 1 ? (DWORD)c : 0;
 }
 
-static void test_threads(void **state)
+static void test_threads(_unused_ void **state)
 {
     DWORD code = 0, id = 0;
     int pipes[2];
     HANDLE t;
 
-    (void)state;
     assert_int_equal(pipe(pipes), 0);
     t = CreateThread(NULL, 1 << 20, read_a_byte, &pipes[0], 0, &id);
     assert_non_null(t);
@@ -303,10 +288,8 @@ static void test_threads(void **state)
     assert_false(close_thread(t));
     assert_int_equal(WaitForSingleObject(t, 0), WAIT_FAILED);
     assert_false(GetExitCodeThread(INVALID_HANDLE_VALUE, &code));
-    assert_null(CreateThread(NULL, 0, read_a_byte, NULL, 4, NULL));
-    assert_int_equal(GetLastError(), ERROR_NOT_SUPPORTED);
-    assert_null(CreateThread(NULL, 0, NULL, NULL, 0, NULL));
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_failure(!CreateThread(NULL, 0, read_a_byte, NULL, 4, NULL), ERROR_NOT_SUPPORTED);
+    assert_failure(!CreateThread(NULL, 0, NULL, NULL, 0, NULL), ERROR_INVALID_PARAMETER);
 
     close(pipes[0]);
     close(pipes[1]);
@@ -320,13 +303,12 @@ static DWORD WINAPI echo_a_byte(LPVOID parameter)
     return read(fds[0], &c, 1) == 1 && write(fds[1], &c, 1) == 1;
 }
 
-static void test_closing_a_handle_does_not_end_its_thread(void **state)
+static void test_closing_a_handle_does_not_end_its_thread(_unused_ void **state)
 {
     static int fds[2]; /* the thread may still hold them when this returns */
     int in[2], out[2];
     char c = 0;
 
-    (void)state;
     assert_int_equal(pipe(in), 0);
     assert_int_equal(pipe(out), 0);
     fds[0] = in[0];
@@ -355,13 +337,12 @@ static void pipe_event_release(struct handle_object *o)
     container_of(o, struct pipe_event, e.o)->released = true;
 }
 
-static void test_events(void **state)
+static void test_events(_unused_ void **state)
 {
     struct pipe_event event = {.e.fd = pipe_event_fd};
     int pipes[2];
     void *h;
 
-    (void)state;
     assert_int_equal(pipe(pipes), 0);
     event.fd = pipes[0];
     assert_int_equal(lib_handle_insert(&event.e.o, LIB_HANDLE_EVENT, pipe_event_release, &h), 0);
@@ -384,13 +365,12 @@ static DWORD WINAPI set_event(LPVOID event)
     return (DWORD)SetEvent(event);
 }
 
-static void test_waiting_for_several(void **state)
+static void test_waiting_for_several(_unused_ void **state)
 {
     HANDLE once = CreateEvent(NULL, FALSE, FALSE, NULL),
            stays = CreateEvent(NULL, TRUE, TRUE, NULL);
     HANDLE both[] = {once, stays}, twice[] = {once, once}, thread;
 
-    (void)state;
     assert_int_equal(WaitForMultipleObjects(2, both, FALSE, INFINITE), WAIT_OBJECT_0 + 1);
     assert_int_equal(WaitForMultipleObjects(2, both, TRUE, 0), WAIT_TIMEOUT);
     assert_int_equal(WaitForMultipleObjects(2, both, TRUE, 10), WAIT_TIMEOUT);
@@ -405,19 +385,16 @@ static void test_waiting_for_several(void **state)
     assert_true(ResetEvent(stays));
     assert_int_equal(WaitForSingleObject(stays, 0), WAIT_TIMEOUT);
 
-    assert_int_equal(WaitForMultipleObjects(2, twice, TRUE, 0), WAIT_FAILED);
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_failure(WaitForMultipleObjects(2, twice, TRUE, 0) == WAIT_FAILED,
+                   ERROR_INVALID_PARAMETER);
     assert_int_equal(WaitForMultipleObjects(0, both, FALSE, 0), WAIT_FAILED);
     assert_int_equal(WaitForMultipleObjects(MAXIMUM_WAIT_OBJECTS + 1, both, FALSE, 0), WAIT_FAILED);
     assert_int_equal(WaitForMultipleObjects(2, NULL, FALSE, 0), WAIT_FAILED);
-    assert_false(SetEvent(thread));
-    assert_int_equal(GetLastError(), ERROR_INVALID_HANDLE);
-    assert_null(CreateEvent(NULL, FALSE, FALSE, L"name"));
-    assert_int_equal(GetLastError(), ERROR_NOT_SUPPORTED);
+    assert_failure(!SetEvent(thread), ERROR_INVALID_HANDLE);
+    assert_failure(!CreateEvent(NULL, FALSE, FALSE, L"name"), ERROR_NOT_SUPPORTED);
     close_thread(thread);
     assert_true(close_kind(once, LIB_HANDLE_SYNC));
-    assert_int_equal(WaitForMultipleObjects(2, both, FALSE, 0), WAIT_FAILED);
-    assert_int_equal(GetLastError(), ERROR_INVALID_HANDLE);
+    assert_failure(WaitForMultipleObjects(2, both, FALSE, 0) == WAIT_FAILED, ERROR_INVALID_HANDLE);
     assert_true(close_kind(stays, LIB_HANDLE_SYNC));
 }
 
@@ -441,11 +418,10 @@ static DWORD result_of(LPTHREAD_START_ROUTINE function, LPVOID parameter)
     return code;
 }
 
-static void test_critical_sections(void **state)
+static void test_critical_sections(_unused_ void **state)
 {
     CRITICAL_SECTION section;
 
-    (void)state;
     InitializeCriticalSection(&section);
     EnterCriticalSection(&section);
     EnterCriticalSection(&section);
@@ -486,12 +462,11 @@ static void wait_for_controls(void)
     Sleep(INFINITE);
 }
 
-static void test_control_handlers(void **state)
+static void test_control_handlers(_unused_ void **state)
 {
     int status;
     pid_t child = fork();
 
-    (void)state;
     if (child == 0)
         wait_for_controls();
     assert_int_equal(waitpid(child, &status, 0), child);
@@ -499,24 +474,21 @@ static void test_control_handlers(void **state)
     assert_int_equal(WTERMSIG(status), SIGTERM);
 }
 
-static void test_code_pages(void **state)
+static void test_code_pages(_unused_ void **state)
 {
     const WCHAR bad[] = {'a', 0xd800, 0};
     WCHAR wide[8];
     char narrow[8];
 
-    (void)state;
     assert_int_equal(MultiByteToWideChar(CP_UTF8, 0, "Gr\xc3\xb6\xc3\x9f", -1, wide, 8), 5);
     assert_int_equal(lstrcmp(wide, L"Gr\u00f6\u00df"), 0);
     assert_int_equal(MultiByteToWideChar(CP_ACP, 0, "abc", 3, NULL, 0), 3);
-    assert_int_equal(MultiByteToWideChar(CP_UTF8, 0, "abc", -1, wide, 3), 0);
-    assert_int_equal(GetLastError(), ERROR_INSUFFICIENT_BUFFER);
-    assert_int_equal(MultiByteToWideChar(CP_UTF8, MB_ERR_INVALID_CHARS, "\xc3(", -1, wide, 8), 0);
-    assert_int_equal(GetLastError(), ERROR_NO_UNICODE_TRANSLATION);
+    assert_failure(!MultiByteToWideChar(CP_UTF8, 0, "abc", -1, wide, 3), ERROR_INSUFFICIENT_BUFFER);
+    assert_failure(!MultiByteToWideChar(CP_UTF8, MB_ERR_INVALID_CHARS, "\xc3(", -1, wide, 8),
+                   ERROR_NO_UNICODE_TRANSLATION);
     assert_int_equal(MultiByteToWideChar(CP_UTF8, 0, "\xc3(", -1, wide, 8), 3);
     assert_int_equal(wide[0], 0xfffd);
-    assert_int_equal(MultiByteToWideChar(1252, 0, "a", -1, wide, 8), 0);
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_failure(!MultiByteToWideChar(1252, 0, "a", -1, wide, 8), ERROR_INVALID_PARAMETER);
 
     assert_int_equal(WideCharToMultiByte(CP_UTF8, 0, L"\u00f6", -1, narrow, 8, NULL, NULL), 3);
     assert_string_equal(narrow, "\xc3\xb6");
@@ -534,12 +506,11 @@ static void test_code_pages(void **state)
         assert_int_equal(lstrcmp(text_, expected), 0);                                             \
     } while (0)
 
-static void test_formats(void **state)
+static void test_formats(_unused_ void **state)
 {
     const WCHAR unterminated[] = {'a', 'b'};
     WCHAR small[4];
 
-    (void)state;
     assert_text(L"Disk 1", L"%s %d", L"Disk", 1);
     assert_text(L"narrow narrow narrow", L"%S %hs %hS", "narrow", "narrow", "narrow");
     assert_text(L"wide wide wide", L"%ls %ws %lS", L"wide", L"wide", L"wide");
@@ -564,13 +535,12 @@ static void test_formats(void **state)
 }
 
 /* Text of printf and wprintf comes out in the order of the calls, whichever was first. */
-static void test_output(void **state)
+static void test_output(_unused_ void **state)
 {
     for (int wide_first = 0; wide_first < 2; wide_first++) {
         char text[64] = {0};
         FILE *f = tmpfile();
 
-        (void)state;
         if (!wide_first)
             fputs("narrow ", f);
         assert_int_equal(fwprintf(f, L"%s\u00f6 ", L"wide"), 6);
@@ -584,11 +554,10 @@ static void test_output(void **state)
     }
 }
 
-static void test_comparing_counted_strings(void **state)
+static void test_comparing_counted_strings(_unused_ void **state)
 {
     const WCHAR unterminated[] = {'a', 0xd83d}; /* the first half of a pair */
 
-    (void)state;
     assert_int_equal(CompareString(LOCALE_SYSTEM_DEFAULT, 0, L"Ä", -1, L"ä", -1), CSTR_LESS_THAN);
     assert_int_equal(CompareString(0, NORM_IGNORECASE, L"Äb", -1, L"äBc", 2), CSTR_EQUAL);
     assert_int_equal(CompareStringOrdinal(L"abc", -1, L"AB", -1, TRUE), CSTR_GREATER_THAN);
@@ -596,16 +565,13 @@ static void test_comparing_counted_strings(void **state)
     assert_int_equal(CompareString(0, 0, unterminated, 2, unterminated, 2), CSTR_EQUAL);
     assert_int_equal(CompareString(0, 0, NULL, 0, L"", -1), CSTR_EQUAL);
     assert_int_equal(CompareString(0, 0, NULL, -1, L"", -1), 0);
-    SetLastError(0);
-    assert_int_equal(CompareString(0, 0x4, L"a", -1, L"a", -1), 0);
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_failure(!CompareString(0, 0x4, L"a", -1, L"a", -1), ERROR_INVALID_PARAMETER);
 }
 
-static void test_strings_of_com(void **state)
+static void test_strings_of_com(_unused_ void **state)
 {
     BSTR whole = SysAllocString(OLESTR("abc")), counted = SysAllocStringLen(L"a\0bc", 3);
 
-    (void)state;
     assert_int_equal(SysStringLen(whole), 3);
     assert_int_equal(SysStringByteLen(counted), 3 * sizeof(WCHAR));
     assert_memory_equal(counted, L"a\0b", 4 * sizeof(WCHAR));
@@ -617,12 +583,11 @@ static void test_strings_of_com(void **state)
     SysFreeString(NULL);
 }
 
-static void test_strsafe(void **state)
+static void test_strsafe(_unused_ void **state)
 {
     WCHAR text[6];
     size_t length = 0;
 
-    (void)state;
     assert_int_equal(StringCchCopy(text, 6, L"abc"), S_OK);
     assert_int_equal(StringCchCat(text, 6, L"def"), STRSAFE_E_INSUFFICIENT_BUFFER);
     assert_int_equal(lstrcmp(text, L"abcde"), 0);
