@@ -23,7 +23,7 @@ static void script_read(const char *name, struct script *ret)
 {
     static char lines[1024][LINE_SIZE];
     *ret = (struct script){.lines = lines};
-    snprintf(ret->path, sizeof(ret->path), "%s/%s.txt", source_path("tests/unit/engine/scenes"),
+    snprintf(ret->path, sizeof(ret->path), "%s/%s.txt", source_path("tests/unit/engine/scenarios"),
              name);
     FILE *file = fopen(ret->path, "re");
     assert_non_null(file);

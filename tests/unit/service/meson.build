@@ -13,12 +13,12 @@ foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettim
                     'sd_event_add_signal', 'sd_event_add_time_relative', 'sd_listen_fds', 'worker_create']
   player_args += '-Wl,--wrap=' + function
 endforeach
-service_player = executable('service_player', 'player/calls.c', 'player/failures.c', 'player/memory.c', 'player/player.c',
-  'player/stand_ins.c', 'player/texts.c',
+service_player = executable('service_player', 'stage/calls.c', 'stage/failures.c', 'stage/memory.c', 'stage/stage.c',
+  'stage/stand_ins.c', 'stage/texts.c',
   objects: clusportd.extract_all_objects(recursive: false), c_args: service_args, link_args: player_args,
   include_directories: [include_dir, tests_include], dependencies: [service_needs, sqlite_dep])
 foreach name : ['objects', 'controls', 'registry', 'ports', 'pipeline', 'start', 'history', 'failures']
-  test('service-scenes-' + name, files('test_scenes.py'), args: [service_player, files('scenes' / name + '.txt')],
+  test('service-scenes-' + name, files('stage.py'), args: [service_player, files('scenarios' / name + '.txt')],
     suite: 'unit', timeout: 120)
 endforeach
 

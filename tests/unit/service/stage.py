@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 
-FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "scenes")
+FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "scenarios")
 OPTIONS = ["--state", "state", "--socket", "socket", "--cluster-name", "scene", "--feed-size", "64K",
            "--read-group", "root", "--admin-group", "daemon", "--ocf-path", os.path.join(FOLDER, "../../../support/ocf")]
 

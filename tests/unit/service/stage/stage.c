@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Runs the service's loop step by step. The linker sends the calls of each function here with the prefix __wrap_ to it. */
-#include "player.h"
+#include "stage.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 /* Makes allocations of the service fail, including those from an arena that still has room. */
 #include <errno.h>
 
-#include "player.h"
+#include "stage.h"
 #include "rpc/ndr.h"
 
 bool service_runs;

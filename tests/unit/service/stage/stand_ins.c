@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "engine/engine.h"
-#include "player.h"
+#include "stage.h"
 #include "replication/replication.h"
 #include "service/batch.h"
 #include "service/load.h"

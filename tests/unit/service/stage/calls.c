@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 
 #include "base/error.h"
-#include "player.h"
+#include "stage.h"
 #include "port/port_table.h"
 #include "rpc/pdu.h"
 #include "rpc/principal.h"

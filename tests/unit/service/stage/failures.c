@@ -5,7 +5,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "agent/agent.h"
-#include "player.h"
+#include "stage.h"
 #include "service/account_groups.h"
 #include "service/journal_reader.h"
 

@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "change/property_list.h"
 #include "change/registry_batch.h"
-#include "player.h"
+#include "stage.h"
 
 /* ---- bytes ---- */
 
