@@ -35,5 +35,9 @@ service_client_lib = static_library('service-client', 'service_client.c',
 service_client_dep = declare_dependency(link_with: service_client_lib,
   dependencies: [rpc_dep, feed_dep, port_dep, change_dep, base_dep, support_dep, cmocka_dep])
 
+# This plays scenarios. A test names their files after these arguments, and depends on their stage.
+play = files('play')
+play_args = ['--no-build', meson.project_build_root()]
+
 count_handles = shared_module('count-handles', 'count_handles.c', name_prefix: '', dependencies: dl_dep,
   override_options: ['b_sanitize=none'])

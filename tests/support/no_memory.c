@@ -7,6 +7,7 @@
 
 static unsigned countdown;
 static bool has_failed;
+static bool (*condition)(void);
 
 void fail_allocation(unsigned n)
 {
@@ -20,9 +21,14 @@ bool allocation_has_failed(void)
     return has_failed;
 }
 
+void fail_allocations_if(bool (*should_fail)(void))
+{
+    condition = should_fail;
+}
+
 static bool must_fail(void)
 {
-    if (countdown == 0 || --countdown > 0)
+    if (!(condition && condition()) && (countdown == 0 || --countdown > 0))
         return false;
     errno = ENOMEM;
     has_failed = true;

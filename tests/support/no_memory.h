@@ -11,5 +11,7 @@
 void fail_allocation(unsigned n);
 /* Lets all allocations succeed again. Returns whether one has failed. */
 bool allocation_has_failed(void);
+/* Makes each allocation fail for which this function returns true. NULL ends that. */
+void fail_allocations_if(bool (*should_fail)(void));
 
 #endif

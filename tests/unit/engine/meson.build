@@ -14,11 +14,11 @@ foreach name, more : {'failover': [[], ['unit']], 'failover_starts': [[], ['unit
     suite: more[1], timeout: 120)
 endforeach
 
-test('engine-scenes',
-  executable('test_engine_scenes', 'test_scenes.c', 'stage.c',
-    link_args: '-Wl,--wrap=sd_id128_get_boot,--wrap=links_start,--wrap=agent_runner_create,'
-      + '--wrap=agent_runner_destroy,--wrap=agent_runner_shut_down,--wrap=agent_overtake,--wrap=agent_describe_watch,--wrap=agent_start',
-    dependencies: [engine_dep, support_dep, frozen_clock_dep, log_record_dep, no_memory_dep]),
+engine_stage = executable('stage', 'stage.c',
+  link_args: '-Wl,--wrap=sd_id128_get_boot,--wrap=links_start,--wrap=agent_runner_create,'
+    + '--wrap=agent_runner_destroy,--wrap=agent_runner_shut_down,--wrap=agent_overtake,--wrap=agent_describe_watch,--wrap=agent_start',
+  dependencies: [engine_dep, support_dep, frozen_clock_dep, log_record_dep, no_memory_dep])
+test('engine-scenarios', play, args: [play_args, meson.current_source_dir() / 'scenarios'], depends: engine_stage,
   suite: 'unit', timeout: 120)
 
 test('engine-mirror',

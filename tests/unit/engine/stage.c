@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include "stage.h"
-
+/* Runs the embedded engine on a real model, under a frozen clock, and acts as its service and its agents.
+ * tests/support/play sends the steps, which scenarios/README.md lists. */
 #include <systemd/sd-id128.h>
 #include <time.h>
 
@@ -11,9 +11,13 @@
 #include "support/log_record.h"
 #include "support/no_memory.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
 #define NAME_SIZE 24
 #define MAX_WORDS 12
+#define MAX_STEPS 256
+#define STEP_SIZE 256
+#define REPORT_SIZE 4096
 
 /* This file allocates nothing while the engine runs, so that only the engine's allocations fail. */
 static struct stage {
@@ -25,7 +29,7 @@ static struct stage {
     uint8_t boots;
     bool is_broken, is_shutting_down;
     unsigned failing_allocation, readies;
-    char report[4096];
+    char report[REPORT_SIZE];
 
     struct stored_row {
         enum object_type type;
@@ -58,15 +62,11 @@ static void _printf_(1, 2) report(const char *format, ...)
     va_start(arguments, format);
     vsnprintf(line, sizeof(line), format, arguments);
     va_end(arguments);
-    assert_true(snprintf(the.report + size, sizeof(the.report) - size, "    %s\n", line) <
+    assert_true(snprintf(the.report + size, sizeof(the.report) - size, "%s\n", line) <
                 (int)(sizeof(the.report) - size));
 }
 
 /* ---- the machine and the agents: the linker's option --wrap leads the calls here ---- */
-
-#define WRAP(type, name, ...)                                                                      \
-    type __wrap_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__)
 
 WRAP(int, sd_id128_get_boot, sd_id128_t *ret)
 {
@@ -298,7 +298,7 @@ static void ask(struct model_command in)
     if (code == ENGINE_ANSWERS_LATER)
         report("request %llu waits", (unsigned long long)the.last_request);
     else if (code != ERR_SUCCESS)
-        report("%s", code_name(code));
+        report("%s%s", code == ERR_IO_PENDING ? "" : "!", code_name(code));
 }
 #define ASK(kind_, ...) ask((struct model_command){.kind = COMMAND_##kind_, __VA_ARGS__})
 
@@ -408,7 +408,7 @@ static void end_task_of(const char *resource, int exit_code, const char *detail)
             end_task(i, exit_code, detail);
             return;
         }
-    report("no agent runs for %s", resource);
+    report("!no agent runs for %s", resource);
 }
 
 /* Lets time pass, and reports when something happens. */
@@ -504,9 +504,11 @@ static void report_stage(void)
         report("the engine is at rest");
 }
 
-const char *stage_play(const char *step, unsigned failing_allocation)
+/* Plays one step, and returns its report, which is valid until the next step. If failing_allocation is not 0, the engine's
+ * allocation with that number fails. */
+static const char *stage_play(const char *step, unsigned failing_allocation)
 {
-    char copy[256], *words[MAX_WORDS], *at = copy;
+    char copy[STEP_SIZE], *words[MAX_WORDS], *at = copy;
     const char *rest[MAX_WORDS];
     snprintf(copy, sizeof(copy), "%s", step);
     for (size_t i = 0; i < MAX_WORDS; i++) {
@@ -545,16 +547,11 @@ const char *stage_play(const char *step, unsigned failing_allocation)
     return the.report;
 }
 
-bool stage_is_broken(void)
-{
-    return the.is_broken;
-}
-
-void stage_open(void)
+static void stage_open(void)
 {
     static sd_event *loop;
     assert_true(loop || sd_event_new(&loop) >= 0);
-    /* Each scene begins at midnight, 1,000 seconds after the machine's start. */
+    /* Each scenario begins at midnight, 1,000 seconds after the machine's start. */
     clock_freeze_system(946684800 * NS_PER_S, 1000 * NS_PER_S);
     the = (struct stage){
         .model = model_create(),
@@ -572,8 +569,81 @@ void stage_open(void)
                 "\"characteristics\": [\"quorum\"]");
 }
 
-void stage_close(void)
+static void stage_close(void)
 {
     free_engine();
     model_destroy(the.model);
+}
+
+/* ---- the scenario ---- */
+
+static struct step {
+    char text[STEP_SIZE], report[REPORT_SIZE];
+    bool is_swept; /* each of its allocations fails in turn */
+} steps[MAX_STEPS];
+static size_t step_count;
+
+/* An engine whose model is half changed leaves it alone: on_store() fails if anything is stored. */
+static void assert_broken_engine_rests(void)
+{
+    static const char *const events[] = {"succeed", "suspect a", "wait 60000000", "shut-down"};
+    for (size_t i = 0; i < ARRAY_SIZE(events); i++)
+        stage_play(events[i], 0);
+    assert_string_equal(stage_play("offline a", 0), "!ERROR_NOT_ENOUGH_MEMORY\n");
+}
+
+/* Replays the scenario once for each allocation of a step, which fails. The engine must give up, or report the failure, or
+ * do what it did with enough memory. */
+static void sweep_allocations(const struct step *swept)
+{
+    for (unsigned n = 1; n == 1 || allocation_has_failed(); n++) {
+        stage_open();
+        for (const struct step *s = steps; s < swept; s++)
+            stage_play(s->text, 0);
+        const char *report = stage_play(swept->text, n);
+        if (the.is_broken) {
+            assert_null(strstr(report, "ERROR_IO_PENDING"));
+            assert_broken_engine_rests();
+        } else if (!strstr(report, "NOT_ENOUGH_MEMORY") && !strstr(report, strerror(ENOMEM))) {
+            for (const struct step *s = swept; s < steps + step_count; s++) {
+                report = s == swept ? report : stage_play(s->text, 0);
+                if (strcmp(report, s->report) != 0)
+                    fail_msg("if allocation %u of '%s' fails, '%s' gives:\n%s", n, swept->text,
+                             s->text, report);
+            }
+        }
+        stage_close();
+    }
+}
+
+/* Plays the steps up to an empty line. Returns false at the end of the input. */
+static bool play_scenario(void)
+{
+    char line[STEP_SIZE];
+    stage_open();
+    for (step_count = 0; fgets(line, sizeof(line), stdin) && line[0] != '\n'; step_count++) {
+        assert_true(step_count < MAX_STEPS && strchr(line, '\n'));
+        struct step *s = &steps[step_count];
+        line[strcspn(line, "\n")] = '\0';
+        s->is_swept = line[0] == '!';
+        snprintf(s->text, sizeof(s->text), "%s", line + s->is_swept);
+        snprintf(s->report, sizeof(s->report), "%s", stage_play(s->text, 0));
+        printf("%s\f", s->report);
+    }
+    stage_close();
+    for (const struct step *s = steps; s < steps + step_count; s++)
+        if (s->is_swept)
+            sweep_allocations(s);
+    return !feof(stdin) && !ferror(stdin);
+}
+
+int main(void)
+{
+    setenv("TZ", "UTC", 1);
+    /* Outside a test case, cmocka prints a failed assertion only if it may abort. */
+    setenv("CMOCKA_TEST_ABORT", "1", 1);
+    setvbuf(stdout, NULL, _IONBF, 0);
+    while (play_scenario())
+        putchar('\f');
+    return 0;
 }

@@ -119,7 +119,7 @@ static gboolean announce_exit(gpointer child)
     return G_SOURCE_REMOVE;
 }
 
-/* Waits for the program at once, so that its effects always have the same place in a transcript. */
+/* Waits for the program at once, so that its effects always have the same place in the results. */
 guint g_child_watch_add(GPid pid, GChildWatchFunc function, gpointer data)
 {
     struct child *c = g_new(struct child, 1);

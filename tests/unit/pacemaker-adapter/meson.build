@@ -47,10 +47,11 @@ if has_adapter
       dependencies: [report_dep, model_fixture]),
     suite: 'unit', timeout: 60)
   if dependency('libquorum').version().version_compare('>=3.1')
-    staged_adapter = executable('test_pacemaker_adapter', 'libraries.c', 'libraries_corosync.c',
+    adapter_stage = executable('stage', 'libraries.c', 'libraries_corosync.c',
       objects: pacemaker_adapter.extract_all_objects(recursive: false), dependencies: translation_dep)
-    test('pacemaker-transcripts', files('test_transcripts'), args: staged_adapter, suite: 'unit', timeout: 120)
+    test('pacemaker-scenarios', play, args: [play_args, meson.current_source_dir() / 'scenarios'], depends: adapter_stage,
+      suite: 'unit', timeout: 300)
   else
-    message('The test pacemaker-transcripts is left out: it plays Corosync 3.1 or newer')
+    message('The test pacemaker-scenarios is left out: it plays Corosync 3.1 or newer')
   endif
 endif

@@ -1,17 +1,25 @@
 # SPDX-License-Identifier: MIT
-"""Plays Pacemaker, Corosync and the service for an adapter that is linked with libraries.c, and writes down all that it does."""
+"""The stage of the adapter, for tests/support/play. It acts as Pacemaker, Corosync and the service for an adapter that is
+linked with libraries.c, and prints all that the adapter does. scenarios/README.md lists the steps."""
 
+import contextlib
 import copy
 import json
 import os
+import pathlib
 import re
 import socket
 import subprocess
+import sys
+import tempfile
 import xml.etree.ElementTree as ET
 
 import sketch
+from cib_patch import compare, describe, make_patch, merge, text_of
+from notation import Call, parse_step, to_json
 
-CONFIG, STATISTICS, QUORUM, ADDRESSES = 1, 2, 3, 5
+CONFIG, STATISTICS, QUORUM, ADDRESSES = 1, 2, 3, 5  # the handles of libraries_corosync.c
+COROSYNC_PARTS = {"config": CONFIG, "statistics": STATISTICS, "quorum": QUORUM, "addresses": ADDRESSES}
 ENXIO, ENOTCONN = -6, -107
 ERRORS = {int(number): name for name, number in re.findall(
     r"^\w+\((\w+),\s*(\d+)", open(os.path.dirname(__file__) + "/../../../src/base/error_codes.def", encoding="utf-8").read(), re.M)}
@@ -37,69 +45,12 @@ exit "$(cat status)"
 """
 
 
-def text_of(element):
-    return ET.tostring(element, encoding="unicode")
-
-
-def key_of(element):
-    return element.tag, element.get("id")
-
-
-def describe(element):
-    """Returns an element in one line, without the ids of options."""
-    if element.tag == "nvpair":
-        return f"{element.get('name')}={element.get('value')}"
-    words = [element.tag, *(value if name == "id" else f"{name}={value}" for name, value in element.attrib.items())]
-    return " ".join(words) + (f" [{', '.join(map(describe, element))}]" if len(element) else "")
-
-
-def compare(old, new, path):
-    """Yields the changes from one tree to another: what happens, the path, the parent, the element and its position."""
-    before = {key_of(child): child for child in old}
-    after = {key_of(child) for child in new}
-    if old.attrib != new.attrib:
-        yield "modify", path, old, new, None
-    for child in old:
-        if key_of(child) not in after:
-            yield "delete", path + step_to(child), old, child, None
-    for position, child in enumerate(new):
-        if key_of(child) in before:
-            yield from compare(before[key_of(child)], child, path + step_to(child))
-        else:
-            yield "create", path, new, child, position
-
-
-def step_to(element):
-    return f"/{element.tag}" + (f"[@id='{element.get('id')}']" if element.get("id") else "")
-
-
-def make_patch(old, new):
-    """Returns a patch in Pacemaker's format 2."""
-    patch = ET.Element("diff", format="2")
-    version = ET.SubElement(patch, "version")
-    for name, cib in ("source", old), ("target", new):
-        ET.SubElement(version, name, {key: cib.get(key) for key in ("admin_epoch", "epoch", "num_updates")})
-    for operation, path, parent, element, position in compare(old, new, "/cib"):
-        change = ET.SubElement(patch, "change", operation=operation, path=path)
-        if operation == "create":
-            change.set("position", str(position))
-            change.append(element)
-        elif operation == "modify":
-            changed = ET.SubElement(change, "change-list")
-            for name in (name for name, value in element.attrib.items() if parent.get(name) != value):
-                ET.SubElement(changed, "change-attr", name=name, operation="set", value=element.get(name))
-            ET.SubElement(ET.SubElement(change, "change-result"), element.tag, element.attrib)
-    return patch
-
-
-def merge(into, update):
-    into.attrib.update(update.attrib)
-    for child in update:
-        same = next((old for old in into if key_of(old) == key_of(child)), None)
-        if same is None:
-            into.append(child)
-        else:
-            merge(same, child)
+def corosync_conf():
+    keys = {"totem.cluster_name": "shop", "nodelist.local_node_pos": 0}
+    for i in range(3):
+        keys |= {f"nodelist.node.{i}.nodeid": i + 1, f"nodelist.node.{i}.name": f"node{i + 1}",
+                 f"nodelist.node.{i}.ring0_addr": f"127.0.0.{i + 1}"}
+    return keys
 
 
 def flatten(value, prefix=""):
@@ -114,54 +65,64 @@ def flatten(value, prefix=""):
 
 
 class Stage:
-    """One adapter on node1. Methods that begin with `on_` answer its calls."""
+    """One adapter on node1. Methods that begin with `do_` are the steps, and those with `on_` answer the adapter's calls."""
 
-    def __init__(self, program, folder, arguments=("--protocol=2",), is_up=True, query_code=0):
-        self.lines = []  # the transcript
+    def __init__(self, program):
+        self.program, self.process = program, None
         self.is_quiet = False
-        self.shows_states = True
-        self.shows_watch = False  # the reports for the service's watch are shown
-        self.folder = folder
-        self.cib = sketch.cib()
+        self.shown = set()  # "states", and "watch" for the reports to the service's watch
+        self.fields = ("state", "node", "owner", "detail")  # the step `states` prints these
+        self.cib = sketch.make_cib()
         self.known, self.ids, self.names = {}, {}, {}
         self.queue = []  # events that wait until the adapter is idle
-        self.is_up = dict.fromkeys(("cib", "corosync", "fencer", "executor"), is_up)
-        self.connected = set()
-        self.maps = {CONFIG: sketch.corosync_conf(), STATISTICS: {}}
-        self.members, self.is_quorate = [1, 2, 3], True
+        self.held = []  # answers that wait for the step `release`
+        self.down, self.connected = set(), set()
+        self.maps = {CONFIG: corosync_conf(), STATISTICS: {}}
+        self.members = [1, 2, 3]
         self.addresses = ["127.0.0.1"]
-        self.call_number = self.request_number = 0
+        self.call_number = self.request_number = self.forecast_number = 0
         self.last_patch = None
-        self.refusals = []  # Pacemaker's codes for the next writes; a function runs before the write; "hold" delays its answer
+        self.query_code = 0
+        self.refusals = []  # the arguments of `next-writes`
         self.call_codes = {}  # name of a call → the error with which it returns the next time
         self.is_hasty = False  # the answer to a write comes in the same turn of the loop as its patch
         self.meanwhile = []  # changes that arrive in the same turn as the ends of the next programs
-        self.elapsed_ms = 0
-        self.held = []
-        self.query_code = query_code
         self.fencings, self.agents, self.stays = {}, {}, {}
         self.listed = iter(())
-        for name in "crm_resource", "pcs", "crm_simulate":
-            (folder / name).write_text(TOOL)
-            (folder / name).chmod(0o755)
-        self.tools_end_with(0)
-        self.check_ends_with(7)
-        (folder / "runs").write_text("")
+        for tool in map(pathlib.Path, ("crm_resource", "pcs", "crm_simulate")):
+            tool.write_text(TOOL)
+            tool.chmod(0o755)
+        self.do_tools_exit(0)
+        self.do_check_exits(7)
+        pathlib.Path("runs").touch()
+
+    def play(self, text):
+        step = parse_step(sketch.expand_abbreviations(text))
+        getattr(self, "do_" + step.name.replace("-", "_"))(
+            *(to_json(value) for key, value in step.items if key is None),
+            **{key: to_json(value) for key, value in step.pairs.items()})
+
+    def do_start(self, *arguments):
         (calls, their_calls), (events, their_events) = socket.socketpair(), socket.socketpair()
-        with open(folder / "output", "w", encoding="utf-8") as output, open(folder / "log", "w", encoding="utf-8") as log:
+        with open("output", "w", encoding="utf-8") as output, open("log", "w", encoding="utf-8") as log:
             self.process = subprocess.Popen(
-                [program, *arguments], stdin=subprocess.PIPE, stdout=output, stderr=log, bufsize=0,
+                [self.program, *arguments], stdin=subprocess.PIPE, stdout=output, stderr=log, bufsize=0,
                 pass_fds=(their_calls.fileno(), their_events.fileno()),
                 env=os.environ | {"TEST_CALLS": str(their_calls.fileno()), "TEST_EVENTS": str(their_events.fileno()),
-                                  "PATH": str(folder), "TZ": "UTC", "G_DEBUG": "fatal-criticals", "G_SLICE": "always-malloc"})
+                                  "PATH": os.getcwd(), "TZ": "UTC", "G_DEBUG": "fatal-criticals", "G_SLICE": "always-malloc"})
         their_calls.close()
         their_events.close()
         calls.settimeout(30)
         self.calls, self.events = calls.makefile("rw", encoding="utf-8"), events
-        self.output, self.runs, self.log = (open(folder / name, encoding="utf-8") for name in ("output", "runs", "log"))
+        self.output, self.runs, self.log = (open(name, encoding="utf-8") for name in ("output", "runs", "log"))
         self.serve()
         self.settle()
         self.descriptors = self.count_descriptors()
+
+    def do_usage(self, option):
+        run = subprocess.run([self.program, option], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
+                             env=os.environ | {"TEST_CALLS": "0", "TEST_EVENTS": "0"})
+        self.note(f"status {run.returncode}: {run.stdout.splitlines()[0]}")
 
     def count_descriptors(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))
@@ -174,18 +135,41 @@ class Stage:
         assert self.process.wait(30) == 0, "the adapter failed at its end: " + self.log.read()
         assert not self.connected - {"fencer", "fencer events", "executor"}, self.connected
 
-    # ---- the transcript ----
+    # ---- results ----
 
     def note(self, text):
         if not self.is_quiet:
             text = re.sub("Failed to execute child process[^;]*", "(GLib's message)", text)
-            self.lines.append("    " + self.with_names(text))
+            print(self.with_names(text))
 
     def with_names(self, text):
         return re.sub(r"[0-9a-f]{8}-[0-9a-f-]{27}", lambda id_: self.names.get(id_[0], id_[0]), text)
 
-    def step(self, text):
-        self.lines.append("  " + text)
+    def do_show(self, *kinds):
+        self.shown = set(kinds)
+
+    def do_ids(self, *names):
+        print(*(self.ids[name] for name in names))
+
+    def do_fields(self, *names):
+        self.fields = names
+
+    def do_summary(self):
+        """Prints some fields of the resources in one line, and the nodes unless they are plainly up."""
+        objects = []
+        for name, known in self.known.items():
+            if name == "cluster" or "link" in name or (name.startswith("group:") and "group" not in self.fields):
+                continue
+            if name.startswith("node") and known["state"] == "Up" and "detail" not in known:
+                continue
+            words = [name]
+            for field in (field for field in self.fields if field in known):
+                if field != "failure":
+                    words.append(field if known[field] is True else str(known[field]))
+                elif known[field] != known.get("detail"):
+                    words.append(f"({known[field]})")
+            objects.append(" ".join(words))
+        self.note(" | ".join(objects) or "all nodes are up")
 
     def note_object(self, name, fields):
         old, self.known[name] = self.known.get(name), fields
@@ -223,13 +207,13 @@ class Stage:
             if kind == "running":
                 self.stays[report["instance"]] = report.pop("stay")
             if kind == "state":
-                is_quiet, self.is_quiet = self.is_quiet, self.is_quiet or not self.shows_states
+                is_quiet, self.is_quiet = self.is_quiet, self.is_quiet or "states" not in self.shown
                 self.note_state(report)
                 self.is_quiet = is_quiet
             elif kind == "answer":
                 late = f" to {self.request_number - report['request']} before" if report["request"] != self.request_number else ""
                 self.note(f"answer{late}: {ERRORS[report['code']]} {report['reason']}".strip())
-            elif self.shows_watch if kind in ("running", "recovery", "ended") else True:
+            elif "watch" in self.shown or kind not in ("running", "recovery", "ended"):
                 self.note(f"{kind}: " + " ".join(f"{name}={value}" for name, value in report.items()))
         for line in self.log:
             self.note("logs " + " ".join(re.findall(r"\b[a-z]+_[a-z_]+\b(?= |$)", line)[:1] or [line.strip()]))
@@ -250,7 +234,6 @@ class Stage:
 
     def settle(self):
         while self.queue:
-            self.elapsed_ms += self.queue[0].get("ms", 0)
             self.events.sendall(json.dumps(self.queue.pop(0)).encode())
             self.serve()
 
@@ -258,9 +241,11 @@ class Stage:
         self.queue.append({"to": to, "kind": kind, **fields})
         self.settle()
 
-    def wait(self, ms):
-        self.step(f"{ms} ms pass")
+    def do_wait(self, ms):
         self.send(ms=ms)
+
+    def do_output(self, state):
+        self.send("output", state)
 
     def with_ids(self, value):
         if isinstance(value, list):
@@ -269,39 +254,76 @@ class Stage:
             return {name: self.with_ids(each) for name, each in value.items()}
         return self.ids.get(value, value) if isinstance(value, str) else value
 
-    def write_line(self, text):
-        self.process.stdin.write(text.encode())
+    def do_write(self, text):
+        self.process.stdin.write(re.sub(r"<(\w+)>", lambda name: self.ids[name[1]], text).encode())
         self.send()
 
-    def tell(self, command, **fields):
+    def do_tell(self, command, **fields):
         """Sends a command. The names of objects stand for their ids."""
-        self.step(" ".join([command, *(f"{name}={value}" for name, value in fields.items() if name not in ("request", "stay"))]))
         plain = {name: fields.pop(name) for name in ("instance", "name", "meta", "parameters") if name in fields}
-        self.write_line(json.dumps({"command": command, **self.with_ids(fields), **plain}) + "\n")
+        self.do_write(json.dumps({"command": command, **self.with_ids(fields), **plain}) + "\n")
 
-    def ask(self, command, **fields):
+    def do_ask(self, command, **fields):
         self.request_number += 1
-        self.tell(command, request=self.request_number, **fields)
+        self.do_tell(command, request=self.request_number, **fields)
 
-    def tools_end_with(self, status, errors=""):
-        (self.folder / "status").write_text(str(status))
-        (self.folder / "errors").write_text(errors)
+    def do_gone(self, instance, recover=True):
+        self.do_tell("lost", instance=instance, stay=self.stays.get(instance, 0), what="it-is-gone", recover=recover)
 
-    def foresee(self, *histories):
-        """Prepares the results of crm_simulate."""
-        for number, history in enumerate(histories):
-            cib = sketch.cib()
-            sketch.change(cib, history=history)
-            (self.folder / f"forecast.{number}").write_text(text_of(cib.find("status")))
+    # ---- programs ----
+
+    def do_tools_exit(self, status, errors=""):
+        pathlib.Path("status").write_text(str(status))
+        pathlib.Path("errors").write_text(errors)
+
+    def do_check_exits(self, status, reason=None):
+        """Prepares the result of `crm_resource --force-check`."""
+        result = text_of(sketch.element("agent-status", None, {"code": str(status), "reason": reason}))
+        pathlib.Path("check.status").write_text(str(status))
+        pathlib.Path("check").write_text(f"<pacemaker-result><resource-agent-action>{result}</resource-agent-action></pacemaker-result>")
+
+    def do_forecast(self, *parts, text=None):
+        """Prepares the next result of crm_simulate."""
+        self.forecast_number += 1
+        pathlib.Path(f"forecast.{self.forecast_number:03}").write_text(text or text_of(sketch.make_cib(parts).find("status")))
+
+    def do_uninstall(self, tool):
+        os.unlink(tool)
+
+    def do_meanwhile(self, *parts):
+        self.meanwhile.append(parts)
 
     def on_program_ends(self):
         if not self.meanwhile:
             return None
         self.note("gets a patch as the program ends")
-        new = copy.deepcopy(self.cib)
-        sketch.change(new, **self.meanwhile.pop(0))
-        self.commit(new, "cibadmin", is_sent=False)
+        self.commit(self.changed(self.meanwhile.pop(0)), "cibadmin", is_sent=False)
         return self.last_patch
+
+    # ---- connections ----
+
+    def do_down(self, *parts):
+        self.down |= {COROSYNC_PARTS.get(part, part) for part in parts}
+
+    def do_up(self, *parts):
+        self.down -= {COROSYNC_PARTS.get(part, part) for part in parts}
+
+    def do_lose(self, part):
+        if part in COROSYNC_PARTS:
+            self.send("corosync", "lost", handle=COROSYNC_PARTS[part])
+        else:
+            self.connected.discard(part)
+            self.send(part, "lost")
+
+    def do_next_call(self, name, code):
+        self.call_codes[name] = code
+
+    def connect(self, part, name):
+        if self.down & {part, name}:
+            return ENOTCONN
+        assert name not in self.connected, f"a second connection to {name}"
+        self.connected.add(name)
+        return 0
 
     # ---- the CIB ----
 
@@ -320,38 +342,77 @@ class Stage:
         if code == 0:
             self.cib = new
 
-    def change(self, title, client="cibadmin", code=0, is_sent=True, is_burst=False, ms=0, **parts):
-        """Changes the CIB as sketch.change() does. The timers of the next `ms` fire between the patch and its report."""
-        new = copy.deepcopy(self.cib)
-        sketch.change(new, **parts)
-        if title:
-            self.step(title)
-        self.commit(new, client, code, is_sent, is_burst)
+    def changed(self, parts):
+        return sketch.change(copy.deepcopy(self.cib), parts)
+
+    def do_change(self, *parts, client="cibadmin", code=0, sent=True, burst=False, ms=0):
+        """The timers of the next `ms` fire between the patch and its report."""
+        self.commit(self.changed(parts), client, code, sent, burst)
         self.last_patch["ms"] = ms
         self.settle()
 
-    def load(self, title, is_shown=False, **parts):
-        """Begins a case with a new CIB, which the adapter reads after it has lost the connection."""
-        self.lines += ["", title]
-        self.is_quiet = True
-        self.lose("cib")
-        self.cib = sketch.cib()
-        sketch.change(self.cib, **parts)
+    def do_erased(self, resource, *nodes):
+        """Does what Pacemaker does some time after `crm_resource --cleanup`."""
+        nodes = ",".join(map(str, nodes))
+        self.play(f"change transient({nodes} fail-count-{resource}#start_0= fail-count-{resource}#monitor_10000=) {resource}@{nodes}()")
+
+    def do_resend(self):
+        self.send(**self.last_patch)
+
+    def do_cib(self, *parts):
+        """Replaces the CIB, which the adapter reads after it has lost the connection."""
+        was_quiet, self.is_quiet = self.is_quiet, True
+        if not self.process:
+            self.do_start("--protocol=2")
+        self.do_lose("cib")
+        self.cib = sketch.make_cib(parts)
         self.known = {name: fields for name, fields in self.known.items() if name == "cluster" or name.startswith(("node", "link"))}
-        self.is_quiet = not is_shown
+        self.is_quiet = was_quiet
         self.send(ms=250)
+
+    def load_quietly(self, parts, resources):
+        """Replaces the CIB, which has the given resources unless the parts name others."""
+        if not any(part.name == "resources" for part in parts):
+            parts = [Call("resources", [(None, name) for name in resources]), *parts]
+        self.is_quiet = True
+        self.do_cib(*parts)
         self.is_quiet = False
 
-    def lose(self, part):
-        self.connected.discard(part)
-        self.send(part, "lost")
+    def do_states(self, *parts):
+        self.load_quietly(parts, ["app"])
+        self.do_summary()
 
-    def connect(self, part, name):
-        if not self.is_up[part]:
-            return ENOTCONN
-        assert name not in self.connected, f"a second connection to {name}"
-        self.connected.add(name)
-        return 0
+    def do_joins(self, *parts, **attributes):
+        """Prints the state of a node with these attributes, for each value of its attribute `join`."""
+        states = []
+        for joins in {"2": "member", "3": "pending"}, {"2": "banned", "3": "down"}:
+            pairs = [(name, json.dumps(value).strip('"')) for name, value in attributes.items()]
+            self.load_quietly([*parts, *(Call("node", [(None, node), *pairs, ("join", join)]) for node, join in joins.items())], [])
+            for node, join in joins.items():
+                known = self.known["node" + node]
+                states.append(f"{join}: {known['state']} {known.get('detail', '')}".strip())
+        self.note(" | ".join(states))
+
+    def do_reason(self, *parts):
+        self.load_quietly([*parse_step("cib node(1,3 off)").calls, *parts], ["app", "db"])
+        self.note(self.known["app"].get("detail", "").replace("node1 and node3 are down; ", "") or "no reason")
+
+    def do_queries(self, code):
+        self.query_code = code
+
+    def do_next_writes(self, *refusals):
+        self.refusals = list(refusals)
+
+    def do_hasty(self, is_hasty):
+        self.is_hasty = is_hasty
+
+    def do_release(self, count=None):
+        released, self.held[:count] = self.held[:count], []
+        self.queue += released
+        self.settle()
+
+    def do_drop_answers(self):
+        self.held.clear()
 
     def on_cib_connect(self, name):
         assert name == "clusport"
@@ -361,7 +422,7 @@ class Stage:
         return 0
 
     def on_cib_disconnect(self):
-        if "cib" in self.connected and self.is_up["cib"] is False:
+        if "cib" in self.connected and "cib" in self.down:
             self.queue.append({"to": "cib", "kind": "lost"})
         self.connected.discard("cib")
 
@@ -371,11 +432,6 @@ class Stage:
             {"to": "cib", "kind": "result", "call": self.call_number, "code": code, "xml": xml})
         return self.call_number
 
-    def release(self):
-        self.step("Pacemaker answers")
-        self.queue, self.held = self.queue + self.held, []
-        self.settle()
-
     def on_cib_query(self):
         is_held = self.query_code == "hold"
         code = 0 if is_held else self.query_code
@@ -383,14 +439,12 @@ class Stage:
 
     def on_cib_query_now(self, seconds):
         self.note(f"reads the whole CIB, for at most {seconds} s")
-        return text_of(self.cib) if self.is_up["cib"] else None
+        return None if "cib" in self.down else text_of(self.cib)
 
     def write(self, edit):
         refusal = self.refusals.pop(0) if self.refusals else 0
-        if callable(refusal):
-            new = copy.deepcopy(self.cib)
-            refusal(new)
-            self.commit(new, "cibadmin")
+        if isinstance(refusal, Call):
+            self.commit(self.changed([refusal]), "cibadmin")
         new = copy.deepcopy(self.cib)
         code = refusal if isinstance(refusal, int) and refusal else edit(new)
         self.note(f"writes in vain: {code}" if code else "writes")
@@ -431,22 +485,25 @@ class Stage:
 
     def announce(self):
         self.queue += [{"to": "corosync", "handle": QUORUM, "members": self.members},
-                       {"to": "corosync", "handle": QUORUM, "quorate": int(self.is_quorate)}]
+                       {"to": "corosync", "handle": QUORUM, "quorate": int(len(self.members) > 1)}]
 
-    def membership(self, *members):
-        self.step(f"the members are {members}")
-        self.members, self.is_quorate = members, len(members) > 1
+    def do_members(self, *members):
+        self.members = members
         self.announce()
         self.settle()
 
-    def set_key(self, handle, key, value):
-        self.step(f"{key} = {value}")
+    def do_key(self, key, value, notify=True):
+        handle = STATISTICS if key.startswith("stats.") else CONFIG
         kind = "delete" if value is None else "modify" if self.maps[handle].get(key) is not None else "add"
         self.maps[handle][key] = value
-        self.send("corosync", kind, handle=handle, key=key)
+        if notify:
+            self.send("corosync", kind, handle=handle, key=key)
+
+    def do_addresses(self, *addresses):
+        self.addresses = addresses
 
     def on_corosync_connect(self, handle):
-        return self.connect("corosync", handle) if self.is_up["corosync"] is True or handle != self.is_up["corosync"] else ENOTCONN
+        return self.connect("corosync", handle)
 
     def on_corosync_disconnect(self, handle):
         self.connected.remove(handle)
@@ -469,10 +526,15 @@ class Stage:
 
     # ---- the fencer ----
 
-    def fence(self, target, action="reboot", code=0, by="node3", origin="node1"):
-        self.step(f"the fencer says: {action} of {target} by {by}: {code}")
+    def do_fence(self, target, action="reboot", code=0, by="node3", origin="node1"):
         if "fencer events" in self.connected:
             self.send("fencer", "event", target=target, action=action, code=code, by=by, origin=origin)
+
+    def do_fencings(self, node, states):
+        self.fencings[node] = states
+
+    def do_agent(self, name, *actions):
+        self.agents[name] = "".join(text_of(sketch.element("action", None, action.pairs)) for action in actions)
 
     def on_fencer_connect(self):
         return self.connect("fencer", "fencer")
@@ -493,21 +555,36 @@ class Stage:
 
     # ---- the executor ----
 
-    def execute(self, resource, code, call=12, interval=10000, status=0):
-        self.step(f"the executor says: call {call}, {resource} each {interval} ms: code {code}, status {status}")
+    def do_executed(self, resource, code, call=12, interval=10000, status=0):
         self.send("executor", "result", resource=resource, call=call, interval=interval, code=code, status=status)
-
-    def lose_process(self, instance, recover=True):
-        self.tell("lost", instance=instance, stay=self.stays.get(instance, 0), what="it-is-gone", recover=recover)
-
-    def check_ends_with(self, status, reason=None):
-        """Prepares the result of `crm_resource --force-check`."""
-        (self.folder / "check.status").write_text(str(status))
-        (self.folder / "check").write_text(sketch.xml("pacemaker-result", None, sketch.xml(
-            "resource-agent-action", None, sketch.xml("agent-status", code=status, reason=reason))))
 
     def on_executor_connect(self):
         return self.connect("executor", "executor")
 
     def on_executor_disconnect(self):
         self.note("disconnects from the executor")
+
+
+def play_scenario(program, steps):
+    stage = Stage(program)
+    try:
+        for step in steps:
+            stage.play(step)
+            print(end="\f")
+        stage.close()
+    finally:
+        if stage.process:
+            stage.process.kill()
+
+
+def main():
+    sys.stdin.reconfigure(encoding="utf-8")
+    sys.stdout.reconfigure(encoding="utf-8")
+    for scenario in sys.stdin.read().split("\n\n")[:-1]:
+        with tempfile.TemporaryDirectory(prefix="clusport-scenario-") as directory, contextlib.chdir(directory):
+            play_scenario(sys.argv[1], scenario.splitlines())
+        print(end="\f")
+
+
+if __name__ == "__main__":
+    main()

@@ -3,22 +3,22 @@ test('service-old_library',
     dependencies: [base_dep, cmocka_dep]),
   suite: 'unit', timeout: 30)
 
-player_args = []
+stage_args = []
 foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettime', 'time', 'strerror', 'gethostname', 'geteuid',
                     'getgrnam', 'guid_make', 'log_write', 'shutdown_ask',
-                    'shutdown_hold', 'rpc_server_create', 'worker_submit', 'worker_abandon', 'ndr_encode', 'malloc', 'calloc',
-                    'realloc', 'reallocarray', 'strdup', 'strndup', 'rpc_arena_alloc', 'rpc_arena_text',
+                    'shutdown_hold', 'rpc_server_create', 'worker_submit', 'worker_abandon', 'ndr_encode',
+                    'rpc_arena_alloc', 'rpc_arena_text',
                     'account_groups', 'agent_control', 'feed_writer_create', 'journal_read', 'journal_reader_create', 'link',
                     'model_end', 'model_hide_in_changes', 'rename', 'rpc_server_listen', 'sd_event_add_exit',
                     'sd_event_add_signal', 'sd_event_add_time_relative', 'sd_listen_fds', 'worker_create']
-  player_args += '-Wl,--wrap=' + function
+  stage_args += '-Wl,--wrap=' + function
 endforeach
-service_player = executable('service_player', 'stage/calls.c', 'stage/failures.c', 'stage/memory.c', 'stage/stage.c',
+service_stage = executable('stage', 'stage/calls.c', 'stage/failures.c', 'stage/stage.c',
   'stage/stand_ins.c', 'stage/texts.c',
-  objects: clusportd.extract_all_objects(recursive: false), c_args: service_args, link_args: player_args,
-  include_directories: [include_dir, tests_include], dependencies: [service_needs, sqlite_dep])
+  objects: clusportd.extract_all_objects(recursive: false), c_args: service_args, link_args: stage_args,
+  include_directories: [include_dir, tests_include], dependencies: [service_needs, sqlite_dep, no_memory_dep])
 foreach name : ['objects', 'controls', 'registry', 'ports', 'pipeline', 'start', 'history', 'failures']
-  test('service-scenes-' + name, files('stage.py'), args: [service_player, files('scenarios' / name + '.txt')],
+  test('service-scenarios-' + name, play, args: [play_args, files('scenarios' / name + '.txt')], depends: service_stage,
     suite: 'unit', timeout: 120)
 endforeach
 

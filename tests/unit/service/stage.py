@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""test_scenes.py PLAYER [--accept] FILE...: plays the scenes of scenes/README.md, and compares what the service does."""
+"""The stage of the service, for tests/support/play. It runs the program of stage/ once for each step `start`."""
 
-import difflib
+import contextlib
 import os
 import re
 import shlex
@@ -10,10 +9,8 @@ import subprocess
 import sys
 import tempfile
 
-FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "scenarios")
-OPTIONS = ["--state", "state", "--socket", "socket", "--cluster-name", "scene", "--feed-size", "64K",
-           "--read-group", "root", "--admin-group", "daemon", "--ocf-path", os.path.join(FOLDER, "../../../support/ocf")]
-
+OPTIONS = ["--state", "state", "--socket", "socket", "--cluster-name", "scene", "--feed-size", "64K", "--read-group", "root",
+           "--admin-group", "daemon", "--ocf-path", os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../support/ocf")]
 USUAL_START = """engine: end_reader object=n1 new=n1/0000000000000abc
 engine: describe_node object=n1
 systemd: READY=1
@@ -29,81 +26,56 @@ FUNCTIONS = """
 """.split()
 
 
-def is_step(line):
-    return line.strip() and not line.startswith((" ", "#"))
-
-
-def steps_of(line, folder):
-    """Returns the steps for the player that a line stands for."""
-    words = shlex.split(re.sub(r"(.|<[^>]*>)\{(\d+)\}", lambda m: (m[1][1:-1] or m[1]) * int(m[2]), line.replace("$DIR", folder)))
-    if words[0] == "include":
-        with open(os.path.join(FOLDER, words[1])) as file:
-            return [step for each in file if is_step(each) for step in steps_of(each, folder)]
-    if words[0] == "repeat":
-        return [step for n in range(int(words[1])) for step in "\t".join(words[2:]).replace("%N", str(n)).split("\t;\t")]
+def expand_step(words):
+    """Returns the lines that the program gets for a step."""
     if words[0] == "controls":
-        return ["\t".join(words[1:]).replace("%F", function) for function in FUNCTIONS]
-    return "\t".join(words).split("\t;\t")
+        return ["\t".join(words[1:]).replace("%F", function) + "\n" for function in FUNCTIONS]
+    return ["\t".join(words) + "\n"]
 
 
-def tidy(output, folder):
-    """Returns the lines of an output without what differs between runs, and with long repetitions folded."""
-    output = output.replace(folder, "$DIR").replace(USUAL_START, "ready\n")
+def tidy(output):
+    """Replaces what differs between runs, and shortens long lines, unless the player can fold them."""
+    output = output.replace(os.getcwd(), "$DIR").replace(USUAL_START, "ready\n")
     output = re.sub(r"history='[0-9a-f]{16}'", "history=<history>", output)
-    output = re.sub(r"(.)\1{19,}", lambda m: f"{m[1]}{{{len(m[0])}}}", output)
-    output = re.sub(r"^((?:.*\n){1,3}?)\1{3,}", lambda m: f"{m[1]}... {len(m[0]) // len(m[1])} times in all\n", output, flags=re.M)
-    output = re.sub(r"^(.{120}).{180,}(.{60})$", r"\1 ... \2", output, flags=re.M)
-    return ["    " + line.rstrip() for line in output.splitlines()]
+    return re.sub(r"^(?!.*(.)\1{19})(.{120}).{180,}(.{60})$", r"\2 ... \3", output, flags=re.M)
 
 
-def play_life(player, lines, folder):
-    """Plays the lines from one `start` to the next, and returns them with their results."""
-    steps = [steps_of(line, folder) if is_step(line) else [] for line in lines]
-    options = steps[0][0].split("\t")[1:]
-    result = subprocess.run([player, *OPTIONS, *options], input="".join(s + "\n" for each in steps[1:] for s in each),
-                            cwd=folder, capture_output=True, text=True, errors="replace", timeout=100,
-                            env={k: v for k, v in os.environ.items() if not k.startswith(("LISTEN_", "WATCHDOG_"))})
-    outputs = iter(result.stdout.split("\f"))
-    played = []
-    for line, its_steps in zip(lines, steps):
-        parts = [next(outputs, "") for _ in its_steps]
-        if line.startswith("controls"):
+def play_service(program, start, *steps):
+    """Plays the steps from one `start` to the next."""
+    assert start[0] == "start", "a scenario must begin with `start`"
+    run = subprocess.run([program, *OPTIONS, *start[1:]], input="".join(line for step in steps for line in expand_step(step)),
+                         capture_output=True, encoding="utf-8", errors="replace", timeout=100, check=False,
+                         env={name: value for name, value in os.environ.items() if not name.startswith(("LISTEN_", "WATCHDOG_"))})
+    outputs = iter(run.stdout.split("\f"))
+    results = []
+    for step in start, *steps:
+        parts = [next(outputs, "") for _ in expand_step(step)]
+        if step[0] == "controls":
             parts = [f"{function} {part}" for function, part in zip(FUNCTIONS, parts) if part != "=> INVALID_FUNCTION\n"]
-        played += [line] + ([] if line.startswith("include") else tidy("".join(parts), folder))
-    ending = tidy("".join(outputs) + result.stderr, folder)
-    if result.returncode != 0:
-        ending.append(f"    THE PLAYER FAILS with {result.returncode}")
-    return played + ending
+        results.append("".join(parts))
+    results[-1] += "".join(outputs) + run.stderr
+    print("".join(tidy(result) + "\f" for result in results), end="")
+    if run.returncode != 0:
+        sys.exit(f"{run.stderr}the service exits with the status {run.returncode}")
 
 
-def play_file(player, text):
-    played = []
-    for scene in re.split(r"^(?===)", re.sub(r"^ .*\n", "", text, flags=re.M), flags=re.M):
-        head, *lives = re.split(r"^(?=start\b)", scene, flags=re.M)
-        played += [""] * bool(played and scene) + head.strip().splitlines()
-        with tempfile.TemporaryDirectory(prefix="clusport-scene-") as folder:
-            for life in lives:
-                played += play_life(player, life.strip().splitlines(), folder)
-    return played
+def play_scenario(program, lines):
+    services = []
+    for line in lines:
+        words = shlex.split(line.replace("$DIR", os.getcwd()))
+        if words[0] == "start" or not services:
+            services.append([])
+        services[-1].append(words)
+    for steps in services:
+        play_service(program, *steps)
 
 
 def main():
-    player, *files = [os.path.abspath(word) for word in sys.argv[1:] if word != "--accept"]
-    os.umask(0o022)
-    is_same = True
-    for path in files:
-        with open(path) as file:
-            text = file.read()
-        played = play_file(player, text)
-        if "--accept" in sys.argv:
-            with open(path, "w") as file:
-                file.write("\n".join(played) + "\n")
-        elif played != text.splitlines():
-            is_same = False
-            print("\n".join(difflib.unified_diff(text.splitlines(), played, path, "played", n=2, lineterm="")))
-            print(f"FAIL: {os.path.basename(path)} differs")
-    return 0 if is_same else 1
+    for scenario in sys.stdin.read().split("\n\n")[:-1]:
+        with tempfile.TemporaryDirectory(prefix="clusport-scenario-") as directory, contextlib.chdir(directory):
+            play_scenario(sys.argv[1], scenario.splitlines())
+        print(end="\f")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The clients of a scene. They call any operation by its description, and print the replies. */
+/* The clients of a scenario. They call any operation by its description, and print the replies. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -7,10 +7,10 @@
 #include <sys/socket.h>
 
 #include "base/error.h"
-#include "stage.h"
 #include "port/port_table.h"
 #include "rpc/pdu.h"
 #include "rpc/principal.h"
+#include "stage.h"
 
 #define NAME_SIZE 64
 #define CAPACITY 8192 /* of a buffer, if the step names none */
@@ -77,7 +77,7 @@ static bool find_operation(const char *name, struct call *ret)
 /* Shows the service the current client in place of this process. */
 static struct principal *identify_client(const struct rpc_transport *t)
 {
-    AS_PLAYER;
+    AS_STAGE;
     const uint8_t number = (uint8_t)(client - clients + 1);
     struct principal *p = principal_create(1);
     (void)t;
@@ -541,7 +541,7 @@ static void parse_argument(unsigned type, char *word, void *field)
             texts->items[texts->count++] = strsep(&word, ",");
         break;
     default:
-        give_up("the player lacks this type of argument", word);
+        give_up("the stage lacks this type of argument", word);
     }
 }
 

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-/* Makes the function fail that the setting `failing` names. */
+/* Makes the function fail that the setting `failing` names, and decides which allocations fail. */
 #include <errno.h>
 #include <stdio.h>
 #include <systemd/sd-daemon.h>
 
 #include "agent/agent.h"
-#include "stage.h"
+#include "rpc/ndr.h"
 #include "service/account_groups.h"
 #include "service/journal_reader.h"
+#include "stage.h"
 
 bool is_set_to_fail(const char *function)
 {
@@ -78,4 +79,51 @@ int __wrap_agent_control(const struct agent_options *options, const struct agent
     if (set.agent_errno)
         return set.agent_errno == ETIMEDOUT ? AGENT_TIMED_OUT : -(int)set.agent_errno;
     return __real_agent_control(options, q, answer);
+}
+
+/* ---- memory ---- */
+
+bool service_runs;
+unsigned allocations_until_failure;
+
+bool swap_service_runs(bool runs)
+{
+    const bool before = service_runs;
+    service_runs = runs;
+    return before;
+}
+
+void restore_service_runs(const bool *before)
+{
+    service_runs = *before;
+}
+
+bool should_allocation_fail(void)
+{
+    if (service_runs && set.no_memory > 0)
+        return set.no_memory--;
+    return service_runs && allocations_until_failure > 0 && --allocations_until_failure == 0;
+}
+
+/* An allocation from an arena can fail too, even if the arena has free space now. */
+WRAP(rpc_arena_alloc);
+void *__wrap_rpc_arena_alloc(struct rpc_arena *a, size_t size)
+{
+    return should_allocation_fail() ? NULL : __real_rpc_arena_alloc(a, size);
+}
+
+WRAP(rpc_arena_text);
+char *__wrap_rpc_arena_text(struct rpc_arena *a, const char *text)
+{
+    return should_allocation_fail() ? NULL : __real_rpc_arena_text(a, text);
+}
+
+WRAP(ndr_encode);
+int __wrap_ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void *args,
+                      struct buffer *out)
+{
+    if (direction == RPC_IN || set.no_reply == 0)
+        return __real_ndr_encode(op, direction, args, out);
+    set.no_reply--;
+    return -ENOMEM;
 }

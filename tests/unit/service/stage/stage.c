@@ -17,6 +17,7 @@
 #include "base/worker.h"
 #include "service/pipeline_internal.h"
 #include "service/shutdown.h"
+#include "support/no_memory.h"
 #include "unit/journal/unseal.h"
 
 #define MAX_WORDS 24
@@ -27,11 +28,11 @@ struct settings set;
 struct service *service;
 struct buffer said;
 bool is_rehearsal;
-static uint32_t seconds; /* time since the scene began */
+static uint32_t seconds; /* time since the scenario began */
 
 static void say_list(const char *format, va_list args)
 {
-    AS_PLAYER;
+    AS_STAGE;
     _cleanup_free_ char *text = NULL;
     if (vasprintf(&text, format, args) < 0)
         abort();
@@ -57,7 +58,7 @@ void give_up(const char *problem, const char *word)
 {
     print_said();
     fflush(stdout);
-    fprintf(stderr, "player: %s: %s\n", problem, word ? word : "");
+    fprintf(stderr, "stage: %s: %s\n", problem, word ? word : "");
     _exit(3);
 }
 
@@ -72,7 +73,7 @@ uint32_t number_of(const char *word)
 
 /* ---- the machine ---- */
 
-int64_t scene_time_ns(void)
+int64_t scenario_time_ns(void)
 {
     return (BEGIN_S + (int64_t)seconds) * 1000000000 + 123000000;
 }
@@ -91,7 +92,7 @@ time_t __wrap_time(time_t *ret)
     return ret ? __real_time(ret) : BEGIN_S + seconds;
 }
 
-/* No scene loses power. These two also replace the calls of SQLite. */
+/* No scenario loses power. These two also replace the calls of SQLite. */
 __attribute__((visibility("default"))) int fsync(int fd)
 {
     return fd < 0 ? -1 : 0;
@@ -183,7 +184,7 @@ WRAP(shutdown_ask);
 int __wrap_shutdown_ask(sd_event *loop, void (*answer)(void *context, bool shuts_down),
                         void *context, struct shutdown **ret)
 {
-    AS_PLAYER;
+    AS_STAGE;
     (void)loop, (void)context;
     if (is_set_to_fail("shutdown_ask"))
         return -ENOMEM;
@@ -245,7 +246,7 @@ void __wrap_worker_abandon(struct worker *w, unsigned patience_s)
 {
     while (jobs)
         end_first_job(false);
-    (void)patience_s; /* by the scene's clock it would be over before an idle thread has ended */
+    (void)patience_s; /* by the scenario's clock it would be over before an idle thread has ended */
     worker_destroy(w);
 }
 
@@ -499,7 +500,7 @@ static void play_steps(void)
     }
 }
 
-static bool is_cut_short; /* the scene has ended before the service */
+static bool is_cut_short; /* the scenario has ended before the service */
 
 WRAP(sd_event_loop);
 int __wrap_sd_event_loop(sd_event *loop)
@@ -525,6 +526,7 @@ int __real_main(int argc, char *argv[]), __wrap_main(int argc, char *argv[]);
 int __wrap_main(int argc, char *argv[])
 {
     const unsigned files = count_open_files();
+    fail_allocations_if(should_allocation_fail);
     for (; argc > 3 && strcmp(argv[argc - 3], "set") == 0; argv[argc -= 3] = NULL)
         play_set(argv + argc - 2);
     const int code = __real_main(argc, argv);

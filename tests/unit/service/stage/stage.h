@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef TESTS_UNIT_SERVICE_PLAYER_PLAYER_H
-#define TESTS_UNIT_SERVICE_PLAYER_PLAYER_H
+#ifndef TESTS_UNIT_SERVICE_STAGE_STAGE_H
+#define TESTS_UNIT_SERVICE_STAGE_STAGE_H
 
-/* The player is clusportd with its real main(), socket, model and journal, but on one thread, and with an engine and a
- * replication that do what a scene says. So a scene reaches states that a real cluster has only by chance or for a moment.
- * The player reads a step from each line of its input, and prints what follows from it. scenes/README.md has the steps. */
+/* This program is clusportd with its real main(), socket, model and journal, but on one thread, and with an engine and a
+ * replication that do what a scenario says. So a scenario reaches states that a real cluster has only by chance or for a
+ * moment. ../stage.py runs it for each step `start`, and ../scenarios/README.md lists the other steps. */
 
 #include <stdbool.h>
 
@@ -24,7 +24,7 @@
     N(disk_room)     /* an enum journal_room */                                                    \
     N(no_memory)     /* this number of the service's next allocations fail */                      \
     N(no_reply)      /* this number of replies cannot be encoded */                                \
-    T(failing)       /* this function fails with ENOMEM, if failures.c or player.c replaces it */  \
+    T(failing)       /* this function fails with ENOMEM, if failures.c or stage.c replaces it */   \
     N(sockets)       /* systemd claims to pass this number of sockets */                           \
     N(agent_errno)   /* an agent cannot be run for a control code */                               \
     N(timeouts)      /* prints the time of each new timer */                                       \
@@ -53,10 +53,7 @@ struct settings {
 
 #define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
 
-/* failures.c */
-bool is_set_to_fail(const char *function); /* also sets errno */
-
-/* player.c */
+/* stage.c */
 extern struct settings set;
 extern struct service *service;
 extern struct buffer said; /* the output of the current step */
@@ -65,14 +62,17 @@ extern bool is_rehearsal;
 void say(const char *format, ...) _printf_(1, 2);
 _Noreturn void give_up(const char *problem, const char *word);
 uint32_t number_of(const char *word); /* returns 0 for NULL */
-int64_t scene_time_ns(void);
+int64_t scenario_time_ns(void);
 void settle(void); /* runs the service until it has nothing to do */
 
-/* memory.c: only the allocations of the service count, not those of the player. */
+/* failures.c */
+bool is_set_to_fail(const char *function); /* also sets errno */
+/* Only the allocations of the service count, not those of the stage. */
+bool should_allocation_fail(void);
 extern bool service_runs;
 bool swap_service_runs(bool runs);
 void restore_service_runs(const bool *before);
-#define AS_PLAYER                                                                                  \
+#define AS_STAGE                                                                                   \
     __attribute__((unused)) _cleanup_(restore_service_runs) const bool ran_ =                      \
         swap_service_runs(false)
 extern unsigned allocations_until_failure; /* counts down; 0 if none is to fail */

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* The engine and the replication of a scene. They print what the service tells them. The engine applies requests to the
- * model and decides nothing; the replication commits to the journal, and the scene plays the other nodes. */
+/* The engine and the replication of a scenario. They print what the service tells them. The engine applies requests to the
+ * model and decides nothing; the replication commits to the journal, and the scenario plays the other nodes. */
 #include <errno.h>
 #include <inttypes.h>
 
 #include "base/error.h"
 #include "base/text.h"
 #include "engine/engine.h"
-#include "stage.h"
 #include "replication/replication.h"
 #include "service/batch.h"
 #include "service/load.h"
+#include "stage.h"
 
 #define trace(...) (set.trace ? say(__VA_ARGS__) : (void)0)
 
@@ -55,7 +55,7 @@ static struct engine_action *make_actions(unsigned count)
 
 static void begin(struct model *m, const struct change_actor *actor, struct model_output *out)
 {
-    model_begin(m, scene_time_ns(), actor, out);
+    model_begin(m, scenario_time_ns(), actor, out);
 }
 
 static void end(struct model_output *out)
@@ -90,7 +90,7 @@ static void start_node(void)
 
 static int on_engine_start(struct engine *e, const struct engine_options *options)
 {
-    AS_PLAYER;
+    AS_STAGE;
     (void)e;
     trace("engine: starts\n");
     PRE(options->loop);
@@ -104,7 +104,7 @@ static int on_engine_start(struct engine *e, const struct engine_options *option
 
 static uint32_t on_engine_request(struct engine *e, uint64_t number, const struct model_command *in)
 {
-    AS_PLAYER;
+    AS_STAGE;
     (void)e;
     say("engine: ");
     say_command(in);
@@ -130,7 +130,7 @@ ENGINE_METHOD(free, "ends")
 
 static void on_engine_stop(struct engine *e)
 {
-    AS_PLAYER;
+    AS_STAGE;
     (void)e;
     say("engine: stops\n");
     apply(&(struct model_command){.kind = COMMAND_NODE_STOPPED, .object_id = engine->node_id});
@@ -150,7 +150,7 @@ static char *on_engine_describe_watch(const struct engine *e, const char *id)
 
 static void on_engine_lead(struct engine *e, bool leads)
 {
-    AS_PLAYER;
+    AS_STAGE;
     (void)e;
     say("engine: %s\n", leads ? "leads" : "follows");
     if (leads)
@@ -299,7 +299,7 @@ static uint32_t on_peers_request(struct replication *r, const struct model_comma
 static void on_peers_answer(struct replication *r, uint64_t number, uint32_t code,
                             const char *reason)
 {
-    AS_PLAYER;
+    AS_STAGE;
     struct replication_request **at = &peers.asked;
     (void)r;
     while (*at && (*at)->token != number)
@@ -350,7 +350,7 @@ void play_stored(char **words)
         give_up("there is no commit", NULL);
     struct replication_request *done = TAKE_PTR(peers.committing);
     const int r = set.disk_errno ? -(int)set.disk_errno : ({
-        AS_PLAYER;
+        AS_STAGE;
         journal_commit(peers.journal, peers.batch);
     });
     peers.batch = NULL;
@@ -385,7 +385,7 @@ bool run_replication(void)
 static uint32_t on_peers_call(struct replication *r, uint32_t node, const void *question,
                               size_t size, struct replication_call *q)
 {
-    AS_PLAYER;
+    AS_STAGE;
     struct reader in = reader_over(question, size);
     (void)r;
     say("question to node %u: %#x ", node, reader_u32(&in));
@@ -451,7 +451,7 @@ static int on_peers_describe(const struct replication *r, const char *trouble, s
 
 static uint32_t on_peers_recover(struct replication *r, uint32_t flags, struct buffer *text)
 {
-    AS_PLAYER;
+    AS_STAGE;
     (void)r;
     say("replication: recovers with flags %u\n", flags);
     buffer_append(text, set.recover_text, strlen(set.recover_text));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Bytes, codes and commands as the scenes write them. */
+/* Bytes, codes and commands as the scenarios write them. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -122,7 +122,7 @@ static bool say_registry_batch(const void *data, size_t size)
 
 void say_bytes(const void *data, size_t size)
 {
-    AS_PLAYER;
+    AS_STAGE;
     if (size > 8192)
         say("%zu bytes", size);
     else if (size > 0 && !say_property_list(data, size) && !say_registry_batch(data, size) &&
