@@ -10,7 +10,8 @@ test('pacemaker-cib_rule',
   executable('test_pacemaker_cib_rule', 'test_cib_rule.c', dependencies: [cib_state_dep, base_dep, cmocka_dep]),
   suite: 'unit', timeout: 60)
 print_state = executable('print_state', 'print_state.c', 'state_text.c', dependencies: cib_state_dep)
-test('pacemaker-states', files('random_cibs.py'), args: print_state, suite: 'plain', timeout: 60)
+test('pacemaker-states', files('test_states.py'), args: [print_state, 'RandomCibs.test_states_are_as_listed'],
+  suite: 'plain', timeout: 60)
 if has_adapter
   executable('show_cib', 'show_cib.c', dependencies: translation_dep)
   executable('print_reasons', 'print_reasons.c', dependencies: translation_dep)
@@ -29,7 +30,8 @@ if has_adapter
     executable('test_pacemaker_author', 'test_author.c', dependencies: [translation_dep, cmocka_dep]),
     suite: 'unit', timeout: 60)
   check_updates = executable('check_updates', 'check_updates.c', 'state_text.c', dependencies: translation_dep)
-  test('pacemaker-updates', files('random_cibs.py'), args: [check_updates, '--updates'], suite: 'plain', timeout: 60)
+  test('pacemaker-updates', files('test_states.py'), args: [check_updates, 'RandomCibs.test_updates_agree_with_a_whole_read'],
+    suite: 'plain', timeout: 60)
   test('pacemaker-cib_update', check_updates,
     args: files('../../fuzz/seeds/cib/failed.xml', '../../fuzz/seeds/cib/group.xml',
       '../../fuzz/seeds/cib/maintenance.xml', '../../fuzz/seeds/cib/migration.xml',

@@ -1,12 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Reads made-up configurations and histories, and compares the states of all nodes and resources with the list in states.txt.
+"""Generates configurations and histories for test_states.py.
 
-test_states PRINT_STATE                 checks
-test_states PRINT_STATE --write FOLDER  writes the configurations into FOLDER, for compare-states
-test_states CHECK_UPDATES --updates     checks changes of them, see check_updates.c
-test_states PRINT_STATE --accept        changes the list to what is found
-test_states PRINT_STATE --record COUNT  replaces the list by the first COUNT configurations that crm_mon reads the same way
+random_cibs.py write DIRECTORY             writes the configurations, for compare-states
+random_cibs.py record PRINT_STATE COUNT    fills states.txt with the first COUNT configurations that crm_mon reads the same way
 
 A configuration follows from its number alone."""
 
@@ -236,9 +233,11 @@ def write(folder, numbers):
     return paths
 
 
-def read_states(program, paths):
-    """The state of each configuration on one line."""
-    out = subprocess.run([program, FEATURES, *paths], stdout=subprocess.PIPE, text=True, check=True).stdout
+def read_states(program, numbers):
+    """Returns the state of each configuration in one line."""
+    with tempfile.TemporaryDirectory() as scratch:
+        paths = write(pathlib.Path(scratch), numbers)
+        out = subprocess.run([program, FEATURES, *paths], stdout=subprocess.PIPE, text=True, check=True).stdout
     lines = {}
     for text in out.split("file\t")[1:]:
         path, *entries = text.splitlines()
@@ -253,12 +252,6 @@ def read_states(program, paths):
     return lines
 
 
-def accept(program, numbers):
-    with tempfile.TemporaryDirectory() as scratch:
-        lines = read_states(program, write(pathlib.Path(scratch) / "cibs", numbers))
-    STATES.write_text("".join(f"{number}: {lines[number]}\n" for number in numbers), encoding="utf-8")
-
-
 def record(program, count):
     with tempfile.TemporaryDirectory() as scratch:
         folder = pathlib.Path(scratch)
@@ -268,36 +261,14 @@ def record(program, count):
                              stdout=subprocess.PIPE, text=True, check=False).stdout
         print(out)
     differ = {int(line[:4]) for line in out.splitlines() if line.endswith("NOT EXPECTED")}
-    accept(program, [number for number in range(1, 2 * count) if number not in differ][:count])
-
-
-def read_list():
-    lines = STATES.read_text(encoding="utf-8").splitlines()
-    return {int(number): state for number, state in (line.split(": ", 1) for line in lines)}
-
-
-def check(program):
-    expected = read_list()
-    with tempfile.TemporaryDirectory() as scratch:
-        found = read_states(program, write(pathlib.Path(scratch) / "cibs", expected))
-    wrong = [number for number, state in expected.items() if found.get(number) != state]
-    for number in wrong[:5]:
-        print(f"{number}: {found.get(number)}\n    in place of {expected[number]}", file=sys.stderr)
-    print(f"{len(expected) - len(wrong)} of {len(expected)} configurations have the states that are listed")
-    if wrong:
-        print("If the new ones are right: tests/unit/pacemaker-adapter/test_states BUILD/tests/unit/pacemaker-adapter/print_state --accept", file=sys.stderr)
-    return 1 if wrong or not expected else 0
+    states = read_states(program, [number for number in range(1, 2 * count) if number not in differ][:count])
+    STATES.write_text("".join(f"{number}: {state}\n" for number, state in states.items()), encoding="utf-8")
 
 
 if __name__ == "__main__":
-    if "--write" in sys.argv:
-        write(pathlib.Path(sys.argv[3]), range(1, 600))
-    elif "--updates" in sys.argv:
-        with tempfile.TemporaryDirectory() as scratch:
-            sys.exit(subprocess.run([sys.argv[1], *write(pathlib.Path(scratch) / "cibs", range(1, 200))], check=False).returncode)
-    elif "--accept" in sys.argv:
-        accept(sys.argv[1], list(read_list()))
-    elif "--record" in sys.argv:
-        record(sys.argv[1], int(sys.argv[3]))
+    if len(sys.argv) == 3 and sys.argv[1] == "write":
+        write(pathlib.Path(sys.argv[2]), range(1, 600))
+    elif len(sys.argv) == 4 and sys.argv[1] == "record":
+        record(sys.argv[2], int(sys.argv[3]))
     else:
-        sys.exit(check(sys.argv[1]))
+        sys.exit(__doc__)
