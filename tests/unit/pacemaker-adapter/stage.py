@@ -225,7 +225,9 @@ class Stage:
         for line in self.calls:
             name, *arguments = json.loads(line)
             self.collect()
-            result = None if name == "idle" else self.call_codes.pop(name) if name in self.call_codes else getattr(self, "on_" + name)(*arguments)
+            result = self.call_codes.pop(name, None)
+            if result is None and name != "idle":
+                result = getattr(self, "on_" + name)(*arguments)
             self.calls.write(json.dumps([result]))
             self.calls.flush()
             if name == "idle":
@@ -278,9 +280,10 @@ class Stage:
 
     def do_check_exits(self, status, reason=None):
         """Prepares the result of `crm_resource --force-check`."""
-        result = text_of(sketch.element("agent-status", None, {"code": str(status), "reason": reason}))
+        result = sketch.element("agent-status", None, {"code": str(status), "reason": reason})
+        action = sketch.element("resource-agent-action", None, {}, [result])
         pathlib.Path("check.status").write_text(str(status))
-        pathlib.Path("check").write_text(f"<pacemaker-result><resource-agent-action>{result}</resource-agent-action></pacemaker-result>")
+        pathlib.Path("check").write_text(text_of(sketch.element("pacemaker-result", None, {}, [action])))
 
     def do_forecast(self, *parts, text=None):
         """Prepares the next result of crm_simulate."""
@@ -354,7 +357,8 @@ class Stage:
     def do_erased(self, resource, *nodes):
         """Does what Pacemaker does some time after `crm_resource --cleanup`."""
         nodes = ",".join(map(str, nodes))
-        self.play(f"change transient({nodes} fail-count-{resource}#start_0= fail-count-{resource}#monitor_10000=) {resource}@{nodes}()")
+        counts = f"fail-count-{resource}#start_0= fail-count-{resource}#monitor_10000="
+        self.play(f"change transient({nodes} {counts}) {resource}@{nodes}()")
 
     def do_resend(self):
         self.send(**self.last_patch)
