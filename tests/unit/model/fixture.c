@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include <stdio.h>
-#include <string.h>
-
 void fixture_init(struct fixture *f)
 {
     *f = (struct fixture){.m = model_create(), .now_ns = 1000 * 1000 * MS, .rows = map_create()};
@@ -265,6 +262,15 @@ int set_up_strict(void **state)
     return 0;
 }
 
+int set_up_large_model(void **state)
+{
+    static struct fixture f;
+    fixture_start(&f);
+    f.quiet = true;
+    *state = &f;
+    return 0;
+}
+
 int tear_down_strict(void **state)
 {
     fixture_fini(*state);
@@ -325,16 +331,9 @@ uint32_t rename_object(struct fixture *f, enum command_kind kind, const char *ob
 uint32_t set_dword(struct fixture *f, enum object_type type, const char *object, const char *name,
                    uint32_t value)
 {
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    assert_int_equal(property_set_dword(&t, name, value), 0);
-    assert_int_equal(property_list_encode(&t, &list), 0);
-    struct model_command in = {.kind = COMMAND_SET_COMMON_PROPERTIES,
-                               .object_type = type,
-                               .object_id = object,
-                               .data = list.data,
-                               .size = list.size};
-    return fixture_step(f, &in);
+    const struct model_command in = {
+        .kind = COMMAND_SET_COMMON_PROPERTIES, .object_type = type, .object_id = object};
+    return step_with_list(f, in, &(struct property)DWORD_PROPERTY((char *)name, value), 1);
 }
 
 void record_state(struct fixture *f, const char *resource, enum resource_state state)

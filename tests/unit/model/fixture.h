@@ -51,6 +51,10 @@ void fixture_start_strict(struct fixture *f);
     cmocka_unit_test_setup_teardown(function, set_up_strict, tear_down_strict)
 int set_up_strict(void **state);
 int tear_down_strict(void **state);
+/* A test whose *state is a quiet fixture after fixture_start(), for models that are too large for the strict one. */
+#define LARGE_MODEL_TEST(function)                                                                 \
+    cmocka_unit_test_setup_teardown(function, set_up_large_model, tear_down_strict)
+int set_up_large_model(void **state);
 
 uint32_t fixture_step(struct fixture *f, const struct model_command *in);
 /* A transaction with that result; its changes go to the log, and what must hold is checked. */

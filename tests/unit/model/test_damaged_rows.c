@@ -2,7 +2,6 @@
 /* A model with damaged rows is not loaded, and the damage is named. */
 #include "fixture.h"
 
-#include <errno.h>
 #include <jansson.h>
 
 /* Gives the model an object of each type, and each field that a row can have. */
@@ -135,7 +134,7 @@ static void test_the_cluster_and_the_root_key_are_needed(void **state)
     assert_int_equal(load_with(*state, "8 ", NULL, NULL), -EBADMSG);
 }
 
-/* Another node says that a resource is now in the core group, or that a node is gone, and nothing else. */
+/* Another node says that a resource is now in the core group, or that an object is gone, and nothing else. */
 static void test_a_follower_refuses_rows_that_leave_references(void **state)
 {
     struct fixture *f = *state;
@@ -145,7 +144,8 @@ static void test_a_follower_refuses_rows_that_leave_references(void **state)
     STEP(f, 0, NETINTERFACE_SEEN, .new_id = "J", .name = "other", .parent_id = "N",
          .actor.node = "n3");
     RECORD(f, model_record_node(f->m, model_resource(f->m, "b"), model_node(f->m, "4")));
-    static const char *const rows[] = {"3 r-2", "3 r-4", "7 3", "7 4", "1 c0", "8 "};
+    static const char *const rows[] = {"3 r-2", "3 r-4", "3 r-3",   "7 1",  "7 3",
+                                       "7 4",   "2 g-1", "4 Dummy", "1 c0", "8 "};
     for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
         json_auto_t *json = json_loads(map_get(f->rows, rows[i]), 0, NULL);
         json_object_set_new(json, "group", json_string("c1"));
@@ -169,6 +169,66 @@ static void test_a_group_of_an_older_version_knows_its_last_owner(void **state)
     assert_int_equal(model_group(f->m, "web")->last_owner, 1);
 }
 
+static void test_rows_of_the_first_version_are_loaded(void **state)
+{
+    (void)state;
+    static const struct {
+        enum object_type type;
+        const char *key, *json;
+    } rows[] = {
+        {OBJECT_CLUSTER, "c",
+         "{\"id\":\"c\",\"name\":\"lab\",\"state\":4294967295,\"created\":1,\"common\":[],"
+         "\"private\":[],\"quorum_resource\":\"\",\"lives\":7}"},
+        {OBJECT_REGISTRY, "",
+         "{\"id\":\"\",\"name\":\"\",\"state\":4294967295,\"created\":2,\"common\":[],"
+         "\"private\":[],\"values\":[],\"security\":null,\"written_ns\":0}"},
+        {OBJECT_GROUP, "g",
+         "{\"id\":\"g\",\"name\":\"G\",\"state\":0,\"created\":3,\"common\":[],\"private\":[],"
+         "\"owner\":\"\",\"want_online\":true,\"core\":false}"},
+        {OBJECT_RESOURCE_TYPE, "T",
+         "{\"id\":\"T\",\"name\":\"T\",\"state\":4294967295,\"created\":4,\"common\":[],"
+         "\"private\":[],\"definition\":\"{\\\"name\\\": \\\"T\\\"}\"}"},
+        {OBJECT_RESOURCE, "r",
+         "{\"id\":\"r\",\"name\":\"R\",\"state\":2,\"created\":5,\"common\":[],\"private\":[],"
+         "\"group\":\"g\",\"resource_type\":\"T\",\"flags\":0,\"want_online\":true,"
+         "\"providers\":[]}"},
+    };
+    struct model *m = model_create();
+    assert_non_null(m);
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+        assert_int_equal(
+            model_load_object(m, rows[i].type, rows[i].key, rows[i].json, strlen(rows[i].json)), 0);
+    assert_int_equal(model_load_done(m, 5, 1), 0);
+    assert_int_equal(model_cluster(m)->incarnations, 7);
+    assert_int_equal(model_resource(m, "R")->o.state, RESOURCE_ONLINE);
+    assert_null(model_resource(m, "R")->failure);
+    model_destroy(m);
+}
+
+static void test_rows_that_make_no_sense(void **state)
+{
+    static const struct model_row rows[] = {
+        {OBJECT_GROUP, "g-1", "{"},
+        {OBJECT_GROUP, "g-9", "{\"id\": \"g-1\", \"name\": \"x\", \"created\": 1}"},
+        {OBJECT_GROUP, "g-9", "{\"id\": \"g-9\", \"name\": \"x\", \"created\": 1}"},
+        {OBJECT_QUORUM, "q", "{\"id\": \"q\", \"name\": \"x\", \"created\": 1}"},
+        {OBJECT_REGISTRY, "no\\parent",
+         "{\"id\": \"no\\\\parent\", \"name\": \"parent\", \"created\": 1, \"state\": 0, "
+         "\"common\": [],"
+         "\"private\": [], \"values\": [], \"written_ns\": 1}"},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        struct model *follower = fixture_load(*state), *m = model_create();
+        struct model_row row = rows[i];
+        row.size = strlen(row.json);
+        assert_int_equal(model_follow(follower, &row, 1, 99, 1), -EBADMSG);
+        const int r = model_load_object(m, row.type, row.key, row.json, row.size);
+        assert_int_equal(r < 0 ? r : model_load_done(m, 1, 1), -EBADMSG);
+        model_destroy(follower);
+        model_destroy(m);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -177,6 +237,8 @@ int main(void)
         STRICT_TEST(test_the_cluster_and_the_root_key_are_needed),
         STRICT_TEST(test_a_follower_refuses_rows_that_leave_references),
         STRICT_TEST(test_a_group_of_an_older_version_knows_its_last_owner),
+        cmocka_unit_test(test_rows_of_the_first_version_are_loaded),
+        STRICT_TEST(test_rows_that_make_no_sense),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

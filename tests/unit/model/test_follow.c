@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <stdio.h>
 
 #include "change/property_list.h"
 #include "fixture.h"
@@ -247,82 +245,36 @@ static int print_the_seed(void **state)
     return 0;
 }
 
-/* ---- rows that make no sense ---- */
-
-static void start(struct fixture *f)
-{
-    fixture_start(f);
-    assert_int_equal(create_group(f, "G"), 0);
-    assert_int_equal(create_resource(f, "G", "R"), 0);
-    assert_int_equal(create_resource(f, "G", "S"), 0);
-    assert_int_equal(request2(f, COMMAND_ADD_DEPENDENCY, "R", "S"), 0);
-}
-
-static void expect_damaged(enum object_type type, const char *key, const char *json)
-{
-    struct fixture f;
-    start(&f);
-    struct model *m = fixture_load(&f);
-    const struct model_row row = {
-        .type = type, .key = key, .json = json, .size = json ? strlen(json) : 0};
-    assert_int_equal(model_follow(m, &row, 1, 99, 1), -EBADMSG);
-    model_destroy(m);
-    fixture_fini(&f);
-}
-
-static void damaged_rows_are_refused(void **state)
-{
-    (void)state;
-    expect_damaged(OBJECT_GROUP, "g-1", "{");
-    expect_damaged(OBJECT_GROUP, "g-9", "{\"id\": \"g-1\", \"name\": \"x\", \"created\": 1}");
-    expect_damaged(OBJECT_GROUP, "g-9", "{\"id\": \"g-9\", \"name\": \"x\", \"created\": 1}");
-    expect_damaged(OBJECT_QUORUM, "q", "{\"id\": \"q\", \"name\": \"x\", \"created\": 1}");
-    /* Something still needs them. */
-    expect_damaged(OBJECT_CLUSTER, "c0", NULL);
-    expect_damaged(OBJECT_NODE, "1", NULL);
-    expect_damaged(OBJECT_GROUP, "g-1", NULL);
-    expect_damaged(OBJECT_RESOURCE, "r-3", NULL);
-    expect_damaged(OBJECT_RESOURCE_TYPE, "Dummy", NULL);
-    expect_damaged(OBJECT_REGISTRY, "", NULL);
-}
-
 static void other_rows_are_passed_over(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    follow(&f);
-    follower_take(f.follower, (enum object_type)MODEL_ROW_TYPES, "answer", "no JSON");
-    follow_now(&f);
-    follower_take(f.follower, OBJECT_GROUP, "never seen", NULL); /* came and went in between */
-    follow_now(&f);
-    fixture_fini(&f);
+    struct fixture *f = *state;
+    follower_take(f->follower, (enum object_type)MODEL_ROW_TYPES, "answer", "no JSON");
+    follow_now(f);
+    follower_take(f->follower, OBJECT_GROUP, "never seen", NULL); /* came and went in between */
+    follow_now(f);
 }
 
 /* As after model_begin(). */
 static void what_is_gone_can_be_read_until_the_next_time(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    struct model *m = fixture_load(&f);
-    const struct resource *r = model_resource(m, "R");
+    struct fixture *f = *state;
+    STEP(f, 0, ADD_DEPENDENCY, .object_id = "a", .parent_id = "b");
+    struct model *m = fixture_load(f);
+    const struct resource *r = model_resource(m, "a");
     const struct model_row gone = {.type = OBJECT_RESOURCE, .key = r->o.id};
     assert_int_equal(model_follow(m, &gone, 1, 99, 1), 0);
-    assert_null(model_resource(m, "R"));
-    assert_string_equal(r->o.name, "R");
-    assert_int_equal(model_resource(m, "S")->dependents.count, 0);
+    assert_null(model_resource(m, "a"));
+    assert_string_equal(r->o.name, "a");
+    assert_int_equal(model_resource(m, "b")->dependents.count, 0);
     model_destroy(m);
-    fixture_fini(&f);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(a_model_follows_another_one, print_the_seed),
-        cmocka_unit_test(damaged_rows_are_refused),
-        cmocka_unit_test(other_rows_are_passed_over),
-        cmocka_unit_test(what_is_gone_can_be_read_until_the_next_time),
+        STRICT_TEST(other_rows_are_passed_over),
+        STRICT_TEST(what_is_gone_can_be_read_until_the_next_time),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

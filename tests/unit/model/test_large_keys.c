@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include <stdio.h>
-#include <string.h>
-
 #include "model/objects.h"
 
 /* A key of the registry with many values has several rows, so that a change of one value costs the same in each key. */
@@ -22,13 +19,8 @@ static void set(struct fixture *f, struct expected *e, unsigned name, uint32_t d
     char text[16];
     unsigned i = 0;
     snprintf(text, sizeof(text), "v%u", name);
-    struct model_command in = {.kind = COMMAND_SET_VALUE,
-                               .object_id = "Large",
-                               .name = text,
-                               .number = 4,
-                               .data = &data,
-                               .size = sizeof(data)};
-    assert_int_equal(fixture_step(f, &in), 0);
+    STEP(f, 0, SET_VALUE, .object_id = "Large", .name = text, .number = 4, .data = &data,
+         .size = 4);
     while (i < e->count && e->order[i] != name)
         i++;
     if (i == e->count)
@@ -70,98 +62,86 @@ static size_t largest_row(const struct fixture *f)
 
 static void test_values_come_and_go(void **state)
 {
-    struct fixture f;
+    struct fixture *f = *state;
     struct expected e = {0};
     unsigned random = 1;
-    (void)state;
-    fixture_start(&f);
-    f.quiet = true;
-    assert_int_equal(request(&f, COMMAND_CREATE_KEY, "Large"), 0);
+    assert_int_equal(request(f, COMMAND_CREATE_KEY, "Large"), 0);
     for (unsigned step = 0; step < STEPS; step++) {
         random = random * 1103515245u + 12345u;
         const unsigned dice = random >> 16;
         /* More come than go, then more go than come. */
         if (e.count > 0 && dice % 10 < (step < STEPS / 2 ? 3u : 6u))
-            unset(&f, &e, dice / 10 % e.count);
+            unset(f, &e, dice / 10 % e.count);
         else
-            set(&f, &e, dice / 10 % NAMES, step);
+            set(f, &e, dice / 10 % NAMES, step);
         if (step % 500 == 499) {
-            check(&f, &e);
-            fixture_reload(&f);
-            check(&f, &e);
-            assert_true(largest_row(&f) < 30000);
+            check(f, &e);
+            fixture_reload(f);
+            check(f, &e);
+            assert_true(largest_row(f) < 30000);
         }
     }
     for (unsigned i = 0; i < NAMES; i++)
-        set(&f, &e, i, i);
-    const size_t rows = map_count(f.rows);
-    assert_int_equal(request(&f, COMMAND_DELETE_KEY, "Large"), 0);
-    assert_true(map_count(f.rows) < rows - 1); /* those of all parts */
-    assert_int_equal(request(&f, COMMAND_CREATE_KEY, "Large"), 0);
-    fixture_reload(&f);
+        set(f, &e, i, i);
+    const size_t rows = map_count(f->rows);
+    assert_int_equal(request(f, COMMAND_DELETE_KEY, "Large"), 0);
+    assert_true(map_count(f->rows) < rows - 1); /* those of all parts */
+    assert_int_equal(request(f, COMMAND_CREATE_KEY, "Large"), 0);
+    fixture_reload(f);
     e.count = 0;
-    check(&f, &e);
-    fixture_fini(&f);
+    check(f, &e);
 }
 
 /* Nodes of a cluster, and older releases, have one row for all values. */
 static void test_one_row_becomes_many(void **state)
 {
-    struct fixture f;
+    struct fixture *f = *state;
     struct expected e = {0};
-    (void)state;
-    fixture_init(&f);
-    f.quiet = true;
-    struct model_command in = {
-        .kind = COMMAND_FORM_CLUSTER, .new_id = "c0", .name = "lab", .number = 1};
-    assert_int_equal(fixture_step(&f, &in), 0);
-    assert_int_equal(request(&f, COMMAND_CREATE_KEY, "Large"), 0);
+    fixture_fini(f);
+    fixture_init(f);
+    STEP(f, 0, FORM_CLUSTER, .new_id = "c0", .name = "lab", .number = 1);
+    assert_int_equal(request(f, COMMAND_CREATE_KEY, "Large"), 0);
     for (unsigned i = 0; i < NAMES; i++)
-        set(&f, &e, i, i);
-    const size_t whole = largest_row(&f), rows = map_count(f.rows);
+        set(f, &e, i, i);
+    const size_t whole = largest_row(f), rows = map_count(f->rows);
     assert_true(whole > 30000);
-    char *flag = strstr(map_get(f.rows, "1 c0"), "\"mirror\":true");
+    char *flag = strstr(map_get(f->rows, "1 c0"), "\"mirror\":true");
     assert_non_null(flag);
     memcpy(flag, "\"mirrxr\"", 8); /* now it is one machine's */
-    fixture_reload(&f);
-    check(&f, &e);
-    set(&f, &e, 7, 77);
-    assert_true(largest_row(&f) < whole / 4);
-    assert_true(map_count(f.rows) > rows);
-    fixture_reload(&f);
-    check(&f, &e);
-    fixture_fini(&f);
+    fixture_reload(f);
+    check(f, &e);
+    set(f, &e, 7, 77);
+    assert_true(largest_row(f) < whole / 4);
+    assert_true(map_count(f->rows) > rows);
+    fixture_reload(f);
+    check(f, &e);
 }
 
 static void test_rows_are_joined_after_deletions_and_in_a_cluster(void **state)
 {
-    struct fixture f;
+    struct fixture *f = *state;
     struct expected e = {0};
 
-    (void)state;
-    fixture_start(&f);
-    f.quiet = true;
-    assert_int_equal(request(&f, COMMAND_CREATE_KEY, "Large"), 0);
-    const size_t rows = map_count(f.rows);
+    assert_int_equal(request(f, COMMAND_CREATE_KEY, "Large"), 0);
+    const size_t rows = map_count(f->rows);
     for (unsigned i = 0; i < 20 * 128; i++) { /* one value of each part stays */
-        set(&f, &e, i % 128 ? 1000 : i / 128, i);
+        set(f, &e, i % 128 ? 1000 : i / 128, i);
         if (i % 128)
-            unset(&f, &e, e.count - 1);
+            unset(f, &e, e.count - 1);
     }
-    assert_in_range(map_count(f.rows), rows, rows + 4);
+    assert_in_range(map_count(f->rows), rows, rows + 4);
     for (unsigned i = 20; i < 300; i++)
-        set(&f, &e, i, i);
-    assert_true(map_count(f.rows) >= rows + 2);
+        set(f, &e, i, i);
+    assert_true(map_count(f->rows) >= rows + 2);
 
-    char *row = map_remove(f.rows, "1 c0");
-    assert_int_equal(map_put(f.rows, "1 c0", text_format("{\"mirror\":true,%s", row + 1)), 0);
+    char *row = map_remove(f->rows, "1 c0");
+    assert_int_equal(map_put(f->rows, "1 c0", text_format("{\"mirror\":true,%s", row + 1)), 0);
     free(row);
-    fixture_reload(&f);
-    unset(&f, &e, 0);
-    assert_int_equal(map_count(f.rows), rows);
-    fixture_reload(&f);
-    check(&f, &e);
-    fixture_fini(&f);
+    fixture_reload(f);
+    unset(f, &e, 0);
+    assert_int_equal(map_count(f->rows), rows);
+    fixture_reload(f);
+    check(f, &e);
 }
 
 static void set_zeroes(struct fixture *f, unsigned name, size_t size)
@@ -169,29 +149,21 @@ static void set_zeroes(struct fixture *f, unsigned name, size_t size)
     static const char zeroes[200000];
     char text[16];
     snprintf(text, sizeof(text), "v%u", name);
-    struct model_command in = {.kind = COMMAND_SET_VALUE,
-                               .object_id = "Large",
-                               .name = text,
-                               .number = 3,
-                               .data = zeroes,
-                               .size = size};
-    assert_int_equal(fixture_step(f, &in), 0);
+    STEP(f, 0, SET_VALUE, .object_id = "Large", .name = text, .number = 3, .data = zeroes,
+         .size = size);
 }
 
 /* Values 0 and 3 are large from the start, and 1 and 5 grow. */
 static void test_small_values_share_no_row_with_large_ones(void **state)
 {
     static const size_t sizes[] = {200000, 1, 1, 200000, 1, 1, 1};
-    struct fixture f;
-    (void)state;
-    fixture_start(&f);
-    f.quiet = true;
-    assert_int_equal(request(&f, COMMAND_CREATE_KEY, "Large"), 0);
+    struct fixture *f = *state;
+    assert_int_equal(request(f, COMMAND_CREATE_KEY, "Large"), 0);
     for (unsigned i = 0; i < ARRAY_SIZE(sizes); i++)
-        set_zeroes(&f, i, sizes[i]);
+        set_zeroes(f, i, sizes[i]);
     for (int round = 0; round < 2; round++) {
-        fixture_reload(&f);
-        const struct registry_key *k = model_key(f.m, "Large");
+        fixture_reload(f);
+        const struct registry_key *k = model_key(f->m, "Large");
         const struct registry_value *before = &(struct registry_value){0};
         unsigned i = 0;
         for (const struct map_entry *e = map_first(k->values); e; e = map_next(k->values, e), i++) {
@@ -201,19 +173,18 @@ static void test_small_values_share_no_row_with_large_ones(void **state)
             before = v;
         }
         assert_int_equal(i, ARRAY_SIZE(sizes));
-        set_zeroes(&f, 1, 200000);
-        set_zeroes(&f, 5, 200000);
+        set_zeroes(f, 1, 200000);
+        set_zeroes(f, 5, 200000);
     }
-    fixture_fini(&f);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_values_come_and_go),
-        cmocka_unit_test(test_one_row_becomes_many),
-        cmocka_unit_test(test_small_values_share_no_row_with_large_ones),
-        cmocka_unit_test(test_rows_are_joined_after_deletions_and_in_a_cluster),
+        LARGE_MODEL_TEST(test_values_come_and_go),
+        LARGE_MODEL_TEST(test_one_row_becomes_many),
+        LARGE_MODEL_TEST(test_small_values_share_no_row_with_large_ones),
+        LARGE_MODEL_TEST(test_rows_are_joined_after_deletions_and_in_a_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,8 +3,6 @@
  * it has its usual result. */
 #include "fixture.h"
 
-#include <errno.h>
-
 #include "change/registry_batch.h"
 #include "support/no_memory.h"
 

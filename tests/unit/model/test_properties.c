@@ -2,8 +2,6 @@
 #include "fixture.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <string.h>
 
 /* These tests check the properties of each kind of object, and the status texts of a resource. */
 
@@ -38,37 +36,19 @@ static void expect_properties(const struct fixture *f, const struct object *o,
 
 static void add_network(struct fixture *f, const char *id, const char *subnet, const char *address)
 {
-    char interface[16];
-    struct model_command net = {.kind = COMMAND_NETWORK_SEEN,
-                                .new_id = id,
-                                .name = id,
-                                .number = NETWORK_UP,
-                                .data = subnet,
-                                .size = strlen(subnet)};
-    snprintf(interface, sizeof(interface), "%s-i", id);
-    struct model_command link = {.kind = COMMAND_NETINTERFACE_SEEN,
-                                 .new_id = interface,
-                                 .name = interface,
-                                 .parent_id = id,
-                                 .type_name = "eth0",
-                                 .data = address,
-                                 .size = strlen(address),
-                                 .number = NETINTERFACE_UP};
-    assert_int_equal(fixture_step(f, &net), 0);
-    assert_int_equal(fixture_step(f, &link), 0);
+    _cleanup_free_ char *link = text_format("%s-i", id);
+    STEP(f, 0, NETWORK_SEEN, .new_id = id, .name = id, .number = NETWORK_UP, DATA(subnet));
+    STEP(f, 0, NETINTERFACE_SEEN, .new_id = link, .name = link, .parent_id = id,
+         .type_name = "eth0", .number = NETINTERFACE_UP, DATA(address));
 }
 
 static void read_only_properties(void **state)
 {
-    (void)state;
-    struct fixture f;
-    fixture_start(&f);
-    create_group(&f, "web");
-    create_resource(&f, "web", "disk");
-    add_network(&f, "lan", "192.0.2.0/24", "192.0.2.7");
-    add_network(&f, "lan6", "2001:db8::/64", "2001:db8::7");
+    struct fixture *f = *state;
+    add_network(f, "lan", "192.0.2.0/24", "192.0.2.7");
+    add_network(f, "lan6", "2001:db8::/64", "2001:db8::7");
     const enum property_scope scope = PROPERTIES_COMMON_READ_ONLY;
-    expect_properties(&f, &model_cluster(f.m)->o, scope,
+    expect_properties(f, &model_cluster(f->m)->o, scope,
                       "Name:3=lab\n"
                       "AdminAccessPoint:2=0\n"
                       "ClusSvcRegroupOpeningTimeout:2=5\n"
@@ -86,7 +66,7 @@ static void read_only_properties(void **state)
                       "ClusterUpgradeVersion:2=4\n"
                       "MaxNumberOfNodes:2=1\n"
                       "StatusDescription:3=\n");
-    expect_properties(&f, &model_node(f.m, "n1")->o, scope,
+    expect_properties(f, &model_node(f->m, "n1")->o, scope,
                       "NodeName:3=n1\n"
                       "Manufacturer:3=\n"
                       "Model:3=\n"
@@ -105,13 +85,13 @@ static void read_only_properties(void **state)
                       "NodeHighestVersion:2=720900\n"
                       "NodeLowestVersion:2=720900\n"
                       "StatusDescription:3=\n");
-    expect_properties(&f, &model_group(f.m, "web")->o, scope,
+    expect_properties(f, &model_group(f->m, "web")->o, scope,
                       "Name:3=web\n"
                       "GroupType:2=9999\n"
                       "StatusInformation:6=0\n"
                       "StatusDescription:3=\n");
-    expect_properties(&f, &model_resource(f.m, "disk")->o, scope,
-                      "Name:3=disk\n"
+    expect_properties(f, &model_resource(f->m, "a")->o, scope,
+                      "Name:3=a\n"
                       "LastOperationStatusCode:6=0\n"
                       "MonitorProcessId:2=0\n"
                       "ResourceSpecificData1:6=0\n"
@@ -123,13 +103,13 @@ static void read_only_properties(void **state)
                       "CoreResource:2=0\n"
                       "StatusInformation:6=0\n"
                       "ResourceSpecificStatus:3=\n");
-    expect_properties(&f, &model_resource_type(f.m, "dummy")->o, scope,
+    expect_properties(f, &model_resource_type(f->m, "dummy")->o, scope,
                       "Name:3=A dummy\n"
                       "Class:2=1\n"
                       "Subclass:2=0\n"
                       "Characteristics:2=1\n"
                       "DllName:3=ocf:heartbeat:Dummy\n");
-    expect_properties(&f, &model_network(f.m, "lan")->o, scope,
+    expect_properties(f, &model_network(f->m, "lan")->o, scope,
                       "Name:3=lan\n"
                       "Address:3=192.0.2.0\n"
                       "AddressMask:3=255.255.255.0\n"
@@ -137,7 +117,7 @@ static void read_only_properties(void **state)
                       "IPv4PrefixLengths:5=24,\n"
                       "IPv6Addresses:5=\n"
                       "IPv6PrefixLengths:5=\n");
-    expect_properties(&f, &model_network(f.m, "lan6")->o, scope,
+    expect_properties(f, &model_network(f->m, "lan6")->o, scope,
                       "Name:3=lan6\n"
                       "Address:3=2001:db8::\n"
                       "AddressMask:3=\n"
@@ -145,7 +125,7 @@ static void read_only_properties(void **state)
                       "IPv4PrefixLengths:5=\n"
                       "IPv6Addresses:5=2001:db8::,\n"
                       "IPv6PrefixLengths:5=64,\n");
-    expect_properties(&f, &model_netinterface(f.m, "lan-i")->o, scope,
+    expect_properties(f, &model_netinterface(f->m, "lan-i")->o, scope,
                       "Name:3=lan-i\n"
                       "DhcpEnabled:2=0\n"
                       "Node:3=n1\n"
@@ -155,7 +135,7 @@ static void read_only_properties(void **state)
                       "Address:3=192.0.2.7\n"
                       "IPv4Addresses:5=192.0.2.7,\n"
                       "IPv6Addresses:5=\n");
-    expect_properties(&f, &model_netinterface(f.m, "lan6-i")->o, scope,
+    expect_properties(f, &model_netinterface(f->m, "lan6-i")->o, scope,
                       "Name:3=lan6-i\n"
                       "DhcpEnabled:2=0\n"
                       "Node:3=n1\n"
@@ -165,61 +145,49 @@ static void read_only_properties(void **state)
                       "Address:3=2001:db8::7\n"
                       "IPv4Addresses:5=\n"
                       "IPv6Addresses:5=2001:db8::7,\n");
-    fixture_fini(&f);
 }
 
 static void expect_status(const struct fixture *f, const char *resource, const char *wanted)
 {
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    const struct resource *r = model_resource(f->m, resource);
-    assert_int_equal(model_properties(f->m, &r->o, PROPERTIES_COMMON_READ_ONLY, &t), 0);
-    const struct property *p = property_find(&t, "ResourceSpecificStatus");
-    assert_non_null(p);
-    assert_string_equal((const char *)p->data, wanted);
+    const struct object *o = &model_resource(f->m, resource)->o;
+    assert_string_equal(property_text(f, o, PROPERTIES_COMMON_READ_ONLY, "ResourceSpecificStatus"),
+                        wanted);
 }
 
 /* Says for what a resource waits, and why it failed last. */
 static void a_resource_that_waits_says_for_what(void **state)
 {
-    (void)state;
-    struct fixture f;
-    fixture_start(&f);
-    create_group(&f, "web");
-    create_resource(&f, "web", "disk");
-    create_resource(&f, "web", "app");
-    assert_int_equal(request2(&f, COMMAND_ADD_DEPENDENCY, "app", "disk"), 0);
-    expect_status(&f, "app", "");
-    fixture_begin(&f, REASON_ENGINE);
-    model_record_wanted(f.m, &model_group(f.m, "web")->o, true);
-    model_record_wanted(f.m, &model_resource(f.m, "disk")->o, true);
-    model_record_wanted(f.m, &model_resource(f.m, "app")->o, true);
-    fixture_end(&f, 0);
-    expect_status(&f, "disk", "its start has not begun yet");
-    expect_status(&f, "app", "waits until 'disk' is online");
-    record_state(&f, "disk", RESOURCE_ONLINE_PENDING);
-    record_state(&f, "app", RESOURCE_ONLINE_PENDING);
-    expect_status(&f, "disk", "its start has not ended yet");
-    expect_status(&f, "app", "waits until 'disk' is online");
-    model_record_progress(model_resource(f.m, "disk"), "checks the file system");
-    expect_status(&f, "disk", "its start has not ended yet: checks the file system");
-    record_state(&f, "disk", RESOURCE_ONLINE);
-    expect_status(&f, "disk", "");
-    expect_status(&f, "app", "its start has not ended yet");
-    record_state(&f, "disk", RESOURCE_OFFLINE_PENDING);
-    record_state(&f, "app", RESOURCE_OFFLINE_PENDING);
-    expect_status(&f, "disk", "waits until 'app' is offline");
-    expect_status(&f, "app", "its agent has not ended yet");
-    record_state(&f, "app", RESOURCE_FAILED);
-    expect_status(&f, "disk", "its agent has not ended yet");
-    record_state(&f, "app", RESOURCE_OFFLINE);
-    expect_status(&f, "disk", "its agent has not ended yet");
-    fixture_begin(&f, REASON_ENGINE);
-    model_record_failure(f.m, model_resource(f.m, "disk"), "it is broken", 1000000000);
-    fixture_end(&f, 0);
+    struct fixture *f = *state;
+    assert_int_equal(request2(f, COMMAND_ADD_DEPENDENCY, "b", "a"), 0);
+    expect_status(f, "b", "");
+    fixture_begin(f, REASON_ENGINE);
+    model_record_wanted(f->m, &model_group(f->m, "web")->o, true);
+    model_record_wanted(f->m, &model_resource(f->m, "a")->o, true);
+    model_record_wanted(f->m, &model_resource(f->m, "b")->o, true);
+    fixture_end(f, 0);
+    expect_status(f, "a", "its start has not begun yet");
+    expect_status(f, "b", "waits until 'a' is online");
+    record_state(f, "a", RESOURCE_ONLINE_PENDING);
+    record_state(f, "b", RESOURCE_ONLINE_PENDING);
+    expect_status(f, "a", "its start has not ended yet");
+    expect_status(f, "b", "waits until 'a' is online");
+    model_record_progress(model_resource(f->m, "a"), "checks the file system");
+    expect_status(f, "a", "its start has not ended yet: checks the file system");
+    record_state(f, "a", RESOURCE_ONLINE);
+    expect_status(f, "a", "");
+    expect_status(f, "b", "its start has not ended yet");
+    record_state(f, "a", RESOURCE_OFFLINE_PENDING);
+    record_state(f, "b", RESOURCE_OFFLINE_PENDING);
+    expect_status(f, "a", "waits until 'b' is offline");
+    expect_status(f, "b", "its agent has not ended yet");
+    record_state(f, "b", RESOURCE_FAILED);
+    expect_status(f, "a", "its agent has not ended yet");
+    record_state(f, "b", RESOURCE_OFFLINE);
+    expect_status(f, "a", "its agent has not ended yet");
+    RECORD(f, model_record_failure(f->m, model_resource(f->m, "a"), "it is broken", 1000 * MS));
     expect_status(
-        &f, "disk",
+        f, "a",
         "its agent has not ended yet; last failure at 1970-01-01 00:00:01 UTC: it is broken");
-    fixture_fini(&f);
 }
 
 /* The values that a type has marked as secret, whatever their format. */
@@ -345,8 +313,8 @@ static void test_the_key_of_a_group_lists_its_resources(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(read_only_properties),
-        cmocka_unit_test(a_resource_that_waits_says_for_what),
+        STRICT_TEST(read_only_properties),
+        STRICT_TEST(a_resource_that_waits_says_for_what),
         cmocka_unit_test(secrets_are_blank),
         STRICT_TEST(test_each_type_has_its_events_its_code_and_its_key),
         STRICT_TEST(test_each_format_is_stored),

@@ -42,7 +42,7 @@ static void expect_written(struct fixture *f, const char *path)
 static void test_each_write_is_stored_with_its_time(void **state)
 {
     struct fixture *f = *state;
-    f->now_ns++;
+    const int64_t created_ns = ++f->now_ns;
     STEP(f, 0, CREATE_KEY, .object_id = "k\\sub");
     assert_string_equal(last_change(f, 1).object_id, "k\\sub");
     assert_int_equal(model_key(f->m, "k\\sub")->written_ns, f->now_ns);
@@ -59,6 +59,10 @@ static void test_each_write_is_stored_with_its_time(void **state)
     expect_written(f, "k");
     STEP(f, 0, DELETE_KEY, .object_id = "k\\sub");
     expect_written(f, "k");
+    STEP(f, 0, CREATE_KEY, .object_id = "k");
+    assert_int_equal(model_key(f->m, "k")->written_ns, f->now_ns - 1);
+    /* As on Windows, a key is written when its values or its subkeys change, not when those below them do. */
+    assert_int_equal(model_key(f->m, "")->written_ns, created_ns);
     for (const char *descriptor = "one\0two\0tw\0"; *descriptor;
          descriptor += strlen(descriptor) + 1) {
         STEP(f, 0, SET_KEY_SECURITY, .object_id = "k", DATA(descriptor));

@@ -2,8 +2,6 @@
 /* The reports of engines: each is stored, causes its changes, and costs nothing when it is repeated. */
 #include "fixture.h"
 
-#include <errno.h>
-
 #define HOUR (3600 * 1000 * MS)
 
 /* Records a report, which must be stored, and records it again, which must not. */
@@ -56,10 +54,10 @@ static void test_a_state_has_its_reason_time_and_place(void **state)
     EXPECT(f, "resource.state a Offline>Failed failure", "group.state web Offline>Failed failure");
     assert_true(a->o.state_ns == f->now_ns && a->o.state_sequence == 1);
 
-    f->now_ns += MS;
+    f->now_ns -= 2 * MS; /* changes follow a clock that is set back */
     RECORD(f, model_record_state(f->m, a, RESOURCE_FAILED, "", REASON_FAILURE));
     assert_int_equal(last_change(f, 0).kind, CHANGE_RESOURCE_COMMON_PROPERTY);
-    assert_true(a->o.state_ns == f->now_ns - MS && a->o.state_sequence == 1 && !a->o.detail);
+    assert_true(a->o.state_ns == f->now_ns + 2 * MS && a->o.state_sequence == 1 && !a->o.detail);
 
     STEP(f, 0, NODE_SEEN, .object_id = "2", .name = "n2", .number = NODE_JOINING,
          .detail = "it boots");
@@ -147,6 +145,7 @@ static void test_no_report_shows_a_secret(void **state)
     model_record_progress(a, "sesame is sent");
     assert_string_equal(a->o.detail, "*** is wrong");
     assert_string_equal(a->failure, "*** is old");
+    assert_int_equal(a->failure_time_ns, f->now_ns);
     assert_string_equal(a->progress, "*** is sent");
 }
 
@@ -170,9 +169,11 @@ static void test_a_resource_says_why_it_does_not_run(void **state)
     const struct resource *a = model_resource(f->m, "a");
     RECORD(f, model_record_verified(f->m, a, true));
     RECORD(f, model_record_wanted(f->m, &a->group->o, true));
-    RECORD(f, model_record_failure(f->m, a, "no disk", 2000 * MS));
+    RECORD(f, model_record_failure(f->m, a, "first", 0));
+    RECORD(f, model_record_failure(f->m, a, "no \xff disk", 2000 * MS));
+    assert_int_equal(f->changes.size, 0); /* there is no kind of change for it */
     assert_string_equal(read_only(f, a, "ResourceSpecificStatus"),
-                        "last failure at 1970-01-01 00:00:02 UTC: no disk");
+                        "last failure at 1970-01-01 00:00:02 UTC: no ? disk");
     RECORD_TWICE(f, model_forget_failure(f->m, a));
     RECORD(f, model_record_wanted(f->m, &a->o, true));
 
@@ -320,6 +321,7 @@ static void test_the_subnet_of_a_network(void **state)
     }
     STEP(f, ERR_INVALID_NAME, NETWORK_SEEN, .object_id = "N", .name = "a\x7f");
     STEP(f, ERR_INVALID_NAME, NETWORK_SEEN, .new_id = "M");
+    STEP(f, ERR_INVALID_PARAMETER, NETWORK_SEEN, .object_id = "N", .number = NETWORK_UP + 1);
     STEP(f, ERR_INVALID_PARAMETER, NETWORK_SEEN, .name = "new");
     STEP(f, ERR_INVALID_PARAMETER, NETWORK_SEEN, .name = "new", .new_id = "");
     STEP(f, ERR_INVALID_PARAMETER, NETWORK_SEEN, .object_id = "N", DATA("\xff"));
@@ -347,6 +349,8 @@ static void test_an_interface_belongs_to_the_node_that_reports_it(void **state)
          .number = NETINTERFACE_UP + 1);
     STEP(f, ERR_INVALID_PARAMETER, NETINTERFACE_SEEN, .object_id = "I", DATA("\xff"));
     STEP(f, ERR_INVALID_NAME, NETINTERFACE_SEEN, .new_id = "K");
+    STEP(f, ERR_CLUSTER_NETWORK_NOT_FOUND, NETINTERFACE_SEEN, .new_id = "K", .name = "k",
+         .parent_id = "none");
 
     STEP(f, 0, NODE_GONE, .object_id = "2");
     assert_string_equal(read_only(f, i, "Node"), "");
@@ -368,6 +372,8 @@ static void test_a_cluster_is_formed(void **state)
         fixture_init(&f);
         assert_true(!model_reader(f.m, "r") && !model_group_set(f.m, "s") &&
                     !model_has_start_order(f.m));
+        STEP(&f, ERR_CLUSTER_NODE_NOT_READY, CREATE_GROUP, .new_id = "g", .name = "G");
+        assert_null(model_cluster(f.m));
         STEP(&f, ERR_INVALID_PARAMETER, FORM_CLUSTER, .name = "lab");
         STEP(&f, ERR_INVALID_PARAMETER, FORM_CLUSTER, .name = "lab", .new_id = "");
         STEP(&f, ERR_INVALID_NAME, FORM_CLUSTER, .new_id = "c1");
@@ -380,6 +386,14 @@ static void test_a_cluster_is_formed(void **state)
         const struct registry_value *id = map_get(model_key(f.m, "")->values, "ClusterInstanceID");
         assert_int_equal(id->size, 6);
         assert_memory_equal(id->data, "c\0001\0\0", 6);
+        if (is_mirror)
+            continue;
+        STEP(&f, 0, NODE_STARTED, .object_id = "1", .name = "n1");
+        EXPECT(&f, "cluster.rename lab ->'lab' engine", "registry.name  [] ->'' engine",
+               "registry.value  [ClusterInstanceID] ->#1:6 engine",
+               "group.added Cluster Group ->9999 engine", "node.added n1 ->Up engine",
+               "group.owner-node Cluster Group ''>'1' engine",
+               "node.group-gained n1 ->'c0' engine");
     }
 }
 
@@ -471,8 +485,12 @@ static void test_a_node_that_is_gone_runs_nothing(void **state)
     assert_ptr_equal(resource_node(b), model_node(f->m, "3"));
     RECORD(f, model_record_instance(f->m, a, true));
     assert_null(resource_node(a));
-    STEP(f, 0, NODE_GONE, .object_id = "1"); /* it has two groups */
-    assert_true(!a->group->owner && !model_group(f->m, "Cluster Group")->owner);
+    forget_log(f);
+    STEP(f, 0, NODE_GONE, .object_id = "1");
+    EXPECT(f, "node.group-lost n1 ->'g-1' engine", "group.owner-node web '1'>'' engine",
+           "node.group-lost n1 ->'c1' engine", "group.owner-node Cluster Group '1'>'' engine",
+           "node.deleted n1 Up>- engine");
+    assert_null(resource_node(model_resource(f->m, "c")));
 }
 
 static void test_an_interface_changes_its_network_and_device(void **state)
@@ -487,14 +505,19 @@ static void test_an_interface_changes_its_network_and_device(void **state)
     forget_log(f);
     STEP_TWICE(f, NETINTERFACE_SEEN, .object_id = "I", .parent_id = "M");
     STEP_TWICE(f, NETINTERFACE_SEEN, .object_id = "I", .type_name = "eth1");
+    STEP_TWICE(f, NETINTERFACE_SEEN, .new_id = "I", .name = "i", .number = NETINTERFACE_UP);
     STEP(f, ERR_OBJECT_ALREADY_EXISTS, RENAME_NETWORK, .object_id = "N", .name = "WAN");
+    STEP(f, ERR_INVALID_NAME, RENAME_NETWORK, .object_id = "N", .name = "");
+    STEP(f, 0, RENAME_NETWORK, .object_id = "N", .name = "old");
     STEP(f, 0, NETWORK_GONE, .object_id = "N");
     STEP(f, 0, NETWORK_GONE, .object_id = "M");
-    EXPECT(
-        f, "netinterface.common-property i Network=lan>Network=wan engine",
-        "netinterface.common-property i Adapter=eth0>Adapter=eth1 engine",
-        "network.deleted lan Unavailable>- engine", "netinterface.deleted j Unavailable>- engine",
-        "netinterface.deleted i Unavailable>- engine", "network.deleted wan Unavailable>- engine");
+    EXPECT(f, "netinterface.common-property i Network=lan>Network=wan engine",
+           "netinterface.common-property i Adapter=eth0>Adapter=eth1 engine",
+           "netinterface.state i Unavailable>Up engine",
+           "network.common-property old Name=lan>Name=old request",
+           "network.deleted old Unavailable>- engine",
+           "netinterface.deleted j Unavailable>- engine", "netinterface.deleted i Up>- engine",
+           "network.deleted wan Unavailable>- engine");
 }
 
 static void test_a_restart_counts_with_its_period(void **state)
@@ -506,6 +529,30 @@ static void test_a_restart_counts_with_its_period(void **state)
     RECORD_TWICE(f, model_record_restarts(f->m, a, 2, 5));
     RECORD_TWICE(f, model_record_restarts(f->m, a, 2, 6));
     assert_true(a->restart_count == 2 && a->restart_period_ms == 6);
+}
+
+/* A group failed on one node and was recovered on another: all of it is one transaction. */
+static void test_a_failover_is_one_transaction(void **state)
+{
+    struct fixture *f = *state;
+    const struct resource *a = model_resource(f->m, "a");
+    STEP(f, 0, NODE_SEEN, .object_id = "2", .name = "n2", .number = NODE_JOINING);
+    STEP(f, 0, NODE_SEEN, .object_id = "2", .name = "n2", .number = NODE_UP, .detail = "ready");
+    EXPECT(f, "node.added n2 ->Joining engine", "node.state n2 Joining>Up engine");
+    fixture_begin(f, REASON_FAILOVER);
+    model_record_state(f->m, a, RESOURCE_FAILED, NULL, REASON_FAILURE);
+    model_record_owner(f->m, a->group, model_node(f->m, "n2"));
+    model_record_state(f->m, a, RESOURCE_ONLINE, NULL, REASON_NONE);
+    fixture_end(f, ERR_SUCCESS);
+    EXPECT(f, "resource.state a Offline>Failed failure", "group.state web Offline>Failed failure",
+           "node.group-lost n1 ->'g-1' failover", "group.owner-node web '1'>'2' failover",
+           "node.group-gained n2 ->'g-1' failover", "resource.state a Failed>Online failover",
+           "group.state web Failed>PartialOnline failover");
+
+    /* A stored state may be out of date until an engine has checked it. */
+    assert_true(a->verified);
+    fixture_reload(f);
+    assert_false(model_resource(f->m, "a")->verified);
 }
 
 int main(void)
@@ -532,6 +579,7 @@ int main(void)
         STRICT_TEST(test_a_node_that_is_gone_runs_nothing),
         STRICT_TEST(test_an_interface_changes_its_network_and_device),
         STRICT_TEST(test_a_restart_counts_with_its_period),
+        STRICT_TEST(test_a_failover_is_one_transaction),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,7 +4,6 @@
 #include "support/service.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #define DEPEND(f, code, resource, text)                                                            \
     STEP(f, code, SET_DEPENDENCIES, .object_id = resource, DATA(text))
@@ -260,7 +259,8 @@ static void test_names_and_ids_of_new_objects(void **state)
     memset(name, 'n', 257);
     STEP(f, ERR_FILENAME_EXCED_RANGE, RENAME_GROUP, .object_id = "web", .name = name);
     STEP(f, 0, RENAME_GROUP, .object_id = "web", .name = name + 1);
-    STEP(f, ERR_RESOURCE_PROPERTIES_STORED, SET_CLUSTER_NAME, .name = "other");
+    STEP(f, ERR_INVALID_FUNCTION, ONLINE_RESOURCE, .object_id = "a"); /* only an engine decides */
+    STEP(f, ERR_INVALID_FUNCTION, ONLINE_GROUP, .object_id = "g-1");
     STEP(f, ERR_INVALID_PARAMETER, NONE);
     STEP(f, ERR_INVALID_PARAMETER, KIND_COUNT);
     assert_string_equal(command_name(COMMAND_NONE), "unknown");
@@ -301,7 +301,19 @@ static void test_preferred_owners_are_one_list_of_a_group(void **state)
     const struct property owners = {
         .name = PREFERRED_OWNERS, .format = PROPERTY_MULTI_SZ, .data = "1", .size = 2};
     struct fixture *f = *state;
+    const struct property two = {
+        .name = PREFERRED_OWNERS, .format = PROPERTY_MULTI_SZ, .data = "2\0001", .size = 4};
+    const struct property common = {
+        .name = "AntiAffinityClassNames", .format = PROPERTY_MULTI_SZ, .data = "1", .size = 2};
+    for (int again = 0; again < 2; again++)
+        SET(f, 0, SET_LIST, GROUP, "web", two);
     SET(f, 0, SET_LIST, GROUP, "web", owners);
+    EXPECT(f, "group.preferred-owners web ->2,1 request",
+           "group.preferred-owners web 2,1>1 request");
+    assert_null(
+        property_text(f, &model_group(f->m, "web")->o, PROPERTIES_COMMON, PREFERRED_OWNERS));
+    SET(f, ERR_INVALID_PARAMETER, SET_COMMON_PROPERTIES, GROUP, "web", owners);
+    SET(f, ERR_INVALID_PARAMETER, SET_LIST, GROUP, "web", common);
     SET(f, ERR_GROUP_NOT_FOUND, SET_LIST, GROUP, "x", owners);
     SET(f, ERR_INVALID_PARAMETER, SET_LIST, RESOURCE, "a", owners);
     SET(f, ERR_INVALID_PARAMETER, SET_LIST, QUORUM, "a", owners);
@@ -316,7 +328,11 @@ static void test_maintenance(void **state)
     static const char on[16] = {1, 0, 0, 0, 1}, off[16] = {0}, other_type[16] = {1, 0, 0, 0, 2};
     struct fixture *f = *state;
     const struct resource *a = model_resource(f->m, "a");
+    STEP(f, ERR_INVALID_STATE, SET_MAINTENANCE, .object_id = "a", .data = on, .size = 4);
     record_state(f, "a", RESOURCE_ONLINE);
+    model_record_verified(f->m, a, false);
+    STEP(f, ERR_INVALID_STATE, SET_MAINTENANCE, .object_id = "a", .data = on, .size = 4);
+    model_record_verified(f->m, a, true);
     STEP(f, ERR_CALL_NOT_IMPLEMENTED, SET_MAINTENANCE, .object_id = "a", .data = other_type,
          .size = 16);
     STEP(f, ERR_RESOURCE_NOT_FOUND, SET_MAINTENANCE, .object_id = "x", .data = on, .size = 4);
@@ -325,6 +341,7 @@ static void test_maintenance(void **state)
         assert_int_equal(f->stored, !again);
         assert_string_equal(a->o.detail, "in maintenance: it is not checked");
     }
+    STEP(f, 0, SET_MAINTENANCE, .object_id = "a", .data = on, .size = 4);
     STEP(f, 0, SET_MAINTENANCE, .object_id = "a", .data = off, .size = 16);
     assert_true(!a->in_maintenance && !a->o.detail);
     STEP(f, 0, SET_QUORUM_RESOURCE, .object_id = "a");
@@ -446,21 +463,6 @@ static void test_documented_values(void **state)
     assert_string_equal(complaint(f, a, (struct property)DWORD_PROPERTY("Priority", 3001)), "");
     SET(f, 0, SET_COMMON_PROPERTIES, GROUP, "web", DWORD_PROPERTY("Priority", 3001));
     assert_string_equal(complaint(f, g, (struct property)DWORD_PROPERTY("Priority", 3001)), "");
-}
-
-static void test_readers_end_and_are_forgotten(void **state)
-{
-    static char holder[1026];
-    struct fixture *f = *state;
-    memset(holder, 'h', 1025);
-    STEP(f, ERR_INVALID_PARAMETER, CLAIM_READER, .name = "one", .object_id = holder);
-    STEP(f, 0, CLAIM_READER, .name = "one", .object_id = holder + 1);
-    STEP(f, 0, CLAIM_READER, .name = "two", .object_id = "n/1/2");
-    STEP(f, 0, SAVE_READER, .name = "two", .object_id = "n/1/2", .revision = model_revision(f->m));
-    STEP(f, 0, END_READER, .object_id = "m/");
-    assert_int_equal(f->stored, 0);
-    STEP(f, 0, END_READER, .name = "two", .object_id = "n/1/2", .number = 1);
-    assert_int_equal(model_cluster(f->m)->reader_count, 1);
 }
 
 static const struct object *first_object(const struct fixture *f, const char *type_name)
@@ -616,9 +618,11 @@ static void test_each_missing_object_has_its_code(void **state)
     } cases[] = {
         {COMMAND_SET_QUORUM_RESOURCE, "x", NULL, ERR_RESOURCE_NOT_FOUND},
         {COMMAND_DELETE_GROUP, "x", NULL, ERR_GROUP_NOT_FOUND},
+        {COMMAND_RENAME_GROUP, "x", NULL, ERR_GROUP_NOT_FOUND},
         {COMMAND_DELETE_RESOURCE, "x", NULL, ERR_RESOURCE_NOT_FOUND},
         {COMMAND_RENAME_RESOURCE, "x", NULL, ERR_RESOURCE_NOT_FOUND},
         {COMMAND_ADD_DEPENDENCY, "x", "a", ERR_RESOURCE_NOT_FOUND},
+        {COMMAND_ADD_DEPENDENCY, "a", "x", ERR_RESOURCE_NOT_FOUND},
         {COMMAND_REMOVE_DEPENDENCY, "x", "a", ERR_RESOURCE_NOT_FOUND},
         {COMMAND_REMOVE_DEPENDENCY, "a", "x", ERR_RESOURCE_NOT_FOUND},
         {COMMAND_SET_DEPENDENCIES, "x", NULL, ERR_RESOURCE_NOT_FOUND},
@@ -636,6 +640,8 @@ static void test_each_missing_object_has_its_code(void **state)
         {COMMAND_NODE_STOPPED, "x", NULL, ERR_CLUSTER_NODE_NOT_FOUND},
         {COMMAND_NODE_GONE, "x", NULL, ERR_CLUSTER_NODE_NOT_FOUND},
         {COMMAND_NETWORK_GONE, "x", NULL, ERR_CLUSTER_NETWORK_NOT_FOUND},
+        {COMMAND_RENAME_NETWORK, "x", NULL, ERR_CLUSTER_NETWORK_NOT_FOUND},
+        {COMMAND_NETINTERFACE_GONE, "x", NULL, ERR_CLUSTER_NETINTERFACE_NOT_FOUND},
         {COMMAND_SET_KEY_SECURITY, "x", NULL, ERR_FILE_NOT_FOUND},
     };
 
@@ -692,6 +698,10 @@ static void test_a_resource_changes_only_to_a_group_on_its_node(void **state)
     assert_int_equal(f->stored, 0);
     RECORD(f, model_record_excluded(f->m, model_resource(f->m, "b"), "", 0));
     assert_int_equal(f->stored, 0);
+    record_state(f, "a", RESOURCE_ONLINE);
+    STEP(f, ERR_INVALID_STATE, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "1");
+    record_state(f, "a", RESOURCE_FAILED);
+    STEP(f, 0, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "1");
 }
 
 int main(void)
@@ -713,7 +723,6 @@ int main(void)
         STRICT_TEST(test_common_properties_return_to_their_defaults),
         STRICT_TEST(test_private_properties_of_a_running_resource),
         STRICT_TEST(test_documented_values),
-        STRICT_TEST(test_readers_end_and_are_forgotten),
         STRICT_TEST(test_defaults_and_limits_of_all_numbers),
         STRICT_TEST(test_only_a_resource_that_is_down_can_lack_a_provider),
         STRICT_TEST(test_names_in_expressions),

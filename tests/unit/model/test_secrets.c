@@ -20,6 +20,12 @@ static void test_only_the_secret_is_hidden(void **state)
         {"four\tfive\rnine\nzero=last", "zero, last, nine, five, four.",
          "***, ***, ***, ***, ***."},
         {"abcde", "abcd", "***"},
+        {"abcd", "xabcdabcdx", "x******x"},
+        {"a bc", "xa bcx", "x***x"},
+        {"abcdefg", "cut abcd", "cut ***"},
+        {"abcdefg", "cut abc", "cut abc"},
+        {"one=more words", "words, one more", "***, one ***"},
+        {"ab", "ab 'ab\" 'ab' x=ab", "ab 'ab\" '**' x=**"},
         {"", "nothing", "nothing"},
     };
     (void)state;

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* Definitions of resource types, the secrets that they mark, and the snapshot that shows all objects. */
 #include "fixture.h"
+#include "support/service.h"
+
+#include <glob.h>
 
 static uint32_t define(struct fixture *f, const char *members)
 {
@@ -16,9 +19,13 @@ static void test_wrong_definitions_are_refused(void **state)
         ",'subclass':4294967296",
         ",'subclass':'1'",
         ",'is_alive_ms':-1",
+        ",'class':'odd'",
         ",'characteristics':'quorum'",
         ",'characteristics':['none']",
+        ",'properties':{}",
         ",'properties':[{'format':'sz'}]",
+        ",'properties':[{'name':'a','format':'blob'}]",
+        ",'properties':[{'name':'a','format':'sz','default':5}]",
         ",'properties':[{'name':'','format':'sz'}]",
         ",'properties':[{'name':'a','format':'sz'},{'name':'A','format':'sz'}]",
         ",'properties':[{'name':'a','format':'dword','default':'1'}]",
@@ -26,12 +33,14 @@ static void test_wrong_definitions_are_refused(void **state)
         ",'properties':[{'name':'a','format':'binary','default':''}]",
         ",'properties':[{'name':'a','format':'multi-sz','default':'a'}]",
     };
+    static const char *const nameless[] = {"", "[]", "{}", "{\"name\":5}", "{\"name\":\"\"}"};
     struct fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(nameless); i++)
+        STEP(f, ERR_INVALID_DATA, DEFINE_TYPE, DATA(nameless[i]));
     for (size_t i = 0; i < ARRAY_SIZE(wrong); i++)
         if (define(f, wrong[i]) != ERR_INVALID_DATA)
             fail_msg("%s", wrong[i]);
     STEP(f, ERR_INVALID_DATA, DEFINE_TYPE);
-    STEP(f, ERR_INVALID_DATA, DEFINE_TYPE, DATA("{\"name\":\"\"}"));
     STEP(f, ERR_INVALID_NAME, DEFINE_TYPE, DATA("{\"name\":\"a\\tb\"}"));
 }
 
@@ -60,24 +69,17 @@ static void test_a_new_definition_replaces_all_of_the_old(void **state)
     const struct property *p = t->schema.items;
     assert_true(p[0].number == 1 && p[1].number == UINT32_MAX && (int64_t)p[2].number == -2);
     assert_true(p[3].size == 4 && p[4].size == 0 && p[5].size == 0);
-}
 
-static void expect_hidden(const char *secret, const char *text, const char *expected)
-{
-    _cleanup_free_ char *copy = strdup(text);
-    secret_hide(copy, secret);
-    assert_string_equal(copy, expected);
-}
-
-static void test_parts_of_secrets_from_four_letters_on(void **state)
-{
-    (void)state;
-    expect_hidden("abcd", "xabcdabcdx", "x******x");
-    expect_hidden("a bc", "xa bcx", "x***x");
-    expect_hidden("abcdefg", "cut abcd", "cut ***");
-    expect_hidden("abcdefg", "cut abc", "cut abc");
-    expect_hidden("one=more words", "words, one more", "***, one ***");
-    expect_hidden("ab", "ab 'ab\" 'ab' x=ab", "ab 'ab\" '**' x=**");
+    assert_int_equal(
+        define(f,
+               ",'display_name':'Shown','agent':'systemd:x','pending_timeout_ms':3,"
+               "'properties':[{'name':'P','format':'sz','at_once':true,'parameter':'password'}]"),
+        0);
+    assert_string_equal(t->display_name, "Shown");
+    assert_string_equal(t->agent, "systemd:x");
+    assert_non_null(strstr(t->definition, "Shown"));
+    assert_true(t->pending_timeout_ms == 3 && t->schema.count == 1 && t->required.count == 0);
+    assert_true(t->at_once.count == 1 && t->secret.count == 1);
 }
 
 static void test_values_that_become_secret_leave_the_history(void **state)
@@ -276,12 +278,29 @@ static void test_each_common_text_has_its_end(void **state)
     }
 }
 
+static void test_shipped_types_are_understood(void **state)
+{
+    struct fixture *f = *state;
+    _cleanup_(globfree) glob_t found = {0};
+    assert_int_equal(glob(source_path("agents/types/*.json"), 0, NULL, &found), 0);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        char json[16384];
+        FILE *file = fopen(found.gl_pathv[i], "re");
+        assert_non_null(file);
+        const size_t size = fread(json, 1, sizeof(json), file);
+        fclose(file);
+        STEP(f, 0, DEFINE_TYPE, .data = json, .size = size);
+    }
+    assert_int_equal(map_count(model_objects(f->m, OBJECT_RESOURCE_TYPE)), found.gl_pathc + 1);
+    const struct resource_type *disk = model_resource_type(f->m, "physical disk");
+    assert_true(disk->class_ == 1 && disk->schema.count > 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         STRICT_TEST(test_wrong_definitions_are_refused),
         STRICT_TEST(test_a_new_definition_replaces_all_of_the_old),
-        STRICT_TEST(test_parts_of_secrets_from_four_letters_on),
         STRICT_TEST(test_values_that_become_secret_leave_the_history),
         STRICT_TEST(test_a_snapshot_has_all_objects_in_their_order),
         STRICT_TEST(test_each_word_of_a_definition_has_its_number),
@@ -289,6 +308,7 @@ int main(void)
         STRICT_TEST(test_one_secret_with_a_value_is_enough_to_hide_a_change),
         STRICT_TEST(test_a_secret_name_is_hidden_in_stored_changes_of_all_objects),
         STRICT_TEST(test_each_common_text_has_its_end),
+        STRICT_TEST(test_shipped_types_are_understood),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
