@@ -285,52 +285,35 @@ static void test_longest_list(void **state)
 
 static void test_lists_that_cannot_be(void **state)
 {
+    static const struct {
+        uint32_t words[4];
+        int result;
+    } cases[] = {
+        {{PROPERTY_LIST_MAX + 1}, -EBADMSG},
+        {{1, 0x00040003, 0, 0}, -EBADMSG},            /* no name */
+        {{1, 0x00010003, 4, 'N'}, -EBADMSG},          /* a value where the name should be */
+        {{1, 0x00040003, UINT32_MAX, 'N'}, -ENOBUFS}, /* longer than anything */
+    };
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct property_table untouched = {.count = 77};
     (void)state;
-    buffer_append_u32(&b, PROPERTY_LIST_MAX + 1);
-    assert_int_equal(decode_exactly(b.data, b.size, &untouched), -EBADMSG);
-    buffer_clear(&b);
-    buffer_append_u32(&b, 1);
-    buffer_append_u32(&b, 0x00040003);
-    buffer_append_u32(&b, 0); /* no name */
-    buffer_append_u32(&b, 0);
-    assert_int_equal(decode_exactly(b.data, b.size, &untouched), -EBADMSG);
-    buffer_clear(&b);
-    buffer_append_u32(&b, 1);
-    buffer_append_u32(&b, 0x00010003); /* a value where the name should be */
-    buffer_append_u32(&b, 4);
-    buffer_append_u32(&b, 'N');
-    assert_int_equal(decode_exactly(b.data, b.size, &untouched), -EBADMSG);
-    buffer_clear(&b);
-    buffer_append_u32(&b, 1);
-    buffer_append_u32(&b, 0x00040003);
-    buffer_append_u32(&b, UINT32_MAX); /* longer than anything */
-    buffer_append_u32(&b, 'N');
-    assert_int_equal(decode_exactly(b.data, b.size, &untouched), -ENOBUFS);
-    assert_int_equal(untouched.count, 77);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        for (size_t k = 0; k < 4; k++)
+            buffer_append_u32(&b, cases[i].words[k]);
+        if (decode_exactly(b.data, b.size, &untouched) != cases[i].result || untouched.count != 77)
+            fail_msg("list %zu", i);
+        buffer_clear(&b);
+    }
 
     /* the last of two values of one name wins */
     _cleanup_(property_table_fini) struct property_table t = {0}, twice = {0};
     assert_int_equal(property_set_dword(&t, "a", 1), 0);
     assert_int_equal(property_set_dword(&t, "b", 2), 0);
     t.items[1].name[0] = 'A';
-    buffer_clear(&b);
     assert_int_equal(property_list_encode(&t, &b), 0);
     assert_int_equal(decode_exactly(b.data, b.size, &twice), 0);
     assert_int_equal(twice.count, 1);
     assert_int_equal(twice.items[0].number, 2);
-}
-
-static void test_texts_that_are_not_utf8(void **state)
-{
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    _cleanup_(buffer_fini) struct buffer out = {0};
-    (void)state;
-    assert_int_equal(property_set_text(&t, "Bad", "\xFF"), 0);
-    buffer_append(&out, "x", 1);
-    assert_int_equal(property_list_encode(&t, &out), -EILSEQ);
-    assert_int_equal(out.size, 1);
 }
 
 static void test_equal_properties_have_the_same_format_and_size(void **state)
@@ -358,13 +341,15 @@ static void test_texts_of_different_lengths_in_a_list(void **state)
     assert_int_equal(b.size, sizeof(wire) + 2);
 }
 
-static void test_a_refused_name_appends_nothing(void **state)
+static void test_a_refused_name_or_text_appends_nothing(void **state)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer b = {0};
     (void)state;
     assert_int_equal(property_set_dword(&t, "good", 1) | property_set_dword(&t, "\xFF", 1), 0);
     assert_int_equal(buffer_append_u32(&b, 7), 0);
+    assert_int_equal(property_set_text(&t, "good", "\xFF"), 0);
+    assert_int_equal(property_list_encode(&t, &b), -EILSEQ);
     assert_int_equal(property_formats_encode(&t, &b), -EILSEQ);
     assert_int_equal(property_names_encode(&t, &b), -EILSEQ);
     assert_int_equal(property_list_encode_one("\xFF", PROPERTY_BINARY, "x", 1, &b), -EILSEQ);
@@ -401,10 +386,9 @@ int main(void)
         cmocka_unit_test(test_values_at_the_edge),
         cmocka_unit_test(test_lists_that_cannot_be),
         cmocka_unit_test(test_longest_list),
-        cmocka_unit_test(test_texts_that_are_not_utf8),
         cmocka_unit_test(test_equal_properties_have_the_same_format_and_size),
         cmocka_unit_test(test_texts_of_different_lengths_in_a_list),
-        cmocka_unit_test(test_a_refused_name_appends_nothing),
+        cmocka_unit_test(test_a_refused_name_or_text_appends_nothing),
         cmocka_unit_test(test_texts_end_with_their_value),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

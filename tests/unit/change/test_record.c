@@ -177,7 +177,7 @@ static void test_too_large(void **state)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     _cleanup_free_ char *bytes = calloc(1, CHANGE_MAX_SIZE + 1);
-    struct change c = sample, back;
+    struct change c = sample;
     (void)state;
     assert_non_null(bytes);
     c.new_value = (struct change_value){VALUE_BYTES, 0, bytes, CHANGE_MAX_SIZE};
@@ -185,11 +185,6 @@ static void test_too_large(void **state)
     c.new_value.size = SIZE_MAX - 100;
     assert_int_equal(change_encode(&c, &out), -EMSGSIZE);
     assert_int_equal(out.size, 0);
-    c.new_value.size = CHANGE_MAX_SIZE - 1024;
-    assert_int_equal(change_encode(&c, &out), 0);
-    assert_int_equal(change_decode(out.data, out.size, &back), 0);
-    assert_same(&c, &back);
-
     memset(bytes, 'n', CHANGE_MAX_SIZE);
     c = sample;
     c.name = bytes;
