@@ -2,8 +2,12 @@
 #include "fixture.h"
 
 #include <ftw.h>
+#include <signal.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
+#include "journal/internal.h"
 #include "support/test.h"
 
 int scratch_setup(void **state)
@@ -19,18 +23,56 @@ int scratch_setup(void **state)
 
 static int remove_one(const char *path, const struct stat *st, int type, struct FTW *ftw)
 {
-    (void)st;
-    (void)type;
-    (void)ftw;
+    (void)st, (void)type, (void)ftw;
     return remove(path);
+}
+
+static const char *mount_point_of(const struct scratch *s)
+{
+    static char path[sizeof(s->folder) + 8];
+    snprintf(path, sizeof(path), "%s/small", s->folder);
+    return path;
 }
 
 int scratch_teardown(void **state)
 {
     struct scratch *s = *state;
+    journal_close(s->journal);
+    while (umount2(mount_point_of(s), MNT_DETACH) == 0)
+        ;
     int r = nftw(s->folder, remove_one, 8, FTW_DEPTH | FTW_PHYS);
     free(s);
     return r;
+}
+
+const char *beside(const struct scratch *s, const char *ending)
+{
+    static char paths[2][128];
+    static unsigned next;
+    snprintf(paths[++next % 2], sizeof(paths[0]), "%s%s", s->path, ending);
+    return paths[next % 2];
+}
+
+const char *use_mount_point(struct scratch *s)
+{
+    assert_return_code(mkdir(mount_point_of(s), 0700), errno);
+    snprintf(s->path, sizeof(s->path), "%s/journal.db", mount_point_of(s));
+    return mount_point_of(s);
+}
+
+const char *use_tmpfs(struct scratch *s, const char *options)
+{
+    if (mount("none", use_mount_point(s), "tmpfs", 0, options) < 0) {
+        print_message("skipped: a small file system cannot be mounted here\n");
+        skip();
+    }
+    return mount_point_of(s);
+}
+
+struct journal *reopen_journal(struct scratch *s, const struct journal_options *options)
+{
+    journal_close(TAKE_PTR(s->journal));
+    return s->journal = open_journal(s->path, options);
 }
 
 struct journal *open_journal(const char *path, const struct journal_options *options)
@@ -121,4 +163,82 @@ void assert_changes(struct journal *j, uint64_t from, uint64_t last)
         assert_int_equal(seen, count);
     }
     assert_true(expected == last + 1);
+}
+
+int append_entry(struct journal *j, uint64_t number, const char *head,
+                 const struct journal_batch *b, struct journal_write w)
+{
+    _cleanup_(buffer_fini) struct buffer encoded = {0};
+    assert_int_equal(journal_batch_encode(b, &encoded), 0);
+    w.entries =
+        &(struct journal_entry){number, head, head ? strlen(head) : 0, encoded.data, encoded.size};
+    w.entry_count = 1;
+    w.sync = true;
+    return journal_write(j, &w);
+}
+
+int apply_entries(struct journal *j, uint64_t up_to)
+{
+    return journal_write(j, &(struct journal_write){.apply = up_to});
+}
+
+int copy_journal(const char *from, struct journal *to, uint64_t after, uint64_t revision)
+{
+    struct journal_copy *c = NULL;
+    int r = journal_copy_open(from, after, revision, &c), imported = 0;
+    while (r == 0 && imported == 0) {
+        _cleanup_(buffer_fini) struct buffer part = {0};
+        r = journal_copy_next(c, 1000, &part);
+        imported = r < 0 ? 0 : journal_copy_import(to, part.data, part.size);
+        assert_true(imported >= 0);
+    }
+    journal_copy_close(c);
+    return r;
+}
+
+uint64_t query_number(struct journal *j, const char *sql)
+{
+    uint64_t number = 0;
+    const int r = journal_query_number(j, sql, &number);
+    assert_true(r == 0 || r == -ENODATA);
+    return number;
+}
+
+int run_in_child(int (*act)(const char *path), const char *path)
+{
+    int status;
+    fflush(NULL);
+    const pid_t child = fork();
+    if (child == 0)
+        _exit(act(path));
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_true(WIFEXITED(status));
+    return WEXITSTATUS(status);
+}
+
+uint64_t kill_writer(const char *path, uint64_t (*write_next)(struct journal *j), int calls)
+{
+    uint64_t result = 0;
+    int reports[2], status;
+    assert_return_code(pipe(reports), errno);
+    fflush(NULL);
+    const pid_t child = fork();
+    assert_true(child >= 0);
+    if (child == 0) {
+        setenv("CMOCKA_TEST_ABORT", "1",
+               1); /* after a failure the child must not run the other tests */
+        struct journal *j = open_journal(path, NULL);
+        do
+            result = write_next(j);
+        while (write(reports[1], &result, sizeof(result)) > 0);
+        _exit(1);
+    }
+    close(reports[1]);
+    while (read(reports[0], &result, sizeof(result)) > 0)
+        if (--calls == 0)
+            kill(child, SIGKILL);
+    close(reports[0]);
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
+    return result;
 }

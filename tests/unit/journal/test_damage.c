@@ -21,14 +21,6 @@ enum { DATABASE, LOG, LOCK, FILE_COUNT };
 static const char *const endings[FILE_COUNT] = {"", "-wal", "-lock"};
 static const struct journal_options writing = {0};
 
-static const char *beside(const struct scratch *s, const char *ending)
-{
-    static char paths[2][128];
-    static unsigned next;
-    snprintf(paths[++next % 2], sizeof(paths[0]), "%s%s", s->path, ending);
-    return paths[next % 2];
-}
-
 static void read_file(const char *path, struct buffer *out)
 {
     _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -48,7 +40,6 @@ static void write_file(const char *path, const struct buffer *b)
 static void write_entry(struct journal *j, uint64_t n)
 {
     _cleanup_(journal_batch_fini) struct journal_batch b = {0};
-    _cleanup_(buffer_fini) struct buffer encoded = {0};
     char key[32], json[400];
     make_batch(&b, 3 * n - 2, 3, 50);
     snprintf(key, sizeof(key), "k%" PRIu64, n % 30);
@@ -57,11 +48,8 @@ static void write_entry(struct journal *j, uint64_t n)
     snprintf(key, sizeof(key), "k%" PRIu64, n / 2);
     if (n % 8 == 0)
         put_row(&b, OBJECT_GROUP, key, NULL);
-    assert_int_equal(journal_batch_encode(&b, &encoded), 0);
-    const struct journal_entry e = {n, "head", 4, encoded.data, encoded.size};
-    const struct journal_write w = {
-        .apply = n - 1, .entries = &e, .entry_count = 1, .promised = n, .sync = true};
-    assert_int_equal(journal_write(j, &w), 0);
+    const struct journal_write w = {.apply = n - 1, .promised = n};
+    assert_int_equal(append_entry(j, n, "head", &b, w), 0);
 }
 
 static struct journal *filled_journal(const char *path)
@@ -120,21 +108,6 @@ static uint64_t count_lost_changes(struct journal *j, const struct buffer *store
     return lost;
 }
 
-/* Copies a journal as for another node. Returns the error of the sender. */
-static int copy_journal(const char *from, struct journal *to, uint64_t after)
-{
-    struct journal_copy *c = NULL;
-    int r = journal_copy_open(from, after, 3 * after, &c), imported = 0;
-    while (r == 0 && imported == 0) {
-        _cleanup_(buffer_fini) struct buffer part = {0};
-        r = journal_copy_next(c, 4000, &part);
-        imported = r < 0 ? 0 : journal_copy_import(to, part.data, part.size);
-        assert_true(imported >= 0);
-    }
-    journal_copy_close(c);
-    return r;
-}
-
 /* Flips a bit, zeroes a sector or cuts the file, at a place that has content. */
 static void damage_file(struct test_random *random, struct buffer *b)
 {
@@ -191,7 +164,7 @@ static void test_random_damage(void **state)
         if (r == 0 && (got.size != wanted.size || memcmp(got.data, wanted.data, got.size) != 0))
             fail_msg("seed %" PRIu64 ": the journal has other content", seed);
         const bool has_losses = r == 0 && count_lost_changes(j, &changes) > 0;
-        if (j && (r < 0 || has_losses) && copy_journal(s->path, other, 0) == 0) {
+        if (j && (r < 0 || has_losses) && copy_journal(s->path, other, 0, 0) == 0) {
             assert_int_equal(journal_load(other, describe_row, &copied), 0);
             assert_int_equal(copied.size, objects.size);
             assert_memory_equal(copied.data, objects.data, objects.size);
@@ -245,7 +218,7 @@ static void test_copies_begin_after_a_damaged_change(void **state)
         write_entry(other, n);
     assert_int_equal(
         journal_execute(j, "UPDATE change SET checksum = 1 WHERE revision IN (60, 100)"), 0);
-    assert_int_equal(copy_journal(s->path, other, 5), 0);
+    assert_int_equal(copy_journal(s->path, other, 5, 15), 0);
     assert_int_equal(journal_first_revision(other), 101);
     assert_changes(other, 101, LAST_REVISION);
     journal_close(other);
@@ -276,7 +249,7 @@ static void test_the_mark_is_never_ahead(void **state)
     read_file(beside(s, "-lock"), &before);
     read_file(beside(s, "-wal"), &log);
     read_file(s->path, &database);
-    assert_int_equal(journal_write(j, &(struct journal_write){.apply = ENTRIES}), 0);
+    assert_int_equal(apply_entries(j, ENTRIES), 0);
     read_file(beside(s, "-lock"), &after);
     assert_memory_equal(before.data, after.data, before.size);
 
@@ -315,16 +288,14 @@ static void test_an_older_journal_gets_checksums(void **state)
     journal_close(j);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, scratch_setup, scratch_teardown)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CASE(test_random_damage),
-        CASE(test_rows_that_are_missing_or_old),
-        CASE(test_copies_begin_after_a_damaged_change),
-        CASE(test_the_mark_is_never_ahead),
-        CASE(test_an_older_journal_gets_checksums),
+        SCRATCH_TEST(test_random_damage),
+        SCRATCH_TEST(test_rows_that_are_missing_or_old),
+        SCRATCH_TEST(test_copies_begin_after_a_damaged_change),
+        SCRATCH_TEST(test_the_mark_is_never_ahead),
+        SCRATCH_TEST(test_an_older_journal_gets_checksums),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -15,6 +15,7 @@
 #include "support/count.h"
 #include "support/no_memory.h"
 #include "support/test.h"
+#include "support/wrap.h"
 #include "unseal.h"
 
 static const struct scratch *scratch;
@@ -47,10 +48,7 @@ static bool must_fail(const char *call)
     return true;
 }
 
-#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
-
-WRAP(sqlite3_step);
-int __wrap_sqlite3_step(sqlite3_stmt *s)
+WRAP(int, sqlite3_step, sqlite3_stmt *s)
 {
     if (commit_result && strcmp(sqlite3_sql(s), "COMMIT") == 0) {
         const int result = commit_result;
@@ -61,23 +59,20 @@ int __wrap_sqlite3_step(sqlite3_stmt *s)
     return must_fail(sqlite3_sql(s)) ? SQLITE_IOERR_READ : __real_sqlite3_step(s);
 }
 
-WRAP(sqlite3_exec);
-int __wrap_sqlite3_exec(sqlite3 *db, const char *sql, int (*each)(void *, int, char **, char **),
-                        void *context, char **error)
+WRAP(int, sqlite3_exec, sqlite3 *db, const char *sql, int (*each)(void *, int, char **, char **),
+     void *context, char **error)
 {
     return must_fail(sql) ? SQLITE_IOERR_READ : __real_sqlite3_exec(db, sql, each, context, error);
 }
 
-WRAP(sqlite3_prepare_v2);
-int __wrap_sqlite3_prepare_v2(sqlite3 *db, const char *sql, int size, sqlite3_stmt **ret,
-                              const char **rest)
+WRAP(int, sqlite3_prepare_v2, sqlite3 *db, const char *sql, int size, sqlite3_stmt **ret,
+     const char **rest)
 {
     return must_fail(sql) ? SQLITE_IOERR_READ : __real_sqlite3_prepare_v2(db, sql, size, ret, rest);
 }
 
-WRAP(sqlite3_prepare_v3);
-int __wrap_sqlite3_prepare_v3(sqlite3 *db, const char *sql, int size, unsigned flags,
-                              sqlite3_stmt **ret, const char **rest)
+WRAP(int, sqlite3_prepare_v3, sqlite3 *db, const char *sql, int size, unsigned flags,
+     sqlite3_stmt **ret, const char **rest)
 {
     return strcmp(sql, "COMMIT") == 0 && must_fail(sql)
                ? SQLITE_IOERR_READ
@@ -96,18 +91,22 @@ static int note_sync(int fd)
     return must_fail(name) ? -1 : 0;
 }
 
-#define WRAP_SYNC(name)                                                                            \
-    WRAP(name);                                                                                    \
-    int __wrap_##name(int fd)                                                                      \
-    {                                                                                              \
-        return note_sync(fd);                                                                      \
-    }
-WRAP_SYNC(fsync)
-WRAP_SYNC(fdatasync)
-WRAP_SYNC(syncfs)
+WRAP(int, fsync, int fd)
+{
+    return note_sync(fd);
+}
 
-WRAP(rename);
-int __wrap_rename(const char *from, const char *to)
+WRAP(int, fdatasync, int fd)
+{
+    return note_sync(fd);
+}
+
+WRAP(int, syncfs, int fd)
+{
+    return note_sync(fd);
+}
+
+WRAP(int, rename, const char *from, const char *to)
 {
     if (strlen(synced) < 300)
         strcat(synced, "rename ");
@@ -138,15 +137,6 @@ static bool disarm(void)
 
 /* ---- the state of a journal ---- */
 
-static uint64_t query(const char *sql)
-{
-    sqlite3_stmt *s = NULL;
-    assert_int_equal(sqlite3_prepare_v2(j->db, sql, -1, &s, NULL), SQLITE_OK);
-    const uint64_t n = sqlite3_step(s) == SQLITE_ROW ? (uint64_t)sqlite3_column_int64(s, 0) : 0;
-    sqlite3_finalize(s);
-    return n;
-}
-
 static char *describe_journal(void)
 {
     _cleanup_(journal_place_fini) struct journal_place p = {0};
@@ -157,7 +147,7 @@ static char *describe_journal(void)
     assert_int_equal(journal_dump(j, 0, &text) | journal_get_place(j, &p), 0);
     buffer_printf(&text, "%d %d %d %d %d %d %d %d", (int)p.promised, (int)p.followed, (int)p.last,
                   (int)j->span.first, (int)j->span.last, (int)j->span.bytes,
-                  (int)journal_history(j), (int)query("SELECT count(*) FROM deleted"));
+                  (int)journal_history(j), (int)query_number(j, "SELECT count(*) FROM deleted"));
     buffer_append_zero(&text, 1);
     return (char *)text.data;
 }
@@ -196,14 +186,6 @@ static int tear_down(void **state)
     journal_close(TAKE_PTR(j));
     is_copy_on_write = false;
     return scratch_teardown(state);
-}
-
-static const char *beside(const char *ending)
-{
-    static char paths[2][128];
-    static unsigned next;
-    snprintf(paths[++next % 2], sizeof(paths[0]), "%s%s", scratch->path, ending);
-    return paths[next % 2];
 }
 
 /* ---- writing and reading ---- */
@@ -282,7 +264,8 @@ static void test_commits(void **state)
     }
     assert_objects(j, "2/c={};");
     assert_changes(j, 3, 6);
-    assert_int_equal(query("SELECT count(*) FROM deleted"), 0); /* only copies need them */
+    assert_int_equal(query_number(j, "SELECT count(*) FROM deleted"),
+                     0); /* only copies need them */
     assert_int_equal(journal_check(j), 0);
 
     /* After these results the commit is certainly not on disk. */
@@ -313,7 +296,7 @@ static void test_entries(void **state)
     assert_int_equal(journal_read_tail(j, accept_entry, &(int){7}), 7);
     assert_int_equal(journal_get_place(j, &p), 0);
     assert_true(p.applied == 3 && p.last == 4 && p.promised == 14 && p.followed == 9);
-    assert_int_equal(query("SELECT sum(entry) FROM deleted"), 2 + 3);
+    assert_int_equal(query_number(j, "SELECT sum(entry) FROM deleted"), 2 + 3);
     assert_int_equal(journal_check(j), 0);
 
     prepare_batch(0);
@@ -341,7 +324,7 @@ static uint64_t copy_after;
 static int export_parts(void)
 {
     struct journal_copy *c = NULL;
-    int r = journal_copy_open(beside(".source"), copy_after, 3 * copy_after, &c);
+    int r = journal_copy_open(beside(scratch, ".source"), copy_after, 3 * copy_after, &c);
     for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
         buffer_fini(&parts[i]);
         r = r < 0 ? r : journal_copy_next(c, SIZE_MAX, &parts[i]);
@@ -362,7 +345,7 @@ static int import_parts(void)
 
 static void test_copies(void **state)
 {
-    struct journal *source = open_journal(beside(".source"), NULL), *target = j;
+    struct journal *source = open_journal(beside(scratch, ".source"), NULL), *target = j;
     (void)state;
     for (copy_after = 0; copy_after <= 2; copy_after += 2) {
         j = source;
@@ -379,18 +362,20 @@ static void test_copies(void **state)
         assert_true(fail_each(false, import_parts) > 15);
         assert_int_equal(journal_last_revision(j), journal_last_revision(source));
         assert_objects(j, copy_after ? "2/e={};" : "2/c={};");
-        assert_int_equal(query("SELECT sum(entry) FROM deleted"), copy_after ? 2 + 3 + 4 : 2);
+        assert_int_equal(query_number(j, "SELECT sum(entry) FROM deleted"),
+                         copy_after ? 2 + 3 + 4 : 2);
         assert_int_equal(journal_check(j), 0);
     }
 
     /* The engine needs the room of an import. */
     copy_after = 0;
     assert_int_equal(export_parts() | journal_copy_import(j, parts[0].data, parts[0].size), 0);
-    assert_int_equal(query("PRAGMA wal_autocheckpoint"), 4000);
+    assert_int_equal(query_number(j, "PRAGMA wal_autocheckpoint"), 4000);
     commit_result = SQLITE_FULL;
     assert_int_equal(write_entry(), 0);
     assert_null(j->import);
-    assert_int_equal(query("SELECT count(*) FROM sqlite_master WHERE name LIKE 'copy%'"), 0);
+    assert_int_equal(query_number(j, "SELECT count(*) FROM sqlite_master WHERE name LIKE 'copy%'"),
+                     0);
     for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
         buffer_fini(&parts[i]);
     journal_close(source);
@@ -409,8 +394,9 @@ static int open_and_close(void)
 
 static int back_up(void)
 {
-    const int r = journal_backup(scratch->path, beside(".copy"), &(struct journal_backup){0});
-    assert_int_equal(access(beside(".copy-new"), F_OK), -1);
+    const int r =
+        journal_backup(scratch->path, beside(scratch, ".copy"), &(struct journal_backup){0});
+    assert_int_equal(access(beside(scratch, ".copy-new"), F_OK), -1);
     return r;
 }
 
@@ -418,18 +404,18 @@ static void test_opening_and_backups(void **state)
 {
     (void)state;
     assert_int_equal(commit_changes(j, 3, 10), 0);
-    assert_int_equal(query("PRAGMA page_size"), 8192);
-    assert_int_equal(query("PRAGMA wal_autocheckpoint"), 500);
-    assert_int_equal(query("PRAGMA synchronous"), 2);
-    assert_int_equal(query("PRAGMA journal_size_limit"), 16000000);
-    assert_int_equal(query("PRAGMA busy_timeout"), 5000);
-    assert_int_equal(query("SELECT value FROM meta WHERE key = 'schema'"), 5);
+    assert_int_equal(query_number(j, "PRAGMA page_size"), 8192);
+    assert_int_equal(query_number(j, "PRAGMA wal_autocheckpoint"), 500);
+    assert_int_equal(query_number(j, "PRAGMA synchronous"), 2);
+    assert_int_equal(query_number(j, "PRAGMA journal_size_limit"), 16000000);
+    assert_int_equal(query_number(j, "PRAGMA busy_timeout"), 5000);
+    assert_int_equal(query_number(j, "SELECT value FROM meta WHERE key = 'schema'"), 5);
     assert_int_equal(journal_execute(j,
                                      UNSEAL_SQL "UPDATE meta SET value = 1 WHERE key = 'file';"
                                                 "UPDATE meta SET value = 3 WHERE key = 'schema'"),
                      0);
     journal_close(TAKE_PTR(j));
-    assert_int_equal(truncate(beside("-lock"), 1), 0); /* that version wrote no mark */
+    assert_int_equal(truncate(beside(scratch, "-lock"), 1), 0); /* that version wrote no mark */
     journal_close(open_journal(scratch->path, &(struct journal_options){.read_only = true}));
     assert_true(fail_each(false, open_and_close) > 15);
     expect_synced("journal.db-wal ");
@@ -441,13 +427,14 @@ static void test_opening_and_backups(void **state)
     fail_each(true, back_up);
     fail_each(false, back_up);
     expect_synced("journal.db.copy-new rename folder ");
-    j = open_journal(beside(".copy"), NULL);
+    j = open_journal(beside(scratch, ".copy"), NULL);
     expect_synced("journal.db.copy-lock folder ");
     assert_changes(j, 1, 3);
     assert_int_equal(commit_changes(j, 1, 10), 0);
     arm(false, 1);
     assert_int_equal(journal_close_alone(TAKE_PTR(j)), -EIO);
-    assert_int_equal(access(beside(".copy-lock"), F_OK), 0); /* its log may still be needed */
+    assert_int_equal(access(beside(scratch, ".copy-lock"), F_OK),
+                     0); /* its log may still be needed */
 }
 
 static void test_the_other_files_of_a_journal_are_removed(void **state)
@@ -455,27 +442,29 @@ static void test_the_other_files_of_a_journal_are_removed(void **state)
     static const char *const endings[] = {".x-wal", ".x-shm", ".x-journal", ".x-lock",
                                           ".x-spare/blocks"};
     (void)state;
-    assert_int_equal(mkdir(beside(".x-spare"), 0700), 0);
+    assert_int_equal(mkdir(beside(scratch, ".x-spare"), 0700), 0);
     for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
-        assert_int_equal(close(open(beside(endings[i]), O_CREAT | O_WRONLY, 0600)), 0);
-    assert_int_equal(journal_remove_others(beside(".x")), 0);
+        assert_int_equal(close(open(beside(scratch, endings[i]), O_CREAT | O_WRONLY, 0600)), 0);
+    assert_int_equal(journal_remove_others(beside(scratch, ".x")), 0);
     for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
-        assert_int_equal(access(beside(endings[i]), F_OK), -1);
-    assert_int_equal(mkdir(beside(".x-spare"), 0700) | mkdir(beside(".x-spare/other"), 0700), 0);
-    assert_int_equal(journal_remove_others(beside(".x")), -ENOTEMPTY);
+        assert_int_equal(access(beside(scratch, endings[i]), F_OK), -1);
+    assert_int_equal(mkdir(beside(scratch, ".x-spare"), 0700) |
+                         mkdir(beside(scratch, ".x-spare/other"), 0700),
+                     0);
+    assert_int_equal(journal_remove_others(beside(scratch, ".x")), -ENOTEMPTY);
 }
 
 /* ---- the reserve ---- */
 
 static uint64_t reserve(void)
 {
-    return query("SELECT length(value) FROM meta WHERE key = 'reserve'");
+    return query_number(j, "SELECT length(value) FROM meta WHERE key = 'reserve'");
 }
 
 static uint64_t size_of(const char *ending)
 {
     struct stat st;
-    return stat(beside(ending), &st) == 0 ? (uint64_t)st.st_size : 0;
+    return stat(beside(scratch, ending), &st) == 0 ? (uint64_t)st.st_size : 0;
 }
 
 static void test_the_reserve_is_used_and_restored(void **state)
@@ -485,9 +474,9 @@ static void test_the_reserve_is_used_and_restored(void **state)
     (void)state;
     assert_int_equal(reserve(), 256 << 10);
     assert_int_equal(size_of("-wal"), 6 << 20);
-    assert_true(size_of("") >= query("PRAGMA page_count") * 8192 + (256 << 10));
+    assert_true(size_of("") >= query_number(j, "PRAGMA page_count") * 8192 + (256 << 10));
     assert_int_equal(commit_changes(j, 10, 100000), 0);
-    assert_true(size_of("") >= query("PRAGMA page_count") * 8192);
+    assert_true(size_of("") >= query_number(j, "PRAGMA page_count") * 8192);
 
     /* Half of the reserve is for new changes. Then they replace the oldest. */
     const uint64_t bytes = j->span.bytes;
@@ -520,7 +509,7 @@ static void test_the_reserve_is_used_and_restored(void **state)
     j->room = JOURNAL_LOG_IS_HELD;
     assert_int_equal(journal_make_room(j), 0);
     assert_int_equal(size_of("-wal"), 6 << 20);
-    assert_int_equal(query("PRAGMA busy_timeout"), 5000);
+    assert_int_equal(query_number(j, "PRAGMA busy_timeout"), 5000);
 }
 
 static void test_spare_blocks_are_given_up_and_restored(void **state)

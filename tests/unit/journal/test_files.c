@@ -4,15 +4,19 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 
 #include "base/disk.h"
 #include "base/macro.h"
+#include "base/text.h"
 #include "fixture.h"
 #include "journal/entries.h"
 #include "journal/internal.h"
 #include "support/count.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
+static const char *const all_endings[] = {"", "-wal", "-lock", "-shm"};
 static bool is_copy_on_write;
 
 /* Replaces the function of src/base, so that the test needs no such file system. */
@@ -25,8 +29,7 @@ bool disk_writes_in_place(const char *path)
 static unsigned slept_ms;
 static int reader_to_end = -1; /* socket of a process that ends while the journal sleeps */
 
-int __wrap_nanosleep(const struct timespec *time, struct timespec *rest);
-int __wrap_nanosleep(const struct timespec *time, struct timespec *rest)
+WRAP(int, nanosleep, const struct timespec *time, struct timespec *rest)
 {
     (void)rest;
     slept_ms += (unsigned)(time->tv_nsec / 1000000);
@@ -34,14 +37,6 @@ int __wrap_nanosleep(const struct timespec *time, struct timespec *rest)
         return 0;
     cleanup_close(&reader_to_end);
     return waitid(P_ALL, 0, &(siginfo_t){0}, WEXITED | WNOWAIT);
-}
-
-/* Returns the journal's path with an ending. It is valid until the next call. */
-static const char *beside(const struct scratch *s, const char *ending)
-{
-    static char path[128];
-    snprintf(path, sizeof(path), "%s%s", s->path, ending);
-    return path;
 }
 
 static struct stat stat_of(const char *path)
@@ -107,23 +102,44 @@ static void test_a_backup_replaces_the_old_one_only_when_it_is_whole(void **stat
     journal_close(j);
 }
 
+/* A file that is restored from a copy lacks the entries that the journal has confirmed since. */
+static void test_a_copied_file_is_another_journal(void **state)
+{
+    const struct scratch *s = *state;
+    const uint64_t own = id_of_journal(s->path);
+    _cleanup_free_ char *command = text_format(
+        "cd %s && cp -p journal.db journal.db.copy && cp -p journal.db-wal journal.db.copy-wal",
+        s->folder);
+    assert_int_equal(system(command), 0);
+    const uint64_t other = id_of_journal(beside(s, ".copy"));
+    assert_true(other != own && id_of_journal(beside(s, ".copy")) == other);
+    assert_true(id_of_journal(s->path) == own);
+}
+
+static void assert_private(const struct scratch *s)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(all_endings); i++)
+        assert_int_equal(stat_of(beside(s, all_endings[i])).st_mode & 07777, 0600);
+}
+
 static void test_files_that_others_could_open_are_restricted(void **state)
 {
-    static const char *const endings[] = {"", "-wal", "-lock", "-shm"};
     const struct scratch *s = *state;
+    const mode_t before = umask(0);
     journal_close(open_journal(s->path, NULL));
+    assert_private(s);
     for (mode_t mode = 0604; mode <= 0640; mode += 034) {
         _cleanup_close_ int old_index = open(beside(s, "-shm"), O_RDONLY | O_CLOEXEC);
         struct stat old;
         assert_return_code(truncate(beside(s, "-wal"), 1), errno); /* SQLite mends an empty one */
-        for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
-            assert_return_code(chmod(beside(s, endings[i]), mode), errno);
+        for (size_t i = 0; i < ARRAY_SIZE(all_endings); i++)
+            assert_return_code(chmod(beside(s, all_endings[i]), mode), errno);
         journal_close(open_journal(s->path, NULL));
-        for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
-            assert_int_equal(stat_of(beside(s, endings[i])).st_mode & 0777, 0600);
+        assert_private(s);
         assert_return_code(fstat(old_index, &old), errno);
         assert_int_equal(old.st_nlink, 0);
     }
+    umask(before);
 }
 
 static void test_no_link_is_followed_and_no_file_inherited(void **state)
@@ -161,8 +177,8 @@ static void test_a_reader_sees_the_retention_and_each_damage(void **state)
         "UPDATE change SET record=(SELECT record FROM change WHERE revision=4) WHERE revision=3",
         "UPDATE change SET record = x'00' WHERE revision = 3",
     };
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, &(struct journal_options){.keep_bytes = 2 * 192});
+    struct scratch *s = *state;
+    struct journal *j = reopen_journal(s, &(struct journal_options){.keep_bytes = 2 * 192});
     struct journal *reader = open_journal(s->path, &(struct journal_options){.read_only = true});
     assert_int_equal(commit_changes(j, 4, 0), 0);
     assert_int_equal(journal_first_revision(reader), 3);
@@ -174,7 +190,6 @@ static void test_a_reader_sees_the_retention_and_each_damage(void **state)
         assert_int_equal(journal_damaged_change(reader), 3);
     }
     journal_close(reader);
-    journal_close(j);
 }
 
 /* Waits for a byte, reads the journal in a transaction, answers, and ends after the next byte. */
@@ -270,22 +285,15 @@ static void test_a_journal_without_one_of_its_tables_is_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_a_backup_replaces_the_old_one_only_when_it_is_whole,
-                                        scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_files_that_others_could_open_are_restricted,
-                                        scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_no_link_is_followed_and_no_file_inherited,
-                                        scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_results_of_sqlite_become_error_numbers, scratch_setup,
-                                        scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_a_reader_sees_the_retention_and_each_damage,
-                                        scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_another_process_reads_beside_the_writer, scratch_setup,
-                                        scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_a_writer_waits_for_a_reader_that_is_alone,
-                                        scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_a_journal_without_one_of_its_tables_is_refused,
-                                        scratch_setup, scratch_teardown),
+        SCRATCH_TEST(test_a_backup_replaces_the_old_one_only_when_it_is_whole),
+        SCRATCH_TEST(test_a_copied_file_is_another_journal),
+        SCRATCH_TEST(test_files_that_others_could_open_are_restricted),
+        SCRATCH_TEST(test_no_link_is_followed_and_no_file_inherited),
+        SCRATCH_TEST(test_results_of_sqlite_become_error_numbers),
+        SCRATCH_TEST(test_a_reader_sees_the_retention_and_each_damage),
+        SCRATCH_TEST(test_another_process_reads_beside_the_writer),
+        SCRATCH_TEST(test_a_writer_waits_for_a_reader_that_is_alone),
+        SCRATCH_TEST(test_a_journal_without_one_of_its_tables_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

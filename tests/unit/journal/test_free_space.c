@@ -114,16 +114,11 @@ static bool mount_btrfs(const char *folder)
 
 static void test_engine_goes_on_when_the_disk_is_full(void **state)
 {
-    const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
+    struct scratch *s = *state;
+    const char *folder = use_tmpfs(s, "size=16m");
     _cleanup_free_ char *make =
         text_format("truncate -s 24M %s/disk && mkfs.ext4 -q %s/disk && mount -o loop %s/disk %s",
                     s->folder, s->folder, s->folder, folder);
-    assert_int_equal(mkdir(folder, 0700), 0);
-    if (mount("none", folder, "tmpfs", 0, "size=16m") < 0) {
-        print_message("skipped: a small file system cannot be mounted here\n");
-        skip();
-    }
     use_disk(folder, "tmpfs", ENGINE_COMMITS);
     assert_int_equal(umount(folder), 0);
     if (system(make) != 0) {
@@ -135,21 +130,18 @@ static void test_engine_goes_on_when_the_disk_is_full(void **state)
     if (!mount_btrfs(folder))
         return;
     use_disk(folder, "btrfs", SLOW_COMMITS);
-    assert_int_equal(umount(folder), 0);
 }
 
 /* As ZFS, and as btrfs after a snapshot: each overwritten block needs a new one. */
 static void test_engine_goes_on_when_each_write_needs_a_block(void **state)
 {
-    const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
+    const char *folder = use_mount_point(*state);
     _cleanup_free_ char *journals = text_format("%s/state", folder);
     _cleanup_free_ char *path = text_format("%s/journal.db", journals);
     _cleanup_free_ char *filler = text_format("%s/filler", folder);
     _cleanup_free_ char *snapshot =
         text_format("btrfs -q subvolume snapshot %s %s/snapshot", journals, folder);
     _cleanup_free_ char *create = text_format("btrfs -q subvolume create %s", journals);
-    assert_int_equal(mkdir(folder, 0700), 0);
     if (!mount_btrfs(folder))
         skip();
     assert_int_equal(system(create), 0);
@@ -162,16 +154,13 @@ static void test_engine_goes_on_when_each_write_needs_a_block(void **state)
     assert_int_equal(journal_room(j), JOURNAL_DISK_IS_FULL);
     assert_int_equal(journal_check(j), 0);
     journal_close(j);
-    assert_int_equal(umount(folder), 0);
 }
 
-static void mount_with_small_blocks(const struct scratch *s, const char *folder,
-                                    const char *filesystem, unsigned mib)
+static void use_small_blocks(struct scratch *s, const char *filesystem, unsigned mib)
 {
     _cleanup_free_ char *make = text_format(
         "cd %s && truncate -s %uM disk && mkfs.%s -q -b 1024 disk && mount -o loop disk %s",
-        s->folder, mib, filesystem, folder);
-    assert_int_equal(mkdir(folder, 0700), 0);
+        s->folder, mib, filesystem, use_mount_point(s));
     if (system(make) != 0) {
         print_message("skipped: there are no loop devices or no %s here\n", filesystem);
         skip();
@@ -180,9 +169,9 @@ static void mount_with_small_blocks(const struct scratch *s, const char *folder,
 
 /* SQLite gives its index one block in each 4 KiB. With smaller blocks the rest are holes, and a write to them through the
  * mapping would end the process. */
-static void start_on_nearly_full_disk(const char *folder, const char *path)
+static void start_on_nearly_full_disk(const struct scratch *s)
 {
-    _cleanup_free_ char *filler = text_format("%s/filler", folder);
+    const char *path = s->path, *filler = beside(s, ".filler");
     struct journal *j;
     struct stat st;
     fill(filler);
@@ -197,17 +186,14 @@ static void start_on_nearly_full_disk(const char *folder, const char *path)
     journal_close(j);
 }
 
-static void start_without_room_for_the_index(const struct scratch *s, const char *filesystem)
+static void start_without_room_for_the_index(struct scratch *s, const char *filesystem)
 {
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
-    _cleanup_free_ char *path = text_format("%s/journal.db", folder);
-    _cleanup_free_ char *index = text_format("%s-shm", path);
-    mount_with_small_blocks(s, folder, filesystem, 12);
-    struct journal *j = open_journal(path, &with_reserve);
+    use_small_blocks(s, filesystem, 12);
+    struct journal *j = open_journal(s->path, &with_reserve);
     assert_int_equal(commit_changes(j, 10, 100), 0);
     journal_close(j);
-    assert_return_code(truncate(index, 0), errno);
-    start_on_nearly_full_disk(folder, path);
+    assert_return_code(truncate(beside(s, "-shm"), 0), errno);
+    start_on_nearly_full_disk(s);
 }
 
 static void test_too_little_room_for_the_index_is_an_error(void **state)
@@ -225,7 +211,6 @@ static void test_index_keeps_its_blocks_but_not_its_contents(void **state)
 {
     static char old[64 << 10], now[sizeof(old)];
     const struct scratch *s = *state;
-    _cleanup_free_ char *index = text_format("%s-shm", s->path);
     if (!disk_writes_in_place(s->folder)) {
         print_message("skipped: on this file system the index is in memory\n");
         skip();
@@ -233,7 +218,7 @@ static void test_index_keeps_its_blocks_but_not_its_contents(void **state)
     struct journal *j = open_journal(s->path, &with_reserve);
     assert_int_equal(commit_changes(j, 10, 100), 0);
     journal_close(j);
-    _cleanup_close_ int fd = open(index, O_RDWR | O_CLOEXEC);
+    _cleanup_close_ int fd = open(beside(s, "-shm"), O_RDWR | O_CLOEXEC);
     memset(old, 1, sizeof(old));
     assert_int_equal(write(fd, old, sizeof(old)), sizeof(old));
 
@@ -242,15 +227,6 @@ static void test_index_keeps_its_blocks_but_not_its_contents(void **state)
     assert_int_equal(pread(fd, now, sizeof(now), 0), sizeof(now));
     assert_null(memchr(now + sizeof(now) / 2, 1, sizeof(now) / 2));
     journal_close(j);
-}
-
-static int disk_teardown(void **state)
-{
-    const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
-    while (umount2(folder, MNT_DETACH) == 0)
-        ; /* what the test has mounted, or left when it failed */
-    return scratch_teardown(state);
 }
 
 /* As a backup that hangs: another process with an open read transaction. */
@@ -278,16 +254,15 @@ static pid_t begin_reading(const char *path)
 
 static off_t log_size(const struct scratch *s)
 {
-    _cleanup_free_ char *name = text_format("%s-wal", s->path);
     struct stat st;
-    assert_int_equal(stat(name, &st), 0);
+    assert_int_equal(stat(beside(s, "-wal"), &st), 0);
     return st.st_size;
 }
 
 static void test_long_reader_cannot_fill_the_disk(void **state)
 {
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, &with_reserve);
+    struct scratch *s = *state;
+    struct journal *j = reopen_journal(s, &with_reserve);
     assert_int_equal(commit_changes(j, 10, 100), 0);
     assert_int_equal(journal_find_reader(s->path), 0);
     pid_t reader = begin_reading(s->path);
@@ -307,35 +282,30 @@ static void test_long_reader_cannot_fill_the_disk(void **state)
     assert_int_equal(commit_as_engine(j, 1000), 0);
     assert_int_equal(journal_room(j), JOURNAL_HAS_ROOM);
     assert_true(log_size(s) < 17 << 20);
-    journal_close(j);
 }
 
 /* A long log needs more of an index than the first 32 KiB, which a start writes itself. */
 static void test_too_little_room_for_a_larger_index_is_an_error(void **state)
 {
-    const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
-    _cleanup_free_ char *path = text_format("%s/journal.db", folder);
-    _cleanup_free_ char *index = text_format("%s-shm", path);
+    struct scratch *s = *state;
     struct stat st;
-    mount_with_small_blocks(s, folder, "ext4", 96);
-    struct journal *j = open_journal(path, &with_reserve);
-    const pid_t reader = begin_reading(path);
-    while (stat(index, &st) == 0 && st.st_size <= 32 << 10)
+    use_small_blocks(s, "ext4", 96);
+    struct journal *j = open_journal(s->path, &with_reserve);
+    const pid_t reader = begin_reading(s->path);
+    while (stat(beside(s, "-shm"), &st) == 0 && st.st_size <= 32 << 10)
         assert_int_equal(commit_changes(j, 10, 100000), 0);
     journal_close(j);
     kill(reader, SIGKILL);
     waitpid(reader, NULL, 0);
-    assert_return_code(truncate(index, 32 << 10), errno);
-    start_on_nearly_full_disk(folder, path);
+    assert_return_code(truncate(beside(s, "-shm"), 32 << 10), errno);
+    start_on_nearly_full_disk(s);
 }
 
 /* The file system of a journal that does not exist is unknown, and counts as copy-on-write. */
 static void test_spare_blocks_are_in_a_private_folder(void **state)
 {
     const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s-spare", s->path);
-    _cleanup_free_ char *name = text_format("%s/blocks", folder);
+    const char *folder = beside(s, "-spare"), *name = beside(s, "-spare/blocks");
     struct stat st;
     for (int round = 0; round < 2; round++) {
         assert_int_equal(cow_reserve_fill(s->path), 0);
@@ -354,14 +324,13 @@ static void test_spare_blocks_go_piece_by_piece(void **state)
 {
     static const off_t mib = 1 << 20, left[] = {3, 1, 0};
     const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s-spare", s->path);
-    _cleanup_free_ char *name = text_format("%s/blocks", folder);
+    const char *folder = beside(s, "-spare"), *name = beside(s, "-spare/blocks");
     struct stat st;
     assert_false(cow_reserve_release(s->path));
     assert_return_code(mkdir(folder, 0700), errno);
     _cleanup_close_ int fd = open(name, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     assert_return_code(ftruncate(fd, 5 * mib), errno);
-    for (size_t i = 0; i < sizeof(left) / sizeof(left[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(left); i++) {
         assert_true(cow_reserve_release(s->path));
         assert_return_code(fstat(fd, &st), errno);
         assert_int_equal(st.st_size, left[i] * mib);
@@ -374,24 +343,15 @@ static void test_spare_blocks_go_piece_by_piece(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_engine_goes_on_when_the_disk_is_full, scratch_setup,
-                                        disk_teardown),
-        cmocka_unit_test_setup_teardown(test_engine_goes_on_when_each_write_needs_a_block,
-                                        scratch_setup, disk_teardown),
-        cmocka_unit_test_setup_teardown(test_too_little_room_for_the_index_is_an_error,
-                                        scratch_setup, disk_teardown),
-        cmocka_unit_test_setup_teardown(test_the_same_without_fallocate, scratch_setup,
-                                        disk_teardown),
-        cmocka_unit_test_setup_teardown(test_index_keeps_its_blocks_but_not_its_contents,
-                                        scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_too_little_room_for_a_larger_index_is_an_error,
-                                        scratch_setup, disk_teardown),
-        cmocka_unit_test_setup_teardown(test_spare_blocks_go_piece_by_piece, scratch_setup,
-                                        scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_long_reader_cannot_fill_the_disk, scratch_setup,
-                                        scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_spare_blocks_are_in_a_private_folder, scratch_setup,
-                                        scratch_teardown),
+        SCRATCH_TEST(test_engine_goes_on_when_the_disk_is_full),
+        SCRATCH_TEST(test_engine_goes_on_when_each_write_needs_a_block),
+        SCRATCH_TEST(test_too_little_room_for_the_index_is_an_error),
+        SCRATCH_TEST(test_the_same_without_fallocate),
+        SCRATCH_TEST(test_index_keeps_its_blocks_but_not_its_contents),
+        SCRATCH_TEST(test_too_little_room_for_a_larger_index_is_an_error),
+        SCRATCH_TEST(test_spare_blocks_go_piece_by_piece),
+        SCRATCH_TEST(test_long_reader_cannot_fill_the_disk),
+        SCRATCH_TEST(test_spare_blocks_are_in_a_private_folder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,27 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/text.h"
 #include "check.h"
 #include "fixture.h"
 #include "journal/entries.h"
 #include "journal/internal.h"
 #include "support/test.h"
 #include "unseal.h"
-
-/* By it programs know that they are at another journal, where revisions mean something else. */
-static void test_history(void **state)
-{
-    const struct scratch *s = *state;
-    _cleanup_free_ char *path = text_format("%s-other", s->path);
-    struct journal *j = open_journal(s->path, NULL), *other = open_journal(path, NULL);
-    uint64_t history = journal_history(j);
-
-    assert_true(journal_history(other) != history);
-    journal_close(other);
-    journal_close(j);
-    j = open_journal(s->path, NULL);
-    assert_true(journal_history(j) == history);
-    journal_close(j);
-}
 
 static void test_empty(void **state)
 {
@@ -43,8 +26,8 @@ static void test_empty(void **state)
 
 static void test_objects_and_changes_stay(void **state)
 {
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, NULL);
+    struct scratch *s = *state;
+    struct journal *j = reopen_journal(s, NULL);
     _cleanup_(journal_batch_fini) struct journal_batch one = {0}, two = {0};
 
     make_batch(&one, 1, 3, 100);
@@ -59,33 +42,26 @@ static void test_objects_and_changes_stay(void **state)
     put_row(&two, OBJECT_GROUP, "g1", "{\"name\":\"new\"}");
     assert_int_equal(journal_commit(j, &two), 0); /* objects alone */
     assert_true(journal_last_revision(j) == 3);
-    journal_close(j);
-
-    j = open_journal(s->path, NULL);
+    j = reopen_journal(s, NULL);
     assert_objects(j, "2/g1={\"name\":\"new\"};3/r2={\"later\":1};");
     assert_true(journal_first_revision(j) == 1 && journal_last_revision(j) == 3);
     assert_changes(j, 1, 3);
     assert_int_equal(commit_changes(j, 2, 0), 0);
     assert_changes(j, 1, 5);
     assert_int_equal(journal_check(j), 0);
-    journal_close(j);
 }
 
 static int refuse_second(void *context, enum object_type type, const char *key, const char *json,
                          size_t size)
 {
     int *calls = context;
-    (void)type;
-    (void)key;
-    (void)json;
-    (void)size;
+    (void)type, (void)key, (void)json, (void)size;
     return ++*calls == 2 ? -ECANCELED : 0;
 }
 
 static void test_load_stops_at_an_error_of_the_callback(void **state)
 {
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, NULL);
+    struct journal *j = reopen_journal(*state, NULL);
     _cleanup_(journal_batch_fini) struct journal_batch b = {0};
     int calls = 0;
 
@@ -96,13 +72,11 @@ static void test_load_stops_at_an_error_of_the_callback(void **state)
     assert_int_equal(journal_load(j, refuse_second, &calls), -ECANCELED);
     assert_int_equal(calls, 2);
     assert_objects(j, "2/a={};2/b={};2/c={};"); /* and can be started again */
-    journal_close(j);
 }
 
 static void test_reading_in_chunks(void **state)
 {
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, NULL);
+    struct journal *j = reopen_journal(*state, NULL);
     _cleanup_(buffer_fini) struct buffer out = {0};
     size_t count = 99;
 
@@ -121,14 +95,13 @@ static void test_reading_in_chunks(void **state)
     assert_int_equal(count, 0);
     assert_int_equal(journal_read(j, UINT64_MAX, 1000, &out, &count), 0);
     assert_int_equal(count, 0);
-    journal_close(j);
 }
 
 static void test_retention_by_count(void **state)
 {
-    const struct scratch *s = *state;
+    struct scratch *s = *state;
     const struct journal_options keep = {.keep_changes = 100};
-    struct journal *j = open_journal(s->path, &keep);
+    struct journal *j = reopen_journal(s, &keep);
 
     for (int i = 1; i <= 60; i++) {
         assert_int_equal(commit_changes(j, 7, 50), 0);
@@ -147,17 +120,14 @@ static void test_retention_by_count(void **state)
     assert_int_equal(commit_changes(j, 500, 50), 0); /* more than the limit at once */
     assert_true(journal_last_revision(j) - journal_first_revision(j) == 99);
     assert_int_equal(journal_check(j), 0);
-    journal_close(j);
-    j = open_journal(s->path, &keep);
+    j = reopen_journal(s, &keep);
     assert_true(journal_last_revision(j) == 920 && journal_first_revision(j) == 821);
-    journal_close(j);
 }
 
 static void test_retention_by_bytes(void **state)
 {
-    const struct scratch *s = *state;
     const struct journal_options keep = {.keep_bytes = 100 * 1024};
-    struct journal *j = open_journal(s->path, &keep);
+    struct journal *j = reopen_journal(*state, &keep);
     _cleanup_(buffer_fini) struct buffer out = {0};
     size_t count;
 
@@ -173,19 +143,15 @@ static void test_retention_by_bytes(void **state)
     assert_int_equal(commit_changes(j, 1, 10), 0);
     assert_true(journal_first_revision(j) == 502 && journal_last_revision(j) == 502);
     assert_int_equal(journal_check(j), 0);
-    journal_close(j);
 }
 
 /* After the limit was lowered, each commit removes a limited number of changes. */
 static void test_retention_is_bounded(void **state)
 {
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, NULL);
+    struct scratch *s = *state;
+    struct journal *j = reopen_journal(s, NULL);
     assert_int_equal(commit_changes(j, 5000, 0), 0);
-    journal_close(j);
-
-    const struct journal_options keep = {.keep_changes = 10};
-    j = open_journal(s->path, &keep);
+    j = reopen_journal(s, &(struct journal_options){.keep_changes = 10});
     uint64_t first = journal_first_revision(j);
     int commits = 0;
     assert_true(first == 1);
@@ -198,7 +164,6 @@ static void test_retention_is_bounded(void **state)
     }
     assert_int_equal(commits, 5);
     assert_int_equal(journal_check(j), 0);
-    journal_close(j);
 }
 
 #define TIMED_CHANGES 60
@@ -246,17 +211,8 @@ static void test_finding_times(void **state)
     }
     assert_times_are_found(j);
 
-    _cleanup_free_ char *other = text_format("%s-other", s->path);
-    struct journal *to = open_journal(other, &options);
-    struct journal_copy *copy = NULL;
-    int r = journal_copy_open(s->path, 0, 0, &copy);
-    while (r == 0) {
-        _cleanup_(buffer_fini) struct buffer part = {0};
-        assert_int_equal(journal_copy_next(copy, 1000, &part), 0);
-        r = journal_copy_import(to, part.data, part.size);
-    }
-    assert_int_equal(r, 1);
-    journal_copy_close(copy);
+    struct journal *to = open_journal(beside(s, "-other"), &options);
+    assert_int_equal(copy_journal(s->path, to, 0, 0), 0);
     assert_times_are_found(to);
     journal_close(to);
 
@@ -273,17 +229,14 @@ static void test_finding_times(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_empty, scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_finding_times, scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_history, scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_objects_and_changes_stay, scratch_setup,
-                                        scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_load_stops_at_an_error_of_the_callback, scratch_setup,
-                                        scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_reading_in_chunks, scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_retention_by_count, scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_retention_by_bytes, scratch_setup, scratch_teardown),
-        cmocka_unit_test_setup_teardown(test_retention_is_bounded, scratch_setup, scratch_teardown),
+        SCRATCH_TEST(test_empty),
+        SCRATCH_TEST(test_finding_times),
+        SCRATCH_TEST(test_objects_and_changes_stay),
+        SCRATCH_TEST(test_load_stops_at_an_error_of_the_callback),
+        SCRATCH_TEST(test_reading_in_chunks),
+        SCRATCH_TEST(test_retention_by_count),
+        SCRATCH_TEST(test_retention_by_bytes),
+        SCRATCH_TEST(test_retention_is_bounded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -23,7 +23,7 @@ static int set_up(void **state)
     static struct import i;
     i = (struct import){0};
     scratch_setup((void **)&i.scratch);
-    i.j = open_journal(i.scratch->path, NULL);
+    i.j = reopen_journal(i.scratch, NULL);
     *state = &i;
     return 0;
 }
@@ -31,7 +31,6 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct import *i = *state;
-    journal_close(i->j);
     buffer_fini(&i->part);
     return scratch_teardown((void **)&i->scratch);
 }
@@ -81,20 +80,11 @@ static void put_packed_changes(struct buffer *part, const uint64_t *revisions, s
     }
 }
 
-static uint64_t query(struct journal *j, const char *sql)
-{
-    sqlite3_stmt *s = NULL;
-    assert_int_equal(sqlite3_prepare_v2(j->db, sql, -1, &s, NULL), SQLITE_OK);
-    assert_int_equal(sqlite3_step(s), SQLITE_ROW);
-    const uint64_t number = (uint64_t)sqlite3_column_int64(s, 0);
-    sqlite3_finalize(s);
-    return number;
-}
-
 static void expect_no_import(struct import *i)
 {
-    assert_int_equal(query(i->j, "SELECT count(*) FROM sqlite_master WHERE name LIKE 'copy%'"), 0);
-    assert_int_equal(query(i->j, "PRAGMA wal_autocheckpoint"), JOURNAL_LOG_PAGES);
+    assert_int_equal(
+        query_number(i->j, "SELECT count(*) FROM sqlite_master WHERE name LIKE 'copy%'"), 0);
+    assert_int_equal(query_number(i->j, "PRAGMA wal_autocheckpoint"), JOURNAL_LOG_PAGES);
     assert_null(i->j->import);
 }
 
@@ -222,8 +212,7 @@ static void test_an_unfinished_import_leaves_nothing(void **state)
     assert_int_equal(send_numbers(i, 0, COPY_BEGIN, 0, 0), 0);
     /* A reader leaves the import alone. */
     journal_close(open_journal(i->scratch->path, &(struct journal_options){.read_only = true}));
-    journal_close(i->j);
-    i->j = open_journal(i->scratch->path, NULL);
+    i->j = reopen_journal(i->scratch, NULL);
     expect_no_import(i);
     assert_int_equal(count_descriptors(), descriptors);
 
@@ -235,7 +224,7 @@ static void test_an_unfinished_import_leaves_nothing(void **state)
 
 static bool was_synced(struct import *i)
 {
-    return query(i->j, "PRAGMA synchronous") == 2; /* FULL */
+    return query_number(i->j, "PRAGMA synchronous") == 2; /* FULL */
 }
 
 static void test_only_what_must_be_durable_is_synced(void **state)
@@ -248,7 +237,7 @@ static void test_only_what_must_be_durable_is_synced(void **state)
     assert_false(was_synced(i));
     assert_int_equal(send_numbers(i, 2, COPY_END, 1, 2), 1);
     assert_true(was_synced(i));
-    assert_int_equal(journal_write(i->j, &(struct journal_write){.apply = 1}), 0);
+    assert_int_equal(apply_entries(i->j, 1), 0);
     assert_false(was_synced(i));
     assert_int_equal(
         journal_write(i->j, &(struct journal_write){.promised = 3, .followed = 2, .sync = true}),
@@ -267,15 +256,10 @@ static void test_only_what_must_be_durable_is_synced(void **state)
 static void apply_entry(struct journal *j, uint64_t number, const char *key, const char *json)
 {
     _cleanup_(journal_batch_fini) struct journal_batch b = {0};
-    _cleanup_(buffer_fini) struct buffer batch = {0};
     make_batch(&b, journal_last_revision(j) + 1, 1, 0);
     put_row(&b, OBJECT_GROUP, key, json);
-    assert_int_equal(journal_batch_encode(&b, &batch), 0);
-    const struct journal_entry e = {number, NULL, 0, batch.data, batch.size};
-    assert_int_equal(
-        journal_write(j, &(struct journal_write){.entries = &e, .entry_count = 1, .sync = true}),
-        0);
-    assert_int_equal(journal_write(j, &(struct journal_write){.apply = number}), 0);
+    assert_int_equal(append_entry(j, number, NULL, &b, (struct journal_write){0}), 0);
+    assert_int_equal(apply_entries(j, number), 0);
 }
 
 /* Describes each part of a copy by the first letter of its kind and its size. The first one has its entry instead. */
@@ -327,26 +311,23 @@ static void test_deleted_rows_are_remembered_for_a_number_of_entries(void **stat
     expect_copy(i, 1, 1, SIZE_MAX, "B1 R38 C E");
     apply_entry(i->j, 100002, "k0", NULL);
     expect_copy(i, 1, 1, SIZE_MAX, "B0 C E");
-    assert_int_equal(query(i->j, "SELECT count(*) FROM deleted"), 0);
+    assert_int_equal(query_number(i->j, "SELECT count(*) FROM deleted"), 0);
 }
+
+#define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_only_the_next_part_is_taken, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_wrong_numbers_at_the_ends, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_rows_that_cannot_be, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_changes_that_cannot_be, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_a_partial_copy_continues_where_the_journal_ends,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_an_unfinished_import_leaves_nothing, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(test_only_what_must_be_durable_is_synced, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(test_a_copy_has_what_the_other_journal_lacks, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(test_deleted_rows_are_remembered_for_a_number_of_entries,
-                                        set_up, tear_down),
+        CASE(test_only_the_next_part_is_taken),
+        CASE(test_wrong_numbers_at_the_ends),
+        CASE(test_rows_that_cannot_be),
+        CASE(test_changes_that_cannot_be),
+        CASE(test_a_partial_copy_continues_where_the_journal_ends),
+        CASE(test_an_unfinished_import_leaves_nothing),
+        CASE(test_only_what_must_be_durable_is_synced),
+        CASE(test_a_copy_has_what_the_other_journal_lacks),
+        CASE(test_deleted_rows_are_remembered_for_a_number_of_entries),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

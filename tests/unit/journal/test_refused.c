@@ -2,7 +2,6 @@
 #include <limits.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 
 #include "base/text.h"
 #include "check.h"
@@ -47,19 +46,6 @@ static int healthy_disk(void **state)
     return scratch_setup(state);
 }
 
-/* In a process that ends without closing the journal, as a killed one does. */
-static int in_a_killed_process(int (*act)(const char *path), const char *path)
-{
-    fflush(NULL);
-    pid_t child = fork();
-    if (child == 0)
-        _exit(act(path));
-    int status;
-    assert_int_equal(waitpid(child, &status, 0), child);
-    assert_true(WIFEXITED(status));
-    return WEXITSTATUS(status);
-}
-
 enum { REFUSED, KEPT, WRONG };
 
 static int commit_on_a_full_disk(const char *path)
@@ -80,7 +66,7 @@ static void refused_commit_is_never_found(void **state)
     int outcome = REFUSED;
     for (fail_after = 0; outcome == REFUSED; fail_after += last_write_is_torn) {
         last_write_is_torn = !last_write_is_torn;
-        outcome = in_a_killed_process(commit_on_a_full_disk, s->path);
+        outcome = run_in_child(commit_on_a_full_disk, s->path);
         assert_int_not_equal(outcome, WRONG);
         last += outcome == KEPT ? 65 : 5;
         struct journal *j = open_journal(s->path, NULL);
@@ -94,8 +80,8 @@ static void refused_commit_is_never_found(void **state)
 /* The journal continues, also when SQLite restarts its log with the refused commit. */
 static void journal_goes_on_after_a_refusal(void **state)
 {
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, NULL);
+    struct scratch *s = *state;
+    struct journal *j = reopen_journal(s, NULL);
     uint64_t last = 0;
     for (unsigned round = 0; round < 120; round++) {
         assert_int_equal(commit_changes(j, 4, 20000), 0); /* some checkpoints on the way */
@@ -117,7 +103,6 @@ static void journal_goes_on_after_a_refusal(void **state)
     }
     assert_true(journal_last_revision(j) == last);
     assert_int_equal(journal_check(j), 0);
-    journal_close(j);
 }
 
 static int commit_with_a_failing_sync(const char *path)
@@ -131,15 +116,14 @@ static int commit_with_a_failing_sync(const char *path)
 
 static void commit_with_a_failed_sync_is_found_whole_or_not_at_all(void **state)
 {
-    const struct scratch *s = *state;
-    assert_int_equal(in_a_killed_process(commit_with_a_failing_sync, s->path), REFUSED);
-    struct journal *j = open_journal(s->path, NULL);
+    struct scratch *s = *state;
+    assert_int_equal(run_in_child(commit_with_a_failing_sync, s->path), REFUSED);
+    struct journal *j = reopen_journal(s, NULL);
     const uint64_t last = journal_last_revision(j);
     assert_true(last == 3 || last == 23);
     assert_int_equal(journal_check(j), 0);
     assert_int_equal(commit_changes(j, 1, 100), 0);
     assert_changes(j, 1, last + 1);
-    journal_close(j);
 }
 
 static int commit_some(const char *path)
@@ -151,10 +135,9 @@ static int commit_some(const char *path)
 static void log_of_a_killed_writer_is_written_again(void **state)
 {
     const struct scratch *s = *state;
-    _cleanup_free_ char *log = text_format("%s-wal", s->path);
     struct stat st;
-    assert_int_equal(in_a_killed_process(commit_some, s->path), KEPT);
-    assert_int_equal(stat(log, &st), 0);
+    assert_int_equal(run_in_child(commit_some, s->path), KEPT);
+    assert_int_equal(stat(beside(s, "-wal"), &st), 0);
     assert_true(st.st_size > 50000);
     written = synced = 0;
     struct journal *j = open_journal(s->path, NULL);
@@ -162,7 +145,7 @@ static void log_of_a_killed_writer_is_written_again(void **state)
     assert_changes(j, 1, 50);
     journal_close(j);
 
-    assert_int_equal(in_a_killed_process(commit_some, s->path), KEPT);
+    assert_int_equal(run_in_child(commit_some, s->path), KEPT);
     sync_fails = true;
     const struct journal_options writing = {0};
     assert_int_equal(journal_open(s->path, &writing, &j, NULL), -EIO);

@@ -37,45 +37,17 @@ static void assert_refused(const char *path, const struct journal_options *optio
     assert_int_equal(journal_open(path, options, &j, NULL), error); /* the text is optional */
 }
 
-/* Runs in a child process: commits and reports the last revision through the pipe, until killed. */
-static void commit_until_killed(const char *path, int to)
+static uint64_t commit_five(struct journal *j)
 {
-    struct journal *j = NULL;
-    if (journal_open(path, &writing, &j, NULL) < 0)
-        _exit(1);
-    for (;;) {
-        if (commit_changes(j, 5, 300) < 0)
-            _exit(1);
-        uint64_t last = journal_last_revision(j);
-        if (write(to, &last, sizeof(last)) != sizeof(last))
-            _exit(1);
-    }
+    assert_int_equal(commit_changes(j, 5, 300), 0);
+    return journal_last_revision(j);
 }
 
 static void test_killed_writer(void **state)
 {
     const struct scratch *s = *state;
-    uint64_t reported = 0;
-
     for (int round = 1; round <= 5; round++) {
-        int p[2];
-        assert_int_equal(pipe2(p, O_CLOEXEC), 0);
-        pid_t child = fork();
-        assert_true(child >= 0);
-        if (child == 0)
-            commit_until_killed(s->path, p[1]);
-        close(p[1]);
-        for (int i = 0; i < 10 * round; i++)
-            assert_int_equal(read(p[0], &reported, sizeof(reported)), sizeof(reported));
-        assert_int_equal(kill(child, SIGKILL), 0);
-        int status;
-        assert_int_equal(waitpid(child, &status, 0), child);
-        assert_true(WIFSIGNALED(status));
-        uint64_t more;
-        while (read(p[0], &more, sizeof(more)) == sizeof(more))
-            reported = more;
-        close(p[0]);
-
+        const uint64_t reported = kill_writer(s->path, commit_five, 10 * round);
         struct journal *j = open_journal(s->path, NULL);
         assert_true(journal_last_revision(j) >= reported);
         assert_true(journal_last_revision(j) % 5 == 0); /* batches are complete */
@@ -110,66 +82,19 @@ static void test_reader_beside_the_writer(void **state)
     journal_close(reader);
 }
 
+static void require_root(void)
+{
+    if (geteuid() != 0) {
+        print_message("skipped: becoming another user takes root\n");
+        skip();
+    }
+}
+
 /* A user who can read the files if their modes allow it, and write none. */
 static void become_nobody(void)
 {
     if (setgid(65534) < 0 || setuid(65534) < 0)
         _exit(2);
-}
-
-static int read_as_nobody(const char *path)
-{
-    pid_t child = fork();
-    if (child == 0) {
-        struct journal *j = NULL;
-        _cleanup_free_ char *text = NULL;
-        become_nobody();
-        int r = journal_open(path, &reading, &j, &text);
-        _exit(r == -EACCES && strstr(text, "permission denied") ? 0 : 3);
-    }
-    int status;
-    waitpid(child, &status, 0);
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
-
-static void set_modes(const struct scratch *s, mode_t mode)
-{
-    static const char *const endings[] = {"", "-wal", "-shm", "-lock"};
-    for (size_t i = 0; i < ARRAY_SIZE(endings); i++) {
-        char path[256];
-        snprintf(path, sizeof(path), "%s%s", s->path, endings[i]);
-        assert_return_code(chmod(path, mode), errno);
-    }
-}
-
-static void assert_modes(const struct scratch *s)
-{
-    static const char *const endings[] = {"", "-wal", "-shm", "-lock"};
-    for (size_t i = 0; i < ARRAY_SIZE(endings); i++) {
-        char path[256];
-        struct stat st;
-        snprintf(path, sizeof(path), "%s%s", s->path, endings[i]);
-        assert_return_code(stat(path, &st), errno);
-        assert_int_equal(st.st_mode & 07777, 0600);
-    }
-}
-
-/* The files are closed to others even if an earlier version left them readable for all. */
-static void test_files_are_closed_to_other_users(void **state)
-{
-    const struct scratch *s = *state;
-    const mode_t before = umask(0);
-    assert_int_equal(chmod(s->folder, 0755), 0);
-    journal_close(open_journal(s->path, NULL));
-    assert_modes(s);
-    set_modes(s, 0666);
-    struct journal *j = open_journal(s->path, NULL);
-    umask(before);
-    assert_int_equal(commit_changes(j, 10, 100), 0);
-    assert_modes(s);
-    if (geteuid() == 0)
-        assert_int_equal(read_as_nobody(s->path), 0);
-    journal_close(j);
 }
 
 /* In a child: a read lock, for which reading is enough, on the byte of the -shm file by which
@@ -178,15 +103,14 @@ static void test_files_are_closed_to_other_users(void **state)
 static pid_t lock_as_nobody(const struct scratch *s, int *ret_pipe)
 {
     int held[2], over[2];
-    char byte = 0, path[256];
-    snprintf(path, sizeof(path), "%s-shm", s->path);
+    char byte = 0;
     assert_int_equal(pipe2(held, O_CLOEXEC), 0);
     assert_int_equal(pipe2(over, O_CLOEXEC), 0);
     pid_t child = fork();
     if (child == 0) {
         close(over[1]);
         become_nobody();
-        int fd = open(path, O_RDONLY | O_CLOEXEC);
+        int fd = open(beside(s, "-shm"), O_RDONLY | O_CLOEXEC);
         struct flock lock = {.l_type = F_RDLCK, .l_whence = SEEK_SET, .l_start = 120, .l_len = 1};
         if (fd < 0 || fcntl(fd, F_OFD_SETLK, &lock) < 0)
             _exit(3);
@@ -204,13 +128,10 @@ static void test_lock_of_another_user_is_ineffective(void **state)
 {
     const struct scratch *s = *state;
     int pipe, status;
-    if (geteuid() != 0) {
-        print_message("skipped: becoming another user takes root\n");
-        skip();
-    }
+    require_root();
     assert_int_equal(chmod(s->folder, 0755), 0);
     journal_close(open_journal(s->path, NULL));
-    set_modes(s, 0644);
+    assert_return_code(chmod(beside(s, "-shm"), 0644), errno);
     pid_t child = lock_as_nobody(s, &pipe);
     struct journal *j = open_journal(s->path, NULL);
     assert_int_equal(commit_changes(j, 10, 100), 0);
@@ -261,7 +182,6 @@ static void test_files_that_are_no_journal(void **state)
 static void test_lost_journal_is_not_replaced_by_an_empty_one(void **state)
 {
     const struct scratch *s = *state;
-    _cleanup_free_ char *lock = text_format("%s-lock", s->path);
     struct stat st;
     struct journal *j = open_journal(s->path, NULL);
     assert_int_equal(commit_changes(j, 300, 300), 0);
@@ -291,10 +211,15 @@ static void test_lost_journal_is_not_replaced_by_an_empty_one(void **state)
     execute(s->path, "PRAGMA journal_mode = WAL; VACUUM"); /* a database with nothing in it */
     assert_refused(s->path, &writing, -ENOMEDIUM, "start over");
     assert_int_equal(unlink(s->path), 0);
-    assert_int_equal(unlink(lock), 0); /* as the message says */
+    assert_int_equal(unlink(beside(s, "-lock")), 0); /* as the message says */
     j = open_journal(s->path, NULL);
     assert_true(journal_last_revision(j) == 0);
     journal_close(j);
+}
+
+static int commit_three(const char *path)
+{
+    return commit_changes(open_journal(path, NULL), 3, 100) < 0;
 }
 
 /* SQLite would delete the log of an empty database. */
@@ -303,15 +228,7 @@ static void test_log_of_an_emptied_journal_is_not_deleted(void **state)
     const struct scratch *s = *state;
     _cleanup_free_ char *log = text_format("%s-wal", s->path);
     struct stat before, after;
-    fflush(NULL);
-    pid_t child = fork();
-    if (child == 0) {
-        struct journal *j = open_journal(s->path, NULL);
-        _exit(commit_changes(j, 3, 100) == 0 ? 0 : 1);
-    }
-    int status;
-    assert_int_equal(waitpid(child, &status, 0), child);
-    assert_int_equal(status, 0);
+    assert_int_equal(run_in_child(commit_three, s->path), 0);
     assert_int_equal(stat(log, &before), 0);
     assert_true(before.st_size > 0);
     assert_int_equal(truncate(s->path, 0), 0);
@@ -322,13 +239,12 @@ static void test_log_of_an_emptied_journal_is_not_deleted(void **state)
 
 static void test_file_removed_under_the_writer(void **state)
 {
-    const struct scratch *s = *state;
-    struct journal *j = open_journal(s->path, NULL);
+    struct scratch *s = *state;
+    struct journal *j = reopen_journal(s, NULL);
     assert_int_equal(commit_changes(j, 3, 1), 0);
     assert_int_equal(unlink(s->path), 0);
     assert_int_equal(commit_changes(j, 1, 1), -ENOENT);
     assert_changes(j, 1, 3);
-    journal_close(j);
 }
 
 static void test_newer_schema(void **state)
@@ -358,8 +274,7 @@ static void test_older_schema(void **state)
     put_row(&b, OBJECT_GROUP, "g", "{}");
     assert_int_equal(journal_commit(j, &b), 0);
     journal_close(j);
-    _cleanup_free_ char *lock = text_format("%s-lock", s->path);
-    assert_int_equal(unlink(lock), 0);
+    assert_int_equal(unlink(beside(s, "-lock")), 0);
     execute(s->path, UNSEAL_SQL
             "DROP TABLE tail; DROP TABLE deleted; ALTER TABLE object RENAME TO newer;"
             "CREATE TABLE object(type INTEGER NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL,"
@@ -376,32 +291,28 @@ static void test_older_schema(void **state)
     journal_close(j);
 }
 
+static int open_as_nobody(const char *path)
+{
+    become_nobody();
+    for (int reads = 0; reads <= 1; reads++) {
+        struct journal *j = NULL;
+        _cleanup_free_ char *text = NULL;
+        if (journal_open(path, reads ? &reading : &writing, &j, &text) != -EACCES ||
+            !strstr(text, "permission denied"))
+            return 1;
+    }
+    return 0;
+}
+
+/* The files are closed to others even if their directory is not. */
 static void test_no_permission(void **state)
 {
     const struct scratch *s = *state;
-    if (geteuid() != 0) {
-        print_message("skipped: becoming another user takes root\n");
-        skip();
-    }
+    require_root();
     journal_close(open_journal(s->path, NULL));
-    assert_int_equal(chmod(s->folder, 0700), 0);
-    pid_t child = fork();
-    if (child == 0) {
-        if (setgid(65534) < 0 || setuid(65534) < 0)
-            _exit(2);
-        struct journal *j = NULL;
-        _cleanup_free_ char *a = NULL, *b = NULL;
-        int r = journal_open(s->path, &writing, &j, &a);
-        int q = journal_open(s->path, &reading, &j, &b);
-        _exit(r == -EACCES && q == -EACCES && a && strstr(a, "permission denied") && b &&
-                      strstr(b, "permission denied")
-                  ? 0
-                  : 3);
-    }
-    int status;
-    waitpid(child, &status, 0);
-    assert_true(WIFEXITED(status));
-    assert_int_equal(WEXITSTATUS(status), 0);
+    assert_int_equal(run_in_child(open_as_nobody, s->path), 0);
+    assert_return_code(chmod(s->folder, 0755), errno);
+    assert_int_equal(run_in_child(open_as_nobody, s->path), 0);
 }
 
 /* Fills the disk, checks that nothing of the failed batch is stored, frees space and continues. */
@@ -441,64 +352,35 @@ static int grow_mount(void)
 
 static void test_full_disk(void **state)
 {
-    const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
-    _cleanup_free_ char *path = text_format("%s/journal.db", folder);
+    struct scratch *s = *state;
+    mount_point = use_tmpfs(s, "size=2m");
+    fill_and_go_on(s->path, grow_mount, -ENOSPC);
+}
 
-    assert_int_equal(mkdir(folder, 0700), 0);
-    if (mount("none", folder, "tmpfs", 0, "size=2m") < 0) {
-        print_message("skipped: a small file system cannot be mounted here\n");
-        skip();
-    }
-    mount_point = folder;
-    fill_and_go_on(path, grow_mount, -ENOSPC);
-    assert_int_equal(umount(folder), 0);
+static int leave_a_large_log(const char *path)
+{
+    struct journal *j = open_journal(path, NULL);
+    return commit_changes(j, 200, 100000) < 0 || commit_changes(j, 1, 1) < 0 ||
+           commit_changes(j, 1, 1) < 0;
 }
 
 /* The commit must fail while the log is written, not later, when the -shm file has to grow. */
 static void test_full_disk_with_a_large_log(void **state)
 {
-    const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
-    _cleanup_free_ char *path = text_format("%s/journal.db", folder);
-    _cleanup_free_ char *fill = text_format("cat /dev/zero >%s/filler 2>/dev/null", folder);
-    int status, r = 0;
-
-    assert_int_equal(mkdir(folder, 0700), 0);
-    if (mount("none", folder, "tmpfs", 0, "size=80m") < 0) {
-        print_message("skipped: a small file system cannot be mounted here\n");
-        skip();
-    }
-    fflush(NULL);
-    pid_t child = fork();
-    if (child == 0) {
-        struct journal *j = open_journal(path, NULL);
-        _exit(commit_changes(j, 200, 100000) < 0 || commit_changes(j, 1, 1) < 0 ||
-              commit_changes(j, 1, 1) < 0);
-    }
-    assert_int_equal(waitpid(child, &status, 0), child);
-    assert_int_equal(status, 0);
+    struct scratch *s = *state;
+    _cleanup_free_ char *fill =
+        text_format("cat /dev/zero >%s/filler 2>/dev/null", use_tmpfs(s, "size=80m"));
+    int r = 0;
+    assert_int_equal(run_in_child(leave_a_large_log, s->path), 0);
     assert_int_not_equal(system(fill), 0);
 
-    struct journal *j = open_journal(path, NULL);
+    struct journal *j = reopen_journal(s, NULL);
     while (r == 0)
         r = commit_changes(j, 1, 20000);
     assert_int_equal(r, -ENOSPC);
     assert_int_equal(commit_changes(j, 1, 20000), -ENOSPC);
     const uint64_t last = journal_last_revision(j);
-    journal_close(j);
-    j = open_journal(path, NULL);
-    assert_true(journal_last_revision(j) == last);
-    journal_close(j);
-    assert_int_equal(umount(folder), 0);
-}
-
-static int full_disk_teardown(void **state)
-{
-    const struct scratch *s = *state;
-    _cleanup_free_ char *folder = text_format("%s/small", s->folder);
-    umount2(folder, MNT_DETACH); /* still mounted if the test failed */
-    return scratch_teardown(state);
+    assert_true(journal_last_revision(reopen_journal(s, NULL)) == last);
 }
 
 static int lift_limit(void)
@@ -521,14 +403,11 @@ static void test_file_size_limit(void **state)
     fill_and_go_on(s->path, lift_limit, -EIO);
 }
 
-#define SCRATCH_TEST(f) cmocka_unit_test_setup_teardown(f, scratch_setup, scratch_teardown)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         SCRATCH_TEST(test_killed_writer),
         SCRATCH_TEST(test_reader_beside_the_writer),
-        SCRATCH_TEST(test_files_are_closed_to_other_users),
         SCRATCH_TEST(test_lock_of_another_user_is_ineffective),
         SCRATCH_TEST(test_one_writer),
         SCRATCH_TEST(test_files_that_are_no_journal),
@@ -538,9 +417,8 @@ int main(void)
         SCRATCH_TEST(test_newer_schema),
         SCRATCH_TEST(test_older_schema),
         SCRATCH_TEST(test_no_permission),
-        cmocka_unit_test_setup_teardown(test_full_disk, scratch_setup, full_disk_teardown),
-        cmocka_unit_test_setup_teardown(test_full_disk_with_a_large_log, scratch_setup,
-                                        full_disk_teardown),
+        SCRATCH_TEST(test_full_disk),
+        SCRATCH_TEST(test_full_disk_with_a_large_log),
         SCRATCH_TEST(test_file_size_limit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

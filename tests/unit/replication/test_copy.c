@@ -149,8 +149,7 @@ static void a_copy_ends_with_the_members(void **state)
 static void a_failed_copy_gives_way(void **state)
 {
     const struct scratch *s = *state;
-    char away[160];
-    snprintf(away, sizeof(away), "%s.away", s->path);
+    const char *away = beside(s, ".away");
     assert_int_equal(rename(s->path, away), 0);
     copy_ask(the.copy, 2, 1, 0, 0);
     the.is_full = true;
@@ -178,13 +177,9 @@ static int set_up(void **state)
     struct journal *j = open_journal(s->path, NULL);
     for (uint64_t n = 1; n <= ENTRIES; n++) {
         _cleanup_(journal_batch_fini) struct journal_batch b = {0};
-        _cleanup_(buffer_fini) struct buffer batch = {0};
         make_batch(&b, 2 * n - 1, 2, 150000);
-        assert_int_equal(journal_batch_encode(&b, &batch), 0);
-        const struct journal_entry e = {n, "head", 4, batch.data, batch.size};
-        const struct journal_write write = {.entries = &e, .entry_count = 1, .sync = true};
-        assert_int_equal(journal_write(j, &write), 0);
-        assert_int_equal(journal_write(j, &(struct journal_write){.apply = n}), 0);
+        assert_int_equal(append_entry(j, n, "head", &b, (struct journal_write){0}), 0);
+        assert_int_equal(apply_entries(j, n), 0);
     }
     journal_close(j);
     assert_true(sd_event_new(&the.loop) >= 0);
