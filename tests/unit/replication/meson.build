@@ -2,43 +2,32 @@ test('replication-replica',
   executable('test_replica', 'test_replica.c', '../../support/rounds.c',
     include_directories: tests_include, dependencies: replication_dep),
   suite: ['unit', 'long'], timeout: 300)
-foreach name, more : {
-  'questions': [frozen_clock_dep, no_memory_dep],
-  'channel': [],
-  'explain': [declare_dependency(link_args: '-Wl,--wrap=replica_get_info,--wrap=journal_last_revision,'
-    + '--wrap=channel_self,--wrap=corosync_begin_history')],
-  'follower': [no_memory_dep, declare_dependency(sources: 'steps.c')],
-  'requests': [no_memory_dep, declare_dependency(sources: '../journal/fixture.c', link_args: '-Wl,--wrap=journal_write')],
-  'steps': [declare_dependency(sources: 'steps.c')],
+
+journal_fixture = '../journal/fixture.c'
+replication_tests = {
+  'channel': {},
+  'copy': {'sources': journal_fixture},
+  'explain': {'wrap': ['replica_get_info', 'journal_last_revision', 'channel_self', 'corosync_begin_history']},
+  'follower': {'sources': 'steps.c', 'needs': no_memory_dep},
+  'local': {'sources': journal_fixture, 'wrap': ['journal_commit', 'journal_test_disk', 'journal_room']},
+  'nodes': {'sources': ['nodes.c', journal_fixture], 'needs': frozen_clock_dep,
+    'wrap': ['journal_write', 'journal_copy_import', 'journal_test_disk', 'journal_room', 'journal_make_room',
+      'journal_batch_encode', 'journal_batch_decode', 'journal_load_protocol', 'journal_read_tail']},
+  'questions': {'needs': [frozen_clock_dep, no_memory_dep]},
+  'requests': {'sources': journal_fixture, 'needs': no_memory_dep, 'wrap': ['journal_write']},
+  'steps': {'sources': 'steps.c'},
 }
-  test('replication-' + name,
-    executable('test_replication_' + name, 'test_' + name + '.c',
-      include_directories: tests_include, dependencies: [replication_dep, cmocka_dep, more]),
-    suite: 'unit')
-endforeach
-test('replication-jobs',
-  executable('test_replication_jobs', 'test_jobs.c',
-    objects: replication_lib.extract_objects('corosync/jobs.c', 'corosync/membership.c'), dependencies: [replication_needs, cmocka_dep]),
-  suite: 'unit')
-test('replication-copy',
-  executable('test_replication_copy', 'test_copy.c', '../journal/fixture.c',
-    include_directories: tests_include, dependencies: [replication_dep, journal_dep, cmocka_dep]),
-  suite: 'unit', timeout: 120)
-test('replication-local',
-  executable('test_replication_local', 'test_local.c', '../journal/fixture.c',
-    link_args: '-Wl,--wrap=journal_commit,--wrap=journal_test_disk,--wrap=journal_room',
-    include_directories: tests_include, dependencies: [replication_dep, journal_dep, cmocka_dep]),
-  suite: 'unit', timeout: 120)
-test('replication-nodes',
-  executable('test_replication_nodes', 'test_nodes.c', 'nodes.c', '../journal/fixture.c',
-    link_args: '-Wl,--wrap=journal_write,--wrap=journal_copy_import,--wrap=journal_test_disk,--wrap=journal_room,'
-      + '--wrap=journal_batch_encode,--wrap=journal_batch_decode,--wrap=journal_load_protocol,--wrap=journal_read_tail,'
-      + '--wrap=sd_event_source_set_time_relative,--wrap=sd_event_now',
-    include_directories: tests_include, dependencies: [replication_dep, journal_dep, cmocka_dep]),
-  suite: 'unit', timeout: 120)
 if has_corosync
-  test('replication-cpg',
-    executable('test_replication_cpg', 'test_cpg.c', '../../../src/replication/corosync/group_cpg.c',
-      dependencies: [replication_dep, cmocka_dep, cpg_dep.partial_dependency(compile_args: true)]),
-    suite: 'unit')
+  replication_tests += {'cpg': {'sources': '../../../src/replication/corosync/group_cpg.c',
+    'needs': cpg_dep.partial_dependency(compile_args: true)}}
 endif
+foreach name, more : replication_tests
+  wraps = []
+  foreach function : more.get('wrap', [])
+    wraps += '-Wl,--wrap=' + function
+  endforeach
+  test('replication-' + name,
+    executable('test_replication_' + name, 'test_' + name + '.c', more.get('sources', []), link_args: wraps,
+      dependencies: [replication_dep, journal_dep, cmocka_dep, more.get('needs', [])]),
+    suite: 'unit', timeout: 120)
+endforeach

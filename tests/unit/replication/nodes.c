@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: MIT */
 #include "nodes.h"
 
-#include <pthread.h>
 #include <sys/eventfd.h>
 #include <time.h>
 
 #include "base/macro.h"
 #include "journal/entries.h"
 #include "replication/corosync/internal.h"
+#include "support/frozen_clock.h"
 #include "support/test.h"
+#include "support/wrap.h"
 #include "unit/journal/fixture.h"
+
+#define SHORT_TIMER_MS 200
+#define LARGE_BATCH_SIZE (32u << 10)
 
 struct test_node nodes[MAX_NODES];
 size_t configured_count;
-int64_t clock_shift_usec;
 static sd_event *loop;
 static struct test_node *starting;
 
@@ -153,12 +156,11 @@ static uint32_t group_self(const struct group *handle)
 static int group_configured(struct group *g, struct group_node *all, size_t max)
 {
     const int error = ((struct test_group *)g)->node->configuration_error;
-    (void)max;
     if (error)
         return error;
-    for (size_t i = 0; i < configured_count; i++) {
-        all[i].id = nodes[i].id;
-        snprintf(all[i].name, sizeof(all[i].name), "node%u", nodes[i].id);
+    for (uint32_t i = 0; i < MIN(configured_count, max); i++) {
+        all[i].id = i + 1;
+        snprintf(all[i].name, sizeof(all[i].name), "node%u", i + 1);
     }
     return (int)configured_count;
 }
@@ -228,16 +230,11 @@ void node_inject(struct test_node *to, const struct test_node *from, const struc
     deliver_locking(to, &d);
 }
 
-/* ---- disks and timers: the linker redirects these functions ---- */
-
-#define WRAP(type, name, ...)                                                                      \
-    type __real_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__)
+/* ---- the disks ---- */
 
 static struct test_node *node_of_journal(const struct journal *j)
 {
-    static struct test_node none;
+    static struct test_node none = {.disk = PTHREAD_MUTEX_INITIALIZER};
     struct test_node *found = &none;
     pthread_mutex_lock(&lock);
     for (size_t i = 0; i < MAX_NODES; i++)
@@ -249,7 +246,10 @@ static struct test_node *node_of_journal(const struct journal *j)
 
 WRAP(int, journal_write, struct journal *j, const struct journal_write *w)
 {
-    const int error = node_of_journal(j)->write_error;
+    struct test_node *n = node_of_journal(j);
+    pthread_mutex_lock(&n->disk);
+    pthread_mutex_unlock(&n->disk);
+    const int error = n->write_error;
     return error ? error : __real_journal_write(j, w);
 }
 
@@ -258,6 +258,12 @@ WRAP(int, journal_copy_import, struct journal *j, const void *part, size_t size)
     const int error = atomic_exchange(&node_of_journal(j)->import_error, 0);
     node_of_journal(j)->copied += size;
     return error ? error : __real_journal_copy_import(j, part, size);
+}
+
+WRAP(int, journal_make_room, struct journal *j)
+{
+    const int error = atomic_exchange(&node_of_journal(j)->room_error, 0);
+    return error ? error : __real_journal_make_room(j);
 }
 
 WRAP(int, journal_test_disk, struct journal *j)
@@ -272,6 +278,7 @@ WRAP(enum journal_room, journal_room, const struct journal *j)
 }
 
 const char *failing_function;
+int failing_error;
 
 static bool must_fail(const char *function)
 {
@@ -283,75 +290,26 @@ static bool must_fail(const char *function)
 
 WRAP(int, journal_batch_encode, const struct journal_batch *b, struct buffer *out)
 {
-    return must_fail("journal_batch_encode") ? -ENOMEM : __real_journal_batch_encode(b, out);
+    return must_fail("journal_batch_encode") ? failing_error : __real_journal_batch_encode(b, out);
 }
 
 WRAP(int, journal_batch_decode, const void *data, size_t size, struct journal_batch *ret)
 {
-    return must_fail("journal_batch_decode") ? -ENOMEM
+    return must_fail("journal_batch_decode") ? failing_error
                                              : __real_journal_batch_decode(data, size, ret);
 }
 
 WRAP(int, journal_load_protocol, struct journal *j, journal_each_row each, void *context)
 {
-    return must_fail("journal_load_protocol") ? -EIO
+    return must_fail("journal_load_protocol") ? failing_error
                                               : __real_journal_load_protocol(j, each, context);
 }
 
 WRAP(int, journal_read_tail, struct journal *j,
      int (*each)(void *, uint64_t, const void *, size_t, const void *, size_t), void *context)
 {
-    return must_fail("journal_read_tail") ? -EIO : __real_journal_read_tail(j, each, context);
-}
-
-WRAP(int, sd_event_now, sd_event *e, clockid_t clock, uint64_t *ret)
-{
-    const int r = __real_sd_event_now(e, clock, ret);
-    *ret += (uint64_t)clock_shift_usec;
-    return r;
-}
-
-static struct parked_timer {
-    sd_event_source *source;
-    uint64_t usec;
-} parked[64];
-
-WRAP(int, sd_event_source_set_time_relative, sd_event_source *source, uint64_t usec)
-{
-    struct parked_timer *t = parked;
-    if (usec < SECOND)
-        return __real_sd_event_source_set_time_relative(source, usec);
-    while (t->source && t->source != source)
-        t++;
-    assert_true(t < parked + ARRAY_SIZE(parked) - 1);
-    *t = (struct parked_timer){t->source ? source : sd_event_source_ref(source), usec};
-    return sd_event_source_set_time(source, UINT64_MAX);
-}
-
-static struct parked_timer *find_timer(const struct test_node *n, uint64_t usec)
-{
-    for (struct parked_timer *t = parked; t->source; t++)
-        if (t->usec == usec && sd_event_source_get_userdata(t->source) == n->r &&
-            sd_event_source_get_enabled(t->source, NULL) > 0)
-            return t;
-    return NULL;
-}
-
-bool node_has_timer(const struct test_node *n, uint64_t usec)
-{
-    return find_timer(n, usec);
-}
-
-void node_expire(struct test_node *n, uint64_t usec)
-{
-    AWAIT(find_timer(n, usec) &&
-          !has_running_job(corosync_of(n->r))); /* a job would delay the retry */
-    for (struct parked_timer *t; (t = find_timer(n, usec));) {
-        t->usec = 0;
-        sd_event_source_set_time(t->source, 1);
-    }
-    for (struct parked_timer *t = parked; t->source; t++)
-        AWAIT(t->usec != 0 || sd_event_source_get_enabled(t->source, NULL) == 0);
+    return must_fail("journal_read_tail") ? failing_error
+                                          : __real_journal_read_tail(j, each, context);
 }
 
 /* ---- the service ---- */
@@ -394,7 +352,7 @@ static void on_committed(void *context, const struct journal_batch *b)
         return;
     assert_int_equal(b->first_revision, n->revision + 1);
     n->revision = b->last_revision;
-    if (b->changes.size > 100000) /* readers that it overruns find it in the journal */
+    if (b->changes.size >= LARGE_BATCH_SIZE) /* readers that it overruns find it in the journal */
         assert_true(node_applied_revision(n) >= n->revision);
 }
 
@@ -427,7 +385,7 @@ static void on_gone(void *context, const char *name)
 
 static void on_met(void *context, uint32_t node)
 {
-    ((struct test_node *)context)->met |= 1u << node;
+    ((struct test_node *)context)->met |= node <= MAX_NODES ? 1u << node : 0;
 }
 
 static void on_serve(void *context, uint64_t number, const void *question, size_t size)
@@ -505,18 +463,55 @@ static void store_batch(struct test_node *n)
     n->r->methods->store(n->r, &n->batch, false);
 }
 
-void nodes_run_once(void)
+/* Handles one event, for which it waits this long, and acts as each service. Returns whether there was anything to do. */
+static bool run_event(uint64_t usec)
 {
-    assert_true(sd_event_run(loop, 100000) >= 0);
+    int handled = sd_event_run(loop, usec);
+    assert_true(handled >= 0);
     for (struct test_node *n = nodes; n < nodes + MAX_NODES; n++) {
         if (n->must_restart) {
             node_stop(n);
             node_start(n);
             n->restarts++;
+            handled++;
         }
-        if (n->leads && !n->is_storing && n->r->methods->has_answers(n->r))
+        if (n->leads && !n->is_storing && n->r->methods->has_answers(n->r)) {
             store_batch(n);
+            handled++;
+        }
     }
+    return handled > 0;
+}
+
+static bool is_any_node_writing(void)
+{
+    for (struct test_node *n = nodes; n < nodes + MAX_NODES; n++)
+        if (n->r && has_running_job(corosync_of(n->r)))
+            return true;
+    return false;
+}
+
+/* No time passes during a write, so that the speed of the disk does not decide when a timer is due. */
+void nodes_run_once(void)
+{
+    if (run_event(0))
+        return;
+    if (!is_any_node_writing() && clock_next_timer_ms() <= SHORT_TIMER_MS)
+        clock_run_ms(clock_next_timer_ms());
+    else
+        run_event(100000);
+}
+
+void nodes_settle(void)
+{
+    while (run_event(is_any_node_writing() ? UINT64_MAX : 0) || is_any_node_writing())
+        ;
+}
+
+void nodes_pass_ms(uint64_t ms)
+{
+    nodes_settle();
+    clock_run_ms(ms);
 }
 
 /* ---- for the tests ---- */
@@ -547,7 +542,8 @@ static struct test_node *find_leader(void)
         snprintf(voter, sizeof(voter), "\"node%u\",\"state\":\"voter\",\"behind\":0", n->id);
         if (n->r && n->side == 0 &&
             (!n->group || n->group->first || !node_describes(leader, voter) || n->away[0] ||
-             node_has_timer(n, SECOND) ||
+             is_out_of_group(corosync_of(n->r)) ||
+             corosync_of(n->r)->leader.leadership != LEADER_KNOWN ||
              corosync_of(n->r)->history != corosync_of(leader->r)->history ||
              n->revision != leader->revision))
             return NULL;
@@ -618,11 +614,10 @@ int nodes_setup(void **state)
 {
     scratch_setup(state);
     const struct scratch *s = *state;
-    memset(nodes, 0, sizeof(nodes));
-    clock_shift_usec = 0;
     failing_function = NULL;
+    failing_error = -EIO;
     for (uint32_t i = 0; i < MAX_NODES; i++) {
-        nodes[i].id = i + 1;
+        nodes[i] = (struct test_node){.id = i + 1, .disk = PTHREAD_MUTEX_INITIALIZER};
         snprintf(nodes[i].path, sizeof(nodes[i].path), "%s/%u.db", s->folder, i + 1);
     }
     return MIN(sd_event_new(&loop), 0);
@@ -632,8 +627,7 @@ int nodes_teardown(void **state)
 {
     for (size_t i = 0; i < MAX_NODES; i++)
         node_stop(&nodes[i]);
-    for (struct parked_timer *t = parked; t->source; t++)
-        t->source = sd_event_source_unref(t->source);
+    assert_int_equal(clock_count_timers(), 0);
     sd_event_unref(loop);
     return scratch_teardown(state);
 }

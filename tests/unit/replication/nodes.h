@@ -2,15 +2,15 @@
 #ifndef TESTS_UNIT_REPLICATION_NODES_H
 #define TESTS_UNIT_REPLICATION_NODES_H
 
+#include <pthread.h>
 #include <stdatomic.h>
 
 #include "replication/replication.h"
 
-/* Runs the replications of several nodes in one process, on real journals. The test is their group and their service. Timers
- * of a second or more do not expire until the test says so. */
+/* Runs the replications of several nodes in one process, on real journals. The test is their group and their service.
+ * The clock is frozen. AWAIT() advances it only to timers of a fraction of a second, and nodes_pass_ms() to the others. */
 
 #define MAX_NODES 3
-#define SECOND 1000000u
 
 struct test_node {
     uint32_t id;
@@ -26,8 +26,9 @@ struct test_node {
     atomic_size_t sent_size; /* size of its last message that was no ACK */
 
     /* The test causes these faults. */
-    atomic_int write_error, test_error, import_error, send_error;
+    atomic_int write_error, room_error, test_error, import_error, send_error;
     atomic_bool is_full;
+    pthread_mutex_t disk;    /* a write waits while the test holds it */
     int join_error;          /* the next join fails with it */
     bool lacks_corosync;     /* all joins do */
     int configuration_error; /* corosync.conf cannot be read */
@@ -66,9 +67,10 @@ struct test_request {
 
 extern struct test_node nodes[MAX_NODES];
 extern size_t configured_count;
-/* The next call of this function of the journal on the loop's thread fails, on any node. It is NULL afterwards. */
+/* The next call of this function of the journal on the loop's thread fails with failing_error, on any node. It is NULL
+ * afterwards. */
 extern const char *failing_function;
-extern int64_t clock_shift_usec; /* is added to the time that the nodes read */
+extern int failing_error;
 
 int nodes_setup(void **state);
 int nodes_teardown(void **state);
@@ -85,9 +87,10 @@ void nodes_run_once(void);
 #define AWAIT(condition)                                                                           \
     for (time_t end_ = time(NULL) + 20; !(condition); nodes_run_once())                            \
     assert_true(time(NULL) < end_)
-/* Returns whether the node has a timer with this delay. node_expire() waits for one, and runs all such timers. */
-bool node_has_timer(const struct test_node *n, uint64_t usec);
-void node_expire(struct test_node *n, uint64_t usec);
+/* Runs until no message is on its way and no journal is being written. No time passes. */
+void nodes_settle(void);
+/* Lets the nodes settle, and then advances the clock. */
+void nodes_pass_ms(uint64_t ms);
 
 /* Asks for a change of `size` bytes. Returns as replication_methods.request. */
 uint32_t node_request(struct test_node *n, uint32_t size, struct test_request *q);

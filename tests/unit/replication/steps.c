@@ -34,10 +34,32 @@ struct voters voters_of(size_t count)
     return v;
 }
 
+static void stop(struct node *n)
+{
+    replica_destroy(n->replica);
+    for (size_t i = 0; i < n->sent_count; i++)
+        buffer_fini(&n->sent[i]);
+    *n = (struct node){0};
+}
+
+int node_setup(void **state)
+{
+    static struct node n;
+    *state = &n;
+    return 0;
+}
+
+int node_teardown(void **state)
+{
+    stop(*state);
+    return 0;
+}
+
 void start_with_disk(struct node *n, struct replica_disk *disk)
 {
     const struct replica_host host = {
         .send = on_send, .write = on_write, .commit = on_commit, .context = n};
+    stop(n);
     n->published = disk->published;
     assert_int_equal(replica_create(&host, 1, disk, &n->replica), 0);
 }
@@ -53,13 +75,6 @@ void start(struct node *n, size_t voters)
     }
     start_with_disk(n, &disk);
     replica_set_configured(n->replica, configured, voters > 0 ? 4 : 3);
-}
-
-void stop(struct node *n)
-{
-    replica_destroy(n->replica);
-    for (size_t i = 0; i < n->sent_count; i++)
-        buffer_fini(&n->sent[i]);
 }
 
 void meet(struct node *n, const uint32_t *nodes)
@@ -92,41 +107,55 @@ void finish_write(struct node *n)
     assert_int_equal(replica_written(n->replica, false), 0);
 }
 
-void say(struct node *n, uint32_t from, const struct message *m)
+int tell(struct node *n, uint32_t from, struct message m)
 {
-    struct buffer b = {0};
-    assert_int_equal(message_encode(m, &b), 0);
-    assert_int_equal(replica_message(n->replica, from, b.data, b.size), 0);
-    buffer_fini(&b);
+    _cleanup_(buffer_fini) struct buffer b = {0};
+    assert_int_equal(message_encode(&m, &b), 0);
+    return replica_message(n->replica, from, b.data, b.size);
 }
 
-void say_state(struct node *n, uint32_t from, uint64_t number, size_t voters)
+void say(struct node *n, uint32_t from, struct message m)
+{
+    assert_int_equal(tell(n, from, m), 0);
+}
+
+struct message state_of(uint32_t node, uint64_t number, size_t voters)
 {
     struct message m = {.type = MESSAGE_STATE,
                         .epoch = voters ? EPOCH : 0,
                         .followed = voters ? EPOCH : 0,
                         .number = number,
-                        .journal = from + 10,
-                        .history = voters ? HISTORY : HISTORY + from,
+                        .journal = node + 10,
+                        .history = voters ? HISTORY : HISTORY + node,
                         .format = 1,
                         .formed = voters > 0,
-                        .can_lead = from == 1,
+                        .can_lead = node == 1,
                         .voters = voters_of(voters ? voters : 3)};
     for (size_t i = 0; !voters && i < m.voters.count; i++)
         m.voters.items[i].journal = 0;
-    say(n, from, &m);
+    return m;
+}
+
+void say_state(struct node *n, uint32_t from, uint64_t number, size_t voters)
+{
+    say(n, from, state_of(from, number, voters));
+}
+
+void say_promise(struct node *n, uint32_t from, uint64_t epoch)
+{
+    say(n, from, (struct message){.type = MESSAGE_PROMISE, .epoch = epoch});
 }
 
 void say_ack(struct node *n, uint32_t from, uint64_t epoch, uint64_t number)
 {
-    say(n, from, &(struct message){.type = MESSAGE_ACK, .epoch = epoch, .number = number});
+    say(n, from, (struct message){.type = MESSAGE_ACK, .epoch = epoch, .number = number});
 }
 
-uint64_t epoch_of(const struct node *n)
+struct replica_info info_of(const struct node *n)
 {
     struct replica_info info;
     replica_get_info(n->replica, &info);
-    return info.epoch;
+    return info;
 }
 
 void begin_to_lead(struct node *n)
@@ -134,12 +163,12 @@ void begin_to_lead(struct node *n)
     hear_itself(n);
     const uint64_t epoch = n->write->promised;
     finish_write(n);
-    say(n, 2, &(struct message){.type = MESSAGE_PROMISE, .epoch = epoch});
+    say_promise(n, 2, epoch);
     hear_itself(n);
     assert_int_equal(n->write->followed, epoch);
     finish_write(n);
     hear_itself(n);
-    assert_int_equal(epoch_of(n), epoch);
+    assert_int_equal(info_of(n).epoch, epoch);
 }
 
 void write_entry(struct node *n)

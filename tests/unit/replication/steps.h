@@ -20,12 +20,16 @@ struct node {
     struct voters voters; /* of the last published entry */
 };
 
+/* A test whose *state is a node that has not started. */
+#define NODE_TEST(f) cmocka_unit_test_setup_teardown(f, node_setup, node_teardown)
+int node_setup(void **state);
+int node_teardown(void **state);
+
 /* Journals have the number of their node and 10. */
 struct voters voters_of(size_t count);
-/* Node 1 of a cluster with so many voters; 0: it has been in no cluster yet. */
+/* Starts node 1 anew, in a cluster with this many voters. With 0 it has been in no cluster yet. */
 void start(struct node *n, size_t voters);
 void start_with_disk(struct node *n, struct replica_disk *disk);
-void stop(struct node *n);
 /* The group has these members, 0 at the end. */
 void meet(struct node *n, const uint32_t *nodes);
 #define MEET(n, ...) meet(n, (const uint32_t[]){__VA_ARGS__, 0})
@@ -33,11 +37,15 @@ bool hear_one(struct node *n);
 /* Its own messages come back, also those that it sends meanwhile. */
 void hear_itself(struct node *n);
 void finish_write(struct node *n);
-void say(struct node *n, uint32_t from, const struct message *m);
-/* Describes another node's journal, which has as much as this one's, or less. */
+/* Delivers a message. Returns the replica's result, which say() expects to be 0. */
+int tell(struct node *n, uint32_t from, struct message m);
+void say(struct node *n, uint32_t from, struct message m);
+/* Returns the STATE of a node whose journal has this last entry. Without voters it has been in no cluster yet. */
+struct message state_of(uint32_t node, uint64_t number, size_t voters);
 void say_state(struct node *n, uint32_t from, uint64_t number, size_t voters);
+void say_promise(struct node *n, uint32_t from, uint64_t epoch);
 void say_ack(struct node *n, uint32_t from, uint64_t epoch, uint64_t number);
-uint64_t epoch_of(const struct node *n);
+struct replica_info info_of(const struct node *n);
 /* From the STATEs on: node 1 and node 2 promise, and node 1 leads. */
 void begin_to_lead(struct node *n);
 /* An entry gets as far as this node's journal; the others have not acknowledged it. */

@@ -9,7 +9,7 @@
 #include "support/test.h"
 
 /* Checks the module for Corosync with the answers that real nodes rarely give. The test is libcpg and libcmap.
- * test_group.py uses real nodes. */
+ * tests/cluster/test_corosync_group.py uses real nodes. */
 
 #define HANDLE 5
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "replication/corosync/internal.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
 /* Checks what a node tells the administrator in each state, and which decisions it accepts. The test sets the state. */
 
@@ -13,18 +14,13 @@ static struct replica_info info;
 static int end, history_error;
 static unsigned histories;
 
-/* The linker's option --wrap leads the calls here. */
-#define WRAP(type, name, ...)                                                                      \
-    type __wrap_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__)
-
 WRAP(void, replica_get_info, const struct replica *r, struct replica_info *ret)
 {
     assert_non_null(r);
     *ret = info;
 }
 
-WRAP(uint64_t, journal_last_revision, const struct journal *j)
+WRAP(uint64_t, journal_last_revision, struct journal *j)
 {
     (void)j;
     return 42;

@@ -10,13 +10,6 @@
 
 static struct node n;
 
-static int tell(uint32_t from, struct message m)
-{
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    assert_int_equal(message_encode(&m, &b), 0);
-    return replica_message(n.replica, from, b.data, b.size);
-}
-
 static struct entry entry_of(uint64_t epoch, struct entry *next)
 {
     return (struct entry){.next = next, .head = {epoch, 1, voters_of(3)}};
@@ -24,24 +17,25 @@ static struct entry entry_of(uint64_t epoch, struct entry *next)
 
 static int tell_follow(uint32_t from, uint64_t epoch, uint64_t after, struct entry *entries)
 {
-    return tell(from, (struct message){.type = MESSAGE_FOLLOW,
-                                       .epoch = epoch,
-                                       .number = after,
-                                       .followed = EPOCH,
-                                       .format = 1,
-                                       .entries = entries});
+    return tell(&n, from,
+                (struct message){.type = MESSAGE_FOLLOW,
+                                 .epoch = epoch,
+                                 .number = after,
+                                 .followed = EPOCH,
+                                 .format = 1,
+                                 .entries = entries});
 }
 
 static int tell_entry(uint32_t from, uint64_t epoch, uint64_t after, struct entry *e)
 {
-    return tell(from, (struct message){
-                          .type = MESSAGE_ENTRY, .epoch = epoch, .number = after, .entries = e});
+    return tell(
+        &n, from,
+        (struct message){.type = MESSAGE_ENTRY, .epoch = epoch, .number = after, .entries = e});
 }
 
 /* Starts with two pending entries after the published ones. */
 static int set_up(void **state)
 {
-    struct entry **end;
     struct replica_disk disk = {.journal = 11,
                                 .history = HISTORY,
                                 .promised = EPOCH,
@@ -49,22 +43,14 @@ static int set_up(void **state)
                                 .published = PUBLISHED,
                                 .revision = 77,
                                 .head = {EPOCH - 1, 1, voters_of(2)}};
-    (void)state;
-    end = &disk.pending;
+    struct entry **end = &disk.pending;
+    *state = &n;
     for (uint64_t i = 1; i <= 2; i++, end = &(*end)->next) {
         *end = malloc(sizeof(**end));
         **end = entry_of(EPOCH, NULL);
         (*end)->number = PUBLISHED + i;
     }
-    n = (struct node){0};
     start_with_disk(&n, &disk);
-    return 0;
-}
-
-static int tear_down(void **state)
-{
-    (void)state;
-    stop(&n);
     return 0;
 }
 
@@ -80,14 +66,13 @@ static void elect_node_2(void)
 static void begin_epoch_of_node_2(void)
 {
     elect_node_2();
-    say(&n, 2, &(struct message){.type = MESSAGE_PROMISE, .epoch = NEW_EPOCH});
+    say_promise(&n, 2, NEW_EPOCH);
 }
 
 static void assert_info(const char *expected)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
-    struct replica_info i;
-    replica_get_info(n.replica, &i);
+    const struct replica_info i = info_of(&n);
     buffer_printf(
         &text, "primary %u in %d, %d of %d, promised %d, format %u, %zu voters:", i.primary,
         (int)i.epoch, (int)i.published, (int)i.number, (int)i.promised, i.format, i.voter_count);
@@ -138,14 +123,13 @@ static void test_only_the_primary_is_followed(void **state)
     struct entry e = entry_of(NEW_EPOCH, NULL);
     (void)state;
     elect_node_2();
-    say(&n, 3,
-        &(struct message){.type = MESSAGE_PROMISE, .epoch = NEW_EPOCH}); /* before its STATE */
-    say(&n, 2, &(struct message){.type = MESSAGE_PROMISE, .epoch = EPOCH});
+    say_promise(&n, 3, NEW_EPOCH); /* before its STATE */
+    say_promise(&n, 2, EPOCH);
     say_state(&n, 4, 0, 0); /* no member */
     say_state(&n, 2, 0, 3); /* its first STATE counts */
     assert_int_equal(tell_follow(2, NEW_EPOCH, PUBLISHED, NULL),
                      0); /* before a majority has promised */
-    say(&n, 2, &(struct message){.type = MESSAGE_PROMISE, .epoch = NEW_EPOCH});
+    say_promise(&n, 2, NEW_EPOCH);
     say_ack(&n, 2, NEW_EPOCH, 1);
     assert_int_equal(tell_entry(2, NEW_EPOCH, 0, &e), 0);
     assert_int_equal(tell_follow(3, NEW_EPOCH, PUBLISHED, NULL), 0);
@@ -169,7 +153,7 @@ static void test_only_the_primary_is_followed(void **state)
     hear_itself(&n);
     say_ack(&n, 2, NEW_EPOCH, PUBLISHED + 1);
     say(&n, 3,
-        &(struct message){
+        (struct message){
             .type = MESSAGE_STATE, .journal = 33, .history = 1, .number = 2, .formed = true});
     assert_info("primary 2 in 4, 6 of 6, promised 4, format 1, 3 voters: 1vmk@6 2vmk@6 3mko@2");
     MEET(&n, 1, 4);
@@ -183,9 +167,10 @@ static void test_newer_formats_are_refused(void **state)
     newer.head.format = REPLICATION_FORMAT + 1;
     begin_epoch_of_node_2();
     assert_int_equal(tell_follow(2, NEW_EPOCH, PUBLISHED, &first), -EPROTONOSUPPORT);
-    assert_int_equal(tell(2, (struct message){.type = MESSAGE_FOLLOW,
-                                              .epoch = NEW_EPOCH,
-                                              .format = REPLICATION_FORMAT + 1}),
+    assert_int_equal(tell(&n, 2,
+                          (struct message){.type = MESSAGE_FOLLOW,
+                                           .epoch = NEW_EPOCH,
+                                           .format = REPLICATION_FORMAT + 1}),
                      -EPROTONOSUPPORT);
     assert_null(n.write);
 }
@@ -208,12 +193,13 @@ static void test_other_entry_needs_a_copy(void **state)
     struct entry e = entry_of(NEW_EPOCH, NULL);
     (void)state;
     begin_epoch_of_node_2();
-    assert_int_equal(tell(2, (struct message){.type = MESSAGE_FOLLOW,
-                                              .epoch = NEW_EPOCH,
-                                              .format = 1,
-                                              .number = PUBLISHED + 1,
-                                              .followed = EPOCH - 1,
-                                              .entries = &e}),
+    assert_int_equal(tell(&n, 2,
+                          (struct message){.type = MESSAGE_FOLLOW,
+                                           .epoch = NEW_EPOCH,
+                                           .format = 1,
+                                           .number = PUBLISHED + 1,
+                                           .followed = EPOCH - 1,
+                                           .entries = &e}),
                      0);
     assert_true(n.published == PUBLISHED && !n.write && replica_needs_copy(n.replica));
     replica_hold(n.replica);
@@ -297,7 +283,7 @@ static void test_limits_of_messages(void **state)
 
 int main(void)
 {
-#define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
+#define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, node_teardown)
     const struct CMUnitTest tests[] = {
         CASE(test_state_has_the_pending_entries), CASE(test_pending_entries_are_replaced),
         CASE(test_only_the_primary_is_followed),  CASE(test_newer_formats_are_refused),

@@ -2,6 +2,7 @@
 #include "base/macro.h"
 #include "replication/replication.h"
 #include "support/test.h"
+#include "support/wrap.h"
 #include "unit/journal/fixture.h"
 
 /* Checks what the service of a single node sees of replication.h. */
@@ -28,12 +29,6 @@ static struct {
     bool seeks_room, is_full;
     int commit_error, test_error;
 } the;
-
-/* The linker's option --wrap leads the calls here. */
-#define WRAP(type, name, ...)                                                                      \
-    type __real_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__)
 
 WRAP(int, journal_commit, struct journal *j, const struct journal_batch *b)
 {
@@ -120,6 +115,12 @@ static void run_loop(void)
     assert_true(sd_event_run(the.loop, PATIENCE_USEC) > 0);
 }
 
+static void await_stored(void)
+{
+    while (the.is_storing)
+        run_loop();
+}
+
 static void answers_come_with_their_batch(void **state)
 {
     (void)state;
@@ -129,8 +130,7 @@ static void answers_come_with_their_batch(void **state)
     the.r->methods->answer(the.r, 0, 99, NULL); /* the engine's own request */
     the.r->methods->answer(the.r, late->number, 12, NULL);
     assert_int_equal(first->code, 0);
-    while (the.is_storing)
-        run_loop();
+    await_stored();
     assert_true(first->code == 11 && first->has_reason && late->code == 0);
     assert_true(the.r->methods->has_answers(the.r));
     store_changes(0, 0);
@@ -187,8 +187,7 @@ static void a_failed_commit_fails_its_requests(void **state)
         the.seeks_room = cases[i].seeks_room;
         the.is_full = i % 2;
         store_changes(1, 1);
-        while (the.is_storing)
-            run_loop();
+        await_stored();
         assert_int_equal(q->error, cases[i].error);
         assert_int_equal(q->code, cases[i].error ? 0 : 11);
         assert_int_equal(the.result < 0, cases[i].error != 0);
@@ -220,8 +219,7 @@ static void a_batch_with_only_a_row_is_stored(void **state)
     the.is_storing = true;
     the.r->methods->store(the.r, &the.batch, false);
     assert_true(the.is_storing);
-    while (the.is_storing)
-        run_loop();
+    await_stored();
     assert_int_equal(the.result, 0);
 }
 

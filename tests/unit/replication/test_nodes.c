@@ -5,6 +5,7 @@
 #include "journal/entries.h"
 #include "nodes.h"
 #include "replication/corosync/internal.h"
+#include "support/frozen_clock.h"
 #include "support/test.h"
 #include "unit/journal/fixture.h"
 
@@ -13,6 +14,7 @@
 
 #define RECOVER_DO_IT 1u
 #define RECOVER_JOIN 2u
+#define SECOND 1000u
 
 static struct test_request first, second, third;
 
@@ -42,6 +44,32 @@ static void assert_needed(struct test_node *leader, uint32_t node, const char *p
         assert_null(text);
 }
 
+/* The service learns why there is no leader after a second. */
+static void assert_away(const struct test_node *n, const char *part)
+{
+    nodes_pass_ms(SECOND);
+    assert_contains(n->away, part);
+}
+
+/* Makes a node leave the group, by a message that has only its type. */
+static void interrupt(struct test_node *n)
+{
+    _cleanup_(buffer_fini) struct buffer damaged = {0};
+    buffer_append_u32(&damaged, MESSAGE_ENTRY);
+    node_inject(n, node_after(n), &damaged);
+    AWAIT(!n->group);
+}
+
+/* Checks that a node which has just left joins again after exactly this time. */
+static void assert_return(struct test_node *n, unsigned seconds)
+{
+    const unsigned joins = n->joins;
+    nodes_pass_ms(seconds * SECOND - 1);
+    assert_int_equal(n->joins, joins);
+    nodes_pass_ms(1);
+    assert_int_equal(n->joins, joins + 1);
+}
+
 /* ---- requests ---- */
 
 static void each_node_publishes_before_it_answers(void **state)
@@ -63,14 +91,23 @@ static void each_node_publishes_before_it_answers(void **state)
 }
 
 /* A backup and readers that are behind see only the journal's tables. */
-static void an_idle_node_applies_its_last_entry(void **state)
+static void entries_are_applied_after_64_others_or_20_ms(void **state)
 {
     struct test_node *n = nodes_start(1);
     (void)state;
-    for (uint64_t i = 1; i <= 3; i++) {
-        node_write(n, 10);
-        AWAIT(node_applied_revision(n) == i);
+    nodes_pass_ms(SECOND);
+    nodes_settle();
+    for (uint64_t i = 1; i <= 65; i++) {
+        node_request(n, 10, &first);
+        nodes_settle();
+        assert_true(first.is_answered);
+        assert_int_equal(node_applied_revision(n), i <= 64 ? 0 : 64);
     }
+    assert_true(clock_has_timer(20));
+    AWAIT(node_applied_revision(n) == 65);
+    node_write(n, 10);
+    assert_int_equal(node_applied_revision(n), 65);
+    AWAIT(node_applied_revision(n) == 66);
 }
 
 static void an_answer_waits_for_its_own_batch(void **state)
@@ -118,7 +155,7 @@ static void large_batches_arrive_although_the_group_is_busy(void **state)
     (void)state;
     leader->send_error = -EAGAIN;
     node_write(node_after(leader), 1100000);
-    node_write(leader, 300000);
+    node_write(leader, 33000);
     assert_ptr_equal(nodes_await_leader(), leader);
     assert_int_equal(leader->joins, joins);
     leader->send_error = -ENOTCONN; /* the others must not see a gap */
@@ -167,19 +204,19 @@ static void requests_wait_for_a_leader_and_then_fail(void **state)
     AWAIT(!n->leads);
     assert_int_equal(node_request(n, 10, &first), 0);
     assert_recover(n, 0, ERR_INVALID_STATE, "has a leader");
-    node_expire(n, SECOND);
-    assert_contains(n->away, "because a majority of the nodes");
+    assert_away(n, "because a majority of the nodes");
     assert_true(node_describes(n, "\"leader\":\"\",\"away\":\"this node waits for node"));
     assert_int_equal(node_request(n, 10, &second), ERR_CLUSTER_NODE_NOT_READY);
     assert_false(first.has_failed);
-    node_expire(n, 9 * SECOND);
+    nodes_pass_ms(9 * SECOND);
     assert_true(first.has_failed);
     assert_int_equal(first.code, ERR_RPC_S_CALL_FAILED);
     assert_string_equal(first.reason, n->away);
     assert_int_equal(n->loads, loads + 1); /* its model may have had uncommitted changes */
     node_move(n, 0);
     nodes_await_leader();
-    assert_false(node_has_timer(n, 9 * SECOND));
+    nodes_pass_ms(20);
+    assert_int_equal(clock_next_timer_ms(), UINT64_MAX);
     node_write(n, 10);
     assert_int_equal(n->revision, 1);
 }
@@ -191,8 +228,7 @@ static void the_survivor_of_two_continues_after_fencing(void **state)
     assert_needed(n, other->id, "its clusportd still runs");
     node_write(n, 10);
     node_move(other, 1);
-    node_expire(n, SECOND);
-    assert_contains(n->away, "to come back or to be fenced");
+    assert_away(n, "to come back or to be fenced");
     n->r->methods->fenced(n->r, other->id, true);
     assert_ptr_equal(nodes_await_leader(), n);
     node_write(n, 10);
@@ -209,7 +245,7 @@ static void the_survivor_of_two_continues_if_corosync_has_the_other(void **state
     (void)state;
     node_write(n, 10);
     node_move(node_after(n), 1);
-    node_expire(n, SECOND);
+    nodes_pass_ms(SECOND);
     node_report_ring(n);
     assert_ptr_equal(nodes_await_leader(), n);
 }
@@ -256,42 +292,77 @@ static void a_node_with_a_failing_disk_returns_ever_later(void **state)
     node_write(leader, 10);
     AWAIT(!n->group);
     const unsigned joins = n->joins;
-    node_expire(n, SECOND);
-    assert_contains(n->away, "the disk of this node");
+    assert_away(n, "the disk of this node");
     n->test_error = 0;
     n->is_full = true;
-    node_expire(n, SECOND);
-    assert_true(node_has_timer(n, SECOND));
+    nodes_pass_ms(SECOND);
     assert_int_equal(n->joins, joins);
     n->is_full = false;
-    static const unsigned seconds[] = {1, 2, 4, 8, 16, 16};
-    for (size_t i = 0; i < ARRAY_SIZE(seconds); i++) {
-        node_expire(n, seconds[i] * SECOND);
-        AWAIT(n->joins == joins + i + 1 && !n->group);
+    nodes_pass_ms(SECOND);
+    for (unsigned seconds = 2; seconds <= 32; seconds *= 2) {
+        AWAIT(!n->group);
+        assert_return(n, MIN(seconds, 16u));
     }
+    AWAIT(!n->group);
     node_write(leader, 10);
     n->write_error = 0;
-    node_expire(n, 16 * SECOND);
+    nodes_pass_ms(16 * SECOND);
     nodes_await_leader();
     assert_int_equal(n->revision, 2);
     node_move(n, 1);
-    node_expire(n, SECOND);
-    assert_contains(n->away, "waits for");
+    assert_away(n, "waits for");
 }
 
 static void a_node_that_fails_rarely_returns_soon(void **state)
 {
-    struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    _cleanup_(buffer_fini) struct buffer damaged = {0};
+    static const struct {
+        unsigned seconds_between_failures, seconds_out;
+    } cases[] = {{2, 1}, {63, 2}, {63, 4}, {64, 1}, {2, 2}};
+    struct test_node *n = node_after(nodes_start(3));
+    uint64_t failed_us = frozen_clock_us();
     (void)state;
-    buffer_append_u32(&damaged, MESSAGE_ENTRY);
-    for (int i = 0; i < 2; i++) {
-        node_inject(n, node_after(n), &damaged);
-        AWAIT(!n->group);
-        node_expire(n, SECOND);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        failed_us += cases[i].seconds_between_failures * 1000000ull;
+        nodes_pass_ms((failed_us - frozen_clock_us()) / 1000);
+        interrupt(n);
+        assert_return(n, cases[i].seconds_out);
         nodes_await_leader();
-        clock_shift_usec += 65 * (int64_t)SECOND;
     }
+}
+
+/* The node starts over from its journal, which no job may be writing then. */
+static void a_node_returns_only_when_its_disk_is_idle(void **state)
+{
+    struct test_node *leader = nodes_start(3), *n = node_after(leader);
+    (void)state;
+    nodes_settle();
+    pthread_mutex_lock(&n->disk);
+    node_write(leader, 10);
+    interrupt(n);
+    clock_run_ms(SECOND);
+    n->write_error = -EIO; /* a second error does not lengthen the wait */
+    pthread_mutex_unlock(&n->disk);
+    nodes_settle();
+    n->write_error = 0;
+    assert_return(n, 1);
+    assert_int_equal(nodes_await_leader()->revision, 1);
+
+    n->room_error = -ENOSPC;
+    node_write(leader, 10);
+    AWAIT(!n->group);
+}
+
+/* The service of nodes.c checks the order, and that a large batch is applied before it is published. */
+static void a_slow_node_publishes_each_entry_once(void **state)
+{
+    struct test_node *leader = nodes_start(3), *n = node_after(leader);
+    (void)state;
+    nodes_settle();
+    pthread_mutex_lock(&n->disk);
+    for (int i = 0; i < 5; i++)
+        node_write(leader, i == 3 ? 33000 : 10);
+    pthread_mutex_unlock(&n->disk);
+    AWAIT(n->revision == 5);
 }
 
 static void a_node_joins_again_when_corosync_is_back(void **state)
@@ -324,10 +395,28 @@ static void a_node_with_an_old_version_stays_out(void **state)
     journal_close(reader);
     node_inject(n, leader, &out);
     AWAIT(!n->group);
-    node_expire(n, SECOND);
-    assert_contains(n->away, "install the newer version");
-    assert_false(node_has_timer(n, SECOND));
+    assert_away(n, "install the newer version");
+    nodes_pass_ms(60 * SECOND);
+    assert_null(n->group);
     assert_recover(n, RECOVER_JOIN, ERR_INVALID_STATE, "not agreed");
+}
+
+static void a_node_with_a_damaged_or_longer_journal_stays_out(void **state)
+{
+    struct test_node *n = &nodes[0];
+    (void)state;
+    configured_count = 1;
+    for (unsigned is_damaged = 0; is_damaged <= 1; is_damaged++) {
+        failing_function = "journal_read_tail";
+        failing_error = is_damaged ? -EUCLEAN : -ENOTRECOVERABLE;
+        node_start(n);
+        nodes_pass_ms(60 * SECOND);
+        assert_true(!n->group && n->joins == 1 + is_damaged);
+        assert_int_equal(n->fatal_error, is_damaged ? -EUCLEAN : 0);
+        if (!is_damaged)
+            assert_contains(n->away, "has changes that the cluster's lacks");
+        node_stop(n);
+    }
 }
 
 static void a_failed_sync_ends_the_service(void **state)
@@ -342,14 +431,14 @@ static void a_failed_sync_ends_the_service(void **state)
     other->test_error = -ENOTRECOVERABLE;
     node_request(leader, 10, &first);
     AWAIT(!other->group);
-    node_expire(other, SECOND);
+    nodes_pass_ms(SECOND);
     assert_int_equal(other->fatal_error, -ENOTRECOVERABLE);
 }
 
 static void unknown_messages_are_skipped_and_damaged_ones_interrupt(void **state)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    _cleanup_(buffer_fini) struct buffer later = {0}, damaged = {0};
+    _cleanup_(buffer_fini) struct buffer later = {0};
     const unsigned joins = n->joins;
     (void)state;
     buffer_append_u32(&later, 99);
@@ -357,10 +446,8 @@ static void unknown_messages_are_skipped_and_damaged_ones_interrupt(void **state
     node_write(n, 10);
     assert_int_equal(n->joins, joins);
     AWAIT(node_applied_revision(n) == 1);
-    buffer_append_u32(&damaged, MESSAGE_ENTRY);
-    node_inject(n, leader, &damaged);
-    AWAIT(!n->group);
-    node_expire(n, SECOND);
+    interrupt(n);
+    assert_return(n, 1);
     nodes_await_leader();
     node_write(n, 10);
     assert_int_equal(n->revision, 2);
@@ -386,10 +473,24 @@ static void a_refused_copy_is_requested_again(void **state)
     assert_int_equal(n->joins, joins + 1);
     assert_int_equal(n->restarts, restarts);
     node_write(n, 10);
+
+    /* After an error of the disk the node first leaves the group. */
+    for (int has_disk_error = 0; has_disk_error <= 1; has_disk_error++) {
+        node_stop(n);
+        for (int i = 0; i < 2; i++)
+            node_write(nodes_await_leader(), 10);
+        n->import_error = has_disk_error ? -EIO : -EINVAL;
+        node_start(n);
+        if (has_disk_error) {
+            AWAIT(n->import_error == 0 && !n->group);
+            assert_return(n, 1);
+        }
+        nodes_await_leader();
+        assert_int_equal(n->import_error, 0);
+    }
     assert_false(n->r->methods->leave(n->r));
     AWAIT(!n->group);
-    node_expire(n, SECOND);
-    assert_contains(n->away, "Corosync does not run");
+    assert_away(n, "Corosync does not run");
 }
 
 /* A node that returns gets only what it lacks, and does not restart for it. */
@@ -422,7 +523,7 @@ static void a_node_needs_the_configuration_only_once(void **state)
     node_start(n);
     AWAIT(n->joins == 1 && !n->group);
     n->configuration_error = 0;
-    node_expire(n, SECOND);
+    nodes_pass_ms(SECOND);
     nodes_await_leader();
     n->configuration_error = -EIO;
     n->row_type = OBJECT_NODE;
@@ -456,13 +557,13 @@ static void another_node_cannot_claim_the_lead(void **state)
     _cleanup_(buffer_fini) struct buffer leads = {0};
     (void)state;
     node_move(n, 1);
-    node_expire(n, SECOND);
+    nodes_pass_ms(SECOND);
     buffer_append_u32(&leads, MESSAGE_LEADS);
     node_inject(n, n, &leads);
     node_move(n, 1);
-    node_expire(n, 9 * SECOND); /* a change of the members does not begin the wait again */
+    nodes_settle();
+    assert_true(clock_has_timer(9 * SECOND)); /* new members do not begin the wait again */
     assert_int_equal(node_request(n, 10, &first), ERR_CLUSTER_NODE_NOT_READY);
-    assert_false(node_has_timer(n, SECOND));
 }
 
 /* The service ends while committed entries wait for the disk, and the next one finds them. */
@@ -487,17 +588,15 @@ static void a_node_without_corosync_says_so(void **state)
     n->lacks_corosync = true;
     node_start(n);
     n->r->methods->fenced(n->r, 2, true);
-    node_expire(n, SECOND);
-    assert_contains(n->away, "Corosync does not run");
+    assert_away(n, "Corosync does not run");
     n->lacks_corosync = false;
     nodes_await_leader();
 }
 
-static void await_return_after_error(struct test_node *n)
+static void await_return_after_error(struct test_node *n, unsigned seconds)
 {
     AWAIT(!failing_function && !n->group);
-    node_expire(n, SECOND);
-    clock_shift_usec += 65 * (int64_t)SECOND;
+    assert_return(n, seconds);
 }
 
 /* After each error the node leaves, and starts over from its journal. */
@@ -510,13 +609,13 @@ static void a_node_that_cannot_read_its_journal_or_encode_tries_again(void **sta
     node_start(n);
     AWAIT(n->group);
     node_report_ring(n); /* it has no replica then */
-    await_return_after_error(n);
+    await_return_after_error(n, 1);
     failing_function = "journal_load_protocol";
-    await_return_after_error(n);
+    await_return_after_error(n, 2);
     nodes_await_leader();
     failing_function = "journal_batch_encode";
     node_request(n, 10, &first);
-    await_return_after_error(n);
+    await_return_after_error(n, 4);
     AWAIT(first.is_answered);
     assert_int_equal(n->revision, 1);
 }
@@ -530,7 +629,7 @@ static void a_follower_that_cannot_decode_a_batch_tries_again(void **state)
     node_write(leader, 10);
     struct test_node *a = node_after(leader), *b = node_after(a);
     AWAIT(!a->group || !b->group);
-    await_return_after_error(a->group ? b : a);
+    await_return_after_error(a->group ? b : a, 1);
     node_write(nodes_await_leader(), 10);
     assert_int_equal(nodes_await_leader()->revision, 2);
 }
@@ -544,8 +643,7 @@ static void the_first_start_waits_for_a_majority(void **state)
     configured_count = 3;
     node_start(n);
     AWAIT(node_describes(n, "\"node1\",\"state\":\"catching up\""));
-    node_expire(n, SECOND);
-    assert_contains(n->away, "waits for node2 and node3, because a majority of the configured");
+    assert_away(n, "waits for node2 and node3, because a majority of the configured");
     assert_true(node_describes(n, "{\"name\":\"node3\",\"state\":\"absent\"}]"));
     node_start(&nodes[1]);
     struct test_node *leader = nodes_await_leader();
@@ -574,6 +672,21 @@ static void a_removed_node_loses_its_vote(void **state)
     AWAIT(!node_describes(leader, "absent"));
 }
 
+static void too_many_nodes_are_cut(void **state)
+{
+    struct test_node *n = nodes_start(1);
+    uint32_t members[MAX_VOTERS + 1];
+    struct replica_info info;
+    (void)state;
+    for (uint32_t i = 0; i < ARRAY_SIZE(members); i++)
+        members[i] = i + 1;
+    configured_count = GROUP_MAX_NODES + 1;
+    membership_on_members(corosync_of(n->r), members, ARRAY_SIZE(members), NULL, 0);
+    replica_get_info(corosync_of(n->r)->replica, &info);
+    assert_int_equal(info.member_count, MAX_VOTERS);
+    assert_int_equal(corosync_of(n->r)->membership.configured_count, GROUP_MAX_NODES);
+}
+
 static void new_disks_wait_for_the_last_journal(void **state)
 {
     struct test_node *old = &nodes[0], *n = &nodes[1];
@@ -588,9 +701,7 @@ static void new_disks_wait_for_the_last_journal(void **state)
         AWAIT(nodes[i].group);
     }
     AWAIT(node_describes(old, "\"node3\",\"state\":\"catching up"));
-    node_expire(old, SECOND);
-    assert_contains(old->away, "node2's former journal and node3's former journal");
-    node_expire(n, SECOND);
+    assert_away(old, "node2's former journal and node3's former journal");
     AWAIT(node_describes(n, "takes the journal of node1"));
     assert_recover(n, 0, ERR_INVALID_STATE, "node1 has a better journal");
     node_stop(old);
@@ -606,7 +717,7 @@ static void a_recovered_history_replaces_the_old_one(void **state)
     AWAIT(node_applied_revision(n) == 1);
     assert_recover(n, RECOVER_JOIN, ERR_INVALID_STATE, "nothing to do");
     node_move(n, 1);
-    node_expire(n, SECOND);
+    nodes_pass_ms(SECOND);
     assert_recover(n, RECOVER_JOIN, ERR_INVALID_STATE, "not agreed");
     assert_recover(n, 0, ERR_SUCCESS, "alone from revision 1,");
     assert_false(n->must_restart);
@@ -615,8 +726,7 @@ static void a_recovered_history_replaces_the_old_one(void **state)
     node_move(n, 0);
     AWAIT(!leader->leads && n->leads && node_describes(n, "other history") &&
           leader->r->methods->leader(leader->r) == n->id);
-    node_expire(leader, SECOND);
-    assert_contains(leader->away, "belongs to another history");
+    assert_away(leader, "belongs to another history");
     assert_recover(leader, 0, ERR_INVALID_STATE, "recover --join");
     assert_recover(leader, RECOVER_JOIN, ERR_SUCCESS, "sets its journal aside");
     assert_int_equal(leader->empty_starts, 0);
@@ -686,13 +796,6 @@ static void questions_reach_one_node_within_limits(void **state)
     AWAIT(calls[0].answers);
     assert_true(calls[0].code == ERR_NOT_ENOUGH_QUOTA && calls[0].size == 0);
     assert_true(calls[1].code == 9 && calls[1].size == REPLICATION_CALL_MAX);
-    clock_shift_usec = -9950000; /* the limit is ten seconds */
-    assert_int_equal(ask(2, 1, &calls[0]), 0);
-    clock_shift_usec = -9800000;
-    assert_int_equal(ask(3, 1, &calls[1]), 0);
-    clock_shift_usec = 0;
-    AWAIT(calls[1].answers);
-    assert_true(calls[0].code == ERR_TIMEOUT && calls[1].code == ERR_TIMEOUT);
     for (size_t i = 0; i < 256; i++)
         assert_int_equal(ask(2 + i % 2, 1, &calls[i]), 0);
     assert_int_equal(ask(2, 1, &calls[256]), ERR_NOT_ENOUGH_QUOTA);
@@ -724,9 +827,13 @@ int main(void)
         CASE(a_recovered_history_replaces_the_old_one),
         CASE(questions_reach_one_node_within_limits),
         CASE(answers_are_forgotten),
-        CASE(an_idle_node_applies_its_last_entry),
+        CASE(entries_are_applied_after_64_others_or_20_ms),
         CASE(the_survivor_of_two_continues_if_corosync_has_the_other),
         CASE(a_node_that_fails_rarely_returns_soon),
+        CASE(a_node_returns_only_when_its_disk_is_idle),
+        CASE(a_node_with_a_damaged_or_longer_journal_stays_out),
+        CASE(too_many_nodes_are_cut),
+        CASE(a_slow_node_publishes_each_entry_once),
         CASE(a_node_joins_again_when_corosync_is_back),
         CASE(a_node_with_an_old_version_stays_out),
         CASE(a_removed_node_loses_its_vote),

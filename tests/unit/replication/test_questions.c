@@ -96,6 +96,8 @@ static void test_each_question_has_ten_seconds(void **state)
     clock_run_ms(8000);
     assert_true(the.asked[1].code == ERR_TIMEOUT && the.asked[2].code == 0);
     assert_int_equal(clock_next_timer_ms(), 1000);
+    clock_run_ms(1000);
+    assert_int_equal(the.asked[2].code, ERR_TIMEOUT);
 }
 
 static void test_without_memory(void **state)

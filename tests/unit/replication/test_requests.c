@@ -3,6 +3,7 @@
 #include "replication/corosync/internal.h"
 #include "support/no_memory.h"
 #include "support/test.h"
+#include "support/wrap.h"
 #include "unit/journal/fixture.h"
 
 /* Checks that each request is carried out once: node 1 leads, node 2 asks, and the test carries the messages and
@@ -27,10 +28,7 @@ static struct {
     bool has_synced;
 } the;
 
-/* The linker's option --wrap leads the calls here. */
-int __real_journal_write(struct journal *j, const struct journal_write *w);
-int __wrap_journal_write(struct journal *j, const struct journal_write *w);
-int __wrap_journal_write(struct journal *j, const struct journal_write *w)
+WRAP(int, journal_write, struct journal *j, const struct journal_write *w)
 {
     the.has_synced = w->sync;
     return __real_journal_write(j, w);
