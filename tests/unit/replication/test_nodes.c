@@ -363,6 +363,17 @@ static void a_slow_node_publishes_each_entry_once(void **state)
         node_write(leader, i == 3 ? 33000 : 10);
     pthread_mutex_unlock(&n->disk);
     AWAIT(n->revision == 5);
+
+    /* After an interruption the node commits its tail again, with an entry that it has published. */
+    nodes_pass_ms(SECOND);
+    node_request(n, 10, &first);
+    nodes_settle();
+    assert_true(n->revision == 6 && node_applied_revision(n) == 5);
+    n->may_load_behind = true;
+    interrupt(n);
+    assert_return(n, 1);
+    node_write(nodes_await_leader(), 10);
+    assert_int_equal(nodes_await_leader()->revision, 7);
 }
 
 static void a_node_joins_again_when_corosync_is_back(void **state)
