@@ -24,7 +24,6 @@ from namespaces import enter_namespaces, why_no_namespaces
 from network import Network
 
 BUILD, SOURCE = os.path.abspath(sys.argv[1]), os.path.realpath(os.path.dirname(__file__) + "/../../..")
-HERE = os.path.join(SOURCE, "tests/system/replication")
 LIMIT = 60  # seconds until all is well again
 DISK = "24M"
 DIES_WITH_TEST = ["setpriv", "--pdeathsig", "KILL"]
@@ -142,7 +141,7 @@ def check_programs(known):
 
 
 class Case:
-    load_program, load_environment = os.path.join(HERE, "load.py"), ENVIRONMENT
+    load_program, load_environment = os.path.join(SOURCE, "tests/support/registry_load.py"), ENVIRONMENT
 
     def __init__(self, seed, has_disks, count=None):
         self.seed, self.random = seed, random.Random(seed)

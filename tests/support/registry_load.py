@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Programs at a cluster that a test disturbs: load.py WRITERS WATCHERS. Each writer counts up a value of the registry,
+"""Programs at a cluster that a test disturbs: registry_load.py WRITERS WATCHERS. Each writer counts up a value of the registry,
 each watcher notes what it is told. Ends with its input, and then says what they know, as JSON."""
 
 import json
