@@ -1,104 +1,134 @@
 # SPDX-License-Identifier: MIT
-"""The command line `clusport` in tests, and a service of a test's own. The program's first argument is the build folder."""
+"""Tests that use the command line `clusport`."""
 
-import ctypes
 import json
 import os
+import pwd
 import re
-import shutil
-import signal
+import shlex
 import subprocess
-import sys
-import tempfile
 import unittest
 
-BUILD, SOURCE = sys.argv[1], os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
-CLUSPORT = os.path.join(BUILD, "src/cli/clusport")
-CLUSPORTD = os.path.join(BUILD, "src/service/clusportd")
-LIMIT = 60
-PR_SET_CHILD_SUBREAPER = 36
+from files import write_script
+from harness import BUILD, CLUSPORT, CLUSPORTD, LIMIT, SOURCE, until
+from service import Service, reap_orphans
 
+__all__ = ["BUILD", "CLUSPORT", "CLUSPORTD", "DUMMY", "LIMIT", "SOURCE", "USER", "CliTest", "CommandTest", "Service", "outcome",
+           "reap_orphans", "run", "run_shell"]
 
-def ignore_missing(_function, _path, error):
-    """For rmtree: an application that ends removes its own files meanwhile."""
-    if not isinstance(error[1], FileNotFoundError):
-        raise error[1]
-
-
-class Service:
-    prefix = []  # a command that runs clusportd
-    build, source = BUILD, SOURCE  # whose program and types it is started with
-
-    def __init__(self):
-        self.folder = tempfile.mkdtemp(prefix="clusport-cli-")
-        self.socket = os.path.join(self.folder, "clusport.sock")
-        self.state = os.path.join(self.folder, "state")
-        self.log = open(os.path.join(self.folder, "log"), "ab")
-        self.process = None
-        os.environ["CLUSPORT_SOCKET"] = self.socket
-
-    def start(self, cluster="testcluster", node="node1", options=()):
-        self.process = subprocess.Popen(
-            [*self.prefix, os.path.join(self.build, "src/service/clusportd"), "--state", self.state,
-             "--socket", self.socket, "--cluster-name", cluster, "--node-name", node, "--types", os.path.join(self.source, "agents/types"),
-             "--networks", "", "--ocf-path", os.path.join(self.build, "agents") + ":/usr/lib/ocf/resource.d", *options],
-            stdout=self.log, stderr=self.log)
-        result = run("wait", "--for", "service", "--timeout", "30s")
-        if result.returncode != 0:
-            self.print_log()
-            self.end(signal.SIGKILL)
-            raise RuntimeError(result.stderr)
-
-    def end(self, how):
-        self.process.send_signal(how)
-        self.process.wait(LIMIT)
-        return self.process.returncode
-
-    def print_log(self):
-        with open(self.log.name, errors="replace") as log:
-            sys.stderr.write("".join(log.readlines()[-50:]))
-
-    def remove(self):
-        self.log.close()
-        shutil.rmtree(self.folder, onerror=ignore_missing)
-
-
-def reap_orphans():
-    """The test continues in a child. This process reaps what a killed service leaves, as the first process of a machine does,
-    and that of a container may not: a server that ended would still answer `kill -0`, by which agents test it."""
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)
-    child = os.fork()
-    while child != 0:
-        pid, status = os.wait()
-        if pid == child:
-            os._exit(0 if status == 0 else 1)
+USER = pwd.getpwuid(os.getuid()).pw_name
+DUMMY = "--type ocf:heartbeat:Dummy"
 
 
 def run(*arguments, **options):
     return subprocess.run([CLUSPORT, *arguments], capture_output=True, text=True, timeout=LIMIT, **options)
 
 
-class CommandTest(unittest.TestCase):
-    """Each test has a group of its own, self.group."""
+def outcome(*arguments, **options):
+    """Returns the exit code, the output and the errors of a command."""
+    result = run(*arguments, **options)
+    return result.returncode, result.stdout, result.stderr
+
+
+def run_shell(*arguments, shell="sh", **options):
+    """Runs a shell that has `clusport` on its PATH."""
+    return subprocess.run([shell, *arguments], capture_output=True, text=True, timeout=LIMIT,
+                          env={**os.environ, "PATH": f"{BUILD}/src/cli:{os.environ['PATH']}"}, **options)
+
+
+class CliTest(unittest.TestCase):
+    """Runs commands with the service at CLUSPORT_SOCKET, and checks their exit codes."""
+
+    def new_service(self):
+        """Returns a service that is not started yet, and that is removed with the test."""
+        service = Service()
+        self.addCleanup(service.close)
+        return service
+
+    def done(self, *arguments):
+        """Returns the output of a command that must succeed."""
+        result = run(*arguments)
+        self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
+        return result.stdout
+
+    def do(self, *lines):
+        """Runs done() for each line, which has the quotes of a shell. Returns all output."""
+        return "".join(self.done(*shlex.split(line)) for line in lines)
+
+    def refused(self, code, *arguments):
+        """Returns the errors of a command that must fail with this exit code."""
+        result = run(*arguments)
+        self.assertEqual(result.returncode, code, f"{arguments}: {result.stdout}{result.stderr}")
+        self.assertTrue(result.stderr.startswith(("clusport", '{"error"')), result.stderr)
+        return result.stderr
+
+    def json(self, *arguments):
+        return json.loads(self.done(*arguments, "--format", "json"))
+
+    def lines(self, *arguments):
+        return self.parse(self.done(*arguments, "--format", "json"))
+
+    @staticmethod
+    def parse(lines):
+        return [json.loads(line) for line in lines.splitlines()]
+
+    def show(self, resource):
+        return self.json("resource", "show", resource)
+
+    def revision(self):
+        return self.json("status")["revision"]
+
+    def history_text(self, *selection, since=0):
+        """Returns what `clusport watch` prints of the events so far."""
+        result = run("watch", "--since", str(since), "--timeout", "0", *selection)
+        self.assertEqual(result.returncode, 124, result.stderr)
+        return result.stdout
+
+    def history(self, *selection, since=0):
+        """Returns the events so far."""
+        return self.parse(self.history_text("--format", "json", *selection, since=since))
+
+    def await_state(self, state, name, kind="resource"):
+        self.done("wait", "--for", f"state={state}", kind, name, "--timeout", f"{LIMIT - 5}s")
+
+    def spawn_program(self, *command, **options):
+        """Starts a program with pipes for its output and its errors, and kills it with the test."""
+        process = subprocess.Popen(command, **{"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True, **options})
+        self.addCleanup(process.__exit__, None, None, None)
+        self.addCleanup(process.kill)
+        return process
+
+    def spawn(self, *arguments, **options):
+        return self.spawn_program(CLUSPORT, *arguments, **options)
+
+    def await_port(self, process):
+        """Returns when the process has a notification port."""
+        until(lambda: any(port["pid"] == process.pid for port in self.json("ports")["ports"]))
+
+    def forward(self, path, service):
+        """Forwards a socket at `path` to a service, as `ssh -L` does. Returns the forwarding process."""
+        process = self.spawn_program(f"{SOURCE}/tests/support/forward", path, service.socket, stderr=None)
+        self.assertEqual(process.stdout.readline(), "ready\n")
+        return process
+
+
+class CommandTest(CliTest):
+    """The tests of a class share self.service. Each has a group of its own, self.group, whose self.resources go with it."""
 
     has_own_service = True  # else the one at CLUSPORT_SOCKET
+    service_class = Service
 
     @classmethod
     def setUpClass(cls):
         if cls.has_own_service:
-            cls.service = Service()
+            cls.service = cls.service_class()
+            cls.addClassCleanup(cls.service.remove)
             cls.service.start()
 
     @classmethod
     def tearDownClass(cls):
-        if not cls.has_own_service:
-            return
-        code = cls.service.end(signal.SIGTERM)
-        if code != 0:
-            cls.service.print_log()
-        cls.service.remove()
-        if code != 0:
-            raise RuntimeError(f"clusportd ended with {code}")
+        if cls.has_own_service:
+            cls.service.stop()
 
     def setUp(self):
         self.group = re.sub(r"^test_", "", self._testMethodName)
@@ -111,34 +141,17 @@ class CommandTest(unittest.TestCase):
             run("resource", "delete", name)
         run("group", "delete", self.group)
 
-    def dummy(self, name):
-        self.done("resource", "create", name, "--group", self.group, "--type", "ocf:heartbeat:Dummy")
+    def resource(self, name, kind, *properties):
+        """Creates a resource in the test's group, and returns its name."""
+        self.done("resource", "create", name, "--group", self.group, "--type", kind, *properties)
         self.resources.append(name)
         return name
 
-    def done(self, *arguments):
-        result = run(*arguments)
-        self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
-        return result.stdout
+    def dummy(self, name):
+        return self.resource(name, "ocf:heartbeat:Dummy")
 
-    def json(self, *arguments):
-        return json.loads(self.done(*arguments, "--format", "json"))
-
-    def lines(self, *arguments):
-        return self.parse(self.done(*arguments, "--format", "json"))
-
-    def history(self, *selection):
-        """Returns the events so far."""
-        result = run("watch", "--since", "0", "--timeout", "0", "--format", "json", *selection)
-        self.assertEqual(result.returncode, 124, result.stderr)
-        return self.parse(result.stdout)
-
-    @staticmethod
-    def parse(lines):
-        return [json.loads(line) for line in lines.splitlines()]
-
-    def refused(self, code, *arguments):
-        result = run(*arguments)
-        self.assertEqual(result.returncode, code, f"{arguments}: {result.stdout}{result.stderr}")
-        self.assertTrue(result.stderr.startswith(("clusport", '{"error"')), result.stderr)
-        return result.stderr
+    def scripted(self, name, body):
+        """Creates a Generic Script, and returns the path of its file. In the body that path is $0, and the action is $1."""
+        path = write_script(f"{self.service.folder}/{self.group}-{name}", body)
+        self.resource(name, "Generic Script", f"ScriptFilepath={path}")
+        return path

@@ -5,7 +5,8 @@ import os
 import subprocess
 import sys
 
-SKIPPED = 77  # meson's exit code for it
+from harness import SKIPPED
+
 ENTERED = "CLUSPORT_TEST_NAMESPACES"
 
 
@@ -14,13 +15,17 @@ def why_no_namespaces(*options):
     return subprocess.run(["unshare", *options, "true"], capture_output=True, text=True).stderr.strip()
 
 
+def need_namespaces(*options):
+    """Skips the test if these namespaces are not allowed."""
+    if reason := why_no_namespaces(*options):
+        print(f"skipped: this test needs namespaces of its own: {reason}")
+        sys.exit(SKIPPED)
+
+
 def enter_namespaces(*options):
     """Starts this program over in the new namespaces, and returns there. Skips the test if they are not allowed."""
     if ENTERED in os.environ:
         return
-    reason = why_no_namespaces(*options)
-    if reason:
-        print(f"skipped: this test needs namespaces of its own: {reason}")
-        sys.exit(SKIPPED)
+    need_namespaces(*options)
     os.environ[ENTERED] = "1"
     os.execvp("unshare", ["unshare", *options, sys.executable, *sys.argv])

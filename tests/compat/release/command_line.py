@@ -5,10 +5,8 @@ types and values, options, and what programs that `clusport watch` runs find in 
 import json
 import re
 import shlex
-import signal
 import subprocess
 
-from commands import Service
 from differences import TIMING, find_differences
 
 # In this order, each with --format json. The exit codes tell whether they are still understood.
@@ -157,11 +155,8 @@ def read_output(text):
 
 def run_commands(service_version, tool_version):
     """Returns what each command gave."""
-    service = Service()
-    service.build, service.source = service_version.build, service_version.source
-    service.start(options=["--log-level", "debug", "--feed-size", "1M", "--keep-changes", "10000", "--keep-bytes", "64M"])
     results = {}
-    try:
+    with service_version.new_service(["--log-level", "debug", "--feed-size", "1M", "--keep-changes", "10000", "--keep-bytes", "64M"]) as service:
         for number, line in enumerate(COMMANDS.strip().splitlines()):
             arguments = [argument.replace("FOLDER", service.folder) for argument in shlex.split(line)]
             if "xml" not in arguments:
@@ -169,10 +164,7 @@ def run_commands(service_version, tool_version):
             result = tool_version.run(*arguments, input="secret\n")
             results[f"{number + 1}: clusport {line}"] = {
                 "exit code": result.returncode, "output": read_output(result.stdout.replace(service.folder, "FOLDER"))}
-        return results
-    finally:
-        service.end(signal.SIGTERM)
-        service.remove()
+    return results
 
 
 def read_options(version):

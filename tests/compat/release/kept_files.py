@@ -7,11 +7,11 @@ import os
 import signal
 import subprocess
 
-from commands import Service
 from differences import find_differences
+from harness import until
 from stored import read_everything, run_script
+from version import LIMIT
 
-LIMIT = 120
 GROUPS = [f"kept {i}" for i in range(6)]
 EXPORTED = """
 group create first
@@ -26,33 +26,16 @@ resource depend app disk
 """
 
 
-class Cluster(Service):
-    """A new one, whose service is of one version and has the type definitions of another."""
-
-    def __init__(self, version, types):
-        super().__init__()
-        self.build, self.source = version.build, types.source
-        self.start()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.end(signal.SIGTERM)
-        self.remove()
-
-
 def read_json(version, *arguments):
     return json.loads(version.run(*arguments, "--format", "json").stdout)
 
 
 def restore(version, backup, last):
     """Returns everything that a new cluster has after it took a backup, with the events up to the revision `last`."""
-    with Cluster(version, version):
+    with version.new_service():
         with subprocess.Popen([version.path("src/cli/clusport"), "watch", "--filter", "group.state"], stdout=subprocess.PIPE,
                               stderr=subprocess.DEVNULL) as watch:
-            while not read_json(version, "ports")["ports"]:
-                pass
+            until(lambda: read_json(version, "ports")["ports"])
             done = version.run("backup", "--restore", backup)
             if done.returncode != 0:
                 watch.kill()
@@ -64,7 +47,7 @@ def restore(version, backup, last):
 
 def import_groups(version, script):
     """Returns the groups and resources that an exported script makes in a new cluster."""
-    with Cluster(version, version):
+    with version.new_service():
         environment = {**version.environment(), "PATH": f"{version.path('src/cli')}:{os.environ['PATH']}"}
         done = subprocess.run(["sh"], input=script, capture_output=True, text=True, check=False, env=environment, timeout=LIMIT)
         made = {"exit code": done.returncode, "errors": done.stderr}
@@ -76,21 +59,20 @@ def import_groups(version, script):
 
 def read_types(version, types):
     """Returns what a service says of the types that another version has defined."""
-    with Cluster(version, types):
+    with version.new_service(["--types", types.source_path("agents/types")]):
         return {o["name"]: read_json(version, "type", "show", o["name"]) for o in read_json(version, "type", "list")["types"]}
 
 
 def continue_watching(released, today):
     """Returns the groups that a command was told of, before the upgrade and after it."""
-    with Cluster(released, released) as cluster:
+    with released.new_service() as cluster:
         position, told = f"{cluster.folder}/position", []
         since = str(read_json(released, "status")["revision"])
         for name in GROUPS:
             released.run("group", "create", name)
         for version, count in (released, 2), (today, 4):
             cluster.end(signal.SIGTERM)
-            cluster.build, cluster.source = version.build, version.source
-            cluster.start()
+            version.start(cluster)
             result = version.run("watch", "--position", position, "--since", since, "--filter", "group.added",
                                  "--count", str(count), "--exec", 'echo "$CLUSPORT_NAME"')
             told += result.stdout.splitlines()
@@ -103,16 +85,15 @@ def compare(report, name, first, again, new):
 
 def check(released, today, report):
     report.begin(f"Files that {released.name} has written")
-    with Cluster(released, released) as cluster:
+    with released.new_service() as cluster:
         run_script(released, "fill.py", "1000")
         os.mkdir(f"{cluster.folder}/backup", 0o700)
         last = read_json(released, "status")["revision"]
         released.run("backup", f"{cluster.folder}/backup")
         readings = [restore(version, f"{cluster.folder}/backup", last) for version in (released, released, today)]
-        os.environ["CLUSPORT_SOCKET"] = cluster.socket
     compare(report, "a backup", *readings)
 
-    with Cluster(released, released) as cluster:
+    with released.new_service() as cluster:
         for line in EXPORTED.strip().splitlines():
             subprocess.run(f"{released.path('src/cli/clusport')} {line}", shell=True, check=True, capture_output=True)
         script = released.run("export").stdout

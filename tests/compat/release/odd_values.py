@@ -4,11 +4,11 @@
 import json
 import os
 import shlex
-import signal
 import subprocess
 import sys
 
-from commands import Service
+from files import write
+from service import Service
 from version import LIMIT
 
 HERE = os.path.dirname(os.path.realpath(__file__))
@@ -151,19 +151,13 @@ def make_export(version, _folder):
 
 
 def with_service(service_version, version, *runs):
-    service = Service()
-    service.build, service.source = service_version.build, service_version.source
-    types = f"{service.folder}/types"
-    os.mkdir(types)
-    for name, text in type_files().items():
-        with open(f"{types}/{name}.json", "w", encoding="utf-8") as file:
-            file.write(text)
-    service.start(options=["--types", f"{types}:{service.source}/agents/types"])
-    try:
+    with Service() as service:
+        types = f"{service.folder}/types"
+        os.mkdir(types)
+        for name, text in type_files().items():
+            write(f"{types}/{name}.json", text)
+        service_version.start(service, ["--types", f"{types}:{service_version.source_path('agents/types')}"])
         return [result for run in runs for result in run(version, service.folder)]
-    finally:
-        service.end(signal.SIGTERM)
-        service.remove()
 
 
 def compare(report, before, now):

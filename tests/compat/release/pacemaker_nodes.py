@@ -7,22 +7,36 @@ import os
 import shutil
 import subprocess
 import sys
-import time
+import tempfile
 
-sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../system/replication"))
-from test_faults import DIES_WITH_TEST, Broken, check_programs
+from harness import until
+from replicated import Broken, check_programs
+from service import DIES_WITH_TEST
 
 NODES = "node1", "node2", "node3"
-LIMIT = 60
+# tools/lab takes these parts from a build folder.
+PARTS = ("agents", "src/cli/clusport", "src/service/clusportd", "src/pacemaker-adapter/clusport-pacemaker",
+         "src/replication/clusport-corosync.so")
 
 
 class Lab:
     def __init__(self, today):
         self.name, self.today = f"release-{os.getpid()}", today
         self.folder = f"/tmp/clusport-lab-{self.name}"
+        self.builds = tempfile.mkdtemp(prefix="clusport-builds-")
+
+    def link_build(self, version):
+        """Returns a folder with links to a version's parts in today's layout. A running service finds the adapter of a later
+        version only if that has the same path."""
+        folder = f"{self.builds}/{version.name}"
+        if not os.path.exists(folder):
+            for part in PARTS:
+                os.makedirs(os.path.dirname(f"{folder}/{part}"), exist_ok=True)
+                os.symlink(version.path(part), f"{folder}/{part}")
+        return folder
 
     def run(self, *arguments, version=None):
-        environment = {**os.environ, "BUILD": version.build} if version else os.environ
+        environment = {**os.environ, "BUILD": self.link_build(version)} if version else os.environ
         result = subprocess.run([f"{self.today.source}/tools/lab", "--name", self.name, *arguments], stdin=subprocess.DEVNULL,
                                 capture_output=True, text=True, check=False, timeout=300, env=environment)
         if result.returncode != 0:
@@ -32,18 +46,12 @@ class Lab:
         environment = {**os.environ, "CLUSPORT_SOCKET": f"{self.folder}/{node}/clusport.sock"}
         return version.run(*arguments, "--format", "json", env=environment)
 
-    def wait_until_equal(self):
-        """All nodes vote, and have the same journal, byte by byte."""
-        end = time.monotonic() + LIMIT
-        while True:
-            status = json.loads(self.clusport(self.today, "node1", "status").stdout)["journals"]
-            dumps = {subprocess.run([self.today.path("tests/unit/journal/journal_dump"), f"{self.folder}/{node}/clusport/clusport.db"],
-                                    check=True, capture_output=True).stdout for node in NODES}
-            if [node["state"] for node in status["nodes"]] == ["voter"] * 3 and len(dumps) == 1:
-                return
-            if time.monotonic() > end:
-                raise Broken(f"the nodes differ: {status}, {len(dumps)} journals")
-            time.sleep(0.2)
+    def is_equal(self):
+        """Returns whether all nodes vote, and have the same journal, byte by byte."""
+        status = json.loads(self.clusport(self.today, "node1", "status").stdout)["journals"]
+        dumps = {subprocess.run([self.today.path("tests/unit/journal/journal_dump"), f"{self.folder}/{node}/clusport/clusport.db"],
+                                check=True, capture_output=True).stdout for node in NODES}
+        return [node["state"] for node in status["nodes"]] == ["voter"] * 3 and len(dumps) == 1
 
 
 def replace_adapters(lab, released, today):
@@ -52,11 +60,8 @@ def replace_adapters(lab, released, today):
         lab.run("start", node, version=today)
         lab.run(node, "sh", "-c", "old=$(pgrep -x clusport-pacema); kill $old; "
                 "until new=$(pgrep -x clusport-pacema) && [ $new != $old ]; do sleep 0.1; done")
-    end = time.monotonic() + LIMIT
-    while (result := lab.clusport(released, "node1", "resource", "set", "page", "--common", "RestartThreshold=7")).returncode != 0:
-        if time.monotonic() > end:
-            raise Broken(f"today's adapter does not serve the released service: {result.stderr}")
-        time.sleep(0.2)
+    until(lambda: lab.clusport(released, "node1", "resource", "set", "page", "--common", "RestartThreshold=7").returncode == 0,
+          "a change by the released service through today's adapter")
     shown = json.loads(lab.clusport(released, "node1", "resource", "show", "page").stdout)
     if shown["common"]["RestartThreshold"] != 7:
         raise Broken(f"today's adapter reports other properties to the released service: {shown}")
@@ -71,7 +76,7 @@ def upgrade(lab, released, today):
             raise Broken(f"clusport {line}: {result.stderr}")
     replace_adapters(lab, released, today)
     sockets = ":".join(f"{lab.folder}/{node}/clusport.sock" for node in NODES)
-    with subprocess.Popen([*DIES_WITH_TEST, sys.executable, f"{released.source}/tests/system/replication/load.py", "3", "3"],
+    with subprocess.Popen([*DIES_WITH_TEST, sys.executable, released.source_path("tests/support/registry_load.py"), "3", "3"],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
                           env={**released.environment(), "CLUSPORT_SOCKET": sockets}) as load:
         load.stdout.readline()
@@ -81,7 +86,7 @@ def upgrade(lab, released, today):
         print(file=load.stdin, flush=True)
         known = json.loads(load.stdout.readline())
     check_programs(known)
-    lab.wait_until_equal()
+    until(lab.is_equal, "three voters with the same journal")
     state = json.loads(lab.clusport(released, "node3", "resource", "show", "page").stdout)["state"]
     if state != "Online":
         raise Broken(f"the resource is {state}")
@@ -96,9 +101,10 @@ def check(released, today, report):
     lab = Lab(today)
     try:
         report.passed(f"Pacemaker nodes, {upgrade(lab, released, today)} writes")
-    except Broken as error:
+    except (Broken, TimeoutError) as error:
         shutil.copytree(lab.folder, f"{lab.folder}-kept", symlinks=True, ignore=lambda folder, names: [
             name for name in names if not os.path.isfile(f"{folder}/{name}") and not os.path.isdir(f"{folder}/{name}")])
         report.failed("Pacemaker nodes", f"{error}\nsee {lab.folder}-kept")
     finally:
         lab.run("down")
+        shutil.rmtree(lab.builds)

@@ -7,9 +7,9 @@ import subprocess
 import sys
 import time
 
+from harness import SOURCE
 from version import Version
 
-SOURCE = os.path.realpath(os.path.dirname(__file__) + "/../../..")
 CACHE = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "clusport")
 
 

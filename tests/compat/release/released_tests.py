@@ -3,7 +3,6 @@
 own. Each set of parts is what a machine has after an upgrade of some of its packages, or while programs still run that have
 loaded the old library."""
 
-import glob
 import json
 import os
 import re
@@ -12,12 +11,13 @@ import shutil
 import subprocess
 import tempfile
 
-# Parts that an upgrade replaces together: patterns of paths in the build folder and in the source folder.
-LIBRARY = ["src/lib/libclusapi*.so.*.*", "src/resutils/libresutils*.so.*.*"], []
+# An upgrade replaces these parts together: today's paths in the build folder, and in the source folder.
+LIBRARY = ["src/lib/libclusapi.so.0", "src/lib/libclusapi-w16.so.0", "src/resutils/libresutils.so.0",
+           "src/resutils/libresutils-w16.so.0"], []
 # The recorder of tests belongs to the service, because it knows how that stores changes.
-SERVICE = ["src/service/clusportd", "agents", "tests/support/*-group.so", "tests/journal/journal_dump",
-           "tests/history/librecorder.so", "adapter/pacemaker/clusport-pacemaker",
-           "adapter/corosync/clusport-corosync.so"], ["types", "tests/history"]
+SERVICE = ["src/service/clusportd", "agents", "tests/support/lone-group.so", "tests/support/net-group.so",
+           "tests/unit/journal/journal_dump", "tests/support/history/librecorder.so", "src/pacemaker-adapter/clusport-pacemaker",
+           "src/replication/clusport-corosync.so"], ["agents/types", "tests/support/history"]
 TOOLS = ["src/cli/clusport"], ["python/clusport"]
 
 C_PROGRAMS = "lib-.*|notify-.*|badinput-(table|registry|events|lists).*|resutils.*|stress"
@@ -33,19 +33,11 @@ FAILED_CASE = re.compile(r"^(?:\[  FAILED  \] (\w+)$|(?:FAIL|ERROR): (\w+) \()",
 NOISE = re.compile(r"\[ RUN |\[ +OK |\[=+\]|\[  PASSED|^\s*$")
 
 
-def find(folder, pattern):
-    """Returns paths by their names without a version, as libraries have one."""
-    return {path.split(".so")[0]: os.path.join(folder, path) for path in glob.glob(pattern, root_dir=folder)
-            if not path.endswith(".p")}
-
-
 def replacements(released, today, parts):
-    """Returns pairs of a path of today and the released one in whose place it comes."""
+    """Yields pairs of a path of today and the released one in whose place it comes. A mount follows the links of a library."""
     for in_build, in_source in parts:
-        for patterns, new, old in (in_build, today.build, released.build), (in_source, today.source, released.source):
-            for pattern in patterns:
-                there = find(new, pattern)
-                yield from ((there[name], path) for name, path in find(old, pattern).items() if name in there)
+        yield from ((today.path(part), released.path(part)) for part in in_build)
+        yield from ((today.source_path(part), released.source_path(part)) for part in in_source)
 
 
 def run_tests(released, today, parts, names):
@@ -56,9 +48,11 @@ def run_tests(released, today, parts, names):
     # The released build itself stays as it is: the mounts end with the test runner.
     mounts = [(logs, released.path("meson-logs")), *replacements(released, today, parts)]
     script = "\n".join(["set -e", *(shlex.join(["mount", "--bind", new, old]) for new, old in mounts), 'exec "$@"'])
+    # With today's PYTHONPATH the released tests would import today's helpers and today's package.
+    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
     try:
         with subprocess.Popen(["unshare", "--mount", "sh", "-c", script, "sh", *command, *names], stdout=subprocess.PIPE,
-                              text=True, env={**os.environ, "PYTHONDONTWRITEBYTECODE": "1"}) as process:
+                              text=True, env={**environment, "PYTHONDONTWRITEBYTECODE": "1"}) as process:
             for line in process.stdout:
                 if re.match(r" *\d+/\d+ ", line):
                     print(line, end="", flush=True)

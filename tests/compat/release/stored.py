@@ -8,8 +8,8 @@ import signal
 import subprocess
 import sys
 
-from commands import Service
 from differences import find_differences
+from service import Service
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 LIMIT = 600
@@ -74,8 +74,7 @@ class StateFolder:
         self.last = json.loads(released.run("status", "--format", "json").stdout)["revision"]
 
     def use(self, version):
-        self.service.build, self.service.source = version.build, version.source
-        self.service.start(options=OPTIONS)
+        version.start(self.service, OPTIONS)
 
     def keep(self, how):
         """Ends the service and keeps the folder as it is then."""
@@ -97,14 +96,12 @@ class StateFolder:
 
     def remove(self, released):
         """Ends the service and its applications, whatever a later version has done to the folder."""
-        if self.service.process.poll() is None:
-            self.service.end(signal.SIGKILL)
+        self.service.kill()
         self.put_back()
         self.use(released)
         released.run("node", "resume", "node1")
         released.run("group", "offline", "running", "--wait", "--timeout", "60s")
-        self.service.end(signal.SIGTERM)
-        self.service.remove()
+        self.service.close()
         subprocess.run(["ip", "link", "delete", "clus0"], check=True)
 
 

@@ -8,11 +8,11 @@ import subprocess
 import sys
 import threading
 
-from commands import Service
+from harness import LIMIT, until
+from service import DIES_WITH_TEST
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 WAYS = "version1", "version2", "notification", "loop"
-LIMIT = 60
 GROUPS = 60  # groups to create before the upgrade, and after it
 
 
@@ -24,7 +24,7 @@ class Waiter:
         environment = version.environment()
         if socket:
             environment["CLUSPORT_SOCKET"] = socket
-        self.process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", sys.executable, f"{HERE}/waiter.py", way], stdout=subprocess.PIPE,
+        self.process = subprocess.Popen([*DIES_WITH_TEST, sys.executable, f"{HERE}/waiter.py", way], stdout=subprocess.PIPE,
                                         stderr=subprocess.PIPE, text=True, env=environment)
         if self.process.stdout.readline() != "ready\n":
             raise RuntimeError(f"{self.name}: {self.process.communicate()[1]}")
@@ -55,9 +55,7 @@ def write(version, is_over, made):
 
 def upgrade(released, today, how):
     """Returns the waiters, and the groups that were made."""
-    service = Service()
-    service.build, service.source = released.build, released.source
-    service.start()
+    service = released.new_service()
     forwarded = f"{service.folder}/forwarded"
     waiters, is_over, made = [], threading.Event(), []
     with subprocess.Popen([f"{today.source}/tests/support/forward", forwarded, service.socket], stdout=subprocess.PIPE) as forward:
@@ -66,11 +64,11 @@ def upgrade(released, today, how):
             waiters = [Waiter(version, way, socket) for version in (released, today) for way in WAYS for socket in (None, forwarded)]
             writer = threading.Thread(target=write, args=(released, is_over, made))
             writer.start()
-            wait_for(made, GROUPS)
+            until(lambda: len(made) >= GROUPS)
             service.end(how)
-            service.build, service.source = today.build, today.source
-            service.start()
-            wait_for(made, len(made) + GROUPS)
+            today.start(service)
+            before = len(made)
+            until(lambda: len(made) >= before + GROUPS)
             is_over.set()
             writer.join()
             today.run("group", "create", "end")
@@ -81,13 +79,7 @@ def upgrade(released, today, how):
         finally:
             is_over.set()
             forward.kill()
-            service.end(signal.SIGTERM)
-            service.remove()
-
-
-def wait_for(made, count):
-    while len(made) < count:
-        threading.Event().wait(0.05)
+            service.close()
 
 
 def check(released, today, report):

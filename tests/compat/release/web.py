@@ -4,16 +4,14 @@
 import json
 import re
 import select
-import signal
 import subprocess
 import urllib.error
 import urllib.request
 
-from commands import Service
 from differences import TIMING, find_differences
+from harness import LIMIT
 
 ADDRESSES = "", "status", "events?since=0&filter=group.added,resource.state", "metrics", "nothing"
-LIMIT = 60
 COMMANDS = """
 group create web
 resource create page --group web --type ocf:heartbeat:Dummy
@@ -58,9 +56,7 @@ def read_address(url):
 
 
 def read_web(service_version, tool_version):
-    service = Service()
-    service.build, service.source = service_version.build, service_version.source
-    service.start()
+    service = service_version.new_service()
     with subprocess.Popen([tool_version.path("src/cli/clusport"), "serve", "--listen", "127.0.0.1:0"], stdout=subprocess.PIPE,
                           text=True) as serve:
         try:
@@ -72,8 +68,7 @@ def read_web(service_version, tool_version):
             return {f"/{address}": read_address(url + address) for address in ADDRESSES}
         finally:
             serve.terminate()
-            service.end(signal.SIGTERM)
-            service.remove()
+            service.close()
 
 
 def check(released, today, report):

@@ -9,18 +9,14 @@ import os
 import signal
 import sqlite3
 import subprocess
-import sys
-import tempfile
 import threading
 import time
-import unittest
 
+from commands import run
+from harness import BUILD, CLUSPORT, main, until
 from namespaces import enter_namespaces
-from network import Network
+from replicated import ClusterTest
 
-BUILD, HERE = os.path.abspath(sys.argv[1]), os.path.dirname(os.path.realpath(__file__))
-SOURCE = os.path.realpath(HERE + "/../../..")
-LIMIT = 60
 GET_DISK_INFO, IS_PATH_VALID, PARTITION = 0x01000191, 0x01000199, 0x00080001
 GET_NODE_PROPERTIES, GET_LOCK_OWNER = 0x04000055, 0x070002b9
 PATH_NOT_FOUND, TIMEOUT, NOT_ENOUGH_QUOTA, RESOURCE_NOT_ONLINE, HOST_NODE_NOT_AVAILABLE = 3, 1460, 1816, 5004, 5005
@@ -29,57 +25,33 @@ os.environ["LD_LIBRARY_PATH"] = os.path.join(BUILD, "src/lib")
 enter_namespaces("--mount")
 
 
-class Calls(unittest.TestCase):
+class Calls(ClusterTest):
     def setUp(self):
-        self.folder = tempfile.mkdtemp(prefix="clusport-calls-")
         os.chmod(self.folder, 0o755)  # others may try to connect
         self.disk = os.path.join(self.folder, "disk")
         os.mkdir(self.disk)
-        network_folder = os.path.join(self.folder, "network")
-        os.mkdir(network_folder)
-        self.network = Network(network_folder, 3)
         more = {"groups": [{"id": "g", "name": "g", "state": "Online", "owner": "2", "wanted": True}],
                 "resources": [{"id": "d", "name": "data", "group": "g", "agent": "ocf:heartbeat:Filesystem",
                                "state": "Online", "node": "2",
                                "parameters": {"device": "none", "directory": self.disk}}]}
-        environment = {**os.environ, "TEST_NETWORK": network_folder, "TEST_NODES": "3",
-                       "TEST_STATE": ", " + json.dumps(more)[1:-1]}
-        self.services = [self.start(i, {**environment, "TEST_NODE": str(i)}) for i in (1, 2, 3)]
-        self.addCleanup(self.end)
-        for number in 3, 2, 1:
-            os.environ["CLUSPORT_SOCKET"] = self.socket(number)
-            for wanted in ["--for", "service"], ["resource", "data", "--for", "exists"], ["resource", "data", "--for", "state=online"]:
-                subprocess.run([os.path.join(BUILD, "src/cli/clusport"), "wait", *wanted, "--timeout", f"{LIMIT}s"], check=True)
+        # Only node 2 has the disk, and a firmware that says what machine it is. Only node 3 has agents.
+        self.nodes[1].prefix = ["unshare", "--mount", "sh", "-c",
+                                'mount -t tmpfs -o size=1M data "$0" && mkdir "$0/made" && mount -t tmpfs class /sys/class && '
+                                'mkdir -p /sys/class/dmi/id && echo "Example Machines" >/sys/class/dmi/id/sys_vendor && exec "$@"', self.disk]
+        for node in self.nodes:
+            node.variables["TEST_STATE"] = ", " + json.dumps(more)[1:-1]
+            node.options += ["--read-group", "nogroup", "--ocf-path", "/usr/lib/ocf/resource.d" if node.number == 3 else "/nowhere"]
+            node.start()
+        for node in self.nodes:
+            for wanted in "service", "exists resource data", "state=online resource data":
+                node.run("wait", "--for", *wanted.split(), check=True)
+        os.environ["CLUSPORT_SOCKET"] = self.nodes[0].socket
         import clusport  # it loads the library
         self.lib = clusport._api.lib
         self.cluster = self.lib.OpenCluster(None)
         self.addCleanup(self.lib.CloseCluster, self.cluster)
         self.resource = self.lib.OpenClusterResource(self.cluster, "data")
         self.assertTrue(self.resource)
-
-    def end(self):
-        for service in self.services:
-            service.kill()
-            service.wait()
-        self.network.close()
-        subprocess.run(["rm", "-r", self.folder], check=True)
-
-    def socket(self, number):
-        return os.path.join(self.folder, f"socket{number}")
-
-    def start(self, number, environment):
-        """Only node 2 has the disk, and a firmware that says what machine it is."""
-        mount = ('mount -t tmpfs -o size=1M data "$0" && mkdir "$0/made" && mount -t tmpfs class /sys/class && '
-                 'mkdir -p /sys/class/dmi/id && echo "Example Machines" >/sys/class/dmi/id/sys_vendor && ') if number == 2 else ""
-        with open(os.path.join(self.folder, f"log{number}"), "wb") as log:
-            return subprocess.Popen(
-                ["unshare", "--mount", "sh", "-c", mount + 'exec "$@"', self.disk,
-                 os.path.join(BUILD, "src/service/clusportd"), "--state", os.path.join(self.folder, f"state{number}"),
-                 "--socket", self.socket(number), "--node-name", f"node{number}", "--types", "", "--networks", "",
-                 "--read-group", "nogroup", "--engine", "pacemaker", "--adapter", f"{SOURCE}/tests/support/replicated_adapter",
-                 "--ocf-path", "/usr/lib/ocf/resource.d" if number == 3 else "/nowhere",
-                 "--corosync", os.path.join(BUILD, "tests/support/net-group.so")],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)
 
     def ask(self, code, text="", node=None):
         """The error code and the answer."""
@@ -120,16 +92,12 @@ class Calls(unittest.TestCase):
         self.assertNotIn(vendor, out.raw[:size.value])
         self.assertEqual(self.lib.ClusterControl(self.cluster, None, GET_LOCK_OWNER, None, 0, out, len(out),
                                                  ctypes.byref(size)), 0)
-        status = subprocess.run([os.path.join(BUILD, "src/cli/clusport"), "status", "--format", "json"],
-                                capture_output=True, check=True)
-        leader = json.loads(status.stdout)["journals"]["leader"]
+        leader = self.nodes[0].journals()["leader"]
         self.assertEqual(out.raw[4:size.value].decode("utf-32-le"), leader + "\0")
 
     def test_agent_that_another_node_has(self):
-        def show(name):
-            return subprocess.run([os.path.join(BUILD, "src/cli/clusport"), "type", "show", name], capture_output=True, text=True)
-        self.assertIn("fake", show("ocf:heartbeat:Dummy").stdout)
-        self.assertNotEqual(show("ocf:heartbeat:NoSuchAgent").returncode, 0)
+        self.assertIn("fake", run("type", "show", "ocf:heartbeat:Dummy").stdout)
+        self.assertNotEqual(run("type", "show", "ocf:heartbeat:NoSuchAgent").returncode, 0)
 
     def attack(self, what, number):
         """By a user who may only read."""
@@ -137,10 +105,10 @@ class Calls(unittest.TestCase):
         if not os.path.exists(program):
             subprocess.run(["install", os.path.join(BUILD, "tests/system/attack/attacker"), program], check=True)
         return subprocess.Popen(["setpriv", "--reuid", "65532", "--regid", "65534", "--clear-groups", program, what,
-                                 self.socket(number)], stdout=subprocess.PIPE, text=True)
+                                 self.nodes[number - 1].socket], stdout=subprocess.PIPE, text=True)
 
     def test_reader_leaves_questions_to_root(self):
-        self.services[2].send_signal(signal.SIGSTOP)
+        self.nodes[2].process.send_signal(signal.SIGSTOP)
         with self.attack("questions", 1) as attacker:
             self.assertEqual(int(attacker.stdout.readline()), NOT_ENOUGH_QUOTA)
             self.assertEqual(self.ask(GET_DISK_INFO)[0], 0)
@@ -155,12 +123,11 @@ class Calls(unittest.TestCase):
 
     def test_answers_are_forgotten_while_an_older_request_waits(self):
         """Pacemaker's stand-in never says what became of a command. Each new entry has the answers that are kept."""
-        clusport = os.path.join(BUILD, "src/cli/clusport")
-        with subprocess.Popen([clusport, "resource", "offline", "data"]) as waits:
+        with subprocess.Popen([CLUSPORT, "resource", "offline", "data"]) as waits:
             for count in range(40):
-                subprocess.run([clusport, "registry", "set", "Test", "value", str(count)], check=True)
+                self.assertTrue(self.nodes[0].set_value(str(count)))
             self.assertIsNone(waits.poll())
-            with sqlite3.connect(f"file:{self.folder}/state1/clusport.db?mode=ro", uri=True) as journal:
+            with sqlite3.connect(f"file:{self.nodes[0].journal}?mode=ro", uri=True) as journal:
                 rows = [json.loads(row) for row, in journal.execute("SELECT json FROM object WHERE type = 100")]
             self.assertTrue(rows)
             self.assertLess(max(len(row["answers"]) for row in rows), 5)
@@ -168,14 +135,13 @@ class Calls(unittest.TestCase):
 
     def test_node_that_does_not_answer(self):
         """One that hangs has some seconds; when it is gone, that is the answer at once."""
-        self.services[1].send_signal(signal.SIGSTOP)
+        self.nodes[1].process.send_signal(signal.SIGSTOP)
         self.assertEqual(self.ask(GET_DISK_INFO)[0], TIMEOUT)
         sent, answers = self.network.messages, []
         threads = [self.ask_later(answers) for _ in range(5)]
-        while self.network.messages < sent + len(threads):  # all are asked
-            time.sleep(0.01)
+        until(lambda: self.network.messages >= sent + len(threads))  # all are asked
         killed = time.monotonic()
-        self.services[1].kill()
+        self.nodes[1].process.kill()
         for thread in threads:
             thread.join()
         self.assertEqual([error for error, _ in answers], [HOST_NODE_NOT_AVAILABLE] * len(threads))
@@ -183,4 +149,5 @@ class Calls(unittest.TestCase):
         self.assertEqual(self.ask(GET_DISK_INFO)[0], HOST_NODE_NOT_AVAILABLE)
 
 
-unittest.main(argv=sys.argv[:1])
+if __name__ == "__main__":
+    main()

@@ -5,8 +5,9 @@
 import subprocess
 import sys
 
-from test_faults import DIES_WITH_TEST, ENVIRONMENT, Broken, Case, run
-from test_first_start import clusport, wait_for
+from harness import main, until
+from replicated import ENVIRONMENT, ClusterTest
+from service import DIES_WITH_TEST
 
 # Claims a reader, says with what result, and holds it until its input ends.
 CLAIM = """
@@ -19,69 +20,50 @@ with clusport.Cluster() as cluster:
 """
 
 
-def away(node):
-    return (node.journals() or {"away": ""})["away"]
-
-
-class Recovered(Case):
-    """Two of three lead already when the third comes, which the administrator let continue alone: its history counts."""
-
-    def run(self):
+class Leaders(ClusterTest):
+    def test_a_recovered_history_counts(self):
+        """Two of three lead already when the third comes, which the administrator let continue alone."""
         first, second, third = self.nodes
-        for node in self.nodes:
-            node.start()
-        self.wait_until_well()
+        self.start_all()
         self.network.cut([0, 1, 1])
         self.network.tell()
-        wait_for("one of three waits", lambda: away(first))
-        if clusport(first, "recover", "--yes").returncode != 0:
-            raise Broken("it does not continue alone")
-        wait_for("it continues", lambda: clusport(first, "registry", "set", "Test", "value", "alone").returncode == 0)
+        first.await_away()
+        self.assertEqual(first.run("recover", "--yes").returncode, 0)
+        until(lambda: first.set_value("alone"))
         self.network.slow(1, 1)  # the others decide without it
         self.network.merge()
         for node in second, third:
-            wait_for("the others give way", lambda node=node: "another history" in away(node))
-        if clusport(second, "recover", "--yes").returncode == 0:
-            raise Broken("a journal that was given up takes the place of the cluster's")
+            node.await_away("another history")
+        self.assertNotEqual(second.run("recover", "--yes").returncode, 0, "a journal that was given up replaces the cluster's")
         for node in second, third:
-            if clusport(node, "recover", "--join", "--yes").returncode != 0:
-                raise Broken("it cannot join")
+            self.assertEqual(node.run("recover", "--join", "--yes").returncode, 0)
         self.wait_until_well()
-        if "alone" not in clusport(third, "registry", "get", "Test", "value").stdout:
-            raise Broken("the others have not joined its history")
-        return 1
+        self.assertIn("alone", third.get_value())
 
-
-class Reader(Case):
-    """A program ends while nobody leads: what it had claimed is free afterwards."""
-
-    def claim(self, node):
+    @staticmethod
+    def claim(node):
+        """Returns the program that holds the reader, or None if another one does."""
         program = subprocess.Popen([*DIES_WITH_TEST, sys.executable, "-c", CLAIM], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                    text=True, env={**ENVIRONMENT, "CLUSPORT_SOCKET": node.socket})
-        result = program.stdout.readline().strip()
-        if result != "0":
-            program.communicate()
-        return program if result == "0" else None
+        if program.stdout.readline() == "0\n":
+            return program
+        program.communicate()
+        return None
 
-    def run(self):
+    def test_a_reader_is_free_if_its_program_exits_without_a_leader(self):
         first, _, third = self.nodes
-        for node in self.nodes:
-            node.start()
-        self.wait_until_well()
+        self.start_all()
         holder = self.claim(third)
-        if not holder or self.claim(first):
-            raise Broken("a reader is not claimed by one program")
+        self.assertTrue(holder)
+        self.assertIsNone(self.claim(first))
         self.network.cut([0, 1, 2])
         self.network.tell()
-        wait_for("nobody leads", lambda: away(third))
+        third.await_away()
         holder.communicate()
-        self.heal()
+        self.network.merge()
         self.wait_until_well()
-        claimed = []
-        wait_for("the reader is free", lambda: claimed.append(self.claim(first)) or claimed[-1])
-        claimed[-1].communicate()
-        return 1
+        until(lambda: self.claim(first)).communicate()
 
 
 if __name__ == "__main__":
-    sys.exit(0 if run(Recovered(1, False, count=3)) and run(Reader(2, False, count=3)) else 1)
+    main()

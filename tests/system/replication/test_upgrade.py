@@ -4,51 +4,36 @@
 another clusportd, which knows a newer format of entries. The format is raised when all nodes can read it, and from then on the
 old version is refused."""
 
-import json
-import os
-import sys
-import time
+from harness import main
+from replicated import ClusterTest
 
-from test_faults import BUILD, LIMIT, Broken, Case, run
-
-OLD, NEW = (os.path.join(BUILD, path) for path in ("src/service/clusportd", "tests/system/replication/clusportd"))
+OLD, NEW = "src/service/clusportd", "tests/system/replication/clusportd"
 
 
-class Upgrade(Case):
-    def expect_format(self, number):
-        formats = {node.journals()["format"] for node in self.nodes}
-        if formats != {number}:
-            raise Broken(f"the format is {formats}, not {number}")
+def replace(node, program):
+    node.stop()
+    node.program = program
+    node.start()
 
-    def replace(self, node, program):
-        node.stop()
-        node.program = program
-        node.start()
 
-    def wait_until_refused(self, node):
-        """It stays out, and says why."""
-        end = time.monotonic() + LIMIT
-        while "newer version" not in (node.journals() or {"away": ""})["away"]:
-            if time.monotonic() > end:
-                raise Broken(f"the old version is not refused: {json.dumps(node.journals())}")
-            time.sleep(0.1)
+class Upgrade(ClusterTest):
+    def formats(self):
+        return {node.journals()["format"] for node in self.nodes}
 
-    def run(self):
+    def test_upgrade(self):
+        self.start_all()
+        self.start_load(self.nodes)
         for node in self.nodes:
-            node.start()
-        self.wait_until_well()
-        self.start_load()
-        for node in self.nodes:
-            self.expect_format(1)
-            self.replace(node, NEW)
+            self.assertEqual(self.formats(), {1})
+            replace(node, NEW)
             self.wait_until_well()
-        self.expect_format(2)
-        self.replace(self.nodes[0], OLD)
-        self.wait_until_refused(self.nodes[0])
-        self.replace(self.nodes[0], NEW)
+        self.assertEqual(self.formats(), {2})
+        replace(self.nodes[0], OLD)
+        self.nodes[0].await_away("newer version")
+        replace(self.nodes[0], NEW)
         self.wait_until_well()
-        return self.finish()
+        self.finish_load()
 
 
 if __name__ == "__main__":
-    sys.exit(0 if run(Upgrade(1, False, count=3)) else 1)
+    main()
