@@ -6,11 +6,11 @@ test('install-subproject', files('test_subproject.py'), args: [meson.project_sou
 test('install-pip', files('test_pip.py'), args: [meson.project_source_root(), meson.project_version(), clusapi_lib],
   suite: 'plain', timeout: 120)
 
-test('demo', files('test_demo'),
+test('demo', files('test_demo.py'),
   args: [meson.project_build_root(), meson.project_source_root()],
   depends: [clusport, clusportd, watch_example], suite: 'plain', timeout: 120)
 
-test('readme', find_program('test_readme'),
+test('readme', files('test_readme.py'),
   args: [meson.project_build_root(), meson.project_source_root()] + example_cc,
   depends: [clusport, clusportd, clusapi_lib], suite: 'plain', timeout: 120)
 

@@ -38,6 +38,6 @@ example_cc = meson.get_compiler('c').cmd_array()
 if get_option('b_sanitize') != 'none'
   example_cc += '-fsanitize=' + get_option('b_sanitize')
 endif
-test('notify-example', find_program('test_example'),
+test('notify-example', files('test_example.py'),
   args: [meson.project_build_root(), meson.project_source_root()] + example_cc,
   depends: [clusapi_lib, clusport, disk_example, shipped_agents], suite: 'system', timeout: 60)
