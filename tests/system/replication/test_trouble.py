@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Trouble in a certain order, with real services as in test_faults.py: test_trouble.py BUILD."""
+"""Trouble in a certain order, in a cluster of real services."""
 
 import itertools
 import os
