@@ -18,6 +18,7 @@ import time
 from collections.abc import Sequence
 
 import machine
+from harness import until
 
 machine.enter()
 from applications import APPLICATIONS
@@ -68,13 +69,10 @@ class Application:
 
     def find_process(self, before: int) -> int:
         """Returns the process that the service watches, which is another one than before."""
-        limit = time.monotonic() + LIMIT
-        while time.monotonic() < limit:
+        def watched() -> int | None:
             words = (json.loads(done("resource", "show", self.name, "--format", "json"))["watched"] or "").split()
-            if "process" in words and words[1] != str(before):
-                return int(words[1])
-            time.sleep(0.05)
-        raise RuntimeError("no process is watched")
+            return int(words[1]) if "process" in words and words[1] != str(before) else None
+        return int(until(watched, "a watched process"))
 
     def kill_once(self, pid: int) -> tuple[float, float, float]:
         """Returns the milliseconds until a pidfd, the monitor and the event tell of it."""

@@ -6,24 +6,13 @@ real systemd, nginx, disk and address: tests/install/test_for_real.py BUILD"""
 import os
 import re
 import subprocess
-import sys
-import time
 import unittest
 
 import machine
-
-machine.enter()
-from commands import BUILD, LIMIT, SOURCE
+from files import read, shell
+from harness import BUILD, LIMIT, SOURCE, main, until
 
 FAILURES = "/var/log/cluster-failures"
-
-
-def shell(script, limit=LIMIT):
-    """Its output."""
-    result = subprocess.run(["bash", "-e", "-c", script], capture_output=True, text=True, timeout=limit)
-    if result.returncode != 0:
-        raise RuntimeError(f"{script}\n{result.stdout}{result.stderr}")
-    return result.stdout
 
 
 class ForReal(unittest.TestCase):
@@ -38,14 +27,12 @@ class ForReal(unittest.TestCase):
         return label
 
     def test_it(self):
-        with open(f"{SOURCE}/docs/FIRST-STEPS.md", encoding="utf-8") as file:
-            section = file.read().split("## A web server")[1].split("## ")[0]
+        section = read(f"{SOURCE}/docs/FIRST-STEPS.md").split("## A web server")[1].split("## ")[0]
         setup, hook = re.findall(r"```sh\n(.*?)```", section, re.S)
         machine.keep_changes(BUILD)  # it may have another prefix
         shell(f"make -C {SOURCE} install PREFIX=/usr BUILD={BUILD}", 5 * LIMIT)  # it may compile
         for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service", "nginx.service":
-            with open(f"/usr/lib/systemd/system/{unit}") as file:
-                machine.write_unit(unit, file.read())
+            machine.write_unit(unit, read(f"/usr/lib/systemd/system/{unit}"))
         shell("ip link set lo up; ip link add net0 type veth peer name far0; ip link set net0 up; ip link set far0 up; "
               "ip addr add 192.0.2.1/24 dev net0")
         label = self.attach_disk()
@@ -60,14 +47,10 @@ class ForReal(unittest.TestCase):
 
         shell(f"rm -f {FAILURES}")  # of somebody who followed the document
         shell(hook)
-        deadline = time.monotonic() + LIMIT
-        while "clusport" not in shell("clusport ports"):  # it sees what happens from then on
-            self.assertLess(time.monotonic(), deadline, shell("clusport status"))
+        until(lambda: "clusport" in shell("clusport ports"), lambda: shell("clusport status"))  # it sees what happens from then on
         shell("kill -KILL $(cat /run/nginx.pid)")
-        while not os.path.exists(FAILURES):
-            self.assertLess(time.monotonic(), deadline, shell("clusport status"))
-        with open(FAILURES) as file:
-            self.assertRegex(file.read(), r"Z server failed: its check has failed: nginx.service is failed")
+        until(lambda: os.path.exists(FAILURES) and read(FAILURES), lambda: shell("clusport status"))
+        self.assertRegex(read(FAILURES), r"Z server failed: its check has failed: nginx.service is failed")
         shell("clusport wait --for state=online resource server --timeout 30s")
         self.assertIn("200 OK", shell(get))
         m.shut_down()
@@ -75,4 +58,5 @@ class ForReal(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    machine.enter()
+    main()

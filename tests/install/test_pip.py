@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""pip installs the Python package from a folder and from a git repository: test_pip.py SOURCE VERSION LIBRARY"""
+"""pip installs the Python package from a folder and from a git repository. $VERSION is the project's."""
 
 import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
-SOURCE, VERSION, LIBRARY = sys.argv[1:]
-LIBRARY = os.path.abspath(LIBRARY)
+from harness import BUILD, SOURCE, main
+
+VERSION = os.environ["VERSION"]
 SHOW = "import clusport, importlib.metadata as m; print(clusport.__file__, m.version('clusport'))"
 
 
@@ -37,7 +37,7 @@ class Pip(unittest.TestCase):
     def install(self, what):
         """Without isolation pip takes the machine's setuptools, and needs no network."""
         self.succeed(self.python, "-m", "pip", "install", "--no-index", "--no-build-isolation", "--force-reinstall", what)
-        packages, version = self.succeed(self.python, "-c", SHOW, LD_LIBRARY_PATH=os.path.dirname(LIBRARY)).split()
+        packages, version = self.succeed(self.python, "-c", SHOW, LD_LIBRARY_PATH=f"{BUILD}/src/lib").split()
         self.assertTrue(packages.startswith(f"{self.folder}/venv/"), packages)
         self.assertEqual(version, VERSION)
         self.assertTrue(os.path.exists(f"{os.path.dirname(packages)}/py.typed"))
@@ -63,4 +63,4 @@ class Pip(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

@@ -6,13 +6,11 @@ is found where it is, and nothing stays behind. test_prefixes.py BUILD"""
 import os
 import re
 import subprocess
-import sys
 import unittest
 
 import machine
-
-machine.enter()
-from commands import BUILD, LIMIT, SOURCE
+from files import code_blocks, write
+from harness import BUILD, LIMIT, SOURCE, main
 
 PLACES = ["/usr/local", "/opt", "/usr/lib/ocf", "/run/.config/systemd"]
 FOUND = r"""
@@ -56,8 +54,7 @@ class Prefixes(unittest.TestCase):
         machine.keep_changes(BUILD)  # The test changes the options of the build.
         os.environ.pop("LD_PRELOAD", None)  # A build without tests has no recorder.
         shell(f"meson configure {BUILD} -Dtests=false")
-        with open(f"{SOURCE}/README.md", encoding="utf-8") as readme, open("/run/program.c", "w", encoding="utf-8") as program:
-            program.write(re.search(r"```c\n(.*?)```", readme.read(), re.S)[1])
+        write("/run/program.c", code_blocks("README.md", "c")[0])
         machine.use_system_names()
         # The systemd of a real machine searches the first folder automatically, and keeps its links in /etc.
         os.environ["SYSTEMD_UNIT_PATH"] += ":/usr/local/lib/systemd/system:/run/.config/systemd/user"
@@ -95,4 +92,5 @@ class Prefixes(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    machine.enter()
+    main()

@@ -1,43 +1,41 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The Meson project of docs/INSTALL.md gets the library from ClusPort's source: test_subproject.py SOURCE VERSION"""
+"""The Meson project of docs/INSTALL.md gets the library from ClusPort's source. $VERSION is the project's."""
 
 import os
-import re
 import subprocess
-import sys
 import tempfile
+import unittest
 
-SOURCE, VERSION = sys.argv[1:]
+from files import code_blocks, shell, write
+from harness import SOURCE, main
+
+UTILITIES = """#include <windows.h>
+#include <clusapi.h>
+#include <resapi.h>
+int wmain(void) { return ResUtilDupString(L"text") == NULL; }
+"""
 
 
-def block(page, language):
-    with open(f"{SOURCE}/{page}", encoding="utf-8") as file:
-        return re.search(rf"```{language}\n(.*?)```", file.read(), re.S)[1]
+class Subproject(unittest.TestCase):
+    def test_subproject(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory(prefix="clusport-subproject-"))
+        os.mkdir(f"{folder}/subprojects")
+        os.symlink(SOURCE, f"{folder}/subprojects/clusport")  # This replaces the clone that Meson would make.
+        write(f"{folder}/subprojects/clusport.wrap", code_blocks("docs/INSTALL.md", "ini")[0])
+        write(f"{folder}/program.c", code_blocks("README.md", "c")[0])
+        write(f"{folder}/utilities.c", UTILITIES)
+        write(f"{folder}/meson.build", code_blocks("docs/INSTALL.md", "meson")[0] +
+              "test('utilities', executable('utilities', 'utilities.c', dependencies: dependency('resutils')))\n")
+        # Meson must not take a library that is installed on this machine.
+        for command in ("setup --wrap-mode=forcefallback --prefix=/usr --libdir=lib build", "test -C build",
+                        f"install -C build --quiet --destdir={folder}/installed"):
+            subprocess.run(["meson", *command.split()], cwd=folder, check=True)
+        usr = f"{folder}/installed/usr"
+        self.assertEqual(sorted(shell(f"find {usr} ! -type d -printf '%P '").split()),
+                         ["bin/program", "lib/libclusapi.so", "lib/libclusapi.so.0", f"lib/libclusapi.so.{os.environ['VERSION']}"])
+        self.assertIn("does clusportd run?", shell(f"LD_LIBRARY_PATH={usr}/lib CLUSPORT_SOCKET=/nowhere {usr}/bin/program 2>&1 || :"))
 
 
-with tempfile.TemporaryDirectory(prefix="clusport-subproject-") as folder:
-    os.mkdir(f"{folder}/subprojects")
-    os.symlink(SOURCE, f"{folder}/subprojects/clusport")  # This replaces the clone that Meson would make.
-    for name, text in {
-            "subprojects/clusport.wrap": block("docs/INSTALL.md", "ini"),
-            "program.c": block("README.md", "c"),
-            "utilities.c": '#include <windows.h>\n#include <clusapi.h>\n#include <resapi.h>\n'
-                           'int wmain(void) { return ResUtilDupString(L"text") == NULL; }\n',
-            "meson.build": block("docs/INSTALL.md", "meson") +
-                           "test('utilities', executable('utilities', 'utilities.c', dependencies: dependency('resutils')))\n"}.items():
-        with open(f"{folder}/{name}", "w", encoding="utf-8") as file:
-            file.write(text)
-    # Meson must not take a library that is installed on this machine.
-    build = f"{folder}/build"
-    for command in (["meson", "setup", "--wrap-mode=forcefallback", "--prefix=/usr", "--libdir=lib", build, folder],
-                    ["meson", "test", "-C", build], ["meson", "install", "-C", build, "--quiet", f"--destdir={folder}/installed"]):
-        subprocess.run(command, check=True)
-
-    installed = sorted(os.path.relpath(os.path.join(path, name), f"{folder}/installed/usr")
-                       for path, _, names in os.walk(f"{folder}/installed") for name in names)
-    expected = ["bin/program", "lib/libclusapi.so", "lib/libclusapi.so.0", f"lib/libclusapi.so.{VERSION}"]
-    assert installed == expected, installed
-    result = subprocess.run([f"{folder}/installed/usr/bin/program"], capture_output=True, text=True,
-                            env={"LD_LIBRARY_PATH": f"{folder}/installed/usr/lib", "CLUSPORT_SOCKET": "/nowhere"})
-    assert "does clusportd run?" in result.stderr, result
+if __name__ == "__main__":
+    main()

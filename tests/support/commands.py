@@ -8,13 +8,14 @@ import re
 import shlex
 import subprocess
 import unittest
+import urllib.request
 
 from files import write_script
 from harness import BUILD, CLUSPORT, CLUSPORTD, LIMIT, SOURCE, until
 from service import Service, reap_orphans
 
-__all__ = ["BUILD", "CLUSPORT", "CLUSPORTD", "DUMMY", "LIMIT", "SOURCE", "USER", "CliTest", "CommandTest", "Service", "outcome",
-           "reap_orphans", "run", "run_shell"]
+__all__ = ["BUILD", "CLUSPORT", "CLUSPORTD", "DUMMY", "LIMIT", "SOURCE", "USER", "CliTest", "CommandTest", "Service", "open_url",
+           "outcome", "reap_orphans", "run", "run_shell"]
 
 USER = pwd.getpwuid(os.getuid()).pw_name
 DUMMY = "--type ocf:heartbeat:Dummy"
@@ -34,6 +35,11 @@ def run_shell(*arguments, shell="sh", **options):
     """Runs a shell that has `clusport` on its PATH."""
     return subprocess.run([shell, *arguments], capture_output=True, text=True, timeout=LIMIT,
                           env={**os.environ, "PATH": f"{BUILD}/src/cli:{os.environ['PATH']}"}, **options)
+
+
+def open_url(url):
+    """Asks `clusport serve` directly, whatever proxy the environment names."""
+    return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=LIMIT)
 
 
 class CliTest(unittest.TestCase):
@@ -72,8 +78,8 @@ class CliTest(unittest.TestCase):
     def parse(lines):
         return [json.loads(line) for line in lines.splitlines()]
 
-    def show(self, resource):
-        return self.json("resource", "show", resource)
+    def show(self, name, kind="resource"):
+        return self.json(kind, "show", name)
 
     def revision(self):
         return self.json("status")["revision"]
@@ -104,6 +110,15 @@ class CliTest(unittest.TestCase):
     def await_port(self, process):
         """Returns when the process has a notification port."""
         until(lambda: any(port["pid"] == process.pid for port in self.json("ports")["ports"]))
+
+    def read_revisions(self, watch, last):
+        """Returns the revisions that a `clusport watch --format json` prints, up to this one."""
+        seen = []
+        while not seen or seen[-1] < last:
+            event = json.loads(watch.stdout.readline())
+            if "revision" in event:
+                seen.append(event["revision"])
+        return seen
 
     def forward(self, path, service):
         """Forwards a socket at `path` to a service, as `ssh -L` does. Returns the forwarding process."""

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""Text files, shell scripts and the examples in documents."""
+"""Text files, shell scripts, and the examples in documents."""
 
 import os
 import re
 import subprocess
 
-from harness import LIMIT, SOURCE
+from harness import BUILD, LIMIT, SOURCE
 
 
 def read(path):
@@ -37,3 +37,10 @@ def shell(script, limit=LIMIT):
 def code_blocks(document, language):
     """Returns the examples in one language from a Markdown file of the source tree."""
     return re.findall(rf"```{language}\n(.*?)```", read(f"{SOURCE}/{document}"), re.S)
+
+
+def compile_example(text, program):
+    """Compiles a C program with $CC or cc as a reader would, but for the library of the build. Returns the program."""
+    shell(f"${{CC:-cc}} -Wall -Wextra -Werror -I{SOURCE}/include/clusapi {write(program + '.c', text)} -o {program} "
+          f"-L{BUILD}/src/lib -Wl,-rpath,{BUILD}/src/lib -lclusapi")
+    return program

@@ -5,12 +5,12 @@
 import os
 import subprocess
 import sys
-import time
 import uuid
 
+from files import write
+from harness import LIMIT, until
 from namespaces import enter_namespaces
 
-LIMIT = 60
 SCRATCH = "/run"  # a file system of this test's own, once enter() has returned
 UNITS = f"{SCRATCH}/units"
 BUS = f"unix:path={SCRATCH}/bus"
@@ -31,6 +31,7 @@ ExecStart=dbus-daemon --session --address=systemd: --nofork --nopidfile --system
 def enter():
     """The test continues in namespaces, or is skipped."""
     enter_namespaces("--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc")
+    os.environ.pop("PYTHONPATH", None)  # Programs of the machine must find only an installed Python package.
     mount("--make-rprivate", "/")
     mount("-t", "tmpfs", "run", SCRATCH)
     for folder in "/usr", "/etc", "/var", "/srv", "/opt":
@@ -63,8 +64,7 @@ def keep_changes(folder):
 def write_unit(name, text):
     path = f"{UNITS}/{name}"
     os.makedirs(os.path.dirname(path), exist_ok=True)
-    with open(path, "w") as file:
-        file.write(text)
+    write(path, text)
 
 
 def use_system_names():
@@ -82,17 +82,15 @@ def systemctl(*arguments):
 class Machine:
     def boot(self):
         # The kernel's name for this boot, as all programs in here read it.
-        with open(f"{SCRATCH}/boot_id", "w") as file:
-            file.write(f"{uuid.uuid4()}\n")
-        mount("--bind", f"{SCRATCH}/boot_id", "/proc/sys/kernel/random/boot_id")
+        mount("--bind", write(f"{SCRATCH}/boot_id", f"{uuid.uuid4()}\n"), "/proc/sys/kernel/random/boot_id")
         with open(f"{SCRATCH}/log", "ab") as log:
             self.systemd = subprocess.Popen(["/lib/systemd/systemd", "--user", "--log-target=console"],
                                             stdout=log, stderr=log)
-        deadline = time.monotonic() + LIMIT
-        while systemctl("is-system-running").stdout.strip() != "running":
-            if self.systemd.poll() is not None or time.monotonic() > deadline:
-                self.print_log()
-                raise RuntimeError("systemd does not get ready")
+        try:
+            until(lambda: systemctl("is-system-running").stdout.strip() == "running", "systemd")
+        except TimeoutError:
+            self.print_log()
+            raise
         self.start("dbus")
 
     def start(self, unit):

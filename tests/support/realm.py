@@ -23,10 +23,12 @@ import socket
 import subprocess
 import sys
 import tempfile
-import time
 
-SOURCE = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
-from namespaces import SKIPPED, enter_namespaces
+import harness
+from files import write
+from harness import LIMIT, need, until
+from namespaces import enter_namespaces
+from service import Service
 
 REALM, DOMAIN, CLUSTER = "CLUSTER.TEST", "cluster.test", "testcluster"
 SERVICE, PORT = "MSServerClusterMgmtAPI", 12588
@@ -35,15 +37,7 @@ ACCOUNTS = {"alice": 61001, "bob": 61002, "carol": 61003, "clusport-remote": 611
 GROUPS = {"clusport-admin": (61200, "alice"), "clusport-read": (61201, "bob")}
 FORWARDER = ACCOUNTS["clusport-remote"]
 NODES = range(1, 5)
-LIMIT = 60
-
-
-def need(*programs):
-    """Skips the test if one of the programs is not installed."""
-    for program in programs:
-        if not shutil.which(program):
-            print(f"skipped: this test needs {program}; tools/setup installs it")
-            sys.exit(SKIPPED)
+SKIPPED, SOURCE, wait_until = harness.SKIPPED, harness.SOURCE, until  # older names; new tests import harness
 
 
 def enter():
@@ -52,15 +46,6 @@ def enter():
     need("krb5kdc", "kdb5_util", "kadmin.local", "kinit", "ip")
     enter_namespaces("--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-
-
-def wait_until(condition, what):
-    deadline = time.monotonic() + LIMIT
-    while not (result := condition()):
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"waited in vain for {what}")
-        time.sleep(0.01)
-    return result
 
 
 def is_listening(address):
@@ -92,7 +77,7 @@ class Realm:
                    f"ktadd -norandkey -k {self.keytab} " + " ".join(f"{SERVICE}/{host}" for host in hosts))
         os.chown(self.keytab, FORWARDER, FORWARDER)
         self.kdc = subprocess.Popen(["krb5kdc", "-n"], stderr=subprocess.DEVNULL)
-        wait_until(lambda: is_listening(("127.0.0.1", 88)), "the KDC")
+        until(lambda: is_listening(("127.0.0.1", 88)), "the KDC")
         for user in users:
             self.kinit(user)
 
@@ -117,9 +102,7 @@ class Realm:
         return os.path.join(self.folder, name)
 
     def write(self, name, text):
-        with open(self.path(name), "w") as file:
-            file.write(text)
-        os.chmod(self.path(name), 0o644)
+        os.chmod(write(self.path(name), text), 0o644)
         return self.path(name)
 
     @staticmethod
@@ -191,12 +174,12 @@ class Node:
             return subprocess.Popen(command, stdout=file, stderr=file, **options)
 
     def start_service(self):
-        self.service = self.spawn("service.log", [
-            os.path.join(self.build, "src/service/clusportd"), "--state", os.path.join(self.folder, "state"), "--socket", self.socket,
-            "--cluster-name", CLUSTER, "--node-name", self.name, "--types", os.path.join(SOURCE, "agents/types"), "--networks", "",
-            "--ocf-path", os.path.join(self.build, "agents") + ":/usr/lib/ocf/resource.d",
-            "--admin-group", "clusport-admin", "--read-group", "clusport-read", *self.service_options])
-        wait_until(lambda: self.service.poll() is not None or is_listening(self.socket), "clusportd")
+        launcher = Service(self.folder)
+        launcher.build, launcher.socket = self.build, self.socket
+        with launcher.log:
+            launcher.launch(CLUSTER, self.name, ["--admin-group", "clusport-admin", "--read-group", "clusport-read", *self.service_options])
+        self.service = launcher.process
+        until(lambda: self.service.poll() is not None or is_listening(self.socket), "clusportd")
         if self.service.poll() is not None:
             raise RuntimeError(self.log("service.log"))
         self.clusport("wait", "--for", "service", "--timeout", "30s")
@@ -209,7 +192,7 @@ class Node:
             *prefix, "setpriv", f"--reuid={FORWARDER}", f"--regid={FORWARDER}", "--clear-groups", "--inh-caps", capability,
             "--ambient-caps", capability, self.program, "--keytab", self.realm.keytab, "--socket", self.socket,
             "--address", self.address, *self.remote_options, *options], env={**os.environ, **(environment or {})})
-        wait_until(lambda: self.remote.poll() is not None or self.log().count("ready version") > starts, "clusport-remote")
+        until(lambda: self.remote.poll() is not None or self.log().count("ready version") > starts, "clusport-remote")
         if self.remote.poll() is not None:
             self.remote = None
             raise RuntimeError(self.log())
@@ -240,12 +223,9 @@ class Node:
             file.seek(0)
             return file.read()
 
-    def wait_for_log(self, pattern):
+    def wait_for_log(self, pattern, limit=LIMIT):
         """Returns the first line of clusport-remote's log that matches."""
-        try:
-            return wait_until(lambda: re.search(f"^.*{pattern}.*$", self.log(), re.MULTILINE), pattern)[0]
-        except TimeoutError as error:
-            raise AssertionError(f"{error} in:\n{self.log()}") from None
+        return until(lambda: re.search(f"^.*{pattern}.*$", self.log(), re.MULTILINE), lambda: f"{pattern} in:\n{self.log()}", limit)[0]
 
     def clusport(self, *arguments):
         """Runs the command line on the node, as root. Returns its output."""

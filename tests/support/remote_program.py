@@ -3,21 +3,17 @@
 
 import ctypes
 import os
-import sys
 import time
 
-SOURCE = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
-BUILD = os.path.abspath(sys.argv[1])
+import realm
+from harness import BUILD, LIMIT
+
 os.environ.update(LD_LIBRARY_PATH=f"{BUILD}/src/lib", CLUSPORT_SOCKET="/nonexistent",
                   CLUSPORT_KERBEROS_MODULE=f"{BUILD}/src/kerberos/clusport-kerberos.so",
                   CLUSPORT_CLUSTERS_FILE="/nonexistent")
-import realm
-
 realm.enter()
-import clusport
+import clusport  # It loads the library, so it needs the environment above.
 
-CLUSPORT = f"{BUILD}/src/cli/clusport"
-LIMIT = realm.LIMIT
 lib = clusport._api.lib
 
 

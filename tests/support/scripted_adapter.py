@@ -3,10 +3,9 @@
 
 import json
 import os
-import signal
 import threading
 
-from commands import BUILD, SOURCE, CommandTest, Service
+from commands import CliTest
 
 NODES = [{"id": str(n), "name": f"node{n}", "state": "Up"} for n in (1, 2, 3)]
 
@@ -24,13 +23,12 @@ def resource(name, of, state="Online", node="1", **more):
             "wanted": True, **more}
 
 
-class PacemakerTest(CommandTest):
+class PacemakerTest(CliTest):
     """self.effects maps a command to a function that reports what the request changes. It may return an error code."""
-    has_own_service = False
 
     def setUp(self):
-        self.service = Service()
-        self.addCleanup(self.service.remove)
+        self.service = self.new_service()
+        self.service.use_adapter("socket_adapter", "lone-group.so")
         self.requests, self.effects, self.pipes = [], {}, []
         for name in "TEST_REPORTS", "TEST_COMMANDS":
             os.environ[name] = os.path.join(self.service.folder, name)
@@ -39,7 +37,7 @@ class PacemakerTest(CommandTest):
             self.addCleanup(os.close, self.pipes[-1])
 
     def tearDown(self):
-        self.assertEqual(self.service.end(signal.SIGTERM), 0)
+        self.service.stop()
         os.write(self.pipes[1], b"null\n")
         self.adapter.join()
 
@@ -48,8 +46,7 @@ class PacemakerTest(CommandTest):
         self.adapter = threading.Thread(target=self.answer_requests, daemon=True)
         self.adapter.start()
         self.report(**self.first)
-        self.service.start(options=("--engine", "pacemaker", "--adapter", f"{SOURCE}/tests/support/socket_adapter",
-                                    "--corosync", os.path.abspath(f"{BUILD}/tests/support/lone-group.so")))
+        self.service.start()
         self.done("wait", "--for", "exists", "node", "node2", "--timeout", "30s")
 
     def send(self, **report):
@@ -57,6 +54,11 @@ class PacemakerTest(CommandTest):
 
     def report(self, **changes):
         self.send(**{"report": "state", "cluster": "prod", "cluster_id": guid("prod"), "local": "1", "quorate": True, **changes})
+
+    def report_web(self, state, node="1", group_state=None, **more):
+        """Reports the group "web" with its resource "page"."""
+        self.report(groups=[group("web", group_state or ("Pending" if "Pending" in state else state), node)],
+                    resources=[resource("page", "web", state, node, **more)])
 
     def answer_requests(self):
         with open(self.pipes[1], encoding="utf-8", closefd=False) as lines:

@@ -7,15 +7,14 @@ import os
 import pathlib
 import re
 import shutil
-import signal
 import subprocess
-import sys
 import tempfile
 import unittest
 
-SOURCE = pathlib.Path(__file__).resolve().parents[2]
-import commands  # noqa: E402
-import test_programs  # noqa: E402
+from commands import CommandTest
+from files import read
+from harness import BUILD, SOURCE, main
+from windows_programs import FOLDER, ProgramCases, enter_network
 
 WINE = pathlib.Path("/usr/lib/x86_64-linux-gnu/wine/x86_64-windows")
 COMPILER = "x86_64-w64-mingw32-gcc"
@@ -25,7 +24,7 @@ def setUpModule():
     """A prefix in a second, with links, instead of the half minute of `wineboot`."""
     folder = pathlib.Path(tempfile.mkdtemp(prefix="clusport-wine-"))
     unittest.addModuleCleanup(subprocess.run, ["rm", "-r", folder], check=True)
-    subprocess.run([SOURCE / "wine/build", folder], check=True)
+    subprocess.run([pathlib.Path(SOURCE, "wine/build"), folder], check=True)
     system32 = folder / "prefix/drive_c/windows/system32"
     system32.mkdir(parents=True)
     (folder / "prefix/dosdevices").mkdir()
@@ -35,9 +34,9 @@ def setUpModule():
     for file in WINE.iterdir():
         (system32 / file.name).symlink_to(file)
     os.environ.update(WINEPREFIX=str(folder / "prefix"), WINEDEBUG="-all", LC_ALL="C.UTF-8",
-                      LD_LIBRARY_PATH=os.path.join(commands.BUILD, "src/lib"))
+                      LD_LIBRARY_PATH=os.path.join(BUILD, "src/lib"))
     unittest.addModuleCleanup(subprocess.run, ["wineserver", "-k"], check=True)
-    subprocess.run([shutil.copy(SOURCE / "wine/install", folder)], check=True)
+    subprocess.run([shutil.copy(pathlib.Path(SOURCE, "wine/install"), folder)], check=True)
 
 
 def build(source, folder, *flags):
@@ -48,20 +47,14 @@ def build(source, folder, *flags):
     return program
 
 
-class Programs(test_programs.Programs):
+class Programs(ProgramCases, unittest.TestCase):
     """Those of tests/compat/programs, each of which also compiles on Linux."""
 
-    test_notification = test_python = test_csharp = None
-
-    @classmethod
-    def setUpClass(cls):
-        test_programs.COMPILERS = {"exe": None}
-        test_programs.build = cls.build
-        super().setUpClass()
+    languages = ["exe"]
 
     @staticmethod
     def build(name, _, folder):
-        source = pathlib.Path(test_programs.FOLDER, name + ".c")
+        source = pathlib.Path(FOLDER, name + ".c")
         wide = ["-municode"] if re.search(r"int (wmain|_tmain)", source.read_text()) else []
         return build(source, folder, f"-I{SOURCE}/include/clusapi", *wide)
 
@@ -69,12 +62,12 @@ class Programs(test_programs.Programs):
         return super().start("wine", *command, LC_ALL="C.UTF-8", **environment)
 
 
-class Windows(commands.CommandTest):
+class Windows(CommandTest):
     """Tests the events, threads and imports of programs."""
 
     def start(self, name, *arguments):
         """Starts a program under `timeout`, which so limits every read of its output."""
-        program = build(SOURCE / f"wine/test/{name}.c", self.service.folder)
+        program = build(pathlib.Path(SOURCE, f"wine/test/{name}.c"), self.service.folder)
         return subprocess.Popen(["timeout", "120", "wine", program, *arguments], text=True,
                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
@@ -83,8 +76,7 @@ class Windows(commands.CommandTest):
         self.assertEqual(program.stdout.readline(), "watching\n")
         self.done("group", "create", "Prüfung")
         self.assertEqual(program.stdout.readline(), "added Prüfung\n")
-        self.service.end(signal.SIGKILL)
-        self.service.start()
+        self.service.restart()
         self.done("resource", "create", "page", "--group", "Prüfung", "--type", "ocf:heartbeat:Dummy")
         self.done("group", "online", "Prüfung", "--wait")
         self.assertEqual(program.stdout.readline(), "state Prüfung\n")
@@ -102,7 +94,7 @@ class Windows(commands.CommandTest):
 
     def test_function_for_go(self):
         """Follows docs/WINE.md, whose commands do nothing if Wine has the DLL."""
-        section = (SOURCE / "docs/WINE.md").read_text().split("## Programs in Go")[1]
+        section = read(f"{SOURCE}/docs/WINE.md").split("## Programs in Go")[1]
         subprocess.run(["sh", "-ec", re.search(r"```sh\n(.*?)```", section, re.S)[1]], check=True)
         program = self.start("imports", "bcryptprimitives.dll")
         said, _ = program.communicate("ProcessPrng")
@@ -118,5 +110,5 @@ class Windows(commands.CommandTest):
 
 
 if __name__ == "__main__":
-    test_programs.enter_network()
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    enter_network()
+    main()

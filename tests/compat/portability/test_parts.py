@@ -1,18 +1,17 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""On a system without apt, dnf and zypper, tools/setup lists what is missing, and Meson leaves out the parts that need it:
-test_parts.py SOURCE"""
+"""On a system without apt, dnf and zypper, tools/setup lists what is missing, and Meson leaves out the parts that need it."""
 
 import json
 import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
-SOURCE = sys.argv[1]
+from harness import SOURCE, main
+
 PROGRAMS = "cc as ld meson ninja pkg-config python3 bash jq dirname".split()
 
 
@@ -70,4 +69,4 @@ class Parts(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

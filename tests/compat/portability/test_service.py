@@ -5,20 +5,16 @@ hooks and backups. The caller takes the newer things away. test_service.py BUILD
 
 import os
 import signal
-import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORT, LIMIT, CommandTest
+from commands import CommandTest
+from harness import main
 
 
 class Basics(CommandTest):
     def test_killed_application_is_restarted(self):
         pids = os.path.join(self.service.folder, "pids")
         os.mkfifo(pids)
-        self.done("resource", "create", "app", "--group", self.group, "--type", "Generic Application",
-                  f"CommandLine=sh -c 'echo $$ >{pids}; exec sleep 600'")
-        self.resources.append("app")
+        self.resource("app", "Generic Application", f"CommandLine=sh -c 'echo $$ >{pids}; exec sleep 600'")
         with open(os.open(pids, os.O_RDWR), encoding="ascii") as started:
             self.done("resource", "online", "app", "--wait")
             first = int(started.readline())
@@ -29,9 +25,7 @@ class Basics(CommandTest):
         self.assertFalse(os.path.exists(f"/proc/{second}/cwd"))
 
     def test_hook_gets_an_event(self):
-        hook = subprocess.run([CLUSPORT, "watch", "--since", "0", "--filter", "group.added", "--count", "1", "--exec", "cat"],
-                              capture_output=True, text=True, timeout=LIMIT, check=True)
-        self.assertIn('"group.added"', hook.stdout)
+        self.assertIn('"group.added"', self.do("watch --since 0 --filter group.added --count 1 --exec cat"))
 
     def test_backup(self):
         backup = os.path.join(self.service.folder, "backup")
@@ -42,4 +36,4 @@ class Basics(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

@@ -6,7 +6,10 @@ import json
 import os
 import re
 import subprocess
-import sys
+import unittest
+
+from files import read
+from harness import BUILD, main
 
 OLDEST = {"GLIBC": (2, 31), "LIBSYSTEMD": (247,)}
 # glibc gave these older functions a new version, most of them when it merged its libraries.
@@ -14,17 +17,19 @@ RENEWED = re.compile(r"__libc_start_main|__isoc23_.*|dl(open|close|sym|error|add
 SUBSTITUTED = {"pidfd_getfd", "pidfd_open", "pidfd_send_signal", "posix_spawn_file_actions_addclosefrom_np",
                "sd_event_source_set_ratelimit"}
 
-with open(f"{sys.argv[1]}/meson-info/intro-targets.json", encoding="utf-8") as file:
-    programs = [path for target in json.load(file) for path in target["filename"] if target["installed"] and os.path.exists(path)
-                and target["type"] in ("executable", "shared library", "shared module")]
-assert {"clusport", "clusportd", ".attend"} <= set(map(os.path.basename, programs)), programs
 
-too_new = []
-for program in programs:
-    imports = subprocess.run(["nm", "--dynamic", "--undefined-only", program], check=True, capture_output=True, text=True).stdout
-    versions = re.findall(r"(\w+)@+(GLIBC|LIBSYSTEMD)_([\d.]+)", imports)
-    assert versions, f"{program}: nm shows no versions"
-    too_new += [f"{program}: {name} is from {library} {version}" for name, library, version in versions
-                if tuple(map(int, version.split("."))) > OLDEST[library] and name not in SUBSTITUTED and not RENEWED.fullmatch(name)]
-print("\n".join(too_new) or f"{len(programs)} programs and libraries need nothing newer")
-sys.exit(bool(too_new))
+class Symbols(unittest.TestCase):
+    def test_nothing_is_too_new(self):
+        programs = [path for target in json.loads(read(f"{BUILD}/meson-info/intro-targets.json")) for path in target["filename"]
+                    if target["installed"] and os.path.exists(path) and target["type"] in ("executable", "shared library", "shared module")]
+        self.assertLessEqual({"clusport", "clusportd", ".attend"}, set(map(os.path.basename, programs)))
+        for program in programs:
+            imports = subprocess.check_output(["nm", "--dynamic", "--undefined-only", program], text=True)
+            versions = re.findall(r"(\w+)@+(GLIBC|LIBSYSTEMD)_([\d.]+)", imports)
+            self.assertTrue(versions, program)
+            self.assertEqual([(name, library, version) for name, library, version in versions if name not in SUBSTITUTED and
+                              tuple(map(int, version.split("."))) > OLDEST[library] and not RENEWED.fullmatch(name)], [], program)
+
+
+if __name__ == "__main__":
+    main()

@@ -5,15 +5,13 @@ import json
 import os
 import shlex
 import shutil
-import signal
-import subprocess
 import tarfile
 import tempfile
-import time
+
+from harness import until
+from service import Service
 
 HERE = os.path.dirname(os.path.realpath(__file__))
-SOURCE = os.path.realpath(HERE + "/../../..")
-LIMIT = 60
 # Sentences for people may change, as may the wording of an export, which test_data.py runs. The rest is of the moment,
 # of the machine or of the program that asks.
 OF_THE_MOMENT = {"detail", "description", "StatusDescription", "warning", "export",
@@ -62,74 +60,36 @@ def hold_session(service, session=SESSION):
     """Returns what the release does not know, or refuses."""
     refused = []
     for line in session.strip().splitlines():
-        code, _, error = service.run(*shlex.split(line.replace("\\", "\\\\")))
+        code, _, error = service.outcome(*shlex.split(line.replace("\\", "\\\\")))
         if code != 0:
             refused.append(f"{line}: {error.splitlines()[0]}")
     return refused
 
 
-class Service:
+class StoredService(Service):
     """A service that works on a folder, which has "state" and, for its resource types, "types"."""
 
-    def __init__(self, build, folder=None):
-        self.build = os.path.abspath(build)
-        self.folder = folder or tempfile.mkdtemp(prefix="clusport-promise-")
-        # The recorder of histories would miss the beginning of a stored one.
-        self.environment = {name: value for name, value in os.environ.items() if name not in ("LD_PRELOAD", "CLUSPORT_HISTORY")}
-        self.environment["CLUSPORT_SOCKET"] = os.path.join(self.folder, "socket")
-        self.process = None
+    options = "--networks", "lo", "--feed-size", "64K"
 
-    def start(self, *options):
-        with open(os.path.join(self.folder, "log"), "ab") as log:
-            self.process = subprocess.Popen(
-                ["setpriv", "--pdeathsig", "KILL", os.path.join(self.build, "src/service/clusportd"),
-                 "--state", os.path.join(self.folder, "state"), "--socket", self.environment["CLUSPORT_SOCKET"],
-                 "--cluster-name", "testcluster", "--node-name", "node1", "--networks", "lo", "--feed-size", "64K",
-                 "--types", os.path.join(self.folder, "types"),
-                 "--ocf-path", os.path.join(self.build, "agents") + ":/usr/lib/ocf/resource.d",
-                 *options],
-                stdout=log, stderr=log, env=self.environment)
-        end = time.monotonic() + LIMIT
-        while self.run("status")[0] != 0:
-            if self.process.poll() is not None or time.monotonic() > end:
-                raise RuntimeError("the service does not answer:\n" + self.log())
-            time.sleep(0.05)
+    def __init__(self, folder=None):
+        super().__init__(folder)
+        self.types = f"{self.folder}/types"
+        self.variables.update(LD_PRELOAD=None, CLUSPORT_HISTORY=None)  # The recorder would miss the beginning of a stored history.
 
     def start_node(self):
         """On a node of a Pacemaker cluster, whose other parts the test stands in for: its journal has entries."""
-        self.environment["TEST_NODES"] = "1"
-        self.start("--engine", "pacemaker", "--adapter", os.path.join(SOURCE, "tests/support/replicated_adapter"),
-                   "--corosync", os.path.join(self.build, "tests/support/lone-group.so"))
-        end = time.monotonic() + LIMIT
-        while self.run("registry", "create", "Program")[0] != 0:
-            if time.monotonic() > end:
-                raise RuntimeError("the node does not lead:\n" + self.log())
-            time.sleep(0.05)
+        self.variables["TEST_NODES"] = "1"
+        self.use_adapter("replicated_adapter", "lone-group.so")
+        self.start()
+        until(lambda: self.run("registry", "create", "Program").returncode == 0, lambda: "a leader:\n" + self.read_log())
 
-    def log(self):
-        with open(os.path.join(self.folder, "log"), errors="replace") as log:
-            return log.read()
-
-    def stop(self):
-        self.process.send_signal(signal.SIGTERM)
-        if self.process.wait(LIMIT) != 0:
-            raise RuntimeError(f"the service ended with {self.process.returncode}:\n" + self.log())
-        self.process = None
-
-    def remove(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-        shutil.rmtree(self.folder)
-
-    def run(self, *arguments, **options):
-        result = subprocess.run([os.path.join(self.build, "src/cli/clusport"), *arguments], capture_output=True, text=True,
-                                timeout=LIMIT, env=self.environment, **options)
+    def outcome(self, *arguments):
+        result = self.run(*arguments)
         return result.returncode, result.stdout, result.stderr
 
     def say(self, *arguments):
         """Returns the JSON that a command prints, or None if it fails."""
-        code, output, _ = self.run(*arguments, "--format", "json")
+        code, output, _ = self.outcome(*arguments, "--format", "json")
         return json.loads(output) if code == 0 else None
 
 
@@ -154,9 +114,9 @@ def describe(service):
         said[family] = {}
         for entry in service.say(family, "list")[plural]:
             said[family][entry["name"]] = service.say(family, "show", entry["name"])
-    code, output, _ = service.run("watch", "--since", "0", "--timeout", "0", "--format", "json")
+    code, output, _ = service.outcome("watch", "--since", "0", "--timeout", "0", "--format", "json")
     said["events"] = [json.loads(line) for line in output.splitlines()] if code == 124 else None
-    said["export"] = service.run("export")[1].splitlines()
+    said["export"] = service.outcome("export")[1].splitlines()
     return said
 
 

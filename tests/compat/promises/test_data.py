@@ -9,13 +9,13 @@ import json
 import os
 import re
 import subprocess
-import sys
 import unittest
 
-from release import HERE, Service, describe, missing, registry, unpack
+from files import read
+from harness import BUILD, main
+from release import HERE, StoredService, describe, missing, registry, unpack
 from wire import open_feed, play
 
-BUILD = sys.argv[1]
 RELEASES = sorted(os.path.basename(path).removesuffix(".tar.xz") for path in glob.glob(os.path.join(HERE, "*.tar.xz")))
 PROMISE = """
 Today's version has lost something of what release {} stored, said or sent. Programs, scripts and administrators rely on it:
@@ -50,7 +50,7 @@ def is_corrected(line):
 
 class Data(unittest.TestCase):
     def start(self, name):
-        service = Service(BUILD, unpack(os.path.join(HERE, name + ".tar.xz")))
+        service = StoredService(unpack(os.path.join(HERE, name + ".tar.xz")))
         self.addCleanup(service.remove)
         service.start_node() if name.endswith("-node") else service.start()
         return service
@@ -78,18 +78,18 @@ class Data(unittest.TestCase):
                           base64.b64decode(answer)) for connection, interface, number, requests, answer in json.load(file)]
                 self.read_feed(name, service, calls)
                 self.expect_nothing(name, [
-                    line for lost in play(service.environment["CLUSPORT_SOCKET"], calls, is_corrected) for line in lost])
+                    line for lost in play(service.socket, calls, is_corrected) for line in lost])
                 service.stop()
 
     def read_feed(self, name, service, calls):
         """The ring has the changes that the journal has, also when it has begun anew, and where the library looks for them."""
-        feed = open_feed(service.environment["CLUSPORT_SOCKET"], calls)
+        feed = open_feed(service.socket, calls)
         for round_ in range(4):
             for i in range(8):
-                service.run("registry", "set", "Feed", "value", f"{round_}{i}" * 500)
+                service.outcome("registry", "set", "Feed", "value", f"{round_}{i}" * 500)
             changes = {change["revision"]: change["name"] for change in feed.next_changes()}
             last = service.say("status")["revision"]
-            events = service.run("watch", "--since", str(last - 8), "--count", "8", "--timeout", "30s", "--format", "json")[1].splitlines()
+            events = service.outcome("watch", "--since", str(last - 8), "--count", "8", "--timeout", "30s", "--format", "json")[1].splitlines()
             events = {event["revision"]: event["name"] for event in map(json.loads, events)}
             self.assertEqual(len(events), 8)
             self.assertEqual({revision: changes.get(revision) for revision in events}, events, PROMISE.format(name))
@@ -103,22 +103,21 @@ class Data(unittest.TestCase):
                 continue
             with self.subTest(name):
                 position = os.path.join(service.folder, "position")
-                with open(position) as file:
-                    last = int(file.read().split()[0])
-                output = service.run("watch", "--position", position, "--exec", "echo $CLUSPORT_REVISION", "--count", "1")[1]
+                last = int(read(position).split()[0])
+                output = service.outcome("watch", "--position", position, "--exec", "echo $CLUSPORT_REVISION", "--count", "1")[1]
                 self.assertEqual(int(output), last + 1)
                 said = self.read_said(service)
 
-                other = Service(BUILD)
+                other = StoredService()
                 self.addCleanup(other.remove)
                 os.rename(os.path.join(service.folder, "types"), os.path.join(other.folder, "types"))
                 other.start()
                 script = subprocess.run(["sh", "-e"], input="\n".join(said["export"]), capture_output=True, text=True, env={
                     **other.environment, "PATH": os.path.join(BUILD, "src/cli") + ":" + os.environ["PATH"]})
                 self.assertEqual(script.returncode, 0, PROMISE.format(name) + script.stderr)
-                self.expect_nothing(name, missing(*(each.run("export")[1].splitlines() for each in (service, other))))
+                self.expect_nothing(name, missing(*(each.outcome("export")[1].splitlines() for each in (service, other))))
 
-                code, _, error = other.run("backup", "--restore", path)
+                code, _, error = other.outcome("backup", "--restore", path)
                 self.assertEqual(code, 0, PROMISE.format(name) + error)
                 self.assertEqual(other.say("resource", "show", "server")["id"], said["resource"]["server"]["id"])
                 self.expect_nothing(name, missing(said, describe(other)))
@@ -138,18 +137,18 @@ class Data(unittest.TestCase):
                     self.change_value(service, key)
                 if name == "0.2.0":  # later the program may have set a private property of that name
                     self.change_value(service, r"Nodes\1\Parameters")
-                self.assertEqual(service.run("registry", "delete", r"Nodes\Program\Sub")[0], 0)
-                self.assertEqual(service.run("registry", "create", r"Nodes\Another")[0], 0)
+                self.assertEqual(service.outcome("registry", "delete", r"Nodes\Program\Sub")[0], 0)
+                self.assertEqual(service.outcome("registry", "create", r"Nodes\Another")[0], 0)
                 service.stop()
 
     def change_value(self, service, key):
         for arguments in ("set", key, "own", "new"), ("get", key, "own"), ("delete", key, "own"):
-            code, output, error = service.run("registry", *arguments)
+            code, output, error = service.outcome("registry", *arguments)
             self.assertEqual(code, 0, f"{arguments}: {error}")
             if arguments[0] == "get":
                 self.assertIn("new", output)
-        self.assertNotEqual(service.run("registry", "get", key, "own")[0], 0)
+        self.assertNotEqual(service.outcome("registry", "get", key, "own")[0], 0)
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -6,25 +6,16 @@ import glob
 import json
 import os
 import re
-import subprocess
 import sys
 import unittest
 
 import machine
+from commands import CliTest
+from files import code_blocks, shell, write
+from harness import LIMIT
 
-machine.enter()
 OLD, NEW = sys.argv[1:3]
-SOURCE = os.path.realpath(os.path.dirname(__file__) + "/../../..")
-LIMIT = 120
 IS_RPM = bool(glob.glob(f"{NEW}/*.rpm"))
-
-
-def shell(script):
-    """Runs a script and returns its output."""
-    result = subprocess.run(["bash", "-e", "-c", script], capture_output=True, text=True, timeout=LIMIT)
-    if result.returncode != 0:
-        raise RuntimeError(f"{script}\n{result.stdout}{result.stderr}")
-    return result.stdout
 
 
 def package_files(folder):
@@ -34,27 +25,23 @@ def package_files(folder):
 
 def install(folder):
     # The database of rpm is empty on Debian, so it cannot check dependencies.
-    return shell(("rpm --upgrade --nodeps " if IS_RPM else "dpkg --install ") + " ".join(package_files(folder)))
+    return shell(("rpm --upgrade --nodeps " if IS_RPM else "dpkg --install ") + " ".join(package_files(folder)), 2 * LIMIT)
 
 
 def remove(folder):
     query = "rpm --query --queryformat '%{NAME} ' --package" if IS_RPM else "dpkg-deb --show --showformat '${Package} '"
     names = "".join(shell(f"{query} {file}") for file in package_files(folder))
-    return shell(("rpm --erase " if IS_RPM else "dpkg --remove ") + names)
+    return shell(("rpm --erase " if IS_RPM else "dpkg --remove ") + names, 2 * LIMIT)
 
 
 def use_folders_of_rhel():
-    with open("/etc/ld.so.conf.d/lib64.conf", "w", encoding="utf-8") as file:
-        file.write("/usr/lib64\n")
+    write("/etc/ld.so.conf.d/lib64.conf", "/usr/lib64\n")
     os.environ.update(PKG_CONFIG_PATH="/usr/lib64/pkgconfig", PYTHONPATH="/usr/lib/python{}.{}/site-packages".format(*sys.version_info))
 
 
-class Packages(unittest.TestCase):
+class Packages(CliTest):
     def compile_example(self):
-        with open(f"{SOURCE}/README.md", encoding="utf-8") as file:
-            program = re.search(r"```c\n(.*?)```", file.read(), re.S).group(1)
-        with open("/srv/program.c", "w", encoding="utf-8") as file:
-            file.write(program)
+        write("/srv/program.c", code_blocks("README.md", "c")[0])
         shell("cc /srv/program.c -o /srv/program $(pkg-config --cflags --libs clusapi)")
 
     def test_life(self):
@@ -74,15 +61,8 @@ class Packages(unittest.TestCase):
               "clusport group online g --wait")
         pid = shell("pgrep -x sleep")
         service = shell("systemctl show --property=MainPID --value clusportd")
-        watch = subprocess.Popen(["clusport", "watch", "--since", "0", "--format", "json"],
-                                 stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
-        self.addCleanup(watch.stdout.close)
-        self.addCleanup(watch.wait)
-        self.addCleanup(watch.kill)
-        example = subprocess.Popen(["/srv/program"], stdout=subprocess.PIPE, text=True)
-        self.addCleanup(example.stdout.close)
-        self.addCleanup(example.wait)
-        self.addCleanup(example.kill)
+        watch = self.spawn_program("clusport", "watch", "--since", "0", "--format", "json")
+        example = self.spawn_program("/srv/program", stderr=None)
         shell("until clusport ports | grep -q program; do :; done")
 
         install(NEW)
@@ -91,12 +71,7 @@ class Packages(unittest.TestCase):
         shell("""/usr/bin/python3 -c 'import clusport; assert clusport.Cluster().groups["g"].state == "Online"'""")
         shell("clusport resource create after --group g --type ocf:heartbeat:Dummy; clusport resource online after --wait")
         last = json.loads(shell("clusport status --format json"))["revision"]
-        seen = []
-        while not seen or seen[-1] < last:
-            event = json.loads(watch.stdout.readline())
-            if "revision" in event:
-                seen.append(event["revision"])
-        self.assertEqual(seen, list(range(1, last + 1)))
+        self.assertEqual(self.read_revisions(watch, last), list(range(1, last + 1)))
         self.assertEqual(example.stdout.readline(), "after changed its state (key 7)\n")
 
         link = "/etc/systemd/system/multi-user.target.wants/clusport-hook@page.service"
@@ -115,4 +90,5 @@ class Packages(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    machine.enter()
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:], verbosity=2)

@@ -9,13 +9,13 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
-import unittest
 import urllib.request
 
-from commands import LIMIT, CommandTest, reap_orphans, run
-from helpers import until
+from commands import CommandTest
+from files import read, write
+from harness import LIMIT, main, until
 from namespaces import enter_namespaces
+from service import reap_orphans
 
 WAIT = "--wait", "--timeout", f"{LIMIT}s"
 SHOP = "def app(request, begin): begin('200 OK', []); return [b'well']\n"
@@ -38,27 +38,20 @@ class ApplicationLife(CommandTest):
         os.mkdir(self.folder)
 
     def create(self, name, command, *properties, common=()):
-        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Application", "CommandLine=" + command,
-                  "CurrentDirectory=" + self.folder, *properties)
-        self.resources.append(name)
+        self.resource(name, "Generic Application", "CommandLine=" + command, "CurrentDirectory=" + self.folder, *properties)
         self.done("resource", "set", name, "--common", "RestartAction=0", "LooksAlivePollInterval=200", *common)
 
     def write(self, name, text=""):
-        with open(f"{self.folder}/{name}", "w", encoding="ascii") as file:
-            file.write(text)
+        write(f"{self.folder}/{name}", text)
 
     def read(self, name):
         try:
-            with open(f"{self.folder}/{name}", encoding="ascii") as file:
-                return file.read()
+            return read(f"{self.folder}/{name}")
         except FileNotFoundError:
             return ""
 
-    def show(self, name):
-        return self.json("resource", "show", name)
-
     def failure(self, name):
-        self.done("wait", "--for", "state=failed", "resource", name, "--timeout", f"{LIMIT}s")
+        self.await_state("failed", name)
         return self.show(name)["detail"]
 
     def main_process(self, name):
@@ -82,7 +75,7 @@ class ApplicationLife(CommandTest):
         until(lambda: os.path.exists(self.folder + "/asked"))
         self.assertEqual(self.show("web")["state"], "OnlinePending")
         self.write("go")
-        self.done("wait", "--for", "state=online", "resource", "proxy", "--timeout", f"{LIMIT}s")
+        self.await_state("online", "proxy")
         os.killpg(self.main_process("web"), signal.SIGSTOP)
         self.done("resource", "set", "web", "--common", "DeadlockTimeout=4s")
         self.assertIn("did not end within ", self.failure("web"))
@@ -145,7 +138,7 @@ class ApplicationLife(CommandTest):
         self.create("job", "true", "WaitForExit=1")
         self.done("resource", "online", "job", *WAIT)
         until(lambda: "done its work" in self.show("job")["detail"])
-        events = run("watch", "--since", "0", "--timeout", "0").stdout
+        events = self.history_text()
         self.assertRegex(events, " job .*done its work")
         self.assertNotRegex(events, " job .*is gone")
 
@@ -259,8 +252,7 @@ def bill():
         group = int(self.read("pid"))
 
         def take_id():
-            with open("/proc/sys/kernel/ns_last_pid", "w", encoding="ascii") as file:
-                file.write(str(group - 1))
+            write("/proc/sys/kernel/ns_last_pid", str(group - 1))
             with subprocess.Popen(["sh", "-c", f"[ $$ != {group} ] || sleep 1006 &"], start_new_session=True) as daemon:
                 return daemon.pid == group
         until(take_id)
@@ -319,4 +311,4 @@ if __name__ == "__main__":
     enter_namespaces("--pid", "--fork", "--kill-child", "--mount-proc", "--net")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     reap_orphans()
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -9,12 +9,12 @@ import re
 import signal
 import socket
 import subprocess
-import sys
-import unittest
 
-from commands import BUILD, LIMIT, CommandTest, reap_orphans
-from helpers import until
+from commands import CommandTest
+from files import read, write
+from harness import BUILD, LIMIT, main, until
 from namespaces import enter_namespaces
+from service import reap_orphans
 
 PREPARE = """for folder in /run /var/log /dev; do mount -t tmpfs none $folder; done
 mknod -m 666 /dev/null c 1 3; mknod -m 666 /dev/urandom c 1 9
@@ -36,9 +36,7 @@ def read_until(fd, end):
 
 class ApplicationLog(CommandTest):
     def create(self, command, *properties):
-        self.done("resource", "create", self.group, "--group", self.group, "--type", "Generic Application", "CommandLine=" + command,
-                  "CurrentDirectory=" + self.service.folder, *properties)
-        self.resources.append(self.group)
+        self.resource(self.group, "Generic Application", "CommandLine=" + command, "CurrentDirectory=" + self.service.folder, *properties)
 
     def log_to(self, file):
         """Restarts the service with another standard error."""
@@ -47,18 +45,11 @@ class ApplicationLog(CommandTest):
         self.service.start()
         self.service.log = usual
 
-    def printed(self):
-        with open(self.service.log.name, encoding="utf-8") as log:
-            return log.read()
-
     def start_journald(self):
         os.symlink("/run/systemd/journal/dev-log", "/dev/log")
         self.addCleanup(os.unlink, "/dev/log")
-        journald = subprocess.Popen(["/lib/systemd/systemd-journald"], stderr=subprocess.DEVNULL)
-        self.addCleanup(journald.wait)
-        self.addCleanup(journald.kill)
+        self.spawn_program("/lib/systemd/systemd-journald", stderr=subprocess.DEVNULL)
         until(lambda: subprocess.run(["logger", "--socket-errors=on", "ready"], stderr=subprocess.DEVNULL, check=False).returncode == 0)
-        return journald
 
     def journal(self):
         return subprocess.run(["journalctl", "-q", "-o", "cat", "-t", self.group], capture_output=True, text=True, check=False).stdout
@@ -107,11 +98,10 @@ class ApplicationLog(CommandTest):
 
     def test_file_of_pacemaker(self):
         folder = self.service.folder
-        open(folder + "/pacemaker.log", "wb").close()
+        write(folder + "/pacemaker.log")
         subprocess.run([BUILD + "/agents/clusport/.attend", folder + "/pid", folder + "/end"], check=True,
                        env=os.environ | {"OCF_RESKEY_command_line": "echo line 1.", "PCMK_logfile": folder + "/pacemaker.log"})
-        with open(folder + "/pacemaker.log", encoding="ascii") as log:
-            self.assertEqual(numbers(log.read()), [1])
+        self.assertEqual(numbers(read(folder + "/pacemaker.log")), [1])
 
     def test_file_of_a_service_that_restarts(self):
         """The file is not opened for appending. The last line is long, comes from a child, and has no line end."""
@@ -121,21 +111,20 @@ class ApplicationLog(CommandTest):
                     "SuccessExitCodes=0")
         self.done("resource", "online", self.group, *WAIT)
         self.service.end(signal.SIGTERM)
-        open(folder + "/go", "wb").close()
+        write(folder + "/go")
         until(lambda: os.path.exists(folder + "/printed"))
         self.service.log.close()
         self.service.log = open(self.service.log.name, "wb")
         self.service.start()
-        open(folder + "/go", "wb").close()
-        until(lambda: self.printed().count("ü") == 3000)
+        write(folder + "/go")
+        until(lambda: self.service.read_log().count("ü") == 3000)
         self.done("resource", "offline", self.group, *WAIT)
-        self.service.end(signal.SIGTERM)
-        self.service.start()
-        self.assertEqual(numbers(self.printed()), list(range(1, 101)))
+        self.service.restart(signal.SIGTERM)
+        self.assertEqual(numbers(self.service.read_log()), list(range(1, 101)))
 
 
 if __name__ == "__main__":
     enter_namespaces("--pid", "--fork", "--kill-child", "--mount-proc", "--net")
     subprocess.run(["sh", "-ec", PREPARE], check=True)
     reap_orphans()
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -7,48 +7,44 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
-import unittest
 
-import commands
-from commands import LIMIT, CommandTest
-from namespaces import SKIPPED, why_no_namespaces
+from commands import CliTest, CommandTest
+from files import read, write
+from harness import BUILD, LIMIT, main, until
+from namespaces import need_namespaces
+from service import Service
 
 
-class ContainerService(commands.Service):
+def children(pid):
+    return [int(child) for child in read(f"/proc/{pid}/task/{pid}/children").split()]
+
+
+class ContainerService(Service):
     prefix = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"]
 
+    def init(self):
+        """Returns the container's first process."""
+        return children(self.process.pid)[0]
+
     def end(self, how):
-        with open(f"/proc/{self.process.pid}/task/{self.process.pid}/children", encoding="ascii") as children:
-            os.kill(int(children.read()), how)
-        self.process.wait(LIMIT)
-        return self.process.returncode
+        os.kill(self.init(), how)
+        return self.process.wait(LIMIT)
 
 
 class Container(CommandTest):
-    @classmethod
-    def setUpClass(cls):
-        cls.service = ContainerService()
-        cls.service.start()
+    service_class = ContainerService
 
     def test_a_killed_daemon_is_no_zombie(self):
         """Its agent tests it by `kill -0`, which a zombie answers."""
         pid_file = self.service.folder + "/pid"
-        self.done("resource", "create", "job", "--group", self.group, "--type", "ocf:heartbeat:anything",
-                  "binfile=/bin/sleep", "cmdline_options=1000", "pidfile=" + pid_file)
-        self.resources.append("job")
+        self.resource("job", "ocf:heartbeat:anything", "binfile=/bin/sleep", "cmdline_options=1000", "pidfile=" + pid_file)
         self.done("resource", "set", "job", "--common", "LooksAlivePollInterval=200", "RestartDelay=0")
         self.done("resource", "online", "job", "--wait")
-        since = str(self.json("status")["revision"])
-        with open(pid_file, encoding="ascii") as f:
-            inside = f.read().strip()
+        since = str(self.revision())
         # The daemon's number outside the container is another one.
-        with open(f"/proc/{self.service.process.pid}/task/{self.service.process.pid}/children", encoding="ascii") as f:
-            init = f.read().strip()
-        with open(f"/proc/{init}/task/{init}/children", encoding="ascii") as f:
-            outside = [child for child in f.read().split() if self.number_inside(child) == inside]
-        os.kill(int(outside[0]), signal.SIGKILL)
+        outside = [child for child in children(self.service.init()) if self.number_inside(child) == read(pid_file).strip()]
+        os.kill(outside[0], signal.SIGKILL)
         seen = self.lines("watch", "--since", since, "--object", "resource/job", "--filter", "resource.state", "--count", "3",
                           "--timeout", f"{LIMIT}s")
         self.assertEqual([event["new"] for event in seen], ["Failed", "OnlinePending", "Online"])
@@ -61,7 +57,7 @@ class Container(CommandTest):
                            f"echo 200 >/proc/sys/kernel/ns_last_pid; echo >{folder}/ready; while :; do sleep 600; done")
             script = ('echo 4000 >/proc/sys/kernel/ns_last_pid; "$0" "$1/pid" "$1/end" & '
                       'while [ ! -e "$1/ready" ]; do sleep 0.05; done; kill -USR1 $!; wait $!')
-            done = subprocess.run([*ContainerService.prefix, "sh", "-c", script, commands.BUILD + "/agents/clusport/.attend", folder],
+            done = subprocess.run([*ContainerService.prefix, "sh", "-c", script, BUILD + "/agents/clusport/.attend", folder],
                                   env=os.environ | {"OCF_RESKEY_command_line": application}, timeout=LIMIT, check=False)
             self.assertEqual(done.returncode, 128 + signal.SIGKILL)
 
@@ -71,36 +67,29 @@ class Container(CommandTest):
             return next(line.split()[-1] for line in f if line.startswith("NSpid:"))
 
 
-class Lifecycle(CommandTest):
+class Lifecycle(CliTest):
     """Each test has a container of its own. The application writes when it has started, and when it was asked to stop."""
-
-    has_own_service = False
 
     def setUp(self):
         self.service = ContainerService()
         self.addCleanup(self.service.remove)
-        self.addCleanup(lambda: self.service.process.kill() or self.service.process.wait())
-
-    def tearDown(self):
-        pass
 
     def start_site(self):
         self.service.start()
         self.done("group", "create", "site")
-        write = f">>{self.service.folder}/said echo"
-        for name, *properties in (["job", f"CommandLine={write} job", "SuccessExitCodes=0"],
-                                  ["app", f"CommandLine=trap '{write} stopped; exit' TERM; {write} started; sleep 1000 & wait"]):
+        say = f">>{self.service.folder}/said echo"
+        for name, *properties in (["job", f"CommandLine={say} job", "SuccessExitCodes=0"],
+                                  ["app", f"CommandLine=trap '{say} stopped; exit' TERM; {say} started; sleep 1000 & wait"]):
             self.done("resource", "create", name, "--group", "site", "--type", "Generic Application", *properties)
         self.done("group", "online", "site", "--wait")
         self.await_words(2)
 
     def await_words(self, count):
         self.done("wait", "--for", "state=online", "group", "site", "--timeout", "30s")
-        subprocess.run(f"until [ $(wc -l <{self.service.folder}/said) -ge {count} ]; do :; done", shell=True, timeout=LIMIT, check=True)
+        until(lambda: os.path.exists(f"{self.service.folder}/said") and len(self.said()) >= count)
 
     def said(self):
-        with open(f"{self.service.folder}/said", encoding="ascii") as file:
-            return sorted(file.read().split())
+        return sorted(read(f"{self.service.folder}/said").split())
 
     def assert_no_failure(self):
         events = self.history("--filter", "resource.state")
@@ -118,8 +107,7 @@ class Lifecycle(CommandTest):
     def test_start_after_a_kill_is_a_boot(self):
         self.start_site()
         self.service.end(signal.SIGKILL)
-        with open(glob.glob(self.service.state + ".agents/*")[0] + "/ip-address-1.started", "w", encoding="ascii"):
-            pass
+        write(glob.glob(self.service.state + ".agents/*")[0] + "/ip-address-1.started")
         self.service.start()
         self.await_words(4)
         self.assertEqual(self.said(), ["job", "job", "started", "started"])
@@ -129,7 +117,6 @@ class Lifecycle(CommandTest):
     def test_init_program(self):
         """This is `docker run --init`."""
         if not shutil.which("tini"):
-            self.service.start()
             self.skipTest("tini is not installed")
         self.service.prefix = [*ContainerService.prefix, "tini", "--"]
         self.start_site()
@@ -139,17 +126,13 @@ class Lifecycle(CommandTest):
     def test_restart_of_the_service_alone_is_no_boot(self):
         self.service.prefix = [*ContainerService.prefix, "sh", "-c", 'trap \'kill $!; wait $!\' TERM; for run in 1 2; do "$@" & wait $!; done', "sh"]
         self.start_site()
-        with open(f"/proc/{self.service.process.pid}/task/{self.service.process.pid}/children", encoding="ascii") as children:
-            os.kill(int(children.read()), signal.SIGTERM)
-        subprocess.run(f"until [ $(grep -c 'ready socket=' {self.service.log.name}) = 2 ]; do :; done", shell=True, timeout=LIMIT, check=True)
+        os.kill(self.service.init(), signal.SIGTERM)
+        until(lambda: self.service.read_log().count("ready socket=") == 2)
         self.await_words(2)
         self.assertEqual(self.said(), ["job", "started"])
         self.assert_no_failure()
 
 
 if __name__ == "__main__":
-    reason = why_no_namespaces(*ContainerService.prefix[1:])
-    if reason:
-        print(f"skipped: this test needs a container: {reason}")
-        sys.exit(SKIPPED)
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    need_namespaces(*ContainerService.prefix[1:])
+    main()

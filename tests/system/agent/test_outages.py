@@ -5,15 +5,11 @@
 import os
 import re
 import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORTD, LIMIT, CommandTest
+from commands import CommandTest
+from files import shell
+from harness import CLUSPORTD, main
 from namespaces import enter_namespaces
-
-
-def shell(script):
-    return subprocess.run(script, shell=True, check=True, stdout=subprocess.PIPE, text=True, timeout=LIMIT).stdout.strip()
 
 
 class Outages(CommandTest):
@@ -29,19 +25,15 @@ class Outages(CommandTest):
 
     def create(self, name, kind, *properties):
         """Only the watch finds a failure of this resource, and only the return of its prerequisite restarts it."""
-        self.done("resource", "create", name, "--group", self.group, "--type", kind, *properties)
-        self.resources.append(name)
+        self.resource(name, kind, *properties)
         self.done("resource", "set", name, "--common", "RestartDelay=1h", "LooksAlivePollInterval=1h", "IsAlivePollInterval=1h")
 
-    def reach(self, state, name):
-        self.done("wait", "--for", f"state={state}", "resource", name, "--timeout", f"{LIMIT - 5}s")
-
     def await_failure(self, name):
-        self.reach("failed", name)
-        return self.json("resource", "show", name)["detail"]
+        self.await_state("failed", name)
+        return self.show(name)["detail"]
 
     def what_runs(self):
-        return shell(f"{CLUSPORTD} --state {self.service.state} --what-runs")
+        return shell(f"{CLUSPORTD} --state {self.service.state} --what-runs").strip()
 
     def states(self, name):
         events = self.history("--object", f"resource/{name}", "--filter", "resource.state")
@@ -56,10 +48,10 @@ class Outages(CommandTest):
         shell("ip link set switch down")
         for name in "own", "stock":
             self.assertIn("the network interface eth0 has no carrier", self.await_failure(name))
-        self.reach("offline", "server")
+        self.await_state("offline", "server")
         shell("ip link set switch up")
         for name in self.resources:
-            self.reach("online", name)
+            self.await_state("online", name)
 
     def test_start_without_carrier(self):
         self.create("early", "IP Address", "Address=192.0.2.82")
@@ -70,7 +62,7 @@ class Outages(CommandTest):
         for name in self.resources:
             self.assertIn("it did not start: the network interface eth0 has no carrier", self.await_failure(name))
         shell("ip link set switch up")
-        self.reach("online", "witness")
+        self.await_state("online", "witness")
         self.assertEqual(self.states("early"), ["OnlinePending", "Failed"])
 
     def test_connection_restarts(self):
@@ -78,12 +70,12 @@ class Outages(CommandTest):
         self.create("elsewhere", "IP Address", "Address=198.51.100.1")
         self.create("crash", "Generic Application", "CommandLine=false")
         self.done("group", "online", self.group)
-        self.reach("online", "address")
+        self.await_state("online", "address")
         shell("ip address flush dev eth0 && ip link set eth0 down")
         for name in self.resources:
             self.await_failure(name)
         self.connect()
-        self.reach("online", "address")
+        self.await_state("online", "address")
         for name in "elsewhere", "crash":
             self.assertEqual(self.states(name), ["OnlinePending", "Failed"], name)
 
@@ -96,7 +88,7 @@ class Outages(CommandTest):
         self.done("resource", "online", "disk")
         self.assertIn("no disk has LABEL=", self.await_failure("disk"))
         self.addCleanup(shell, "losetup --detach " + shell(f"losetup --find --show {folder}/disk"))
-        self.reach("online", "disk")
+        self.await_state("online", "disk")
 
     def test_mount_behind_a_link(self):
         folder = os.path.realpath(self.service.folder)
@@ -104,9 +96,9 @@ class Outages(CommandTest):
         os.symlink("real", f"{folder}/link")
         self.create("linked", "ocf:heartbeat:Filesystem", "device=cache", f"directory={folder}/link/cache", "fstype=tmpfs")
         self.done("resource", "online", "linked", "--wait")
-        self.assertIn(f"mount {folder}/real/cache", self.json("resource", "show", "linked")["watched"])
+        self.assertIn(f"mount {folder}/real/cache", self.show("linked")["watched"])
         shell(f"umount {folder}/real/cache")
-        self.reach("failed", "linked")
+        self.await_state("failed", "linked")
 
     def test_what_runs_can_be_ended_by_hand(self):
         folder = f"{self.service.folder}/it's here"
@@ -124,12 +116,12 @@ class Outages(CommandTest):
         names = re.findall(r"# (\w+) \(", listed)
         self.assertCountEqual(names, ["ip", "files", "app", "opaque"])
         self.assertLess(names.index("app"), names.index("ip"))
-        shell("set -e\n" + listed.split("\n", 1)[1])
+        shell(listed.split("\n", 1)[1])
         for name in "ip", "files":
-            self.reach("failed", name)
+            self.await_state("failed", name)
         self.assertEqual(shell("ip address show to 192.0.2.85"), "")
 
 
 if __name__ == "__main__":
     enter_namespaces("--net", "--mount")
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

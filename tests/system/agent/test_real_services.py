@@ -8,12 +8,11 @@ import pwd
 import signal
 import socket
 import subprocess
-import sys
-import time
-import unittest
 import urllib.request
 
-from commands import LIMIT, CommandTest, reap_orphans
+from commands import CommandTest
+from harness import LIMIT, main, until
+from service import reap_orphans
 
 POSTGRES = (glob.glob("/usr/lib/postgresql/*/bin") or [""])[0]
 
@@ -31,18 +30,15 @@ class RealServices(CommandTest):
         os.chmod(cls.service.folder, 0o755)  # the servers run as users of their own
 
     def create(self, name, agent, **parameters):
-        self.done("resource", "create", name, "--group", self.group, "--type", "ocf:heartbeat:" + agent,
-                  *(f"{key}={value}" for key, value in parameters.items()))
-        self.resources.append(name)
+        self.resource(name, "ocf:heartbeat:" + agent, *(f"{key}={value}" for key, value in parameters.items()))
         # No poll comes in time: the end of the server is noticed when it happens.
         self.done("resource", "set", name, "--common", "RestartDelay=0", "LooksAlivePollInterval=1h", "IsAlivePollInterval=1h")
         self.done("resource", "online", name, "--wait", "--timeout", f"{LIMIT}s")
 
     def kills(self, pid_file, name):
         """Kills the server with its children; the cluster starts it again."""
-        since, limit = str(self.json("status")["revision"]), time.monotonic() + LIMIT
-        while self.json("resource", "show", name)["watched"] != f"process {self.pid(pid_file)}":
-            self.assertLess(time.monotonic(), limit, "the server is not watched")
+        since = str(self.revision())
+        until(lambda: self.show(name)["watched"] == f"process {self.pid(pid_file)}", "a watch of the server")
         os.killpg(self.pid(pid_file), signal.SIGKILL)
         seen = self.lines("watch", "--since", since, "--object", "resource/" + name, "--filter", "resource.state", "--count",
                           "3", "--timeout", f"{LIMIT}s")
@@ -50,10 +46,9 @@ class RealServices(CommandTest):
 
     def survives_the_service(self, pid_file, name):
         """clusportd is killed and started: nobody touches what runs, and nobody is told that it changed."""
-        before, since = self.pid(pid_file), str(self.json("status")["revision"])
-        self.service.end(signal.SIGKILL)
-        self.service.start()
-        self.done("wait", "--for", "state=online", "resource", name, "--timeout", f"{LIMIT}s")
+        before, since = self.pid(pid_file), str(self.revision())
+        self.service.restart()
+        self.await_state("online", name)
         self.assertEqual(self.pid(pid_file), before)
         self.done("resource", "set", name, "--common", "Description=seen")
         seen = self.lines("watch", "--since", since, "--object", "resource/" + name, "--count", "1", "--timeout", f"{LIMIT}s")
@@ -78,7 +73,7 @@ class RealServices(CommandTest):
         self.survives_the_service(folder + "/nginx.pid", "web")
         # A new setting counts from the next start on. Until then the server is checked and stopped as it was started.
         self.done("resource", "set", "web", "configfile=/no/such/file")
-        self.assertEqual(self.json("resource", "show", "web")["state"], "Online")
+        self.assertEqual(self.show("web")["state"], "Online")
         self.done("resource", "offline", "web", "--wait", "--timeout", f"{LIMIT}s")
         self.assertRaises(OSError, visit)
         self.refused(3, "resource", "online", "web", "--wait", "--timeout", f"{LIMIT}s")
@@ -113,4 +108,4 @@ class RealServices(CommandTest):
 
 if __name__ == "__main__":
     reap_orphans()
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

@@ -6,11 +6,12 @@ has no log daemon, no systemd, and a network of its own: test_reasons.py BUILD. 
 import os
 import subprocess
 import sys
-import unittest
 
-import commands
 from commands import CommandTest
-from namespaces import SKIPPED, why_no_namespaces
+from files import read, write_script
+from harness import main, until
+from namespaces import need_namespaces
+from service import Service
 
 NAMESPACES = ["--net", "--mount"]
 # A file that is no socket stands for a missing daemon. Without these folders there is no systemd.
@@ -19,38 +20,23 @@ PREPARE = ("ip link set lo up && { [ ! -e /dev/log ] || mount --bind /etc/hostna
            "exec \"$@\"")
 
 
-class BareService(commands.Service):
+class BareService(Service):
     prefix = ["unshare", *NAMESPACES, "sh", "-c", PREPARE, "sh"]
 
 
 class Reasons(CommandTest):
-    @classmethod
-    def setUpClass(cls):
-        cls.service = BareService()
-        cls.service.start()
+    service_class = BareService
 
     def create(self, name, kind, *properties):
-        self.done("resource", "create", name, "--group", self.group, "--type", kind, *properties)
-        self.resources.append(name)
+        self.resource(name, kind, *properties)
         self.done("resource", "set", name, "--common", "RestartAction=0", "LooksAlivePollInterval=200")
 
     def run_on_machine(self, *command):
         subprocess.run(["nsenter", "--target", str(self.service.process.pid), "--net", "--mount", *command], check=True)
 
-    def printed(self):
-        with open(self.service.log.name, encoding="utf-8") as log:
-            return log.read()
-
     def note(self, name, wanted):
         """Waits for a note that has these words."""
-        watch = subprocess.Popen([commands.CLUSPORT, "watch", "--since", "0", "--object", f"resource/{name}"], text=True,
-                                 stdout=subprocess.PIPE)
-        self.addCleanup(watch.wait)
-        self.addCleanup(watch.kill)
-        self.addCleanup(watch.stdout.close)
-        for line in watch.stdout:
-            if wanted in line:
-                break
+        until(lambda: wanted in self.history_text("--object", f"resource/{name}"))
         return self.done("status", name)
 
     def test_a_trace_is_no_reason(self):
@@ -60,16 +46,11 @@ class Reasons(CommandTest):
             subprocess.run([sys.executable, "-c", 'def f(): raise ValueError("no port")\nf()'], stderr=file, check=False)
         self.create("broken", "Generic Application", f"CommandLine=sh -c 'cat {trace} >&2; exit 1'")
         self.assertIn("ended at once with exit code 1: ValueError: no port;", self.refused(3, "resource", "online", "broken", "--wait"))
-        script = os.path.join(self.service.folder, "script")
-        with open(script, "w", encoding="ascii") as file:
-            file.write("#!/bin/sh\n[ $1 != Online ] || { echo 'no port' >&2; exit 4; }\n")
-        os.chmod(script, 0o755)
+        script = write_script(f"{self.service.folder}/script", "[ $1 != Online ] || { echo 'no port' >&2; exit 4; }")
         self.create("script", "Generic Script", f"ScriptFilepath={script}")
         self.assertIn("Online gave exit code 4: no port;", self.refused(3, "resource", "online", "script", "--wait"))
-        with open(script + ".new", "w", encoding="ascii") as file:  # the service may be starting the old one, which is busy then
-            file.write("#!/bin/sh\n[ $1 != Online ] || { echo 'waiting for the database'; exec sleep 100; }\n")
-        os.chmod(script + ".new", 0o755)
-        os.replace(script + ".new", script)
+        # The service may be starting the old file, which is busy then.
+        os.replace(write_script(script + ".new", "[ $1 != Online ] || { echo 'waiting for the database'; exec sleep 100; }"), script)
         self.done("resource", "set", "script", "--common", "PendingTimeout=1s")
         self.assertIn("start did not end within 1000 ms; it said last: waiting for the database;",
                       self.refused(3, "resource", "online", "script", "--wait"))
@@ -79,7 +60,7 @@ class Reasons(CommandTest):
         self.create("printer", "Generic Application", "CommandLine=sh -c 'echo $LANG $LC_ALL. Büro; exec sleep 1000'",
                     "Environment=LANG=de_DE.UTF-8", "StopSignal=sigint")
         self.done("resource", "online", "printer", "--wait")
-        self.assertRegex(self.printed(), r"(?m)^printer\[\d+\]: de_DE.UTF-8 . Büro$")
+        self.assertRegex(self.service.read_log(), r"(?m)^printer\[\d+\]: de_DE.UTF-8 . Büro$")
         self.assertIn("that of clusportd", self.done("type", "show", "Generic Application"))
 
     def test_units_without_systemd(self):
@@ -95,8 +76,7 @@ class Reasons(CommandTest):
         self.assertRegex(self.note("job", "done its work"), r"job +Online .* it has done its work and ended with exit code 0: 5 lines\n")
         self.done("resource", "offline", "job", "--wait")
         self.assertNotIn("done its work", self.done("status", "job"))
-        with open(runs, encoding="ascii") as file:
-            self.assertEqual(file.read(), "\n")
+        self.assertEqual(read(runs), "\n")
         self.done("resource", "set", "job", "CommandLine=true")
         self.done("resource", "online", "job", "--wait")
         self.done("resource", "offline", "job", "--wait")
@@ -125,8 +105,5 @@ class Reasons(CommandTest):
 
 
 if __name__ == "__main__":
-    reason = why_no_namespaces(*NAMESPACES)
-    if reason:
-        print(f"skipped: this test needs a machine of its own: {reason}")
-        sys.exit(SKIPPED)
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    need_namespaces(*NAMESPACES)
+    main()

@@ -2,20 +2,17 @@
 # SPDX-License-Identifier: MIT
 """The cluster's setting that says which resources are watched: test_watching.py BUILD."""
 
-import sys
-import unittest
-
-from commands import LIMIT, CommandTest
+from commands import CommandTest
+from harness import LIMIT, main
 
 
 class Watching(CommandTest):
     def application(self, name):
-        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Application", "CommandLine=sleep 1000")
-        self.resources.append(name)
+        self.resource(name, "Generic Application", "CommandLine=sleep 1000")
         self.done("resource", "online", name, "--wait", "--timeout", f"{LIMIT}s")
 
     def watched(self):
-        return [name for name in self.resources if self.json("resource", "show", name)["watched"].startswith("process ")]
+        return [name for name in self.resources if self.show(name)["watched"].startswith("process ")]
 
     def test_names(self):
         self.application("web server")
@@ -29,4 +26,4 @@ class Watching(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

@@ -7,20 +7,18 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
-import unittest
 import urllib.error
-import urllib.request
 
 import realm
-from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
+from commands import CliTest, open_url, run
+from harness import BUILD, CLUSPORT, LIMIT, SOURCE, main, until
+from service import Service
 
 SHOP = "--cluster", "testcluster"
 
 
-class ByName(CommandTest):
+class ByName(CliTest):
     """This machine has a cluster of its own, "local", which no command with --cluster may touch."""
-    has_own_service = False
 
     @classmethod
     def setUpClass(cls):
@@ -30,16 +28,15 @@ class ByName(CommandTest):
                           CLUSPORT_CLUSTERS_FILE=cls.realm.write("clusters", "# name, nodes\ntestcluster node2 node3\n"),
                           PATH=os.path.abspath(os.path.dirname(CLUSPORT)) + ":" + os.environ["PATH"])
         cls.local = Service()
-        cls.addClassCleanup(cls.local.remove)
+        cls.addClassCleanup(cls.local.close)
         cls.local.start(cluster="local", node="here")
-        cls.addClassCleanup(cls.local.end, signal.SIGTERM)
 
     def setUp(self):
         self.node = self.add_node(2).start()
-        self.revision = self.json("status")["revision"]
+        self.local_revision = self.revision()
 
     def tearDown(self):
-        self.assertEqual(self.json("status")["revision"], self.revision, "the local cluster was changed")
+        self.assertEqual(self.revision(), self.local_revision, "the local cluster was changed")
 
     def add_node(self, number, level="all"):
         node = realm.Node(self.realm, BUILD, number, level)
@@ -47,11 +44,7 @@ class ByName(CommandTest):
         return node
 
     def spawn(self, *arguments, **environment):
-        process = subprocess.Popen([CLUSPORT, *arguments], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                                   env={**os.environ, **environment})
-        self.addCleanup(process.communicate)
-        self.addCleanup(process.kill)
-        return process
+        return super().spawn(*arguments, env={**os.environ, **environment})
 
     def test_commands(self):
         self.done(*SHOP, "group", "create", "web")
@@ -116,7 +109,7 @@ class ByName(CommandTest):
         self.assertEqual(json.loads(refusal("--cluster", "node4", "status", "--format", "json"))["code"], 1722)
         self.assertEqual(run("--cluster", "node4", "status").stdout, "")
         brief = dict(os.environ, KRB5CCNAME=self.realm.kinit("alice", "-l", "1s", name="brief"))
-        realm.wait_until(lambda: "expired" in run(*SHOP, "status", env=brief).stderr, "the ticket's end")
+        until(lambda: "expired" in run(*SHOP, "status", env=brief).stderr, "the ticket's end")
 
     def test_a_wait_for_the_service(self):
         self.node.stop_remote()
@@ -177,7 +170,7 @@ class ByName(CommandTest):
 
         def get(path):
             try:
-                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url + path, timeout=LIMIT) as response:
+                with open_url(url + path) as response:
                     return response.read().decode()
             except urllib.error.HTTPError as error:
                 with error:
@@ -234,4 +227,4 @@ class ByName(CommandTest):
 
 if __name__ == "__main__":
     realm.enter()
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -5,34 +5,26 @@
 import os
 import re
 import signal
-import sys
-import unittest
 
-from commands import SOURCE, CommandTest, Service, run
-from helpers import USER, until
+from commands import USER, CliTest, run
+from files import write
+from harness import main, until
 
 
-class Changes(CommandTest):
-    has_own_service = False
-
+class Changes(CliTest):
     def setUp(self):
-        self.service = Service()
-        self.addCleanup(self.service.remove)
-        with open(f"{self.service.folder}/open.json", "w", encoding="utf-8") as file:
-            file.write('{"name": "Open", "agent": "ocf:none:none"}')
-        self.start()
+        self.service = self.new_service()
+        write(f"{self.service.folder}/open.json", '{"name": "Open", "agent": "ocf:none:none"}')
+        self.service.types += f":{self.service.folder}"
+        self.service.start()
         self.done("group", "create", "web")
         self.done("resource", "create", "app", "--group", "web", "--type", "Generic Application", "RestartDelay=0", "CommandLine=sleep 1000")
 
-    def start(self):
-        self.service.start(options=("--types", f"{self.service.folder}:{SOURCE}/agents/types"))
-
     def tearDown(self):
         self.done("group", "offline", "web", "--wait")
-        self.service.end(signal.SIGTERM)
 
     def values(self, name, resource="app"):
-        shown = self.json("resource", "show", resource)
+        shown = self.show(resource)
         return shown["properties"].get(name), shown["common"].get(name)
 
     def head(self):
@@ -41,10 +33,10 @@ class Changes(CommandTest):
     def test_common_properties_need_no_option(self):
         self.done("resource", "set", "app", "restartperiod=1m", "StopSignal=INT", "Description=x")
         self.assertEqual([self.values(name) for name in ("RestartDelay", "RestartPeriod", "StopSignal")], [(None, 0), (None, 60000), ("INT", None)])
-        before = self.json("resource", "show", "app")
+        before = self.show("app")
         self.refused(1, "resource", "set", "app", "StopSignal=HUP", "RestartAction=9")
         self.refused(2, "resource", "set", "app", "UseNetworkName=x", "RestartAction=1")
-        self.assertEqual(self.json("resource", "show", "app"), before)
+        self.assertEqual(self.show("app"), before)
         self.done("resource", "unset", "app", "RestartPeriod", "StopSignal")
         self.assertEqual([self.values(name) for name in ("RestartPeriod", "StopSignal")], [(None, 900000), ("TERM", None)])
         self.done("resource", "create", "first", "--group", "web", "--type", "ocf:heartbeat:Dummy", "RestartDelay=7")
@@ -70,8 +62,7 @@ class Changes(CommandTest):
         self.assertEqual(self.head(), fine)
         self.assertIn("clusport resource restart 'app'", self.done("resource", "set", "app", "CommandLine=sleep 1002"))
         self.assertEqual(self.head(), waits)
-        self.service.end(signal.SIGTERM)
-        self.start()
+        self.service.restart(signal.SIGTERM)
         self.done("wait", "--for", "online", "resource", "app")
         self.assertEqual(self.head(), waits)
         self.assertEqual(self.done("resource", "set", "app", "CommandLine=sleep 1001", "RestartThreshold=9"), "app set\n")
@@ -79,7 +70,7 @@ class Changes(CommandTest):
         self.done("resource", "set", "app", "--unchecked", "Own=1", "StopSignal=HUP")
         self.assertIn("\ndetail: needs a restart to apply StopSignal and 1 more\nneeds_restart: yes\n", self.done("resource", "show", "app"))
         self.done("resource", "restart", "app")
-        self.assertEqual((self.head(), self.json("resource", "show", "app")["needs_restart"]), (fine, False))
+        self.assertEqual((self.head(), self.show("app")["needs_restart"]), (fine, False))
         self.done("resource", "unset", "app", "Own")
         self.assertIn("needs a restart to apply Own", self.head()[1])
 
@@ -91,9 +82,9 @@ class Changes(CommandTest):
         self.assertRegex(self.done("status"), r"\nCluster Group +Offline")
 
     def test_events_name_the_user(self):
-        watch = "watch", "--since", str(self.json("status")["revision"]), "--filter", "resource.state", "--count"
+        watch = "watch", "--since", str(self.revision()), "--filter", "resource.state", "--count"
         self.done("group", "online", "web", "--wait")
-        os.kill(int(until(lambda: re.search(r"\d+", self.json("resource", "show", "app")["watched"]))[0]), signal.SIGKILL)
+        os.kill(int(until(lambda: re.search(r"\d+", self.show("app")["watched"]))[0]), signal.SIGKILL)
         origins = re.findall(r"(?m)(\w+) → (\w+).*\((.*)\)$", self.done(*watch, "5"))
         self.assertEqual(origins, [("Offline", "OnlinePending", f"request by {USER}"), ("OnlinePending", "Online", f"request by {USER}"),
                                    ("Online", "Failed", "failure"), ("Failed", "OnlinePending", "restart"), ("OnlinePending", "Online", "restart")])
@@ -102,4 +93,4 @@ class Changes(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

@@ -8,29 +8,15 @@ import pty
 import re
 import signal
 import subprocess
-import sys
 import tempfile
-import unittest
 import urllib.error
-import urllib.request
 
-from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, run
-from helpers import USER, await_port, spawn, until
+from commands import DUMMY, USER, CommandTest, open_url, run, run_shell
+from files import read, write
+from harness import BUILD, CLUSPORT, LIMIT, SOURCE, main, until
 
 
 class CommandLine(CommandTest):
-    def test_help(self):
-        text = self.done("--help")
-        for command in ("status", "watch", "wait", "group", "resource", "node", "network", "registry", "ports",
-                        "export", "version"):
-            self.assertIn(f"  {command} ", text)
-            self.assertIn("Usage: clusport " + command, self.done(command, "--help"))
-        self.assertIn("\n       clusport group show ", self.done("group", "--help"))
-        self.refused(2, "frobnicate")
-        self.refused(2, "group", "frobnicate")
-        self.refused(2, "status", "--format", "xml")
-        self.assertEqual(run().returncode, 2)
-
     def test_mistakes_are_explained(self):
         for arguments, wanted in {
                 ("group", "depends"): "there is no 'depends'; there are: list, show, create,",
@@ -82,29 +68,23 @@ class CommandLine(CommandTest):
 
     def test_a_pending_group_is_waited_for(self):
         """Each action of the script waits until its file is there."""
-        with tempfile.NamedTemporaryFile("w", prefix="clusport-script-", delete=False) as script:
-            script.write(f"#!/bin/sh\ncase $1 in Online | Offline) until [ -e {script.name}.$1 ]; do sleep 0.1; done ;; esac\n")
-        os.chmod(script.name, 0o755)
-        self.addCleanup(os.unlink, script.name)
-        self.done("resource", "create", "slow", "--group", self.group, "--type", "Generic Script", f"ScriptFilepath={script.name}")
-        self.resources.append("slow")
+        script = self.scripted("slow", "case $1 in Online | Offline) until [ -e $0.$1 ]; do sleep 0.1; done ;; esac")
         for action in ("Online", "Offline"):
             self.done("resource", action.lower(), "slow")
             self.assertIn(f"'slow' is {action}Pending; to wait for it: clusport wait --for state={action.lower()} resource 'slow'",
                           self.refused(1, "group", "online", self.group))
-            self.addCleanup(os.unlink, f"{script.name}.{action}")
-            open(f"{script.name}.{action}", "x").close()
-            self.done("wait", "--for", f"state={action.lower()}", "resource", "slow", "--timeout", "30s")
+            write(f"{script}.{action}")
+            self.await_state(action.lower(), "slow")
 
     def test_limits_of_values(self):
         name = self.dummy("limited")
         for value, stored in {"0": 0, "4294967294": 4294967294, "4294967295": 4294967295, "-1": 4294967295}.items():
             self.done("resource", "set", name, "--common", f"RestartDelay={value}")
-            self.assertEqual(self.json("resource", "show", name)["common"]["RestartDelay"], stored)
+            self.assertEqual(self.show(name)["common"]["RestartDelay"], stored)
         for value in ("4294967296", "-4294967296", "1x", "--1", ""):
             self.assertIn("does not fit", self.refused(2, "resource", "set", name, "--common", f"RestartDelay={value}"))
         self.done("resource", "set", name, "--unchecked", "größe_日本語=b", "fake=a")
-        self.assertEqual(self.json("resource", "show", name)["properties"]["größe_日本語"], "b")
+        self.assertEqual(self.show(name)["properties"]["größe_日本語"], "b")
         self.assertIn("'FAKE' is given twice", self.refused(2, "resource", "set", name, "fake=a", "FAKE=b"))
 
     def test_columns(self):
@@ -173,8 +153,8 @@ class CommandLine(CommandTest):
         self.done("group", "create", group)
         self.addCleanup(self.done, "group", "delete", group, "--recursive")
         self.done("resource", "create", resource, "--group", group, "--type", "ocf:heartbeat:Dummy")
-        self.assertEqual(self.json("resource", "show", resource)["group"], group)
-        self.assertEqual(self.json("group", "show", group)["resources"], [resource])
+        self.assertEqual(self.show(resource)["group"], group)
+        self.assertEqual(self.show(group, "group")["resources"], [resource])
         self.assertIn(resource, [r["name"] for r in self.json("resource", "list")["resources"]])
 
     def test_group(self):
@@ -185,11 +165,11 @@ class CommandLine(CommandTest):
         self.refused(1, "group", "create", self.group.upper())
         self.refused(1, "group", "show", "no such group")
         self.done("group", "rename", self.group, "renamed")
-        self.assertEqual(self.json("group", "show", "RENAMED")["name"], "renamed")
+        self.assertEqual(self.show("RENAMED", "group")["name"], "renamed")
         self.done("group", "rename", "renamed", self.group)
         self.dummy("group-r")
         self.done("group", "online", self.group, "--wait", "--timeout", "30s")
-        self.assertEqual(self.json("group", "show", self.group)["state"], "Online")
+        self.assertEqual(self.show(self.group, "group")["state"], "Online")
         self.refused(1, "group", "delete", self.group)
         self.refused(1, "group", "move", self.group)
         self.done("group", "offline", self.group, "--wait", "--timeout", "30s")
@@ -198,17 +178,17 @@ class CommandLine(CommandTest):
     def test_group_order(self):
         self.done("group", "create", "earlier")
         self.done("group", "depend", self.group, "earlier")
-        self.assertEqual(self.json("group", "show", self.group)["starts_after"], ["earlier"])
+        self.assertEqual(self.show(self.group, "group")["starts_after"], ["earlier"])
         self.assertIn("itself", self.refused(1, "group", "depend", "earlier", self.group))
         self.done("group", "undepend", self.group, "earlier")
-        self.assertEqual(self.json("group", "show", self.group)["starts_after"], [])
+        self.assertEqual(self.show(self.group, "group")["starts_after"], [])
         self.refused(2, "group", "depend", self.group)
         self.done("group", "delete", "earlier")
 
     def test_group_properties_and_owners(self):
         self.done("group", "set", self.group, "Priority=3000", "AntiAffinityClassNames='big disks' web")
         self.done("group", "owners", self.group, "node1")
-        shown = self.json("group", "show", self.group)
+        shown = self.show(self.group, "group")
         self.assertEqual(shown["common"]["Priority"], 3000)
         self.assertEqual(shown["common"]["AntiAffinityClassNames"], ["big disks", "web"])
         self.assertEqual(shown["preferred_owners"], ["node1"])
@@ -219,19 +199,18 @@ class CommandLine(CommandTest):
     def test_possible_owners(self):
         name = self.dummy("owned")
         self.done("resource", "owners", name, "NODE1")
-        self.assertEqual(self.json("resource", "show", name)["possible_owners"], ["node1"])
+        self.assertEqual(self.show(name)["possible_owners"], ["node1"])
         self.assertIn("There is no such node", self.refused(1, "resource", "owners", name, "node9"))
 
     def test_an_application_is_left_alone_in_maintenance(self):
         """An upgrade of its package stops and starts it. A failure is noticed when the maintenance ends."""
         state = self.service.folder + "/upgraded.state"
-        self.done("resource", "create", "upgraded", "--group", self.group, "--type", "ocf:heartbeat:Dummy", "state=" + state)
-        self.resources.append("upgraded")
+        self.resource("upgraded", "ocf:heartbeat:Dummy", "state=" + state)
         self.done("resource", "set", "upgraded", "--common", "LooksAlivePollInterval=200", "RestartDelay=0")
         self.refused(2, "resource", "maintenance", "upgraded", "maybe")
         self.done("resource", "online", "upgraded", "--wait")
         self.done("resource", "maintenance", "upgraded", "on")
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         os.unlink(state)
         missed = run("watch", "--since", since, "--object", "resource/upgraded", "--count", "1", "--timeout", "1s")
         self.assertEqual(missed.returncode, 124, missed.stdout)
@@ -243,21 +222,21 @@ class CommandLine(CommandTest):
     def test_resource(self):
         name = self.dummy("resource-r")
         self.assertIn(name, self.done("resource", "list"))
-        shown = self.json("resource", "show", name)
+        shown = self.show(name)
         self.assertEqual(shown["state"], "Offline")
         self.assertEqual(shown["type"], "ocf:heartbeat:Dummy")
         self.assertEqual(shown["group"], self.group)
         self.done("resource", "set", name, "fake=value one")
-        self.assertEqual(self.json("resource", "show", name)["properties"]["fake"], "value one")
+        self.assertEqual(self.show(name)["properties"]["fake"], "value one")
         self.done("resource", "set", name, "--common", "RestartDelay=250")
-        self.assertEqual(self.json("resource", "show", name)["common"]["RestartDelay"], 250)
+        self.assertEqual(self.show(name)["common"]["RestartDelay"], 250)
         self.refused(2, "resource", "set", name, "--common", "RestartDelay=soon")
         self.refused(2, "resource", "set", name, "=x")
         self.done("resource", "online", name, "--wait", "--timeout", "30s")
         self.assertIn("state: Online", self.done("resource", "show", name))
         self.refused(1, "resource", "delete", name)
         self.done("resource", "fail", name)
-        self.done("wait", "--for", "state=online", "resource", name, "--timeout", "30s")
+        self.await_state("online", name)
         self.done("resource", "offline", name, "--wait", "--timeout", "30s")
         self.done("resource", "rename", name, "resource-s")
         self.done("resource", "rename", "resource-s", name)
@@ -266,12 +245,10 @@ class CommandLine(CommandTest):
 
     def test_secrets_come_from_standard_input(self):
         self.resources.append("safe")
-        create = [CLUSPORT, "resource", "create", "safe", "--group", self.group, "--type", "ocf:heartbeat:Dummy"]
-        subprocess.run([*create, "--unchecked", "--secret", "password", "fake=1"], input="a b=c\nmore", text=True, check=True)
-        self.assertEqual(self.json("resource", "show", "safe")["properties"], {"password": "a b=c", "fake": "1"})
+        run(*f"resource create safe --group {self.group} {DUMMY} --unchecked --secret password fake=1".split(), input="a b=c\nmore", check=True)
+        self.assertEqual(self.show("safe")["properties"], {"password": "a b=c", "fake": "1"})
         for wrong in (["--secret"], ["--secret", "password"], ["--secret", "password=x"]):
-            result = subprocess.run([CLUSPORT, "resource", "set", "safe", *wrong], stdin=subprocess.DEVNULL,
-                                    stderr=subprocess.PIPE, text=True)
+            result = run("resource", "set", "safe", *wrong, input="")
             self.assertEqual(result.returncode, 2)
             self.assertIn("standard input", result.stderr)
 
@@ -295,7 +272,7 @@ class CommandLine(CommandTest):
         self.done("resource", "set", "typed", "--common", "RestartDelay=5")
         self.done("resource", "unset", "typed", "FSType", "Owner")
         self.done("resource", "unset", "typed", "--common", "RestartDelay")
-        after = self.json("resource", "show", "typed")
+        after = self.show("typed")
         self.assertEqual(after["properties"], {"Device": "/dev/sdb", "Directory": "/srv", "FSType": "ext4", "Options": "",
                                                "EndProcesses": "true"})
         self.assertNotEqual(after["common"]["RestartDelay"], 5)
@@ -304,22 +281,16 @@ class CommandLine(CommandTest):
                       self.refused(3, "resource", "online", "typed", "--wait"))
 
     def test_a_restart_goes_on_without_its_command(self):
-        self.done("resource", "create", "slow", "--group", self.group, "--type", "ocf:pacemaker:Dummy", "op_sleep=0.3")
-        self.resources.append("slow")
+        self.resource("slow", "ocf:pacemaker:Dummy", "op_sleep=0.3")
         self.done("resource", "online", "slow", "--wait")
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         with subprocess.Popen([CLUSPORT, "resource", "restart", "slow"]) as restart:
             self.done("watch", "--since", since, "--filter", "resource.state", "--object", "resource/slow", "--count", "1")
             restart.send_signal(signal.SIGINT)
-        self.done("wait", "--for", "state=online", "resource", "slow", "--timeout", "30s")
+        self.await_state("online", "slow")
 
     def test_what_could_not_be_stopped_is_deleted_by_force(self):
-        with tempfile.NamedTemporaryFile("w", prefix="clusport-script-", delete=False) as script:
-            script.write("#!/bin/sh\ncase $1 in Offline | Terminate) exit 1 ;; esac\n")
-        self.addCleanup(os.unlink, script.name)
-        os.chmod(script.name, 0o755)
-        self.done("resource", "create", "stuck", "--group", self.group, "--type", "Generic Script",
-                  f"ScriptFilepath={script.name}")
+        self.scripted("stuck", "case $1 in Offline | Terminate) exit 1 ;; esac")
         self.done("resource", "online", "stuck", "--wait")
         self.refused(3, "resource", "offline", "stuck", "--wait")
         self.assertIn("'stuck' may still run", self.refused(1, "resource", "delete", "stuck"))
@@ -328,24 +299,11 @@ class CommandLine(CommandTest):
         self.refused(1, "resource", "show", "stuck")
 
     def test_both_reasons_when_the_stop_after_a_failure_fails(self):
-        self.done("resource", "create", "broken", "--group", self.group, "--type", "Generic Script",
-                  "ScriptFilepath=/usr/bin/false")
+        self.scripted("broken", "exit 1")
         self.refused(3, "resource", "online", "broken", "--wait")
         shown = self.done("resource", "show", "broken")
         self.assertIn("it did not start: Online gave exit code 1; then it did not stop: Terminate gave exit code 1", shown)
         self.done("resource", "delete", "broken", "--force")
-
-    def test_dependency(self):
-        lower, upper = self.dummy("lower"), self.dummy("upper")
-        self.done("resource", "depend", upper, lower)
-        self.assertEqual(self.json("resource", "show", upper)["depends_on"], [lower])
-        self.refused(1, "resource", "depend", lower, upper)
-        self.done("resource", "online", upper, "--wait", "--timeout", "30s")
-        self.assertEqual(self.json("resource", "show", lower)["state"], "Online")
-        self.done("resource", "offline", lower, "--wait", "--timeout", "30s")
-        self.assertEqual(self.json("resource", "show", upper)["state"], "Offline")
-        self.done("resource", "undepend", upper, lower)
-        self.assertEqual(self.json("resource", "show", upper)["depends_on"], [])
 
     def test_export_makes_the_group_again(self):
         self.dummy("it's a \"disk\"")
@@ -369,24 +327,14 @@ class CommandLine(CommandTest):
         for name in reversed(self.resources):
             self.done("resource", "delete", name)
         self.done("group", "delete", self.group)
-        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
-        subprocess.run(["sh"], input=commands, text=True, check=True, stdout=subprocess.DEVNULL, timeout=LIMIT,
-                       env={**os.environ, "PATH": path})
+        run_shell(input=commands, check=True)
         self.assertEqual(self.done("export", self.group), commands)
-        app = self.json("resource", "show", "app")
-        self.assertEqual(self.json("group", "show", self.group)["common"]["AntiAffinityClassNames"],
+        app = self.show("app")
+        self.assertEqual(self.show(self.group, "group")["common"]["AntiAffinityClassNames"],
                          ["big disks", "it's", "web"])
         self.assertEqual(app["properties"]["fake"], "a  b $HOME")
         self.assertEqual(app["common"]["RestartThreshold"], 7)
         self.assertEqual(app["depends_on"], ["it's a \"disk\""])
-
-    def test_resource_moves_between_groups(self):
-        name = self.dummy("mover")
-        self.done("group", "create", "other")
-        self.done("resource", "move", name, "--group", "other")
-        self.assertEqual(self.json("resource", "show", name)["group"], "other")
-        self.done("resource", "move", name, "--group", self.group)
-        self.done("group", "delete", "other")
 
     def test_drained_node(self):
         """The groups stay on the only node, and the command does not claim that they have left."""
@@ -401,9 +349,9 @@ class CommandLine(CommandTest):
         self.assertIn("node1", self.done("node", "list"))
         self.assertEqual(self.json("node", "list")["nodes"][0]["state"], "Up")
         self.done("node", "pause", "node1")
-        self.assertEqual(self.json("node", "show", "1")["name"], "node1")
+        self.assertEqual(self.show("1", "node")["name"], "node1")
         self.assertIn("paused: node1; `clusport node resume NODE`", self.refused(1, "group", "online", self.group))
-        self.assertEqual(self.json("node", "show", "node1")["state"], "Paused")
+        self.assertEqual(self.show("node1", "node")["state"], "Paused")
         self.done("node", "resume", "node1")
         self.assertIn("state: Up", self.done("node", "show", "node1"))
         self.refused(1, "node", "resume", "node1")
@@ -437,20 +385,20 @@ class CommandLine(CommandTest):
 
     def test_an_event_tells_all(self):
         self.dummy("makes its type known")
-        since = self.json("status")["revision"]
+        since = self.revision()
         self.done("registry", "set", "Told", "v", "1")
         self.done("registry", "set", "Told", "v", "2")
         name = self.dummy("told")
         self.done("resource", "set", name, "fake=a")
         self.done("resource", "set", name, "fake=b")
-        lines = run("watch", "--since", str(since), "--timeout", "0").stdout.splitlines()
+        lines = self.history_text(since=since).splitlines()
         self.assertEqual([re.sub("^[0-9:]+ +[0-9]+ ", "", line).replace(f" (request by {USER})", "").split(None, 2)
                           for line in lines],
                          [["registry.name", "Told", "Told"], ["registry.value", "Told\\v", "1"],
                           ["registry.value", "Told\\v", "1 → 2"], ["resource.added", name, "Offline"],
                           ["group.resource-gained", self.group, name], ["resource.private-property", name, "fake: a"],
                           ["resource.private-property", name, "fake: a → b"]])
-        events = self.parse(run("watch", "--since", str(since), "--timeout", "0", "--format", "json").stdout)
+        events = self.history(since=since)
         self.assertEqual([e["revision"] for e in events], list(range(since + 1, since + 8)))
         self.assertEqual([e["last"] for e in events], [True, True, True, False, True, True, True])
         for e in events:
@@ -466,8 +414,7 @@ class CommandLine(CommandTest):
                          ["RESOURCE_PROPERTY", name, resource, None, group, "1", self.group, "node1",
                           "ocf:heartbeat:Dummy", {"fake": "a"}, {"fake": "b"}])
         for wanted in name, resource.upper():
-            seen = run("watch", "--since", str(since), "--object", "resource/" + wanted, "--timeout", "0", "--format", "json")
-            self.assertEqual([e["revision"] - since for e in self.parse(seen.stdout)], [4, 6, 7])
+            self.assertEqual([e["revision"] - since for e in self.history("--object", "resource/" + wanted, since=since)], [4, 6, 7])
         self.done("registry", "delete", "Told")
 
     def completions(self, *words):
@@ -481,10 +428,7 @@ class CommandLine(CommandTest):
             done
             COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
             _clusport; printf '%s\\n' "${COMPREPLY[@]}" """
-        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
-        result = subprocess.run(["bash", "-c", script, "bash", os.path.join(SOURCE, "src/cli/clusport.bash"),
-                                 "clusport", *words], capture_output=True, text=True, timeout=LIMIT,
-                                env=dict(os.environ, PATH=path))
+        result = run_shell("-c", script, "bash", f"{SOURCE}/src/cli/clusport.bash", "clusport", *words, shell="bash")
         return result.stdout.split("\n")[:-1]
 
     def test_completion(self):
@@ -504,34 +448,22 @@ class CommandLine(CommandTest):
         self.assertEqual(self.completions("resource", "create", "x", "--type", "Physical\\ Disk", "Pend"), ["PendingTimeout="])
         self.assertEqual(self.completions("group", "set", self.group, "Prio"), ["Priority="])
 
-    def test_numbers_are_not_cut(self):
-        name = self.dummy("numbered")
-        self.refused(2, "resource", "set", name, "--common", "PendingTimeout=4294967296")
-        self.done("resource", "set", name, "--common", "PendingTimeout=4294967295")
-        for arguments in ("--count", "-1"), ("--since", "-1"), ("--timeout", "4294968"), ("--timeout", "1194h"):
-            self.refused(2, "watch", "--filter", "quorum.state", "--timeout", "0", *arguments)
-
-    def test_options_are_not_names(self):
-        self.refused(2, "group", "create", "--wait")
-        self.done("group", "create", "--", "--wait")
-        self.done("group", "delete", "--", "--wait")
-
     def test_control_characters(self):
         evil = "\x1b]0;owned\x07\x9b31m\x7f'\r"
         shown = r"\u001b]0;owned\u0007\u009b31m\u007f'\u000d"
         name = self.dummy("control")
-        revision = self.json("status")["revision"]
+        revision = self.revision()
         self.done("resource", "set", name, "state=/run/" + evil)
         program = os.path.join(self.service.folder, "e\x1b[7mvil")
         os.symlink(CLUSPORT, program)
-        watcher = subprocess.Popen([program, "watch", "--filter", "node.state"], stdout=subprocess.DEVNULL)
-        await_port(watcher)
+        watcher = self.spawn_program(program, "watch", "--filter", "node.state")
+        self.await_port(watcher)
         outputs = {
             "show": self.done("resource", "show", name),
             "json": self.done("resource", "show", name, "--format", "json"),
             "export": self.done("export", self.group),
             "ports": self.done("ports"),
-            "watch": run("watch", "--since", str(revision), "--timeout", "0").stdout,
+            "watch": self.history_text(since=revision),
             "error": self.refused(1, "group", "show", evil),
         }
         watcher.terminate()
@@ -547,47 +479,34 @@ class CommandLine(CommandTest):
                                capture_output=True, timeout=LIMIT).stdout
         self.assertIn("state=/run/" + evil.replace("\r", "\n"), whole)
 
-    def test_ports(self):
-        self.assertIn("PID", self.done("ports"))
-        self.assertIsInstance(self.json("ports")["ports"], list)
-
     def test_what_moves_along_is_named(self):
         self.done("group", "create", "other")
         for name in "below", "above":
             self.dummy(name)
         self.done("resource", "depend", "above", "below")
         self.assertIn("below, above moved", self.done("resource", "move", "below", "--group", "other"))
+        self.assertEqual(self.show("above")["group"], "other")
         self.done("resource", "move", "below", "--group", self.group)
         self.done("group", "delete", "other")
 
     def test_what_a_start_waits_for(self):
-        with tempfile.TemporaryDirectory() as folder:
-            go = f"{folder}/go"
-            os.mkfifo(go)
-            self.done("resource", "create", "first", "--group", self.group, "--type", "Generic Script",
-                      f"ScriptFilepath={folder}/script")
-            self.resources.append("first")
-            with open(f"{folder}/script", "w", encoding="utf-8") as file:
-                file.write(f"#!/bin/sh\ncase $1 in Online) read line <{go}; : >{folder}/runs;; Offline | Terminate) rm -f {folder}/runs;;\n"
-                           f"*) test -e {folder}/runs;; esac\n")
-            os.chmod(f"{folder}/script", 0o755)
-            self.done("resource", "depend", self.dummy("second"), "first")
-            said = self.refused(124, "group", "online", self.group, "--wait", "--timeout", "1s")
-            self.assertIn("resource 'first' is OnlinePending: its start has not ended yet", said)
-            self.assertIn("resource 'second' is OnlinePending: waits until 'first' is online", said)
-            with open(go, "w", encoding="utf-8") as file:
-                file.write("\n")
-            self.done("wait", "--for", "state=online", "group", self.group)
-            self.done("group", "offline", self.group, "--wait")
+        script = self.scripted("first", "case $1 in Online) read line <$0.go; : >$0.runs;; Offline | Terminate) rm -f $0.runs;;\n"
+                                        "*) test -e $0.runs;; esac")
+        os.mkfifo(f"{script}.go")
+        self.done("resource", "depend", self.dummy("second"), "first")
+        said = self.refused(124, "group", "online", self.group, "--wait", "--timeout", "1s")
+        self.assertIn("resource 'first' is OnlinePending: its start has not ended yet", said)
+        self.assertIn("resource 'second' is OnlinePending: waits until 'first' is online", said)
+        write(f"{script}.go", "\n")
+        self.await_state("online", self.group, "group")
 
     def test_events_are_documented(self):
-        with open(f"{BUILD}/docs/man/clusport-events.7", encoding="utf-8") as file:
-            fields, kinds = (set(re.findall(r"^\.B (\S+)$", part, re.M)) for part in file.read().split(".SH KINDS"))
+        fields, kinds = (set(re.findall(r"^\.B (\S+)$", part, re.M)) for part in read(f"{BUILD}/docs/man/clusport-events.7").split(".SH KINDS"))
         name = self.dummy("documented")
         self.done("resource", "online", name, "--wait")
         self.done("resource", "set", name, "state=/tmp/x")
         self.done("resource", "offline", name, "--wait")
-        events = self.parse(run("watch", "--since", "0", "--timeout", "0", "--format", "json").stdout)
+        events = self.history()
         self.assertGreater(len(events), 20)
         for event in events:
             self.assertIn(event["kind"].replace("-", "\\-"), kinds)
@@ -595,20 +514,20 @@ class CommandLine(CommandTest):
 
     def test_commands_that_run_for_long_end_cleanly(self):
         """Other programs test them in detail, but only this one runs under the sanitizers, which report through the exit code."""
-        serve = spawn(self, "serve", "--listen", "127.0.0.1:0", "--listen", self.service.folder + "/web")
-        url, browser = serve.stdout.readline().strip(), urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        serve = self.spawn("serve", "--listen", "127.0.0.1:0", "--listen", self.service.folder + "/web")
+        url = serve.stdout.readline().strip()
         master, slave = pty.openpty()
         self.addCleanup(os.close, master)
-        top = spawn(self, "top", stdin=slave, stdout=slave)
+        top = self.spawn("top", stdin=slave, stdout=slave)
         os.close(slave)
-        since = str(self.json("status")["revision"])
-        with browser.open(url + "events", timeout=LIMIT) as events:
+        since = str(self.revision())
+        with open_url(url + "events") as events:
             self.done("resource", "online", self.dummy("long"), "--wait")
             until(lambda: b'"new":"Online"' in events.readline())
             for path in "metrics", "status":
-                with browser.open(url + path, timeout=LIMIT) as page:
+                with open_url(url + path) as page:
                     self.assertIn(b'"long"', page.read())
-            self.assertRaises(urllib.error.HTTPError, browser.open, url + "events?filter=none", timeout=LIMIT)
+            self.assertRaises(urllib.error.HTTPError, open_url, url + "events?filter=none")
             serve.terminate()
             self.assertEqual((serve.communicate(timeout=LIMIT)[1], serve.returncode), ("", 0))
         until(lambda: b"Online" in os.read(master, 65536))
@@ -643,4 +562,4 @@ class CommandLine(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -10,23 +10,18 @@ import shutil
 import signal
 import sqlite3
 import subprocess
-import sys
-import unittest
 
-from commands import BUILD, CLUSPORTD, LIMIT, SOURCE, CommandTest, Service, reap_orphans, run
+from commands import CliTest, run
 from damage import damage_at_random, flip_text
-from helpers import until
+from harness import CLUSPORTD, LIMIT, main, until
+from service import reap_orphans
 
 
-class Damage(CommandTest):
-    has_own_service = False
-
+class Damage(CliTest):
     def setUp(self):
-        self.service = Service()
-        self.addCleanup(self.service.remove)
-        self.journal = f"{self.service.state}/clusport.db"
+        self.service = self.new_service()
         self.service.start()
-        self.addCleanup(lambda: self.service.end(signal.SIGKILL))
+        self.journal = self.service.journal
         self.done("group", "create", "g")
         self.done("resource", "create", "app", "--group", "g", "--type", "Generic Application", "CommandLine=sleep 4711")
         self.done("resource", "create", "user", "--group", "g", "--type", "Generic Application", "CommandLine=sleep 4713")
@@ -34,34 +29,25 @@ class Damage(CommandTest):
         for i in range(5):
             self.done("group", "create", f"later{i}")
 
-    def tearDown(self):
-        pass
-
     def stop_without_log(self):
-        self.assertEqual(self.service.end(signal.SIGTERM), 0)
+        self.service.stop()
         journal = sqlite3.connect(self.journal)
         journal.execute("PRAGMA wal_checkpoint(TRUNCATE)")
         journal.close()
 
     def try_start(self):
         """Returns None if the service runs, or why it does not."""
-        said = pathlib.Path(f"{self.service.folder}/said")
-        with said.open("w") as log:
-            process = self.service.process = subprocess.Popen(
-                [CLUSPORTD, "--state", self.service.state, "--socket", self.service.socket, "--node-name", "node1", "--networks", "",
-                 "--types", f"{SOURCE}/agents/types", "--ocf-path", f"{BUILD}/agents:/usr/lib/ocf/resource.d"], stderr=log)
-        until(lambda: process.poll() is not None or "ready socket=" in said.read_text())
-        self.assertIn(process.poll(), (None, 1))
-        return said.read_text() if process.poll() else None
+        self.service.log.truncate(0)
+        self.service.launch()
+        until(lambda: not self.service.is_running() or "ready socket=" in self.service.read_log())
+        self.assertIn(self.service.process.poll(), (None, 1))
+        return None if self.service.is_running() else self.service.read_log()
 
     def recover(self):
         return subprocess.run([CLUSPORTD, "--state", self.service.state, "--recover"], capture_output=True, text=True, timeout=LIMIT)
 
     def names(self, kind):
         return {each["name"] for each in self.json(kind, "list")[kind + "s"]}
-
-    def events(self):
-        return self.parse(run("watch", "--since", "0", "--timeout", "0", "--format", "json").stdout)
 
     def test_a_changed_object_is_named_and_given_up(self):
         self.done("resource", "create", "other", "--group", "later0", "--type", "Generic Application",
@@ -77,8 +63,8 @@ class Damage(CommandTest):
         self.assertRegex(self.recover().stdout, r"given up: the resource 'app' .*\ngiven up: the resource user .*\nkept: ")
         self.assertIsNone(self.try_start())
         self.assertEqual(self.names("resource"), {"other"})
-        self.assertIn("lost", self.events()[0]["kind"])
-        self.done("wait", "--for", "state=online", "resource", "other", "--timeout", "30s")
+        self.assertIn("lost", self.history()[0]["kind"])
+        self.await_state("online", "other")
         self.assertEqual(int(pid_file.read_text()), pid)
         os.kill(pid, 0)
         self.done("resource", "offline", "other", "--wait")
@@ -89,7 +75,7 @@ class Damage(CommandTest):
         os.mkdir(backup, 0o700)
         self.done("backup", backup)
         run("watch", "--position", position, "--timeout", "0")
-        revision = self.json("status")["revision"]
+        revision = self.revision()
         self.service.end(signal.SIGKILL)
         flip_text(self.journal + "-wal", "later2")
         for _ in range(2):
@@ -104,7 +90,7 @@ class Damage(CommandTest):
         self.assertIsNone(self.try_start())
 
     def test_the_log_does_not_matter_after_a_clean_stop(self):
-        self.assertEqual(self.service.end(signal.SIGTERM), 0)
+        self.service.stop()
         flip_text(self.journal + "-wal", "later2")
         self.assertIsNone(self.try_start())
         self.assertIn("later4", self.names("group"))
@@ -119,11 +105,11 @@ class Damage(CommandTest):
     def test_an_old_change_is_reported_as_lost(self):
         self.done("group", "delete", "later2")
         self.done("group", "create", "last")
-        before = self.events()
+        before = self.history()
         self.stop_without_log()
         flip_text(self.journal, "later2")
         self.assertIsNone(self.try_start())
-        after = self.events()
+        after = self.history()
         self.assertEqual([e for e in after if "lost" not in e["kind"] and e["revision"] <= before[-1]["revision"]],
                          [e for e in before if "later2" not in json.dumps(e)])
         self.assertEqual(sum("lost" in e["kind"] for e in after), 2)
@@ -134,20 +120,20 @@ class Damage(CommandTest):
         self.done("group", "delete", "later2")
         self.done("resource", "online", "app", "--wait")
         self.addCleanup(run, "resource", "offline", "app", "--wait")
-        revision = self.json("status")["revision"]
+        revision = self.revision()
         for damage, said in ((lambda path: flip_text(path, "sleep 4711"), "the resource 'app'"), (lambda path: flip_text(path, "later2"), "change"),
                              (lambda path: os.truncate(path, 10000), "SQLite"), (lambda path: os.truncate(path, 0), "SQLite")):
             self.done("backup", backup)
             damage(f"{backup}/clusport.db")
             self.assertIn(f"the backup is damaged: {said}", self.refused(1, "backup", "--restore", backup))
-        self.assertEqual(self.json("status")["revision"], revision)
+        self.assertEqual(self.revision(), revision)
 
     def test_random_damage(self):
         """The service has all that was stored, or refuses to start. Then it starts after a recovery, with nothing that was not stored."""
         self.stop_without_log()
         self.assertIsNone(self.try_start())
         self.done("group", "create", "in the log")
-        wanted, groups, events = self.done("export"), self.names("group"), self.events()
+        wanted, groups, events = self.done("export"), self.names("group"), self.history()
         self.service.end(signal.SIGKILL)
         sound = shutil.copytree(self.service.state, f"{self.service.folder}/sound")
         first = int(os.environ.get("CLUSPORT_SEED", 1))
@@ -164,7 +150,7 @@ class Damage(CommandTest):
                     self.assertLessEqual(self.names("group"), groups)
                 else:
                     self.assertEqual(self.done("export"), wanted)
-                    got = [e for e in self.events() if "lost" in e["kind"] or e["revision"] <= events[-1]["revision"]]
+                    got = [e for e in self.history() if "lost" in e["kind"] or e["revision"] <= events[-1]["revision"]]
                     stored = [e for e in got if "lost" not in e["kind"]]
                     self.assertLessEqual({(e["revision"], e["kind"], e["name"], e["time"]) for e in stored},
                                          {(e["revision"], e["kind"], e["name"], e["time"]) for e in events})
@@ -174,4 +160,4 @@ class Damage(CommandTest):
 
 if __name__ == "__main__":
     reap_orphans()
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:])
+    main()

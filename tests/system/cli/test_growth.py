@@ -6,15 +6,14 @@
 import ctypes
 import os
 import re
-import socket
 import subprocess
 import sys
 import threading
 import time
-import unittest
-from urllib.request import urlopen
 
-from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service
+from commands import CliTest, open_url
+from files import read
+from harness import BUILD, CLUSPORT, main, until
 
 IS_LONG = "CLUSPORT_LONG_RUN" in os.environ
 SECONDS = float(os.environ.get("CLUSPORT_SECONDS", 3600 if IS_LONG else 0))
@@ -68,35 +67,20 @@ version
 
 
 def memory(pid):
-    with open(f"/proc/{pid}/status") as status:
-        return int(re.search(r"RssAnon:\s*(\d+)", status.read())[1]) * 1024
+    return int(re.search(r"RssAnon:\s*(\d+)", read(f"/proc/{pid}/status"))[1]) * 1024
 
 
 def descriptors(pid):
     return len(os.listdir(f"/proc/{pid}/fd"))
 
 
-class Growth(CommandTest):
-    has_own_service = False
-
-    @classmethod
-    def setUpClass(cls):
-        cls.service = Service()
-        cls.service.start(options=["--keep-changes", "2000", "--keep-bytes", "1M", "--feed-size", "1M"])
-        super().setUpClass()
-
-    @classmethod
-    def tearDownClass(cls):
-        super().tearDownClass()
-        cls.service.end(15)
-        cls.service.remove()
+class Growth(CliTest):
+    def setUp(self):
+        self.service = self.new_service()
+        self.service.start(options=["--keep-changes", "2000", "--keep-bytes", "1M", "--feed-size", "1M"])
 
     def start(self, name, *command):
-        environment = {**os.environ, "PYTHONPATH": os.path.join(SOURCE, "python")}
-        process = subprocess.Popen(command, stdout=subprocess.DEVNULL, env=environment)
-        self.addCleanup(process.wait, LIMIT)
-        self.addCleanup(process.terminate)
-        self.processes[name] = process
+        self.processes[name] = self.spawn_program(*command, stdout=subprocess.DEVNULL, stderr=None)
 
     def start_all(self):
         self.processes = {"clusportd": self.service.process}
@@ -105,15 +89,9 @@ class Growth(CommandTest):
         self.start("hook", CLUSPORT, "watch", "--filter", "group.deleted", "--exec", ":", "--position",
                    os.path.join(self.service.folder, "position"))
         self.start("python", sys.executable, "-c", PYTHON)
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            address = f"127.0.0.1:{free.getsockname()[1]}"
-        self.start("serve", CLUSPORT, "serve", "--listen", address)
-        self.url = f"http://{address}"
-        end = time.monotonic() + LIMIT
-        while not self.answers():
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.02)
-        reader = urlopen(self.url + "/events", timeout=LIMIT)
+        self.processes["serve"] = self.spawn("serve", "--listen", "127.0.0.1:0", stderr=None)
+        self.url = self.processes["serve"].stdout.readline().strip()
+        reader = open_url(self.url + "events")
         self.addCleanup(reader.close)
         threading.Thread(target=self.drain, args=[reader], daemon=True).start()
 
@@ -124,12 +102,6 @@ class Growth(CommandTest):
                 pass
         except (OSError, ValueError, AttributeError):
             pass  # the test has closed it
-
-    def answers(self):
-        try:
-            return urlopen(self.url + "/status", timeout=LIMIT).status == 200
-        except OSError:
-            return False
 
     def let_objects_come_and_go(self, round_):
         lib = ctypes.CDLL(os.path.join(BUILD, "src/lib/libclusapi.so"))
@@ -157,8 +129,8 @@ class Growth(CommandTest):
         backup = os.path.join(self.service.folder, "backup")
         os.makedirs(backup, exist_ok=True)
         self.done("backup", backup)
-        for path in "/metrics", "/status":
-            urlopen(self.url + path, timeout=LIMIT).read()
+        for path in "metrics", "status":
+            open_url(self.url + path).read()
 
     def measure(self):
         journal = sum(os.path.getsize(os.path.join(folder, name)) for folder, _, names in os.walk(self.service.state) for name in names)
@@ -166,11 +138,8 @@ class Growth(CommandTest):
 
     def wait_for_readers(self):
         """All ports are at the last change."""
-        last = self.json("status")["revision"]
-        end = time.monotonic() + LIMIT
-        while any(port["position"] < last for port in self.json("ports")["ports"] if port.get("position")):
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.05)
+        last = self.revision()
+        until(lambda: all(port["position"] >= last for port in self.json("ports")["ports"] if port.get("position")))
 
     def test_nothing_grows(self):
         self.start_all()
@@ -195,4 +164,4 @@ class Growth(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0]], verbosity=2)
+    main()

@@ -2,29 +2,23 @@
 # SPDX-License-Identifier: MIT
 """The commands of docs/from-*.md work, in the order of the page."""
 
-import os
 import re
-import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORT, LIMIT, SOURCE, Service, run
+from commands import DUMMY, CliTest, run_shell
+from files import read, write_script
+from harness import SOURCE, main
 
 
 def commands_of(page):
     """Returns the commands in `...` and in code blocks."""
-    with open(os.path.join(SOURCE, "docs", page), encoding="utf-8") as file:
-        text = file.read()
     command = r"((?:\w+=\S+ )*clusport [^`\n]+)"
-    return re.findall(rf"(?m)(?<!`)`{command}`|^{command}$", text)
+    return re.findall(rf"(?m)(?<!`)`{command}`|^{command}$", read(f"{SOURCE}/docs/{page}"))
 
 
-class Guides(unittest.TestCase):
+class Guides(CliTest):
     def setUp(self):
-        self.service = Service()
-        self.addCleanup(self.service.remove)
+        self.service = self.new_service()
         self.service.start()
-        self.addCleanup(self.service.end, 15)
 
     def run_page(self, page, least):
         commands = [a or b for a, b in commands_of(page)]
@@ -36,30 +30,21 @@ class Guides(unittest.TestCase):
             if "watch" in command and "--timeout" not in command:  # it ends after events that fit
                 command = command.replace("clusport watch", "clusport watch --since 0 --count 2")
             with self.subTest(command):
-                result = subprocess.run(["sh", "-c", command], capture_output=True, text=True, timeout=LIMIT,
-                                        cwd=self.service.folder,
-                                        env=dict(os.environ, PATH=f"{os.path.dirname(CLUSPORT)}:{os.environ['PATH']}"))
+                result = run_shell("-c", command, cwd=self.service.folder)
                 expected = 124 if "--timeout 0" in command else 0
                 # On a busy machine a command reports what it waits for.
                 errors = [line for line in result.stderr.splitlines() if "still waiting: " not in line]
                 self.assertEqual((result.returncode, errors), (expected, []))
 
     def test_from_crm_mon(self):
-        for command in (["group", "create", "web"], ["group", "online", "web"],
-                        ["resource", "create", "page", "--group", "web", "--type", "ocf:heartbeat:Dummy"],
-                        ["resource", "online", "page", "--wait"]):
-            self.assertEqual(run(*command).returncode, 0, command)
-        agent, log = (os.path.join(self.service.folder, name) for name in ("agent.sh", "alerts.log"))
-        with open(agent, "w", encoding="utf-8") as file:
-            file.write('#!/bin/sh\necho "$CRM_alert_rsc $CRM_alert_task" >> "$CRM_alert_recipient"\n')
-        os.chmod(agent, 0o755)
+        self.do("group create web", "group online web", f"resource create page --group web {DUMMY}", "resource online page --wait")
+        write_script(f"{self.service.folder}/agent.sh", 'echo "$CRM_alert_rsc $CRM_alert_task" >> "$CRM_alert_recipient"')
         self.run_page("from-crm_mon.md", 9)
-        with open(log, encoding="utf-8") as file:
-            self.assertIn("page start", file.read())
+        self.assertIn("page start", read(f"{self.service.folder}/alerts.log"))
 
     def test_from_windows(self):
         self.run_page("from-windows.md", 30)
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

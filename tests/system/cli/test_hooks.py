@@ -10,31 +10,27 @@ import subprocess
 import sys
 import tempfile
 import time
-import unittest
 
-from commands import CLUSPORT, LIMIT, CommandTest, run
-from helpers import outcome, spawn, until
+from commands import CommandTest, outcome, run
+from files import read, write, write_script
+from harness import CLUSPORT, LIMIT, main, until
 
 ALERTS = "/usr/share/pacemaker/alerts"
+
+
+def lines_of(path):
+    return read(path).splitlines()
 
 
 class Hooks(CommandTest):
     def setUp(self):
         super().setUp()
-        self.folder = tempfile.TemporaryDirectory(prefix="clusport-hooks-")
-        self.log = os.path.join(self.folder.name, "log")
-        self.position = os.path.join(self.folder.name, "position")
-        open(self.log, "w").close()
-
-    def tearDown(self):
-        self.folder.cleanup()
-        super().tearDown()
+        self.folder = tempfile.mkdtemp(dir=self.service.folder)
+        self.log, self.position = write(f"{self.folder}/log"), f"{self.folder}/position"
 
     def watch(self, *arguments, **options):
         """Starts a watch, and returns when it has saved its first position."""
-        process = subprocess.Popen([CLUSPORT, "watch", "--position", self.position, *arguments],
-                                   stderr=subprocess.PIPE, text=True, **options)
-        self.addCleanup(process.stderr.close)
+        process = self.spawn("watch", "--position", self.position, *arguments, **options)
         until(lambda: os.path.exists(self.position) and os.path.getsize(self.position) or self.assertIsNone(process.poll()))
         return process
 
@@ -42,10 +38,6 @@ class Hooks(CommandTest):
         _, errors = process.communicate(timeout=LIMIT)
         self.assertEqual(process.returncode, code, errors)
         return errors
-
-    def lines_of(self, path):
-        with open(path, encoding="utf-8") as lines:
-            return lines.read().splitlines()
 
     def make_groups(self, names):
         for name in names:
@@ -61,7 +53,7 @@ class Hooks(CommandTest):
         self.done("resource", "offline", name, "--wait")
         self.assertEqual(self.ended(watch), "")
         states = ["Offline", "OnlinePending", "Online", "OfflinePending", "Offline"]
-        lines = self.lines_of(self.log)
+        lines = lines_of(self.log)
         self.assertEqual(lines[::2], [f"hooked one|{a}|{b}|{self.group}|node1" for a, b in zip(states, states[1:])])
         events = [json.loads(line) for line in lines[1::2]]
         self.assertEqual([e["new"] for e in events], states[1:])
@@ -75,7 +67,7 @@ class Hooks(CommandTest):
         for size in longest, longest + 1:
             self.done("registry", "set", "Long", str(size), "x" * size)
         self.assertEqual(self.ended(watch), "clusport: CLUSPORT_NEW is too long for a variable; the command's input has it\n")
-        lines = self.lines_of(self.log)
+        lines = lines_of(self.log)
         self.assertEqual(lines[::2], [str(longest), "0"])
         self.assertEqual([len(json.loads(line)["new"]) for line in lines[1::2]], [longest, longest + 1])
 
@@ -85,15 +77,15 @@ class Hooks(CommandTest):
         for first in range(0, 40, 10):
             watch = self.watch("--filter", "group.added", "--exec", command)
             self.make_groups(names[first:first + 5])
-            until(lambda: len(self.lines_of(self.log)) > first)
+            until(lambda: len(lines_of(self.log)) > first)
             watch.kill()
             self.ended(watch, -signal.SIGKILL)
             self.make_groups(names[first + 5:first + 10])  # no watch runs
         last = self.watch("--filter", "group.added", "--exec", command)
-        until(lambda: self.lines_of(self.log)[-1] == names[-1])
+        until(lambda: lines_of(self.log)[-1] == names[-1])
         last.terminate()
         self.ended(last, -signal.SIGTERM)
-        seen = self.lines_of(self.log)
+        seen = lines_of(self.log)
         self.assertEqual(list(dict.fromkeys(seen)), names)
         self.assertLessEqual(len(seen), 44)  # a kill may repeat the one that was under way
         for hook in ("--exec", ":"), ("--pipe", "read line; echo"):  # no descriptor stays open
@@ -102,7 +94,7 @@ class Hooks(CommandTest):
             self.assertEqual((many.returncode, many.stderr), (0, ""))
 
     def test_one_process_reads_all(self):
-        program = os.path.join(self.folder.name, "reader")
+        program = os.path.join(self.folder, "reader")
         with open(program, "w", encoding="utf-8") as file:
             file.write("#!/usr/bin/env python3\n"
                        "import json, os, sys\n"
@@ -114,32 +106,30 @@ class Hooks(CommandTest):
                        "        sys.exit(1)\n"
                        "    print('done', flush=True)\n")
         os.chmod(program, 0o755)
-        watch = self.watch("--filter", "group.added", "--count", "4", "--pipe", program, cwd=self.folder.name)
+        watch = self.watch("--filter", "group.added", "--count", "4", "--pipe", program, cwd=self.folder)
         self.make_groups(["a", "b", "ends the reader", "c"])
         self.assertEqual(self.ended(watch), "")
-        seen = [line.split(" ", 1) for line in self.lines_of(self.log)]
+        seen = [line.split(" ", 1) for line in lines_of(self.log)]
         self.assertEqual([name for _, name in seen], ["a", "b", "ends the reader", "ends the reader", "c"])
         self.assertEqual(len({pid for pid, _ in seen}), 2)
 
     def test_once_per_cluster(self):
         """Two watch, and one works. When it is killed the other one continues, and nothing is missed."""
         names = [f"once {i}" for i in range(10)]
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         watches = {}
         for _ in range(2):
-            watch = subprocess.Popen([CLUSPORT, "watch", "--once-per-cluster", "log", "--since", since, "--filter",
-                                      "group.added", "--exec", f'echo "$PPID $CLUSPORT_NAME" >> {self.log}'])
+            watch = self.spawn("watch", "--once-per-cluster", "log", "--since", since, "--filter", "group.added",
+                               "--exec", f'echo "$PPID $CLUSPORT_NAME" >> {self.log}')
             watches[watch.pid] = watch
-            self.addCleanup(watch.wait)
-            self.addCleanup(watch.kill)
         self.make_groups(names[:5])
-        until(lambda: len(self.lines_of(self.log)) >= 5)
-        first = {int(line.split()[0]) for line in self.lines_of(self.log)}
+        until(lambda: len(lines_of(self.log)) >= 5)
+        first = {int(line.split()[0]) for line in lines_of(self.log)}
         self.assertEqual(len(first), 1)
         watches[first.pop()].kill()
         self.make_groups(names[5:])
-        until(lambda: self.lines_of(self.log)[-1].endswith(names[-1]))
-        seen = [line.split(" ", 1) for line in self.lines_of(self.log)]
+        until(lambda: lines_of(self.log)[-1].endswith(names[-1]))
+        seen = [line.split(" ", 1) for line in lines_of(self.log)]
         self.assertEqual(list(dict.fromkeys(name for _, name in seen)), names)
         self.assertLessEqual(len(seen), 11)  # the kill may repeat one
         self.assertEqual({int(pid) for pid, _ in seen}, set(watches))
@@ -152,19 +142,19 @@ class Hooks(CommandTest):
         self.make_groups(["hangs"])
         self.assertIn("takes longer than 200 ms", self.ended(watch))
 
-        before = self.lines_of(self.position)
+        before = lines_of(self.position)
         self.make_groups(["not dealt with"])
         for program in "/no/such/program", self.log:  # the log is no program
             watch = self.watch("--filter", "group.added", "--exec", program)
             self.assertIn("cannot be run", self.ended(watch, 1))
-            self.assertEqual(self.lines_of(self.position), before)
+            self.assertEqual(lines_of(self.position), before)
 
         watch = self.watch("--filter", "group.added", "--pipe", "true")
         self.assertIn("it must print a line for each event", self.ended(watch, 1))
 
     def test_variables(self):
         self.dummy("known type")
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         self.done("resource", "set", self.dummy("a@node1"), "fake=1")
         self.done("resource", "online", "a@node1", "--wait")
         watch = "watch", "--since", since, "--object", "resource", "--count", "4"
@@ -185,22 +175,22 @@ class Hooks(CommandTest):
 
     def test_a_hook_finishes_its_event_after_a_signal(self):
         """The signal goes to the whole process group, as from Ctrl-C. The hook has default signals, and is not ended by it."""
-        go = os.path.join(self.folder.name, "go")
+        go = os.path.join(self.folder, "go")
         os.mkfifo(go)
         for count, number in enumerate((signal.SIGINT, signal.SIGTERM, signal.SIGHUP), 1):
             watch = self.watch("--filter", "group.added", "--exec", f"""read line <{go}; sh -c 'kill -PIPE $$; echo ignored'; """
-                               f'echo "$CLUSPORT_NAME" >> {self.log}', start_new_session=True, stdout=subprocess.PIPE,
+                               f'echo "$CLUSPORT_NAME" >> {self.log}', start_new_session=True,
                                preexec_fn=lambda: signal.signal(number, signal.SIG_DFL))  # `&` and nohup ignore one each
             self.make_groups([f"signal {count}"])
             with open(go, "w", encoding="ascii") as hook:
                 os.killpg(watch.pid, number)
                 hook.write("\n")
             self.assertEqual((watch.communicate(timeout=LIMIT)[0], watch.returncode), ("", -number))
-            self.assertEqual(self.lines_of(self.log), [f"signal {i + 1}" for i in range(count)])
+            self.assertEqual(lines_of(self.log), [f"signal {i + 1}" for i in range(count)])
 
     def test_a_hook_that_does_not_end_is_ended(self):
         one = "watch", "--since", "0", "--count", "1", "--limit", "500ms"
-        piped = spawn(self, *one[:5], "--pipe", "read line; echo; exec sleep 600")
+        piped = self.spawn(*one[:5], "--pipe", "read line; echo; exec sleep 600")
         self.assertIn("ended with signal 15 at", outcome(*one, "--exec", "sleep 600 & exec sleep 600")[2])
         self.assertIn("ended with signal 9 at", outcome(*one, "--exec", "trap '' TERM; sleep 600")[2])
         self.assertEqual((piped.communicate(timeout=LIMIT), piped.returncode), (("", ""), 0))  # sleep would keep stderr open
@@ -210,48 +200,47 @@ class Hooks(CommandTest):
         self.assertEqual(outcome(*one[:5], "--exec", "cd /proc/$$/fd; echo *"), (0, "0 1 2 3\n", ""))  # 3 is the folder itself
 
     def test_a_pipe_gets_long_events_and_the_end(self):
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         for value in "ab":
             self.done("registry", "set", "", "long", "\1" * 12000 + value)  # as JSON it is more than a pipe holds
         self.addCleanup(self.done, "registry", "delete", "", "long")
         watch = "watch", "--since", since, "--filter", "registry.value", "--count", "2"
         self.done(*watch, "--pipe", f"""while read -r line; do printf '%s\\n' "$line" >> {self.log}; echo several bytes; done; echo '"end"' >> {self.log}""")
-        self.assertEqual(self.parse("\n".join(self.lines_of(self.log))), [*self.lines(*watch), "end"])
+        self.assertEqual(self.parse("\n".join(lines_of(self.log))), [*self.lines(*watch), "end"])
         self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "100ms", "--pipe", f"printf no-end; cat >/dev/null; echo >> {self.log}"))
-        self.assertEqual(self.lines_of(self.log)[3:], [""] * 3)  # three attempts
+        self.assertEqual(lines_of(self.log)[3:], [""] * 3)  # three attempts
         deaf = f"{sys.executable} -Sc 'import select; end = select.poll(); end.register(0, 0); end.poll()'"
         self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "10ms", "--pipe", deaf))
 
     def test_a_position_follows_changes_that_the_filter_skips(self):
         watch = self.watch("--filter", "quorum.state", "--exec", "true")
         self.make_groups(["skipped"])
-        revision = str(self.json("status")["revision"])
-        until(lambda: self.lines_of(self.position)[0].split()[0] == revision)
+        revision = str(self.revision())
+        until(lambda: lines_of(self.position)[0].split()[0] == revision)
         watch.terminate()
         self.assertEqual(self.ended(watch, -signal.SIGTERM), "")
         self.assertIn("cannot open '/nonexistent/position'", self.refused(1, "watch", "--position", "/nonexistent/position"))
 
     def test_a_position_comes_before_since(self):
-        since = self.json("status")["revision"]
+        since = self.revision()
         self.make_groups(["first", "second", "third"])
         watch = "watch", "--position", self.position, "--since", str(since), "--filter", "group.added", "--count", "1"
         events = self.lines(*watch) + self.lines(*watch)
         self.assertEqual([event["name"] for event in events], ["first", "second"])
-        self.assertRegex(self.lines_of(self.position)[0], f"^{events[1]['revision']:<20} [0-9a-f]{{16}} {{15}}$")
+        self.assertRegex(lines_of(self.position)[0], f"^{events[1]['revision']:<20} [0-9a-f]{{16}} {{15}}$")
         for form in "text", "json":
             with open("/dev/full", "w", encoding="ascii") as full:
-                self.assertEqual(spawn(self, *watch, "--format", form, stdout=full).wait(LIMIT), 1)
+                self.assertEqual(self.spawn(*watch, "--format", form, stdout=full).wait(LIMIT), 1)
         self.assertEqual(self.lines(*watch)[0]["name"], "third")
 
     def test_a_reader_begins_now_and_outlasts_the_service(self):
         once = "watch", "--once-per-cluster", "outlasts", "--filter", "group.added", "--exec", 'echo "$CLUSPORT_NAME"'
         self.assertEqual(outcome(*once, "--timeout", "0"), (124, "", ""))
-        watch = spawn(self, *once)
+        watch = self.spawn(*once)
         for name in "before", "after":
             self.make_groups([name])
             until(lambda: watch.stdout.readline() == name + "\n")  # the end of the service may repeat an event
-            self.service.end(signal.SIGKILL)
-            self.service.start()
+            self.service.restart()
         self.assertIn("cannot claim the name", self.refused(1, *once[:2], "", *once[3:]))
 
     def test_a_position_has_one_user_and_one_cluster(self):
@@ -260,18 +249,12 @@ class Hooks(CommandTest):
         watch.terminate()
         self.ended(watch, -signal.SIGTERM)
         for text, said in (("no number", "holds no position"), ("99999999", "is it another one?")):
-            with open(self.position, "w", encoding="utf-8") as file:
-                file.write(text)
+            write(self.position, text)
             self.assertIn(said, self.refused(1, "watch", "--position", self.position))
 
     def test_alert_agents_learn_what_happened(self):
-        script = os.path.join(self.folder.name, "script")
-        with open(script, "w", encoding="utf-8") as file:
-            file.write("#!/bin/sh\n[ $1 != Online ]\n")
-        os.chmod(script, 0o755)
         works = self.dummy("works")
-        self.resources.append("fails")
-        self.done("resource", "create", "fails", "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
+        self.scripted("fails", "[ $1 != Online ]")
         self.done("resource", "set", "fails", "--common", "RestartThreshold=0")
         names = "kind", "rsc", "node", "task", "rc", "status", "desc"
         values = "|".join(f"$CRM_alert_{name}" for name in names)
@@ -280,7 +263,7 @@ class Hooks(CommandTest):
         self.done("resource", "offline", works, "--wait")
         self.refused(3, "resource", "online", "fails", "--wait")
         self.assertEqual(self.ended(watch), "")
-        seen = [dict(zip(names, line.split("|", len(names) - 1))) for line in self.lines_of(self.log)]
+        seen = [dict(zip(names, line.split("|", len(names) - 1))) for line in lines_of(self.log)]
         self.assertEqual([list(event.values())[:6] for event in seen if event["kind"]],
                          [["resource", "works", "node1", "start", "0", "0"], ["resource", "works", "node1", "stop", "0", "0"],
                           ["resource", "fails", "node1", "start", "1", "4"]])
@@ -288,12 +271,9 @@ class Hooks(CommandTest):
 
     def test_alert_agents_run(self):
         """Runs all samples that Pacemaker ships. Their mail and SNMP tools are replaced by a script that writes to the log."""
-        tool = os.path.join(self.folder.name, "sendmail")
-        with open(tool, "w", encoding="utf-8") as file:
-            file.write(f'#!/bin/sh\n{{ echo "$*" | tr "\\n" " "; [ "$1" != -t ] || cat; }} >> {self.log}\n')
-        os.chmod(tool, 0o755)
+        tool = write_script(f"{self.folder}/sendmail", f'{{ echo "$*" | tr "\\n" " "; [ "$1" != -t ] || cat; }} >> {self.log}')
         environment = dict(os.environ, CRM_alert_recipient=self.log, trap_binary=tool,
-                           SNMP_PERSISTENT_DIR=self.folder.name, PATH=f"{self.folder.name}:{os.environ['PATH']}")
+                           SNMP_PERSISTENT_DIR=self.folder, PATH=f"{self.folder}:{os.environ['PATH']}")
         samples = [os.path.join(ALERTS, name) for name in ("alert_file.sh.sample", "alert_smtp.sh.sample",
                                                            "alert_snmp.sh.sample")]
         if not all(map(os.path.exists, samples)):
@@ -301,16 +281,15 @@ class Hooks(CommandTest):
         name = self.dummy("alerted")
         for sample in samples:
             with self.subTest(sample):
-                open(self.log, "w", encoding="utf-8").close()
+                write(self.log)
                 watch = self.watch("--filter", "resource.state", "--count", "4", "--exec",
                                    f"exec bash {sample} >/dev/null", env=environment)
                 self.done("resource", "online", name, "--wait")
                 self.done("resource", "offline", name, "--wait")
                 self.ended(watch)
                 os.unlink(self.position)
-                with open(self.log, encoding="utf-8") as log:
-                    self.assertRegex(log.read(), r"(?s)start\b.*alerted.*node1.*stop\b.*alerted|alerted.*start\b.*stop\b")
+                self.assertRegex(read(self.log), r"(?s)start\b.*alerted.*node1.*stop\b.*alerted|alerted.*start\b.*stop\b")
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -6,16 +6,15 @@ import datetime
 import json
 import os
 import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORT, LIMIT, CommandTest, run
+from commands import CommandTest, run, run_shell
+from harness import CLUSPORT, main
 
 
 class Input(CommandTest):
     def common(self, name, value):
         self.done("resource", "set", "typed", "--common", f"{name}={value}")
-        return self.json("resource", "show", "typed")["common"][name]
+        return self.show("typed")["common"][name]
 
     def warning(self, *arguments):
         result = run(*arguments)
@@ -36,10 +35,10 @@ class Input(CommandTest):
         self.assertIn("PendingTimeout: 180000 ms (3 min)\n", self.done("resource", "show", "typed"))
         for value, hours in {"2d": 48, "3h": 3, "08": 8}.items():
             self.done("group", "set", self.group, f"FailoverPeriod={value}")
-            self.assertEqual(self.json("group", "show", self.group)["common"]["FailoverPeriod"], hours)
+            self.assertEqual(self.show(self.group, "group")["common"]["FailoverPeriod"], hours)
         self.assertIn("steps of 1 h", self.refused(2, "group", "set", self.group, "FailoverPeriod=90m"))
         self.done("group", "set", self.group, "FailbackWindowStart=22:00")
-        self.assertEqual(self.json("group", "show", self.group)["common"]["FailbackWindowStart"], 22)
+        self.assertEqual(self.show(self.group, "group")["common"]["FailbackWindowStart"], 22)
         self.assertIn("'1,500' is not a duration", self.refused(2, "wait", "--for", "service", "--timeout", "1,500"))
 
     def test_large_numbers_have_no_sign(self):
@@ -49,9 +48,8 @@ class Input(CommandTest):
         self.assertRegex(self.done("registry", "list"), "large +qword +18446744073709551615\n")
         shown = self.json("registry", "get", "", "large")
         self.assertEqual((shown["value"], shown["value_digits"]), (-1, "18446744073709551615"))
-        event = run("watch", "--since", "0", "--filter", "registry.value", "--timeout", "0", "--format", "json").stdout
-        self.assertEqual(self.parse(event)[-1]["new_digits"], "18446744073709551615")
-        self.assertIn(" 18446744073709551615 ", run("watch", "--since", "0", "--timeout", "0").stdout)
+        self.assertEqual(self.history("--filter", "registry.value")[-1]["new_digits"], "18446744073709551615")
+        self.assertIn(" 18446744073709551615 ", self.history_text())
 
     def test_mistakes_get_a_suggestion(self):
         self.dummy("typed")
@@ -94,8 +92,7 @@ class Input(CommandTest):
         self.assertIn("QuarantineDuration: 10800 s (3 h)\n", self.done("cluster", "show"))
 
     def test_a_second_request_waits_for_the_first(self):
-        self.done("resource", "create", "slow", "--group", self.group, "--type", "ocf:pacemaker:Dummy", "op_sleep=0.5")
-        self.resources.append("slow")
+        self.resource("slow", "ocf:pacemaker:Dummy", "op_sleep=0.5")
         for kind, name in ("resource", "slow"), ("group", self.group):
             self.done(kind, "online", name)
             self.done(kind, "online", name, "--wait")
@@ -128,7 +125,7 @@ class Input(CommandTest):
         self.done("resource", "set", "--odd", "--unchecked", "--x=1")
         self.done("resource", "unset", "--odd", "--x")
         self.done("resource", "rename", "--odd", "dashed")
-        self.assertEqual(self.json("resource", "show", "dashed")["properties"], {})
+        self.assertEqual(self.show("dashed")["properties"], {})
         self.assertIn("did you mean '--common'", self.refused(2, "resource", "unset", "dashed", "--comon", "Description"))
         self.assertIn("nothing changes", self.warning("resource", "set", "dashed", "--common"))
 
@@ -175,8 +172,7 @@ class Input(CommandTest):
         path = os.path.join(self.service.folder, "export.sh")
         with open(path, "w", encoding=encoding, newline="") as script:
             script.write(text)
-        environment = {**os.environ, "PATH": os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]}
-        subprocess.run(["sh", path], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, env=environment, timeout=LIMIT)
+        run_shell(path, check=True)
 
     def test_exported_scripts_as_editors_save_them(self):
         self.dummy("page")
@@ -202,7 +198,7 @@ class Input(CommandTest):
     def test_a_secret_from_a_file_of_windows(self):
         self.dummy("typed")
         subprocess.run([CLUSPORT, "resource", "set", "typed", "--secret", "fake"], input=b"a\rb\r\n", check=True)
-        self.assertEqual(self.json("resource", "show", "typed")["properties"]["fake"], "a\rb")
+        self.assertEqual(self.show("typed")["properties"]["fake"], "a\rb")
 
     def test_errors_are_json(self):
         for code, arguments in ((1, ("group", "show", "none")), (2, ("group", "show")), (2, ("nothing",)), (2, ("--socket",)),
@@ -237,4 +233,4 @@ class Input(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

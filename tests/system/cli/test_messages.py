@@ -7,18 +7,14 @@ import json
 import os
 import re
 import shlex
-import shutil
 import signal
 import struct
 import subprocess
-import sys
 import time
-import unittest
 
-from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
-from helpers import USER, await_port, outcome, spawn, until
-
-DUMMY = "--type ocf:heartbeat:Dummy"
+from commands import DUMMY, USER, CliTest, CommandTest, outcome, run, run_shell
+from files import write, write_script
+from harness import BUILD, LIMIT, SOURCE, main, until
 
 # Each line is a command with a mistake, and the start of its message.
 USAGE = """
@@ -101,6 +97,10 @@ wait --for exists group a b | wait: 'b' is not understood
 wait --for state=up group a | wait: a group has no state 'up'
 wait --for onlin group a | wait: --for must be state=STATE, exists, deleted or service, not 'onlin'; did you mean 'Online'?
 watch x | watch: 'x' is not understood
+watch --count -1 | watch: --count must be
+watch --since -1 | watch: --since must be
+watch --timeout 4294968 | watch: --timeout
+watch --timeout 1194h | watch: --timeout
 watch --count 0 | watch: --count must be
 watch --exec a --pipe b | watch: --exec and --pipe cannot
 watch --limit 0 | watch: --limit must be
@@ -184,25 +184,15 @@ def rows(table):
     return [line.split(" | ") for line in table.strip().splitlines()]
 
 
-class Messages(CommandTest):
+class Messages(CliTest):
     """Each test has a service of its own, with the group g and the resource r."""
-    has_own_service = False
 
     def setUp(self):
-        self.service = Service()
-        self.addCleanup(self.service.remove)
-        self.types = os.path.join(self.service.folder, "types")
-        shutil.copytree(f"{SOURCE}/agents/types", self.types)
-        with open(f"{self.types}/formats.json", "w", encoding="utf-8") as file:
-            json.dump(TYPE, file)
-        self.service.start(options=("--types", self.types))
+        self.service = self.new_service()
+        write(f"{self.service.folder}/formats.json", json.dumps(TYPE))
+        self.service.types += f":{self.service.folder}"
+        self.service.start()
         self.do("group create g", f"resource create r --group g {DUMMY}")
-
-    def tearDown(self):
-        self.service.end(signal.SIGTERM)
-
-    def do(self, *lines):
-        return "".join(self.done(*shlex.split(line)) for line in lines)
 
     def test_wrong_usage(self):
         for line, message in rows(USAGE):
@@ -231,21 +221,22 @@ class Messages(CommandTest):
         self.assertTrue(self.refused(2, "--format", "JSON", "--socket").startswith("{"))
 
     def test_missing_objects(self):
-        before = self.json("status")["revision"]
+        before = self.revision()
         for line in MISSING.strip().replace("\n", "; ").split("; "):
             code, text, errors = outcome("--format", "json", *shlex.split(line))
             self.assertEqual((code, errors.count("\n"), "" if "export" in line else text), (1, 1, ""), (line, errors))
             self.assertIn("'none'", json.loads(errors)["error"], line)
-        self.assertEqual(self.json("status")["revision"], before)
+        self.assertEqual(self.revision(), before)
         for line, meant in {"group show gg": "g", "node show nod1": "node1", "type show ocf:pacemaker:Dumy": "ocf:pacemaker:Dummy",
                             "type show Formts": "Formats", "type show lsb:Dummy": "ocf:heartbeat:Dummy"}.items():
             self.assertIn(f"; did you mean '{meant}'?", self.refused(1, *line.split()))
         self.assertNotIn("did you mean", self.refused(1, "resource", "set", "r", "--common", "restartaction=9"))
 
     def test_no_service(self):
-        for line in "ports", "export", "backup /x", "recover", "watch", "wait --for exists group g", "node list", "status":
+        for line in "ports", "export", "backup /x", "recover", "watch", "wait --for exists group g", "node list", "status", "top -1":
             code, text, errors = outcome("--socket", "/nonexistent", *line.split())
             self.assertEqual((code, text, errors.count("\n")), (1, "", 1), line)
+        self.assertIn("cannot open the cluster", errors)
         self.assertNotIn("service", json.loads(self.do("--socket /nonexistent version --format json")))
         self.assertEqual(outcome("--socket", "/nonexistent", "wait", "--for", "service", "--timeout", "10ms"),
                          (124, "", "clusport: the service does not answer\n"))
@@ -270,11 +261,11 @@ class Messages(CommandTest):
         self.assertEqual(self.do("resource maintenance r on", "resource maintenance r off"), "r is in maintenance\nr is no longer in maintenance\n")
         self.assertEqual(self.do("resource set r fake=1"), "r set\nThis takes effect at its next start: clusport resource restart 'r'\n")
         self.assertEqual(self.json("resource", "unset", "r", "fake"), {"done": "unset", "name": "r"})
-        self.assertTrue(self.json("resource", "show", "r")["watched"].startswith("nothing, "))
+        self.assertTrue(self.show("r")["watched"].startswith("nothing, "))
         self.assertEqual(self.json("resource", "restart", "r"), {"type": "resource", "name": "r", "state": "Online"})
         self.assertEqual(self.json("resource", "offline", "r"), {"done": "pending", "name": "r"})
         self.assertEqual(self.do("resource offline r --wait"), "r Offline\n")
-        self.assertEqual(self.json("resource", "show", "r")["watched"], "")
+        self.assertEqual(self.show("r")["watched"], "")
         for line, message in {"resource fail r": "cannot fail resource 'r'", "resource maintenance r on": "cannot change the maintenance",
                               "resource depend r ([none])": "cannot make 'r' depend on '([none])'",
                               "resource undepend r r": "cannot change the dependency of 'r' on 'r'",
@@ -287,7 +278,7 @@ class Messages(CommandTest):
     def test_a_running_group_is_deleted_with_its_resources(self):
         self.do(*(f"resource create {name} --group g {DUMMY}" for name in ("s", "[t]", "-u")), "resource depend s r", "resource depend [t] s",
                 "resource depend -u [t]", "group online g --wait")
-        self.assertEqual(self.json("resource", "show", "-u")["depends_on"], ["[t]"])
+        self.assertEqual(self.show("-u")["depends_on"], ["[t]"])
         self.assertEqual(outcome("group", "delete", "g", "--recursive"), (0, "g deleted\n", ""))
         self.assertEqual(self.do("group create empty", "group delete empty --recursive"), "empty created\nempty deleted\n")
         self.assertEqual(self.json("resource", "list"), {"version": 1, "resources": []})
@@ -303,7 +294,7 @@ class Messages(CommandTest):
                          r"detail: \nneeds_restart: no\nwatched: \nid: [0-9a-f-]{36}\ndepends_on: r\npossible_owners: node1\nproperties:\ncommon:\n  Deadlock")
         self.assertRegex(self.do("group show G"), r"^name: g\nstate: Offline\nowner: node1\nresources: r, s\npreferred_owners: .*\n"
                          r"starts_after: \nproperties:\ncommon:\n(?s:.*)  Description: web\n  FailbackWindowEnd: 4294967295 \(any time\)\n")
-        node, cluster = self.json("node", "show", "node1"), self.json("cluster", "show")
+        node, cluster = self.show("node1", "node"), self.json("cluster", "show")
         self.assertEqual((node["id"], node["common"]["NodeName"], node["common"]["Description"]), ("1", "node1", ""))
         self.assertEqual((cluster["name"], cluster["properties"]), ("testcluster", {}))
         self.assertLessEqual({"AddEvictDelay", "ClusterFunctionalLevel"}, set(cluster["common"]))
@@ -336,15 +327,15 @@ class Messages(CommandTest):
                               "List='a": "a closing quote is missing", "Pin=": "needs Pin=VALUE (digits)",
                               "Signed=4294967296": "the highest is 4294967295"}.items():
             self.assertIn(message, self.refused(2, *create, pair, *(["Pin=1"] if pair != "Pin=" else [])))
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         self.done(*create, "Pin=1", "Big=18446744073709551615", "Signed=-5", "Count=0x10", "List=a 'b c'", "Path=%HOME%")
-        shown = self.json("resource", "show", "f")
+        shown = self.show("f")
         self.assertEqual([shown["properties"][key] for key in ("Big", "Signed", "Count", "List", "Path")], [-1, -5, 16, ["a", "b c"], "%HOME%"])
         self.assertEqual(shown["properties_digits"], {"Big": "18446744073709551615"})
         text = self.done("resource", "show", "f")
         self.assertTrue("  Big: 18446744073709551615\n" in text and "  List: a, b c\n" in text and "_digits" not in text, text)
         self.do("resource set f Pin=2", "resource set f Count=1 Path=", "resource set f --common RestartDelay=2s")
-        events = run("watch", "--since", since, "--timeout", "0", "--object", "resource").stdout
+        events = self.history_text("--object", "resource", since=since)
         for change in ("Big: 0 → 18446744073709551615", 'List: [] → ["a","b c"]', "Pin: (secret) (", 'Count: 16 → 1; Path: %HOME% → "" (',
                        "RestartDelay: 500 ms → 2000 ms (2 s) ("):
             self.assertIn(change, events)
@@ -363,7 +354,7 @@ class Messages(CommandTest):
                          r" +DESCRIPTION\nBig\n(?s:.*)\nPath +x{20}\.\.\.\nBytes\nPin +required +digits\nShort +y{24}\n$")
 
     def test_types_of_registry_values(self):
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         self.do("registry set k path %HOME% --type expand-sz", "registry set k top 4294967295 --type dword", "registry set k big 1 --type qword",
                 "registry create 'k\\sub'")
         library = ctypes.CDLL(os.path.join(BUILD, "src/lib/libclusapi.so.0"))
@@ -385,23 +376,23 @@ class Messages(CommandTest):
         self.assertRegex(self.do("watch --since 0 --filter registry.value --count 1"), r" \\ClusterInstanceID ")
 
     def test_events_name_other_objects(self):
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         self.do("group create h", "resource move r --group h", "group rename h i", "resource delete r", "group delete i")
-        lines = run("watch", "--since", since, "--timeout", "0", "--filter", "group.*", "--filter", "resource.*").stdout.splitlines()
+        lines = self.history_text("--filter", "group.*", "--filter", "resource.*", since=since).splitlines()
         self.assertIn(["resource.owner-group", "r", "g", "→", "h"], [line.split()[2:7] for line in lines])
         self.assertEqual([line.split()[3:5] for line in lines if "resource-lost" in line], [["g", "r"], ["i", "r"]])
         self.assertEqual([line.split()[:4] for line in self.do("watch --initial --timeout 0 --object group/G --object node").splitlines()],
-                         [["-", str(self.json("status")["revision"]), *what] for what in (("node", "node1"), ("group", "g"))])
+                         [["-", str(self.revision()), *what] for what in (("node", "node1"), ("group", "g"))])
 
     def test_ports(self):
-        watch = spawn(self, "watch", "--filter", "group.added")
-        await_port(watch)
+        watch = self.spawn("watch", "--filter", "group.added")
+        self.await_port(watch)
         self.do("group create h")
         self.assertIn(" h ", watch.stdout.readline())
         port = until(lambda: next((p for p in self.json("ports")["ports"] if p["kinds"] == "group.added" and p["waiting"]), None))
         self.assertEqual([port[key] for key in ("pid", "program", "uid", "version", "delivered", "lost")],
                          [watch.pid, "clusport", os.getuid(), 3, 1, 0])
-        self.assertEqual([port["registrations"], port["position"] + port["lag"]], [1, self.json("status")["revision"]])
+        self.assertEqual([port["registrations"], port["position"] + port["lag"]], [1, self.revision()])
         watch.send_signal(signal.SIGSTOP)
         os.waitpid(watch.pid, os.WUNTRACED)
         self.do(*(f"group create {name}" for name in "ijk"))
@@ -412,16 +403,15 @@ class Messages(CommandTest):
         self.assertEqual(outcome("ports")[2], "")
 
     def test_a_watch_reports_an_outage_and_lost_changes(self):
-        watch = spawn(self, "watch", "--filter", "group.added")
+        watch = self.spawn("watch", "--filter", "group.added")
         until(lambda: sum(port["pid"] == watch.pid and port["waiting"] for port in self.json("ports")["ports"]) == 2)
         self.service.end(signal.SIGTERM)
         self.assertEqual(watch.stderr.readline(), "clusport: watch: the cluster service does not answer; waiting for it\n")
-        self.service.start(options=("--types", self.types, "--keep-changes", "1"))
+        self.service.start(options=("--keep-changes", "1"))
         self.assertEqual(watch.stderr.readline(), "clusport: watch: the cluster service is back, and so are its events\n")
         watch.kill()
         self.do("registry create k")
-        self.service.end(signal.SIGTERM)  # after a start the feed has only what the journal has kept
-        self.service.start(options=("--types", self.types))
+        self.service.restart(signal.SIGTERM)  # after a start the feed has only what the journal has kept
         for since in "0", "1h ago":
             lost = self.lines("watch", "--since", since, "--count", "1")[0]["lost"]
             self.assertEqual((lost["first"], lost["count"]), (1, lost["last"]))
@@ -433,25 +423,18 @@ class Messages(CommandTest):
 
     def create_slow(self, action="Online"):
         """Creates the resource "slow". That action of it ends when the returned function is called."""
-        script = os.path.join(self.service.folder, "script")
-        with open(script, "w", encoding="ascii") as file:
-            file.write(f"#!/bin/sh\n[ $1 != {action} ] || read line <{script}.go\n"
-                       f"case $1 in Online) : >{script}.runs;; Offline | Terminate) rm -f {script}.runs;; *) test -e {script}.runs;; esac\n")
-        os.chmod(script, 0o755)
+        script = write_script(f"{self.service.folder}/script", f"[ $1 != {action} ] || read line <$0.go\n"
+                              "case $1 in Online) : >$0.runs;; Offline | Terminate) rm -f $0.runs;; *) test -e $0.runs;; esac")
         os.mkfifo(script + ".go")
         self.do(f"resource create slow --group g --type 'Generic Script' ScriptFilepath={script}")
-
-        def release():
-            with open(script + ".go", "w", encoding="ascii") as go:
-                go.write("\n")
-        return release
+        return lambda: write(script + ".go", "\n")
 
     def test_a_wait_ends_only_if_no_provider_is_left(self):
         release = self.create_slow()
         self.do("resource create bad --group g --type 'Generic Application' CommandLine=false", "resource set bad --common RestartThreshold=0",
                 f"resource create top --group g {DUMMY}", f"resource create middle --group g {DUMMY}", "resource depend middle bad",
                 "resource depend top '[middle] and [slow]'", "resource depend r '([bad] or [slow])'")
-        waiter = spawn(self, "resource", "online", "r", "--wait")
+        waiter = self.spawn("resource", "online", "r", "--wait")
         self.assertIn("still waiting: resource 'r' is ", waiter.stderr.readline())
         self.assertIn("resource 'bad' failed: ", self.refused(3, "resource", "online", "top", "--wait"))
         release()
@@ -463,7 +446,7 @@ class Messages(CommandTest):
         request = "group", "online", "g"
         self.do("resource online slow", "wait --for OnlinePending resource slow")
         self.assertIn("OnlinePending", self.refused(1, *request))
-        waiter = spawn(self, *request, "--wait")
+        waiter = self.spawn(*request, "--wait")
         began = time.monotonic()
         self.assertIn("OnlinePending", self.refused(1, *request, "--wait", "--timeout", "500ms"))
         self.assertGreater(time.monotonic() - began, 0.49)
@@ -472,27 +455,27 @@ class Messages(CommandTest):
 
     def test_a_wait_for_an_object_that_comes_and_goes(self):
         for condition, command, code in (("exists", "group create h", 0), ("online", "group delete h", 3)):
-            waiter = spawn(self, "wait", "--for", condition, "group", "h")
-            await_port(waiter)
+            waiter = self.spawn("wait", "--for", condition, "group", "h")
+            self.await_port(waiter)
             self.do(command)
             self.assertEqual((waiter.communicate(timeout=LIMIT), waiter.returncode),
                              (("", "clusport: wait: group 'h' does not exist\n") if code else ("h exists\n", ""), code))
 
     def assert_since_now_skips_earlier_events(self):
-        last = self.lines("watch", "--since", str(self.json("status")["revision"] - 1), "--count", "1")[0]["time"][:19]
+        last = self.lines("watch", "--since", str(self.revision() - 1), "--count", "1")[0]["time"][:19]
         since = until(lambda: (now := time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())) > last and now) + "Z"
         self.assertEqual(outcome("watch", "--since", since, "--timeout", "0")[:2], (124, ""))
         self.do("group create later")
         self.assertEqual(self.lines("watch", "--since", since, "--count", "1")[0]["name"], "later")
 
     def test_values_of_events(self):
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         self.do("resource create app --group g --type 'Generic Application' 'CommandLine=sleep 600'", "resource depend app r",
                 "group create h", "resource online app --wait")
-        self.assertIn("process", self.json("resource", "show", "app")["watched"])
+        self.assertIn("process", self.show("app")["watched"])
         self.assertRegex(self.do(f"watch --since {since} --count 1 --filter resource.dependents"), r" r +app \(request")
         self.assertEqual(self.lines("watch", "--since", since, "--count", "1", "--filter", "resource.dependents")[0]["new"],
-                         [self.json("resource", "show", "app")["id"]])
+                         [self.show("app")["id"]])
         added = self.lines("watch", "--since", since, "--count", "1", "--filter", "group.added")[0]
         self.assertEqual((added["new"], added["owner"], "group" in added, added["initial"]), (None, "node1", False, False))
         self.do("group offline g --wait")
@@ -503,12 +486,12 @@ class Messages(CommandTest):
                          (0, "f set\n", ""))
         self.assertEqual(outcome("resource", "set", "f", "--secret", "Pin", "--secret", "Path", input="\n2"), (0, "f set\n", ""))
         self.assertIn("--secret NAME takes", outcome("resource", "set", "f", "--secret", "Pin=1", input="2\n")[2])
-        shown = self.json("resource", "show", "f")["properties"]
+        shown = self.show("f")["properties"]
         self.assertEqual([shown[key] for key in ("Signed", "Count", "List", "Path", "Long")], [-2147483648, 60, [], "2", "x" * 5000])
         self.assertEqual(outcome("resource", "set", "f", "--common", "Description=5", "RestartPeriod=5", "RestartAction=9")[2].count("\n"), 1)
         self.assertIn("RestartPeriod=5 is 5 ms", outcome("resource", "set", "f", "--common", "Description=5", "RestartPeriod=5")[2])
         self.do("resource unset f Count Signed", "cluster set WatchResources=", "resource create on --group g " + DUMMY, "cluster set WatchResources=on")
-        shown = self.json("resource", "show", "f")["properties"]
+        shown = self.show("f")["properties"]
         self.assertEqual((shown["Count"], shown["Signed"], self.json("cluster", "show")["properties"]), (0, 0, {"WatchResources": "on"}))
         self.assertIn("needs Pin=VALUE", self.refused(2, *"resource create x --group g --type Formats Count=1".split()))
         self.assertIn("cannot set value", self.refused(1, "registry", "set", "k", "n" * 16384, "1"))
@@ -544,7 +527,7 @@ class Messages(CommandTest):
         self.assertNotIn("install -d", self.refused(1, "backup", "--restore", folder + "/none"))
         release = self.create_slow("Offline")
         self.do("group create later", "resource online slow --wait")
-        restore = spawn(self, "backup", "--restore", folder)
+        restore = self.spawn("backup", "--restore", folder)
         self.assertIn("still waiting: the service stops its resources", restore.stderr.readline())
         release()
         self.assertEqual((restore.stdout.read(), restore.stderr.read(), restore.wait(LIMIT)),
@@ -552,7 +535,7 @@ class Messages(CommandTest):
         self.assertEqual([row["name"] for row in self.json("group", "list")["groups"]], ["Cluster Group", "g"])
 
     def test_lines_of_a_watch(self):
-        since = self.json("status")["revision"]
+        since = self.revision()
         self.do("registry create k", "group create h", "registry set k v 1", "group create i", "resource online r --wait")
         watch = f"watch --since {since} --count 2 "
         self.assertRegex(self.do(watch + "--object registry --object group/none --limit 2147483647ms"),
@@ -562,14 +545,14 @@ class Messages(CommandTest):
         self.assertNotIn("clusportd", self.do("watch --since 0 --count 3"))
         self.assertEqual(outcome(*(watch + "--object resource-type/r --object registry/ --timeout 0").split())[:2], (124, ""))
         self.assertEqual(self.do("watch --initial --count 1 --object resource --filter 'resource.s*'"),
-                         f"       - {self.json('status')['revision']:6}  resource                   r                    Online\n")
+                         f"       - {self.revision():6}  resource                   r                    Online\n")
         self.assertIn({"kind": "resource.role", "object": "resource", "v1": None}, self.json("watch", "--kinds")["kinds"])
 
     def test_a_wait_takes_no_other_object_for_its_own(self):
         self.do(f"resource create s --group g {DUMMY}", "group create h", f"resource create t --group h {DUMMY}")
-        waiters = [spawn(self, "wait", "--for", *what.split()) for what in ("online resource s", "deleted group h", "paused node node1")]
+        waiters = [self.spawn("wait", "--for", *what.split()) for what in ("online resource s", "deleted group h", "paused node node1")]
         for waiter in waiters:
-            await_port(waiter)
+            self.await_port(waiter)
         self.do("resource online r --wait", "resource set s fake=1", "group set h Priority=1000", "resource delete s")
         self.assertEqual((waiters[0].wait(LIMIT), [waiter.poll() for waiter in waiters[1:]]), (3, [None, None]))
         self.do("group delete h --recursive", "node pause node1")
@@ -592,8 +575,7 @@ class Messages(CommandTest):
         script = """. /usr/share/bash-completion/bash_completion; . "$0"
             for line; do COMP_LINE="clusport ${line%_}" COMP_WORDS=(clusport $line); COMP_POINT=${#COMP_LINE} COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
                 COMP_WORDS[-1]=${COMP_WORDS[-1]%_}; _clusport; echo "${COMPREPLY[@]}"; done"""
-        lines = subprocess.run(["bash", "-c", script, f"{SOURCE}/src/cli/clusport.bash", *expected], capture_output=True, text=True, timeout=LIMIT,
-                               env=dict(os.environ, PATH=f"{BUILD}/src/cli:{os.environ['PATH']}")).stdout.splitlines()
+        lines = run_shell("-c", script, f"{SOURCE}/src/cli/clusport.bash", *expected, shell="bash").stdout.splitlines()
         for (line, words), offered in zip(expected.items(), lines, strict=True):
             if line.endswith("-_"):  # groups and resources share their options
                 self.assertLessEqual(set(words.split()), set(offered.split()), line)
@@ -616,18 +598,15 @@ class Hints(CommandTest):
             hints = [self.done("resource", "set", "--", name, "fake=1").splitlines()[-1],
                      self.refused(1, "resource", "delete", "--", name).rsplit(" (error", 1)[0]]
             for hint in hints:
-                pasted = subprocess.run(hint[hint.rindex("clusport resource "):].replace("clusport", os.path.abspath(CLUSPORT), 1),
-                                        shell=True, cwd=self.service.folder, capture_output=True, text=True, timeout=LIMIT)
+                pasted = run_shell("-c", hint[hint.rindex("clusport resource "):], cwd=self.service.folder)
                 self.assertEqual(pasted.returncode, 0, (hint, pasted))
                 self.assertNotRegex(hint, "[\u009b\u202e]")
             self.done("resource", "delete", "--", name)
         self.assertFalse(os.path.exists(f"{self.service.folder}/ran"))
-        self.done("resource", "create", "x\u009b", "--group", self.group, "--type", "Generic Application", "CommandLine=/no/such/program")
-        self.resources.append("x\u009b")
+        self.resource("x\u009b", "Generic Application", "CommandLine=/no/such/program")
         run("resource", "online", "x\u009b", "--wait")
-        with open(self.service.log.name, encoding="utf-8") as log:
-            self.assertRegex(log.read(), r'^[^\u009b]*"x\\u009b"[^\u009b]*$')
+        self.assertRegex(self.service.read_log(), r'^[^\u009b]*"x\\u009b"[^\u009b]*$')
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

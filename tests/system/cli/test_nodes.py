@@ -10,91 +10,52 @@ import shutil
 import signal
 import sqlite3
 import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORT, CLUSPORTD, LIMIT, SOURCE, Service, run
-from helpers import until
+from commands import CliTest, run
+from files import read, write
+from harness import BUILD, CLUSPORTD, LIMIT, main, until
 
 INVALID_HANDLE = ctypes.c_void_p(-1)
 GROUP_ADDED, RECONNECT = 0x4000, 0x80000
 WAIT_TIMEOUT = 258
 
 
-class Nodes(unittest.TestCase):
+class Nodes(CliTest):
     def setUp(self):
-        self.first = self.node()
+        self.first = self.new_service()
         self.first.start()
         self.first.end(signal.SIGTERM)
-        self.second = self.node()
+        self.second = self.new_service()
         shutil.copytree(self.first.state, self.second.state)
         for node in (self.first, self.second):
-            self.begin(node)
+            node.start()
         self.both = f"{self.first.socket}:{self.second.socket}"
 
-    def node(self):
-        node = Service()
-        self.addCleanup(node.remove)
-        self.addCleanup(lambda: node.process.poll() is None and node.end(signal.SIGKILL))
-        return node
-
-    @staticmethod
-    def begin(node):
-        os.environ["CLUSPORT_SOCKET"] = node.socket
-        node.start()
-
-    def done(self, node, *arguments):
-        result = run("--socket", node.socket, *arguments)
-        self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
-        return result.stdout
-
-    def status(self, node):
-        return json.loads(self.done(node, "status", "--format", "json"))
-
     def make(self, node, *names):
+        """Creates groups, and returns the node's revision."""
         for name in names:
-            self.done(node, "group", "create", name)
-        return self.status(node)["revision"]
+            node.run("group", "create", name, check=True)
+        return self.json("--socket", node.socket, "status")["revision"]
 
     def replace_history(self, node, change):
         node.end(signal.SIGKILL)
         change()
-        self.begin(node)
+        node.start()
 
     @staticmethod
     def rename_history(node):
         """Gives the same state a new history, by a damage from which all is recovered."""
-        with sqlite3.connect(f"{node.state}/clusport.db") as journal:
+        with sqlite3.connect(node.journal) as journal:
             journal.execute("UPDATE meta SET value = value + 1 WHERE key = 'history'")
         journal.close()
         subprocess.run([CLUSPORTD, "--state", node.state, "--recover"], check=True, stdout=subprocess.DEVNULL)
 
     def watch(self, *arguments, socket=None):
-        process = subprocess.Popen([CLUSPORT, "--socket", socket or self.both, "watch", "--format", "json", *arguments],
-                                   stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        self.addCleanup(process.stderr.close)
-        self.addCleanup(process.stdout.close)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        return process
-
-    def read_to(self, watch, revision):
-        seen = []
-        while not seen or seen[-1] < revision:
-            event = json.loads(watch.stdout.readline())
-            if "revision" in event:
-                seen.append(event["revision"])
-        return seen
+        return self.spawn("--socket", socket or self.both, "watch", "--format", "json", *arguments)
 
     def forwarded(self, node):
-        path = f"{node.folder}/forwarded"
-        process = subprocess.Popen([os.path.join(SOURCE, "tests/support/forward"), path, node.socket],
-                                   stdout=subprocess.PIPE, text=True)
-        self.addCleanup(process.stdout.close)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        self.assertEqual(process.stdout.readline(), "ready\n")
-        return path
+        self.forward(f"{node.folder}/forwarded", node)
+        return f"{node.folder}/forwarded"
 
     # ---- the next node is behind ----
 
@@ -104,12 +65,12 @@ class Nodes(unittest.TestCase):
         reached = self.make(self.first, "a", "b", "c")
         watches = [self.watch("--since", "0"), self.watch("--since", "0", socket=remote)]
         for watch in watches:
-            self.assertEqual(self.read_to(watch, reached), list(range(1, reached + 1)))
+            self.assertEqual(self.read_revisions(watch, reached), list(range(1, reached + 1)))
         self.first.end(signal.SIGKILL)
         self.assertEqual(self.make(self.second, "a", "b", "c"), reached)
         last = self.make(self.second, "d")
         for watch in watches:
-            self.assertEqual(self.read_to(watch, last), list(range(reached + 1, last + 1)))
+            self.assertEqual(self.read_revisions(watch, last), list(range(reached + 1, last + 1)))
 
     def assert_only_outages_end(self, watch):
         watch.kill()
@@ -117,25 +78,23 @@ class Nodes(unittest.TestCase):
 
     def test_a_change_of_node_is_no_outage(self):
         def waits_at(node):
-            return sum(port["waiting"] for port in json.loads(self.done(node, "ports", "--format", "json"))["ports"]) == 2
+            return sum(port["waiting"] for port in self.json("--socket", node.socket, "ports")["ports"]) == 2
 
         watch = self.watch()
         until(lambda: waits_at(self.first))
         self.first.end(signal.SIGKILL)
-        self.read_to(watch, self.make(self.second, "a"))
+        self.read_revisions(watch, self.make(self.second, "a"))
         until(lambda: waits_at(self.second))
         self.assert_only_outages_end(watch)
 
     def test_since_a_revision_that_lies_ahead(self):
-        ahead = self.status(self.second)["revision"] + 1
-        result = run("--socket", self.both, "watch", "--since", str(ahead), "--timeout", "0")
-        self.assertEqual(result.returncode, 1)
-        self.assertIn("is it another one?", result.stderr)
+        ahead = self.make(self.second) + 1
+        self.assertIn("is it another one?", self.refused(1, "--socket", self.both, "watch", "--since", str(ahead), "--timeout", "0"))
 
     def port(self, sockets, flags):
         """Returns two functions: one reads a port of the Windows API, the other the state of the group "old"."""
         os.environ["CLUSPORT_SOCKET"] = sockets
-        lib = ctypes.CDLL(os.path.join(os.path.dirname(CLUSPORT), "../lib/libclusapi.so.0"))
+        lib = ctypes.CDLL(f"{BUILD}/src/lib/libclusapi.so.0")
         for name in ("OpenCluster", "CreateClusterNotifyPort", "OpenClusterGroup"):
             getattr(lib, name).restype = ctypes.c_void_p
         cluster = ctypes.c_void_p(lib.OpenCluster(None))
@@ -202,19 +161,16 @@ class Nodes(unittest.TestCase):
         self.replace_history(self.first, lambda: self.rename_history(self.first))  # at the same revision
         event = json.loads(run(*watch).stdout)
         self.assertEqual(event["kind"], "port.lost")
-        with open(position, encoding="utf-8") as file:
-            self.assertEqual(file.read().split()[1], event["history"])
+        self.assertEqual(read(position).split()[1], event["history"])
 
         with open(position, "w", encoding="utf-8") as file:
             file.write("0                   \n")  # a file of 0.2.0
         self.assertEqual(json.loads(run(*watch).stdout)["name"], "Cluster Group")
-        with open(position + "2", "w", encoding="utf-8") as file:
-            file.write("0".ljust(21) + "0123456789abcdef\n")
+        write(position + "2", "0".ljust(21) + "0123456789abcdef\n")
         self.assertIn("the cluster's state was replaced; events continue in the history " + event["history"],
                       run(*watch[:3], "--position", position + "2", "--count", "1").stdout)
-        with open(position, encoding="utf-8") as file:
-            self.assertEqual(file.read().split()[1], event["history"])
+        self.assertEqual(read(position).split()[1], event["history"])
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

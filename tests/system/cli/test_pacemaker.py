@@ -3,16 +3,10 @@
 """The commands that need several nodes or Pacemaker: moves, drains, quorum, clones and networks."""
 
 import json
-import os
 import re
-import signal
-import subprocess
-import sys
-import unittest
-import urllib.request
 
-from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
-from helpers import USER, await_port, outcome, spawn, until
+from commands import USER, CliTest, open_url, outcome, run, run_shell
+from harness import LIMIT, main, until
 from network import Network
 from scripted_adapter import NODES, PacemakerTest, group, guid, resource
 
@@ -23,12 +17,9 @@ ERROR_DEPENDENCY_ALREADY_EXISTS = 5003
 
 
 class Pacemaker(PacemakerTest):
-    def report_web(self, state, node, group_state=None, **more):
-        self.report(groups=[group("web", group_state or state, node)], resources=[resource("page", "web", state, node, **more)])
-
     def get(self, path):
-        url = spawn(self, "serve", "--listen", "127.0.0.1:0").stdout.readline().strip()
-        return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url + path, timeout=LIMIT)
+        url = self.spawn("serve", "--listen", "127.0.0.1:0").stdout.readline().strip()
+        return open_url(url + path)
 
     def metrics(self):
         with self.get("metrics") as response:
@@ -36,7 +27,7 @@ class Pacemaker(PacemakerTest):
 
     def begin_drain(self, *options):
         self.effects["pause"] = lambda _: self.report(nodes=[{**NODES[0], "state": "Paused", "drains_to": ""}])
-        drain = spawn(self, "node", "pause", "node1", "--drain", "--wait", *options)
+        drain = self.spawn("node", "pause", "node1", "--drain", "--wait", *options)
         until(lambda: self.requests)
         return drain
 
@@ -54,7 +45,7 @@ class Pacemaker(PacemakerTest):
         self.start(**WEB)
         def leave(_):
             self.report(nodes=[{**NODES[0], "state": "Paused", "drains_to": ""}])
-            self.report_web("OnlinePending", "2", "Pending")
+            self.report_web("OnlinePending", "2")
         self.effects["pause"] = leave
         code, _, errors = outcome("node", "pause", "node1", "--drain", "--wait", "--timeout", "10ms", "--format", "json")
         self.assertEqual((code, json.loads(errors)["error"]), (124, "'node1' is not drained in time; not yet running elsewhere: web"))
@@ -83,7 +74,7 @@ class Pacemaker(PacemakerTest):
 
     def test_results_of_waits(self):
         self.start(**WEB)
-        self.effects["offline"] = lambda _: self.report_web("OfflinePending", "1", "Pending", detail="it saves its data")
+        self.effects["offline"] = lambda _: self.report_web("OfflinePending", "1", detail="it saves its data")
         self.assertIn("resource 'page' is OfflinePending: it saves its data\n", self.refused(124, "group", "offline", "web", "--wait", "--timeout", "10ms"))
         self.effects["offline"] = lambda _: self.report_web("Offline", "1", detail="ended 2 programs")
         self.assertEqual(outcome("group", "offline", "web", "--wait"),
@@ -98,7 +89,7 @@ class Pacemaker(PacemakerTest):
         self.requests.clear()
         self.done("group", "online", "web", "--node", "node2", "--wait")
         self.assertEqual(self.requests[0].get("node"), "2")
-        self.effects = {"restart": lambda _: self.report_web("OnlinePending", "2", "Pending")}
+        self.effects = {"restart": lambda _: self.report_web("OnlinePending", "2")}
         self.assertEqual(outcome("resource", "restart", "page", "--timeout", "10ms")[0], 124)
 
     def test_when_a_wait_is_in_vain(self):
@@ -112,7 +103,7 @@ class Pacemaker(PacemakerTest):
                               waiting("b", "fine", "dead"), waiting("c", ["dead", "gone"]), waiting("d", "runs")])
         cases = (("resource", "a", "2500ms", 124), ("resource", "b", "1500ms", 124), ("resource", "b", "30s", 3), ("resource", "c", "30s", 3),
                  ("resource", "d", "2500ms", 124), ("group", "web", "10ms", 124))
-        waiters = [spawn(self, kind, "online", name, "--wait", "--timeout", timeout) for kind, name, timeout, _ in cases]
+        waiters = [self.spawn(kind, "online", name, "--wait", "--timeout", timeout) for kind, name, timeout, _ in cases]
         self.assertEqual([waiter.wait(LIMIT) for waiter in waiters], [case[3] for case in cases], [waiter.stderr.read() for waiter in waiters])
 
     def test_requests_that_others_overtake(self):
@@ -126,14 +117,14 @@ class Pacemaker(PacemakerTest):
                  "group online far --node node2": (3, "has moved it to 'node3'"), "group online dbs --timeout 2500ms": (124, "not Online in time")}
         self.report(resources=[resource("db@node1", "dbs", "Offline", "", wanted=False, instance=True)])
         self.done("wait", "--for", "exists", "resource", "db@node1")
-        for waiter, (code, text) in [(spawn(self, *line.split(), "--wait"), result) for line, result in cases.items()]:
+        for waiter, (code, text) in [(self.spawn(*line.split(), "--wait"), result) for line, result in cases.items()]:
             self.assertIn(text, waiter.communicate(timeout=LIMIT)[1])
             self.assertEqual(waiter.returncode, code, text)
 
     def test_a_resume_overtakes_a_drain(self):
         self.start(**WEB)
         drain = self.begin_drain()
-        await_port(drain)
+        self.await_port(drain)
         self.report(nodes=[NODES[0]])
         self.assertIn("overtaken by a later request to resume it", drain.communicate(timeout=LIMIT)[1])
         self.assertEqual(drain.returncode, 3)
@@ -167,15 +158,14 @@ class Pacemaker(PacemakerTest):
         script = self.done("export", "web")
         self.assertNotIn("RestartThreshold", script)
         self.effects["depend"] = lambda _: ERROR_DEPENDENCY_ALREADY_EXISTS
-        subprocess.run(["sh"], input=script.replace("fake=a", "fake=b"), text=True, check=True, stdout=subprocess.DEVNULL, timeout=LIMIT,
-                       env={**os.environ, "PATH": os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]})
+        run_shell(input=script.replace("fake=a", "fake=b"), check=True)
         self.assertEqual([request["parameters"] for request in self.requests if request.get("parameters")], [{"fake": "b"}])
         self.assertNotIn("create", " ".join(request["command"] for request in self.requests))
         self.assertIn("exists as a clone", self.refused(1, "group", "create", "dbs", "--or-update"))
 
     def test_origins_of_events(self):
         self.start(**WEB)
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
 
         def report(state, reason, **more):
             self.report(resources=[resource("page", "web", state)], reason=reason, **more)
@@ -201,13 +191,13 @@ class Pacemaker(PacemakerTest):
 
     def test_failures_and_restarts_are_counted(self):
         self.start(**WEB)
-        serve = spawn(self, "serve", "--listen", "127.0.0.1:0")
+        serve = self.spawn("serve", "--listen", "127.0.0.1:0")
         url = serve.stdout.readline().strip()
-        await_port(serve)
+        self.await_port(serve)
 
         def counters(events):
             def read():
-                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url + "metrics", timeout=LIMIT) as response:
+                with open_url(url + "metrics") as response:
                     return response.read().decode()
 
             until(lambda: f'clusport_events_total{{kind="resource.state"}} {events}\n' in read())
@@ -218,7 +208,7 @@ class Pacemaker(PacemakerTest):
         for state, detail in ("Failed", "a"), ("Failed", "b"), ("Offline", ""):
             self.report_web(state, "1", detail=detail)
         self.assertEqual(counters(2), [1, 0])
-        self.report_web("OnlinePending", "1", "Pending")
+        self.report_web("OnlinePending", "1")
         self.assertEqual(counters(3), [1, 1])
         for state in "Online", "Failed":
             self.report_web(state, "1")
@@ -272,7 +262,7 @@ class Pacemaker(PacemakerTest):
         self.effects["online"] = lambda _: self.report_web("Online", "1") if len(self.requests) > 3 else ERROR_INVALID_STATE
         for state, code, count in ("OnlinePending", 0, 4), ("OfflinePending", 0, 4), ("Offline", 1, 2):
             self.requests.clear()
-            self.report_web(state, "1", "Offline" if state == "Offline" else "Pending")
+            self.report_web(state, "1")
             self.done("wait", "--for", state, "resource", "page")
             self.assertEqual((outcome("resource", "online", "page", "--wait")[0], len(self.requests)), (code, count), state)
 
@@ -335,8 +325,8 @@ class Pacemaker(PacemakerTest):
         self.assertFalse([line for line in metrics if "_state" in line and not line.startswith("#") and "kind=" not in line])
         wait = "wait", "--for", "state=online", "group", "web"
         self.assertIn("this node has no quorum", self.refused(124, *wait, "--timeout", "10ms"))
-        waiter = spawn(self, *wait)
-        await_port(waiter)
+        waiter = self.spawn(*wait)
+        self.await_port(waiter)
         self.send(report="quorum", quorate=True)
         self.assertEqual(waiter.wait(LIMIT), 0)
 
@@ -357,7 +347,7 @@ class Pacemaker(PacemakerTest):
 
     def test_a_lost_node(self):
         self.start(**WEB)
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         self.report(nodes=[{**NODES[2], "state": "Down", "detail": "not yet fenced"}])
         self.done("wait", "--for", "state=down", "node", "node3")
         self.assertEqual(self.done("top", "-1").splitlines()[1], "1 FAILED: node3")
@@ -376,20 +366,16 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(alerts.splitlines(), ["node node3 3 lost", "   ", "node node3 3 member"])
 
 
-class Absent(CommandTest):
+class Absent(CliTest):
     """One of three nodes runs."""
-    has_own_service = False
 
     def setUp(self):
-        self.service = Service()
-        self.addCleanup(self.service.remove)
-        self.addCleanup(Network(self.service.folder, 3).close)
-        os.environ.update(TEST_NETWORK=self.service.folder, TEST_NODE="1", TEST_NODES="3")
-        self.service.start(options=("--engine", "pacemaker", "--adapter", f"{SOURCE}/tests/support/replicated_adapter",
-                                    "--corosync", os.path.abspath(f"{BUILD}/tests/support/net-group.so")))
-
-    def tearDown(self):
-        self.service.end(signal.SIGTERM)
+        service = self.new_service()
+        self.addCleanup(Network(service.folder, 3).close)
+        service.variables.update(TEST_NETWORK=service.folder, TEST_NODE="1", TEST_NODES="3")
+        service.use_adapter("replicated_adapter", "net-group.so")
+        service.start()
+        self.addCleanup(service.stop)
 
     def test_status_and_recovery(self):
         until(lambda: "node2 and node3" in self.json("status")["journals"]["away"])
@@ -405,4 +391,4 @@ class Absent(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -15,7 +15,10 @@ import sys
 import tempfile
 import unittest
 
-from commands import CLUSPORT, LIMIT, Service, run
+from commands import run
+from files import write_script
+from harness import CLUSPORT, LIMIT, main
+from service import Service
 
 HOSTILE = "<img src=x onerror=alert(1)>"
 
@@ -123,20 +126,11 @@ def done(*arguments):
         raise AssertionError(f"{arguments}: {result.stdout}{result.stderr}")
 
 
-def make_script(folder, text):
-    file = os.path.join(folder, "agent")
-    with open(file, "w") as script:
-        script.write("#!/bin/sh\n" + text)
-    os.chmod(file, 0o755)
-    return file
-
-
 class Page(unittest.TestCase):
     def setUp(self):
         self.service = Service()
         self.service.start()
-        self.addCleanup(self.service.remove)
-        self.addCleanup(lambda: self.service.end(signal.SIGTERM))
+        self.addCleanup(self.service.close)
         self.gateway, self.url = serve()
         self.addCleanup(lambda: end(self.gateway))
         self.browser = Browser()
@@ -151,7 +145,7 @@ class Page(unittest.TestCase):
     def test_changes_appear(self):
         done("group", "create", "web")
         done("resource", "create", "server", "--group", "web", "--type", "Generic Script",
-             "ScriptFilepath=" + make_script(self.service.folder, "[ $1 != Online ]\n"))
+             "ScriptFilepath=" + write_script(f"{self.service.folder}/agent", "[ $1 != Online ]"))
         self.assertIn("Generic Script", self.browser.wait_for_text("group-list", "server"))
         self.assertIn("No problems", self.browser.run("document.getElementById('summary').innerText"))
         run("group", "online", "web")
@@ -193,7 +187,7 @@ def make_picture(file, width=1100):
     gateway, url = serve()
     browser = Browser()
     try:
-        broken = make_script(service.folder, "[ $1 != Online ]\n")
+        broken = write_script(f"{service.folder}/agent", "[ $1 != Online ]")
         for group, resources in {"web": ["address", "server"], "database": ["disk", "postgresql"]}.items():
             done("group", "create", group)
             for name in resources:
@@ -211,12 +205,11 @@ def make_picture(file, width=1100):
     finally:
         browser.end()
         end(gateway)
-        service.end(signal.SIGTERM)
-        service.remove()
+        service.close()
 
 
 if __name__ == "__main__":
     if sys.argv[2:3] == ["--picture"]:
         make_picture(sys.argv[3], *map(int, sys.argv[4:]))
     else:
-        unittest.main(argv=sys.argv[:1])
+        main()

@@ -5,19 +5,15 @@
 import os
 import re
 import subprocess
-import sys
 import unittest
 
-from commands import BUILD, CLUSPORTD, SOURCE, run
+from commands import run
+from files import read
+from harness import CLUSPORTD, SOURCE, main
 
 PAGES = os.path.join(SOURCE, "docs/man")
 OPTION = r"(?<![\w-])--[a-z][a-z-]*"
 EVERYWHERE = {"--cluster", "--format", "--host", "--socket", "--help", "--version"}  # options of clusport(1)
-
-
-def read(path):
-    with open(os.path.join(SOURCE, path), encoding="utf-8") as file:
-        return file.read()
 
 
 def commands():
@@ -44,10 +40,11 @@ class Pages(unittest.TestCase):
             self.assertIn(name, asked.stdout)
 
     def test_each_command_has_its_page(self):
-        overview = section(os.path.join(BUILD, "docs/man/clusport.1"), "COMMANDS")
+        overview = section(os.path.join(PAGES, "clusport.1"), "COMMANDS")
         for name in commands():
             with self.subTest(name):
                 self.assertTrue(os.path.exists(os.path.join(PAGES, f"clusport-{name}.1")))
+                self.assertIn(f"'clusport-{name}.1'", read(f"{SOURCE}/docs/man/meson.build"))
                 self.assertIn(f"clusport-{name}(1)", overview)
                 self.assertIn(f"clusport-{name}(1)", run("help", name).stdout)
 
@@ -73,11 +70,11 @@ class Pages(unittest.TestCase):
             self.assertEqual([line for line in explanation.splitlines() if len(line) > 80], [], name)
 
     def test_versions(self):
-        version = re.search(r"version: '([\d.]+)'", read("meson.build")).group(1)
+        version = re.search(r"version: '([\d.]+)'", read(f"{SOURCE}/meson.build")).group(1)
         self.assertIn(f"library: {version}\n", run("version").stdout)
-        self.assertEqual(re.search(r"^## (?!\[?Unreleased)\[?([\d.]+)", read("CHANGELOG.md"), re.M).group(1), version)
-        self.assertTrue(read("packaging/debian/changelog").startswith(f"clusport ({version}) "))
+        self.assertEqual(re.search(r"^## (?!\[?Unreleased)\[?([\d.]+)", read(f"{SOURCE}/CHANGELOG.md"), re.M).group(1), version)
+        self.assertTrue(read(f"{SOURCE}/packaging/debian/changelog").startswith(f"clusport ({version}) "))
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

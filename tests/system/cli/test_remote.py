@@ -3,50 +3,30 @@
 """A service behind a forwarded socket, as `ssh -L` makes one: no descriptor comes through, and every event does.
 `--host` with real ssh programs; they talk through a pipe, not over a network."""
 
-import json
 import os
 import select
 import shutil
 import signal
 import socket
 import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORT, SOURCE, CommandTest, run
-from helpers import spawn, until
+from commands import CommandTest, run
+from files import read, write
+from harness import main, until
 
 
 class Remote(CommandTest):
-    def forward(self, name="forwarded"):
+    def forwarded(self, name="forwarded"):
         path = os.path.join(self.service.folder, name)
         if os.path.exists(path):
             os.unlink(path)
-        process = subprocess.Popen([os.path.join(SOURCE, "tests/support/forward"), path, self.service.socket],
-                                   stdout=subprocess.PIPE, text=True)
-        self.assertEqual(process.stdout.readline(), "ready\n")
-        self.addCleanup(process.stdout.close)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        return process, ["--socket", path]
+        return self.forward(path, self.service), ["--socket", path]
 
     def watch_through(self, remote, interrupt):
         """Every revision comes once, over each of the interruptions."""
-        last = self.json("status")["revision"]
-        watch = subprocess.Popen([CLUSPORT, *remote, "watch", "--since", "0", "--format", "json"],
-                                 stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
-        self.addCleanup(watch.stdout.close)
-        self.addCleanup(watch.wait)
-        self.addCleanup(watch.kill)
-        seen = []
-
-        def read_to(revision):
-            while not seen or seen[-1] < revision:
-                event = json.loads(watch.stdout.readline())
-                if "revision" in event:
-                    seen.append(event["revision"])
-
-        read_to(last)
+        last = self.revision()
+        watch = self.spawn(*remote, "watch", "--since", "0", "--format", "json", stderr=subprocess.DEVNULL)
+        seen = self.read_revisions(watch, last)
         for round_number in range(3):
             for i in range(4):
                 name = f"remote {round_number} {i}"
@@ -54,14 +34,9 @@ class Remote(CommandTest):
                 self.done("group", "delete", name)
             if round_number < 2:
                 interrupt[round_number]()
-            last = self.json("status")["revision"]
-            read_to(last)
+            seen += self.read_revisions(watch, self.revision())
         self.assertEqual(seen, list(range(1, seen[-1] + 1)))
         return watch
-
-    def restart_service(self):
-        self.service.end(signal.SIGKILL)
-        self.service.start()
 
     @staticmethod
     def cut(forwarder):
@@ -69,20 +44,20 @@ class Remote(CommandTest):
         forwarder.wait()
 
     def test_every_event_comes_through(self):
-        forwarder, remote = self.forward()
+        forwarder, remote = self.forwarded()
 
         def connect_anew():
             self.cut(forwarder)
-            self.forward()
+            self.forwarded()
 
-        self.watch_through(remote, (self.restart_service, connect_anew))
+        self.watch_through(remote, (self.service.restart, connect_anew))
 
     def test_the_other_way_is_taken(self):
         """A program that knows several sockets continues on the next when one is gone, and comes back."""
-        (first, first_path), (second, second_path) = self.forward("one"), self.forward("two")
+        (first, first_path), (second, second_path) = self.forwarded("one"), self.forwarded("two")
 
         def back_to_the_first():
-            self.forward("one")
+            self.forwarded("one")
             self.cut(second)
 
         sockets = ["--socket", f"{first_path[1]}:{second_path[1]}"]
@@ -94,7 +69,7 @@ class Remote(CommandTest):
         self.done(*sockets, "status")
 
     def test_commands(self):
-        _, remote = self.forward()
+        _, remote = self.forwarded()
         self.assertIn("with quorum", self.done(*remote, "status"))
         name = self.dummy("far away")
         self.done(*remote, "resource", "online", name, "--wait")
@@ -124,9 +99,7 @@ class Remote(CommandTest):
             "ssh": f'#!/bin/sh\nexec /usr/bin/ssh -F {folder}/client "$@"\n',
         }
         for name, text in files.items():
-            with open(f"{folder}/{name}", "w") as file:
-                file.write(text)
-            os.chmod(f"{folder}/{name}", 0o700)
+            os.chmod(write(f"{folder}/{name}", text), 0o700)
         path = os.environ["PATH"]
         os.environ.update(PATH=f"{folder}:{path}", XDG_RUNTIME_DIR=folder)
         self.addCleanup(os.environ.update, PATH=path)
@@ -140,8 +113,7 @@ class Remote(CommandTest):
         before = os.listdir(folder)
         self.assertEqual(self.refused(1, "--host", "node1", "status"), "clusport: status: cannot reach 'node1' by ssh\n")
         self.assertEqual(os.listdir(folder), before)
-        with open(f"{folder}/client") as arguments:
-            self.assertRegex(arguments.read(), rf" -L {folder}/clusport-\w+/service:/run/clusport/clusport.sock -- node1 ")
+        self.assertRegex(read(f"{folder}/client"), rf" -L {folder}/clusport-\w+/service:/run/clusport/clusport.sock -- node1 ")
 
     def test_host(self):
         """Also when ssh's configuration is made for logins."""
@@ -154,12 +126,10 @@ class Remote(CommandTest):
         self.assertIn("with quorum", self.done(*remote, "status"))
 
         def cut_connection():
-            with open(pid) as file:
-                os.killpg(int(file.read()), signal.SIGKILL)
+            os.killpg(int(read(pid)), signal.SIGKILL)
 
-        watch = self.watch_through(remote, (self.restart_service, cut_connection))
-        with open(pid) as file:
-            server = os.pidfd_open(int(file.read()))
+        watch = self.watch_through(remote, (self.service.restart, cut_connection))
+        server = os.pidfd_open(int(read(pid)))
         watch.kill()
         self.assertTrue(select.select([server], [], [], 30)[0], "ssh outlives the command")
         os.close(server)
@@ -170,7 +140,7 @@ class Remote(CommandTest):
 
     def test_a_refused_login_pauses_the_attempts(self):
         self.use_ssh("BatchMode yes\n")
-        watch = spawn(self, "--host", "node1,no-such-user@node2", "--socket", self.service.socket, "watch", start_new_session=True)
+        watch = self.spawn("--host", "node1,no-such-user@node2", "--socket", self.service.socket, "watch", start_new_session=True)
         until(lambda: subprocess.run(["pgrep", "-s", str(watch.pid), "-x", "timeout"], capture_output=True, check=False).stdout)
 
     def test_several_hosts(self):
@@ -179,15 +149,14 @@ class Remote(CommandTest):
         remote = ["--host", "node1,node2,node3", "--socket", self.service.socket]
 
         def switch_off(host):
-            open(f"{folder}/{host}.down", "w").close()
-            with open(f"{folder}/{host}.pid") as file:
-                os.killpg(int(file.read()), signal.SIGKILL)
+            write(f"{folder}/{host}.down")
+            os.killpg(int(read(f"{folder}/{host}.pid")), signal.SIGKILL)
 
         def only_the_second():
             os.unlink(f"{folder}/node2.down")
             switch_off("node3")
 
-        open(f"{folder}/node2.down", "w").close()
+        write(f"{folder}/node2.down")
         result = run(*remote, "status")
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertIn("as seen by the node", result.stdout)
@@ -202,12 +171,10 @@ class Remote(CommandTest):
     def test_an_account_that_cannot_run_commands(self):
         folder = os.path.dirname(self.use_ssh(""))
         remote = ["--host", "node1", "--socket", self.service.socket]
-        with open(f"{folder}/server") as file:
-            settings = file.read()
+        settings = read(f"{folder}/server")
 
         def force(command):
-            with open(f"{folder}/server", "w") as file:
-                file.write(f"{settings}ForceCommand {command}\n")
+            write(f"{folder}/server", f"{settings}ForceCommand {command}\n")
 
         for command in "/usr/sbin/nologin", "false", "true", "internal-sftp":
             force(command)
@@ -218,4 +185,4 @@ class Remote(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

@@ -4,13 +4,12 @@
 
 import ctypes
 import os
-import shlex
-import signal
 import subprocess
 import sys
-import unittest
 
-from commands import BUILD, CLUSPORT, LIMIT, SOURCE, CommandTest, Service, run
+from commands import DUMMY, CliTest, run, run_shell
+from files import read, write
+from harness import BUILD, LIMIT, main
 
 BIG = "x" * 12000
 VALUES = 12  # more than the smallest ring has room for
@@ -30,30 +29,23 @@ clusport resource set 'gro\u0308\u00dfer' --common 'DeadlockTimeout=300000' 'Pen
 """
 
 
-class Stored(CommandTest):
+class Stored(CliTest):
     """Events that only the journal has."""
-    has_own_service = False
 
     def setUp(self):
-        self.service = Service()
+        self.service = self.new_service()
         self.service.start(options=("--feed-size", "64K"))
         for i in range(VALUES):
             self.done("registry", "set", "", f"n{i}", BIG)
 
-    def tearDown(self):
-        self.service.end(signal.SIGTERM)
-        self.service.remove()
-
     @staticmethod
     def python(program):
         return subprocess.run([sys.executable, "-c", program], stdout=subprocess.PIPE, text=True, check=True, timeout=LIMIT,
-                              env=dict(os.environ, PYTHONPATH=os.path.join(SOURCE, "python"),
-                                       LD_LIBRARY_PATH=os.path.join(BUILD, "src/lib"))).stdout
+                              env=dict(os.environ, LD_LIBRARY_PATH=os.path.join(BUILD, "src/lib"))).stdout
 
     def test_no_wait_still_prints_all(self):
         for options in ((), ("--filter", "registry.value")):
-            printed = run("watch", "--since", "3", "--timeout", "0", *options).stdout
-            self.assertEqual(printed.count(BIG), VALUES)
+            self.assertEqual(self.history_text(*options, since=3).count(BIG), VALUES)
 
     def test_python_gets_all_without_a_wait(self):
         program = "import clusport; print(sum(1 for _ in clusport.watch('registry.value', since=3, timeout=0)))"
@@ -61,11 +53,9 @@ class Stored(CommandTest):
 
     def test_a_position_moves_without_a_wait(self):
         position = os.path.join(self.service.folder, "position")
-        with open(position, "w", encoding="utf-8") as file:
-            file.write("3\n")
+        write(position, "3\n")
         self.assertEqual(run("watch", "--position", position, "--timeout", "0", "--filter", "node.state").stdout, "")
-        with open(position, encoding="utf-8") as file:
-            self.assertGreater(int(file.read().split()[0]), VALUES)
+        self.assertGreater(int(read(position).split()[0]), VALUES)
         self.assertEqual(run("watch", "--position", position, "--timeout", "0").stdout, "")
 
     def test_position_files_as_people_write_them(self):
@@ -87,25 +77,12 @@ class Stored(CommandTest):
                    "for r in [c.create_resource(g.name, group=g.name, type='Network Name') for g in groups]: r.delete()\n"
                    "for g in groups: g.delete()")
         self.python(program)
-        events = self.parse(run("watch", "--since", "0", "--timeout", "0", "--format", "json").stdout)
+        events = self.history()
         self.assertEqual([event.get("group") for event in events if event["kind"] == "resource.deleted"], [f"job{i}" for i in range(120)])
 
 
-class Export(CommandTest):
+class Export(CliTest):
     """The export of one service creates the same objects on another."""
-    has_own_service = False
-
-    def setUp(self):
-        self.services = []
-
-    def tearDown(self):
-        for service in self.services:
-            service.end(signal.SIGTERM)
-            service.remove()
-
-    def start(self):
-        self.services.append(Service())
-        self.services[-1].start()
 
     @staticmethod
     def after_a_set(group):
@@ -122,7 +99,7 @@ class Export(CommandTest):
         return run("export", group).stderr
 
     def test_an_export_runs_again(self):
-        self.start()
+        self.new_service().start()
         for group in ("--format", "web", "-"):
             self.done("group", "create", "--", group)
         self.done("group", "depend", "--", "--format", "web")
@@ -133,30 +110,22 @@ class Export(CommandTest):
         self.done("resource", "depend", "proxy", "app")
         self.done("resource", "create", "--group=--format", dummy, "--", "--socket", "fake=a b")
         self.done("resource", "create", "--group=-", "--type=Network Name", "--unchecked", "--", "-r", "Odd=1", "--odd=2")
-        self.assertIn("([ip1] or [ip2])", self.json("resource", "show", "app")["depends_on_expression"])
-        self.assertNotIn("depends_on_expression", self.json("resource", "show", "ip1"))
+        self.assertIn("([ip1] or [ip2])", self.show("app")["depends_on_expression"])
+        self.assertNotIn("depends_on_expression", self.show("ip1"))
         script = self.done("export")
         self.assertIn(" 'Odd=1' '--odd=2'", script)
-        self.start()
-        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
-        subprocess.run(["sh"], input=script, text=True, check=True, stdout=subprocess.DEVNULL,
-                       env=dict(os.environ, PATH=path), timeout=LIMIT)
+        self.new_service().start()
+        run_shell(input=script, check=True)
         self.assertEqual(self.done("export"), script)
         self.assertIn("left out of 'web': it starts after the set of groups 'bases'", self.after_a_set("web"))
         self.assertIn("group create --or-update -- '-'", self.done("export", "--", "-"))
 
-    def run_script(self, *arguments, **options):
-        path = os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]
-        return subprocess.run(["sh", *arguments], text=True, capture_output=True, check=False, timeout=LIMIT,
-                              env=dict(os.environ, PATH=path), **options)
-
     def shop(self):
-        self.start()
-        for line in ("group create db", "group create web", "group set web Priority=3000", "group depend web db",
-                     "resource create disk --group web --type ocf:heartbeat:Dummy fake=dummy",
-                     "resource create app --group web --type 'Generic Application' 'CommandLine=sleep 1000' CurrentDirectory= RestartDelay=2s",
-                     "resource depend app disk"):
-            self.done(*shlex.split(line))
+        self.new_service().start()
+        self.do("group create db", "group create web", "group set web Priority=3000", "group depend web db",
+                f"resource create disk --group web {DUMMY} fake=dummy",
+                "resource create app --group web --type 'Generic Application' 'CommandLine=sleep 1000' CurrentDirectory= RestartDelay=2s",
+                "resource depend app disk")
         return self.done("export")
 
     def test_only_what_differs_from_the_defaults(self):
@@ -176,7 +145,7 @@ class Export(CommandTest):
 
     def test_what_a_script_would_lose_is_named(self):
         script = self.shop() + "clusport resource set app CurrentDirectory=/tmp\n"
-        self.assertIn("ends with a carriage return", self.run_script(input=script.replace("\n", "\r\n")).stderr)
+        self.assertIn("ends with a carriage return", run_shell(input=script.replace("\n", "\r\n")).stderr)
         self.after_a_set("db")
         self.assertIn("left out: the set of groups 'bases'", run("export").stderr)
 
@@ -187,7 +156,7 @@ class Export(CommandTest):
             for group in "web", "db":
                 self.done("group", "delete", group, "--recursive")
             for text in "".join(lines[:count]), script:
-                result = self.run_script(input=text)
+                result = run_shell(input=text)
                 self.assertEqual((result.returncode, result.stderr), (0, ""))
             self.assertEqual(self.done("export"), script)
 
@@ -195,24 +164,24 @@ class Export(CommandTest):
         script = self.shop()
         self.done("resource", "set", "app", "StopSignal=INT", "RestartThreshold=9")
         by_hand = self.done("export")
-        self.assertRegex(self.run_script(input=script.replace("sleep 1000", "sleep 1001")).stdout, r"\ndisk unchanged\napp updated\n")
+        self.assertRegex(run_shell(input=script.replace("sleep 1000", "sleep 1001")).stdout, r"\ndisk unchanged\napp updated\n")
         self.assertEqual(self.done("export"), by_hand.replace("sleep 1000", "sleep 1001"))
         update = "resource", "create", "app", "--or-update", "StopSignal=HUP"
         self.assertIn("exists in group 'web', not in 'db'", self.refused(1, *update, "--group", "db", "--type", "Generic Application"))
         self.assertIn("exists with the type 'Generic Application'", self.refused(1, *update, "--group", "web", "--type", "Network Name"))
-        self.assertEqual(self.json("resource", "show", "app")["properties"]["StopSignal"], "INT")
+        self.assertEqual(self.show("app")["properties"]["StopSignal"], "INT")
         self.assertEqual(self.done(*update, "--group", "WEB", "--type", "generic application"), "app updated\n")
 
     def test_what_the_release_exported_runs_as_before(self):
         """It has names that look alike, and values outside Microsoft's ranges."""
-        self.start()
-        done = self.run_script(input="#!/bin/sh\n" + EXPORTED_BY_THE_RELEASE)
+        self.new_service().start()
+        done = run_shell(input="#!/bin/sh\n" + EXPORTED_BY_THE_RELEASE)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("'web ' looks like 'web'", done.stderr)
-        self.assertEqual(self.json("group", "show", "web")["common"]["Priority"], 4000)
-        self.assertEqual(self.json("resource", "show", "gr\u00f6\u00dfer")["common"]["IsAlivePollInterval"], 5)
+        self.assertEqual(self.show("web", "group")["common"]["Priority"], 4000)
+        self.assertEqual(self.show("gr\u00f6\u00dfer")["common"]["IsAlivePollInterval"], 5)
         self.assertIn("'Priority=4000'", self.done("export"))
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

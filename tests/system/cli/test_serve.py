@@ -9,12 +9,11 @@ import re
 import signal
 import socket
 import subprocess
-import sys
 import time
-import unittest
 
-from commands import CLUSPORT, LIMIT, SOURCE, CommandTest
-from helpers import Handles, await_port, spawn, until
+from commands import CommandTest
+from handles import Handles
+from harness import LIMIT, SOURCE, main, until
 
 
 class UnixConnection(http.client.HTTPConnection):
@@ -31,10 +30,7 @@ class UnixConnection(http.client.HTTPConnection):
 class Gateway:
     def __init__(self, test, *options, env=None):
         listen = options or ("--listen", "127.0.0.1:0")
-        self.process = subprocess.Popen([CLUSPORT, "serve", *listen], stdout=subprocess.PIPE, text=True, env=env)
-        test.addCleanup(self.process.stdout.close)
-        test.addCleanup(self.process.wait)
-        test.addCleanup(self.process.kill)
+        self.process = test.spawn("serve", *listen, stderr=None, env=env)
         self.url = self.process.stdout.readline().strip()
         self.port = int(re.fullmatch(r"http://127\.0\.0\.1:(\d+)/", self.url)[1]) if not options else None
 
@@ -102,7 +98,7 @@ class Serve(CommandTest):
     def test_requests_close_their_handles(self):
         handles = Handles(self)
         gateway = Gateway(self, env=handles.env)
-        await_port(gateway.process)
+        self.await_port(gateway.process)
         opened, kept = handles.count()
         for path, status in ("/status", 200), ("/metrics", 200), ("/events?filter=nonsense", 400):
             self.assertEqual(gateway.get(path)[0], status)
@@ -111,21 +107,20 @@ class Serve(CommandTest):
 
     def test_events_go_on_where_they_ended(self):
         gateway = Gateway(self)
-        first = self.json("status")["revision"]
+        first = self.revision()
         with gateway.open("/events") as stream:
             self.assertEqual(stream.getheader("Content-Type"), "text/event-stream")
             self.done("group", "create", "a")
-            last = self.json("status")["revision"]
+            last = self.revision()
             self.assertEqual(self.revisions(stream, last), list(range(first + 1, last + 1)))
         self.done("group", "delete", "a")
         with gateway.open("/events", Last_Event_ID=str(last)) as stream:
             self.done("group", "create", "b")
-            middle = self.json("status")["revision"]
+            middle = self.revision()
             self.assertEqual(self.revisions(stream, middle), list(range(last + 1, middle + 1)))
-            self.service.end(signal.SIGKILL)
-            self.service.start()
+            self.service.restart()
             self.done("group", "delete", "b")
-            end = self.json("status")["revision"]
+            end = self.revision()
             self.assertEqual(self.revisions(stream, end), list(range(middle + 1, end + 1)))
         with gateway.open(f"/events?since={first}&filter=group.deleted") as stream:
             self.assertEqual(next_event(stream)[1], "begin")
@@ -174,7 +169,7 @@ class Serve(CommandTest):
         self.assertEqual(gateway.metrics()['clusport_group_owner{group="metrics",node="node1"}'], 1)
         failed_at = time.time()
         self.done("resource", "fail", name)
-        self.done("wait", "--for", "state=online", "resource", name, "--timeout", "30s")
+        self.await_state("online", name)
         self.await_metric(gateway, f"clusport_resource_failures_total{labels}}}", 1)
         self.await_metric(gateway, f"clusport_resource_restarts_total{labels}}}", 1)
         before = gateway.metrics()
@@ -202,7 +197,7 @@ class Serve(CommandTest):
     def test_a_delay_is_measured(self):
         """The gateway is stopped for a time that this test knows."""
         gateway = Gateway(self)
-        await_port(gateway.process)
+        self.await_port(gateway.process)
         gateway.process.send_signal(signal.SIGSTOP)
         os.waitpid(gateway.process.pid, os.WUNTRACED)
         began = time.time()
@@ -295,9 +290,9 @@ class Serve(CommandTest):
 
     def test_places_to_listen(self):
         folder = self.service.folder + "/"
-        longest, file = folder.ljust(107, "s"), folder + "log"
+        longest, file = folder.ljust(107, "s"), self.service.log.name
         places = [longest, *["127.0.0.1:0"] * 7]
-        serve = spawn(self, "serve", "--format", "json", *(f"--listen={place}" for place in places))
+        serve = self.spawn("serve", "--format", "json", *(f"--listen={place}" for place in places))
         urls = [json.loads(serve.stdout.readline())["url"] for _ in places]
         self.assertEqual((urls[0], len(set(urls))), ("unix:" + longest, 8))
         serve.send_signal(signal.SIGINT)
@@ -331,7 +326,7 @@ class Serve(CommandTest):
         for stream in streams[1:]:
             stream.close()
         self.dummy("skipped")
-        position = b"id: %d\n" % self.json("status")["revision"]
+        position = b"id: %d\n" % self.revision()
         with streams[0] as stream:
             until(lambda: len(self.json("ports")["ports"]) <= 3)
             until(lambda: stream.readline() == b": still here\n")
@@ -346,14 +341,14 @@ class Serve(CommandTest):
             self.assertEqual(next_event(stream)[2]["new"], "\t" * 12000)
 
     def test_metrics_of_groups_and_ports(self):
-        watch = spawn(self, "watch", "--filter", "group.state")
-        await_port(watch)
+        watch = self.spawn("watch", "--filter", "group.state")
+        self.await_port(watch)
         gateway, name = Gateway(self), self.dummy("counted")
         wanted = f'clusport_group_wanted_online{{group="{self.group}"}}'
         before = gateway.metrics()
         self.assertEqual((before[wanted], before['clusport_node_state{node="node1",state="Up"}'],
                           before['clusport_events_total{kind="quorum.state"}'], before["clusport_revision"]),
-                         (0, 1, 0, self.json("status")["revision"]))
+                         (0, 1, 0, self.revision()))
         self.done("group", "online", self.group, "--wait")
         until(lambda: "→ Online" in watch.stdout.readline())
         after = gateway.metrics()
@@ -379,4 +374,4 @@ class Serve(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

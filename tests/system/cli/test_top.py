@@ -11,24 +11,22 @@ import select
 import signal
 import struct
 import subprocess
-import sys
 import tempfile
 import termios
 import textwrap
 import time
-import unittest
 
 import pyte
-
-from commands import BUILD, CLUSPORT, LIMIT, CommandTest, run
-from helpers import USER, Handles, spawn, until
+from commands import USER, CommandTest, run
+from files import read
+from handles import Handles
+from harness import BUILD, CLUSPORT, LIMIT, main, until
 
 WIDE = "データベース"
 
 
 def is_asleep(process):
-    with open(f"/proc/{process.pid}/stat", encoding="utf-8") as stat:
-        return stat.read().rpartition(") ")[2][0] == "S"
+    return read(f"/proc/{process.pid}/stat").rpartition(") ")[2][0] == "S"
 
 
 class Terminal:
@@ -125,7 +123,7 @@ class Top(CommandTest):
         t.shows("resource live: OnlinePending → Online")
         self.done("resource", "fail", "live")
         t.shows("1 FAILED: live")
-        t.shows(self.json("resource", "show", "live")["detail"].rpartition("; ")[2])  # what happens next
+        t.shows(self.show("live")["detail"].rpartition("; ")[2])  # what happens next
         t.press(b"q")
         self.assertEqual(t.end(), 0)
         opened, kept = handles.count()
@@ -198,7 +196,7 @@ class Top(CommandTest):
     def test_it_ends_with_its_terminal(self):
         """The terminal is not its controlling one, so no signal comes."""
         master, slave = pty.openpty()
-        top = spawn(self, "top", stdin=slave, stdout=slave)
+        top = self.spawn("top", stdin=slave, stdout=slave)
         os.close(slave)
         os.read(master, 1)
         os.close(master)
@@ -270,12 +268,10 @@ class Top(CommandTest):
         self.assertEqual(t.end(), 0)
 
     def fail_for_a_reason(self):
-        self.done("resource", "create", "bad", "--group", self.group, "--type", "Generic Application",
-                  "CommandLine=sh -c 'echo one two three four five six seven; exit 3'")
-        self.resources.append("bad")
+        self.resource("bad", "Generic Application", "CommandLine=sh -c 'echo one two three four five six seven; exit 3'")
         self.done("resource", "set", "bad", "--common", "RestartAction=0")
         self.refused(3, "resource", "online", "bad", "--wait")
-        return self.json("resource", "show", "bad")["detail"]
+        return self.show("bad")["detail"]
 
     def test_the_picture(self):
         """The failed group comes first, its reason is wrapped, and failures are red."""
@@ -298,7 +294,7 @@ class Top(CommandTest):
         self.assertEqual((once[7], len(once) - once.index("EVENTS") - 1), (" " * 6 + detail, 10))
 
     def test_tables_and_events_on_a_terminal(self):
-        since = str(self.json("status")["revision"])
+        since = str(self.revision())
         detail = self.fail_for_a_reason()
         for columns, indent in (130, None), (80, 4):
             t = self.terminal(24, columns, command=(CLUSPORT, "status", "bad"))
@@ -333,7 +329,7 @@ class Top(CommandTest):
             while t.read(0):
                 pass
             self.assertEqual((t.lines[:2], termios.tcgetattr(t.slave)), (["fake:", "" if code else "safe set"], t.modes))
-            self.assertEqual(self.json("resource", "show", "safe")["properties"]["fake"], "4711")
+            self.assertEqual(self.show("safe")["properties"]["fake"], "4711")
 
     def test_users_of_a_disk_are_named(self):
         """The agent is a dummy, and ends no program. /dev/shm is a mount point that every user can work in."""
@@ -376,11 +372,6 @@ class Top(CommandTest):
                                f"{folder}/disk", CLUSPORT], capture_output=True, text=True, timeout=LIMIT, check=True).stderr
         self.assertRegex(said, rf"unmounted: (sh|sleep) \({inside.process.pid}\)\n$")
 
-    def test_no_service(self):
-        result = run("top", "-1", env={**os.environ, "CLUSPORT_SOCKET": "/nonexistent"})
-        self.assertEqual(result.returncode, 1)
-        self.assertIn("cannot open the cluster", result.stderr)
-
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

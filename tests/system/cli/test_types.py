@@ -6,11 +6,9 @@ import json
 import os
 import signal
 import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORT, CommandTest, Service, run
-from helpers import until
+from commands import CliTest
+from harness import CLUSPORT, main, until
 
 PIN = "4711-0815"
 MARKS = {  # each with the message that it causes
@@ -27,18 +25,12 @@ def web(mark, name="Web"):
             '  {"name": "Door", "format": "sz", "parameter": "state",\n   %s}]}\n' % (name, mark))
 
 
-class TypeFiles(CommandTest):
-    has_own_service = False
-
+class TypeFiles(CliTest):
     def setUp(self):
-        self.service = Service()
+        self.service = self.new_service()
         os.chmod(self.service.folder, 0o755)
         self.types = os.path.join(self.service.folder, "types")
         os.mkdir(self.types)
-
-    def tearDown(self):
-        self.service.end(signal.SIGTERM)
-        self.service.remove()
 
     def write(self, name, text, encoding="utf-8"):
         with open(os.path.join(self.types, name), "w", encoding=encoding) as file:
@@ -47,14 +39,6 @@ class TypeFiles(CommandTest):
     def start(self):
         self.service.start(options=("--types", self.types, "--read-group", "nogroup"))
         self.done("group", "create", "g")
-
-    def log(self):
-        with open(self.service.log.name, encoding="utf-8") as log:
-            return log.read()
-
-    @staticmethod
-    def events():
-        return run("watch", "--since", "0", "--timeout", "0").stdout
 
     def test_files_as_people_save_them(self):
         """Line ends of Windows, tabs, comments, a comma too many, words in another letter case, and numbers in quotes."""
@@ -81,9 +65,9 @@ class TypeFiles(CommandTest):
                 self.assertNotIn("To correct", shown)
                 continue
             self.assertIn(f"{self.types}/{i}.json:6: {mistake}", shown)
-            self.assertIn(json.dumps(mistake), self.log())
+            self.assertIn(json.dumps(mistake), self.service.read_log())
         self.assertIn(PIN, self.done("resource", "show", "r0"))  # an administrator sees it
-        self.assertNotIn(PIN, self.events())
+        self.assertNotIn(PIN, self.history_text())
         if os.geteuid() != 0:
             self.skipTest("only root can ask as another user")
         find_program = ["--inh-caps=+dac_override", "--ambient-caps=+dac_override"]  # also in root's home
@@ -98,11 +82,11 @@ class TypeFiles(CommandTest):
         self.write("web.json", web('"secret": false'))
         self.start()
         self.done("resource", "create", "r", "--group", "g", "--type", "Web", f"Door={PIN}")
-        self.assertIn(PIN, self.events())
+        self.assertIn(PIN, self.history_text())
         self.write("web.json", web('"secret": "on"'))
         self.service.process.send_signal(signal.SIGHUP)
-        until(lambda: "Door: (secret)" in self.events())
-        self.assertNotIn(PIN, self.events())
+        until(lambda: "Door: (secret)" in self.history_text())
+        self.assertNotIn(PIN, self.history_text())
 
     def test_a_setting_can_count_at_once(self):
         self.write("web.json", web('"at_once": true'))
@@ -129,11 +113,11 @@ class TypeFiles(CommandTest):
         for said in ('a.json" line=3 reason="\\"class\\" has no \\"User\\"; write \\"user\\""', "the names are name, display_name",
                      'b.json" line=1 reason="the text is UTF-16; save it as UTF-8"',
                      'c.json" line=1 reason="\\"looks_alive_ms\\" must be a whole number without quotes"'):
-            self.assertIn(said, self.log())
-        self.assertNotIn("d.json", self.log())
+            self.assertIn(said, self.service.read_log())
+        self.assertNotIn("d.json", self.service.read_log())
         self.assertIn(f"\n  {self.types}/e\\u001b[7m.json:1: ", self.done("type", "show", "E"))
         self.assertIn("heartbeat:Dummy", self.done("type", "show", "D"))
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

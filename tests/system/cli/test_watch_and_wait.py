@@ -9,16 +9,15 @@ import os
 import signal
 import socket
 import subprocess
-import sys
-import unittest
 
-from commands import CLUSPORT, LIMIT, CommandTest, run
-from helpers import await_port, spawn
+from commands import CommandTest, outcome, run
+from files import write
+from harness import CLUSPORT, LIMIT, main
 
 
 class WatchAndWait(CommandTest):
     def test_watch(self):
-        revision = self.json("status")["revision"]
+        revision = self.revision()
         name = self.dummy("watched")
         self.done("resource", "online", name, "--wait", "--timeout", "30s")
         seen = self.lines("watch", "--since", str(revision), "--count", "3", "--filter", "resource.*", "--object",
@@ -33,20 +32,11 @@ class WatchAndWait(CommandTest):
         self.assertIn(name, text)
         self.assertIn("OnlinePending", text)
 
-    def test_watch_tells_values_in_words(self):
-        revision = self.json("status")["revision"]
-        self.done("registry", "set", "Words", "v", "1")
-        self.dummy("worded")
-        text = run("watch", "--since", str(revision), "--timeout", "0").stdout
-        self.assertIn("Words\\v", text)
-        self.assertRegex(text, r"resource\.added +worded +Offline")
-        self.done("registry", "delete", "Words")
-
     def test_watch_tells_what_was(self):
-        revision = self.json("status")["revision"]
+        revision = self.revision()
         self.done("group", "create", "short-lived")
         self.done("group", "delete", "short-lived")
-        text = run("watch", "--since", str(revision), "--timeout", "0").stdout
+        text = self.history_text(since=revision)
         self.assertRegex(text, r"group\.deleted +short-lived +was Offline")
 
     def test_watch_initial(self):
@@ -60,28 +50,16 @@ class WatchAndWait(CommandTest):
     def test_watch_says_how_it_ended(self):
         """--initial with a timeout of 0 asks only for the current state, and succeeds. A longer timeout expires."""
         self.done("watch", "--initial", "--timeout", "0")
-        self.refused_silently(124, "watch", "--initial", "--timeout", "10ms")
-
-    def test_watch_times_out(self):
-        self.refused_silently(124, "watch", "--filter", "quorum.state", "--timeout", "10ms")
-        self.refused(2, "watch", "--filter", "no.such.kind")
-        self.refused(2, "watch", "--since", "some day")
-        self.assertIn("resource.state", self.done("watch", "--kinds").splitlines())
-
-    def refused_silently(self, code, *arguments):
-        result = run(*arguments)
-        self.assertEqual(result.returncode, code, result.stderr)
+        self.assertEqual(run("watch", "--initial", "--timeout", "10ms").returncode, 124)
+        self.assertEqual(run("watch", "--filter", "quorum.state", "--timeout", "10ms").returncode, 124)
 
     def test_watch_goes_on_over_a_restart(self):
         name = self.dummy("survivor")
-        watcher = subprocess.Popen([CLUSPORT, "watch", "--format", "json", "--filter", "resource.state", "--object",
-                                    "resource/" + name, "--count", "3", "--timeout", "60s"],
-                                   stdout=subprocess.PIPE, text=True)
+        watcher = self.spawn("watch", "--format", "json", "--filter", "resource.state", "--object", "resource/" + name, "--count", "3")
         self.done("wait", "--for", "exists", "resource", name)
-        await_port(watcher)
+        self.await_port(watcher)
         self.done("resource", "online", name, "--wait", "--timeout", "30s")
-        self.service.end(signal.SIGKILL)
-        self.service.start()
+        self.service.restart()
         self.done("resource", "offline", name)
         output, _ = watcher.communicate(timeout=LIMIT)
         self.assertEqual([json.loads(line)["new"] for line in output.splitlines()],
@@ -92,13 +70,13 @@ class WatchAndWait(CommandTest):
         name = self.dummy("waited")
         self.done("wait", "--for", "exists", "resource", name)
         self.done("wait", "--for", "state=offline", "resource", name)
-        self.refused_silently(124, "wait", "--for", "state=online", "resource", name, "--timeout", "10ms")
-        self.refused_silently(3, "wait", "--for", "state=online", "resource", "never made")
-        waiter = subprocess.Popen([CLUSPORT, "wait", "--for", "state=online", "resource", name, "--timeout", "30s"])
+        self.assertEqual(run("wait", "--for", "state=online", "resource", name, "--timeout", "10ms").returncode, 124)
+        self.assertEqual(run("wait", "--for", "state=online", "resource", "never made").returncode, 3)
+        waiter = self.spawn("wait", "--for", "state=online", "resource", name, "--timeout", "30s")
         self.done("resource", "online", name)
         self.assertEqual(waiter.wait(LIMIT), 0)
         self.done("resource", "offline", name, "--wait", "--timeout", "30s")
-        waiter = subprocess.Popen([CLUSPORT, "wait", "--for", "deleted", "resource", name, "--timeout", "30s"])
+        waiter = self.spawn("wait", "--for", "deleted", "resource", name, "--timeout", "30s")
         self.done("resource", "delete", name)
         self.assertEqual(waiter.wait(LIMIT), 0)
         self.assertEqual(self.json("wait", "--for", "state=up", "node", "node1")["state"], "Up")
@@ -108,9 +86,9 @@ class WatchAndWait(CommandTest):
     def test_wait_sees_a_state_that_is_soon_over(self):
         """The waiter is stopped meanwhile, as by a busy machine. It knows the object by its name or its id."""
         name = self.dummy("passing")
-        for called in name, name.upper(), self.json("resource", "show", name)["id"]:
-            waiter = subprocess.Popen([CLUSPORT, "wait", "--for", "state=onlinepending", "resource", called, "--timeout", "30s"])
-            await_port(waiter)
+        for called in name, name.upper(), self.show(name)["id"]:
+            waiter = self.spawn("wait", "--for", "state=onlinepending", "resource", called, "--timeout", "30s")
+            self.await_port(waiter)
             waiter.send_signal(signal.SIGSTOP)
             self.done("resource", "online", name, "--wait")
             waiter.send_signal(signal.SIGCONT)
@@ -119,31 +97,23 @@ class WatchAndWait(CommandTest):
 
     def test_wait_for_what_is_being_checked(self):
         """After its start the service shows the last state. Only a check tells whether it still holds."""
-        name, script = self.group + "-checked", os.path.join(self.service.folder, "checked")
-        with open(script, "w", encoding="ascii") as f:
-            f.write(f"#!/bin/sh\ncase $1 in Online) : >{script}.runs;; Offline | Terminate) rm -f {script}.runs;;\n"
-                    f"*) [ ! -p {script}.go ] || read line <{script}.go; test -e {script}.runs;; esac\n")
-        os.chmod(script, 0o755)
-        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
-        self.resources.append(name)
+        name = "checked"
+        script = self.scripted(name, "case $1 in Online) : >$0.runs;; Offline | Terminate) rm -f $0.runs;;\n"
+                                     "*) [ ! -p $0.go ] || read line <$0.go; test -e $0.runs;; esac")
         self.done("resource", "online", name, "--wait")
         self.service.end(signal.SIGKILL)
         os.mkfifo(script + ".go")
         self.service.start()
         for kind, what in (("resource", name), ("group", self.group)):
-            self.refused_silently(124, "wait", "--for", "state=online", kind, what, "--timeout", "10ms")
-        with open(script + ".go", "w", encoding="ascii") as go:
-            go.write("\n")
+            self.assertEqual(run("wait", "--for", "state=online", kind, what, "--timeout", "10ms").returncode, 124)
+        write(script + ".go", "\n")
         os.unlink(script + ".go")
         self.done("wait", "--for", "state=online", "group", self.group, "--timeout", "30s")
 
     def test_wait_follows_a_restart(self):
         """The first start fails, and the cluster tries again automatically."""
-        name, script = self.group + "-again", os.path.join(self.service.folder, "again")
-        with open(script, "w", encoding="ascii") as f:
-            f.write(f'#!/bin/sh\n[ "$1" != Online ] || [ -f {script}.tried ] || {{ touch {script}.tried; exit 1; }}\n')
-        os.chmod(script, 0o755)
-        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
+        name = "again"
+        script = self.scripted(name, "[ $1 != Online ] || [ -f $0.tried ] || { touch $0.tried; exit 1; }")
         self.done("resource", "online", name, "--wait", "--timeout", "30s")
         self.done("resource", "offline", name, "--wait", "--timeout", "30s")
         os.remove(script + ".tried")
@@ -152,20 +122,14 @@ class WatchAndWait(CommandTest):
 
     def held(self, name, action):
         """Creates a resource whose action, Online or Offline, lasts until the returned function is called."""
-        script = os.path.join(self.service.folder, name)
-        with open(script, "w", encoding="ascii") as f:
-            f.write(f'#!/bin/sh\n[ "$1" != {action} ] || flock {script} true\n')
-        os.chmod(script, 0o755)
-        self.done("resource", "create", name, "--group", self.group, "--type", "Generic Script", "ScriptFilepath=" + script)
-        self.resources.append(name)
-        lock = open(script, encoding="ascii")
+        lock = open(self.scripted(name, f"[ $1 != {action} ] || flock $0 true"), encoding="ascii")
         self.addCleanup(lock.close)
         fcntl.flock(lock, fcntl.LOCK_EX)
         return lock.close
 
     def begin(self, *arguments):
-        waiter = spawn(self, *arguments, "--wait")
-        await_port(waiter)
+        waiter = self.spawn(*arguments, "--wait")
+        self.await_port(waiter)
         return waiter
 
     def assert_overtaken(self, waiter, by):
@@ -180,7 +144,7 @@ class WatchAndWait(CommandTest):
         self.done("resource", "offline", "restarted")
         self.assert_overtaken(restart, "take it offline")
         # A restart after the request for offline wins.
-        restart = spawn(self, "resource", "restart", "restarted")
+        restart = self.spawn("resource", "restart", "restarted")
         self.refused(1, "resource", "restart", "restarted", "--timeout", "200ms")
         release()
         self.assertEqual(restart.communicate(timeout=LIMIT)[0], "restarted Online\n")
@@ -223,9 +187,8 @@ class WatchAndWait(CommandTest):
 
     def test_a_wait_visits_each_provider_once(self):
         """There are 2^24 paths from the top to the resource that fails."""
-        self.done("resource", "create", "base", "--group", self.group, "--type", "Generic Application", "CommandLine=false")
+        self.resource("base", "Generic Application", "CommandLine=false")
         self.done("resource", "set", "base", "--common", "RestartThreshold=0")
-        self.resources.append("base")
         below = ["base"]
         for tier in range(25):
             expression = " and ".join(f"[{name}]" for name in below)
@@ -235,7 +198,7 @@ class WatchAndWait(CommandTest):
         self.assertEqual(self.refused(3, "resource", "online", below[0], "--wait").count("resource 'base' failed"), 1)
 
     def test_watch_ends_with_its_reader(self):
-        watch = subprocess.Popen([CLUSPORT, "watch", "--initial"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        watch = self.spawn("watch", "--initial")
         self.assertTrue(watch.stdout.readline())
         watch.stdout.close()
         self.assertEqual(watch.wait(LIMIT), -signal.SIGPIPE)
@@ -244,9 +207,8 @@ class WatchAndWait(CommandTest):
         self.assertIn("has no resources", self.refused(1, "group", "online", self.group, "--wait"))
 
     def test_a_wait_says_for_what_and_ends_when_it_is_in_vain(self):
-        self.done("resource", "create", "refuses", "--group", self.group, "--type", "Generic Application", "CommandLine=false")
+        self.resource("refuses", "Generic Application", "CommandLine=false")
         self.dummy("above")
-        self.resources.insert(0, "refuses")
         self.done("resource", "depend", "above", "refuses")
         self.done("resource", "set", "refuses", "--common", "RestartThreshold=0")
         error = self.refused(3, "resource", "online", "above", "--wait")
@@ -254,15 +216,15 @@ class WatchAndWait(CommandTest):
         self.assertIn("next start at", error)
         # A plain wait continues: an administrator may repair the resource.
         self.refused(124, "wait", "--for", "state=online", "resource", "refuses", "--timeout", "10ms")
-        long_wait = spawn(self, "wait", "--for", "state=online", "resource", "above", "--timeout", "8500ms")
+        long_wait = self.spawn("wait", "--for", "state=online", "resource", "above", "--timeout", "8500ms")
         nowhere = self.service.folder + "/nowhere"
-        for_service = spawn(self, "--socket", nowhere, "wait", "--for", "service", "--timeout", "8s")
-        idle = spawn(self, "watch", "--filter", "quorum.state", "--position", self.service.folder + "/idle")
-        open(nowhere + ".other", "x").close()
+        for_service = self.spawn("--socket", nowhere, "wait", "--for", "service", "--timeout", "8s")
+        idle = self.spawn("watch", "--filter", "quorum.state", "--position", self.service.folder + "/idle")
+        write(nowhere + ".other")
         self.assertEqual(long_wait.stderr.readline(), "clusport: still waiting: resource 'above' is Offline: waits until 'refuses' is online\n")
         # The wait continues for a restart, even if that is an hour away.
         self.done("resource", "set", "refuses", "--common", "RestartThreshold=9", "RestartDelay=3600000")
-        for_restart = spawn(self, "resource", "online", "refuses", "--wait", "--timeout", f"{LIMIT}s")
+        for_restart = self.spawn("resource", "online", "refuses", "--wait", "--timeout", f"{LIMIT}s")
         self.assertTrue(any("still waiting: resource 'refuses' failed: " in line for line in for_restart.stderr))
         # A wait repeats no report, and takes little CPU time.
         self.assertNotIn("still waiting: resource 'above' is Offline", long_wait.stderr.read())
@@ -276,7 +238,7 @@ class WatchAndWait(CommandTest):
 
     def test_only_a_terminal_gets_long_values_shortened(self):
         self.done("registry", "create", "Long")
-        revision = str(self.json("status")["revision"])
+        revision = str(self.revision())
         for end in "ab":
             self.done("registry", "set", "Long", "value", "ä" * 5000 + end)
         watch = "watch", "--since", revision, "--count", "2", "--filter", "registry.value"
@@ -295,15 +257,11 @@ class WatchAndWait(CommandTest):
         with socket.socket(socket.AF_UNIX) as silent:
             silent.bind(self.service.folder + "/silent")
             silent.listen()
-            command = [CLUSPORT, "--socket", silent.getsockname(), "wait", "--for", "service"]
-            result = subprocess.run([*command, "--timeout", "0"], capture_output=True, text=True, timeout=LIMIT / 2)
-            self.assertEqual((result.returncode, result.stderr), (124, "clusport: the service does not answer\n"))
+            wait = "--socket", silent.getsockname(), "wait", "--for", "service"
+            self.assertEqual(outcome(*wait, "--timeout", "0"), (124, "", "clusport: the service does not answer\n"))
             # Without a timeout, the wait outlasts that of a call.
-            with subprocess.Popen(command, stderr=subprocess.PIPE, text=True, env=dict(os.environ, CLUSPORT_CALL_TIMEOUT="1")) as waiter:
-                line = waiter.stderr.readline()
-                waiter.kill()
-            self.assertIn("still waiting", line)
+            self.assertIn("still waiting", self.spawn(*wait, env=dict(os.environ, CLUSPORT_CALL_TIMEOUT="1")).stderr.readline())
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

@@ -5,11 +5,11 @@
 With "embedded" it starts a service; with any other engine it uses the one at CLUSPORT_SOCKET. The tests run one after the
 other on the cluster as it is, and leave nothing behind."""
 
-import subprocess
 import sys
 import unittest
 
-from commands import CLUSPORT, LIMIT, CommandTest, run
+from commands import CommandTest
+from harness import LIMIT
 
 ENGINE = sys.argv[2]
 
@@ -42,23 +42,19 @@ class Conformance(CommandTest):
 
     def setUp(self):
         super().setUp()
-        self.since = self.json("status")["revision"]
+        self.since = self.revision()
 
     def fails(self, error, *arguments):
         self.assertIn(f"(error {error})", self.refused(1, *arguments))
 
-    def show(self, kind, name):
-        return self.json(kind, "show", name)
-
     def switch(self, state, name, kind="resource"):
         self.done(kind, state, name, "--wait", "--timeout", "60s")
-        self.assertEqual(self.show(kind, name)["state"], state.capitalize())
+        self.assertEqual(self.show(name, kind)["state"], state.capitalize())
 
     def events(self, what, *kinds):
         """Returns the events so far of an object or a type of objects, in order."""
         filters = [word for kind in kinds for word in ("--filter", kind)]
-        result = run("watch", "--since", str(self.since), "--object", what, *filters, "--timeout", "0", "--format", "json")
-        return self.parse(result.stdout)
+        return self.history("--object", what, *filters, since=self.since)
 
     def states(self, what):
         return [event["new"] for event in self.events(what, what.split("/")[0] + ".state")]
@@ -73,13 +69,13 @@ class Conformance(CommandTest):
     # ---- groups ----
 
     def test_group(self):
-        self.assertEqual(self.show("group", self.group)["state"], "Offline")
+        self.assertEqual(self.show(self.group, "group")["state"], "Offline")
         self.fails(ERROR_OBJECT_ALREADY_EXISTS, "group", "create", self.group.upper())
         self.fails(ERROR_GROUP_NOT_FOUND, "group", "delete", "no such group")
         self.done("group", "create", "other")
         self.fails(ERROR_ALREADY_EXISTS, "group", "rename", "other", self.group)
         self.done("group", "rename", "other", "new name")
-        self.assertEqual(self.show("group", "new name")["state"], "Offline")
+        self.assertEqual(self.show("new name", "group")["state"], "Offline")
         self.fails(ERROR_GROUP_NOT_FOUND, "group", "show", "other")
         self.done("group", "delete", "new name")
         self.fails(ERROR_GROUP_NOT_FOUND, "group", "show", "new name")
@@ -91,7 +87,7 @@ class Conformance(CommandTest):
         first, second = self.dummy("whole-1"), self.dummy("whole-2")
         self.switch("online", self.group, "group")
         for name in first, second:
-            self.assertEqual(self.show("resource", name)["state"], "Online")
+            self.assertEqual(self.show(name)["state"], "Online")
         self.fails(ERROR_DIR_NOT_EMPTY, "group", "delete", self.group)
         self.switch("offline", self.group, "group")
         for name in first, second:
@@ -102,15 +98,15 @@ class Conformance(CommandTest):
         name = self.dummy("mover")
         self.switch("online", name)
         nodes = [node["name"] for node in self.json("node", "list")["nodes"]]
-        owner = self.show("group", self.group)["owner"]
+        owner = self.show(self.group, "group")["owner"]
         if len(nodes) == 1:
             self.fails(ERROR_HOST_NODE_NOT_AVAILABLE, "group", "move", self.group)
             return
         other = next(node for node in nodes if node != owner)
         self.done("group", "move", self.group, "--node", other, "--wait", "--timeout", "60s")
-        self.assertEqual(self.show("group", self.group)["owner"], other)
-        self.done("wait", "--for", "state=online", "resource", name, "--timeout", "60s")
-        self.assertEqual(self.show("resource", name)["owner"], other)
+        self.assertEqual(self.show(self.group, "group")["owner"], other)
+        self.await_state("online", name)
+        self.assertEqual(self.show(name)["owner"], other)
 
     def test_groups_start_in_order(self):
         first = self.dummy("first")
@@ -123,7 +119,7 @@ class Conformance(CommandTest):
         online = [event["name"] for event in self.events("resource", "resource.state") if event["new"] == "Online"]
         self.assertEqual(online, [first, "second"])
         self.switch("offline", self.group, "group")
-        self.assertEqual(self.show("group", "later")["state"], "Online")
+        self.assertEqual(self.show("later", "group")["state"], "Online")
 
     # ---- resources ----
 
@@ -131,10 +127,10 @@ class Conformance(CommandTest):
         name = self.dummy("single")
         self.fails(ERROR_OBJECT_ALREADY_EXISTS, "resource", "create", "SINGLE", "--group", self.group,
                    "--type", "ocf:heartbeat:Dummy")
-        shown = self.show("resource", name)
+        shown = self.show(name)
         self.assertEqual((shown["state"], shown["type"], shown["group"]), ("Offline", "ocf:heartbeat:Dummy", self.group))
         self.switch("online", name)
-        self.assertEqual(self.show("resource", name)["owner"], self.show("group", self.group)["owner"])
+        self.assertEqual(self.show(name)["owner"], self.show(self.group, "group")["owner"])
         self.fails(ERROR_RESOURCE_ONLINE, "resource", "delete", name)
         self.switch("offline", name)
         self.went_online_and_offline(name)
@@ -143,10 +139,8 @@ class Conformance(CommandTest):
         self.fails(ERROR_RESOURCE_NOT_FOUND, "resource", "show", "renamed")
 
     def test_application(self):
-        self.done("resource", "create", "app", "--group", self.group, "--type", "Generic Application",
-                  "CommandLine=sleep 100000")
-        self.resources.append("app")
-        self.assertEqual(self.show("resource", "app")["type"], "Generic Application")
+        self.resource("app", "Generic Application", "CommandLine=sleep 100000")
+        self.assertEqual(self.show("app")["type"], "Generic Application")
         self.switch("online", "app")
         self.switch("offline", "app")
 
@@ -154,12 +148,12 @@ class Conformance(CommandTest):
         name = self.dummy("failing")
         self.fails(ERROR_INVALID_STATE, "resource", "fail", name)
         self.switch("online", name)
-        since = self.json("status")["revision"]
+        since = self.revision()
         self.done("resource", "fail", name)
         events = self.lines("watch", "--since", str(since), "--object", "resource/" + name, "--filter", "resource.state",
                             "--count", "2", "--timeout", "60s")
         self.assertNotEqual(events[0]["new"], "Online")
-        self.done("wait", "--for", "state=online", "resource", name, "--timeout", "60s")
+        self.await_state("online", name)
 
     # ---- dependencies ----
 
@@ -167,17 +161,17 @@ class Conformance(CommandTest):
         lower, upper = self.dummy("lower"), self.dummy("upper")
         self.fails(ERROR_DEPENDENCY_NOT_FOUND, "resource", "undepend", upper, lower)
         self.done("resource", "depend", upper, lower)
-        self.assertEqual(self.show("resource", upper)["depends_on"], [lower])
+        self.assertEqual(self.show(upper)["depends_on"], [lower])
         self.fails(ERROR_DEPENDENCY_ALREADY_EXISTS, "resource", "depend", upper, lower)
         self.fails(ERROR_CIRCULAR_DEPENDENCY, "resource", "depend", lower, upper)
         self.fails(ERROR_DEPENDENT_RESOURCE_EXISTS, "resource", "delete", lower)
         self.switch("online", upper)
         self.switch("offline", lower)
-        self.assertEqual(self.show("resource", upper)["state"], "Offline")
+        self.assertEqual(self.show(upper)["state"], "Offline")
         order = [(e["name"], e["new"]) for e in self.events("resource", "resource.state") if "Pending" not in e["new"]]
         self.assertEqual(order, [(lower, "Online"), (upper, "Online"), (upper, "Offline"), (lower, "Offline")])
         self.done("resource", "undepend", upper, lower)
-        self.assertEqual(self.show("resource", upper)["depends_on"], [])
+        self.assertEqual(self.show(upper)["depends_on"], [])
 
     # ---- properties ----
 
@@ -185,13 +179,13 @@ class Conformance(CommandTest):
         name = self.dummy("with-properties")
         self.done("resource", "set", name, "fake=one  two")
         self.done("resource", "set", name, "--common", "Description=a word", "RestartThreshold=7", "PendingTimeout=40000")
-        shown = self.show("resource", name)
+        shown = self.show(name)
         self.assertEqual(shown["properties"]["fake"], "one  two")
         self.assertEqual([shown["common"][p] for p in ("Description", "RestartThreshold", "PendingTimeout")],
                          ["a word", 7, 40000])
         limits = {"RestartThreshold": 0, "RestartPeriod": 4294967295, "PendingTimeout": 4294967295, "IsAlivePollInterval": 5000}
         self.done("resource", "set", name, "--common", *(f"{p}={value}" for p, value in limits.items()))
-        self.assertEqual({p: self.show("resource", name)["common"][p] for p in limits}, limits)
+        self.assertEqual({p: self.show(name)["common"][p] for p in limits}, limits)
         self.assertEqual(len(self.events("resource/" + name, "resource.private-property")), 1)
         self.assertTrue(self.events("resource/" + name, "resource.common-property"))
 
@@ -207,20 +201,16 @@ class Conformance(CommandTest):
         node = self.json("node", "list")["nodes"][-1]["name"]
         self.fails(ERROR_CLUSTER_NODE_NOT_PAUSED, "node", "resume", node)
         self.done("node", "pause", node)
-        self.assertEqual(self.show("node", node)["state"], "Paused")
+        self.assertEqual(self.show(node, "node")["state"], "Paused")
         self.done("node", "resume", node)
-        self.assertEqual(self.show("node", node)["state"], "Up")
+        self.assertEqual(self.show(node, "node")["state"], "Up")
         self.assertEqual(self.states("node/" + node), ["Paused", "Up"])
 
     # ---- notifications ----
 
     def test_all_programs_get_the_same_events_once(self):
-        watchers = [subprocess.Popen([CLUSPORT, "watch", "--since", str(self.since), "--object", "resource/seen",
-                                      "--filter", "resource.state", "--timeout", f"{LIMIT}s", "--format", "json"],
-                                     stdout=subprocess.PIPE, text=True) for _ in range(3)]
-        for watcher in watchers:
-            self.addCleanup(watcher.communicate)
-            self.addCleanup(watcher.terminate)
+        watchers = [self.spawn("watch", "--since", str(self.since), "--object", "resource/seen", "--filter", "resource.state",
+                               "--timeout", f"{LIMIT}s", "--format", "json") for _ in range(3)]
         name = self.dummy("seen")
         self.switch("online", name)
         self.switch("offline", name)

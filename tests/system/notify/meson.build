@@ -39,5 +39,5 @@ if get_option('b_sanitize') != 'none'
   example_cc += '-fsanitize=' + get_option('b_sanitize')
 endif
 test('notify-example', files('test_example.py'),
-  args: [meson.project_build_root(), meson.project_source_root()] + example_cc,
+  args: meson.project_build_root(), env: {'CC': ' '.join(example_cc)},
   depends: [clusapi_lib, clusport, disk_example, shipped_agents], suite: 'system', timeout: 60)

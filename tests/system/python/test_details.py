@@ -11,19 +11,19 @@ import os
 import pathlib
 import signal
 import struct
-import sys
 import threading
 import time
 import unittest
 from ctypes import c_void_p, cast
 from unittest import mock
 
-from commands import LIMIT, CommandTest, Service
-from helpers import until
-from scripted_adapter import NODES, PacemakerTest, group, guid, resource
-
 import clusport
 from clusport import _values
+from commands import CliTest
+from files import write_script
+from harness import LIMIT, main, until
+from scripted_adapter import NODES, PacemakerTest, group, guid, resource
+from service import Service
 
 ERROR_IO_PENDING = 997
 FORMATS = {"Big": "ularge", "Signed": "long", "Count": "dword", "List": "multi-sz", "Path": "expand-sz", "Bytes": "binary"}
@@ -78,28 +78,22 @@ class Values(unittest.TestCase):
                 self.assertEqual(str(dataclasses.replace(event, **change)), text)
 
 
-class OneNode(CommandTest):
-    has_own_service = False
-
+class OneNode(CliTest):
     @classmethod
     def setUpClass(cls):
         cls.service = Service()
-        cls.addClassCleanup(cls.service.remove)
+        cls.addClassCleanup(cls.service.close)
         with open(f"{cls.service.folder}/formats.json", "w", encoding="utf-8") as file:
             json.dump({"name": "Formats", "agent": "ocf:heartbeat:Dummy",
                        "properties": [{"name": name, "format": form} for name, form in FORMATS.items()]}, file)
-        cls.options = "--types", cls.service.folder, "--feed-size", "64K"
-        cls.service.start(options=cls.options)
-        cls.addClassCleanup(cls.service.end, signal.SIGTERM)
+        cls.service.options = "--types", cls.service.folder, "--feed-size", "64K", "--ocf-path", f"{cls.service.folder}:/usr/lib/ocf/resource.d"
+        cls.service.start()
 
     def setUp(self):
         self.cluster = clusport.Cluster()
         self.addCleanup(self.cluster.close)
         self.name = self._testMethodName
         self.group = self.cluster.create_group(self.name)
-
-    def tearDown(self):
-        pass
 
     def create(self, **properties):
         return self.cluster.create_resource(self.name, group=self.name, type="Formats", properties=properties)
@@ -204,7 +198,7 @@ class OneNode(CommandTest):
         self.assertEqual(next(clusport.watch(since=0, timeout=0)).revision, 1)
         for options in ("--keep-changes", "1"), ():
             self.service.end(signal.SIGTERM)
-            self.service.start(options=self.options + options)
+            self.service.start(options=options)
             self.cluster.set_value("Stored", "v", len(options))
         lost, after = list(clusport.watch(since=0, timeout=0))[:2]
         self.assertEqual((lost.kind, lost.revision, lost.time, lost.lost), ("port.lost", 0, None, range(1, after.revision)))
@@ -270,20 +264,12 @@ class OneNode(CommandTest):
         """After its start the service shows the last state. The agent's check waits for a line from this test."""
         script = os.path.join(self.service.folder, "ours", "Checked")
         os.mkdir(os.path.dirname(script))
-        with open(script, "w", encoding="ascii") as file:
-            file.write(f"#!/bin/sh\ncase $1 in start) : >{script}.runs;; stop) rm -f {script}.runs;;\n"
-                       f"monitor) [ ! -p {script}.go ] || read line <{script}.go; [ -e {script}.runs ] || exit 7;; esac\n")
-        os.chmod(script, 0o755)
-
-        def restart():
-            self.service.end(signal.SIGKILL)
-            self.service.start(options=(*self.options, "--ocf-path", self.service.folder + ":/usr/lib/ocf/resource.d"))
-
-        restart()
+        write_script(script, "case $1 in start) : >$0.runs;; stop) rm -f $0.runs;;\n"
+                             "monitor) [ ! -p $0.go ] || read line <$0.go; [ -e $0.runs ] || exit 7;; esac")
         r = self.cluster.create_resource("checked", group=self.name, type="ocf:ours:Checked")
         r.online(wait=True, timeout=LIMIT)
         os.mkfifo(script + ".go")
-        restart()
+        self.service.restart()
         for waited in r, self.group:
             self.assertRaises(clusport.Timeout, waited.wait, "Online", 0.01)
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -303,9 +289,6 @@ class SeveralNodes(PacemakerTest):
         self.cluster = clusport.Cluster()
         self.addCleanup(self.cluster.close)
         self.web, self.page = self.cluster.groups["web"], self.cluster.resources["page"]
-
-    def report_web(self, state, node="1", **more):
-        self.report(groups=[group("web", "Pending" if "Pending" in state else state, node)], resources=[resource("page", "web", state, node, **more)])
 
     def test_requests_and_their_waits(self):
         self.cluster.nodes["node2"].pause(drain=True)
@@ -396,7 +379,7 @@ class SeveralNodes(PacemakerTest):
 
         self.send(report="quorum", quorate=False)
         status = until(lambda: not (now := self.cluster.status()).quorate and now)
-        self.assertEqual((status.cluster, status.revision), ("prod", self.json("status")["revision"]))
+        self.assertEqual((status.cluster, status.revision), ("prod", self.revision()))
         self.assertEqual([(info.name, info.stale) for info in status.groups + status.resources], [("web", True), ("page", True)])
         for answers in (False, True), (True, False):  # the quorum changes during the query
             for read in lambda: self.page.info, lambda: self.cluster.status().groups[0]:
@@ -410,4 +393,4 @@ class SeveralNodes(PacemakerTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    main()

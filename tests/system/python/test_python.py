@@ -5,20 +5,17 @@
 import asyncio
 import os
 import pickle
-import re
 import signal
 import subprocess
 import sys
 import threading
 import traceback
 import typing
-import unittest
-
-from commands import LIMIT, SOURCE, CommandTest, run
 
 import clusport
-
-PYTHON = [sys.executable, "-u", "-c"]
+from commands import CommandTest, run
+from files import code_blocks
+from harness import LIMIT, SOURCE, main
 
 
 class Python(CommandTest):
@@ -28,14 +25,8 @@ class Python(CommandTest):
         self.addCleanup(self.cluster.close)
 
     def start(self, program):
-        process = subprocess.Popen([*PYTHON, program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                                   env={**os.environ, "PYTHONPATH": os.path.join(SOURCE, "python")},
-                                   preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))  # a background job ignores it
-        self.addCleanup(process.stdout.close)
-        self.addCleanup(process.stderr.close)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        return process
+        # A background job ignores SIGINT.
+        return self.spawn_program(sys.executable, "-u", "-c", program, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
     def test_types(self):
         result = subprocess.run(["/usr/bin/mypy", "--strict", "--cache-dir", os.devnull, "clusport"],
@@ -163,8 +154,7 @@ class Python(CommandTest):
         with clusport.watch(since=start) as events:
             for round in range(3):
                 run("registry", "set", "", "round", str(round))
-                self.service.end(signal.SIGKILL)
-                self.service.start()
+                self.service.restart()
             last = self.cluster.status().revision
             revisions = []
             while not revisions or revisions[-1] < last:
@@ -196,7 +186,7 @@ class Python(CommandTest):
         self.assertEqual(list(events), [])
 
     def test_asyncio(self):
-        async def main():
+        async def scenario():
             events = clusport.watch_async("registry.value")
             seen = []
 
@@ -216,14 +206,12 @@ class Python(CommandTest):
             async with clusport.watch_async("registry.value", timeout=0.01) as quiet:
                 self.assertEqual([event async for event in quiet], [])
 
-        asyncio.run(main())
+        asyncio.run(scenario())
 
     def test_examples(self):
-        with open(os.path.join(SOURCE, "docs/PYTHON.md"), encoding="utf-8") as page:
-            watch, *others = re.findall(r"```python\n(.*?)```", page.read(), re.S)
+        watch, *others = code_blocks("docs/PYTHON.md", "python")
         watcher = self.start(watch)
-        until = f"until {sys.argv[1]}/src/cli/clusport ports | grep -q python; do sleep 0.05; done"
-        subprocess.run(["sh", "-c", until], timeout=LIMIT, check=True)
+        self.await_port(watcher)
         self.resources.append("page")
         outputs = []
         for example in others:
@@ -243,4 +231,4 @@ class Python(CommandTest):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    main()

@@ -8,6 +8,7 @@ import unittest
 
 import realm
 from client import BIND_ACK, RESPONSE, Client, Refused, pdu, string
+from harness import BUILD, LIMIT
 
 OPEN_CLUSTER, GET_CLUSTER_NAME, CREATE_GROUP, CREATE_NOTIFY, ADD_NOTIFY_CLUSTER, GET_NOTIFY = 0, 3, 42, 55, 57, 65
 READ_JOURNAL, LIST_PORTS, FOLLOW_JOURNAL, SPEAK_FOR = 1, 4, 11, 31  # operations of the private interface
@@ -50,13 +51,11 @@ ADMITTED = pdu(BIND_ACK, b"") + response(bytes(4))
 class RemoteTest(unittest.TestCase):
     """self.admin is alice's connection to self.node. It must still work at the end of each test."""
 
-    build = None
-
     @classmethod
     def setUpClass(cls):
         cls.realm = realm.Realm()
         cls.addClassCleanup(cls.realm.close)
-        cls.node = realm.Node(cls.realm, cls.build).start()
+        cls.node = realm.Node(cls.realm, BUILD).start()
 
     def setUp(self):
         self.admin = self.connect().log_in()
@@ -65,7 +64,7 @@ class RemoteTest(unittest.TestCase):
         self.assert_works(self.admin)
 
     def add_node(self, number, **options):
-        node = realm.Node(self.realm, self.build, number, **options)
+        node = realm.Node(self.realm, BUILD, number, **options)
         self.addCleanup(node.close)
         return node
 
@@ -83,7 +82,7 @@ class RemoteTest(unittest.TestCase):
         service.bind(node.socket)
         os.chmod(node.socket, 0o777)
         service.listen(backlog)
-        service.settimeout(realm.LIMIT)
+        service.settimeout(LIMIT)
         node.start_remote("--log-level", "debug")
         return node, service
 
@@ -92,7 +91,7 @@ class RemoteTest(unittest.TestCase):
         client.send(client.bind())
         connection = service.accept()[0]
         self.addCleanup(connection.close)
-        connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", realm.LIMIT, 0))
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", LIMIT, 0))
         return connection, read_fragment(connection), read_fragment(connection)
 
     def connect(self, node=None, **options):

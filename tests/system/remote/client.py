@@ -7,7 +7,8 @@ import socket
 import struct
 import uuid
 
-from realm import LIMIT, PORT, SERVICE
+from harness import LIMIT
+from realm import PORT, SERVICE
 
 
 def syntax(text, major):

@@ -7,17 +7,16 @@ import json
 import random
 import socket
 import struct
-import sys
-import unittest
 
 import realm
-from case import (ADMITTED, CREATE_GROUP, FOLLOW_JOURNAL, GET_CLUSTER_NAME, GET_NOTIFY, LIST_PORTS, OPEN_CLUSTER, READ_JOURNAL, SPEAK_FOR,
-                  RemoteTest, create_group, descriptors, open_port, read_fragment, response, status_of)
-from client import (ALTER, ALTER_RESPONSE, AUTH3, BIND, BIND_ACK, BIND_NAK, CANCEL, CMRP, DENIED, FAULT, FIRST, KERBEROS, LAST, NDR32, NTLM,
-                    ORPHANED, OWN_ID, PRIVATE, REQUEST, RESPONSE, SIGNED, SPNEGO, UNAVAILABLE, Gss, OwnCipher, bind_body, pdu, string, syntax)
+from case import (ADMITTED, CREATE_GROUP, FOLLOW_JOURNAL, GET_CLUSTER_NAME, GET_NOTIFY, LIST_PORTS, OPEN_CLUSTER, READ_JOURNAL,
+                  SPEAK_FOR, RemoteTest, create_group, descriptors, open_port, read_fragment, response, status_of)
+from client import (ALTER, ALTER_RESPONSE, AUTH3, BIND, BIND_ACK, BIND_NAK, CANCEL, CMRP, DENIED, FAULT, FIRST, KERBEROS, LAST,
+                    NDR32, NTLM, ORPHANED, OWN_ID, PRIVATE, REQUEST, RESPONSE, SIGNED, SPNEGO, UNAVAILABLE, Gss, OwnCipher,
+                    bind_body, pdu, string, syntax)
+from harness import main, until
 
 realm.enter()
-RemoteTest.build = sys.argv.pop(1)
 CLOSE_CLUSTER, OPEN_GROUP, GET_GROUP_STATE, OFFLINE_GROUP = 1, 41, 45, 50
 UNKNOWN_OPERATION, UNKNOWN_INTERFACE = 0x1C010002, 0x1C010003
 WAYS = {}, {"is_own": False}, {"is_own": False, "kind": SPNEGO}
@@ -238,7 +237,7 @@ class Calls(RemoteTest):
             self.accept_login(service, c)[0].sendall(answer)
             self.assert_closed(c)
         self.assertEqual(node.log().count("clusportd has sent something unexpected"), len(unexpected))
-        realm.wait_until(lambda: descriptors(node) == before, "the end of all connections")
+        until(lambda: descriptors(node) == before, "the end of all connections")
 
     def test_association_ends_during_a_login(self):
         node, service = self.add_scripted_service()
@@ -247,7 +246,7 @@ class Calls(RemoteTest):
         late = self.connect(node, group=maker.group)
         last, before = late.bind(), descriptors(node)
         maker.close()
-        realm.wait_until(lambda: descriptors(node) < before, "the end of the first connection")
+        until(lambda: descriptors(node) < before, "the end of the first connection")
         late.send(last)
         refusal = self.refusal(late.finish_login)
         with service.accept()[0] as end:
@@ -438,9 +437,9 @@ class Calls(RemoteTest):
         c.send(c.request(GET_NOTIFY, open_port(c)))
         self.assertGreater(ports(), before)
         c.close()
-        realm.wait_until(lambda: ports() <= before, "the end of the port")
+        until(lambda: ports() <= before, "the end of the port")
         self.refusal(self.connect(group=c.group).bind)
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

@@ -16,10 +16,10 @@ import time
 import unittest
 from unittest import mock
 
-from remote_program import BUILD, LIMIT, clusport, lib, realm
-
-from case import FOLLOW_JOURNAL, GET_CLUSTER_NAME
+from case import FOLLOW_JOURNAL, GET_CLUSTER_NAME, descriptors
 from client import LAST, Client
+from harness import BUILD, LIMIT, main, until
+from remote_program import clusport, lib, realm
 
 ANOTHER_ANSWER = 8
 FEED_HEAD = 32
@@ -45,10 +45,6 @@ def change(size=0):
     """Makes one change, and returns its revision."""
     WRITER.set_value("Following", "value", os.urandom(size) if size else str(time.monotonic_ns()))
     return WRITER.status().revision
-
-
-def sockets_of(process):
-    return len(os.listdir(f"/proc/{process.pid}/fd"))
 
 
 class Follower(Client):
@@ -84,7 +80,7 @@ class Follower(Client):
             change()
             return not self.next_answer().is_last
 
-        realm.wait_until(is_shared, "a call with several answers")
+        until(is_shared, "a call with several answers")
         return self
 
 
@@ -183,9 +179,9 @@ class Sharing(unittest.TestCase):
     def test_the_shared_call_ends_after_the_last_client(self):
         NODE.stop_remote()
         NODE.start_remote()
-        idle = sockets_of(NODE.remote)
+        idle = descriptors(NODE)
         self.connect().share().close()
-        realm.wait_until(lambda: change() and sockets_of(NODE.remote) == idle, "the end of the shared connection")
+        until(lambda: change() and descriptors(NODE) == idle, "the end of the shared connection")
 
 
 class Port:
@@ -233,7 +229,7 @@ class Waiting(unittest.TestCase):
         self.session_thread, = set(os.listdir("/proc/self/task")) - threads
         self.pool = concurrent.futures.ThreadPoolExecutor(3)
         self.addCleanup(self.pool.shutdown, wait=False)
-        realm.wait_until(lambda: self.wake_ups_for_an_event() == 0, "an event that only its receiver notices")
+        until(lambda: self.wake_ups_for_an_event() == 0, "an event that only its receiver notices")
 
     def create_port(self, *kinds):
         port = Port(self.cluster, *kinds)
@@ -250,7 +246,7 @@ class Waiting(unittest.TestCase):
             seen.append(wake_ups(thread.result()) if status_of_thread(thread.result())["State"][0] == "S" else None)
             return seen[0] is not None and seen.count(seen[0]) == 3
 
-        realm.wait_until(sleeps, "a waiting thread")
+        until(sleeps, "a waiting thread")
         return result
 
     def wake_ups_for_an_event(self):
@@ -287,7 +283,7 @@ class Waiting(unittest.TestCase):
 
     def test_other_events_do_not_prolong_a_wait(self):
         result = self.begin_to_wait(self.create_port(b"group.added"), 300)
-        realm.wait_until(lambda: change() and result.done(), "the timeout")
+        until(lambda: change() and result.done(), "the timeout")
         self.assertEqual(result.result(), -WAIT_TIMEOUT)
 
     def test_closing_ends_the_wait(self):
@@ -298,7 +294,7 @@ class Waiting(unittest.TestCase):
 
     def test_closing_after_an_event_ends_the_session(self):
         self.pool.submit(lambda: (self.port.close(), self.cluster.close())).result(self.SOON)
-        realm.wait_until(lambda: self.session_thread not in os.listdir("/proc/self/task"), "the end of the session's thread")
+        until(lambda: self.session_thread not in os.listdir("/proc/self/task"), "the end of the session's thread")
 
     def test_calls_are_answered_while_a_thread_waits(self):
         for number in range(10):
@@ -333,7 +329,7 @@ class Waiting(unittest.TestCase):
         NODE.service.send_signal(signal.SIGSTOP)
         try:
             before = connected_ports()
-            realm.wait_until(lambda: before - connected_ports(), "the end of the connection")
+            until(lambda: before - connected_ports(), "the end of the connection")
         finally:
             NODE.service.send_signal(signal.SIGCONT)
         self.assertEqual(change(), result.result(LIMIT))
@@ -373,4 +369,4 @@ os._exit(0)
 """
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
+    main()

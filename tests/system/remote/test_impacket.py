@@ -15,6 +15,7 @@ from unittest import mock
 
 import realm
 from client import ALTER, BIND, REQUEST, RESPONSE, SIGNS_HEADER
+from harness import BUILD, LIMIT, skip
 
 try:
     from impacket.dcerpc.v5 import epm, rpcrt, transport
@@ -24,11 +25,9 @@ try:
     from impacket.spnego import SPNEGO_NegTokenInit
     from impacket.uuid import uuidtup_to_bin
 except ImportError:
-    print("skipped: this test needs python3-impacket; tools/setup installs it")
-    sys.exit(realm.SKIPPED)
+    skip("this test needs python3-impacket; tools/setup installs it")
 
 realm.enter()
-BUILD = sys.argv.pop(1)
 CMRP = uuidtup_to_bin(("b97db8b2-4c63-11cf-bff6-08002be23f2f", "3.0"))
 GROUP_ADDED, KEY = 0x4000, 77
 ACCEPTOR_SEAL, INITIATOR_SEAL = 22, 24  # the usages of keys in RFC 4121
@@ -128,7 +127,7 @@ class Impacket(unittest.TestCase):
         t.group = group
         t.set_credentials("alice", "", realm.REALM)
         t.set_kerberos(True, self.node.address)
-        t.set_connect_timeout(realm.LIMIT)
+        t.set_connect_timeout(LIMIT)
         connection = t.get_dce_rpc()
         connection.set_auth_type(rpcrt.RPC_C_AUTHN_GSS_NEGOTIATE)
         connection.set_auth_level(rpcrt.RPC_C_AUTHN_LEVEL_PKT_PRIVACY)
@@ -166,4 +165,4 @@ class Impacket(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(warnings="ignore")  # impacket leaves sockets open
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:], warnings="ignore")  # impacket leaves sockets open

@@ -13,15 +13,13 @@ import select
 import socket
 import struct
 import subprocess
-import sys
-import unittest
 
 import realm
 from case import ADMITTED, FOLLOW_JOURNAL, GET_CLUSTER_NAME, READ_JOURNAL, RemoteTest, create_group, descriptors, read_fragment
 from client import BIND, UNAVAILABLE
+from harness import main, until
 
 realm.enter()
-RemoteTest.build = sys.argv.pop(1)
 IS_LONG = bool(os.environ.get("CLUSPORT_LONG_RUN"))
 MAX_FILES = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
 resource.setrlimit(resource.RLIMIT_NOFILE, (MAX_FILES, MAX_FILES))
@@ -44,7 +42,7 @@ class Limits(RemoteTest):
         unfinished.bind()
         for c in silent, half, unfinished, mapped, refused:
             self.assert_closed(c)
-        realm.wait_until(lambda: descriptors(node) == before + 2, "the end of all strangers")
+        until(lambda: descriptors(node) == before + 2, "the end of all strangers")
         self.assert_works(admitted)
         self.assertEqual(node.log().count("login_timed_out client=127.0.0.1 seconds=2"), 3)
 
@@ -104,7 +102,7 @@ class Limits(RemoteTest):
             with contextlib.suppress(EOFError, ConnectionError):
                 return self.connect(node).log_in()
 
-        for c in realm.wait_until(finds_room, "room for a connection"), *clients:
+        for c in until(finds_room, "room for a connection"), *clients:
             self.assert_works(c)
         self.assertNotIn("keytab", node.log())
 
@@ -123,8 +121,7 @@ class Limits(RemoteTest):
             self.assertLess(count * len(expected), 64 << 20, "clusport-remote buffers without a limit")
         self.assert_works(self.admin)
         if IS_LONG:
-            realm.LIMIT = 200
-            self.node.wait_for_log("client_lost .*stopped reading")
+            self.node.wait_for_log("client_lost .*stopped reading", limit=200)
             return
         for _ in range(count):
             self.assertEqual(c.answer()[:len(expected)], expected)
@@ -149,7 +146,7 @@ class Limits(RemoteTest):
         c = self.connect(node)
         last, before = c.bind(), descriptors(node)
         c.send(last)
-        realm.wait_until(lambda: descriptors(node) > before, "the lookup")
+        until(lambda: descriptors(node) > before, "the lookup")
         c.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         c.close()
         self.refusal(self.connect(node).bind, b"no token")  # the reset has arrived before this
@@ -233,4 +230,4 @@ class Limits(RemoteTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

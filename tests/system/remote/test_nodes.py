@@ -2,19 +2,18 @@
 # SPDX-License-Identifier: MIT
 """A program on another machine continues on the next node: test_nodes.py BUILD [TEST...]
 
-The three services are real, and have the stand-ins for Corosync and Pacemaker of tests/system/replication."""
+The three services are real, and have the stand-ins for Corosync and Pacemaker of tests/support."""
 
 import os
 import signal
 import subprocess
-import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from remote_program import BUILD, SOURCE, address_of, assert_no_gap, clusport, events_until, realm
-
+from harness import BUILD, SOURCE, main, until
 from network import Network
+from remote_program import address_of, assert_no_gap, clusport, events_until, realm
 
 
 class Nodes(unittest.TestCase):
@@ -39,7 +38,7 @@ class Nodes(unittest.TestCase):
             with mock.patch.dict(os.environ, TEST_NODE=node.name[-1]), mock.patch.object(node, "clusport"):
                 node.start_service()
         for node in self.nodes:
-            realm.wait_until(lambda: self.knows_all_nodes(node), f"the cluster on {node.name}")
+            until(lambda: self.knows_all_nodes(node), f"the cluster on {node.name}")
             self.wait_for_status(int(node.name[-1]), "with quorum")
             if not node.remote:
                 node.start_remote()
@@ -105,7 +104,7 @@ class Nodes(unittest.TestCase):
         self.addCleanup(self.network.merge)
 
     def wait_for_status(self, number, words):
-        realm.wait_until(lambda: words in self.nodes[number - 1].clusport("status"), f"'{words}' on node{number}")
+        until(lambda: words in self.nodes[number - 1].clusport("status"), f"'{words}' on node{number}")
 
     def ways(self):
         """Returns the arguments of Cluster() for the name and for the sockets. Both lead to the first node."""
@@ -120,7 +119,7 @@ class Nodes(unittest.TestCase):
 
     def assert_follows_majority(self, clusters, watches, since):
         with clusport.Cluster(self.nodes[1].socket) as majority:
-            realm.wait_until(lambda: majority.status().quorate, "the majority")
+            until(lambda: majority.status().quorate, "the majority")
             majority.set_value("Nodes", "step", self.id())
         for watch in watches:
             assert_no_gap(events_until(watch, lambda event: event.new == self.id()), since)
@@ -159,7 +158,7 @@ class Nodes(unittest.TestCase):
             with self.subTest(way), clusport.Cluster(**way) as cluster:
                 self.cut(1, 0, 0)
                 self.wait_for_status(1, "WITHOUT QUORUM")
-                realm.wait_until(lambda: cluster.status().quorate, "a node with quorum")
+                until(lambda: cluster.status().quorate, "a node with quorum")
                 cluster.set_value("Nodes", "step", "without ports")
             self.network.merge()
             self.wait_for_status(1, "with quorum")
@@ -199,4 +198,4 @@ class Nodes(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
+    main()

@@ -17,7 +17,8 @@ import time
 import unittest
 from unittest import mock
 
-from remote_program import BUILD, CLUSPORT, LIMIT, address_of, assert_no_gap, clusport, events_until, lib, realm
+from harness import BUILD, CLUSPORT, LIMIT, main, until
+from remote_program import address_of, assert_no_gap, clusport, events_until, lib, realm
 
 DENIED, UNAVAILABLE, CALL_FAILED, TIMEOUT = 5, 1722, 1726, 1460
 RECORDS = {"shop.example.test": ["127.0.0.9", "127.0.0.1"]}  # the first node is down
@@ -276,7 +277,7 @@ class Users(Test):
         node.start_remote(environment=strict)
         cluster = self.open("node3", KRB5CCNAME=REALM.kinit("alice", "-l", "5s", name="ending"))
         watch, since = self.watch(cluster), cluster.status().revision
-        realm.wait_until(lambda: connections() == 0, "the end of the ticket")
+        until(lambda: connections() == 0, "the end of the ticket")
         node.clusport("group", "create", "meanwhile")
         with self.assertRaisesRegex(clusport.Error, "has expired; get a new one with kinit"):
             cluster.status()
@@ -335,9 +336,9 @@ class Connections(Test):
         self.assertEqual(connections(), len(caches))
         NODE.stop_remote(signal.SIGKILL)
         NODE.start_remote()
-        realm.wait_until(lambda: connections() > 0, "the first program")
+        until(lambda: connections() > 0, "the first program")
         first = time.monotonic()
-        realm.wait_until(lambda: connections() == len(caches), "the last program")
+        until(lambda: connections() == len(caches), "the last program")
         self.assertGreater(time.monotonic() - first, 1)
 
     def test_a_child_opens_its_own_connection(self):
@@ -426,4 +427,4 @@ class Network(Test):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
+    main()

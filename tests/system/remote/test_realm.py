@@ -12,8 +12,9 @@ import sys
 import unittest
 from unittest import mock
 
-from remote_program import BUILD, CLUSPORT, LIMIT, clusport, events_until, realm
 from client import Client
+from harness import BUILD, CLUSPORT, LIMIT, main, until
+from remote_program import clusport, events_until, realm
 
 # This runs a command in a mount namespace whose kernel seems to be in FIPS mode.
 IN_FIPS_MODE = ["unshare", "--mount", "sh", "-ec", "mount -t tmpfs fips /proc/sys; mkdir /proc/sys/crypto;"
@@ -57,7 +58,7 @@ class Test(unittest.TestCase):
         server = subprocess.Popen(command, env={**os.environ, **environment}, stderr=subprocess.DEVNULL)
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
-        realm.wait_until(lambda: realm.is_listening(address), command[0])
+        until(lambda: realm.is_listening(address), command[0])
 
 
 class Keytabs(Test):
@@ -85,7 +86,7 @@ class Keytabs(Test):
         principal, keytab = self.add_service("bob", "-maxlife", "4s")
         with clusport.Cluster(name="node2") as cluster, cluster.watch() as watch:
             REALM.admin(f"ktadd -k {keytab}.new {principal}")
-            realm.wait_until(lambda: f"the KDC refuses the key of {principal}@" in self.try_open(), "the end of the ticket")
+            until(lambda: f"the KDC refuses the key of {principal}@" in self.try_open(), "the end of the ticket")
             REALM.nodes[-1].wait_for_log("ticket_ended")
             os.rename(shutil.copy(keytab, keytab + ".same"), keytab)
             with concurrent.futures.ThreadPoolExecutor(8) as pool:
@@ -102,9 +103,9 @@ class Keytabs(Test):
         principal, _ = self.add_service("bob", "-allow_tix")
         self.assertRegex(self.try_open(), "puts no ticket of .*revoked")
         REALM.admin(f"modprinc +allow_tix {principal}", f"cpw -pw second {principal}")
-        realm.wait_until(lambda: "refuses the key" in self.try_open(), "the next request")
+        until(lambda: "refuses the key" in self.try_open(), "the next request")
         REALM.admin(f"cpw -pw first {principal}")
-        realm.wait_until(lambda: self.try_open() == "", "the request after that")
+        until(lambda: self.try_open() == "", "the request after that")
 
     def test_a_keytab_wins_against_the_ticket_of_another_user(self):
         shared = REALM.ccache("shared")
@@ -213,4 +214,4 @@ class Sites(Test):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
+    main()

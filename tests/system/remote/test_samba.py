@@ -7,15 +7,14 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import unittest
 
 import realm
 from client import Client, string
+from harness import BUILD, LIMIT, SOURCE, main, need
 
-realm.need("smbtorture", "rpcclient")
+need("smbtorture", "rpcclient")
 realm.enter()
-BUILD = sys.argv.pop(1)
 
 CREATE_GROUP_SET = 163
 SAFE_TESTS = 66  # those that run without -X
@@ -38,7 +37,7 @@ def setUpModule():
     os.mkdir(REALM.path("samba"))
     settings = REALM.write("smb.conf", "[global]\n" + "".join(f"{name} = {REALM.path('samba')}\n" for name in folders))
     COMMON = ["-s", settings, f"-Ualice%{realm.PASSWORD}", "--use-kerberos=required", f"--realm={realm.REALM}"]
-    TYPES = shutil.copytree(os.path.join(realm.SOURCE, "agents/types"), REALM.path("types"))
+    TYPES = shutil.copytree(os.path.join(SOURCE, "agents/types"), REALM.path("types"))
     REALM.write("types/pool.json", json.dumps({"name": "Storage Pool", "agent": "ocf:heartbeat:Dummy"}))
 
 
@@ -61,7 +60,7 @@ class Samba(unittest.TestCase):
     @staticmethod
     def run_client(*command):
         return subprocess.run([command[0], *COMMON, *command[1:]], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              errors="replace", timeout=realm.LIMIT)
+                              errors="replace", timeout=LIMIT)
 
     def torture(self, node, options, *arguments):
         """Returns the names of the tests that pass, and the messages of those that fail. The exit status says too little."""
@@ -129,4 +128,4 @@ class Samba(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

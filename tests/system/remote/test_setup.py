@@ -10,15 +10,13 @@ import signal
 import socket
 import struct
 import subprocess
-import sys
-import unittest
 
 import realm
 from case import RemoteTest
 from client import CMRP, KERBEROS, NDR32, REQUEST, SPNEGO, pdu
+from harness import BUILD, LIMIT, main, until
 
 realm.enter()
-RemoteTest.build = sys.argv.pop(1)
 
 
 class Setup(RemoteTest):
@@ -112,7 +110,7 @@ class Setup(RemoteTest):
             with contextlib.closing(self.connect(node)) as late:
                 return "expired" in self.refusal(late.bind, token).text
 
-        realm.wait_until(is_refused_as_expired, "the end of the ticket")
+        until(is_refused_as_expired, "the end of the ticket")
         node.wait_for_log("cause=ticket_expired")
 
     def test_ports_that_are_taken(self):
@@ -164,7 +162,7 @@ class Setup(RemoteTest):
         node = self.add_node(2)
         mapper, first, second = (self.enterContext(socket.create_server((node.address, port))) for port in (7003, 7004, 7005))
         for names, *sockets in ("mapper", mapper), ("a:b:c", first, self.enterContext(socket.socket()), second):
-            self.assertEqual(start(names, *sockets).wait(realm.LIMIT), 1)
+            self.assertEqual(start(names, *sockets).wait(LIMIT), 1)
         self.assertEqual(node.log().count("systemd must pass listening TCP sockets"), 2)
         start("mapper:a:b", mapper, first, second)
         self.assertEqual(self.mapped_endpoint(node, 7003), (node.address, 7004))
@@ -176,11 +174,11 @@ class Setup(RemoteTest):
             return {"KRB5_CONFIG": self.realm.write("changed.conf", self.realm.configuration().replace(old, new))}
 
         def assert_said(text, name=self.node.host, **environment):
-            result = subprocess.run([f"{self.build}/src/cli/clusport", "--cluster", name, "status"], capture_output=True, text=True,
-                                    timeout=realm.LIMIT, env={**common, **environment})
+            result = subprocess.run([f"{BUILD}/src/cli/clusport", "--cluster", name, "status"], capture_output=True, text=True,
+                                    timeout=LIMIT, env={**common, **environment})
             self.assertRegex(result.stderr, text)
 
-        common = dict(os.environ, CLUSPORT_KERBEROS_MODULE=f"{self.node.build}/src/kerberos/clusport-kerberos.so",
+        common = dict(os.environ, CLUSPORT_KERBEROS_MODULE=f"{BUILD}/src/kerberos/clusport-kerberos.so",
                       CLUSPORT_SOCKET="/nonexistent", CLUSPORT_CLUSTERS_FILE=self.realm.write("clusters", "locked node1\nunknown node1\n"),
                       KRB5CCNAME=self.realm.kinit("alice", name="fresh"), KRB5_CLIENT_KTNAME="")
         assert_said("you have no Kerberos ticket; get one", KRB5CCNAME="MEMORY:".ljust(511, "x"))
@@ -194,7 +192,7 @@ class Setup(RemoteTest):
 
     def test_options(self):
         def run(*arguments):
-            result = subprocess.run([self.node.program, *arguments], capture_output=True, text=True, timeout=realm.LIMIT)
+            result = subprocess.run([self.node.program, *arguments], capture_output=True, text=True, timeout=LIMIT)
             return result.returncode, result.stdout + result.stderr
 
         for arguments, status, text in ((["--help"], 0, "any program as root"), (["--version"], 0, "clusport-remote 0."),
@@ -212,4 +210,4 @@ class Setup(RemoteTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

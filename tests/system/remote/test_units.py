@@ -8,18 +8,18 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 import unittest
 
-import realm
 import machine
+import realm
 from case import GET_CLUSTER_NAME, status_of
 from client import Client, Refused
+from files import read
+from harness import BUILD, LIMIT, main, need
 
-realm.need("/lib/systemd/systemd", "dbus-daemon")
+need("/lib/systemd/systemd", "dbus-daemon")
 machine.enter()
 realm.enter()
-BUILD = sys.argv.pop(1)
 KEYTAB = "/etc/clusport/remote.keytab"
 
 
@@ -30,8 +30,7 @@ class Units(unittest.TestCase):
         cls.realm = realm.Realm()
         cls.addClassCleanup(cls.realm.close)
         for unit in "clusport-remote.service", "clusport-remote.socket", "clusport-remote-mapper.socket":
-            with open(f"{BUILD}/packaging/{unit}") as file:
-                machine.write_unit(unit, re.sub(r"ExecStart=\S+", "ExecStart=/usr/sbin/clusport-remote", file.read()))
+            machine.write_unit(unit, re.sub(r"ExecStart=\S+", "ExecStart=/usr/sbin/clusport-remote", read(f"{BUILD}/packaging/{unit}")))
         shutil.copy(f"{BUILD}/src/remote/clusport-remote", "/usr/sbin")
         shutil.copy(cls.realm.path("krb5.conf"), "/etc")
         for folder in "/etc/clusport", "/run/clusport":
@@ -63,13 +62,12 @@ class Units(unittest.TestCase):
     def test_keytab_and_socket_are_enough(self):
         self.machine.start("clusport-remote.socket")
         before = self.log_in()
-        with socket.create_connection((self.node.address, 135), realm.LIMIT) as mapper:
+        with socket.create_connection((self.node.address, 135), LIMIT) as mapper:
             mapper.sendall(bytes(16))
             self.assertEqual(mapper.recv(1), b"")
 
         pid = machine.systemctl("show", "--value", "--property=MainPID", "clusport-remote").stdout.strip()
-        with open(f"/proc/{pid}/status") as file:
-            status = dict(re.findall(r"(\w+):\s*(\S*)", file.read()))
+        status = dict(re.findall(r"(\w+):\s*(\S*)", read(f"/proc/{pid}/status")))
         self.assertEqual([status[name] for name in ("Uid", "CapBnd", "NoNewPrivs", "Seccomp")], [str(realm.FORWARDER), "0" * 16, "1", "2"])
 
         self.copy_keytab()
@@ -96,4 +94,4 @@ class Units(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

@@ -12,6 +12,7 @@ import subprocess
 import sys
 
 import realm
+from harness import BUILD
 
 realm.enter()
 programs = sys.argv[2:]
@@ -20,6 +21,6 @@ if "--long" in programs:
     programs = programs[:split] + (programs[split + 1:] if os.environ.pop("CLUSPORT_LONG_RUN", "") else [])
 with realm.Realm():
     os.environ.update(CLUSPORT_TEST_TCP="1",
-                      CLUSPORT_KERBEROS_MODULE=os.path.abspath(f"{sys.argv[1]}/src/kerberos/clusport-kerberos.so"))
+                      CLUSPORT_KERBEROS_MODULE=f"{BUILD}/src/kerberos/clusport-kerberos.so")
     failed = [program for program in programs if subprocess.run([os.path.abspath(program)]).returncode != 0]
 sys.exit(f"failed through TCP: {' '.join(failed)}" if failed else 0)

@@ -6,13 +6,11 @@ import json
 import os
 import signal
 import subprocess
-import sys
-import unittest
 
 import machine
-
-machine.enter()
-from commands import BUILD, CLUSPORT, CLUSPORTD, SOURCE, run
+from commands import CliTest, run
+from files import read, write_script
+from harness import BUILD, CLUSPORT, CLUSPORTD, SOURCE, main, until
 
 OVERRIDE = f"""[Service]
 ExecStart=
@@ -33,29 +31,28 @@ ExecStart=sleep infinity
 """
 
 
-class Life(unittest.TestCase):
-    def done(self, *arguments):
-        result = run(*arguments)
-        self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
-        return result.stdout
+def boot(unit):
+    m = machine.Machine()
+    m.boot()
+    m.start(unit)
+    return m
 
+
+class Life(CliTest):
     def assert_active(self, unit):
         self.assertEqual(machine.systemctl("is-active", unit).stdout.strip(), "active")
 
     @classmethod
     def setUpClass(cls):
         for unit in "clusportd.service", "clusportd.socket":
-            with open(f"{BUILD}/packaging/{unit}") as file:
-                machine.write_unit(unit, file.read())
+            machine.write_unit(unit, read(f"{BUILD}/packaging/{unit}"))
         machine.write_unit("clusportd.service.d/test.conf", OVERRIDE)
         machine.write_unit("slow.service", SLOW)
         machine.write_unit("client.service", CLIENT)
 
     def run_unit(self, group, unit):
         """On a machine that has booted: a resource for the unit, above another one."""
-        m = machine.Machine()
-        m.boot()
-        m.start("clusportd")
+        m = boot("clusportd")
         below = "below " + unit
         self.done("group", "create", group)
         self.done("resource", "create", unit, "--group", group, "--type", "Generic Service", "ServiceName=" + unit)
@@ -68,10 +65,8 @@ class Life(unittest.TestCase):
         """systemd stops it before the service, which still takes the rest offline in order."""
         m = self.run_unit("h", "client")
         m.shut_down()
-        m.boot()
-        m.start("clusportd")
-        events = [json.loads(line) for line in run("watch", "--since", "0", "--timeout", "0", "--format", "json",
-                                                   "--filter", "resource.state", "--filter", "node.state").stdout.splitlines()]
+        m = boot("clusportd")
+        events = self.history("--filter", "resource.state", "--filter", "node.state")
         states = [(e["name"], e["new"]) for e in events if e["new"] in ("Down", "Offline")]
         self.assertEqual([name for name, _ in states[-2:]], ["below client", os.uname().nodename])
         self.done("wait", "--for", "state=online", "group", "h", "--timeout", "20s")
@@ -83,9 +78,7 @@ class Life(unittest.TestCase):
 
     def test_unit(self):
         """The first program starts the service, and only an administrator ends it."""
-        m = machine.Machine()
-        m.boot()
-        m.start("clusportd.socket")
+        m = boot("clusportd.socket")
         self.assertEqual(self.service("ActiveState"), "inactive")
         self.done("group", "create", "u")
         self.done("resource", "create", "app", "--group", "u", "--type", "Generic Application", "CommandLine=sleep 100003")
@@ -102,16 +95,12 @@ class Life(unittest.TestCase):
         os.kill(pid, signal.SIGSTOP)
         self.done("wait", "--for", "service", "--timeout", "30s")
         self.assertNotEqual(int(self.service("MainPID")), pid)
-        self.done("wait", "--for", "state=online", "resource", "app", "--timeout", "30s")
+        self.await_state("online", "app")
         self.assertEqual(running(), application)
 
         # Who waits for it does not start it.
-        watch = subprocess.Popen([CLUSPORT, "watch"], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
-        self.addCleanup(watch.stderr.close)
-        self.addCleanup(watch.wait)
-        self.addCleanup(watch.kill)
-        while "clusport" not in run("ports", "--format", "json").stdout:
-            pass
+        watch = self.spawn("watch", stdout=subprocess.DEVNULL)
+        self.await_port(watch)
         self.assertEqual(machine.systemctl("stop", "clusportd").returncode, 0)
         self.assertIn("does not answer", watch.stderr.readline())
         self.assertNotEqual(run("group", "list").returncode, 0)
@@ -122,9 +111,7 @@ class Life(unittest.TestCase):
 
     def test_quick_failures(self):
         """However often it fails, the service and its socket come back."""
-        m = machine.Machine()
-        m.boot()
-        m.start("clusportd")
+        m = boot("clusportd")
         for _ in range(6):
             pid = int(self.service("MainPID"))
             os.kill(pid, signal.SIGKILL)
@@ -136,32 +123,24 @@ class Life(unittest.TestCase):
 
     def test_a_hook_ends_its_event(self):
         """Also when its unit is restarted meanwhile: no event is lost, and none is cut off."""
-        with open(f"{BUILD}/packaging/clusport-hook@.service") as file:
-            machine.write_unit("clusport-hook@.service", file.read().replace("/usr/bin/clusport ", CLUSPORT + " "))
+        machine.write_unit("clusport-hook@.service", read(f"{BUILD}/packaging/clusport-hook@.service").replace("/usr/bin/clusport ", CLUSPORT + " "))
         os.makedirs("/etc/clusport/hooks", exist_ok=True)
         go, seen = "/srv/go", "/srv/seen"
         os.mkfifo(go)
-        with open("/etc/clusport/hooks/slow", "w") as file:
-            file.write(f"#!/bin/sh\n[ $CLUSPORT_KIND = group.added ] || exit 0\n"
-                       f"echo begin $CLUSPORT_NAME >>{seen}\nread line <{go}\necho end $CLUSPORT_NAME >>{seen}\n")
-        os.chmod("/etc/clusport/hooks/slow", 0o755)
-        m = machine.Machine()
-        m.boot()
-        m.start("clusportd")
+        write_script("/etc/clusport/hooks/slow", "[ $CLUSPORT_KIND = group.added ] || exit 0\n"
+                     f"echo begin $CLUSPORT_NAME >>{seen}\nread line <{go}\necho end $CLUSPORT_NAME >>{seen}")
+        m = boot("clusportd")
         m.start("clusport-hook@slow")
-        while "clusport" not in run("ports", "--format", "json").stdout:
-            pass
+        until(lambda: "clusport" in run("ports", "--format", "json").stdout)
         for name in "one", "two":
             self.done("group", "create", name)
             with open(go, "w") as file:  # opens when the hook reads
                 if name == "one":
                     machine.systemctl("restart", "--no-block", "clusport-hook@slow")
-                    while machine.systemctl("is-active", "clusport-hook@slow").stdout.strip() != "deactivating":
-                        pass
+                    until(lambda: machine.systemctl("is-active", "clusport-hook@slow").stdout.strip() == "deactivating")
                 file.write("\n")
         m.shut_down()
-        with open(seen) as file:
-            self.assertEqual(file.read().splitlines(), ["begin one", "end one", "begin two", "end two"])
+        self.assertEqual(read(seen).splitlines(), ["begin one", "end one", "begin two", "end two"])
 
     def test_life(self):
         m = self.run_unit("g", "slow")
@@ -174,20 +153,14 @@ class Life(unittest.TestCase):
         self.assert_active("slow")
         self.done("wait", "--for", "state=online", "resource", "slow", "--timeout", "10s")
 
-        revision = json.loads(self.done("status", "--format", "json"))["revision"]
-        watch = subprocess.Popen([CLUSPORT, "watch", "--since", str(revision), "--filter", "resource.state",
-                                  "--format", "json"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
-        self.addCleanup(watch.stdout.close)
-        self.addCleanup(watch.wait)
-        self.addCleanup(watch.kill)
+        watch = self.spawn("watch", "--since", str(self.revision()), "--filter", "resource.state", "--format", "json")
         m.shut_down()
         events = [json.loads(watch.stdout.readline()) for _ in range(4)]
         self.assertEqual([(e["name"], e["new"]) for e in events],
                          [("slow", "OfflinePending"), ("below slow", "OfflinePending"),
                           ("slow", "Offline"), ("below slow", "Offline")])
 
-        m.boot()
-        m.start("clusportd")
+        m = boot("clusportd")
         self.done("wait", "--for", "state=online", "resource", "slow", "--timeout", "10s")
         self.assert_active("slow")
         self.assertIn("Offline", self.done("resource", "show", "idle"), "nobody wanted it online")
@@ -195,4 +168,5 @@ class Life(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    machine.enter()
+    main()

@@ -4,13 +4,13 @@
 
 test_machine.py runs agents in it, under a real systemd."""
 
-import pathlib
 import re
-import sys
 import unittest
 
-UNIT = (pathlib.Path(sys.argv[1]) / "packaging/clusportd.service").read_text(encoding="utf-8")
-PAGE = (pathlib.Path(__file__).parent / "../../../docs/SECURITY.md").read_text(encoding="utf-8")
+from files import read
+from harness import BUILD, SOURCE, main
+
+UNIT, PAGE = read(f"{BUILD}/packaging/clusportd.service"), read(f"{SOURCE}/docs/SECURITY.md")
 SETTINGS = dict(re.findall(r"^(\w+)=(.*)$", UNIT, re.M))
 
 
@@ -27,4 +27,4 @@ class Sandbox(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1])
+    main()
