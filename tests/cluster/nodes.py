@@ -11,18 +11,17 @@ import re
 import shutil
 import subprocess
 import sys
-import time
 import unittest
 from xml.sax.saxutils import quoteattr
 
-from commands import BUILD, CLUSPORT, SOURCE
+import harness
+from harness import BUILD, CLUSPORT, LIMIT, SOURCE, need, skip, until
 
-SKIPPED = 77  # meson's exit code for it
 NODES = ["node1", "node2", "node3"]
 JOURNAL_DUMP = os.path.join(BUILD, "tests/unit/journal/journal_dump")
-LIMIT = 60
 NAME = f"test-{os.getpid()}"
 FOLDER = f"/tmp/clusport-lab-{NAME}"
+LAB = [f"{SOURCE}/tools/lab", "--name", NAME]
 
 
 def lab(*arguments, name=NAME, **options):
@@ -56,7 +55,7 @@ class Nodes(unittest.TestCase):
         lab("down", check=True)
 
     def setUp(self):
-        self.since = self.status("node1")["revision"]
+        self.since = self.revision()
         self.addCleanup(self.compare_journals)  # after all other cleanups
 
     def run(self, result=None):
@@ -86,10 +85,11 @@ class Nodes(unittest.TestCase):
     def compare_journals(self):
         """When the cluster is whole again, all nodes have the same, byte by byte."""
         self.make_whole()
-        end = time.monotonic() + LIMIT
-        journals = self.journals()
-        while len({journal[0] for journal in journals}) > 1 and time.monotonic() < end:
+
+        def at_the_same_place():
             journals = self.journals()
+            return len({journal[0] for journal in journals}) == 1 and journals
+        journals = until(at_the_same_place, lambda: f"the same place in the history: {[journal[0] for journal in self.journals()]}")
         for node, journal in zip(self.nodes, journals):
             different = [lines for lines in itertools.zip_longest(journals[0], journal) if lines[0] != lines[1]]
             self.assertEqual(different[:3], [], f"{self.nodes[0]} and {node} differ")
@@ -109,6 +109,29 @@ class Nodes(unittest.TestCase):
 
     def status(self, node):
         return json.loads(self.clusport(node, "status", "--format", "json"))
+
+    def revision(self, node="node1"):
+        return self.status(node)["revision"]
+
+    def show(self, resource, node="node1"):
+        return json.loads(self.clusport(node, "resource", "show", resource, "--format", "json"))
+
+    def attempt(self, node, *arguments):
+        """Returns the result of a command that may fail."""
+        return subprocess.run([CLUSPORT, *arguments], capture_output=True, text=True, timeout=LIMIT, env=self.environment(node))
+
+    def refused(self, node, *arguments):
+        """Returns the errors of a command that must fail."""
+        result = self.attempt(node, *arguments)
+        self.assertEqual(result.returncode, 1, f"{node}: {arguments}: {result.stdout}{result.stderr}")
+        return result.stderr
+
+    def spawn(self, nodes, *command, **options):
+        """Starts a program that uses the first of these nodes that answers, and ends it with the test."""
+        process = subprocess.Popen(command, **{"stdout": subprocess.PIPE, "text": True, "env": self.environment(*nodes), **options})
+        self.addCleanup(process.__exit__, None, None, None)
+        self.addCleanup(process.terminate)
+        return process
 
     def state(self, node, kind, name):
         """An object's state as that node sees it."""
@@ -147,9 +170,30 @@ class Nodes(unittest.TestCase):
     def inside(self, node, *command, check=True):
         return lab(node, *command, capture_output=True, check=check).stdout
 
+    def settle(self):
+        """Returns when Pacemaker has nothing left to do."""
+        self.inside("node1", "crm_resource", "--wait")
+
+    def stop_daemon(self, node, name):
+        self.inside(node, "sh", "-c", f"pid=$(pgrep -x {name}); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+
+    def set_option(self, node, name, value):
+        """Sets an option of Pacemaker for the rest of the test."""
+        self.inside(node, "crm_attribute", "--name", name, "--update", value)
+        self.addCleanup(self.inside, node, "crm_attribute", "--name", name, "--delete")
+
+    def configure(self, scope, xml):
+        self.inside("node1", "cibadmin", "--create", "--scope", scope, "--xml-text", xml)
+
+    def own_group(self, group, resource, kind, *properties):
+        """Creates a group with one resource, as a program does."""
+        self.clusport("node1", "group", "create", group)
+        self.addCleanup(self.clusport, "node1", "group", "delete", group, "--recursive")
+        self.clusport("node1", "resource", "create", resource, "--group", group, "--type", kind, *properties)
+
     def create(self, xml, kind):
         """As an administrator does it."""
-        self.inside("node1", "cibadmin", "--create", "--scope", "resources", "--xml-text", xml)
+        self.configure("resources", xml)
         self.addCleanup(self.inside, "node1", "crm_resource", "--resource", re.search('id="([^"]*)"', xml)[1], "--delete",
                         "--resource-type", kind, "--force", check=False)
 
@@ -175,7 +219,7 @@ class Nodes(unittest.TestCase):
         """Waits until all nodes, or these, show the group elsewhere, and online."""
         for observer in observers or self.nodes:
             while self.owner(observer, name) == node:
-                since = self.status(observer)["revision"]
+                since = self.revision(observer)
                 if self.owner(observer, name) == node:
                     self.clusport(observer, "watch", "--since", str(since), "--object", "group/" + name, "--filter",
                                   "group.owner-node", "--count", "1", "--timeout", f"{LIMIT}s")
@@ -193,8 +237,7 @@ class Adapter:
     """Another adapter on a node, which only the test talks to."""
 
     def __init__(self, test, node):
-        self.process = subprocess.Popen([os.path.join(SOURCE, "tools/lab"), "--name", NAME, node, "clusport-pacemaker"],
-                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen([*LAB, node, "clusport-pacemaker"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         test.addCleanup(self.process.communicate)  # it ends with its input
 
     def tell(self, **command):
@@ -213,9 +256,6 @@ class Adapter:
 
 def main():
     if os.getuid() != 0:
-        print("the nodes need root for their namespaces")
-        sys.exit(SKIPPED)
-    if not shutil.which("pacemakerd"):
-        print("Pacemaker is not installed: tools/setup")
-        sys.exit(SKIPPED)
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+        skip("the nodes need root for their namespaces")
+    need("pacemakerd")
+    harness.main()

@@ -7,18 +7,18 @@ import itertools
 import json
 import os
 import random
-import re
 import shlex
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 import threading
 import time
 
-from nodes import BUILD, CLUSPORT, FOLDER, LIMIT, NODES, SOURCE, Adapter, Nodes, lab, main
-from commands import Service
+from files import code_blocks, compile_example, read, write, write_script
+from harness import BUILD, CLUSPORT, LIMIT, SOURCE, until
+from nodes import FOLDER, NODES, Adapter, Nodes, lab, main
+from service import Service
 
 
 class Site(Nodes):
@@ -59,19 +59,9 @@ class Site(Nodes):
 
     def readme_program(self, node):
         """The loop that the README begins with, as it stands there. It waits when this returns."""
-        program = os.path.join(FOLDER, "readme")
-        if not os.path.exists(program):
-            with open(os.path.join(SOURCE, "README.md"), encoding="utf-8") as readme:
-                source = re.search(r"```c\n(.*?)```", readme.read(), re.S)[1]
-            library = os.path.join(BUILD, "src/lib")
-            subprocess.run(["cc", "-x", "c", "-", "-o", program, f"-I{SOURCE}/include/clusapi", "-L" + library,
-                            "-Wl,-rpath," + library, "-lclusapi"], input=source, text=True, check=True)
-        process = subprocess.Popen(["stdbuf", "-oL", program], stdout=subprocess.PIPE, text=True,
-                                   env=self.environment(node))
-        self.addCleanup(process.communicate)
-        self.addCleanup(process.kill)
-        while "resource.state" not in self.clusport(node, "ports"):
-            pass
+        program = compile_example(code_blocks("README.md", "c")[0], f"{FOLDER}/readme-{node}-{self._testMethodName}")
+        process = self.spawn([node], "stdbuf", "-oL", program)
+        until(lambda: "resource.state" in self.clusport(node, "ports"))
         return process
 
     def lose_owner(self, how):
@@ -79,7 +69,7 @@ class Site(Nodes):
         self.site()
         lost = self.owner("node1", "site")
         survivors = self.others(lost)
-        before = self.status(survivors[0])["revision"]
+        before = self.revision(survivors[0])
         programs = [self.readme_program(node) for node in survivors]
         lab(how, lost, check=True)
         for program in programs:
@@ -124,7 +114,7 @@ class Cluster(Site):
                     f'<op id="{name}-start" name="start" interval="0" timeout="33s"/></operations></primitive>', "primitive")
         self.wait(NODES, "state=online", "group", name)
         self.assertEqual(self.states("node1", "resource/" + name)[-1], "Online")
-        shown = json.loads(self.clusport("node1", "resource", "show", name, "--format", "json"))
+        shown = self.show(name)
         self.assertEqual([shown["common"][p] for p in ("PendingTimeout", "RestartThreshold", "RestartPeriod")],
                          [33000, 4, 4294967295])
         self.assertNotIn(name, self.clusport("node1", "export"))
@@ -148,8 +138,7 @@ class Cluster(Site):
 
     def test_maintenance(self):
         name = self.dummy("maintained")
-        self.inside("node1", "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-        self.addCleanup(self.inside, "node1", "crm_attribute", "--name", "maintenance-mode", "--delete")
+        self.set_option("node1", "maintenance-mode", "true")
         for node in NODES:
             self.clusport(node, "watch", "--since", str(self.since), "--object", "node", "--count", "1", "--timeout",
                           f"{LIMIT}s")
@@ -172,9 +161,9 @@ class Cluster(Site):
         self.assertLess(promotion["revision"], next(e["revision"] for e in self.events("node1", "group/replicas", "group.state")
                                                     if e["new"] == "Online"))
         # Pacemaker erases its history and looks again; nothing has stopped.
-        since = self.status("node2")["revision"]
+        since = self.revision("node2")
         self.inside("node1", "crm_resource", "--refresh", "--resource", "replicas")
-        self.inside("node1", "crm_resource", "--wait")
+        self.settle()
         seen = self.clusport("node2", "watch", "--since", str(since), "--filter", "resource.state", "--timeout", "0",
                              codes=(124,))
         self.assertFalse([line for line in seen.splitlines() if "replica" in line and "Offline" in line], seen)
@@ -185,10 +174,7 @@ class Cluster(Site):
         self.assertEqual(self.inside("node1", "cibadmin", "--query").count('name="target-role"'), 0)
 
     def test_agent_that_hangs(self):
-        script = os.path.join(FOLDER, "hangs")
-        with open(script, "w", encoding="ascii") as text:
-            text.write('#!/bin/sh\n[ "$1" != Online ] || exec sleep 600\n')
-        os.chmod(script, 0o755)
+        script = write_script(f"{FOLDER}/hangs", "[ $1 != Online ] || exec sleep 600")
         self.create('<primitive id="hanging" class="ocf" provider="clusport" type="generic-script">'
                     f'<instance_attributes id="hanging-parameters"><nvpair id="hanging-script" name="script" value="{script}"/>'
                     '</instance_attributes><operations><op id="hanging-start" name="start" interval="0" timeout="2s"/>'
@@ -198,17 +184,9 @@ class Cluster(Site):
 
     def test_online_after_a_failed_start(self):
         """Whoever takes it offline, corrects the cause and brings it online again has it online."""
-        cause = os.path.join(FOLDER, "cause")
-        script = os.path.join(FOLDER, "caused")
-        with open(script, "w", encoding="ascii") as text:
-            text.write(f'#!/bin/sh\n[ "$1" != Online ] || [ ! -f {cause} ]\n')
-        os.chmod(script, 0o755)
-        with open(cause, "w", encoding="ascii"):
-            pass
-        self.clusport("node1", "group", "create", "caused")
-        self.addCleanup(self.clusport, "node1", "group", "delete", "caused", "--recursive")
-        self.clusport("node1", "resource", "create", "caused", "--group", "caused", "--type", "Generic Script",
-                      "ScriptFilepath=" + script)
+        cause = write(f"{FOLDER}/cause")
+        script = write_script(f"{FOLDER}/caused", f"[ $1 != Online ] || [ ! -f {cause} ]")
+        self.own_group("caused", "caused", "Generic Script", "ScriptFilepath=" + script)
         self.clusport("node1", "resource", "online", "caused", "--wait", "--timeout", f"{LIMIT}s", codes=(3,))
         self.clusport("node1", "resource", "offline", "caused", "--wait", "--timeout", f"{LIMIT}s")
         os.remove(cause)
@@ -216,7 +194,7 @@ class Cluster(Site):
         count = "fail-count-caused-2#start_0"
         self.assertIn(count, self.inside("node1", "cibadmin", "--query", "--scope", "status"))
         self.inside("node1", "attrd_updater", "--name", count, "--update-delay", "--delay", "2")
-        self.since = self.status("node1")["revision"]
+        self.since = self.revision()
         self.clusport("node1", "resource", "online", "caused", "--wait", "--timeout", f"{LIMIT}s")
         self.assertNotIn("Failed", self.states("node1", "resource/caused"))
 
@@ -271,10 +249,9 @@ class Cluster(Site):
         laptop = Service()
         self.addCleanup(laptop.remove)
         laptop.start()
-        self.addCleanup(laptop.end, signal.SIGKILL)
 
         def ask(*arguments):
-            return subprocess.run([CLUSPORT, *arguments], check=True, capture_output=True, text=True).stdout
+            return laptop.run(*arguments, check=True).stdout
         ask("group", "create", "site")
         ask("resource", "create", "disk", "--group", "site", "--type", "Physical Disk", "Device=" + self.disk,
             "Directory=/run/site", "Options=loop")
@@ -338,9 +315,8 @@ class LongCluster(Site):
             self.inside("node2", "crm_resource", "--resource", name, "--meta", *value)
 
         def expect(first, second):
-            for node in NODES:
-                self.clusport(node, "wait", "--for", "state=" + first, "resource", "first", "--timeout", f"{LIMIT}s")
-                self.clusport(node, "wait", "--for", "state=" + second, "resource", "second", "--timeout", f"{LIMIT}s")
+            self.wait(NODES, "state=" + first, "resource", "first")
+            self.wait(NODES, "state=" + second, "resource", "second")
         expect("online", "online")
         self.clusport("node1", "resource", "offline", "second", "--wait")
         self.clusport("node1", "resource", "online", "second", "--wait")
@@ -356,15 +332,15 @@ class LongCluster(Site):
         name = self.dummy("restless")
         home = self.owner("node1", name)
         target = self.others(home)[0]
-        self.inside("node1", "cibadmin", "--create", "--scope", "constraints", "--xml-text",
-                    f'<rsc_location id="likes" rsc="{name}" node="{home}" score="10"/>')
+        self.configure("constraints",
+                       f'<rsc_location id="likes" rsc="{name}" node="{home}" score="10"/>')
         self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text", '<rsc_location id="likes"/>')
         self.clusport("node1", "group", "move", name, "--node", target, "--wait", codes=(1,))
         self.assertNotIn("OfflinePending", self.states("node1", "resource/" + name))
         self.inside("node1", "crm_resource", "--resource", name, "--meta", "--set-parameter", "resource-stickiness",
                     "--parameter-value", "11")
         self.clusport("node1", "group", "move", name, "--node", target, "--wait")
-        self.inside("node1", "crm_resource", "--wait")
+        self.settle()
         self.assertIn(target, self.inside("node1", "crm_resource", "--locate", "--resource", name))
         self.inside("node1", "cibadmin", "--delete", "--xml-text", '<rsc_location id="likes"/>')
         self.clusport("node1", "group", "move", name, "--wait")
@@ -392,19 +368,15 @@ class LongCluster(Site):
         folder = tempfile.mkdtemp(prefix="clusport-alerts-")
         self.addCleanup(shutil.rmtree, folder)
         os.chmod(folder, 0o755)  # Pacemaker runs the agent as hacluster
-        agent = os.path.join(folder, "agent")
-        logs = {who: os.path.join(folder, who) for who in ("pacemaker", "clusport")}
-        with open(agent, "w", encoding="ascii") as text:
-            text.write('#!/bin/sh\n[ "$CRM_alert_rsc" = half ] || exit 0\ncase $CRM_alert_task,$CRM_alert_rc in\n'
-                       'monitor,0 | monitor,8) exit ;;\nesac\n[ "$CRM_alert_desc" = Cancelled ] ||\n'
-                       '    echo "$CRM_alert_rsc $CRM_alert_task $CRM_alert_node $CRM_alert_rc" >>"$CRM_alert_recipient"\n')
-        os.chmod(agent, 0o755)
+        agent = write_script(f"{folder}/agent", '[ "$CRM_alert_rsc" = half ] || exit 0\ncase $CRM_alert_task,$CRM_alert_rc in\n'
+                             'monitor,0 | monitor,8) exit ;;\nesac\n[ "$CRM_alert_desc" = Cancelled ] ||\n'
+                             '    echo "$CRM_alert_rsc $CRM_alert_task $CRM_alert_node $CRM_alert_rc" >>"$CRM_alert_recipient"')
+        logs = {who: write(f"{folder}/{who}") for who in ("pacemaker", "clusport")}
         for log in logs.values():
-            with open(log, "w", encoding="ascii"):
-                os.chmod(log, 0o666)
+            os.chmod(log, 0o666)
         self.inside("node1", "cibadmin", "--upgrade", "--force")
-        self.inside("node1", "cibadmin", "--create", "--scope", "configuration", "--xml-text",
-                    f'<alerts><alert id="compare" path="{agent}"><recipient id="compare-log" value="{logs["pacemaker"]}"/></alert></alerts>')
+        self.configure("configuration",
+                       f'<alerts><alert id="compare" path="{agent}"><recipient id="compare-log" value="{logs["pacemaker"]}"/></alert></alerts>')
         self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text", "<alerts/>")
         with subprocess.Popen([CLUSPORT, "watch", "--since", str(self.since), "--exec", agent],
                               env={**self.environment("node1"), "CRM_alert_recipient": logs["clusport"]}) as watcher:
@@ -412,53 +384,38 @@ class LongCluster(Site):
             self.create('<clone id="pair"><meta_attributes id="pair-meta"><nvpair id="pair-promotable" name="promotable" value="true"/>'
                         '</meta_attributes><primitive id="half" class="ocf" provider="pacemaker" type="Stateful"/></clone>', "clone")
             self.first("node1", "resource", '"Promoted"')
-            self.inside("node1", "crm_resource", "--wait")
+            self.settle()
             promoted = next(r["owner"] for r in self.status("node1")["resources"] if r["detail"].startswith("promoted"))
             self.inside("node1", "crm_resource", "--ban", "--resource", "pair", "--node", promoted, "--promoted")
             self.addCleanup(self.inside, "node1", "crm_resource", "--clear", "--resource", "pair", check=False)
-            self.inside("node1", "crm_resource", "--wait")
+            self.settle()
             self.inside("node1", "crm_resource", "--resource", "pair", "--meta", "--set-parameter", "target-role",
                         "--parameter-value", "Stopped")
-            self.inside("node1", "crm_resource", "--wait")
+            self.settle()
             told = {}
             while not told or min(map(len, told.values())) < 10:  # 3 starts, 2 promotions and demotions, 3 stops
-                told = {who: self.lines(log) for who, log in logs.items()}
+                told = {who: read(log).splitlines() for who, log in logs.items()}
                 self.assertIsNone(watcher.poll())
             watcher.terminate()
         self.assertEqual(sorted(told["clusport"]), sorted(told["pacemaker"]))
 
-    @staticmethod
-    def lines(path):
-        with open(path, encoding="ascii") as text:
-            return text.read().splitlines()
-
     def test_start_that_fails_on_one_node(self):
         """Pacemaker tries the next one, and who waits gets the outcome."""
-        script = os.path.join(FOLDER, "picky")
-        with open(script, "w", encoding="ascii") as text:
-            text.write(f'#!/bin/sh\n[ "$1" != Online ] || [ -f {script}.tried ] || {{ touch {script}.tried; exit 1; }}\n')
-        os.chmod(script, 0o755)
-        self.clusport("node1", "group", "create", "picky")
-        self.addCleanup(self.clusport, "node1", "group", "delete", "picky", "--recursive")
-        self.clusport("node1", "resource", "create", "picky", "--group", "picky", "--type", "Generic Script",
-                      "ScriptFilepath=" + script)
+        script = write_script(f"{FOLDER}/picky", "[ $1 != Online ] || [ -f $0.tried ] || { touch $0.tried; exit 1; }")
+        self.own_group("picky", "picky", "Generic Script", "ScriptFilepath=" + script)
         self.clusport("node1", "resource", "online", "picky", "--wait", "--timeout", f"{LIMIT}s")
         self.assertIn("Failed", self.states("node1", "resource/picky"))
 
     def test_online_while_pacemaker_is_stopped_on_a_node(self):
         """A clone and a resource have failed on all nodes, and then Pacemaker is stopped on one of the nodes."""
-        script = os.path.join(FOLDER, "refuses")
-        with open(script, "w", encoding="ascii") as text:
-            text.write('#!/bin/sh\n[ "$1" != Online ]\n')
-        os.chmod(script, 0o755)
+        script = write_script(f"{FOLDER}/refuses", "[ $1 != Online ]")
         primitive = ('<primitive id="{0}" class="ocf" provider="clusport" type="generic-script"><instance_attributes id="{0}-p">'
                      '<nvpair id="{0}-script" name="script" value="{1}"/></instance_attributes></primitive>')
         self.create(primitive.format("single", script), "primitive")
         self.create(f'<clone id="several">{primitive.format("each", script)}</clone>', "clone")
-        self.inside("node1", "crm_resource", "--wait")
+        self.settle()
         self.wait(NODES, "state=failed", "group", "several")
-        with open(script, "w", encoding="ascii") as text:
-            text.write("#!/bin/sh\n")
+        write_script(script, "")
         # The node is down some seconds before pacemakerd has ended, and `lab start` would not start a second one.
         self.inside("node3", "sh", "-c", "pkill -TERM -x pacemakerd && { pidwait -x pacemakerd || true; }")
         self.wait(["node1"], "state=down", "node", "node3")
@@ -467,16 +424,13 @@ class LongCluster(Site):
 
     def test_restarts(self):
         """A failed resource restarts as often as it may. Then its group moves to another node, or stays without it."""
-        self.clusport("node1", "group", "create", "patient")
-        self.addCleanup(self.clusport, "node1", "group", "delete", "patient", "--recursive")
-        self.clusport("node1", "resource", "create", "app", "--group", "patient", "--type", "Generic Application",
-                      "CommandLine=sleep 100003")
+        self.own_group("patient", "app", "Generic Application", "CommandLine=sleep 100003")
         self.clusport("node1", "resource", "create", "beside", "--group", "patient", "--type", "ocf:pacemaker:Dummy")
         self.clusport("node1", "resource", "set", "app", "--common", "IsAlivePollInterval=1000")
         self.clusport("node1", "group", "online", "patient", "--wait")
 
         def kill():
-            since = str(self.status("node1")["revision"])
+            since = str(self.revision())
             self.inside(self.owner("node1", "patient"), "pkill", "-KILL", "-fx", "sleep 100003")
             self.clusport("node1", "watch", "--since", since, "--object", "resource/app", "--filter", "resource.state",
                           "--count", "1", "--timeout", f"{LIMIT}s")
@@ -509,22 +463,18 @@ class LongCluster(Site):
 
     def test_failover_threshold(self):
         """One failover because of failures, and no other; but the loss of its node moves the group."""
-        self.clusport("node1", "group", "create", "limited")
-        self.addCleanup(self.clusport, "node1", "group", "delete", "limited", "--recursive")
-        self.clusport("node1", "resource", "create", "fragile", "--group", "limited", "--type", "ocf:pacemaker:Dummy")
+        self.own_group("limited", "fragile", "ocf:pacemaker:Dummy")
         self.clusport("node1", "resource", "set", "fragile", "--common", "RestartThreshold=0")
         self.clusport("node1", "group", "online", "limited", "--wait")
         # The API's functions for properties of groups, as a program uses them.
         subprocess.run([sys.executable, "-c", "import clusport\n"
                         "clusport.Cluster().groups['limited'].set_common({'FailoverThreshold': 1})"], check=True,
-                       env={**self.environment("node1"), "PYTHONPATH": os.path.join(SOURCE, "python"),
-                            "LD_LIBRARY_PATH": os.path.join(BUILD, "src/lib")})
+                       env={**self.environment("node1"), "LD_LIBRARY_PATH": os.path.join(BUILD, "src/lib")})
         first = self.owner("node1", "limited")
         self.clusport("node1", "resource", "fail", "fragile")
         self.leaves("limited", first)
         second = self.owner("node1", "limited")
-        while "clusapi-hold-fragile" not in self.inside("node1", "cibadmin", "--query", "--scope", "resources"):
-            pass
+        until(lambda: "clusapi-hold-fragile" in self.inside("node1", "cibadmin", "--query", "--scope", "resources"))
         self.clusport("node1", "resource", "fail", "fragile")
         self.wait(NODES, "state=failed", "group", "limited")
         self.assertEqual(self.owner("node1", "limited"), second)
@@ -586,8 +536,7 @@ class LongCluster(Site):
             self.wait([node], "state=online", "group", name)
 
     def test_fencing_is_off(self):
-        self.inside("node1", "crm_attribute", "--name", "stonith-enabled", "--update", "false")
-        self.addCleanup(self.inside, "node1", "crm_attribute", "--name", "stonith-enabled", "--delete")
+        self.set_option("node1", "stonith-enabled", "false")
         for node in NODES:
             self.first(node, "cluster", "stonith-enabled")
             self.assertIn("fencing is off", self.clusport(node, "status"))
@@ -599,8 +548,8 @@ class LongCluster(Site):
 
         def date(seconds):
             return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
-        self.inside("node1", "cibadmin", "--create", "--scope", "crm_config", "--xml-text",
-                    '<cluster_property_set id="window" score="100"><rule id="window-rule" boolean-op="and" score="0">'
+        self.configure("crm_config",
+                       '<cluster_property_set id="window" score="100"><rule id="window-rule" boolean-op="and" score="0">'
                     f'<date_expression id="window-date" operation="in_range" start="{date(begins)}" end="{date(begins + 1)}"/>'
                     '</rule><nvpair id="window-mode" name="maintenance-mode" value="true"/></cluster_property_set>')
         self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--scope", "crm_config", "--xml-text",
@@ -626,10 +575,7 @@ class LongCluster(Site):
             self.assertIn("Up?", self.clusport("node3", "status"))
             self.clusport("node3", "wait", "--for", "state=up", "node", "node1", "--timeout", "1s", codes=(124,))
             self.assertIn("Unknown", self.clusport("node3", "node", "show", "node1"))
-            refused = subprocess.run([CLUSPORT, "group", "create", "alone"], env=self.environment("node3"), text=True,
-                                     capture_output=True)
-            self.assertEqual(refused.returncode, 1)
-            self.assertIn("waits for node1 and node2", refused.stderr)
+            self.assertIn("waits for node1 and node2", self.refused("node3", "group", "create", "alone"))
             lab("heal", check=True)
             self.assertEqual(json.loads(watcher.stdout.readline())["kind"], "port.quorum-regained")
             self.assertIs(self.status("node3")["stale"], False)
@@ -655,10 +601,7 @@ class LongCluster(Site):
         chance = random.Random(seed)
         names = [self.dummy(f"steady-{i}") for i in range(3)]
         for node in NODES:
-            watcher = subprocess.Popen([CLUSPORT, "watch", "--format", "json"], stdout=subprocess.DEVNULL,
-                                       env=self.environment(node))
-            self.addCleanup(watcher.wait)
-            self.addCleanup(watcher.terminate)
+            self.spawn([node], CLUSPORT, "watch", "--format", "json", stdout=subprocess.DEVNULL)
 
         def attempt(node, *arguments):
             """It may be refused: the node may have just been lost."""

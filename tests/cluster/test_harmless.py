@@ -14,7 +14,8 @@ import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from nodes import LIMIT, NAME, SOURCE, lab, main, primitive
+from harness import LIMIT, SOURCE, until
+from nodes import NAME, lab, main, primitive
 
 AFTERWARDS_S = 60 if "CLUSPORT_LONG_RUN" in os.environ else 0
 NODES = "node1", "node2"
@@ -45,11 +46,7 @@ class Side:
         return self.lab(self.away, *command, **options)
 
     def until(self, condition, what):
-        end = time.monotonic() + 2 * LIMIT
-        while not (result := condition()):
-            assert time.monotonic() < end, f"{self.title}: waited in vain for {what}"
-            time.sleep(0.2)
-        return result
+        return until(condition, f"{what} ({self.title})", 2 * LIMIT)
 
     def settle(self):
         self.ask("crm_resource", "--wait", "--timeout", f"{LIMIT}s")

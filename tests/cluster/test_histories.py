@@ -8,10 +8,10 @@ import os
 import shutil
 import subprocess
 
-from nodes import CLUSPORT, FOLDER, NODES, Nodes, lab, main
+from harness import CLUSPORT
+from nodes import FOLDER, NODES, Nodes, lab, main
 
 HISTORY = os.environ.get("CLUSPORT_HISTORY")
-ANYWHERE = {**os.environ, "CLUSPORT_SOCKET": ":".join(f"{FOLDER}/{node}/clusport.sock" for node in NODES)}
 
 
 class Histories(Nodes):
@@ -25,23 +25,19 @@ class Histories(Nodes):
                     shutil.copy(journal, f"{HISTORY}/{node}{os.path.basename(journal)[len('clusport'):]}")
         super().tearDownClass()
 
-    def watch(self, environment):
-        watcher = subprocess.Popen([CLUSPORT, "watch", "--filter", "registry.value", "--format", "json"], env=environment,
-                                   stdout=subprocess.PIPE, text=True)
-        self.addCleanup(watcher.communicate)
-        self.addCleanup(watcher.terminate)
-        return watcher
+    def watch(self, *nodes):
+        return self.spawn(nodes, CLUSPORT, "watch", "--filter", "registry.value", "--format", "json")
 
     def write(self, name, first, last):
         """No value twice: so a request that is carried out twice shows."""
         script = 'for i in $(seq "$3" "$4"); do "$1" registry set Test "$2" "$i"; done'
-        return subprocess.Popen(["sh", "-c", script, "sh", CLUSPORT, name, str(first), str(last)], env=ANYWHERE,
+        return subprocess.Popen(["sh", "-c", script, "sh", CLUSPORT, name, str(first), str(last)], env=self.environment(*NODES),
                                 stdout=subprocess.DEVNULL)
 
     def test_writers_and_watchers(self):
-        watcher = self.watch(ANYWHERE)
+        watcher = self.watch(*NODES)
         for node in NODES:
-            self.watch(self.environment(node))
+            self.watch(node)
         for node in NODES:  # one of them leads
             writers = [self.write(f"{node}-{i}", 1, 20) for i in range(2)]
             self.inside(node, "pkill", "-KILL", "-x", "clusportd")

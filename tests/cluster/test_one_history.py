@@ -9,11 +9,12 @@ import os
 import re
 import subprocess
 import threading
-import time
 from ctypes import byref, c_void_p
 from unittest import mock
 
-from nodes import BUILD, CLUSPORT, FOLDER, LIMIT, NODES, SOURCE, NAME, Nodes, lab, main
+from files import read, write
+from harness import BUILD, CLUSPORT, LIMIT, until
+from nodes import FOLDER, LAB, NODES, Nodes, lab, main
 
 # The checker of promises knows one cluster with one history. These tests have two clusters, and a history that the administrator
 # gives up.
@@ -25,11 +26,8 @@ class Watcher:
     """A program that watches registry values from the test's begin on, at the first of these nodes that answers."""
 
     def __init__(self, test, *nodes):
-        self.process = subprocess.Popen([CLUSPORT, "watch", "--since", str(test.since), "--filter", "registry.value",
-                                         "--timeout", f"{LIMIT}s", "--format", "json"], stdout=subprocess.PIPE, text=True,
-                                        env=test.environment(*nodes))
-        test.addCleanup(self.process.communicate)
-        test.addCleanup(self.process.kill)
+        self.process = test.spawn(nodes, CLUSPORT, "watch", "--since", str(test.since), "--filter", "registry.value",
+                                  "--timeout", f"{LIMIT}s", "--format", "json")
         self.events = []
 
     def read(self):
@@ -98,10 +96,7 @@ class History(Nodes):
         return self.status(node)["journals"]
 
     def until(self, condition):
-        """Asks again and again."""
-        end = time.monotonic() + LIMIT
-        while not condition():
-            self.assertLess(time.monotonic(), end, self.journal_status("node1"))
+        until(condition, lambda: f"a change of {self.journal_status('node1')}")
 
     def wait_until_away(self, node, reason):
         """Waits until the node has no leader, and says why."""
@@ -201,29 +196,22 @@ class OneHistory(History):
 
     def test_once_per_cluster(self):
         """A program runs for each event on one node, and on another one when that node dies."""
-        log = os.path.join(FOLDER, "once")
+        log = write(f"{FOLDER}/once")
         command = f'echo "$CLUSPORT_NEW $(hostname)" >>{log}'
 
         def lines():
-            with open(log, "a+", encoding="utf-8") as file:
-                file.seek(0)
-                return [line.split() for line in file]
+            return [line.split() for line in read(log).splitlines()]
         for node in NODES:
-            hook = subprocess.Popen([os.path.join(SOURCE, "tools/lab"), "--name", NAME, node, "clusport", "watch",
-                                     "--once-per-cluster", "log", "--since", str(self.since), "--filter", "registry.value",
-                                     "--exec", command], stdin=subprocess.DEVNULL)
-            self.addCleanup(hook.wait)
-            self.addCleanup(hook.terminate)
+            self.spawn([node], *LAB, node, "clusport", "watch", "--once-per-cluster", "log", "--since", str(self.since),
+                       "--filter", "registry.value", "--exec", command, stdin=subprocess.DEVNULL, stdout=None)
         for number in range(1, 6):
             self.put("node1", number)
-        while len(lines()) < 5:
-            pass
+        until(lambda: len(lines()) >= 5)
         first, = {node for _, node in lines()}
         lab("kill", first, check=True)
         for number in range(6, 11):
             self.put(self.others(first)[0], number)
-        while lines()[-1][0] != "10":
-            pass
+        until(lambda: lines()[-1][0] == "10")
         self.assertEqual(list(dict.fromkeys(number for number, _ in lines())), [str(n) for n in range(1, 11)])
         self.assertLessEqual(len(lines()), 11)  # the one that it was at may come again
         self.assertEqual(len({node for _, node in lines()}), 2)
@@ -237,10 +225,7 @@ class OneHistory(History):
         lab("kill", "node2", "node3", check=True)
         self.wait_until_away("node1", "waits for node2 and node3")
         self.assertRegex(self.clusport("node1", "status"), r"away: this node waits for(?s:.*)\nnode2 +absent")
-        refused = subprocess.run([CLUSPORT, "registry", "set", self.key, "number", "2"], env=self.environment("node1"),
-                                 capture_output=True, text=True, check=False, timeout=LIMIT)
-        self.assertEqual(refused.returncode, 1)
-        self.assertIn("waits for node2 and node3", refused.stderr)
+        self.assertIn("waits for node2 and node3", self.refused("node1", "registry", "set", self.key, "number", "2"))
         self.assertEqual(self.get("node1"), "1")
 
         self.assertIn("continues alone", self.clusport("node1", "recover", codes=(1,)))
@@ -253,7 +238,7 @@ class OneHistory(History):
 
         lab("fencing", "works", check=True)
         for node in "node2", "node3":
-            with subprocess.Popen([os.path.join(SOURCE, "tools/lab"), "--name", NAME, "start", node]) as start:
+            with subprocess.Popen([*LAB, "start", node]) as start:
                 self.clusport(node, "wait", "--for", "service", "--timeout", f"{LIMIT}s")
                 self.wait_until_away(node, "another history")
                 self.clusport(node, "recover", "--join", "--yes")
@@ -290,7 +275,7 @@ class TwoNodes(History):
         for daemons in ["pacemakerd"], ["pacemakerd", "corosync"]:
             self.wait_for_votes()
             for daemon in daemons:
-                self.inside("node2", "sh", "-c", f"pid=$(pgrep -x {daemon}); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+                self.stop_daemon("node2", daemon)
             lab("kill", "node2", check=True)
             if "corosync" not in daemons:
                 self.wait_until_away("node1", "waits for node2")
@@ -316,22 +301,14 @@ class Eviction(Nodes):
 
     nodes = [*NODES, "node4"]
 
-    def ask(self, node, victim):
-        result = subprocess.run([CLUSPORT, "node", "evict", victim], env=self.environment(node), capture_output=True,
-                                text=True, timeout=LIMIT)
-        return result.returncode, result.stderr
-
     def refuse(self, node, victim, reason):
-        code, text = self.ask(node, victim)
-        self.assertEqual(code, 1)
-        self.assertIn(reason, text)
+        self.assertIn(reason, self.refused(node, "node", "evict", victim))
 
-    def evict(self, node, victim, warning=None):
+    def evict(self, node, victim, warning=""):
         """Each remaining node reports the eviction once, and the evicted node's journal loses its vote."""
-        code, text = self.ask(node, victim)
-        self.assertEqual(code, 0, text)
-        self.assertIn(warning or "", text)
-        self.assertEqual(text != "", warning is not None, text)
+        result = self.attempt(node, "node", "evict", victim)
+        self.assertEqual((result.returncode, bool(result.stderr)), (0, bool(warning)), result.stderr)
+        self.assertIn(warning, result.stderr)
         self.nodes = self.others(victim)
         for other in self.nodes:
             self.first(other, "node/" + victim, "node.deleted")

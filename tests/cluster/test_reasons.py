@@ -3,9 +3,9 @@
 """Notes say why a resource does not run, and the advice of refusals works in a shell: test_reasons.py BUILD [TEST...]."""
 
 import re
-import subprocess
 
-from nodes import CLUSPORT, LIMIT, Nodes, main
+from harness import LIMIT
+from nodes import Nodes, main
 
 WAIT = ("--wait", "--timeout", f"{LIMIT}s")
 
@@ -23,9 +23,6 @@ def primitive(name, on_fail="restart", more=""):
 
 class Reasons(Nodes):
     """Each test has resources of its own."""
-
-    def settle(self):
-        self.inside("node1", "crm_resource", "--wait")
 
     def add(self, xml, kind, *online):
         self.create(xml, kind)
@@ -49,17 +46,16 @@ class Reasons(Nodes):
 
     def follow_advice(self, *request):
         """The request is refused. This runs the command that the refusal names."""
-        result = subprocess.run([CLUSPORT, *request], capture_output=True, text=True, timeout=LIMIT,
-                                env=self.environment("node1"))
-        advice = re.search(r"[;,.] '((?:clusport|crm_\w+) (?:\\.|[^'])*)'", result.stderr)
-        self.assertTrue(result.returncode == 1 and advice, result.stderr)
+        errors = self.refused("node1", *request)
+        advice = re.search(r"[;,.] '((?:clusport|crm_\w+) (?:\\.|[^'])*)'", errors)
+        self.assertTrue(advice, errors)
         self.inside("node1", "sh", "-c", advice[1])
 
     def test_a_note_names_the_constraint(self):
         self.add(primitive("db", more=meta("db", target_role="Stopped")), "primitive")
         self.add(primitive("app"), "primitive", "app")
-        self.inside("node1", "cibadmin", "--create", "--scope", "constraints", "--xml-text",
-                    '<rsc_order id="in-turn"><resource_set id="both"><resource_ref id="db"/><resource_ref id="app"/>'
+        self.configure("constraints",
+                       '<rsc_order id="in-turn"><resource_set id="both"><resource_ref id="db"/><resource_ref id="app"/>'
                     "</resource_set></rsc_order>")
         self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text", '<rsc_order id="in-turn"/>')
         self.await_note("app", "waits until 'db' is online")
@@ -71,7 +67,7 @@ class Reasons(Nodes):
             name = "one-" + on_fail
             self.add(primitive(name, on_fail), "primitive", name)
             for request in "online", "restart":
-                self.since = self.status("node1")["revision"]
+                self.since = self.revision()
                 self.fail_monitor(name, self.owner("node1", name))
                 self.await_failure(name)
                 self.clusport("node1", "resource", request, name, *WAIT)
@@ -84,7 +80,7 @@ class Reasons(Nodes):
             self.add(f'<clone id="{name}-clone">{primitive(name, on_fail)}</clone>', "clone", *instances)
             requests = [("resource", "online", instances[1]), ("group", "online", name + "-clone")]
             for request in requests + [("resource", "online", instances[0])] * (on_fail == "stop"):
-                self.since = self.status("node1")["revision"]
+                self.since = self.revision()
                 self.fail_monitor(name, "node2")
                 self.await_failure(instances[1])
                 if on_fail == "stop":

@@ -7,10 +7,11 @@ node, and learns those of the others from the cluster."""
 
 import os
 import subprocess
-import sys
-import time
+import unittest
 
-from remote_program import BUILD, SOURCE, address_of, assert_no_gap, clusport, events_until, realm
+from files import read
+from harness import BUILD, LIMIT, SOURCE, main, need, until
+from remote_program import address_of, assert_no_gap, clusport, events_until, realm
 
 NAME = f"remote-{os.urandom(4).hex()}"
 FOLDER = f"/tmp/clusport-lab-{NAME}"
@@ -23,8 +24,7 @@ def lab(*arguments):
 
 
 def join_the_network():
-    with open(f"{FOLDER}/pid") as file:
-        switch = file.read().strip()
+    switch = read(f"{FOLDER}/pid").strip()
     subprocess.run(f"ip link add eth0 type veth peer name fourth netns {switch} && ip address add 10.0.0.50/24 dev eth0 &&"
                    f"ip link set eth0 up && nsenter --target {switch} --net ip link set fourth master lan up", shell=True, check=True)
 
@@ -34,7 +34,7 @@ def start_remote(kerberos, node):
     with open(f"{FOLDER}/{node}/log/clusport-remote", "w") as log:
         subprocess.Popen([*LAB, node, f"{BUILD}/src/remote/clusport-remote", "--keytab", kerberos.keytab,
                           "--socket", f"{FOLDER}/{node}/clusport.sock"], stdout=log, stderr=log)
-    realm.wait_until(lambda: realm.is_listening((NODES[node], realm.PORT)), f"clusport-remote on {node}")
+    until(lambda: realm.is_listening((NODES[node], realm.PORT)), f"clusport-remote on {node}")
 
 
 def node_of(cluster):
@@ -45,46 +45,43 @@ def is_online_on(nodes):
     return lambda event: (event.kind, event.name, event.new) == ("group.state", "web", "Online") and event.node in nodes
 
 
-def watch_failovers():
-    with clusport.Cluster(name=realm.CLUSTER) as cluster:
-        cluster.create_group("web")
-        cluster.create_resource("page", group="web", type="ocf:heartbeat:Dummy")
-        cluster.groups["web"].online(wait=True, timeout=realm.LIMIT)
-        cluster.groups["web"].move("node2", wait=True, timeout=realm.LIMIT)
-        since = cluster.status().revision
-        with cluster.watch(since=since) as watch:
-            cluster.groups["web"].move("node1")
-            events = events_until(watch, is_online_on(["node1"]))
-            assert node_of(cluster) == "node1"
-            print("The program has moved a group to node1, to which it is connected. Now node1 loses its power.", flush=True)
-            lab("kill", "node1")
-            lost = time.monotonic()
-            events += events_until(watch, is_online_on(["node2", "node3"]))
-            print(f"After {time.monotonic() - lost:.1f} s {node_of(cluster)} has told it: {events[-1]} on {events[-1].node}")
-            assert node_of(cluster) != "node1"
-            assert any(e.kind == "node.state" and (e.name, e.new) == ("node1", "Down") for e in events)
-            assert_no_gap(events, since)
-        seen = [(e.revision, e.kind, e.name) for e in events if e.revision]
-        with clusport.watch(since=since, socket=f"{FOLDER}/node2/clusport.sock") as on_node:
-            journal = events_until(on_node, lambda event: event.revision == seen[-1][0])
-        assert seen == [(e.revision, e.kind, e.name) for e in journal if e.revision]
-        cluster.groups["web"].offline(wait=True, timeout=realm.LIMIT)
-        print(f"Its {len(seen)} events are those of a program on node2, and its handles still work.")
-
-
-realm.need("corosync", "pacemakerd", "nft")
-with realm.Realm() as kerberos:
-    os.environ.update(CLUSPORT_CLUSTERS_FILE=kerberos.write("clusters", f"{realm.CLUSTER} {NODES['node1']}\n"),
-                      CLUSPORT_LAB_OPTIONS="--admin-group clusport-admin --remote-access all")
-    kerberos.write("hosts", "127.0.0.1 localhost\n")
-    try:
+class Remote(unittest.TestCase):
+    def setUp(self):
+        kerberos = self.enterContext(realm.Realm())
+        os.environ.update(CLUSPORT_CLUSTERS_FILE=kerberos.write("clusters", f"{realm.CLUSTER} {NODES['node1']}\n"),
+                          CLUSPORT_LAB_OPTIONS="--admin-group clusport-admin --remote-access all")
+        kerberos.write("hosts", "127.0.0.1 localhost\n")
+        self.addCleanup(lab, "down")
+        self.addCleanup(subprocess.run, f"tail -n 20 {FOLDER}/node*/log/clusport*", shell=True)
         lab("up", "3")
         join_the_network()
         for name in NODES:
             start_remote(kerberos, name)
-        watch_failovers()
-    except BaseException:
-        subprocess.run(f"tail -n 20 {FOLDER}/node*/log/clusport*", shell=True, stdout=sys.stderr)
-        raise
-    finally:
-        lab("down")
+
+    def test_its_node_loses_power(self):
+        """The program gets the same events as one on another node, and its handles still work."""
+        cluster = self.enterContext(clusport.Cluster(name=realm.CLUSTER))
+        web = cluster.create_group("web")
+        cluster.create_resource("page", group="web", type="ocf:heartbeat:Dummy")
+        web.online(wait=True, timeout=LIMIT)
+        web.move("node2", wait=True, timeout=LIMIT)
+        since = cluster.status().revision
+        with cluster.watch(since=since) as watch:
+            web.move("node1")
+            events = events_until(watch, is_online_on(["node1"]))
+            self.assertEqual(node_of(cluster), "node1")
+            lab("kill", "node1")
+            events += events_until(watch, is_online_on(["node2", "node3"]))
+            self.assertNotEqual(node_of(cluster), "node1")
+        self.assertIn(("node.state", "node1", "Down"), [(e.kind, e.name, e.new) for e in events])
+        assert_no_gap(events, since)
+        seen = [(e.revision, e.kind, e.name) for e in events if e.revision]
+        with clusport.watch(since=since, socket=f"{FOLDER}/node2/clusport.sock") as on_node:
+            journal = events_until(on_node, lambda event: event.revision == seen[-1][0])
+        self.assertEqual(seen, [(e.revision, e.kind, e.name) for e in journal if e.revision])
+        web.offline(wait=True, timeout=LIMIT)
+
+
+if __name__ == "__main__":
+    need("corosync", "pacemakerd", "nft")
+    main()

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: MIT
 """Requests on real Pacemaker nodes change only what was asked: test_requests.py BUILD [TEST...]."""
 
-import json
 import subprocess
 
-from nodes import CLUSPORT, LIMIT, Nodes, main, primitive
+from harness import CLUSPORT, LIMIT
+from nodes import Nodes, main, primitive
 
 DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"'
 TEXTS = ["two\nlines\r", "a\tb", "value++", "value+=2", 'Müller & "Söhne" <x>', "bell\a", "#default", " \\n %41 '&<\" ü "]
@@ -14,12 +14,6 @@ TEXTS = ["two\nlines\r", "a\tb", "value++", "value+=2", 'Müller & "Söhne" <x>'
 class Requests(Nodes):
     nodes = ["node1", "node2"]
 
-    def configure(self, scope, xml):
-        self.inside("node1", "cibadmin", "--create", "--scope", scope, "--xml-text", xml)
-
-    def settle(self):
-        self.inside("node1", "crm_resource", "--wait")
-
     def place(self, name):
         """Returns the node where Pacemaker runs the resource, once it has nothing left to do."""
         self.settle()
@@ -27,14 +21,10 @@ class Requests(Nodes):
 
     def is_set(self, name, *arguments):
         """Returns whether a property was set. A refusal must say that Pacemaker is the reason."""
-        result = subprocess.run([CLUSPORT, "resource", "set", name, *arguments], capture_output=True, text=True, timeout=LIMIT,
-                                env=self.environment("node1"))
+        result = self.attempt("node1", "resource", "set", name, *arguments)
         if result.returncode:
             self.assertIn("Pacemaker", result.stderr)
         return result.returncode == 0
-
-    def shown(self, name):
-        return json.loads(self.clusport("node1", "resource", "show", name, "--format", "json"))
 
     def test_template_keeps_deciding(self):
         self.configure("resources", f'<template id="careful" {DUMMY}><operations>'
@@ -52,12 +42,12 @@ class Requests(Nodes):
         for i, text in enumerate(TEXTS):
             with self.subTest(text):
                 self.assertTrue(self.is_set("texts", "--common", f"{'dD'[i % 2]}escription={text}"))
-                self.assertEqual(self.shown("texts")["common"]["Description"], text)
+                self.assertEqual(self.show("texts")["common"]["Description"], text)
                 if self.is_set("texts", f"fake={text}"):
-                    self.assertEqual(self.shown("texts")["properties"]["fake"], text)
+                    self.assertEqual(self.show("texts")["properties"]["fake"], text)
                     self.assertEqual(self.inside("node2", "sh", "-c", "crm_resource -r texts -g fake | od -An -v -tx1").split(),
                                      [f"{byte:02x}" for byte in (text + "\n").encode()])
-        self.assertEqual(self.shown("texts")["properties"]["fake"], TEXTS[-1])
+        self.assertEqual(self.show("texts")["properties"]["fake"], TEXTS[-1])
         self.assertIn(self.place("texts"), self.nodes)
 
     def test_later_requests_overtake(self):
@@ -65,10 +55,7 @@ class Requests(Nodes):
         self.wait(self.nodes, "state=online", "group", "slow")
 
         def begin(*arguments):
-            waiter = subprocess.Popen([CLUSPORT, *arguments, "--wait"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                      env=self.environment("node1"))
-            self.addCleanup(waiter.__exit__, None, None, None)
-            self.addCleanup(waiter.kill)
+            waiter = self.spawn(["node1"], CLUSPORT, *arguments, "--wait", stderr=subprocess.STDOUT)
             self.wait(["node2"], "state=pending", "group", "slow")
             return waiter
 

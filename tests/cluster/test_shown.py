@@ -2,11 +2,7 @@
 # SPDX-License-Identifier: MIT
 """States, notes and parameters agree with what Pacemaker does: test_shown.py BUILD [TEST...]."""
 
-import json
-
 from nodes import NODES, Nodes, lab, main
-
-STOP_PACEMAKER = "pid=$(pgrep -x pacemakerd); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done"
 
 
 def primitive(name, inner="", agent="pacemaker:Dummy"):
@@ -22,9 +18,6 @@ def parameters(id_, rule="", score=0, **values):
 class Shown(Nodes):
     def detail(self, node, kind, name):
         return next(o["detail"] for o in self.status(node)[kind + "s"] if o["name"] == name)
-
-    def settle(self):
-        self.inside("node1", "crm_resource", "--wait")
 
     def move(self, name, node):
         self.inside("node1", "crm_resource", "--resource", name, "--move", "--node", node, check=False)  # it may be there
@@ -75,18 +68,17 @@ class Shown(Nodes):
             self.move("ruled", node)
             for other in self.others(node):
                 self.leaves("ruled", other, ["node1"])
-            shown = json.loads(self.clusport("node1", "resource", "show", "ruled", "--format", "json"))
+            shown = self.show("ruled")
             self.inside(node, "test", "-e", shown["properties"]["state"])
 
     def test_pacemaker_stops_in_maintenance_mode(self):
         name = self.dummy("detached")
         host = self.owner("node1", name)
         other = self.others(host)[0]
-        self.inside(other, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-        self.addCleanup(self.inside, other, "crm_attribute", "--name", "maintenance-mode", "--delete")
+        self.set_option(other, "maintenance-mode", "true")
         self.addCleanup(lab, "start", host, check=True)
         self.settle()
-        self.inside(host, "sh", "-c", STOP_PACEMAKER)
+        self.stop_daemon(host, "pacemakerd")
         self.first(other, "resource/" + name, "left running on " + host)
         self.assertEqual(self.state(other, "resource", name), "Online")
         self.assertEqual([(event["new"], event["actor"]["reason"]) for event in self.events(other, "node/" + host, "node.state")],

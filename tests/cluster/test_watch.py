@@ -5,13 +5,13 @@
 Most monitors have an interval of an hour, so ClusPort has found whatever failure is seen. test_harmless.py compares
 Pacemaker's actions with and without ClusPort."""
 
-import json
 import os
 import random
 import re
 import time
 
-from nodes import LIMIT, NODES, SOURCE, Nodes, lab, main, primitive
+from harness import LIMIT, SOURCE, until
+from nodes import NODES, Nodes, lab, main, primitive
 
 UNCHECKED = " is gone, and Pacemaker has not checked it yet"
 SYSTEMCTL = "env", "XDG_RUNTIME_DIR=/run", "DBUS_SESSION_BUS_ADDRESS=unix:path=/run/bus", "systemctl", "--user"
@@ -76,14 +76,12 @@ class Watch(Nodes):
 
     def shown_with(self, name, field, pattern):
         """Waits until a field of `resource show` matches. Returns the resource's node and the match."""
-        end = time.monotonic() + LIMIT
-        while True:
+        def match():
             self.wait(NODES, "state=online", "resource", name)
-            shown = json.loads(self.clusport("node1", "resource", "show", name, "--format", "json"))
+            shown = self.show(name)
             found = re.search(pattern, shown[field] or "")
-            if found:
-                return shown["owner"], found
-            self.assertLess(time.monotonic(), end, f"{name} has the {field} '{shown[field]}'")
+            return found and (shown["owner"], found)
+        return until(match, lambda: f"'{pattern}' in {self.show(name)}")
 
     def watched(self, name, outcome="(recovered at once|WatchResources)"):
         """Waits until the service watches the application's process. Returns its node and the process id there."""
@@ -100,7 +98,7 @@ class Watch(Nodes):
         failed = self.first("node2", "resource/" + (shown_as or name), '"new":"Failed"')
         self.since = failed["revision"]
         self.first("node1", "resource/" + (shown_as or name), '"new":"Online"')
-        self.inside("node1", "crm_resource", "--wait")
+        self.settle()
         self.assertEqual(self.states("node1", "resource/" + (shown_as or name)).count("Online"), 1)
         self.assertIn(self.failures(name), (1, 2))
         return failed["detail"]
@@ -116,10 +114,7 @@ class Watch(Nodes):
         return node, pid
 
     def test_own_groups_are_recovered_and_others_reported(self):
-        self.clusport("node1", "group", "create", "own")
-        self.addCleanup(self.clusport, "node1", "group", "delete", "own", "--recursive")
-        self.clusport("node1", "resource", "create", "killed", "--group", "own", "--type", "Generic Application",
-                      "CommandLine=sleep 100000")
+        self.own_group("own", "killed", "Generic Application", "CommandLine=sleep 100000")
         self.clusport("node1", "resource", "online", "killed", "--wait")
         node, pid = self.kill(self.application("foreign"), outcome="only reported: .*WatchResources")
         self.first(self.others(node)[0], "resource/foreign", f"process {pid}" + UNCHECKED)
@@ -152,7 +147,7 @@ class Watch(Nodes):
         for name, end in (("job", (*SYSTEMCTL, "kill", "--signal=KILL", "job")), ("files", ("umount", "/run/apps/files/mounted")),
                           ("address", ("ip", "address", "delete", "10.0.0.100/24", "dev", "eth0"))):
             node, _ = self.shown_with(name, "watched", "recovered at once")
-            self.since = self.status("node1")["revision"]
+            self.since = self.revision()
             self.inside(node, *end)
             self.assertIn("is gone", self.assert_recovered(name))
         self.assertEqual((self.failures("web"), self.notes("web")), (0, []))
@@ -174,7 +169,7 @@ class Watch(Nodes):
         _, pid = self.kill("noted")
         self.first(observer, "resource/noted", f"process {pid}" + UNCHECKED)
         for ended, expected in (leader, "is gone"), (node, "^$"):
-            self.inside(ended, "sh", "-c", "pid=$(pgrep -x clusportd); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+            self.stop_daemon(ended, "clusportd")
             self.clusport(observer, "cluster", "set", "--common", "Description=" + ended)  # returns when there is a leader
             shown = next(r for r in self.status(observer)["resources"] if r["name"] == "noted")
             self.assertRegex(shown["detail"], expected)
@@ -202,9 +197,9 @@ class Watch(Nodes):
         self.select()
         name = self.application("restarted")
         node, pid = self.watched(name)
-        self.inside(node, "sh", "-c", "pid=$(pgrep -x pacemakerd); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done")
+        self.stop_daemon(node, "pacemakerd")
         lab("start", node, check=True)
-        self.inside("node1", "crm_resource", "--wait")
+        self.settle()
         self.clusport("node1", "group", "move", name, "--node", node, "--wait")
         self.assertNotEqual(self.watched(name), (node, pid))
         self.assertEqual(self.notes(name), [])
@@ -215,7 +210,7 @@ class Watch(Nodes):
         silent = self.application("silent")
         node, pid = self.watched(silent)
         self.select("none")
-        self.assertIn("nothing", json.loads(self.clusport("node3", "resource", "show", silent, "--format", "json"))["watched"])
+        self.assertIn("nothing", self.show(silent, "node3")["watched"])
         self.inside(node, "kill", "-KILL", str(pid))
         self.clusport("node1", "resource", "restart", silent, "--timeout", f"{LIMIT}s")
         self.assertEqual((self.notes(silent), self.failures(silent)), ([], 0))
@@ -241,7 +236,7 @@ class Watch(Nodes):
         node, _ = self.watched("web")
         end = time.monotonic() + PLANNED_WORK_S
         while True:
-            self.since = self.status("node1")["revision"]
+            self.since = self.revision()
             self.inside(node, "sh", "-c", PLANNED_WORK)
             self.clusport("node2", "resource", "maintenance", "web", "on")
             self.assertEqual(self.notes("web") + self.notes("job"), [])
