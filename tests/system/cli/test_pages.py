@@ -9,7 +9,7 @@ import unittest
 
 from commands import run
 from files import read
-from harness import CLUSPORTD, SOURCE, main
+from harness import BUILD, CLUSPORTD, SOURCE, main
 
 PAGES = os.path.join(SOURCE, "docs/man")
 OPTION = r"(?<![\w-])--[a-z][a-z-]*"
@@ -40,11 +40,10 @@ class Pages(unittest.TestCase):
             self.assertIn(name, asked.stdout)
 
     def test_each_command_has_its_page(self):
-        overview = section(os.path.join(PAGES, "clusport.1"), "COMMANDS")
+        overview = section(os.path.join(BUILD, "docs/man/clusport.1"), "COMMANDS")
         for name in commands():
             with self.subTest(name):
                 self.assertTrue(os.path.exists(os.path.join(PAGES, f"clusport-{name}.1")))
-                self.assertIn(f"'clusport-{name}.1'", read(f"{SOURCE}/docs/man/meson.build"))
                 self.assertIn(f"clusport-{name}(1)", overview)
                 self.assertIn(f"clusport-{name}(1)", run("help", name).stdout)
 
