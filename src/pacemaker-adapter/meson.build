@@ -16,10 +16,10 @@ endforeach
 
 if has_adapter
   # These parts do no I/O with a cluster, so tests use them too.
-  translation_lib = static_library('pacemaker_translation', 'author.c', 'cib/edit.c', 'cleanup.c', 'forecast.c', 'obstacle/obstacle.c', 'plan/plan.c',
+  translation_lib = static_library('pacemaker_translation', 'author.c', 'cib/edit.c', 'plan/cleanup.c', 'forecast.c', 'obstacle/obstacle.c', 'plan/plan.c',
     'obstacle/advice.c', 'obstacle/config.c', 'obstacle/location.c', 'obstacle/text.c', 'obstacle/tie.c', 'report/instance.c',
     'plan/config.c', 'plan/move.c', 'plan/node.c', 'plan/order.c', 'plan/policy.c', 'plan/run.c', 'properties.c', 'report/report.c',
-    'cib/edit_option.c', 'plan/operation.c', 'plan/pause.c', 'plan/value.c', 'stored_text.c', 'plan/upkeep.c',
+    'cib/edit_option.c', 'plan/operation.c', 'plan/pause.c', 'plan/value.c', 'stored_text.c', 'upkeep.c',
     'report/config.c', 'report/objects.c', 'report/resource.c', 'report/text.c', dependencies: adapter_deps)
   translation_dep = declare_dependency(link_with: translation_lib, dependencies: adapter_deps)
   report_dep = declare_dependency(dependencies: [translation_dep, engine_dep]) # for reports that go on into a model

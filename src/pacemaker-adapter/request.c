@@ -12,9 +12,9 @@
 #include "base/log.h"
 #include "base/quote.h"
 #include "base/text.h"
-#include "pacemaker-adapter/cleanup.h"
 #include "pacemaker-adapter/forecast.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/report/text.h"
 
 /* A request runs in steps, each of which begins when the one before has succeeded: it runs programs, writes the changed parts

@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "base/quote.h"
-#include "pacemaker-adapter/cleanup.h"
+#include "pacemaker-adapter/plan/cleanup.h"
 
 /* A drained node is in standby: Pacemaker moves everything away. plan_pause.c has the node that keeps its groups. */
 

@@ -8,8 +8,8 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/quote.h"
-#include "pacemaker-adapter/cleanup.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/report/instance.h"
 
 #define BEST_PREFERENCE 900 /* below STICKINESS: a preference alone moves no group */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/cleanup.h"
+#include "pacemaker-adapter/plan/cleanup.h"
 
 #include <string.h>
 

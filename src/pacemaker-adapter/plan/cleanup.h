@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef PACEMAKER_ADAPTER_CLEANUP_H
-#define PACEMAKER_ADAPTER_CLEANUP_H
+#ifndef PACEMAKER_ADAPTER_PLAN_CLEANUP_H
+#define PACEMAKER_ADAPTER_PLAN_CLEANUP_H
 
 #include "pacemaker-adapter/adapter.h"
 
