@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/author.h"
 
-#include "pacemaker-adapter/report/config.h"
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
 
 /* Pacemaker increments `epoch` with each change of the configuration, and `num_updates` with all other changes. */
 static bool changes_configuration(const xmlNode *patch)

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "pacemaker-adapter/author.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/output.h"
 #include "pacemaker-adapter/properties.h"
 #include "pacemaker-adapter/report/report.h"

@@ -1,6 +1,6 @@
 # What a CIB says of nodes and resources: libxml2 only.
 cib_state_lib = static_library('cib_state', 'cib/config.c', 'cib/history.c', 'cib/state.c',
-  'cib/recovery.c', 'cib/rule.c', 'cib/update.c', 'cib/value.c', 'cib/view.c', 'cib/xml.c', 'cib/monitors.c',
+  'cib/recovery.c', 'cib/option.c', 'cib/rule.c', 'cib/update.c', 'cib/value.c', 'cib/view.c', 'cib/xml.c', 'cib/monitors.c',
   include_directories: include_dir, dependencies: xml_dep)
 cib_state_dep = declare_dependency(link_with: cib_state_lib,
   include_directories: include_dir, dependencies: xml_dep)
@@ -18,7 +18,7 @@ if has_adapter
   # These parts do no I/O with a cluster, so tests use them too.
   translation_lib = static_library('pacemaker_translation', 'author.c', 'cib/edit.c', 'plan/cleanup.c', 'forecast.c', 'obstacle/obstacle.c', 'plan/plan.c',
     'obstacle/advice.c', 'obstacle/config.c', 'obstacle/location.c', 'obstacle/text.c', 'obstacle/tie.c', 'report/instance.c',
-    'plan/config.c', 'plan/move.c', 'plan/node.c', 'plan/order.c', 'plan/policy.c', 'plan/run.c', 'properties.c', 'report/report.c',
+    'plan/commands.c', 'plan/config.c', 'plan/move.c', 'plan/node.c', 'plan/order.c', 'plan/policy.c', 'plan/run.c', 'properties.c', 'report/report.c',
     'cib/edit_option.c', 'plan/operation.c', 'plan/pause.c', 'plan/value.c', 'stored_text.c', 'upkeep.c',
     'report/config.c', 'report/objects.c', 'report/resource.c', 'report/text.c', dependencies: adapter_deps)
   translation_dep = declare_dependency(link_with: translation_lib, dependencies: adapter_deps)

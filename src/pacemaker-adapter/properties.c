@@ -5,8 +5,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/macro.h" /* before GLib, which replaces MIN and MAX */
+
+#include <glib.h>
+
 #include "base/text.h"
 #include "pacemaker-adapter/cib/edit.h"
+#include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/stored_text.h"
 
 /* Each property that a program has set is stored as a meta attribute with a prefix. If Pacemaker has a setting with
@@ -236,9 +242,9 @@ static void request_stickiness(json_t *request)
 static bool is_shown_otherwise(const xmlNode *xml, const char *name)
 {
     if (strcmp(name, "priority") == 0)
-        return config_meta(xml, COMMON_PREFIX "Priority") != NULL;
+        return cib_plain_meta(xml, COMMON_PREFIX "Priority") != NULL;
     if (strcmp(name, "resource-stickiness") == 0)
-        return config_meta(xml, META_TYPE) != NULL;
+        return cib_plain_meta(xml, META_TYPE) != NULL;
     if (strcmp(name, "migration-threshold") == 0 || strcmp(name, "failure-timeout") == 0 ||
         strcmp(name, "critical") == 0)
         return cib_is(xml, "primitive");
@@ -326,7 +332,7 @@ void properties_report(json_t *object, const xmlNode *xml, int64_t now)
     CIB_FOREACH (each, xml, "meta_attributes") {
         const xmlNode *set = cib_resolve(each, NULL);
         /* A policy set follows from properties of the group. */
-        if (!cib_is_policy(set) && config_set_applies(set, now))
+        if (!cib_is_policy(set) && cib_set_applies(set, now))
             g_ptr_array_insert(sets, 0, (void *)set); /* of equal scores the last one wins */
     }
     g_ptr_array_sort(sets, compare_set_scores);

@@ -2,7 +2,9 @@
 #ifndef PACEMAKER_ADAPTER_PROPERTIES_H
 #define PACEMAKER_ADAPTER_PROPERTIES_H
 
-#include "pacemaker-adapter/report/config.h"
+#include <jansson.h>
+
+#include "pacemaker-adapter/cib/state.h"
 
 /* Translates between the properties of the API and Pacemaker's configuration, in both directions. */
 

@@ -15,6 +15,9 @@
 #include "pacemaker-adapter/forecast.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
+#include "pacemaker-adapter/plan/commands.h"
+#include "pacemaker-adapter/plan/move.h"
+#include "pacemaker-adapter/plan/node.h"
 #include "pacemaker-adapter/report/text.h"
 
 /* A request runs in steps, each of which begins when the one before has succeeded: it runs programs, writes the changed parts

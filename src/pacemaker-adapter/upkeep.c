@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "pacemaker-adapter/plan/move.h"
+#include "pacemaker-adapter/plan/pause.h"
 
 /* Makes the writes that no request waits for: they keep ClusPort's own constraints in step with the cluster. */
 

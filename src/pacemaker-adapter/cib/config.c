@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "pacemaker-adapter/cib/option.h"
+
 /* The limit for the instances of one unique clone or bundle. A short configuration could otherwise ask for millions. */
 #define MAX_INSTANCES 1000
 

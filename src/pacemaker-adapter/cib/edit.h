@@ -8,6 +8,7 @@
 #include <libxml/tree.h>
 
 #include "base/buffer.h"
+#include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/cib/state.h"
 #include "pacemaker-adapter/cib/xml.h"
 

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/error.h"
+#include "pacemaker-adapter/cib/rule.h"
 
 /* Reads and changes options: the pairs in sets of parameters, meta attributes and node attributes.
  *

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "pacemaker-adapter/cib/option.h"
+
 /* Reads one node's history of one resource: the role that the resource has there, and the consequences of its failures. */
 
 #define NO_RESULT (-1)

@@ -312,3 +312,12 @@ bool cib_rule_allows(const xmlNode *element, const struct cib_subject *about)
     const xmlNode *rule = cib_first(element, "rule");
     return !rule || cib_rule_holds(rule, about);
 }
+
+bool cib_rule_has_date(const xmlNode *rule)
+{
+    CIB_FOREACH (e, rule, NULL) {
+        if (cib_is(e, "date_expression") || (cib_is(e, "rule") && cib_rule_has_date(e)))
+            return true;
+    }
+    return false;
+}

@@ -25,6 +25,8 @@ struct cib_subject {
 bool cib_rule_holds(const xmlNode *rule, const struct cib_subject *about);
 /* Returns whether the element has no rule, or one that holds. */
 bool cib_rule_allows(const xmlNode *element, const struct cib_subject *about);
+/* Returns whether the rule, or one within it, has a <date_expression>. */
+bool cib_rule_has_date(const xmlNode *rule);
 
 /* Returns when a <date_expression> may next begin or cease to hold, in seconds since 1970, or INT64_MAX for never. */
 int64_t cib_date_changes(const xmlNode *expression, int64_t now);

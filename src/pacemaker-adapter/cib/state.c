@@ -5,6 +5,8 @@
 #include <limits.h>
 #include <stdio.h>
 
+#include "pacemaker-adapter/cib/rule.h"
+
 /* The CIB contains no states. It contains the configuration, what each node last reported about itself, and each node's
  * history of operations. The states follow from these by the rules in rules.md. */
 

@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "pacemaker-adapter/cib/internal.h"
+#include "pacemaker-adapter/cib/option.h"
 
 /* Reads the values that Pacemaker uses on one node: its attributes, and the parameters that rules choose by them (rule 29). */
 

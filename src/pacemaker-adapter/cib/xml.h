@@ -9,9 +9,8 @@
 #include <libxml/tree.h>
 
 #include "base/macro.h"
-#include "pacemaker-adapter/cib/rule.h"
 
-/* Reads the elements of a CIB: attributes, options with their rules, numbers and times. */
+/* Reads the elements of a CIB: attributes, references, numbers and times. */
 
 /* An arena is memory that is released as a whole. */
 struct cib_arena;
@@ -67,9 +66,6 @@ int64_t cib_number(const char *s, int64_t otherwise);
 bool cib_is_policy(const xmlNode *set);
 /* Returns whether a location constraint or its rule applies only to the promoted instance. */
 bool cib_has_promoted_role(const xmlNode *n);
-/* Returns whether the constraint bans its resource from the node. Bans for a move, or only for the promoted role, do not
- * count. */
-bool cib_excludes(const xmlNode *constraint, const struct cib_subject *node);
 /* Reads "10s", "5min" or "PT1H". Returns 0 if the text is no duration. */
 int64_t cib_duration_ms(const char *s);
 
@@ -81,14 +77,5 @@ const xmlNode *cib_parent_resource(const xmlNode *resource);
 xmlNode *cib_pairs(const xmlNode *set);
 /* Returns the "name" or "value" of an <nvpair>, else that of the pair that it refers to, or NULL. */
 const char *cib_pair_field(const xmlNode *pair, const char *field, const struct cib_table *ids);
-
-/* Returns the option `name` from those sets (elements called `set`) in `parent` whose rules hold. The set with the highest
- * score wins, then the last. `ids` is as for cib_resolve(). */
-const char *cib_option(const xmlNode *parent, const char *set, const char *name,
-                       const struct cib_table *ids, const struct cib_subject *about);
-/* Does the same for a resource. The sets of its template compete with its own, as if they came first. */
-const char *cib_option_with_template(const xmlNode *parent, const xmlNode *template_,
-                                     const char *set, const char *name, const struct cib_table *ids,
-                                     const struct cib_subject *about);
 
 #endif

@@ -2,13 +2,14 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker-adapter/cib/edit.h"
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
 /* Says which command makes Pacemaker manage a resource again, in a form that can be pasted into a shell. */
 
 const char *obstacle_resource_name(const struct cib_resource *r)
 {
-    const char *name = strcmp(r->id, r->name) == 0 ? config_meta(r->xml, "clusapi-name") : NULL;
+    const char *name = strcmp(r->id, r->name) == 0 ? cib_plain_meta(r->xml, "clusapi-name") : NULL;
     return name ? name : r->name;
 }
 
@@ -25,7 +26,7 @@ static unsigned count_sets_with(const struct obstacle_search *s, const xmlNode *
                 continue;
             count++;
             if (are_same_text(cib_pair_field(pair, "value", NULL), value) &&
-                config_set_applies(set, s->state->now))
+                cib_set_applies(set, s->state->now))
                 *deciding = set;
         }
     }

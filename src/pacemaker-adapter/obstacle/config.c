@@ -2,6 +2,7 @@
 #include <regex.h>
 
 #include "pacemaker-adapter/cib/internal.h"
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
 /* Reads options as the state does, and finds the resources that a constraint names. */
@@ -76,7 +77,7 @@ const xmlNode *obstacle_element_of(const struct obstacle_search *s, const struct
 
 const char *obstacle_element_name(const xmlNode *element)
 {
-    const char *name = config_meta(element, "clusapi-name");
+    const char *name = cib_plain_meta(element, "clusapi-name");
     return name ? name : cib_attribute(element, "id");
 }
 

@@ -4,8 +4,12 @@
 
 #include <string.h>
 
+#include "base/macro.h" /* before GLib, which replaces MIN and MAX */
+
+#include <glib.h>
+
+#include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
-#include "pacemaker-adapter/report/config.h"
 
 /* The functions that the files obstacle*.c share. An "element" is a <primitive>, <group>, <clone> or <bundle>.
  * tests/unit/pacemaker-adapter/compare-reasons compares their results with those of Pacemaker's scheduler. */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
 /* Adds the scores that location constraints and a node's health give the node, as Pacemaker does. */

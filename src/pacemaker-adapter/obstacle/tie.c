@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <strings.h>
 
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
 /* Breaks ordering and colocation constraints into pairs, and finds those that can keep a resource from starting. */

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "pacemaker-adapter/plan/plan.h"
-#include "pacemaker-adapter/report/config.h"
 
 #define NO_FAILURE (-1)
 

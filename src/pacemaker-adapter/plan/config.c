@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/config.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +8,11 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/quote.h"
+#include "pacemaker-adapter/plan/operation.h"
+#include "pacemaker-adapter/plan/pause.h"
+#include "pacemaker-adapter/plan/policy.h"
+#include "pacemaker-adapter/plan/run.h"
+#include "pacemaker-adapter/plan/value.h"
 #include "pacemaker-adapter/report/instance.h"
 
 /* A group made through ClusPort is an anchor, a primitive that is always started. Its members are primitives that run where

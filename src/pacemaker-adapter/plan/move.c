@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/move.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +10,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/plan/run.h"
 
 /* ---- what keeps a group away from a node ---- */
 

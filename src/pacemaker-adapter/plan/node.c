@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/node.h"
 
 #include <string.h>
 
 #include "base/error.h"
 #include "base/quote.h"
 #include "pacemaker-adapter/plan/cleanup.h"
+#include "pacemaker-adapter/plan/move.h"
+#include "pacemaker-adapter/plan/pause.h"
+#include "pacemaker-adapter/plan/run.h"
 
 /* A drained node is in standby: Pacemaker moves everything away. plan_pause.c has the node that keeps its groups. */
 

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/operation.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/error.h"
+#include "pacemaker-adapter/cib/rule.h"
 
 /* Changes the time limit or the interval of an operation, and keeps everything else that the operation has. */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/order.h"
 
 #include <string.h>
 

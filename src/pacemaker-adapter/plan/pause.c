@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/pause.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/plan/run.h"
 
 /* Pacemaker has no state for a node that keeps its groups and takes no others. For such a closed node, a constraint bans every
  * resource except those that its pattern lists: "!^$|^web$|^disk$". So it also holds for resources that are created later. The

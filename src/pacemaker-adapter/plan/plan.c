@@ -145,6 +145,11 @@ void plan_add_expression(struct plan *p, xmlNode *rule, const char *attribute,
     cib_edit_attribute(&p->edit, n, "value", value);
 }
 
+bool plan_is_stopping(const struct cib_resource *r)
+{
+    return r->pending_operation && strcmp(r->pending_operation, "stop") == 0;
+}
+
 void plan_end_new(struct plan *p, const char *resource)
 {
     CIB_FOREACH (n, plan_constraints(p), NULL) {
@@ -152,57 +157,6 @@ void plan_end_new(struct plan *p, const char *resource)
         if (id && strncmp(id, CIB_NEW, strlen(CIB_NEW)) == 0 && cib_has(n, "rsc", resource))
             cib_edit_remove(&p->edit, n);
     }
-}
-
-void plan_request(struct plan *p)
-{
-    static const struct {
-        const char *name;
-        void (*plan)(struct plan *p);
-    } commands[] = {
-        {"create-group", plan_create_group},
-        {"create-resource", plan_create_resource},
-        {"delete", plan_delete},
-        {"destroy", plan_destroy},
-        {"rename", plan_rename},
-        {"online", plan_bring_online},
-        {"offline", plan_take_offline},
-        {"restart", plan_restart_in_place},
-        {"move", plan_move},
-        {"cancel", plan_cancel},
-        {"fail", plan_fail},
-        {"depend", plan_depend},
-        {"undepend", plan_undepend},
-        {"depend-only", plan_set_dependencies},
-        {"set", plan_set},
-        {"change-group", plan_change_group},
-        {"start-order", plan_start_order},
-        {"prefer", plan_prefer},
-        {"allow", plan_add_owner},
-        {"exclude", plan_remove_owner},
-        {"hold", plan_hold},
-        {"pause", plan_pause},
-        {"resume", plan_resume},
-        {"evict", plan_evict},
-        {"cleanup", plan_cleanup},
-    };
-    const char *name = plan_text(p, "command");
-    /* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes'
-     * later. */
-    if (p->adapter->external.cluster && !p->adapter->external.is_quorate) {
-        cib_edit_refuse(
-            &p->edit, ERR_CLUSTER_NODE_NOT_READY,
-            "this node has no quorum; 'corosync-quorumtool' shows which nodes are missing");
-        return;
-    }
-    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
-        if (strcmp(commands[i].name, name) == 0) {
-            commands[i].plan(p);
-            return;
-        }
-    }
-    cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "the adapter does not know the command '%s'",
-                    name);
 }
 
 void plan_fini(struct plan *p)

@@ -4,6 +4,7 @@
 
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/cib/edit.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/properties.h"
 
 /* A plan is what a request becomes: runs of programs, then one change of the CIB. Building it does no I/O; `edit` keeps the
@@ -30,9 +31,6 @@ struct plan {
          r < (adapter)->state->resources + (adapter)->state->resource_count; r++)
 
 void plan_fini(struct plan *p);
-
-/* Fills in the plan; an unknown command is an error. */
-void plan_request(struct plan *p);
 
 /* ---- what the commands share ---- */
 
@@ -63,91 +61,8 @@ void plan_add_expression(struct plan *p, xmlNode *rule, const char *attribute,
 bool plan_group_runs_on(const struct plan *p, const struct cib_group *g,
                         const struct cib_node *node);
 bool plan_is_stopping(const struct cib_resource *r);
-/* Returns whether Pacemaker would act on a request for the resource. Otherwise it sets the error. */
-bool plan_is_managed(struct plan *p, const struct cib_resource *r);
 /* Returns whether the resource is in the group, clone or bundle, or is a member of the anchor. */
 bool plan_contains(const struct plan *p, const char *group, const struct cib_resource *r);
-
-/* ---- the commands ---- */
-
-/* plan_config.c */
-void plan_create_group(struct plan *p);
-void plan_create_resource(struct plan *p);
-void plan_delete(struct plan *p);
-void plan_destroy(struct plan *p);
-void plan_rename(struct plan *p);
-void plan_depend(struct plan *p);
-void plan_undepend(struct plan *p);
-void plan_set_dependencies(struct plan *p);
-void plan_set(struct plan *p);
-void plan_change_group(struct plan *p);
-
-/* plan_value.c. These write the fields "parameters" and "meta" to an element of the update. */
-void plan_put_parameters(struct plan *p, xmlNode *primitive);
-void plan_put_meta(struct plan *p, xmlNode *owner);
-/* Sets the error if Pacemaker would change the string. The reason calls it `what`, because it may be a secret. */
-void plan_check_text(struct plan *p, const char *what, const char *text);
-
-/* plan_operation.c */
-void plan_put_operations(struct plan *p, xmlNode *primitive);
-
-/* plan_order.c */
-void plan_start_order(struct plan *p);
-
-/* plan_policy.c */
-/* Writes the fields "failback" and "apart" of the command "set". */
-void plan_set_policies(struct plan *p, xmlNode *object);
-void plan_hold(struct plan *p);
-/* Adds or removes the policy that keeps a member's failures from moving its group. */
-void plan_hold_member(struct plan *p, xmlNode *member, bool is_held);
-/* These do what plan_allow() and plan_exclude() do, and keep the resource away from nodes that are added later. */
-void plan_add_owner(struct plan *p);
-void plan_remove_owner(struct plan *p);
-
-/* plan_run.c */
-/* Returns the target-role that an element has while it is not stopped, such as "Unpromoted", or NULL for the default. */
-const char *plan_special_role(const xmlNode *n);
-void plan_bring_online(struct plan *p);
-void plan_take_offline(struct plan *p);
-void plan_restart(struct plan *p);
-void plan_prefer(struct plan *p);
-void plan_allow(struct plan *p);
-void plan_exclude(struct plan *p);
-void plan_fail(struct plan *p);
-void plan_cleanup(struct plan *p);
-
-/* plan_node.c. A paused node is in standby, or it is closed: it keeps its groups and takes no others. */
-void plan_pause(struct plan *p);
-bool plan_has_drained(struct plan *p);
-void plan_resume(struct plan *p);
-void plan_evict(struct plan *p);
-
-/* plan_pause.c */
-/* Writes the constraint of a closed node, or brings it up to date. */
-void plan_close_node(struct plan *p, const struct cib_node *node);
-void plan_open_node(struct plan *p, const struct cib_node *node);
-/* Lets a node run one more resource if it is closed. Accepts NULL for `node`. */
-void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id);
-/* Does what plan_restart() does. If the node in the field "owner" is closed, it keeps the resource although that has stopped. */
-void plan_restart_in_place(struct plan *p);
-/* Returns the constraint of a node that is no longer closed, or NULL. Older releases leave it when they resume a node. */
-const xmlNode *pause_leftover(const struct adapter *a);
-
-/* plan_move.c. A constraint moves the group, and is removed when the group has arrived. */
-void plan_move(struct plan *p);
-/* Returns a copy of the CIB with the constraint, for a forecast, or NULL if out of memory. */
-xmlDoc *plan_preview_move(const struct plan *p);
-/* Compares a forecast with the request, and sets an error if the group would not arrive or not stay. Returns whether a second
- * forecast is needed. That one starts from `after`, from which this function has removed the constraint. */
-bool plan_check_forecast(struct plan *p, const xmlDoc *after);
-bool plan_has_arrived(struct plan *p);
-void plan_cancel(struct plan *p);
-/* Adds the constraint of a move and sets `p->move`. `name` becomes part of its id. The caller adds what moves to the returned
- * element. */
-xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const char *score);
-/* Returns the constraint of an abandoned move, or NULL. A move is abandoned if this node began it and is_known() does not know
- * it, or if the node that began it is down. */
-const xmlNode *move_leftover(const struct adapter *a, bool (*is_known)(const char *id));
 
 /* upkeep.c */
 /* Removes abandoned constraints, and updates those of closed nodes. is_known() is as for move_leftover(). */

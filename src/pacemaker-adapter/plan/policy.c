@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/policy.h"
 
 #include <string.h>
 
 #include "base/error.h"
+#include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/plan/run.h"
 
 /* Writes the policies that decide where a group runs when no request moves it. */
 

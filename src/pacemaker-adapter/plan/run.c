@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/plan/run.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,8 +8,10 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/quote.h"
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
+#include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/instance.h"
 
 #define BEST_PREFERENCE 900 /* below STICKINESS: a preference alone moves no group */
@@ -128,11 +130,6 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
                         obstacle_resource_name(r), reason ? reason : "it is unmanaged");
     }
     return !p->edit.code;
-}
-
-bool plan_is_stopping(const struct cib_resource *r)
-{
-    return r->pending_operation && strcmp(r->pending_operation, "stop") == 0;
 }
 
 /* Cleans up earlier failures. Otherwise Pacemaker does not retry a failed resource, even if it was stopped since. Each run

@@ -6,33 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Ignores rules, because it runs for each object of each report. */
-const char *config_meta(const xmlNode *xml, const char *name)
-{
-    CIB_FOREACH (set, xml, "meta_attributes") {
-        CIB_FOREACH (pair, set, "nvpair") {
-            const char *n = cib_attribute(pair, "name");
-            if (n && strcmp(n, name) == 0)
-                return cib_attribute(pair, "value");
-        }
-    }
-    return NULL;
-}
-
-static bool has_date(const xmlNode *rule)
-{
-    CIB_FOREACH (e, rule, NULL) {
-        if (cib_is(e, "date_expression") || (cib_is(e, "rule") && has_date(e)))
-            return true;
-    }
-    return false;
-}
-
-bool config_set_applies(const xmlNode *set, int64_t now)
-{
-    const xmlNode *rule = cib_resolve(cib_first(set, "rule"), NULL);
-    return !has_date(rule) || cib_rule_holds(rule, &(struct cib_subject){.now = now});
-}
+#include "pacemaker-adapter/cib/option.h"
 
 /* ---- constraints as sentences ---- */
 
@@ -81,7 +55,7 @@ static void read_location_rules(GHashTable *all, const xmlNode *c, const struct 
                 note_location(all, cib_attribute(c, "rsc"), s->nodes[i].name, rule);
             any = any || holds;
         }
-        any = any || has_date(rule);
+        any = any || cib_rule_has_date(rule);
     }
     if (!any)
         note_constraint(all, cib_attribute(c, "rsc"), "%s", cib_attribute(c, "id"));

@@ -6,49 +6,18 @@
 
 #include <glib.h>
 #include <jansson.h>
-#include <stdlib.h>
 
 #include "pacemaker-adapter/cib/state.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
 
 /* Reads the parts of the configuration that reports show: parameters, settings, failures and constraints. */
-
-static inline json_t *json_must(json_t *o)
-{
-    if (!o)
-        abort();
-    return o;
-}
-
-static inline void json_set_value(json_t *o, const char *name, json_t *value)
-{
-    if (json_object_set_new(o, name, json_must(value)) < 0)
-        abort();
-}
-
-/* The text must be UTF-8, as all texts from libxml2 are. NULL becomes "". */
-static inline void json_set_text(json_t *o, const char *name, const char *text)
-{
-    json_set_value(o, name, json_string(text ? text : ""));
-}
-
-static inline const char *json_field_text(const json_t *o, const char *name)
-{
-    const char *text = json_string_value(json_object_get(o, name));
-    return text ? text : "";
-}
-
-/* Returns a meta attribute from the element's own sets, or NULL. */
-const char *config_meta(const xmlNode *xml, const char *name);
 
 /* Returns a table: XML id → GString with a sentence for each constraint that applies at the state's time. */
 GHashTable *config_constraints(const xmlNode *cib, const struct cluster_state *s);
 
 /* Returns a table: XML id → GPtrArray of its location constraints, the highest score first. */
 GHashTable *config_locations(const xmlNode *cib);
-
-/* Returns false if a set of options has a rule with dates that does not hold at the time `now`. */
-bool config_set_applies(const xmlNode *set, int64_t now);
 
 /* Returns the node on which the resource's agent runs, or NULL if it is stopped. In a bundle that is the guest node. */
 const struct cib_node *config_node_of(const struct cib_resource *r);

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/properties.h"
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/report.h"
@@ -97,6 +98,13 @@ static inline const char *report_node_id(const struct cib_node *n)
     return !n ? "" : n->kind == CIB_NODE_MEMBER ? n->id : n->name;
 }
 
+/* Corosync sees a loss before the CIB does. */
+static inline bool report_is_lost(const struct report_builder *b, const struct cib_node *n)
+{
+    return n->kind == CIB_NODE_MEMBER && b->external->members &&
+           !json_object_get(b->external->members, n->id);
+}
+
 /* ---- report_objects.c ---- */
 
 struct reported_object *report_entry(struct report_builder *b, const char *id);
@@ -107,10 +115,6 @@ void report_removed_objects(struct report_builder *b);
 void report_choose_ids(const struct report_builder *b);
 void report_put_settings(struct report_builder *b, json_t *o, const xmlNode *xml, const char *id);
 void report_put_other(json_t *o, const char *setting, const char *value, const char *known);
-
-/* ---- report.c ---- */
-
-bool report_is_lost(const struct report_builder *b, const struct cib_node *n);
 
 /* ---- report_resource.c ---- */
 

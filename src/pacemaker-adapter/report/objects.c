@@ -3,6 +3,7 @@
 #include <string.h>
 #include <uuid/uuid.h>
 
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/report/internal.h"
 
 void report_make_id(char out[REPORT_ID_SIZE], const char *cluster, const char *kind, const char *id)
@@ -160,7 +161,7 @@ static void choose_id(const struct report_builder *b, char out[REPORT_ID_SIZE], 
     uuid_t parsed;
     bool is_short = g_snprintf(key, sizeof(key), "%s/%s", kind, id) < (int)sizeof(key);
     const char *known = is_short ? g_hash_table_lookup(b->all->ids, key) : NULL;
-    const char *given = known ? NULL : config_meta(xml, "clusapi-id");
+    const char *given = known ? NULL : cib_plain_meta(xml, "clusapi-id");
     if (known)
         g_strlcpy(out, known, REPORT_ID_SIZE);
     else if (given && uuid_parse(given, parsed) == 0)

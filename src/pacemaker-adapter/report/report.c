@@ -5,18 +5,12 @@
 #include <string.h>
 
 #include "pacemaker-adapter/author.h"
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/report/text.h"
 
 /* ---- nodes ---- */
-
-/* Corosync sees a loss before the CIB does. */
-bool report_is_lost(const struct report_builder *b, const struct cib_node *n)
-{
-    return n->kind == CIB_NODE_MEMBER && b->external->members &&
-           !json_object_get(b->external->members, n->id);
-}
 
 /* Follows a clean shutdown. A node that is lost stays expected until it is fenced. */
 static void note_departure(const struct report_builder *b, struct reported_object *e,
@@ -156,7 +150,7 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
         report_show(b, "groups", o, json_incref(e->last));
         return;
     }
-    const char *name = config_meta(g->xml, "clusapi-name");
+    const char *name = cib_plain_meta(g->xml, "clusapi-name");
     name = name ? name : g->id;
     json_set_text(j, "name", name);
     json_set_text(j, "detail", "");

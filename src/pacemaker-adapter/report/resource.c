@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <string.h>
 
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/report/internal.h"
@@ -413,7 +414,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         report_show(b, "resources", o, json_incref(e->last));
         return;
     }
-    const char *name = report_is_plain(r) ? config_meta(r->xml, "clusapi-name") : NULL;
+    const char *name = report_is_plain(r) ? cib_plain_meta(r->xml, "clusapi-name") : NULL;
     name = name ? name : r->name;
     json_set_text(j, "name", name);
     json_set_text(j, "group", g ? b->all->group_ids[g - b->state->groups] : "");

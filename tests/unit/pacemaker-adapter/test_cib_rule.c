@@ -2,6 +2,7 @@
 #include <time.h>
 
 #include "base/text.h"
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "support/test.h"
 

@@ -3,6 +3,8 @@
 
 #include <time.h>
 
+#include "pacemaker-adapter/plan/move.h"
+
 /* Tests with Pacemaker's scheduler where groups run: moves, owners, failback, and what failures do. */
 
 static void a_move_that_would_not_last_is_refused(void **state)

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/plan/commands.h"
+
+#include <string.h>
+
+#include "base/error.h"
+#include "pacemaker-adapter/plan/config.h"
+#include "pacemaker-adapter/plan/move.h"
+#include "pacemaker-adapter/plan/node.h"
+#include "pacemaker-adapter/plan/order.h"
+#include "pacemaker-adapter/plan/pause.h"
+#include "pacemaker-adapter/plan/policy.h"
+#include "pacemaker-adapter/plan/run.h"
+
+void plan_request(struct plan *p)
+{
+    static const struct {
+        const char *name;
+        void (*plan)(struct plan *p);
+    } commands[] = {
+        {"create-group", plan_create_group},
+        {"create-resource", plan_create_resource},
+        {"delete", plan_delete},
+        {"destroy", plan_destroy},
+        {"rename", plan_rename},
+        {"online", plan_bring_online},
+        {"offline", plan_take_offline},
+        {"restart", plan_restart_in_place},
+        {"move", plan_move},
+        {"cancel", plan_cancel},
+        {"fail", plan_fail},
+        {"depend", plan_depend},
+        {"undepend", plan_undepend},
+        {"depend-only", plan_set_dependencies},
+        {"set", plan_set},
+        {"change-group", plan_change_group},
+        {"start-order", plan_start_order},
+        {"prefer", plan_prefer},
+        {"allow", plan_add_owner},
+        {"exclude", plan_remove_owner},
+        {"hold", plan_hold},
+        {"pause", plan_pause},
+        {"resume", plan_resume},
+        {"evict", plan_evict},
+        {"cleanup", plan_cleanup},
+    };
+    const char *name = plan_text(p, "command");
+    /* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes'
+     * later. */
+    if (p->adapter->external.cluster && !p->adapter->external.is_quorate) {
+        cib_edit_refuse(
+            &p->edit, ERR_CLUSTER_NODE_NOT_READY,
+            "this node has no quorum; 'corosync-quorumtool' shows which nodes are missing");
+        return;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
+        if (strcmp(commands[i].name, name) == 0) {
+            commands[i].plan(p);
+            return;
+        }
+    }
+    cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "the adapter does not know the command '%s'",
+                    name);
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PLAN_MOVE_H
+#define PACEMAKER_ADAPTER_PLAN_MOVE_H
+
+#include "pacemaker-adapter/plan/plan.h"
+
+/* Plans moves. A constraint moves the group, and is removed when the group has arrived. */
+
+void plan_move(struct plan *p);
+/* Returns a copy of the CIB with the constraint, for a forecast, or NULL if out of memory. */
+xmlDoc *plan_preview_move(const struct plan *p);
+/* Compares a forecast with the request, and sets an error if the group would not arrive or not stay. Returns whether a second
+ * forecast is needed. That one starts from `after`, from which this function has removed the constraint. */
+bool plan_check_forecast(struct plan *p, const xmlDoc *after);
+bool plan_has_arrived(struct plan *p);
+void plan_cancel(struct plan *p);
+/* Adds the constraint of a move and sets `p->move`. `name` becomes part of its id. The caller adds what moves to the returned
+ * element. */
+xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const char *score);
+/* Returns the constraint of an abandoned move, or NULL. A move is abandoned if this node began it and is_known() does not know
+ * it, or if the node that began it is down. */
+const xmlNode *move_leftover(const struct adapter *a, bool (*is_known)(const char *id));
+
+#endif

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PLAN_POLICY_H
+#define PACEMAKER_ADAPTER_PLAN_POLICY_H
+
+#include "pacemaker-adapter/plan/plan.h"
+
+/* Plans the policies that follow from the properties of a group, and the possible owners of a resource. */
+
+/* Writes the fields "failback" and "apart" of the command "set". */
+void plan_set_policies(struct plan *p, xmlNode *object);
+void plan_hold(struct plan *p);
+/* Adds or removes the policy that keeps a member's failures from moving its group. */
+void plan_hold_member(struct plan *p, xmlNode *member, bool is_held);
+/* These do what plan_allow() and plan_exclude() do, and keep the resource away from nodes that are added later. */
+void plan_add_owner(struct plan *p);
+void plan_remove_owner(struct plan *p);
+
+#endif

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PLAN_RUN_H
+#define PACEMAKER_ADAPTER_PLAN_RUN_H
+
+#include "pacemaker-adapter/plan/plan.h"
+
+/* Plans the commands that say whether and where resources run. */
+
+/* Returns whether Pacemaker would act on a request for the resource. Otherwise it sets the error. */
+bool plan_is_managed(struct plan *p, const struct cib_resource *r);
+/* Returns the target-role that an element has while it is not stopped, such as "Unpromoted", or NULL for the default. */
+const char *plan_special_role(const xmlNode *n);
+void plan_bring_online(struct plan *p);
+void plan_take_offline(struct plan *p);
+void plan_restart(struct plan *p);
+void plan_prefer(struct plan *p);
+void plan_allow(struct plan *p);
+void plan_exclude(struct plan *p);
+void plan_fail(struct plan *p);
+void plan_cleanup(struct plan *p);
+
+#endif
