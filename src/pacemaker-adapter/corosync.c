@@ -14,15 +14,16 @@
 #include <corosync/quorum.h>
 
 #include "base/log.h"
-#include "pacemaker-adapter/cib_connection.h"
-#include "pacemaker-adapter/output.h"
 #include "pacemaker-adapter/report/report.h"
 
 #define RETRY_MS 250
 #define MAX_LINKS 8 /* knet's limit */
 
 struct corosync_monitor {
-    struct adapter *a;
+    struct external_state *external;
+    struct report_output *output;
+    void (*changed)(void *context);
+    void *context;
     quorum_handle_t quorum;
     cmap_handle_t config, statistics;
     GHashTable *links; /* name of a statistic → its cmap_track_handle_t */
@@ -119,8 +120,8 @@ static void append_or_abort(json_t *list, json_t *o)
 static void read_corosync_links(struct corosync_monitor *c)
 {
     json_t *networks = json_array(), *interfaces = json_array(), *configured = json_object();
-    const char *cluster = c->a->external.cluster;
-    uint32_t local = (uint32_t)strtoul(c->a->external.local, NULL, 10);
+    const char *cluster = c->external->cluster;
+    uint32_t local = (uint32_t)strtoul(c->external->local, NULL, 10);
     char *subnets[MAX_LINKS] = {0};
     unsigned own_links = 0;
     if (!networks || !interfaces || !configured)
@@ -172,13 +173,13 @@ static void read_corosync_links(struct corosync_monitor *c)
     }
     for (unsigned i = 0; i < MAX_LINKS; i++)
         g_free(subnets[i]);
-    json_decref(c->a->external.networks);
-    json_decref(c->a->external.interfaces);
-    json_decref(c->a->external.configured);
-    c->a->external.networks = networks;
-    c->a->external.interfaces = interfaces;
-    c->a->external.configured = configured;
-    cib_connection_refresh(c->a->link);
+    json_decref(c->external->networks);
+    json_decref(c->external->interfaces);
+    json_decref(c->external->configured);
+    c->external->networks = networks;
+    c->external->interfaces = interfaces;
+    c->external->configured = configured;
+    c->changed(c->context);
 }
 
 static void on_cmap_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
@@ -238,12 +239,12 @@ static void follow_links(struct corosync_monitor *c)
 
 static void report_quorum(struct corosync_monitor *c, bool quorate)
 {
-    c->a->external.is_quorate = quorate;
+    c->external->is_quorate = quorate;
     if (c->is_quorate != quorate)
-        report_output_line(c->a->output,
+        report_output_line(c->output,
                            json_pack("{s:s, s:b}", "report", "quorum", "quorate", quorate));
     c->is_quorate = quorate;
-    cib_connection_refresh(c->a->link);
+    c->changed(c->context);
 }
 
 static void report_members(const struct corosync_monitor *c, uint32_t count,
@@ -256,9 +257,9 @@ static void report_members(const struct corosync_monitor *c, uint32_t count,
         if (json_object_set_new(ids, id, json_true()) < 0)
             abort();
     }
-    json_decref(c->a->external.members);
-    c->a->external.members = ids;
-    cib_connection_refresh(c->a->link);
+    json_decref(c->external->members);
+    c->external->members = ids;
+    c->changed(c->context);
 }
 
 #ifdef LACKS_COROSYNC_3_1
@@ -331,7 +332,7 @@ static bool open_statistics(struct corosync_monitor *c)
 
 static void disconnect_corosync(struct corosync_monitor *c)
 {
-    struct external_state *external = &c->a->external;
+    struct external_state *external = c->external;
     for (size_t i = 0; i < G_N_ELEMENTS(c->sources); i++) {
         if (c->sources[i])
             g_source_remove(c->sources[i]);
@@ -388,7 +389,7 @@ static gboolean on_map_event(int fd, GIOCondition condition, void *corosync)
 
 static bool connect_maps(struct corosync_monitor *c)
 {
-    struct external_state *external = &c->a->external;
+    struct external_state *external = c->external;
     uint32_t position, id;
     char key[64];
     int fds[2];
@@ -431,10 +432,13 @@ static gboolean on_corosync_retry(void *corosync)
     return G_SOURCE_REMOVE;
 }
 
-struct corosync_monitor *corosync_monitor_create(struct adapter *a)
+struct corosync_monitor *corosync_monitor_create(struct external_state *external,
+                                                 struct report_output *output,
+                                                 void (*changed)(void *context), void *context)
 {
     struct corosync_monitor *c = g_new0(struct corosync_monitor, 1);
-    c->a = a;
+    *c = (struct corosync_monitor){
+        .external = external, .output = output, .changed = changed, .context = context};
     c->links = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->is_quorate = true; /* the first report corrects this if necessary */
     if (on_corosync_retry(c))

@@ -3,9 +3,16 @@
 #define PACEMAKER_ADAPTER_COROSYNC_H
 
 #include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/output.h"
+#include "pacemaker-adapter/report/external.h"
 
-/* Follows the membership, the quorum and the links, which Corosync knows before the CIB does. Fills in a->external. */
-struct corosync_monitor *corosync_monitor_create(struct adapter *a);
-void corosync_monitor_destroy(struct corosync_monitor *c);
+/* Follows the membership, the quorum and the links, which Corosync knows before the CIB does. */
+struct corosync_monitor;
+
+/* Fills in `external`, and calls changed() after each change of it, perhaps before this function returns. */
+struct corosync_monitor *corosync_monitor_create(struct external_state *external,
+                                                 struct report_output *output,
+                                                 void (*changed)(void *context), void *context);
+void corosync_monitor_destroy(struct corosync_monitor *c); /* accepts NULL */
 
 #endif

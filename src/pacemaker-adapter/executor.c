@@ -8,7 +8,7 @@
 
 #include <crm/lrmd.h>
 
-#include "pacemaker-adapter/report/report.h"
+#include "pacemaker-adapter/adapter.h"
 
 #define RETRY_MS 1000
 

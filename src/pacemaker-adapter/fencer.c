@@ -10,17 +10,14 @@
  * prove a fencing. The header marks the API in comments only, so compilers do not warn. */
 #include <crm/stonith-ng.h>
 
-#include "pacemaker-adapter/cib_connection.h"
-#include "pacemaker-adapter/fencing_proof.h"
-#include "pacemaker-adapter/report/report.h"
-
 #define RETRY_MS 1000
 #define HISTORY_SECONDS 2
 #define METADATA_SECONDS 5
 #define FAILED "fencing failed: "
 
 struct fencer {
-    struct adapter *a;
+    struct external_state *external;
+    struct fencer_events events;
     stonith_t *api;
     guint retry;
 };
@@ -62,29 +59,30 @@ static char *describe_fencing(const stonith_event_t *e)
 /* All nodes get the same event. Attempts that fail in the same way give the same text, and so one report. */
 static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
 {
-    struct adapter *a = the_fencer->a;
+    const struct fencer *f = the_fencer;
     (void)api;
     if (!e->target || !e->action)
         return;
-    fencing_proofs_event(a->proofs, &(struct fencing_event){.node = e->target,
-                                                            .action = e->action,
-                                                            .has_succeeded = e->result == 0,
-                                                            .is_manual = is_manual_fencing(e)});
+    f->events.fencing(f->events.context,
+                      &(struct fencing_event){.node = e->target,
+                                              .action = e->action,
+                                              .has_succeeded = e->result == 0,
+                                              .is_manual = is_manual_fencing(e)});
     if (strcmp(e->action, "on") == 0)
         return;
-    const char *last = json_string_value(json_object_get(a->external.fenced, e->target));
+    const char *last = json_string_value(json_object_get(f->external->fenced, e->target));
     if (e->result != 0 && last && !g_str_has_prefix(last, FAILED))
         return; /* the node was already fenced, or confirmed to be off */
     g_autofree char *text = describe_fencing(e);
-    if (json_object_set_new(a->external.fenced, e->target, json_string(text)) < 0)
+    if (json_object_set_new(f->external->fenced, e->target, json_string(text)) < 0)
         abort();
-    cib_connection_refresh(a->link);
+    f->events.changed(f->events.context);
 }
 
 static gboolean on_fencer_loss_idle(void *fencer)
 {
     struct fencer *f = fencer;
-    fencing_proofs_connected(f->a->proofs, NULL);
+    f->events.connected(f->events.context, NULL);
     f->api->cmds->disconnect(f->api);
     if (!f->retry)
         f->retry = g_timeout_add(RETRY_MS, on_fencer_retry, f);
@@ -107,7 +105,7 @@ static gboolean on_fencer_retry(void *fencer)
     f->api->cmds->register_notification(f->api, "st_notify_fence", on_fencing_ended);
     f->api->cmds->register_notification(f->api, "st_notify_disconnect", on_fencer_lost);
     f->retry = 0;
-    fencing_proofs_connected(f->a->proofs, f);
+    f->events.connected(f->events.context, f);
     return G_SOURCE_REMOVE;
 }
 
@@ -132,13 +130,14 @@ bool fencer_may_be_fencing(struct fencer *f, const char *node)
     return is_pending;
 }
 
-struct fencer *fencer_create(struct adapter *a)
+struct fencer *fencer_create(struct external_state *external, const struct fencer_events *events)
 {
     struct fencer *f = g_new0(struct fencer, 1);
-    f->a = a;
+    f->external = external;
+    f->events = *events;
     f->api = stonith_api_new();
-    a->external.fenced = json_object();
-    if (!f->api || !a->external.fenced)
+    f->external->fenced = json_object();
+    if (!f->api || !f->external->fenced)
         abort();
     the_fencer = f;
     if (on_fencer_retry(f))
@@ -153,6 +152,6 @@ void fencer_destroy(struct fencer *f)
     if (f->retry)
         g_source_remove(f->retry);
     stonith_api_delete(f->api);
-    json_decref(f->a->external.fenced);
+    json_decref(f->external->fenced);
     g_free(f);
 }

@@ -3,6 +3,7 @@
 #define PACEMAKER_ADAPTER_FENCER_H
 
 #include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/report/external.h"
 
 /* The connection to Pacemaker's fencer. No other module uses the fencer's API, which is deprecated: fencer.c says more. */
 
@@ -14,11 +15,21 @@ struct fencing_event {
     bool is_manual; /* the administrator has confirmed that the node is off */
 };
 
-/* Follows the outcome of each fencing in the cluster. Fills in a->external.fenced, and notifies a->proofs. */
-struct fencer *fencer_create(struct adapter *a);
+struct fencer;
+
+struct fencer_events {
+    /* This gets the fencer when it is connected, perhaps before fencer_create() returns, and NULL when the connection broke. */
+    void (*connected)(void *context, struct fencer *f);
+    void (*fencing)(void *context, const struct fencing_event *e);
+    void (*changed)(void *context); /* `fenced` of the external state has changed */
+    void *context;
+};
+
+/* Follows the outcome of each fencing in the cluster, and fills in external->fenced. A process has at most one fencer. */
+struct fencer *fencer_create(struct external_state *external, const struct fencer_events *events);
 void fencer_destroy(struct fencer *f);
 
-/* The following functions need a connection: fencing_proofs_connected() says when there is one. */
+/* The following functions need a connection: the event `connected` says when there is one. */
 
 /* Returns the XML metadata of a fence agent, or NULL. It waits for the agent. The caller frees the string. */
 char *fencer_read_metadata(struct fencer *f, const char *agent);

@@ -9,7 +9,6 @@
 
 #include "base/log.h"
 #include "pacemaker-adapter/cib/xml.h"
-#include "pacemaker-adapter/output.h"
 
 #ifndef LOOK_MS /* the tests are less patient */
 #define LOOK_MS 500
@@ -25,7 +24,8 @@ struct proof {
 };
 
 struct fencing_proofs {
-    struct adapter *a;
+    const struct snapshot *snapshot;
+    struct report_output *output;
     struct fencer *fencer; /* NULL while not connected */
     struct proof *first;
     GHashTable *agents; /* agent → whether it only isolates; asking it takes a second */
@@ -33,10 +33,9 @@ struct fencing_proofs {
 
 static void report_proof(const struct proof *p)
 {
-    report_output_line(p->all->a->output,
-                       json_pack("{s:s, s:s, s:I, s:b, s:b}", "report", "fencing", "node", p->id,
-                                 "mark", p->number, "marked", p->is_marked, "fenced",
-                                 p->is_fenced));
+    report_output_line(p->all->output, json_pack("{s:s, s:s, s:I, s:b, s:b}", "report", "fencing",
+                                                 "node", p->id, "mark", p->number, "marked",
+                                                 p->is_marked, "fenced", p->is_fenced));
 }
 
 /* ---- whether the fencing switches nodes off ---- */
@@ -86,7 +85,7 @@ static bool has_isolating_device(const struct fencing_proofs *all, const xmlNode
 /* The event does not name the device, so one device that only isolates spoils the proof of all. */
 static bool devices_switch_off(const struct fencing_proofs *all)
 {
-    const xmlNode *tree = all->a->tree;
+    const xmlNode *tree = all->snapshot->tree;
     return tree && all->fencer &&
            !has_isolating_device(all, cib_first(cib_first(tree, "configuration"), "resources"));
 }
@@ -104,7 +103,7 @@ static bool is_proof(const struct fencing_proofs *all, const struct fencing_even
 
 static bool resolve_node_name(struct proof *p)
 {
-    const struct cluster_state *s = p->all->a->state;
+    const struct cluster_state *s = p->all->snapshot->state;
     for (size_t i = 0; !p->name && s && i < s->node_count; i++)
         if (s->nodes[i].kind == CIB_NODE_MEMBER && strcmp(s->nodes[i].id, p->id) == 0)
             p->name = g_strdup(s->nodes[i].name);
@@ -196,10 +195,12 @@ void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event
     }
 }
 
-struct fencing_proofs *fencing_proofs_create(struct adapter *a)
+struct fencing_proofs *fencing_proofs_create(const struct snapshot *snapshot,
+                                             struct report_output *output)
 {
     struct fencing_proofs *all = g_new0(struct fencing_proofs, 1);
-    all->a = a;
+    all->snapshot = snapshot;
+    all->output = output;
     all->agents = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return all;
 }

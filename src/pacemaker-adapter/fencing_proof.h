@@ -2,14 +2,18 @@
 #ifndef PACEMAKER_ADAPTER_FENCING_PROOF_H
 #define PACEMAKER_ADAPTER_FENCING_PROOF_H
 
-#include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/fencer.h"
+#include "pacemaker-adapter/output.h"
+#include "pacemaker-adapter/snapshot.h"
 
 /* Proves that a node was switched off or reset since its service last joined this one. Only an event that the fencer sends
  * after the node was marked is a proof: a device can report success for an earlier loss after the node is back. Each change is
  * reported as `fencing` (README.md). */
 
-struct fencing_proofs *fencing_proofs_create(struct adapter *a);
+struct fencing_proofs;
+
+struct fencing_proofs *fencing_proofs_create(const struct snapshot *snapshot,
+                                             struct report_output *output);
 void fencing_proofs_destroy(struct fencing_proofs *all); /* accepts NULL */
 
 /* Forgets what was known about a node whose service has joined, and marks it again. The reports repeat `number`. */

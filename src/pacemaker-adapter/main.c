@@ -1,50 +1,42 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/adapter.h"
-
 #include <errno.h>
-#include <glib-unix.h>
 #include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include <crm/common/logging.h>
+#include "base/macro.h" /* before GLib, which replaces MIN and MAX */
 
-#include "base/error.h"
-#include "base/log.h"
+#include <crm/common/logging.h>
+#include <glib-unix.h>
+
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/corosync.h"
 #include "pacemaker-adapter/fencer.h"
 #include "pacemaker-adapter/fencing_proof.h"
 #include "pacemaker-adapter/output.h"
-#include "pacemaker-adapter/report/report.h"
+#include "pacemaker-adapter/request.h"
 #include "pacemaker-adapter/running.h"
+#include "pacemaker-adapter/snapshot.h"
 
-/* The adapter connects Pacemaker's libraries with the service. README.md describes its protocol. */
+/* The adapter connects Pacemaker's libraries with the service. README.md describes its protocol and its layers. This file
+ * creates the parts, and passes commands and events on to them. They run in one thread, in GLib's default main loop. */
 
-struct adapter_input {
-    struct adapter *a;
+struct adapter {
+    struct snapshot snapshot;
+    struct report_output *output;
+    struct cib_connection *connection;
+    struct corosync_monitor *corosync;
+    struct fencer *fencer;
+    struct fencing_proofs *proofs;
+    struct requests *requests;
+    struct running *running;
     GMainLoop *loop;
-    GString *line;
+    GString *input; /* part of a line that is not complete yet */
 };
 
-const struct cib_object *adapter_find(const struct adapter *a, const char *id)
-{
-    return objects_find(a->objects, id);
-}
-
-bool adapter_recovers(const struct adapter *a, const struct cib_resource *r)
-{
-    return objects_recovers(a->objects, a->state, r);
-}
-
-void report_answer(struct adapter *a, int64_t request, uint32_t code, const char *reason)
-{
-    report_output_line(a->output, json_pack("{s:s, s:I, s:I, s:s}", "report", "answer", "request",
-                                            (json_int_t)request, "code", (json_int_t)code, "reason",
-                                            reason ? reason : ""));
-}
+/* ---- commands of the service ---- */
 
 /* Handles a command that is not a request: it has no answer, and does not need Pacemaker. Returns whether `in` was one. */
 static bool handle_plain_command(struct adapter *a, const json_t *in)
@@ -54,7 +46,7 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
     const char *instance = json_string_value(json_object_get(in, "instance"));
     const char *what = json_string_value(json_object_get(in, "what"));
     if (command && strcmp(command, "report") == 0)
-        cib_connection_repeat(a->link);
+        cib_connection_repeat(a->connection);
     else if (command && node && strcmp(command, "mark") == 0)
         fencing_proofs_mark(a->proofs, node, json_integer_value(json_object_get(in, "mark")));
     else if (command && instance && what && strcmp(command, "lost") == 0)
@@ -69,53 +61,113 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
 
 static void handle_input_line(struct adapter *a, const char *line)
 {
-    json_t *request = json_loads(line, 0, NULL);
-    bool is_done = handle_plain_command(a, request);
-    if (!is_done)
-        cib_connection_update(a->link);
-    if (is_done || a->tree) {
-        json_decref(request);
-        if (!is_done)
-            request_handle(a, line);
-        return;
-    }
-    report_answer(a, json_integer_value(json_object_get(request, "request")),
-                  ERR_CLUSTER_NODE_NOT_READY, cib_connection_trouble(a->link));
-    json_decref(request);
+    json_auto_t *in = json_loads(line, 0, NULL);
+    if (!handle_plain_command(a, in))
+        requests_handle(a->requests, line);
 }
 
-static gboolean on_standard_input(int fd, GIOCondition condition, void *input)
+static gboolean on_standard_input(int fd, GIOCondition condition, void *adapter)
 {
-    struct adapter_input *in = input;
+    struct adapter *a = adapter;
     char buffer[65536], *end;
     (void)condition;
     ssize_t n = read(fd, buffer, sizeof(buffer));
     if (n < 0 && (errno == EAGAIN || errno == EINTR))
         return G_SOURCE_CONTINUE;
     if (n <= 0) {
-        g_main_loop_quit(in->loop);
+        g_main_loop_quit(a->loop);
         return G_SOURCE_REMOVE;
     }
-    g_string_append_len(in->line, buffer, n);
-    while ((end = memchr(in->line->str, '\n', in->line->len))) {
-        g_autofree char *line = g_strndup(in->line->str, (gsize)(end - in->line->str));
-        g_string_erase(in->line, 0, end - in->line->str + 1);
-        handle_input_line(in->a, line);
+    g_string_append_len(a->input, buffer, n);
+    while ((end = memchr(a->input->str, '\n', a->input->len))) {
+        g_autofree char *line = g_strndup(a->input->str, (gsize)(end - a->input->str));
+        g_string_erase(a->input, 0, end - a->input->str + 1);
+        handle_input_line(a, line);
     }
     return G_SOURCE_CONTINUE;
 }
 
-static void on_output_drained(void *adapter)
+/* ---- events of the parts ---- */
+
+static void on_report_due(void *adapter)
 {
     const struct adapter *a = adapter;
-    cib_connection_refresh(a->link);
+    cib_connection_refresh(a->connection);
+}
+
+static void on_cib_reread(void *adapter)
+{
+    const struct adapter *a = adapter;
+    running_reread(a->running);
+}
+
+static void on_cib_patching(void *adapter, const xmlNode *patch)
+{
+    const struct adapter *a = adapter;
+    running_touch(a->running, patch);
+}
+
+static void on_cib_state(void *adapter)
+{
+    const struct adapter *a = adapter;
+    running_update(a->running);
+    requests_state_changed(a->requests);
+}
+
+static void on_fencer_connected(void *adapter, struct fencer *fencer)
+{
+    const struct adapter *a = adapter;
+    fencing_proofs_connected(a->proofs, fencer);
+}
+
+static void on_fencer_fencing(void *adapter, const struct fencing_event *e)
+{
+    const struct adapter *a = adapter;
+    fencing_proofs_event(a->proofs, e);
+}
+
+/* ---- the program ---- */
+
+static void create_parts(struct adapter *a, unsigned protocol)
+{
+    const struct cib_events cib_events = {
+        .read = on_cib_reread, .patch = on_cib_patching, .state = on_cib_state, .context = a};
+    const struct fencer_events fencer_events = {.connected = on_fencer_connected,
+                                                .fencing = on_fencer_fencing,
+                                                .changed = on_report_due,
+                                                .context = a};
+    a->snapshot.objects = objects_create();
+    a->output = report_output_create(on_report_due, a);
+    a->connection = cib_connection_create(&a->snapshot, a->output, protocol, &cib_events);
+
+    /* The parts that receive events exist before the connections send the first one. */
+    a->proofs = fencing_proofs_create(&a->snapshot, a->output);
+    a->requests = requests_create(&a->snapshot, a->connection, a->output);
+    a->running = running_create(&a->snapshot, a->connection, a->output);
+
+    cib_connection_start(a->connection);
+    a->corosync = corosync_monitor_create(&a->snapshot.external, a->output, on_report_due, a);
+    a->fencer = fencer_create(&a->snapshot.external, &fencer_events);
+}
+
+static void destroy_parts(struct adapter *a)
+{
+    fencer_destroy(a->fencer);
+    corosync_monitor_destroy(a->corosync);
+    cib_connection_destroy(a->connection); /* this answers the requests that wait for a write */
+
+    running_destroy(a->running);
+    requests_destroy(a->requests);
+    fencing_proofs_destroy(a->proofs);
+
+    report_output_destroy(a->output);
+    objects_destroy(a->snapshot.objects);
 }
 
 int main(int argc, char *argv[])
 {
-    struct adapter a = {.protocol = argc == 2 && strcmp(argv[1], "--protocol=2") == 0 ? 2 : 1};
-    struct adapter_input in = {.a = &a};
-    if (argc > 1 && a.protocol == 1) {
+    const unsigned protocol = argc == 2 && strcmp(argv[1], "--protocol=2") == 0 ? 2 : 1;
+    if (argc > 1 && protocol == 1) {
         puts("Usage: clusport-pacemaker [--protocol=2]\n\n"
              "clusportd --engine pacemaker starts this program. By hand, as root on a cluster "
              "node, it\n"
@@ -125,25 +177,12 @@ int main(int argc, char *argv[])
     /* Each change needs some megabytes for a moment. Getting them from the kernel again would take half of its time. */
     mallopt(M_TRIM_THRESHOLD, 64 << 20);
     crm_log_init("clusport-pacemaker", 3, FALSE, FALSE, 0, NULL, TRUE); /* errors go to syslog */
-    in.line = g_string_new(NULL);
-    in.loop = g_main_loop_new(NULL, FALSE);
-    a.objects = objects_create();
-    a.output = report_output_create(on_output_drained, &a);
-    a.running = running_create(&a);
-    a.link = cib_connection_create(&a);
-    a.corosync = corosync_monitor_create(&a);
-    a.proofs = fencing_proofs_create(&a);
-    a.fencer = fencer_create(&a);
-    g_unix_fd_add(STDIN_FILENO, G_IO_IN | G_IO_HUP, on_standard_input, &in);
-    g_main_loop_run(in.loop);
-    fencer_destroy(a.fencer);
-    fencing_proofs_destroy(a.proofs);
-    corosync_monitor_destroy(a.corosync);
-    cib_connection_destroy(a.link);
-    running_destroy(a.running);
-    report_output_destroy(a.output);
-    objects_destroy(a.objects);
-    g_main_loop_unref(in.loop);
-    g_string_free(in.line, TRUE);
+    struct adapter a = {.loop = g_main_loop_new(NULL, FALSE), .input = g_string_new(NULL)};
+    create_parts(&a, protocol);
+    g_unix_fd_add(STDIN_FILENO, G_IO_IN | G_IO_HUP, on_standard_input, &a);
+    g_main_loop_run(a.loop);
+    destroy_parts(&a);
+    g_main_loop_unref(a.loop);
+    g_string_free(a.input, TRUE);
     return 0;
 }

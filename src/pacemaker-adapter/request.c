@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/request.h"
 
 #include <errno.h>
 #include <glib.h>
@@ -19,6 +19,7 @@
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/node.h"
 #include "pacemaker-adapter/report/text.h"
+#include "pacemaker-adapter/upkeep.h"
 
 /* A request runs in steps, each of which begins when the one before has succeeded: it runs programs, writes the changed parts
  * of the CIB, removes elements from it, and waits for a group that moves. */
@@ -29,7 +30,7 @@
 #define MOVE_IDLE_MS 10000
 #endif
 
-/* Between two steps a request may wait for one change of the state. request_state_changed() ends the wait:
+/* Between two steps a request may wait for one change of the state. requests_state_changed() ends the wait:
  *
  *   WAIT_NONE -> WAIT_RECOVERY, WAIT_CLEANUP or WAIT_STOP -> WAIT_NONE, and the next step follows
  *   WAIT_NONE -> WAIT_ARRIVAL or WAIT_EVICTION -> the answer
@@ -46,7 +47,7 @@ enum request_wait {
 };
 
 struct adapter_request {
-    struct adapter *adapter;
+    struct requests *all;
     int64_t number;
     int64_t begun; /* seconds since 1970 */
     json_t *in;
@@ -63,21 +64,19 @@ struct adapter_request {
     struct adapter_request *next;
 };
 
-static struct adapter_request *requests; /* requests without an answer yet, the newest first */
+struct requests {
+    const struct snapshot *snapshot;
+    struct cib_connection *connection;
+    struct report_output *output;
+    struct upkeep *upkeep;
+    struct adapter_request *newest; /* list of the requests without an answer yet */
+};
 
 static void advance_request(struct adapter_request *r);
 static gboolean on_turn(gpointer context);
 
-static void answer_request(struct adapter_request *r, uint32_t code, const char *reason)
+static void adapter_request_free(struct adapter_request *r)
 {
-    struct adapter_request **at = &requests;
-    while (*at && *at != r)
-        at = &(*at)->next;
-    *at = r->next;
-    for (struct adapter_request *other = requests; other; other = other->next)
-        if (other->wait == WAIT_TURN && !other->timer)
-            other->timer = g_idle_add(on_turn, other);
-    report_answer(r->adapter, r->number, r->has_changed ? error_once_begun(code) : code, reason);
     if (r->timer)
         g_source_remove(r->timer);
     plan_fini(&r->plan);
@@ -86,6 +85,28 @@ static void answer_request(struct adapter_request *r, uint32_t code, const char 
     free(r->section);
     buffer_fini(&r->warnings);
     free(r);
+}
+
+/* `code` is a Win32 code of base/error_codes.def; `reason` is for people, and may be NULL. */
+static void report_answer(const struct requests *all, int64_t request, uint32_t code,
+                          const char *reason)
+{
+    report_output_line(all->output, json_pack("{s:s, s:I, s:I, s:s}", "report", "answer", "request",
+                                              (json_int_t)request, "code", (json_int_t)code,
+                                              "reason", reason ? reason : ""));
+}
+
+static void answer_request(struct adapter_request *r, uint32_t code, const char *reason)
+{
+    struct adapter_request **at = &r->all->newest;
+    while (*at && *at != r)
+        at = &(*at)->next;
+    *at = r->next;
+    for (struct adapter_request *other = r->all->newest; other; other = other->next)
+        if (other->wait == WAIT_TURN && !other->timer)
+            other->timer = g_idle_add(on_turn, other);
+    report_answer(r->all, r->number, r->has_changed ? error_once_begun(code) : code, reason);
+    adapter_request_free(r);
 }
 
 /* ---- changes of the CIB ---- */
@@ -128,18 +149,18 @@ static void plan_and_advance(struct adapter_request *r)
 {
     const unsigned stage = r->plan.stage;
     plan_fini(&r->plan);
-    r->plan = (struct plan){.adapter = r->adapter, .in = r->in, .stage = stage};
-    cib_edit_begin(&r->plan.edit, r->adapter->tree);
+    r->plan = (struct plan){.snapshot = r->all->snapshot, .in = r->in, .stage = stage};
+    cib_edit_begin(&r->plan.edit, r->all->snapshot->tree);
     plan_request(&r->plan);
     advance_request(r);
 }
 
-static void on_request_written(struct adapter *a, int code, void *context)
+static void on_request_written(int code, void *context)
 {
     struct adapter_request *r = context;
     /* Another node has created something with the same id. */
     bool is_taken = code == -ENXIO && r->plan.edit.new_id && !r->has_changed;
-    if (is_taken && a->tree && ++r->attempts < MAX_ATTEMPTS) {
+    if (is_taken && r->all->snapshot->tree && ++r->attempts < MAX_ATTEMPTS) {
         plan_and_advance(r);
     } else if (code) {
         answer_pacemaker(r, code);
@@ -149,11 +170,11 @@ static void on_request_written(struct adapter *a, int code, void *context)
     }
 }
 
-static void write_cib(struct adapter_request *r, enum adapter_operation operation,
+static void write_cib(struct adapter_request *r, enum cib_write_operation operation,
                       const xmlNode *data, int options)
 {
-    int error = r->section ? adapter_write(r->adapter, operation, r->section, data, options,
-                                           on_request_written, r)
+    int error = r->section ? cib_connection_write(r->all->connection, operation, r->section, data,
+                                                  options, on_request_written, r)
                            : -ENOMEM;
     if (error < 0)
         answer_pacemaker(r, error);
@@ -169,7 +190,7 @@ static void write_update(struct adapter_request *r)
     free(r->section);
     r->section = e->new_id ? text_format("/cib/configuration[not(.//*[@id='%s'])]", e->new_id)
                            : strdup("configuration");
-    write_cib(r, ADAPTER_MODIFY, data, cib_can_create | (e->new_id ? cib_xpath : 0));
+    write_cib(r, CIB_WRITE_MODIFY, data, cib_can_create | (e->new_id ? cib_xpath : 0));
     xmlFreeDoc(doc);
 }
 
@@ -179,7 +200,7 @@ static void remove_found(struct adapter_request *r)
     free(r->section);
     r->section = strndup((const char *)found->data, found->size);
     buffer_clear(found);
-    write_cib(r, ADAPTER_REMOVE, NULL, cib_xpath | cib_multiple);
+    write_cib(r, CIB_WRITE_REMOVE, NULL, cib_xpath | cib_multiple);
 }
 
 /* ---- programs: pcs, and crm_resource, which unlike the library is the same in all versions ---- */
@@ -210,7 +231,7 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer context)
     g_spawn_close_pid(pid);
     text[MAX(size, 0)] = '\0';
     if (status == 0) {
-        adapter_update_state(r->adapter); /* patches may have come while the tool ran */
+        cib_connection_update(r->all->connection); /* patches may have come while the tool ran */
         r->has_changed = true;
         if (r->plan.evicts)
             keep_warnings(r, text);
@@ -260,7 +281,7 @@ static const char *next_cleanup(const struct adapter_request *r)
 /* Each run of pcs writes the whole list of nodes. */
 static bool is_evicting(const struct adapter_request *r)
 {
-    const struct adapter_request *other = requests;
+    const struct adapter_request *other = r->all->newest;
     while (other && (other == r || !other->plan.evicts))
         other = other->next;
     return other != NULL;
@@ -277,11 +298,11 @@ static void run_next_tool(struct adapter_request *r)
     /* The first run decides for all nodes. After it, an instance of a clone may already start on its node. */
     const bool is_first = cleaned && !json_object_get(r->cleaned, cleaned);
     /* A standby lasts until the cleanup, even if the resource starts on another node. */
-    switch (is_first && !r->plan.ends_standby ? cleanup_recovery_of(r->adapter, cleaned)
+    switch (is_first && !r->plan.ends_standby ? cleanup_recovery_of(r->all->snapshot, cleaned)
                                               : RECOVERY_NONE) {
     case RECOVERY_NONE:
         if (is_first)
-            cleanup_note(r->adapter, cleaned, &r->cleaned);
+            cleanup_note(r->all->snapshot, cleaned, &r->cleaned);
         run_tool(r);
         break;
     case RECOVERY_EXPECTED:
@@ -302,7 +323,7 @@ static gboolean on_cleanup_overdue(gpointer context)
     r->timer = 0;
     r->wait = WAIT_NONE;
     r->is_cleanup_overdue = true;
-    adapter_update_state(r->adapter);
+    cib_connection_update(r->all->connection);
     advance_request(r);
     return G_SOURCE_REMOVE;
 }
@@ -311,7 +332,7 @@ static gboolean on_cleanup_overdue(gpointer context)
  * Pacemaker avoids the nodes where it has failed. */
 static void check_cleanup(struct adapter_request *r)
 {
-    const char *pending = cleanup_pending(r->adapter, r->cleaned);
+    const char *pending = cleanup_pending(r->all->snapshot, r->cleaned);
     if (pending && !r->is_cleanup_overdue) {
         r->wait = WAIT_CLEANUP;
         if (!r->timer)
@@ -333,13 +354,13 @@ static bool is_switched(const struct adapter_request *r, enum cib_condition want
     size_t i;
     json_array_foreach(json_object_get(r->in, "groups"), i, id)
     {
-        const struct cib_object *o = adapter_find(r->adapter, json_string_value(id));
+        const struct cib_object *o = snapshot_find(r->all->snapshot, json_string_value(id));
         if (o && o->group && !o->group->has_anchor && o->group->condition != wanted)
             return false;
     }
     json_array_foreach(json_object_get(r->in, "objects"), i, id)
     {
-        const struct cib_object *o = adapter_find(r->adapter, json_string_value(id));
+        const struct cib_object *o = snapshot_find(r->all->snapshot, json_string_value(id));
         if (!o && wanted == CIB_ONLINE) /* it was deleted meanwhile */
             return false;
         if (o && o->resource && o->resource->condition != wanted)
@@ -364,7 +385,7 @@ static void check_stop(struct adapter_request *r)
     size_t i;
     json_array_foreach(json_object_get(r->in, "objects"), i, id)
     {
-        const struct cib_object *o = adapter_find(r->adapter, json_string_value(id));
+        const struct cib_object *o = snapshot_find(r->all->snapshot, json_string_value(id));
         const struct cib_resource *one = o ? o->resource : NULL;
         if (one && one->blocked) {
             answer_request(r, ERR_RESOURCE_FAILED, "one of its resources could not be stopped");
@@ -372,7 +393,7 @@ static void check_stop(struct adapter_request *r)
         }
         const struct cib_resource *blocked =
             one && one->node_count > 0
-                ? obstacle_blocked_dependent(r->adapter->state, r->adapter->tree, one)
+                ? obstacle_blocked_dependent(r->all->snapshot->state, r->all->snapshot->tree, one)
                 : NULL;
         if (blocked) {
             answer_request(r, ERR_RESOURCE_FAILED, "a resource that must stop first is blocked");
@@ -391,7 +412,7 @@ static void check_stop(struct adapter_request *r)
 static void check_eviction(struct adapter_request *r)
 {
     r->wait = WAIT_EVICTION;
-    if (adapter_find(r->adapter, json_string_value(json_object_get(r->in, "node"))))
+    if (snapshot_find(r->all->snapshot, json_string_value(json_object_get(r->in, "node"))))
         return;
     const bool is_clean = r->warnings.size == 0;
     buffer_append(&r->warnings, "", 1);
@@ -403,15 +424,15 @@ static void check_eviction(struct adapter_request *r)
 static void refuse_move(struct adapter_request *r)
 {
     const struct cib_object *o =
-        adapter_find(r->adapter, json_string_value(json_object_get(r->in, "group")));
+        snapshot_find(r->all->snapshot, json_string_value(json_object_get(r->in, "group")));
     const struct cib_resource *failed = NULL;
-    RESOURCES_FOREACH(one, r->adapter)
+    RESOURCES_FOREACH(one, r->all->snapshot)
     {
         if (o && o->group && one->in == o->group && one->failed_operation &&
             one->failed_time >= r->begun)
             failed = one;
     }
-    const struct cib_node *lost = obstacle_unfenced_node(r->adapter->state);
+    const struct cib_node *lost = obstacle_unfenced_node(r->all->snapshot->state);
     g_autofree char *failure = failed ? text_of_failure(failed) : NULL;
     _cleanup_free_ char *reason = NULL;
     if (failure)
@@ -430,13 +451,13 @@ static void refuse_move(struct adapter_request *r)
 /* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes it. */
 static void check_move(struct adapter_request *r, bool is_last)
 {
-    struct plan now = {.adapter = r->adapter,
+    struct plan now = {.snapshot = r->all->snapshot,
                        .in = r->in,
                        .move = r->plan.move,
                        .moves_from = r->plan.moves_from,
                        .was_active = is_last ? 0 : r->plan.was_active};
     const bool is_drain = !json_object_get(r->in, "group");
-    cib_edit_begin(&now.edit, r->adapter->tree);
+    cib_edit_begin(&now.edit, r->all->snapshot->tree);
     bool has_arrived = is_drain ? plan_has_drained(&now) : plan_has_arrived(&now);
     if (now.edit.code)
         answer_request(r, now.edit.code, now.edit.reason);
@@ -454,17 +475,17 @@ static void check_move(struct adapter_request *r, bool is_last)
 static gboolean on_move_idle(gpointer context)
 {
     struct adapter_request *r = context;
-    struct adapter *a = r->adapter;
-    if (!adapter_has_current_state(a)) /* the next report derives it again */
+    struct requests *all = r->all;
+    if (!cib_connection_is_current(all->connection)) /* the next report derives it again */
         return G_SOURCE_CONTINUE;
-    RESOURCES_FOREACH(one, a)
+    RESOURCES_FOREACH(one, all->snapshot)
     {
         if (one->pending_operation)
             return G_SOURCE_CONTINUE;
     }
     r->timer = 0;
     check_move(r, true); /* the answer frees r */
-    request_state_changed(a);
+    requests_state_changed(all);
     return G_SOURCE_REMOVE;
 }
 
@@ -473,7 +494,7 @@ static bool end_moves(const struct adapter_request *r, const char *reason)
 {
     const json_t *group = json_object_get(r->in, "group");
     bool found = false;
-    for (struct adapter_request *other = requests, *next; other; other = next) {
+    for (struct adapter_request *other = r->all->newest, *next; other; other = next) {
         next = other->next;
         if (other != r && other->wait == WAIT_ARRIVAL &&
             json_equal(group, json_object_get(other->in, "group"))) {
@@ -488,7 +509,7 @@ static void await_arrival(struct adapter_request *r)
 {
     r->wait = WAIT_ARRIVAL;
     r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
-    const struct cib_object *to = adapter_find(r->adapter, json_field_text(r->in, "node"));
+    const struct cib_object *to = snapshot_find(r->all->snapshot, json_field_text(r->in, "node"));
     g_autofree char *reason = g_strdup_printf("overtaken by a later request to move it to %s",
                                               to && to->node ? to->node->name : "another node");
     end_moves(r, reason);
@@ -497,10 +518,10 @@ static void await_arrival(struct adapter_request *r)
 /* Cancels a move. Without its constraint the group stays where it is by now. */
 static void cancel_move(struct adapter_request *r)
 {
-    struct adapter *a = r->adapter;
+    struct requests *all = r->all;
     if (end_moves(r, "the move was cancelled")) {
         answer_request(r, ERR_SUCCESS, NULL);
-        request_state_changed(a);
+        requests_state_changed(all);
     } else {
         plan_and_advance(r); /* another node may have begun the move */
     }
@@ -512,8 +533,8 @@ static void on_forecast(xmlDoc *after, void *context)
 {
     struct adapter_request *r = context;
     /* A patch during the forecast may have ended the state into which the objects point. */
-    adapter_update_state(r->adapter);
-    if (after && r->adapter->tree && plan_check_forecast(&r->plan, after) &&
+    cib_connection_update(r->all->connection);
+    if (after && r->all->snapshot->tree && plan_check_forecast(&r->plan, after) &&
         forecast_start(after, on_forecast, r) == 0)
         return;
     advance_request(r);
@@ -534,7 +555,7 @@ static void advance_request(struct adapter_request *r)
     const struct cib_edit *e = &r->plan.edit;
     if (e->code)
         answer_request(r, e->code, e->reason);
-    else if (!r->adapter->tree)
+    else if (!r->all->snapshot->tree)
         answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended during the request");
     else if (json_array_size(r->plan.tools) > 0)
         run_next_tool(r);
@@ -596,12 +617,12 @@ static bool follows_other_switch(const struct adapter_request *r)
 static gboolean on_turn(gpointer context)
 {
     struct adapter_request *r = context;
-    adapter_update_state(r->adapter);
+    cib_connection_update(r->all->connection);
     r->timer = 0;
     if (follows_other_switch(r))
         return G_SOURCE_REMOVE;
     r->wait = WAIT_NONE;
-    if (r->adapter->tree)
+    if (r->all->snapshot->tree)
         plan_and_advance(r);
     else
         answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended during the request");
@@ -611,15 +632,15 @@ static gboolean on_turn(gpointer context)
 /* ---- from the other parts ---- */
 
 /* Notes where a resource runs before its restart stops it. */
-static void note_owner(const struct adapter *a, json_t *in)
+static void note_owner(const struct snapshot *snapshot, json_t *in)
 {
     const char *id = json_string_value(json_array_get(json_object_get(in, "objects"), 0));
-    const struct cib_object *o = id ? adapter_find(a, id) : NULL;
+    const struct cib_object *o = id ? snapshot_find(snapshot, id) : NULL;
     if (o && o->resource && o->resource->owner)
         json_set_text(in, "owner", o->resource->owner->id);
 }
 
-void request_handle(struct adapter *a, const char *line)
+static void begin_request(struct requests *all, const char *line)
 {
     json_error_t error;
     json_t *in = json_loads(line, JSON_REJECT_DUPLICATES, &error);
@@ -631,15 +652,15 @@ void request_handle(struct adapter *a, const char *line)
         json_decref(in);
         return;
     }
-    *r = (struct adapter_request){.adapter = a, .in = in, .next = requests};
+    *r = (struct adapter_request){.all = all, .in = in, .next = all->newest};
     r->number = json_integer_value(number);
     r->begun = time(NULL);
-    requests = r;
-    const struct cib_object *o = adapter_find(a, json_field_text(in, "object"));
+    all->newest = r;
+    const struct cib_object *o = snapshot_find(all->snapshot, json_field_text(in, "object"));
     properties_translate_request(in, o && o->group && o->group->has_anchor);
     const char *command = json_string_value(json_object_get(in, "command"));
     if (command && strcmp(command, "restart") == 0)
-        note_owner(a, in);
+        note_owner(all->snapshot, in);
     if (command && strcmp(command, "cancel") == 0)
         cancel_move(r);
     else if (follows_other_switch(r))
@@ -648,28 +669,42 @@ void request_handle(struct adapter *a, const char *line)
         plan_and_advance(r);
 }
 
-static bool is_move_of_request(const char *id)
+void requests_handle(struct requests *all, const char *line)
 {
-    for (const struct adapter_request *r = requests; r; r = r->next)
+    cib_connection_update(all->connection);
+    if (all->snapshot->tree) {
+        begin_request(all, line);
+        return;
+    }
+    json_auto_t *in = json_loads(line, 0, NULL);
+    report_answer(all, json_integer_value(json_object_get(in, "request")),
+                  ERR_CLUSTER_NODE_NOT_READY, cib_connection_trouble(all->connection));
+}
+
+static bool is_move_of_request(const char *id, void *requests)
+{
+    const struct requests *all = requests;
+    for (const struct adapter_request *r = all->newest; r; r = r->next)
         if (r->plan.move && strcmp(r->plan.move, id) == 0)
             return true;
     return false;
 }
 
-void request_state_changed(struct adapter *a)
+void requests_state_changed(struct requests *all)
 {
-    for (struct adapter_request *r = requests, *next; r; r = next) {
+    const struct snapshot *snapshot = all->snapshot;
+    for (struct adapter_request *r = all->newest, *next; r; r = next) {
         next = r->next;
-        if (r->wait == WAIT_ARRIVAL && !a->tree)
+        if (r->wait == WAIT_ARRIVAL && !snapshot->tree)
             answer_request(r, ERR_RPC_S_CALL_FAILED,
                            "Pacemaker ended before the group had arrived");
         else if (r->wait == WAIT_ARRIVAL)
             check_move(r, false);
-        else if (r->wait == WAIT_STOP && !a->tree)
+        else if (r->wait == WAIT_STOP && !snapshot->tree)
             answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended before all had stopped");
         else if (r->wait == WAIT_STOP)
             check_stop(r);
-        else if (r->wait == WAIT_EVICTION && !a->tree)
+        else if (r->wait == WAIT_EVICTION && !snapshot->tree)
             answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended before the node was gone");
         else if (r->wait == WAIT_EVICTION)
             check_eviction(r);
@@ -678,6 +713,33 @@ void request_state_changed(struct adapter *a)
             advance_request(r);
         }
     }
-    if (a->tree)
-        upkeep_constraints(a, is_move_of_request);
+    if (snapshot->tree)
+        upkeep_constraints(all->upkeep);
+}
+
+static void on_constraint_removed(void *requests)
+{
+    requests_state_changed(requests);
+}
+
+struct requests *requests_create(const struct snapshot *snapshot, struct cib_connection *connection,
+                                 struct report_output *output)
+{
+    struct requests *all = g_new0(struct requests, 1);
+    const struct upkeep_events events = {
+        .is_known = is_move_of_request, .removed = on_constraint_removed, .context = all};
+    *all = (struct requests){.snapshot = snapshot, .connection = connection, .output = output};
+    all->upkeep = upkeep_create(snapshot, connection, &events);
+    return all;
+}
+
+void requests_destroy(struct requests *all)
+{
+    while (all->newest) {
+        struct adapter_request *r = all->newest;
+        all->newest = r->next;
+        adapter_request_free(r);
+    }
+    upkeep_destroy(all->upkeep);
+    g_free(all);
 }

@@ -7,7 +7,6 @@
 #include "pacemaker-adapter/cib/recovery.h"
 #include "pacemaker-adapter/executor.h"
 #include "pacemaker-adapter/loss.h"
-#include "pacemaker-adapter/output.h"
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/report.h"
 
@@ -28,7 +27,9 @@ struct running_entry {
 };
 
 struct running {
-    struct adapter *a;
+    const struct snapshot *snapshot;
+    struct cib_connection *connection;
+    struct report_output *output;
     struct executor *executor;
     GHashTable *entries; /* name → struct running_entry */
     /* During an update this maps names and configured ids to the struct cib_resource that runs here. */
@@ -50,10 +51,10 @@ static void running_entry_free(void *entry)
 
 /* ---- the resources of the state ---- */
 
-static bool runs_here(const struct adapter *a, const struct cib_resource *r)
+static bool runs_here(const struct snapshot *snapshot, const struct cib_resource *r)
 {
     for (size_t i = 0; i < r->node_count; i++)
-        if (strcmp(r->nodes[i]->id, a->external.local) == 0)
+        if (strcmp(r->nodes[i]->id, snapshot->external.local) == 0)
             return true;
     return false;
 }
@@ -61,11 +62,11 @@ static bool runs_here(const struct adapter *a, const struct cib_resource *r)
 /* Only one instance of a clone runs here, unless the clone is unique. Then its history has the instance's name. */
 static void index_local_resources(struct running *r)
 {
-    const struct cluster_state *s = r->a->state;
+    const struct cluster_state *s = r->snapshot->state;
     r->here = g_hash_table_new(g_str_hash, g_str_equal);
     for (size_t i = 0; i < s->resource_count; i++) {
         const struct cib_resource *each = &s->resources[i];
-        if (!each->xml || !runs_here(r->a, each))
+        if (!each->xml || !runs_here(r->snapshot, each))
             continue;
         g_hash_table_insert(r->here, (void *)each->id, (void *)each);
         g_hash_table_insert(r->here, (void *)each->name, (void *)each);
@@ -94,31 +95,33 @@ static json_t *make_instance_report(const struct running_entry *e, const char *k
 static void report_running(struct running_entry *e, const struct running_resource *found,
                            const struct cib_resource *configured)
 {
-    const struct adapter *a = e->running->a;
+    const struct snapshot *snapshot = e->running->snapshot;
     json_t *line = make_instance_report(e, "running");
     if (!e->is_reported)
         e->stay = ++e->running->last_stay;
     json_set_value(line, "stay", json_integer(e->stay));
-    json_set_text(line, "resource", objects_resource_id(a->objects, a->state, configured));
+    json_set_text(line, "resource",
+                  objects_resource_id(snapshot->objects, snapshot->state, configured));
     json_set_text(line, "agent", configured->type);
     json_set_value(line, "start_began", json_integer(found->start_began));
     json_set_value(line, "start_ended", json_integer(found->start_ended));
     if (e->is_checked)
         json_set_value(line, "checked", json_true());
     config_put_parameters(line, configured);
-    report_output_line(a->output, line);
+    report_output_line(e->running->output, line);
     e->is_reported = true;
     e->is_checked = false;
 }
 
 static void report_recovery_if_new(struct running_entry *e, const struct cib_resource *configured)
 {
-    const struct adapter *a = e->running->a;
+    const struct snapshot *snapshot = e->running->snapshot;
     json_t *line = make_instance_report(e, "recovery");
     json_set_value(line, "own", json_boolean(configured->in && configured->in->has_anchor));
-    json_set_text(line, "obstacle", cib_recovery_obstacle(a->state, configured, e->interval_ms));
+    json_set_text(line, "obstacle",
+                  cib_recovery_obstacle(snapshot->state, configured, e->interval_ms));
     if (!json_equal(line, e->recovery))
-        report_output_line(a->output, json_incref(line));
+        report_output_line(e->running->output, json_incref(line));
     json_decref(e->recovery);
     e->recovery = line;
 }
@@ -126,7 +129,7 @@ static void report_recovery_if_new(struct running_entry *e, const struct cib_res
 static void report_ended(struct running_entry *e)
 {
     if (e->is_reported)
-        report_output_line(e->running->a->output, make_instance_report(e, "ended"));
+        report_output_line(e->running->output, make_instance_report(e, "ended"));
     e->is_reported = e->is_checked = false;
     g_clear_pointer(&e->recovery, json_decref);
     g_clear_pointer(&e->loss, loss_destroy);
@@ -186,7 +189,7 @@ static void report_local_resources(struct running *r)
     g_hash_table_iter_init(&i, r->entries);
     while (g_hash_table_iter_next(&i, NULL, &entry))
         ((struct running_entry *)entry)->is_seen = false;
-    monitors_find(r->a->tree, r->a->external.local, on_resource_found, r);
+    monitors_find(r->snapshot->tree, r->snapshot->external.local, on_resource_found, r);
     g_hash_table_foreach_remove(r->entries, report_if_ended, NULL);
 }
 
@@ -196,7 +199,7 @@ static gboolean on_running_idle(void *running)
 {
     struct running *r = running;
     r->idle = 0;
-    adapter_update_state(r->a);
+    cib_connection_update(r->connection);
     running_update(r);
     return G_SOURCE_REMOVE;
 }
@@ -218,7 +221,7 @@ static void on_loss_report(void *entry, const char *what)
     const struct running_entry *e = entry;
     json_t *line = make_instance_report(e, "loss");
     json_set_text(line, "what", what);
-    report_output_line(e->running->a->output, line);
+    report_output_line(e->running->output, line);
 }
 
 void running_lost(struct running *r, const char *instance, int64_t stay, const char *what,
@@ -258,7 +261,7 @@ static void on_monitor_event(void *running, const char *name, int call, enum mon
 /* Returns whether the loss still stands. */
 static bool advance_loss_of(struct running *r, struct running_entry *e)
 {
-    const struct adapter *a = r->a;
+    const struct snapshot *snapshot = r->snapshot;
     const struct cib_resource *resource = find_local_resource(r, e->name);
     const struct cib_node *node = resource ? resource->owner : NULL;
     if (!node)
@@ -272,8 +275,9 @@ static bool advance_loss_of(struct running *r, struct running_entry *e)
         .monitor_ms = e->monitor_ms,
         .is_busy = e->fate != MONITOR_SUCCEEDS || resource->pending_operation,
         .may_be_busy = resource->managed && !is_heard,
-        .is_recoverable = a->external.cluster && a->external.is_quorate && is_staying &&
-                          !cib_recovery_obstacle(a->state, resource, e->interval_ms),
+        .is_recoverable = snapshot->external.cluster && snapshot->external.is_quorate &&
+                          is_staying &&
+                          !cib_recovery_obstacle(snapshot->state, resource, e->interval_ms),
         .is_unit = g_str_has_prefix(resource->type, "systemd:")};
     return loss_advance(e->loss, &facts);
 }
@@ -287,9 +291,9 @@ void running_reread(struct running *r)
 
 void running_touch(struct running *r, const xmlNode *patch)
 {
-    if (r->is_outdated || !r->a->external.local)
+    if (r->is_outdated || !r->snapshot->external.local)
         return;
-    g_autofree char *own = g_strdup_printf("/node_state[@id='%s']", r->a->external.local);
+    g_autofree char *own = g_strdup_printf("/node_state[@id='%s']", r->snapshot->external.local);
     CIB_FOREACH (change, patch, "change") {
         const char *path = cib_attribute(change, "path");
         if (!path || strstr(path, own) || !strstr(path, "/node_state["))
@@ -301,7 +305,7 @@ void running_update(struct running *r)
 {
     GHashTableIter i;
     void *entry;
-    if (!r->a->state || !r->a->external.local)
+    if (!r->snapshot->state || !r->snapshot->external.local)
         return;
     if (r->is_outdated)
         report_local_resources(r);
@@ -318,10 +322,11 @@ void running_update(struct running *r)
     forget_local_resources(r);
 }
 
-struct running *running_create(struct adapter *a)
+struct running *running_create(const struct snapshot *snapshot, struct cib_connection *connection,
+                               struct report_output *output)
 {
     struct running *r = g_new0(struct running, 1);
-    r->a = a;
+    *r = (struct running){.snapshot = snapshot, .connection = connection, .output = output};
     r->is_outdated = true;
     r->entries = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, running_entry_free);
     r->executor = executor_create(on_monitor_event, r);

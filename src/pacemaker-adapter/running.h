@@ -2,18 +2,21 @@
 #ifndef PACEMAKER_ADAPTER_RUNNING_H
 #define PACEMAKER_ADAPTER_RUNNING_H
 
-#include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/cib_connection.h"
 
 /* Reports the resources that run on this node. The service watches what each relies on (a process, a unit, an address, a
  * mount) and says when that is gone. loss.h decides what follows, from the facts that this file keeps. */
 
-struct running *running_create(struct adapter *a);
+struct running;
+
+struct running *running_create(const struct snapshot *snapshot, struct cib_connection *connection,
+                               struct report_output *output);
 void running_destroy(struct running *r); /* accepts NULL */
 
 /* These note that the CIB was read again, or is changed by this patch. */
 void running_reread(struct running *r);
 void running_touch(struct running *r, const xmlNode *patch);
-/* Reports what is new. PRE: a->state is up to date. */
+/* Reports what is new. PRE: the state is up to date. */
 void running_update(struct running *r);
 /* These handle the service's commands `lost` and `back`. */
 void running_lost(struct running *r, const char *instance, int64_t stay, const char *what,

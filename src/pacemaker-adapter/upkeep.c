@@ -1,91 +1,110 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/upkeep.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/log.h"
-#include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/pause.h"
 
-/* Makes the writes that no request waits for: they keep ClusPort's own constraints in step with the cluster. */
+struct upkeep {
+    const struct snapshot *snapshot;
+    struct cib_connection *connection;
+    struct upkeep_events events;
+    char *removal_path;  /* XPath of the constraint that is being removed, or NULL */
+    char *closing_epoch; /* epoch of the write for closed nodes that is under way, or NULL */
+};
 
 /* Without quorum, a write would change only the copy of the configuration that this partition has. */
-static bool may_write_unasked(const struct adapter *a)
+static bool may_write_unasked(const struct snapshot *snapshot)
 {
-    return a->state->has_quorum && (!a->external.cluster || a->external.is_quorate);
+    return snapshot->state->has_quorum &&
+           (!snapshot->external.cluster || snapshot->external.is_quorate);
 }
 
-static char *removal_path; /* XPath of the constraint that is being removed, or NULL */
-
-static void on_leftover_removed(struct adapter *a, int code, void *context)
+static void on_leftover_removed(int code, void *upkeep)
 {
-    (void)context;
-    free(TAKE_PTR(removal_path));
+    struct upkeep *u = upkeep;
+    free(TAKE_PTR(u->removal_path));
     if (code)
         log_warning("constraint_left reason=%s", log_quote(pcmk_strerror(code)));
     else
-        request_state_changed(a);
+        u->events.removed(u->events.context);
 }
 
-static void clear_leftovers(struct adapter *a, bool (*is_known)(const char *id))
+static void clear_leftovers(struct upkeep *u)
 {
-    const xmlNode *n = removal_path ? NULL : move_leftover(a, is_known);
     struct cib_edit e;
-    if (!n && !removal_path && may_write_unasked(a))
-        n = pause_leftover(a);
+    if (u->removal_path)
+        return;
+    const xmlNode *n = move_leftover(u->snapshot, u->events.is_known, u->events.context);
+    if (!n && may_write_unasked(u->snapshot))
+        n = pause_leftover(u->snapshot);
     if (!n)
         return;
-    cib_edit_begin(&e, a->tree);
+    cib_edit_begin(&e, u->snapshot->tree);
     cib_edit_remove(&e, n);
     if (!e.code)
-        removal_path = strndup((const char *)e.remove.data, e.remove.size);
-    if (removal_path && adapter_write(a, ADAPTER_REMOVE, removal_path, NULL,
-                                      cib_xpath | cib_multiple, on_leftover_removed, NULL) < 0)
-        free(TAKE_PTR(removal_path));
+        u->removal_path = strndup((const char *)e.remove.data, e.remove.size);
+    if (u->removal_path &&
+        cib_connection_write(u->connection, CIB_WRITE_REMOVE, u->removal_path, NULL,
+                             cib_xpath | cib_multiple, on_leftover_removed, u) < 0)
+        free(TAKE_PTR(u->removal_path));
     cib_edit_fini(&e);
 }
 
-static bool is_closing_nodes; /* a write for closed nodes is under way */
+static void close_nodes(struct upkeep *u);
 
-static void close_nodes(struct adapter *a);
-
-static void on_nodes_closed(struct adapter *a, int code, void *context)
+static void on_nodes_closed(int code, void *upkeep)
 {
-    g_autofree char *epoch = context;
-    is_closing_nodes = false;
+    struct upkeep *u = upkeep;
+    const xmlNode *tree = u->snapshot->tree;
+    g_autofree char *epoch = TAKE_PTR(u->closing_epoch);
     if (code && code != -ENXIO)
         log_warning("node_not_closed reason=%s", log_quote(pcmk_strerror(code)));
-    else if (a->tree && adapter_has_current_state(a) && !cib_has(a->tree, "epoch", epoch))
-        close_nodes(a); /* more may have changed during the write */
+    else if (tree && cib_connection_is_current(u->connection) && !cib_has(tree, "epoch", epoch))
+        close_nodes(u); /* more may have changed during the write */
 }
 
 /* Keeps the constraints of closed nodes up to date. The adapters of all nodes do this, so a write is void if the configuration
  * has changed since it was planned. */
-static void close_nodes(struct adapter *a)
+static void close_nodes(struct upkeep *u)
 {
-    const char *epoch = cib_attribute(a->tree, "epoch");
-    struct plan p = {.adapter = a};
-    if (is_closing_nodes || !epoch || !may_write_unasked(a))
+    const struct snapshot *snapshot = u->snapshot;
+    const char *epoch = cib_attribute(snapshot->tree, "epoch");
+    struct plan p = {.snapshot = snapshot};
+    if (u->closing_epoch || !epoch || !may_write_unasked(snapshot))
         return;
-    cib_edit_begin(&p.edit, a->tree);
-    for (size_t i = 0; i < a->state->node_count; i++)
-        if (a->state->nodes[i].closed)
-            plan_close_node(&p, &a->state->nodes[i]);
+    cib_edit_begin(&p.edit, snapshot->tree);
+    for (size_t i = 0; i < snapshot->state->node_count; i++)
+        if (snapshot->state->nodes[i].closed)
+            plan_close_node(&p, &snapshot->state->nodes[i]);
     if (!p.edit.code && cib_edit_has_update(&p.edit)) {
         g_autofree char *section = g_strdup_printf("/cib[@epoch='%s']/configuration", epoch);
-        char *planned = g_strdup(epoch);
-        is_closing_nodes = adapter_write(a, ADAPTER_MODIFY, section, p.edit.update,
-                                         cib_can_create | cib_xpath, on_nodes_closed, planned) == 0;
-        if (!is_closing_nodes)
-            g_free(planned);
+        u->closing_epoch = g_strdup(epoch);
+        if (cib_connection_write(u->connection, CIB_WRITE_MODIFY, section, p.edit.update,
+                                 cib_can_create | cib_xpath, on_nodes_closed, u) < 0)
+            g_clear_pointer(&u->closing_epoch, g_free);
     }
     plan_fini(&p);
 }
 
-void upkeep_constraints(struct adapter *a, bool (*is_known)(const char *id))
+void upkeep_constraints(struct upkeep *u)
 {
-    clear_leftovers(a, is_known);
-    close_nodes(a);
+    clear_leftovers(u);
+    close_nodes(u);
+}
+
+struct upkeep *upkeep_create(const struct snapshot *snapshot, struct cib_connection *connection,
+                             const struct upkeep_events *events)
+{
+    struct upkeep *u = g_new0(struct upkeep, 1);
+    *u = (struct upkeep){.snapshot = snapshot, .connection = connection, .events = *events};
+    return u;
+}
+
+void upkeep_destroy(struct upkeep *u)
+{
+    g_free(u);
 }

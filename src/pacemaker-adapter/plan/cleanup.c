@@ -7,15 +7,15 @@
 
 #define NO_FAILURE (-1)
 
-enum recovery cleanup_recovery_of(const struct adapter *a, const char *resource)
+enum recovery cleanup_recovery_of(const struct snapshot *snapshot, const char *resource)
 {
-    RESOURCES_FOREACH(one, a)
+    RESOURCES_FOREACH(one, snapshot)
     {
         if (strcmp(one->id, resource) != 0)
             continue;
         if (one->condition == CIB_PENDING && !plan_is_stopping(one))
             return RECOVERY_UNDER_WAY;
-        if (one->condition == CIB_PENDING || adapter_recovers(a, one))
+        if (one->condition == CIB_PENDING || snapshot_recovers(snapshot, one))
             return RECOVERY_EXPECTED;
     }
     return RECOVERY_NONE;
@@ -63,29 +63,30 @@ bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n)
                          counts_failures(n, r->id) || has_failed_probe(n, r->id));
 }
 
-bool cleanup_reaches_all(const struct adapter *a, const struct cib_resource *r)
+bool cleanup_reaches_all(const struct snapshot *snapshot, const struct cib_resource *r)
 {
-    for (size_t i = 0; i < a->state->node_count; i++) {
-        const struct cib_node *n = &a->state->nodes[i];
+    for (size_t i = 0; i < snapshot->state->node_count; i++) {
+        const struct cib_node *n = &snapshot->state->nodes[i];
         if (history_on(n, r->id) ? !n->online : cleanup_is_needed(r, n))
             return false;
     }
     return true;
 }
 
-static bool has_fail_count(const struct adapter *a, const char *resource)
+static bool has_fail_count(const struct snapshot *snapshot, const char *resource)
 {
-    for (size_t i = 0; i < a->state->node_count; i++)
-        if (a->state->nodes[i].online && counts_failures(&a->state->nodes[i], resource))
+    for (size_t i = 0; i < snapshot->state->node_count; i++)
+        if (snapshot->state->nodes[i].online &&
+            counts_failures(&snapshot->state->nodes[i], resource))
             return true;
     return false;
 }
 
 /* Returns the time of the last failure in the history, or NO_FAILURE. A cleanup reaches only the nodes that are online. */
-static int64_t last_failure_of(const struct adapter *a, const char *resource)
+static int64_t last_failure_of(const struct snapshot *snapshot, const char *resource)
 {
     int64_t last = NO_FAILURE;
-    RESOURCES_FOREACH(one, a)
+    RESOURCES_FOREACH(one, snapshot)
     {
         if (one->failed_operation && one->failed_node->online && strcmp(one->id, resource) == 0)
             last = MAX(last, one->failed_time);
@@ -93,22 +94,23 @@ static int64_t last_failure_of(const struct adapter *a, const char *resource)
     return last;
 }
 
-void cleanup_note(const struct adapter *a, const char *resource, json_t **cleaned)
+void cleanup_note(const struct snapshot *snapshot, const char *resource, json_t **cleaned)
 {
     if (!*cleaned)
         *cleaned = json_must(json_object());
-    json_set_value(*cleaned, resource, json_integer(last_failure_of(a, resource)));
+    json_set_value(*cleaned, resource, json_integer(last_failure_of(snapshot, resource)));
 }
 
-const char *cleanup_pending(const struct adapter *a, json_t *cleaned)
+const char *cleanup_pending(const struct snapshot *snapshot, json_t *cleaned)
 {
     const char *resource;
     json_t *before;
     json_object_foreach(cleaned, resource, before)
     {
         /* After a newer failure the count is a new one too. */
-        const int64_t last = last_failure_of(a, resource);
-        if (last == NO_FAILURE ? has_fail_count(a, resource) : last <= json_integer_value(before))
+        const int64_t last = last_failure_of(snapshot, resource);
+        if (last == NO_FAILURE ? has_fail_count(snapshot, resource)
+                               : last <= json_integer_value(before))
             return resource;
     }
     return NULL;

@@ -47,7 +47,7 @@ void plan_request(struct plan *p)
     const char *name = plan_text(p, "command");
     /* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes'
      * later. */
-    if (p->adapter->external.cluster && !p->adapter->external.is_quorate) {
+    if (p->snapshot->external.cluster && !p->snapshot->external.is_quorate) {
         cib_edit_refuse(
             &p->edit, ERR_CLUSTER_NODE_NOT_READY,
             "this node has no quorum; 'corosync-quorumtool' shows which nodes are missing");

@@ -249,7 +249,7 @@ void plan_delete(struct plan *p)
 {
     const char *instance;
     const struct cib_group *clone =
-        objects_find_stopped_instance(p->adapter->objects, plan_text(p, "object"), &instance);
+        objects_find_stopped_instance(p->snapshot->objects, plan_text(p, "object"), &instance);
     if (clone) {
         g_autofree char *id = g_strndup(instance, strcspn(instance, "@"));
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,

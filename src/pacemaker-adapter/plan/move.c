@@ -33,11 +33,11 @@ static struct obstacle find_obstacle_of_group(const struct plan *p, const char *
                                               const struct cib_resource **ret)
 {
     struct obstacle o = {0};
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (o.kind || !moves_along(p, group, r))
             continue;
-        o = obstacle_on_node(p->adapter->state, p->adapter->tree, r, to);
+        o = obstacle_on_node(p->snapshot->state, p->snapshot->tree, r, to);
         *ret = r;
         if ((o.kind != OBSTACLE_CONSTRAINT && o.kind != OBSTACLE_NO_OWNER &&
              (r->role == CIB_STOPPED || !r->is_critical)) ||
@@ -144,10 +144,10 @@ xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const
 
 static void check_destination(struct plan *p, const struct cib_group *g, const struct cib_node *to)
 {
-    const struct cib_node *nodes = p->adapter->state->nodes;
+    const struct cib_node *nodes = p->snapshot->state->nodes;
     _cleanup_free_ char *reason = NULL;
     uint32_t code = to ? check_move_to_node(p, g->id, to, &reason) : ERR_NODE_CANT_HOST_RESOURCE;
-    for (size_t i = 0; !to && i < p->adapter->state->node_count && code; i++) {
+    for (size_t i = 0; !to && i < p->snapshot->state->node_count && code; i++) {
         if (&nodes[i] == g->owner || nodes[i].internal)
             continue;
         free(TAKE_PTR(reason));
@@ -190,7 +190,7 @@ void plan_move(struct plan *p)
     const struct cib_group *g = o->group;
     if (!plan_is_resource(plan_xml(p, o))) {
         bool has_promoted = false;
-        RESOURCES_FOREACH(r, p->adapter)
+        RESOURCES_FOREACH(r, p->snapshot)
         {
             has_promoted = has_promoted || (r->in == g && r->role == CIB_PROMOTED);
         }
@@ -214,7 +214,7 @@ void plan_move(struct plan *p)
     if (to && to->node == g->owner && !find_move_of_group(plan_constraints(p), g->id))
         return;
     check_destination(p, g, to ? to->node : NULL);
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (!plan_contains(p, g->id, r))
             continue;
@@ -233,7 +233,7 @@ void plan_move(struct plan *p)
 xmlDoc *plan_preview_move(const struct plan *p)
 {
     xmlDoc *doc = xmlNewDoc((const xmlChar *)"1.0");
-    xmlNode *cib = doc ? xmlDocCopyNode(p->adapter->tree, doc, 1) : NULL;
+    xmlNode *cib = doc ? xmlDocCopyNode(p->snapshot->tree, doc, 1) : NULL;
     const xmlNode *move = cib_first(cib_first(p->edit.update, "constraints"), "rsc_location");
     xmlNode *into = cib_first(cib_first(cib, "configuration"), "constraints");
     xmlNode *added = cib && move ? xmlDocCopyNode((xmlNode *)move, doc, 1) : NULL;
@@ -332,7 +332,7 @@ bool plan_check_forecast(struct plan *p, const xmlDoc *after)
     xmlNode *cib = xmlDocGetRootElement((xmlDoc *)after);
     _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
     /* The tree may have been replaced during the forecast. */
-    p->edit.configuration = cib_first(p->adapter->tree, "configuration");
+    p->edit.configuration = cib_first(p->snapshot->tree, "configuration");
     if (!o || cib_state_create(cib, time(NULL), &s) < 0)
         return false;
     const bool is_first = remove_preview(p, cib);
@@ -365,7 +365,7 @@ bool plan_has_arrived(struct plan *p)
     size_t active = 0;
     if (!owner || (to ? owner != to->node : strcmp(owner->name, p->moves_from) == 0))
         return false;
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (!plan_contains(p, o->group->id, r))
             continue;
@@ -389,29 +389,30 @@ void plan_cancel(struct plan *p)
 
 /* ---- abandoned moves ---- */
 
-static bool is_abandoned_move(const struct adapter *a, const char *id,
-                              bool (*is_known)(const char *id))
+static bool is_abandoned_move(const struct snapshot *snapshot, const char *id,
+                              move_is_known *is_known, void *context)
 {
     const char *label = id + strlen(CIB_MOVE);
     const size_t size = strcspn(label, ".");
     char own[65];
     own_label(own);
     if (strlen(own) == size && memcmp(own, label, size) == 0)
-        return !is_known(id);
-    for (size_t i = 0; i < a->state->node_count; i++) {
-        const struct cib_node *n = &a->state->nodes[i];
+        return !is_known(id, context);
+    for (size_t i = 0; i < snapshot->state->node_count; i++) {
+        const struct cib_node *n = &snapshot->state->nodes[i];
         if (strcspn(n->name, ".") == size && memcmp(n->name, label, size) == 0)
             return !n->online && !n->pending;
     }
     return false;
 }
 
-const xmlNode *move_leftover(const struct adapter *a, bool (*is_known)(const char *id))
+const xmlNode *move_leftover(const struct snapshot *snapshot, move_is_known *is_known,
+                             void *context)
 {
-    CIB_FOREACH (n, cib_first(cib_first(a->tree, "configuration"), "constraints"), NULL) {
+    CIB_FOREACH (n, cib_first(cib_first(snapshot->tree, "configuration"), "constraints"), NULL) {
         const char *id = cib_attribute(n, "id");
         if (id && strncmp(id, CIB_MOVE, strlen(CIB_MOVE)) == 0 &&
-            is_abandoned_move(a, id, is_known))
+            is_abandoned_move(snapshot, id, is_known, context))
             return n;
     }
     return NULL;

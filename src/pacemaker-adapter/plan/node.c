@@ -43,7 +43,7 @@ static bool has_reference_to(const xmlNode *set, const char *id)
 static size_t count_active(const struct plan *p, const struct cib_group *g)
 {
     size_t count = 0;
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         count +=
             r->role != CIB_STOPPED && r->condition != CIB_PENDING && plan_contains(p, g->id, r);
@@ -60,11 +60,11 @@ static bool takes_groups(const struct cib_node *n)
 /* Returns whether all resources can leave the node. An unmanaged one would stay, and without another node all would stop. */
 static bool can_drain(struct plan *p, const struct cib_node *node)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     bool has_other = false;
     for (size_t i = 0; i < s->node_count; i++)
         has_other = has_other || (&s->nodes[i] != node && takes_groups(&s->nodes[i]));
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (r->role == CIB_STOPPED || r->owner != node || !r->in ||
             g_str_has_prefix(r->type, "stonith:"))
@@ -79,7 +79,7 @@ static bool can_drain(struct plan *p, const struct cib_node *node)
 /* Moves the node's groups to the target. Groups that cannot run there go elsewhere. */
 static void drain_to(struct plan *p, const struct cib_node *node, const struct cib_node *target)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     xmlNode *set = NULL;
     for (size_t i = 0; i < s->group_count; i++) {
         const struct cib_group *g = &s->groups[i];
@@ -99,7 +99,7 @@ static void drain_to(struct plan *p, const struct cib_node *node, const struct c
 bool plan_has_drained(struct plan *p)
 {
     size_t active = 0;
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     const struct cib_object *o = plan_object(p, "node", OBJECT_NODE);
     const xmlNode *move = cib_first(plan_constraints(p), NULL);
     while (move && !cib_has(move, "id", p->move))
@@ -134,7 +134,7 @@ static void clean_up_standby(struct plan *p, const struct cib_node *node)
 {
     const bool is_default = has_standby_on_failure(cib_first(p->edit.configuration, "op_defaults"));
     const char *last = "";
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (strcmp(r->id, last) == 0 || !cleanup_is_needed(r, node) ||
             !(is_default || has_standby_on_failure(r->xml) || has_standby_on_failure(r->template_)))
@@ -212,14 +212,14 @@ void plan_resume(struct plan *p)
 /* Corosync sees a loss before the CIB does. Pacemaker no longer fences a node that was removed. */
 static bool awaits_fencing(const struct plan *p, const struct cib_node *n)
 {
-    const json_t *members = p->adapter->external.members;
+    const json_t *members = p->snapshot->external.members;
     return n->unclean || (n->online && members && !json_object_get(members, n->id));
 }
 
 /* Each node has its own list of nodes, and pcs changes them all. A node that is down would keep the old list. */
 static bool may_leave(struct plan *p, const struct cib_node *node)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     if (node->kind != CIB_NODE_MEMBER)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s does not run Corosync; 'pcs cluster node remove-remote %s' or "
@@ -234,7 +234,7 @@ static bool may_leave(struct plan *p, const struct cib_node *node)
     for (size_t i = 0; i < s->node_count; i++) {
         const struct cib_node *other = &s->nodes[i];
         if (other != node && other->kind == CIB_NODE_MEMBER &&
-            !node_is_removed(&p->adapter->external, other) &&
+            !node_is_removed(&p->snapshot->external, other) &&
             (!other->online || awaits_fencing(p, other)))
             cib_edit_refuse(&p->edit, ERR_CLUSTER_NODE_DOWN,
                             "%s is down and would not learn of it; start it first, or remove both: "

@@ -109,10 +109,10 @@ static void put_counterweights(struct plan *p, const struct cib_node *node, cons
     json_auto_t *pulls = json_must(json_object());
     const bool may_pull = has_optional_colocation(plan_constraints(p));
     const char *last = "";
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (may_pull && r->wanted && strcmp(r->id, last) != 0 && !is_listed(list, r->group))
-            obstacle_add_pulls(p->adapter->state, p->adapter->tree, r, pulls);
+            obstacle_add_pulls(p->snapshot->state, p->snapshot->tree, r, pulls);
         last = r->id; /* the instances of a clone follow each other */
     }
     CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), NULL) {
@@ -127,7 +127,7 @@ static void put_counterweights(struct plan *p, const struct cib_node *node, cons
 static bool has_lost_all_resources(const struct plan *p, const struct cib_node *node)
 {
     /* While a controller is elected, the CIB alone may call a node offline that still runs its resources. */
-    const json_t *members = p->adapter->external.members;
+    const json_t *members = p->snapshot->external.members;
     return node->standby || (node->kind == CIB_NODE_MEMBER && !node->online && members &&
                              !json_object_get(members, node->id));
 }
@@ -149,13 +149,13 @@ static bool has_left(const struct plan *p, const struct cib_group *g, const stru
 static char *list_kept_resources(const struct plan *p, const struct cib_node *node,
                                  const char *before)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     GString *list = g_string_new(EMPTY_LIST);
     for (const struct cib_group *g = s->groups; g < s->groups + s->group_count; g++)
         if (g->xml && (before ? is_listed(before, g->id) && !has_left(p, g, node)
                               : plan_group_runs_on(p, g, node)))
             add_to_list(list, g->id);
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         /* A ban of a member would drive its anchor away. A node does not use a fence device that is banned from it. A connection
          * to a guest node must be where the guest is. */
@@ -204,7 +204,7 @@ void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id)
 
 void plan_restart_in_place(struct plan *p)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     const struct cib_object *o =
         plan_named(p, json_array_get(json_object_get(p->in, "objects"), 0));
     plan_restart(p);
@@ -221,10 +221,11 @@ void plan_restart_in_place(struct plan *p)
     }
 }
 
-const xmlNode *pause_leftover(const struct adapter *a)
+const xmlNode *pause_leftover(const struct snapshot *snapshot)
 {
-    const xmlNode *constraints = cib_first(cib_first(a->tree, "configuration"), "constraints");
-    const struct cluster_state *s = a->state;
+    const xmlNode *constraints =
+        cib_first(cib_first(snapshot->tree, "configuration"), "constraints");
+    const struct cluster_state *s = snapshot->state;
     CIB_FOREACH (n, constraints, "rsc_location") {
         bool is_left = cib_id_has_prefix(n, PAUSED);
         for (size_t i = 0; i < s->node_count && is_left; i++)

@@ -15,7 +15,7 @@ const char *plan_text(struct plan *p, const char *field)
 
 const struct cib_object *plan_named(const struct plan *p, const json_t *id)
 {
-    return json_is_string(id) ? adapter_find(p->adapter, json_string_value(id)) : NULL;
+    return json_is_string(id) ? snapshot_find(p->snapshot, json_string_value(id)) : NULL;
 }
 
 const struct cib_object *plan_any(struct plan *p, const char *field)
@@ -96,7 +96,7 @@ bool plan_group_runs_on(const struct plan *p, const struct cib_group *g,
                         const struct cib_node *node)
 {
     bool found = g->owner == node;
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         for (size_t i = 0; i < r->node_count && !found; i++)
             found = r->nodes[i] == node && plan_contains(p, g->id, r);

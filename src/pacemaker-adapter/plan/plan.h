@@ -6,11 +6,12 @@
 #include "pacemaker-adapter/cib/edit.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/properties.h"
+#include "pacemaker-adapter/snapshot.h"
 
 /* A plan is what a request becomes: runs of programs, then one change of the CIB. Building it does no I/O; `edit` keeps the
  * error. */
 struct plan {
-    const struct adapter *adapter;
+    const struct snapshot *snapshot;
     const json_t *in; /* the request */
     struct cib_edit edit;
     json_t *tools;     /* array of runs, each a program and its arguments; may be NULL */
@@ -25,10 +26,6 @@ struct plan {
     bool awaits_stop;  /* stage 1 follows when these resources have stopped */
     bool is_part;      /* the request is planned again after this change */
 };
-
-#define RESOURCES_FOREACH(r, adapter)                                                              \
-    for (const struct cib_resource *r = (adapter)->state->resources;                               \
-         r < (adapter)->state->resources + (adapter)->state->resource_count; r++)
 
 void plan_fini(struct plan *p);
 
@@ -63,9 +60,5 @@ bool plan_group_runs_on(const struct plan *p, const struct cib_group *g,
 bool plan_is_stopping(const struct cib_resource *r);
 /* Returns whether the resource is in the group, clone or bundle, or is a member of the anchor. */
 bool plan_contains(const struct plan *p, const char *group, const struct cib_resource *r);
-
-/* upkeep.c */
-/* Removes abandoned constraints, and updates those of closed nodes. is_known() is as for move_leftover(). */
-void upkeep_constraints(struct adapter *a, bool (*is_known)(const char *id));
 
 #endif

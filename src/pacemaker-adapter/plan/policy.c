@@ -131,7 +131,7 @@ void plan_hold(struct plan *p)
 static bool bans_resource_from(const struct plan *p, const xmlNode *constraint, const char *id,
                                const struct cib_node *node)
 {
-    const struct cib_subject about = {.now = p->adapter->state->now, .node_name = node->name};
+    const struct cib_subject about = {.now = p->snapshot->state->now, .node_name = node->name};
     return cib_has(constraint, "rsc", id) && !cib_id_has_prefix(constraint, CIB_NEW) &&
            cib_excludes(constraint, &about);
 }
@@ -161,7 +161,7 @@ static bool is_no_owner(struct plan *p, const char *id, const struct cib_node *n
  * it to allow a node, so each excluded node also has a constraint of its own. */
 static void write_owner_rule(struct plan *p, bool allows)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     if (p->edit.code)
         return;
     const struct cib_resource *r = plan_object(p, "object", OBJECT_RESOURCE)->resource;

@@ -35,7 +35,7 @@ static bool request_names_resource(const json_t *objects, const struct plan *p,
 /* Returns whether the request names all resources of a <group>, clone or bundle. */
 static bool names_whole_group(const struct plan *p, const char *id)
 {
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (r->part == CIB_PART_RESOURCE && strcmp(r->group, id) == 0 &&
             !request_names_resource(json_object_get(p->in, "objects"), p, r))
@@ -92,7 +92,7 @@ static void switch_whole(struct plan *p, const xmlNode *n, const char *role)
 /* Prepares a stopped <group> for the start of some of its resources: each of the others gets its own role "Stopped". */
 static void divide_group(struct plan *p, const xmlNode *group)
 {
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         const xmlNode *n = cib_resource_xml(&p->edit, r->id);
         if (n && n->parent == group &&
@@ -125,7 +125,7 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
 {
     if (!r->managed && !r->blocked) {
         _cleanup_free_ char *reason =
-            obstacle_explain_unmanaged(p->adapter->state, p->adapter->tree, r);
+            obstacle_explain_unmanaged(p->snapshot->state, p->snapshot->tree, r);
         cib_edit_refuse(&p->edit, ERR_INVALID_STATE, "Pacemaker leaves %s alone: %s",
                         obstacle_resource_name(r), reason ? reason : "it is unmanaged");
     }
@@ -136,7 +136,7 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
  * stalls a controller for a second, so one run for all nodes is preferred. */
 static void prepare_start(struct plan *p, const struct cib_resource *r)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     const bool is_stopped = r->condition == CIB_OFFLINE || plan_is_stopping(r);
     plan_end_new(p, r->id);
     if (!is_stopped && r->condition != CIB_FAILED)
@@ -144,14 +144,14 @@ static void prepare_start(struct plan *p, const struct cib_resource *r)
     for (size_t i = 0; i < s->node_count; i++)
         if (cleanup_is_needed(r, &s->nodes[i]))
             add_tool(p, "--cleanup", r->id,
-                     cleanup_reaches_all(p->adapter, r) ? NULL : s->nodes[i].name);
+                     cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
 }
 
 /* Cleans up the failures of a clone's stopped instances, which the state does not list. With on-fail=stop, one failure keeps
  * all instances stopped. */
 static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
 {
-    const struct cluster_state *s = p->adapter->state;
+    const struct cluster_state *s = p->snapshot->state;
     const struct cib_resource stopped = {.id = cib_attribute(parent, "id")};
     if (!cib_is(parent, "primitive")) {
         CIB_FOREACH (n, parent, NULL) {
@@ -161,7 +161,7 @@ static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
     }
     for (size_t i = 0; stopped.id && i < s->node_count; i++) {
         bool is_listed = false;
-        RESOURCES_FOREACH(r, p->adapter)
+        RESOURCES_FOREACH(r, p->snapshot)
         {
             is_listed = is_listed || (r->xml == parent && (!r->owner || r->owner == &s->nodes[i]));
         }
@@ -205,7 +205,7 @@ static void switch_stopped_instance(struct plan *p, const json_t *id, const char
 {
     const char *name = "";
     const struct cib_group *g =
-        objects_find_stopped_instance(p->adapter->objects, json_string_value(id), &name);
+        objects_find_stopped_instance(p->snapshot->objects, json_string_value(id), &name);
     const char *at = strrchr(name, '@');
     if (!g || !g->xml || !at) {
         cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND, "Pacemaker has no such resource now");
@@ -213,7 +213,7 @@ static void switch_stopped_instance(struct plan *p, const json_t *id, const char
         refuse_instance(p, ERR_RESOURCE_NOT_FOUND, name, g->xml, at + 1);
     } else {
         prepare_stopped_instances(p, g->xml);
-        RESOURCES_FOREACH(r, p->adapter)
+        RESOURCES_FOREACH(r, p->snapshot)
         {
             if (r->in == g && r->on_fail == ON_FAIL_STOP)
                 prepare_start(p, r);
@@ -229,7 +229,7 @@ static void switch_stopped_instance(struct plan *p, const json_t *id, const char
 static void refuse_orphan(struct plan *p, const struct cib_resource *r)
 {
     _cleanup_free_ char *reason =
-        r->managed ? NULL : obstacle_explain_unmanaged(p->adapter->state, p->adapter->tree, r);
+        r->managed ? NULL : obstacle_explain_unmanaged(p->snapshot->state, p->snapshot->tree, r);
     if (r->failed)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s is no longer configured; 'crm_resource --cleanup --resource %s' makes "
@@ -285,7 +285,7 @@ static const xmlNode *whole_named(const struct plan *p, const json_t *id)
 
 static void write_group_role(struct plan *p, const xmlNode *group, const char *role)
 {
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (!plan_contains(p, cib_attribute(group, "id"), r))
             continue;
@@ -345,9 +345,9 @@ static void switch_resources(struct plan *p, const char *role)
  * request has such resources. */
 static bool keep_stopped_for_cleanup(struct plan *p)
 {
-    json_auto_t *failures = config_failures(p->adapter->tree);
+    json_auto_t *failures = config_failures(p->snapshot->tree);
     bool found = false;
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (!r->wanted || r->role != CIB_STOPPED || r->is_instance || !r->xml ||
             json_object_size(json_object_get(failures, r->id)) < 2 ||
@@ -355,7 +355,7 @@ static bool keep_stopped_for_cleanup(struct plan *p)
             continue;
         if (!found) { /* the start is planned again in the next stage */
             cib_edit_fini(&p->edit);
-            cib_edit_begin(&p->edit, p->adapter->tree);
+            cib_edit_begin(&p->edit, p->snapshot->tree);
             json_array_clear(p->tools);
         }
         set_role(p, r->xml, "Stopped");
@@ -388,7 +388,7 @@ static void check_blocked_dependents(struct plan *p)
         const struct cib_object *o = plan_named(p, id);
         const struct cib_resource *blocked =
             o && o->resource
-                ? obstacle_blocked_dependent(p->adapter->state, p->adapter->tree, o->resource)
+                ? obstacle_blocked_dependent(p->snapshot->state, p->snapshot->tree, o->resource)
                 : NULL;
         if (!blocked)
             continue;
@@ -496,7 +496,7 @@ void plan_allow(struct plan *p)
     const char *node;
     if (!read_resource_and_node(p, &r, &node))
         return;
-    const struct cib_subject about = {.now = p->adapter->state->now, .node_name = node};
+    const struct cib_subject about = {.now = p->snapshot->state->now, .node_name = node};
     CIB_FOREACH (n, plan_constraints(p), NULL) {
         if (cib_has(n, "rsc", r->id) && cib_excludes(n, &about))
             cib_edit_remove(&p->edit, n);
@@ -522,7 +522,7 @@ void plan_fail(struct plan *p)
 void plan_cleanup(struct plan *p)
 {
     const struct cib_object *o = plan_any(p, "object");
-    RESOURCES_FOREACH(r, p->adapter)
+    RESOURCES_FOREACH(r, p->snapshot)
     {
         if (o && (o->resource == r || (o->group && plan_contains(p, o->group->id, r))))
             add_tool(p, "--cleanup", r->id, NULL);

@@ -10,7 +10,7 @@
 
 void plan_check_text(struct plan *p, const char *what, const char *text)
 {
-    const char *flaw = stored_text_flaw(p->adapter->tree, text);
+    const char *flaw = stored_text_flaw(p->snapshot->tree, text);
     if (flaw)
         cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "%s has %s", what, flaw);
 }
@@ -76,9 +76,9 @@ void plan_put_parameters(struct plan *p, xmlNode *primitive)
 static void put_stored_property(struct plan *p, xmlNode *owner, const char *name, const char *text)
 {
     const char *prefix = g_str_has_prefix(name, PRIVATE_PREFIX) ? PRIVATE_PREFIX : COMMON_PREFIX;
-    g_autofree char *rest = stored_text_encode(p->adapter->tree, name + strlen(prefix));
+    g_autofree char *rest = stored_text_encode(p->snapshot->tree, name + strlen(prefix));
     g_autofree char *stored_name = g_strconcat(prefix, rest, NULL);
-    g_autofree char *stored = text ? stored_text_encode(p->adapter->tree, text) : NULL;
+    g_autofree char *stored = text ? stored_text_encode(p->snapshot->tree, text) : NULL;
     if (strcmp(stored_name, name) != 0 ||
         !text) /* an older release may have stored the name as it is */
         cib_edit_option(&p->edit, owner, META, name, NULL);

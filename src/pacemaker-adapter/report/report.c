@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/author.h"
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/xml.h"

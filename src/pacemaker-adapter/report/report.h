@@ -4,18 +4,30 @@
 
 #include <jansson.h>
 
-#include "pacemaker-adapter/adapter.h"
+#include "change/change.h"
+#include "pacemaker-adapter/cib/state.h"
+#include "pacemaker-adapter/report/external.h"
 
 /* Builds the report of a state, with only the objects that differ from the last report. It does no I/O. Running out of memory
  * ends the program, as in Pacemaker's libraries; the service restarts it. */
 
-/* Pacemaker writes this client name into the CIB with each change. */
-#define ADAPTER_NAME "clusport"
+/* The object that an id in a report or request stands for. */
+struct cib_object {
+    enum object_type kind;
+    const char *id; /* id in the reports */
+    /* Only the pointer for `kind` is set. All are NULL for networks, interfaces and stopped instances of clones. */
+    const struct cib_node *node;
+    const struct cib_group *group;
+    const struct cib_resource *resource;
+};
+
+/* The objects as they were last reported. */
+struct reported_objects;
 
 struct reported_objects *objects_create(void);
 void objects_destroy(struct reported_objects *all); /* accepts NULL */
 const struct cib_object *objects_find(const struct reported_objects *all, const char *id);
-/* Returns adapter_recovers() for a resource in the last reported state. */
+/* Returns whether a resource in the last reported state has failed and Pacemaker may be about to restart it. */
 bool objects_recovers(const struct reported_objects *all, const struct cluster_state *s,
                       const struct cib_resource *r);
 /* Returns the id of a resource in the last reported state. */

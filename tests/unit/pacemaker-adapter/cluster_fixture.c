@@ -12,20 +12,17 @@
 
 #define MAX_STEPS 50
 
-static struct cluster *cluster_of(struct adapter *a)
-{
-    return container_of(a, struct cluster, adapter);
-}
+/* The fixture takes the places of cib_connection.c, output.c and snapshot.c. Its connection and its output are the cluster. */
 
 /* ---- the CIB ---- */
 
 static void forget(struct cluster *c)
 {
-    if (c->adapter.tree)
-        xmlFreeDoc(c->adapter.tree->doc);
-    cib_state_destroy(c->adapter.state);
-    c->adapter.tree = NULL;
-    c->adapter.state = NULL;
+    if (c->snapshot.tree)
+        xmlFreeDoc(c->snapshot.tree->doc);
+    cib_state_destroy(c->snapshot.state);
+    c->snapshot.tree = NULL;
+    c->snapshot.state = NULL;
 }
 
 static void load(struct cluster *c)
@@ -36,9 +33,9 @@ static void load(struct cluster *c)
     g_clear_pointer(&c->next_output, g_free);
     xmlDoc *doc = xmlReadFile(c->cib, NULL, XML_PARSE_NOBLANKS);
     assert_non_null(doc);
-    c->adapter.tree = xmlDocGetRootElement(doc);
+    c->snapshot.tree = xmlDocGetRootElement(doc);
     xmlDocDumpMemory(doc, &text, &size);
-    assert_int_equal(cib_state_read((char *)text, (size_t)size, time(NULL), &c->adapter.state), 0);
+    assert_int_equal(cib_state_read((char *)text, (size_t)size, time(NULL), &c->snapshot.state), 0);
     xmlFree(text);
 }
 
@@ -86,7 +83,7 @@ void cluster_work(struct cluster *c)
 
 void cluster_edit(struct cluster *c, const char *path, const char *attribute, const char *value)
 {
-    xmlXPathContext *context = xmlXPathNewContext(c->adapter.tree->doc);
+    xmlXPathContext *context = xmlXPathNewContext(c->snapshot.tree->doc);
     xmlXPathObject *found = xmlXPathEvalExpression((const xmlChar *)path, context);
     assert_non_null(found);
     assert_false(xmlXPathNodeSetIsEmpty(found->nodesetval));
@@ -95,7 +92,7 @@ void cluster_edit(struct cluster *c, const char *path, const char *attribute, co
                    (const xmlChar *)value);
     xmlXPathFreeObject(found);
     xmlXPathFreeContext(context);
-    assert_true(xmlSaveFile(c->cib, c->adapter.tree->doc) > 0);
+    assert_true(xmlSaveFile(c->cib, c->snapshot.tree->doc) > 0);
     load(c);
 }
 
@@ -121,19 +118,19 @@ static const char *xml_id(const xmlNode *parent, const char *id)
 }
 
 /* Here Pacemaker works only when it is told to. */
-bool adapter_recovers(const struct adapter *a, const struct cib_resource *r)
+bool snapshot_recovers(const struct snapshot *snapshot, const struct cib_resource *r)
 {
-    (void)a;
+    (void)snapshot;
     (void)r;
     return false;
 }
 
-const struct cib_object *adapter_find(const struct adapter *a, const char *id)
+const struct cib_object *snapshot_find(const struct snapshot *snapshot, const char *id)
 {
     static const struct cib_object cluster = {.id = ""};
     static struct cib_object objects[8];
     static unsigned next;
-    const xmlNode *resources = cib_first(cib_first(a->tree, "configuration"), "resources");
+    const xmlNode *resources = cib_first(cib_first(snapshot->tree, "configuration"), "resources");
     if (!*id)
         return &cluster;
     bool is_group = strncmp(id, "group:", 6) == 0;
@@ -141,13 +138,15 @@ const struct cib_object *adapter_find(const struct adapter *a, const char *id)
     struct cib_object *o = &objects[next++ % ARRAY_SIZE(objects)];
     name = name ? name : id;
     *o = (struct cib_object){.id = id, .kind = OBJECT_NONE};
-    for (size_t i = 0; i < a->state->node_count; i++)
-        if (strcmp(a->state->nodes[i].name, name) == 0)
-            *o = (struct cib_object){.kind = OBJECT_NODE, .id = id, .node = &a->state->nodes[i]};
-    for (size_t i = 0; is_group && i < a->state->group_count; i++)
-        if (strcmp(a->state->groups[i].id, name) == 0)
-            *o = (struct cib_object){.kind = OBJECT_GROUP, .id = id, .group = &a->state->groups[i]};
-    RESOURCES_FOREACH(r, a)
+    for (size_t i = 0; i < snapshot->state->node_count; i++)
+        if (strcmp(snapshot->state->nodes[i].name, name) == 0)
+            *o = (struct cib_object){
+                .kind = OBJECT_NODE, .id = id, .node = &snapshot->state->nodes[i]};
+    for (size_t i = 0; is_group && i < snapshot->state->group_count; i++)
+        if (strcmp(snapshot->state->groups[i].id, name) == 0)
+            *o = (struct cib_object){
+                .kind = OBJECT_GROUP, .id = id, .group = &snapshot->state->groups[i]};
+    RESOURCES_FOREACH(r, snapshot)
     {
         if (!is_group && strcmp(r->name, name) == 0)
             *o = (struct cib_object){.kind = OBJECT_RESOURCE, .id = id, .resource = r};
@@ -156,9 +155,8 @@ const struct cib_object *adapter_find(const struct adapter *a, const char *id)
 }
 
 struct write {
-    struct adapter *adapter;
     int code;
-    adapter_done *done;
+    cib_write_done *done;
     void *context;
 };
 
@@ -166,32 +164,40 @@ static gboolean on_written(gpointer data)
 {
     struct write w = *(struct write *)data;
     free(data);
-    w.done(w.adapter, w.code, w.context);
+    w.done(w.code, w.context);
     return G_SOURCE_REMOVE;
 }
 
 /* The fixture derives the state with each change. */
-void adapter_update_state(struct adapter *a)
+void cib_connection_update(struct cib_connection *connection)
 {
-    (void)a;
+    (void)connection;
 }
 
-bool adapter_has_current_state(const struct adapter *a)
+bool cib_connection_is_current(const struct cib_connection *connection)
 {
-    return a->state != NULL;
+    (void)connection;
+    return true;
 }
 
-int adapter_write(struct adapter *a, enum adapter_operation operation, const char *section,
-                  const xmlNode *data, int options, adapter_done *done, void *context)
+const char *cib_connection_trouble(const struct cib_connection *connection)
 {
-    struct cluster *c = cluster_of(a);
+    (void)connection;
+    return "the test has no CIB";
+}
+
+int cib_connection_write(struct cib_connection *connection, enum cib_write_operation operation,
+                         const char *section, const xmlNode *data, int options,
+                         cib_write_done *done, void *context)
+{
+    struct cluster *c = (struct cluster *)connection;
     struct write *w = calloc(1, sizeof(*w));
     void (*before)(struct cluster *) = c->before_write;
     c->before_write = NULL;
     if (before)
         before(c);
     assert_non_null(w);
-    *w = (struct write){.adapter = a, .code = c->failure, .done = done, .context = context};
+    *w = (struct write){.code = c->failure, .done = done, .context = context};
     if (c->failure && c->writes_before_failure-- == 0) {
         c->failure = 0;
         g_idle_add(on_written, w);
@@ -200,7 +206,7 @@ int adapter_write(struct adapter *a, enum adapter_operation operation, const cha
     cib_t *cib = cib_new();
     assert_int_equal(cib->cmds->signon(cib, "test", cib_command), 0);
     options |= cib_sync_call;
-    w->code = operation == ADAPTER_MODIFY
+    w->code = operation == CIB_WRITE_MODIFY
                   ? cib->cmds->modify(cib, section, (xmlNode *)data, options)
                   : cib->cmds->remove(cib, section, (xmlNode *)data, options);
     cib->cmds->signoff(cib);
@@ -211,15 +217,16 @@ int adapter_write(struct adapter *a, enum adapter_operation operation, const cha
     return 0;
 }
 
-void report_answer(struct adapter *a, int64_t request, uint32_t code, const char *reason)
+void report_output_line(struct report_output *output, json_t *answer)
 {
-    struct cluster *c = cluster_of(a);
-    assert_int_equal(request, 17);
+    struct cluster *c = (struct cluster *)output;
+    assert_int_equal(json_integer_value(json_object_get(answer, "request")), 17);
     assert_false(c->has_answer);
     c->has_answer = true;
-    c->code = code;
+    c->code = (uint32_t)json_integer_value(json_object_get(answer, "code"));
     free(c->reason);
-    c->reason = strdup(reason ? reason : "");
+    c->reason = strdup(json_field_text(answer, "reason"));
+    json_decref(answer);
 }
 
 /* ---- for tests ---- */
@@ -230,6 +237,8 @@ static void create_folder(struct cluster *c)
     assert_non_null(mkdtemp(c->folder));
     snprintf(c->cib, sizeof(c->cib), "%s/cib.xml", c->folder);
     snprintf(c->next_cib, sizeof(c->next_cib), "%s/next.xml", c->folder);
+    c->requests =
+        requests_create(&c->snapshot, (struct cib_connection *)c, (struct report_output *)c);
     setenv("CIB_file", c->cib, 1);
 }
 
@@ -272,6 +281,7 @@ void cluster_start_like(struct cluster *c, void (*prepare)(struct cluster *c), c
 
 void cluster_stop(struct cluster *c)
 {
+    requests_destroy(c->requests);
     forget(c);
     unlink(c->cib);
     unlink(c->next_cib);
@@ -305,7 +315,7 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
         *at = '"';
     c->has_answer = false;
     const unsigned writes = c->writes;
-    request_handle(&c->adapter, line);
+    requests_handle(c->requests, line);
     c->rounds = 0;
     for (int i = 0; !c->has_answer; i++) {
         assert_true(i < MAX_STEPS);
@@ -322,9 +332,9 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
         c->after_work = NULL;
         if (after)
             after(c);
-        request_state_changed(&c->adapter);
+        requests_state_changed(c->requests);
     }
-    request_state_changed(&c->adapter);
+    requests_state_changed(c->requests);
     while (g_main_context_iteration(NULL, FALSE))
         ;
     if (c->writes == writes)
@@ -338,7 +348,7 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
 
 const char *cluster_node_of(struct cluster *c, const char *resource)
 {
-    const struct cib_object *o = adapter_find(&c->adapter, resource);
+    const struct cib_object *o = snapshot_find(&c->snapshot, resource);
     assert_non_null(o);
     const struct cib_node *n = o->group ? o->group->owner : o->resource->owner;
     return n ? n->name : "";
@@ -355,5 +365,5 @@ static const xmlNode *find(const xmlNode *parent, const char *id)
 
 const xmlNode *cluster_xml(struct cluster *c, const char *id)
 {
-    return find(cib_first(c->adapter.tree, "configuration"), id);
+    return find(cib_first(c->snapshot.tree, "configuration"), id);
 }

@@ -3,12 +3,14 @@
 #define TESTS_UNIT_PACEMAKER_ADAPTER_CLUSTER_FIXTURE_H
 
 #include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/request.h"
 
 /* A cluster of three nodes without the nodes: the CIB is a file, which libcib changes as on a real
  * cluster, and crm_simulate decides and does what Pacemaker would do. Objects have their names as
  * ids: those that a request gave them, else those of the XML. */
 struct cluster {
-    struct adapter adapter;
+    struct snapshot snapshot;
+    struct requests *requests;
     char folder[64], cib[96], next_cib[96];
     uint32_t code;     /* of the last answer */
     char *reason;      /* or "" */

@@ -37,7 +37,8 @@ if has_adapter
       '../../fuzz/seeds/cib/maintenance.xml', '../../fuzz/seeds/cib/migration.xml',
       '../../fuzz/seeds/cib/options.xml', '../../fuzz/seeds/cib/promotion.xml'),
     suite: 'unit', timeout: 60)
-  requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c', '../../../src/pacemaker-adapter/request.c',
+  requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c',
+    objects: pacemaker_adapter.extract_objects('forecast.c', 'upkeep.c'), sources: '../../../src/pacemaker-adapter/request.c',
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
   foreach name : ['requests', 'moves', 'obstacle', 'edits']

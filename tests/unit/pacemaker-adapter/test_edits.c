@@ -228,7 +228,7 @@ static void monitors_for_other_roles_stay(void **state)
             "<operations><op id='off' name='monitor' interval='60s' role='Stopped'/>"
             "<op id='top' name='monitor' interval='5s' role='Master'/>"
             "</operations></primitive></resources><constraints/>");
-    properties_report_limits(report, c.adapter.tree, &c.adapter.state->resources[0]);
+    properties_report_limits(report, c.snapshot.tree, &c.snapshot.state->resources[0]);
     assert_string_equal(json_field_text(json_object_get(report, "common"), "IsAlivePollInterval"),
                         "10000");
     EXPECT(ERR_INVALID_PARAMETER, &c, SET("a", "'operations':{'monitor-interval':5000}"));

@@ -308,12 +308,12 @@ static void what_is_not_critical_fails_alone(void **state)
     start_web(&c);
     EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['disk','site']");
     EXPECT(ERR_SUCCESS, &c, "'command':'hold','group':'group:web','node':'1'");
-    assert_true(adapter_find(&c.adapter, "disk")->resource->is_critical);
+    assert_true(snapshot_find(&c.snapshot, "disk")->resource->is_critical);
     EXPECT(ERR_SUCCESS, &c,
            "'command':'set','object':'disk','meta':{'migration-threshold':'1','critical':'false'},"
            "'operations':{'monitor-interval':10000}");
     EXPECT(ERR_SUCCESS, &c, "'command':'hold','group':'group:web'");
-    assert_false(adapter_find(&c.adapter, "disk")->resource->is_critical);
+    assert_false(snapshot_find(&c.snapshot, "disk")->resource->is_critical);
     cluster_work(&c);
     _cleanup_free_ char *first = strdup(cluster_node_of(&c, "disk"));
     fail_monitor(&c, "disk");
@@ -394,9 +394,9 @@ static void a_group_does_not_move_to_where_it_failed_too_often(void **state)
     cluster_stop(&c);
 }
 
-static bool nothing_is_known(const char *id)
+static bool nothing_is_known(const char *id, void *context)
 {
-    (void)id;
+    (void)id, (void)context;
     return false;
 }
 
@@ -413,12 +413,12 @@ static void a_move_is_left_over_when_its_node_is_down(void **state)
                                           "node='node3' score='INFINITY'/>",
                                           NULL});
     cluster_edit(&c, "//nvpair[@name='stonith-enabled']", "value", "true");
-    assert_null(move_leftover(&c.adapter, nothing_is_known));
+    assert_null(move_leftover(&c.snapshot, nothing_is_known, NULL));
     cluster_edit(&c, node, "expected", "down"); /* it joins */
-    assert_null(move_leftover(&c.adapter, nothing_is_known));
+    assert_null(move_leftover(&c.snapshot, nothing_is_known, NULL));
     cluster_edit(&c, node, "in_ccm", "false");
     cluster_edit(&c, node, "crmd", "offline");
-    assert_non_null(move_leftover(&c.adapter, nothing_is_known));
+    assert_non_null(move_leftover(&c.snapshot, nothing_is_known, NULL));
     cluster_stop(&c);
 }
 

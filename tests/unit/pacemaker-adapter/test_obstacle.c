@@ -17,7 +17,7 @@
 
 static const struct cib_resource *find_resource(const struct cluster *c, const char *id)
 {
-    RESOURCES_FOREACH(r, &c->adapter)
+    RESOURCES_FOREACH(r, &c->snapshot)
     {
         if (strcmp(r->id, id) == 0)
             return r;
@@ -29,7 +29,7 @@ static const struct cib_resource *find_resource(const struct cluster *c, const c
 static void expect(struct cluster *c, const char *reason)
 {
     const struct cib_resource *app = find_resource(c, "app");
-    char *text = obstacle_explain(c->adapter.state, c->adapter.tree, app);
+    char *text = obstacle_explain(c->snapshot.state, c->snapshot.tree, app);
     assert_int_equal(app->role, CIB_STOPPED);
     assert_non_null(text);
     assert_string_equal(text, reason);
@@ -344,7 +344,7 @@ static void a_missing_score_attribute_bans_only_before_pacemaker_3(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(versions); i++) {
         cluster_edit(&c, "/cib", "crm_feature_set", versions[i].features);
         const struct obstacle o = obstacle_on_node(
-            c.adapter.state, c.adapter.tree, find_resource(&c, "app"), c.adapter.state->nodes);
+            c.snapshot.state, c.snapshot.tree, find_resource(&c, "app"), c.snapshot.state->nodes);
         assert_int_equal(o.kind, versions[i].kind);
     }
     cluster_stop(&c);
@@ -371,7 +371,7 @@ static void what_starts_has_no_obstacle(void **state)
                                         BAN("c1", "node1") BAN("c2", "node2") BAN("c3", "node3"));
         start(&c, cases[i].resources, constraints);
         remove_xml(&c, "//rsc_location[starts-with(@id, 'c')]");
-        char *text = obstacle_explain(c.adapter.state, c.adapter.tree, find_resource(&c, "app"));
+        char *text = obstacle_explain(c.snapshot.state, c.snapshot.tree, find_resource(&c, "app"));
         assert_string_equal(text ? text : "", cases[i].reason ? cases[i].reason : "");
         expect_start(&c);
         free(text);
@@ -381,9 +381,9 @@ static void what_starts_has_no_obstacle(void **state)
 
 static void expect_instance(const struct cluster *c, size_t node, const char *reason)
 {
-    const struct cluster_state *s = c->adapter.state;
+    const struct cluster_state *s = c->snapshot.state;
     char *text =
-        obstacle_explain_instance(s, c->adapter.tree, &s->groups[0], "app", &s->nodes[node]);
+        obstacle_explain_instance(s, c->snapshot.tree, &s->groups[0], "app", &s->nodes[node]);
     if (reason)
         assert_string_equal(text, reason);
     else
@@ -433,7 +433,7 @@ static void agents_refuse_a_node(void **state)
 static void expect_advice(struct cluster *c, const char *part)
 {
     char *text =
-        obstacle_explain_unmanaged(c->adapter.state, c->adapter.tree, find_resource(c, "app"));
+        obstacle_explain_unmanaged(c->snapshot.state, c->snapshot.tree, find_resource(c, "app"));
     if (!strstr(text, part))
         fail_msg("%s", text);
     free(text);

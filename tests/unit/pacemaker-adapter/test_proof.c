@@ -20,7 +20,8 @@ struct fencer {
 };
 
 static struct {
-    struct adapter adapter;
+    struct snapshot snapshot;
+    struct fencing_proofs *proofs;
     struct fencer fencer;
     bool marked, fenced; /* as it was reported last */
     json_int_t number;
@@ -60,7 +61,7 @@ static void say(const char *action, const char *node, enum outcome outcome)
                               .action = action,
                               .has_succeeded = outcome != FAILED,
                               .is_manual = outcome == CONFIRMED};
-    fencing_proofs_event(t.adapter.proofs, &e);
+    fencing_proofs_event(t.proofs, &e);
 }
 
 /* ---- the tests ---- */
@@ -71,26 +72,26 @@ static int setup(void **state)
     memset(&t, 0, sizeof(t));
     t.fencer.resets = true;
     xmlDoc *doc = xmlReadMemory(CIB, sizeof(CIB) - 1, NULL, NULL, 0);
-    t.adapter.tree = xmlDocGetRootElement(doc);
-    assert_int_equal(cib_state_create(t.adapter.tree, 0, &t.adapter.state), 0);
-    t.adapter.proofs = fencing_proofs_create(&t.adapter);
-    fencing_proofs_connected(t.adapter.proofs, &t.fencer);
+    t.snapshot.tree = xmlDocGetRootElement(doc);
+    assert_int_equal(cib_state_create(t.snapshot.tree, 0, &t.snapshot.state), 0);
+    t.proofs = fencing_proofs_create(&t.snapshot, NULL);
+    fencing_proofs_connected(t.proofs, &t.fencer);
     return 0;
 }
 
 static int teardown(void **state)
 {
     (void)state;
-    fencing_proofs_destroy(t.adapter.proofs);
-    cib_state_destroy(t.adapter.state);
-    xmlFreeDoc(t.adapter.tree->doc);
+    fencing_proofs_destroy(t.proofs);
+    cib_state_destroy(t.snapshot.state);
+    xmlFreeDoc(t.snapshot.tree->doc);
     return 0;
 }
 
 static void mark(void)
 {
-    fencing_proofs_mark(t.adapter.proofs, "2", 6); /* only the last number counts */
-    fencing_proofs_mark(t.adapter.proofs, "2", 7);
+    fencing_proofs_mark(t.proofs, "2", 6); /* only the last number counts */
+    fencing_proofs_mark(t.proofs, "2", 7);
     while (!t.marked)
         g_main_context_iteration(NULL, TRUE);
     assert_int_equal(t.number, 7);
@@ -118,7 +119,7 @@ static void a_reset_before_the_mark_is_none(void **state)
 {
     (void)state;
     t.fencer.is_busy = true;
-    fencing_proofs_mark(t.adapter.proofs, "2", 7);
+    fencing_proofs_mark(t.proofs, "2", 7);
     for (int i = 0; i < 5; i++)
         g_main_context_iteration(NULL, TRUE);
     say("reboot", "node2", DONE);
@@ -148,9 +149,9 @@ static void a_lost_connection_takes_the_proof_along(void **state)
     mark();
     say("reboot", "node2", DONE);
     assert_true(t.fenced);
-    fencing_proofs_connected(t.adapter.proofs, NULL);
+    fencing_proofs_connected(t.proofs, NULL);
     assert_false(t.marked || t.fenced);
-    fencing_proofs_connected(t.adapter.proofs, &t.fencer);
+    fencing_proofs_connected(t.proofs, &t.fencer);
     while (!t.marked)
         g_main_context_iteration(NULL, TRUE);
     assert_false(t.fenced);

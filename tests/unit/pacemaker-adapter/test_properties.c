@@ -3,6 +3,8 @@
 
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/request.h"
+#include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/properties.h"
 #include "pacemaker-adapter/report/report.h"
 #include "unit/model/fixture.h"

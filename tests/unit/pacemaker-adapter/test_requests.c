@@ -46,7 +46,7 @@ static void of_alternatives_one_is_enough(void **state)
     make_member(&c, "web", "other");
     EXPECT(ERR_SUCCESS, &c, "'command':'depend','object':'site','on':'other'");
     EXPECT(ERR_SUCCESS, &c, "'command':'depend-only','object':'site','on':[['disk','other']]");
-    const struct cib_resource *site = adapter_find(&c.adapter, "site")->resource;
+    const struct cib_resource *site = snapshot_find(&c.snapshot, "site")->resource;
     assert_int_equal(site->provider_count, 2);
     assert_false(site->is_alternative[0]);
     assert_true(site->is_alternative[1]);
@@ -65,9 +65,9 @@ static void of_alternatives_one_is_enough(void **state)
 
     make_group(&c, "new");
     EXPECT(ERR_SUCCESS, &c, "'command':'change-group','object':'disk','group':'group:new'");
-    assert_string_equal(adapter_find(&c.adapter, "site")->resource->group, "new");
+    assert_string_equal(snapshot_find(&c.snapshot, "site")->resource->group, "new");
     EXPECT(ERR_SUCCESS, &c, "'command':'depend-only','object':'site','on':['disk']");
-    assert_int_equal(adapter_find(&c.adapter, "site")->resource->provider_count, 1);
+    assert_int_equal(snapshot_find(&c.snapshot, "site")->resource->provider_count, 1);
     cluster_stop(&c);
 }
 
@@ -137,9 +137,9 @@ static void a_destroyed_group_stops_and_goes(void **state)
     start_site(&c);
     make_group(&c, "other");
     EXPECT(ERR_SUCCESS, &c, "'command':'destroy','group':'group:web','objects':['disk','site']");
-    assert_null(adapter_find(&c.adapter, "site"));
-    assert_null(adapter_find(&c.adapter, "group:web"));
-    assert_null(cib_first(cib_first(cib_first(c.adapter.tree, "configuration"), "constraints"),
+    assert_null(snapshot_find(&c.snapshot, "site"));
+    assert_null(snapshot_find(&c.snapshot, "group:web"));
+    assert_null(cib_first(cib_first(cib_first(c.snapshot.tree, "configuration"), "constraints"),
                           "rsc_order"));
     cluster_stop(&c);
 }
@@ -201,7 +201,7 @@ static void a_closed_node_takes_no_groups(void **state)
     assert_string_not_equal(cluster_node_of(&c, "site"), other);
     EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'%s'", other);
     EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'%s'", node);
-    assert_null(cib_first(cib_first(cib_first(c.adapter.tree, "configuration"), "constraints"),
+    assert_null(cib_first(cib_first(cib_first(c.snapshot.tree, "configuration"), "constraints"),
                           "rsc_location"));
     EXPECT(ERR_SUCCESS, &c, "'command':'move','group':'group:web','node':'%s'", node);
     cluster_stop(&c);
@@ -210,7 +210,7 @@ static void a_closed_node_takes_no_groups(void **state)
 /* Lets the adapter and Pacemaker respond to a change. */
 static void respond(struct cluster *c)
 {
-    request_state_changed(&c->adapter);
+    requests_state_changed(c->requests);
     while (g_main_context_iteration(NULL, FALSE))
         ;
     cluster_work(c);
@@ -372,7 +372,7 @@ static void a_node_is_drained_to_another(void **state)
     cluster_work(&c);
     assert_string_equal(cluster_node_of(&c, "site"), third);
     assert_string_equal(cluster_node_of(&c, "group:db"), other);
-    assert_null(cib_first(cib_first(cib_first(c.adapter.tree, "configuration"), "constraints"),
+    assert_null(cib_first(cib_first(cib_first(c.snapshot.tree, "configuration"), "constraints"),
                           "rsc_location"));
     cluster_stop(&c);
 }
@@ -407,12 +407,12 @@ static void a_node_that_is_lost_keeps_others_from_leaving(void **state)
     struct cluster c;
     (void)state;
     start_web(&c);
-    c.adapter.external.members = json_pack("{s:b, s:b}", "1", true, "2", true);
+    c.snapshot.external.members = json_pack("{s:b, s:b}", "1", true, "2", true);
     EXPECT(ERR_INVALID_STATE, &c, "'command':'evict','node':'node3'");
     assert_non_null(strstr(c.reason, "not fenced yet"));
     EXPECT(ERR_CLUSTER_NODE_DOWN, &c, "'command':'evict','node':'node2'");
     assert_non_null(strstr(c.reason, "pcs cluster node remove node2 node3"));
-    json_decref(c.adapter.external.members);
+    json_decref(c.snapshot.external.members);
     cluster_stop(&c);
 }
 
@@ -649,7 +649,7 @@ static void a_node_is_removed_by_pcs(void **state)
     _cleanup_free_ char *go = text_format("%s/go", c.folder);
     setenv("PATH", path, 1);
     put_pcs(&c, "Error: node3 is not authorized", 1);
-    request_handle(&c.adapter, "{\"request\":17,\"command\":\"evict\",\"node\":\"node3\"}");
+    requests_handle(c.requests, "{\"request\":17,\"command\":\"evict\",\"node\":\"node3\"}");
     EXPECT(ERR_SHARING_VIOLATION, &c, "'command':'evict','node':'node2'"); /* one at a time */
     c.has_answer = false;
     close(open(go, O_CREAT | O_CLOEXEC, 0600));

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_REPORT_EXTERNAL_H
+#define PACEMAKER_ADAPTER_REPORT_EXTERNAL_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+#include "pacemaker-adapter/cib/state.h"
+
+/* Facts from Corosync and the fencer that the CIB lacks, or has only later. */
+struct external_state {
+    char *cluster;      /* name of the cluster; NULL while Corosync does not answer */
+    char *local;        /* id of this node */
+    bool is_quorate;    /* valid only if `cluster` is set */
+    json_t *members;    /* object whose keys are the ids of the members; NULL if unknown */
+    json_t *configured; /* like `members`, for the nodes of corosync.conf */
+    json_t *networks;   /* array of networks as they are reported; NULL if unknown */
+    json_t *interfaces; /* like `networks`, for interfaces */
+    json_t *author;     /* author of the last change; NULL if <cib> names it */
+    json_t *fenced;     /* object: name of a node → outcome of its last fencing */
+    /* The keys of this object are the ids of nodes that have changed their history since they came back. */
+    json_t *heard;
+};
+
+/* Returns whether the node is no longer in corosync.conf. Pacemaker shows a removed node again when it loses another one. */
+static inline bool node_is_removed(const struct external_state *external, const struct cib_node *n)
+{
+    return n->kind == CIB_NODE_MEMBER && external->configured &&
+           !json_object_get(external->configured, n->id);
+}
+
+#endif
