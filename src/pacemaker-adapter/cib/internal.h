@@ -7,8 +7,8 @@
 #include "pacemaker-adapter/cib/state.h"
 #include "pacemaker-adapter/cib/xml.h"
 
-/* The state that the files cib_*.c share while they read one CIB. Rule numbers in their comments refer to rules.md. All of it
- * is allocated in `memory` and points into the document. */
+/* The state that the files of this directory share while they read one CIB. Rule numbers in their comments refer to rules.md.
+ * All of it is allocated in `memory` and points into the document. */
 
 struct instance;
 
@@ -98,7 +98,7 @@ struct cib {
     unsigned updates;
 };
 
-/* ---- cib_config.c; an int is 0 or -ENOMEM, here and below ---- */
+/* ---- config.c; an int is 0 or -ENOMEM, here and below ---- */
 int cib_read_configuration(struct cib *c);
 struct machine *cib_add_machine(struct cib *c, enum cib_node_kind kind, const char *id,
                                 const char *name);
@@ -112,7 +112,7 @@ const char *cib_set_attribute(const struct cib *c, const xmlNode *node, const xm
                               const char *name);
 const char *cib_own_meta(const struct cib *c, const struct primitive *p, const char *name);
 
-/* ---- cib_view.c: the groups, and what users see of the resources ---- */
+/* ---- view.c: the groups, and what users see of the resources ---- */
 void cib_view_resource(const struct cib *c, const struct instance *i, const struct cluster_state *s,
                        struct cib_resource *r);
 bool cib_is_given_up(const struct instance *i);
@@ -120,11 +120,11 @@ int cib_view_groups(struct cib *c, struct cluster_state *s);
 void cib_view_group(const struct cluster_state *s, struct cib_group *g);
 int cib_view_dependencies(struct cib *c, struct cluster_state *s);
 
-/* ---- cib_state.c ---- */
+/* ---- state.c ---- */
 int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct instance *i,
                       struct cib_resource *to);
 
-/* ---- cib_history.c ---- */
+/* ---- history.c ---- */
 int cib_read_history(struct cib *c, struct machine *m, const xmlNode *lrm_resource);
 
 static inline bool text_is(const char *a, const char *b)

@@ -42,7 +42,7 @@ struct cib_node {
     bool stopping;     /* the node is leaving cleanly */
     bool is_dismissed; /* Pacemaker does not expect the node to be up: it has left, or is fenced */
     bool standby;      /* the node runs no resources */
-    bool closed;       /* the node keeps its groups and takes no others (plan_node.c) */
+    bool closed;       /* the node keeps its groups and takes no others (plan/pause.c) */
     const char *drain_target;   /* id of the node that its groups were to go to, or NULL */
     bool maintenance;           /* Pacemaker does not manage the node's resources */
     bool unclean;               /* the node is lost and not fenced yet */

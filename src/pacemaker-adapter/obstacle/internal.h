@@ -11,7 +11,7 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
-/* The functions that the files obstacle*.c share. An "element" is a <primitive>, <group>, <clone> or <bundle>.
+/* The functions that the files of this directory share. An "element" is a <primitive>, <group>, <clone> or <bundle>.
  * tests/unit/pacemaker-adapter/compare-reasons compares their results with those of Pacemaker's scheduler. */
 
 struct obstacle_search {
@@ -40,7 +40,7 @@ static inline bool obstacle_is_fence_device(const struct cib_resource *r)
     return g_str_has_prefix(r->type, "stonith:");
 }
 
-/* ---- obstacle_config.c: options, and the meaning of names ---- */
+/* ---- config.c: options, and the meaning of names ---- */
 
 const char *obstacle_option(const struct obstacle_search *s, const xmlNode *owner, const char *set,
                             const char *name);
@@ -64,12 +64,12 @@ bool obstacle_is_constrained(const struct obstacle_search *s, const xmlNode *con
 /* Returns the resource of a <primitive>. For one in a clone that is an instance which does not run. */
 struct cib_resource obstacle_resource_of(const struct obstacle_search *s, const xmlNode *primitive);
 
-/* ---- obstacle_location.c ---- */
+/* ---- location.c ---- */
 
 /* Returns what location constraints and the node's health have against the node. */
 struct obstacle obstacle_find_ban(const struct obstacle_search *s);
 
-/* ---- obstacle_tie.c ---- */
+/* ---- tie.c ---- */
 
 enum tie_kind {
     TIE_AFTER,   /* the resource starts after the other one */

@@ -10,7 +10,7 @@
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/run.h"
 
-/* A drained node is in standby: Pacemaker moves everything away. plan_pause.c has the node that keeps its groups. */
+/* A drained node is in standby: Pacemaker moves everything away. pause.c has the node that keeps its groups. */
 
 static xmlNode *edit_node(struct plan *p, const struct cib_node *node)
 {

@@ -47,7 +47,7 @@ bool plan_is_resource(const xmlNode *n); /* n is a primitive or <group> */
 const xmlNode *plan_outermost(const xmlNode *n);
 const char *plan_anchor_of(const xmlNode *member); /* NULL unless its group has an anchor */
 void plan_end_new(struct plan *p, const char *resource);
-/* The ids of the constraints of plan_order.c have this prefix. */
+/* The ids of the constraints of order.c have this prefix. */
 #define PLAN_START "clusapi-start-"
 bool plan_is_start_order(const xmlNode *constraint);
 void plan_put_reference(struct plan *p, xmlNode *set, const char *id);

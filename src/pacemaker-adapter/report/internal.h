@@ -9,8 +9,8 @@
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/report.h"
 
-/* The state that the files of a report share. report.c reports the cluster, its nodes, groups and networks, report_resource.c
- * the resources, and report_objects.c remembers what was reported. */
+/* The state that the files of a report share. report.c reports the cluster, its nodes, groups and networks, resource.c
+ * the resources, and objects.c remembers what was reported. */
 
 /* Pacemaker starts a resource elsewhere within two seconds of the loss of its node. */
 #define FAILOVER_MS 10000
@@ -105,7 +105,7 @@ static inline bool report_is_lost(const struct report_builder *b, const struct c
            !json_object_get(b->external->members, n->id);
 }
 
-/* ---- report_objects.c ---- */
+/* ---- objects.c ---- */
 
 struct reported_object *report_entry(struct report_builder *b, const char *id);
 void report_show(struct report_builder *b, const char *list, struct cib_object o, json_t *value);
@@ -116,7 +116,7 @@ void report_choose_ids(const struct report_builder *b);
 void report_put_settings(struct report_builder *b, json_t *o, const xmlNode *xml, const char *id);
 void report_put_other(json_t *o, const char *setting, const char *value, const char *known);
 
-/* ---- report_resource.c ---- */
+/* ---- resource.c ---- */
 
 bool report_is_starting(const struct cib_resource *r);
 bool report_hold(struct report_builder *b, struct reported_object *e, int64_t time_ms);
