@@ -10,9 +10,7 @@
 #include "base/log.h"
 #include "pacemaker-adapter/cib/xml.h"
 
-#ifndef LOOK_MS /* the tests are less patient */
 #define LOOK_MS 500
-#endif
 
 struct proof {
     struct fencing_proofs *all;

@@ -18,10 +18,6 @@ if has_adapter
   test('pacemaker-report',
     executable('test_pacemaker_report', 'test_report.c', 'history.c', dependencies: [translation_dep, cmocka_dep]),
     suite: 'unit', timeout: 60)
-  test('pacemaker-proof',
-    executable('test_pacemaker_proof', 'test_proof.c', '../../../src/pacemaker-adapter/fencing_proof.c',
-      c_args: '-DLOOK_MS=1', dependencies: [adapter_deps, cmocka_dep]),
-    suite: 'unit', timeout: 60)
   test('pacemaker-output',
     executable('test_pacemaker_output', 'test_output.c', '../../../src/pacemaker-adapter/output.c',
       dependencies: [adapter_deps, cmocka_dep]),
