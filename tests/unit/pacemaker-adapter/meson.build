@@ -4,7 +4,7 @@ test('pacemaker-cib_state',
     c_args: '-DCIB_DIR="' + meson.project_source_root() / 'tests/fuzz/seeds/cib' + '"'),
   suite: 'unit', timeout: 60)
 test('pacemaker-monitors',
-  executable('test_pacemaker_monitors', 'test_monitors.c', dependencies: [cib_state_dep, cmocka_dep]),
+  executable('test_pacemaker_monitors', 'test_cib_monitors.c', dependencies: [cib_state_dep, cmocka_dep]),
   suite: 'unit', timeout: 60)
 test('pacemaker-cib_rule',
   executable('test_pacemaker_cib_rule', 'test_cib_rule.c', dependencies: [cib_state_dep, base_dep, cmocka_dep]),
@@ -34,11 +34,11 @@ if has_adapter
       '../../fuzz/seeds/cib/options.xml', '../../fuzz/seeds/cib/promotion.xml'),
     suite: 'unit', timeout: 60)
   requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c',
-    objects: pacemaker_adapter.extract_objects('forecast.c', 'upkeep.c'), sources: '../../../src/pacemaker-adapter/request.c',
+    '../../../src/pacemaker-adapter/request.c', objects: pacemaker_adapter.extract_objects('forecast.c', 'upkeep.c'),
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
-  foreach name : ['requests', 'moves', 'obstacle', 'edits']
-    test('pacemaker-' + name, executable('test_pacemaker_' + name, 'test_' + name + '.c', dependencies: requests_dep),
+  foreach name, file : {'requests': 'request', 'moves': 'plan_move', 'obstacle': 'obstacle', 'edits': 'cib_edit'}
+    test('pacemaker-' + name, executable('test_pacemaker_' + name, 'test_' + file + '.c', dependencies: requests_dep),
       suite: 'unit', timeout: 300)
   endforeach
   test('pacemaker-properties',

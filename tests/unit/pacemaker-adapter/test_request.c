@@ -8,7 +8,7 @@
 
 #include <crm/common/results.h>
 
-/* Tests with Pacemaker's scheduler the requests that change resources, groups and nodes. test_moves.c has the moves. */
+/* Tests with Pacemaker's scheduler the requests that change resources, groups and nodes. test_plan_move.c has the moves. */
 
 static void members_follow_their_group(void **state)
 {
