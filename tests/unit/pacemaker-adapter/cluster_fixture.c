@@ -197,12 +197,7 @@ int cib_connection_write(struct cib_connection *connection, enum cib_write_opera
     if (before)
         before(c);
     assert_non_null(w);
-    *w = (struct write){.code = c->failure, .done = done, .context = context};
-    if (c->failure && c->writes_before_failure-- == 0) {
-        c->failure = 0;
-        g_idle_add(on_written, w);
-        return 0;
-    }
+    *w = (struct write){.done = done, .context = context};
     cib_t *cib = cib_new();
     assert_int_equal(cib->cmds->signon(cib, "test", cib_command), 0);
     options |= cib_sync_call;

@@ -18,8 +18,6 @@ struct cluster {
     char *next_output; /* the same for `next_cib`; NULL unless that file follows from `cib` */
     bool has_answer;
     unsigned writes;
-    int failure; /* Pacemaker's code for a write that it refuses; 0: it takes all */
-    unsigned writes_before_failure;
     void (*before_write)(struct cluster *c); /* once: another client writes first */
     void (*before_work)(struct cluster *c);  /* once: the cluster works for a request */
     void (*after_work)(struct cluster *c);   /* once: it has worked for a request */

@@ -3,8 +3,6 @@
 
 #include <time.h>
 
-#include "pacemaker-adapter/plan/move.h"
-
 /* Tests with Pacemaker's scheduler where groups run: moves, owners, failback, and what failures do. */
 
 static void a_move_that_would_not_last_is_refused(void **state)
@@ -394,51 +392,6 @@ static void a_group_does_not_move_to_where_it_failed_too_often(void **state)
     cluster_stop(&c);
 }
 
-static bool nothing_is_known(const char *id, void *context)
-{
-    (void)id, (void)context;
-    return false;
-}
-
-/* Its adapter ends the move itself, unless the node is down. */
-static void a_move_is_left_over_when_its_node_is_down(void **state)
-{
-    static const char node[] = "//node_state[@uname='node2']";
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    cluster_run(&c, (const char *const[]){"cibadmin", "--create", "--scope", "constraints",
-                                          "--xml-text",
-                                          "<rsc_location id='clusapi-move-node2.web' rsc='web' "
-                                          "node='node3' score='INFINITY'/>",
-                                          NULL});
-    cluster_edit(&c, "//nvpair[@name='stonith-enabled']", "value", "true");
-    assert_null(move_leftover(&c.snapshot, nothing_is_known, NULL));
-    cluster_edit(&c, node, "expected", "down"); /* it joins */
-    assert_null(move_leftover(&c.snapshot, nothing_is_known, NULL));
-    cluster_edit(&c, node, "in_ccm", "false");
-    cluster_edit(&c, node, "crmd", "offline");
-    assert_non_null(move_leftover(&c.snapshot, nothing_is_known, NULL));
-    cluster_stop(&c);
-}
-
-/* Any node can cancel a move, not only the one that began it. */
-static void a_move_is_cancelled(void **state)
-{
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    EXPECT(ERR_INVALID_STATE, &c, "'command':'cancel','group':'group:web'");
-    cluster_run(&c, (const char *const[]){"cibadmin", "--create", "--scope", "constraints",
-                                          "--xml-text",
-                                          "<rsc_location id='clusapi-move-node9.web' rsc='web' "
-                                          "node='node3' score='INFINITY'/>",
-                                          NULL});
-    EXPECT(ERR_SUCCESS, &c, "'command':'cancel','group':'group:web'");
-    assert_null(cluster_xml(&c, "clusapi-move-node9.web"));
-    cluster_stop(&c);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -458,8 +411,6 @@ int main(void)
         cmocka_unit_test(a_move_ends_when_all_have_started),
         cmocka_unit_test(a_move_ends_without_what_was_stopped_meanwhile),
         cmocka_unit_test(a_group_does_not_move_to_where_it_failed_too_often),
-        cmocka_unit_test(a_move_is_left_over_when_its_node_is_down),
-        cmocka_unit_test(a_move_is_cancelled),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

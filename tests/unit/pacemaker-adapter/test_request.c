@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "requests_fixture.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include <crm/common/results.h>
-
-/* Tests with Pacemaker's scheduler the requests that change resources, groups and nodes. test_plan_move.c has the moves. */
+/* Tests with Pacemaker's scheduler the requests that change resources, groups and nodes. test_plan_move.c has the moves.
+ * The scenarios have the refusals and failures, for which Pacemaker's tools are not needed. */
 
 static void members_follow_their_group(void **state)
 {
@@ -377,46 +373,7 @@ static void a_node_is_drained_to_another(void **state)
     cluster_stop(&c);
 }
 
-/* Nothing would leave, or nothing would run. */
-static void a_node_is_not_drained_in_vain(void **state)
-{
-    struct cluster c;
-    char node[16];
-    (void)state;
-    start_site(&c);
-    snprintf(node, sizeof(node), "%s", cluster_node_of(&c, "site"));
-    cluster_run(&c, (const char *const[]){"crm_attribute", "--name", "maintenance-mode", "--update",
-                                          "true", NULL});
-    EXPECT(ERR_INVALID_STATE, &c, "'command':'pause','node':'%s'", node);
-    assert_non_null(strstr(c.reason, "whole cluster is in maintenance"));
-    cluster_run(
-        &c, (const char *const[]){"crm_attribute", "--name", "maintenance-mode", "--delete", NULL});
-    for (char i = '1'; i <= '3'; i++) {
-        const char other[] = {'n', 'o', 'd', 'e', i, '\0'};
-        if (strcmp(other, node) != 0)
-            EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'%s'", other);
-    }
-    EXPECT(ERR_HOST_NODE_NOT_AVAILABLE, &c, "'command':'pause','node':'%s'", node);
-    assert_string_equal(cluster_node_of(&c, "site"), node);
-    cluster_stop(&c);
-}
-
-/* Each node has its own list of nodes, and Pacemaker no longer fences a node that was removed. */
-static void a_node_that_is_lost_keeps_others_from_leaving(void **state)
-{
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    c.snapshot.external.members = json_pack("{s:b, s:b}", "1", true, "2", true);
-    EXPECT(ERR_INVALID_STATE, &c, "'command':'evict','node':'node3'");
-    assert_non_null(strstr(c.reason, "not fenced yet"));
-    EXPECT(ERR_CLUSTER_NODE_DOWN, &c, "'command':'evict','node':'node2'");
-    assert_non_null(strstr(c.reason, "pcs cluster node remove node2 node3"));
-    json_decref(c.snapshot.external.members);
-    cluster_stop(&c);
-}
-
-/* Groups of Pacemaker's own tools beside "web" and "db", and a node that Corosync does not know. */
+/* Groups of Pacemaker's own tools beside "web" and "db". */
 static void start_mixed(struct cluster *c)
 {
     cluster_start(
@@ -437,85 +394,21 @@ static void start_mixed(struct cluster *c)
     make_group(c, "db");
     make_member(c, "db", "data");
     EXPECT(ERR_SUCCESS, c, "'command':'depend','object':'site','on':'disk'");
-    cluster_run(c, (const char *const[]){"cibadmin", "--create", "--scope", "nodes", "--xml-text",
-                                         "<node id='far' uname='far' type='remote'/>", NULL});
-    cluster_run(c, (const char *const[]){
-                       "cibadmin", "--modify", "--scope", "status", "--allow-create", "--xml-text",
-                       "<node_state id='3'><transient_attributes id='3'><instance_attributes "
-                       "id='status-3'><nvpair id='status-3-standby' name='standby' value='on'/>"
-                       "</instance_attributes></transient_attributes></node_state>",
-                       NULL});
 }
 
-#define NEW_RESOURCE "'command':'create-resource','id':'new','name':'new',"
-
-/* A refused request changes nothing, and says what stands in its way. */
-static void wrong_requests_are_refused(void **state)
+static void a_new_group_needs_an_id_and_a_name(void **state)
 {
-    static const struct {
-        const char *request;
-        uint32_t code;
-        const char *reason;
-    } cases[] = {
-        {NEW_RESOURCE "'group':'group:copies','agent':'ocf:pacemaker:Dummy'", ERR_NOT_SUPPORTED,
-         "which holds nothing else"},
-        {NEW_RESOURCE "'group':'group:web','agent':'ocf:pacemaker:'", ERR_INVALID_PARAMETER,
-         "an agent like"},
-        {NEW_RESOURCE "'group':'group:web','agent':'Dummy'", ERR_INVALID_PARAMETER,
-         "an agent like"},
-        {"'command':'create-group','id':'new','name':''", ERR_INVALID_PARAMETER, "needs an id"},
-        {"'command':'create-group','id':'new','name':'','meta':{'a':1}", ERR_INVALID_PARAMETER,
-         "needs an id"}, /* the first of two reasons */
-        {"'command':'create-group','id':'','name':'new'", ERR_INVALID_PARAMETER, "needs an id"},
-        {"'command':'delete','object':'group:web'", ERR_DIR_NOT_EMPTY, "still has resources"},
-        {"'command':'delete','object':'group:native'", ERR_DIR_NOT_EMPTY, "still has resources"},
-        {"'command':'delete','object':'group:copies'", ERR_NOT_SUPPORTED, "on several nodes"},
-        {"'command':'destroy','group':'group:native'", ERR_NOT_SUPPORTED,
-         "was not made through ClusPort"},
-        {"'command':'rename','object':'disk','name':''", ERR_INVALID_NAME, "name is empty"},
-        {"'command':'depend','object':'site','on':'disk'", ERR_DEPENDENCY_ALREADY_EXISTS,
-         "site already depends on disk"},
-        {"'command':'depend','object':'site','on':'site'", ERR_DEPENDENCY_NOT_ALLOWED, ""},
-        {"'command':'depend','object':'site','on':'data'", ERR_DEPENDENCY_NOT_ALLOWED,
-         "not in the same group"},
-        {"'command':'depend','object':'second','on':'first'", ERR_NOT_SUPPORTED,
-         "add native second --after first"},
-        {"'command':'undepend','object':'disk','on':'site'", ERR_DEPENDENCY_NOT_FOUND,
-         "disk needs site"},
-        {"'command':'depend-only','object':'site','on':['data']", ERR_DEPENDENCY_NOT_ALLOWED,
-         "data is not in the same group"},
-        {"'command':'depend-only','object':'first','on':[]", ERR_NOT_SUPPORTED,
-         "not made through ClusPort"},
-        {"'command':'change-group','object':'first','group':'group:web'", ERR_NOT_SUPPORTED,
-         "native is a group of Pacemaker"},
-        {"'command':'change-group','object':'disk','group':'group:native'", ERR_NOT_SUPPORTED,
-         "native is a group of Pacemaker"},
-        {"'command':'set','object':'group:native','parameters':{'state':'/run/x'}",
-         ERR_NOT_SUPPORTED, "set parameters and times of its resources"},
-        {"'command':'set','object':'disk','parameters':{'state':1}", ERR_INVALID_PARAMETER,
-         "state is not a text"},
-        {"'command':'set','object':'second','operations':{'monitor':5000}", ERR_NOT_SUPPORTED,
-         "several operations 'monitor'"},
-        {"'command':'set','object':'disk','operations':{'start':-1}", ERR_INVALID_PARAMETER,
-         "wrong operation or time: start"},
-        {"'command':'set','object':'disk','operations':{'start':4294967296}", ERR_INVALID_PARAMETER,
-         "wrong operation or time: start"},
-        {"'command':'set','object':'disk','operations':{'reload':1000}", ERR_INVALID_PARAMETER,
-         "wrong operation or time: reload"},
-        {"'command':'resume','node':'node3'", ERR_NOT_SUPPORTED, "until it restarts"},
-        {"'command':'evict','node':'far'", ERR_NOT_SUPPORTED, "does not run Corosync"},
-        {"'command':'dance'", ERR_INVALID_PARAMETER, "does not know the command 'dance'"},
+    static const char *const fields[] = {
+        "'id':'','name':'new'", "'id':'new','name':''",
+        "'id':'new','name':'','meta':{'a':1}", /* the answer has the first of two reasons */
     };
-    struct cluster c;
-    (void)state;
-    start_mixed(&c);
-    const unsigned writes = c.writes;
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        uint32_t code = cluster_request(&c, "%s", cases[i].request);
-        if (code != cases[i].code || !strstr(c.reason, cases[i].reason) || c.writes != writes)
-            fail_msg("%s: answer %u: %s", cases[i].request, code, c.reason);
+    struct cluster *c = *state;
+    cluster_start_with(c, "", "");
+    for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
+        EXPECT(ERR_INVALID_PARAMETER, c, "'command':'create-group',%s", fields[i]);
+        expect_reason(c, "needs an id");
     }
-    cluster_stop(&c);
+    assert_int_equal(c->writes, 0);
 }
 
 /* Each request follows those before it. */
@@ -565,111 +458,6 @@ static void requests_write_what_they_say(void **state)
         if (cases[i].value ? !value || strcmp(value, cases[i].value) != 0 : n != NULL)
             fail_msg("%s: %s is %s", cases[i].request, cases[i].id, value ? value : "wrong");
     }
-    cluster_stop(&c);
-}
-
-/* The library repeats a request for which the memory was short, so it must not hear that when a part is done. */
-static void errors_tell_whether_something_was_done(void **state)
-{
-    static const struct {
-        int failure;
-        uint32_t first, later; /* the answer when the first write fails, and when the second does */
-    } cases[] = {
-        {-EACCES, ERR_ACCESS_DENIED, ERR_ACCESS_DENIED},
-        {-ENOTCONN, ERR_RPC_S_CALL_FAILED, ERR_RPC_S_CALL_FAILED},
-        {-ENOMEM, ERR_NOT_ENOUGH_MEMORY, ERR_RPC_S_CALL_FAILED},
-        {-pcmk_err_no_quorum, ERR_CLUSTER_NODE_NOT_READY, ERR_CLUSTER_NODE_NOT_READY},
-        {-pcmk_err_schema_validation, ERR_INVALID_PARAMETER, ERR_INVALID_PARAMETER},
-        {-EIO, ERR_GEN_FAILURE, ERR_GEN_FAILURE},
-    };
-    struct cluster c;
-    (void)state;
-    cluster_start(&c, "<resources/><constraints/>");
-    make_group(&c, "web");
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        char name[8];
-        snprintf(name, sizeof(name), "r%zu", i);
-        make_member(&c, "web", name);
-        /* The second write removes the constraint of a new resource. */
-        for (unsigned done = 0; done < 2; done++) {
-            c.failure = cases[i].failure;
-            c.writes_before_failure = done;
-            EXPECT(done ? cases[i].later : cases[i].first, &c,
-                   "'command':'set','object':'%s','parameters':{'state':'/run/%u'}", name, done);
-            assert_string_not_equal(c.reason, "");
-        }
-    }
-    cluster_stop(&c);
-}
-
-/* A command `pcs` that keeps its arguments, and ends as the test wants when there is a file "go". */
-static void put_pcs(const struct cluster *c, const char *says, int exit_code)
-{
-    _cleanup_free_ char *path = text_format("%s/pcs", c->folder);
-    FILE *f = fopen(path, "we");
-    assert_non_null(f);
-    fprintf(f,
-            "#!/bin/sh\necho \"$*\" >%s/arguments\nuntil [ -e %s/go ]; do sleep 0.1; done\n"
-            "echo '%s' >&2\nexit %d\n",
-            c->folder, c->folder, says, exit_code);
-    assert_int_equal(fchmod(fileno(f), 0700), 0);
-    assert_int_equal(fclose(f), 0);
-}
-
-static void expect_arguments(const struct cluster *c, const char *expected)
-{
-    char line[256];
-    _cleanup_free_ char *path = text_format("%s/arguments", c->folder);
-    FILE *f = fopen(path, "re");
-    assert_non_null(f);
-    assert_non_null(fgets(line, sizeof(line), f));
-    fclose(f);
-    line[strcspn(line, "\n")] = '\0';
-    assert_string_equal(line, expected);
-    assert_int_equal(unlink(path), 0);
-}
-
-static void forget_node3(struct cluster *c)
-{
-    cluster_run(c,
-                (const char *const[]){"cibadmin", "--delete", "--xpath", "//node[@id='3']", NULL});
-    cluster_run(
-        c, (const char *const[]){"cibadmin", "--delete", "--xpath", "//node_state[@id='3']", NULL});
-}
-
-static void a_node_is_removed_by_pcs(void **state)
-{
-    static const char node[] = "//node_state[@id='3']";
-    struct cluster c;
-    (void)state;
-    cluster_start(&c, "<resources/><constraints/>");
-    _cleanup_free_ char *before = strdup(getenv("PATH"));
-    _cleanup_free_ char *path = text_format("%s:%s", c.folder, before);
-    _cleanup_free_ char *pcs = text_format("%s/pcs", c.folder);
-    _cleanup_free_ char *go = text_format("%s/go", c.folder);
-    setenv("PATH", path, 1);
-    put_pcs(&c, "Error: node3 is not authorized", 1);
-    requests_handle(c.requests, "{\"request\":17,\"command\":\"evict\",\"node\":\"node3\"}");
-    EXPECT(ERR_SHARING_VIOLATION, &c, "'command':'evict','node':'node2'"); /* one at a time */
-    c.has_answer = false;
-    close(open(go, O_CREAT | O_CLOEXEC, 0600));
-    while (!c.has_answer)
-        g_main_context_iteration(NULL, TRUE);
-    assert_int_equal(c.code, ERR_GEN_FAILURE);
-    assert_string_equal(c.reason, "pcs failed: node3 is not authorized");
-    expect_arguments(&c, "cluster node remove node3 --request-timeout=300");
-    cluster_edit(&c, node, "in_ccm", "false");
-    cluster_edit(&c, node, "crmd", "offline");
-    cluster_edit(&c, node, "join", "down");
-    cluster_edit(&c, node, "expected", "down");
-    put_pcs(&c, "Warning: node3 keeps its files", 0);
-    c.after_work = forget_node3;
-    EXPECT(ERR_CLUSTER_EVICT_WITHOUT_CLEANUP, &c, "'command':'evict','node':'node3'");
-    assert_string_equal(c.reason, "node3 keeps its files");
-    expect_arguments(&c, "cluster node remove node3 --request-timeout=10 --skip-offline --force");
-    setenv("PATH", before, 1);
-    assert_int_equal(unlink(pcs), 0);
-    assert_int_equal(unlink(go), 0);
     cluster_stop(&c);
 }
 
@@ -724,12 +512,8 @@ int main(void)
         cmocka_unit_test(a_closed_node_still_fences),
         cmocka_unit_test(a_later_node_is_no_possible_owner),
         cmocka_unit_test(a_node_is_drained_to_another),
-        cmocka_unit_test(a_node_is_not_drained_in_vain),
-        cmocka_unit_test(a_node_that_is_lost_keeps_others_from_leaving),
-        cmocka_unit_test(wrong_requests_are_refused),
+        cmocka_unit_test(a_new_group_needs_an_id_and_a_name),
         cmocka_unit_test(requests_write_what_they_say),
-        cmocka_unit_test(errors_tell_whether_something_was_done),
-        cmocka_unit_test(a_node_is_removed_by_pcs),
         cmocka_unit_test(a_pause_moves_nothing_that_others_like_to_run_with),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
