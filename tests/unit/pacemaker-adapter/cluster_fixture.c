@@ -44,23 +44,58 @@ static void load(struct cluster *c)
     "^(warning: Support for (legacy name 'stonith-enabled'|the Master role).*\n)+"                 \
     "Configuration (may need attention|invalid \\(with warnings\\))\n$"
 
-/* Returns the program's output. */
-static char *run_program(const char *const argv[])
+static char *run_tool(const char *format, ...) _printf_(1, 2);
+
+/* Runs a shell command, and returns its output. */
+static char *run_tool(const char *format, ...)
 {
     gchar *out = NULL, *errors = NULL;
     gint status;
-    assert_true(g_spawn_sync(NULL, (gchar **)argv, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, &out,
-                             &errors, &status, NULL));
+    va_list args;
+    va_start(args, format);
+    g_autofree char *command = g_strdup_vprintf(format, args);
+    va_end(args);
+    const char *argv[] = {"/bin/sh", "-c", command, NULL};
+    assert_true(g_spawn_sync(NULL, (gchar **)argv, NULL, G_SPAWN_DEFAULT, NULL, NULL, &out, &errors,
+                             &status, NULL));
     if (status != 0 && !g_regex_match_simple(LEGACY_NAME_WARNING, errors, 0, 0))
-        fail_msg("%s failed: %s%s", argv[0], out, errors);
+        fail_msg("%s failed: %s%s", command, out, errors);
     g_free(errors);
     return out;
 }
 
-void cluster_run(struct cluster *c, const char *const argv[])
+void cluster_run(struct cluster *c, const char *command, ...)
 {
-    g_free(run_program(argv));
+    va_list args;
+    va_start(args, command);
+    g_autofree char *line = g_strdup_vprintf(command, args);
+    va_end(args);
+    g_free(run_tool("%s", line));
     load(c);
+}
+
+void cluster_create(struct cluster *c, const char *section, const char *xml)
+{
+    g_autofree char *quoted = g_shell_quote(xml);
+    cluster_run(c, "cibadmin --create --scope %s --xml-text %s", section, quoted);
+}
+
+void cluster_remove(struct cluster *c, const char *xpath)
+{
+    g_autofree char *quoted = g_shell_quote(xpath);
+    cluster_run(c, "cibadmin --delete-all --force --xpath %s", quoted);
+}
+
+void cluster_set_meta(struct cluster *c, const char *resource, const char *name, const char *value)
+{
+    cluster_run(c, "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s",
+                resource, name, value);
+}
+
+void cluster_simulate(struct cluster *c, const char *options)
+{
+    cluster_run(c, "crm_simulate --xml-file %s --simulate %s --save-output %s && mv %s %s", c->cib,
+                options, c->next_cib, c->next_cib, c->cib);
 }
 
 /* Writes `next_cib`, unless that is done for this CIB already. */
@@ -68,8 +103,7 @@ static void simulate(struct cluster *c)
 {
     if (!c->next_output)
         c->next_output =
-            run_program((const char *[]){"crm_simulate", "--xml-file", c->cib, "--simulate",
-                                         "--save-output", c->next_cib, NULL});
+            run_tool("crm_simulate --xml-file %s --simulate --save-output %s", c->cib, c->next_cib);
 }
 
 void cluster_work(struct cluster *c)
@@ -154,6 +188,14 @@ const struct cib_object *snapshot_find(const struct snapshot *snapshot, const ch
     return o->kind == OBJECT_NONE ? NULL : o;
 }
 
+static void run_hook(struct cluster *c, void (**hook)(struct cluster *c))
+{
+    void (*once)(struct cluster *) = *hook;
+    *hook = NULL;
+    if (once)
+        once(c);
+}
+
 struct write {
     int code;
     cib_write_done *done;
@@ -192,10 +234,7 @@ int cib_connection_write(struct cib_connection *connection, enum cib_write_opera
 {
     struct cluster *c = (struct cluster *)connection;
     struct write *w = calloc(1, sizeof(*w));
-    void (*before)(struct cluster *) = c->before_write;
-    c->before_write = NULL;
-    if (before)
-        before(c);
+    run_hook(c, &c->before_write);
     assert_non_null(w);
     *w = (struct write){.done = done, .context = context};
     cib_t *cib = cib_new();
@@ -226,8 +265,36 @@ void report_output_line(struct report_output *output, json_t *answer)
 
 /* ---- for tests ---- */
 
+static void stop_cluster(struct cluster *c)
+{
+    if (!c->requests)
+        return;
+    requests_destroy(c->requests);
+    forget(c);
+    unlink(c->cib);
+    unlink(c->next_cib);
+    g_free(c->next_output);
+    assert_int_equal(rmdir(c->folder), 0);
+    free(c->reason);
+    g_free(c->output);
+}
+
+int cluster_setup(void **state)
+{
+    *state = g_new0(struct cluster, 1);
+    return 0;
+}
+
+int cluster_teardown(void **state)
+{
+    stop_cluster(*state);
+    g_free(*state);
+    return 0;
+}
+
 static void create_folder(struct cluster *c)
 {
+    stop_cluster(c);
     *c = (struct cluster){.folder = "/tmp/clusport-cib-XXXXXX"};
     assert_non_null(mkdtemp(c->folder));
     snprintf(c->cib, sizeof(c->cib), "%s/cib.xml", c->folder);
@@ -237,7 +304,7 @@ static void create_folder(struct cluster *c)
     setenv("CIB_file", c->cib, 1);
 }
 
-void cluster_start(struct cluster *c, const char *resources)
+void cluster_start(struct cluster *c, const char *sections)
 {
     create_folder(c);
     FILE *f = fopen(c->cib, "we");
@@ -249,7 +316,7 @@ void cluster_start(struct cluster *c, const char *resources)
                "</crm_config><nodes>");
     for (int i = 1; i <= 3; i++)
         fprintf(f, "<node id='%d' uname='node%d'/>", i, i);
-    fprintf(f, "</nodes>%s</configuration><status>", resources);
+    fprintf(f, "</nodes>%s</configuration><status>", sections);
     for (int i = 1; i <= 3; i++)
         fprintf(f,
                 "<node_state id='%d' uname='node%d' in_ccm='true' crmd='online' join='member' "
@@ -259,6 +326,13 @@ void cluster_start(struct cluster *c, const char *resources)
     assert_int_equal(fclose(f), 0);
     crm_log_init("test", LOG_CRIT, FALSE, FALSE, 0, NULL, TRUE); /* it loads the schemas, too */
     cluster_work(c);
+}
+
+void cluster_start_with(struct cluster *c, const char *resources, const char *constraints)
+{
+    g_autofree char *sections = g_strdup_printf(
+        "<resources>%s</resources><constraints>%s</constraints>", resources, constraints);
+    cluster_start(c, sections);
 }
 
 void cluster_start_like(struct cluster *c, void (*prepare)(struct cluster *c), char **cib)
@@ -272,18 +346,6 @@ void cluster_start_like(struct cluster *c, void (*prepare)(struct cluster *c), c
     FILE *f = fopen(c->cib, "we");
     assert_true(f && fputs(*cib, f) >= 0 && fclose(f) == 0);
     load(c);
-}
-
-void cluster_stop(struct cluster *c)
-{
-    requests_destroy(c->requests);
-    forget(c);
-    unlink(c->cib);
-    unlink(c->next_cib);
-    g_free(c->next_output);
-    assert_int_equal(rmdir(c->folder), 0);
-    free(c->reason);
-    g_free(c->output);
 }
 
 /* Handles all events, and waits for the programs that the adapter has started. */
@@ -317,16 +379,10 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
         handle_events();
         if (c->has_answer)
             break;
-        void (*before)(struct cluster *) = c->before_work;
-        c->before_work = NULL;
-        if (before)
-            before(c);
+        run_hook(c, &c->before_work);
         cluster_work(c);
         c->rounds++;
-        void (*after)(struct cluster *) = c->after_work;
-        c->after_work = NULL;
-        if (after)
-            after(c);
+        run_hook(c, &c->after_work);
         requests_state_changed(c->requests);
     }
     requests_state_changed(c->requests);
@@ -336,8 +392,7 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
         return c->code;
     /* A group is deleted while its anchor runs, which is right only when the cluster has stopped that. */
     simulate(c);
-    g_free(
-        run_program((const char *[]){"crm_verify", "--verbose", "--xml-file", c->next_cib, NULL}));
+    g_free(run_tool("crm_verify --verbose --xml-file %s", c->next_cib));
     return c->code;
 }
 

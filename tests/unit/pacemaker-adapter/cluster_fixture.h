@@ -24,17 +24,37 @@ struct cluster {
     unsigned rounds;                         /* so often it has worked for the last request */
 };
 
-void cluster_start(struct cluster *c, const char *resources);
+/* A test gets its cluster in *state. A start replaces the cluster that ran before. */
+int cluster_setup(void **state);
+int cluster_teardown(void **state);
+#define CLUSTER_TEST(f) cmocka_unit_test_setup_teardown(f, cluster_setup, cluster_teardown)
+
+#define DUMMY_AGENT "class='ocf' provider='pacemaker' type='Dummy'"
+#define DUMMY(id, inner) "<primitive id='" id "' " DUMMY_AGENT ">" inner "</primitive>"
+#define APP DUMMY("app", "")
+#define DB DUMMY("db", "")
+#define OPTION(name, value)                                                                        \
+    "<meta_attributes id='set-" name "'><nvpair id='" name "' name='" name "' value='" value       \
+    "'/></meta_attributes>"
+
+/* `sections` are the elements of <configuration> from <resources> on. */
+void cluster_start(struct cluster *c, const char *sections);
+void cluster_start_with(struct cluster *c, const char *resources, const char *constraints);
 /* Starts with the CIB that prepare() leaves. The first call keeps it in *cib, and later ones save the time to make it. */
 void cluster_start_like(struct cluster *c, void (*prepare)(struct cluster *c), char **cib);
-void cluster_stop(struct cluster *c);
 
 /* Sends a request in which ' stands for ". Until it is answered, the cluster works. Returns the code;
  * fails if the CIB is not valid afterwards. */
 uint32_t cluster_request(struct cluster *c, const char *request, ...) _printf_(2, 3);
 void cluster_work(struct cluster *c); /* until nothing is left to do */
-/* Changes the CIB as an administrator does, with these arguments of a program. */
-void cluster_run(struct cluster *c, const char *const argv[]);
+
+/* These change the CIB with Pacemaker's tools, as an administrator does. The first runs a shell command. */
+void cluster_run(struct cluster *c, const char *command, ...) _printf_(2, 3);
+void cluster_create(struct cluster *c, const char *section, const char *xml);
+void cluster_remove(struct cluster *c, const char *xpath);
+void cluster_set_meta(struct cluster *c, const char *resource, const char *name, const char *value);
+/* Runs one transition with these options of crm_simulate, which make operations fail. */
+void cluster_simulate(struct cluster *c, const char *options);
 
 /* Sets an attribute of all elements that an XPath names, as the parts of Pacemaker do that are not here. */
 void cluster_edit(struct cluster *c, const char *path, const char *attribute, const char *value);

@@ -16,6 +16,12 @@
             fail_msg("answer %u: %s", (c)->code, (c)->reason);                                     \
     } while (0)
 
+static inline void expect_reason(const struct cluster *c, const char *part)
+{
+    if (!strstr(c->reason, part))
+        fail_msg("'%s' is not in the reason: %s", part, c->reason);
+}
+
 static inline void make_group(struct cluster *c, const char *name)
 {
     EXPECT(0, c, "'command':'create-group','id':'%s','name':'%s'", name, name);
@@ -31,7 +37,7 @@ static inline void make_member(struct cluster *c, const char *group, const char 
 
 static inline void prepare_web(struct cluster *c)
 {
-    cluster_start(c, "<resources/><constraints/>");
+    cluster_start_with(c, "", "");
     make_group(c, "web");
     make_member(c, "web", "disk");
     make_member(c, "web", "site");
@@ -62,11 +68,9 @@ static inline void start_site(struct cluster *c)
 
 static inline void fail_monitor(struct cluster *c, const char *resource)
 {
-    char failure[64];
-    snprintf(failure, sizeof(failure), "%s_monitor_10000@%s=7", resource,
-             cluster_node_of(c, resource));
-    cluster_run(c, (const char *const[]){"crm_simulate", "--xml-file", c->cib, "--simulate",
-                                         "--op-inject", failure, "--save-output", c->cib, NULL});
+    g_autofree char *failure = g_strdup_printf("--op-inject %s_monitor_10000@%s=7", resource,
+                                               cluster_node_of(c, resource));
+    cluster_simulate(c, failure);
     cluster_work(c);
 }
 

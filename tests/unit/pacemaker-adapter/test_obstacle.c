@@ -8,12 +8,9 @@
 /* Why a resource does not run. Pacemaker's scheduler proves each case: it does not start the resource, and starts it once the
  * reason that was given is gone. */
 
-#define APP "<primitive id='app' class='ocf' provider='pacemaker' type='Dummy'/>"
-#define DB "<primitive id='db' class='ocf' provider='pacemaker' type='Dummy'/>"
-#define STOPPED_DB                                                                                 \
-    "<primitive id='db' class='ocf' provider='pacemaker' type='Dummy'><meta_attributes id='m'>"    \
-    "<nvpair id='role' name='target-role' value='Stopped'/></meta_attributes></primitive>"
+#define STOPPED_DB DUMMY("db", OPTION("target-role", "Stopped"))
 #define BAN(id, node) "<rsc_location id='" id "' rsc='app' node='" node "' score='-INFINITY'/>"
+#define NOWHERE BAN("one", "node1") BAN("two", "node2") BAN("three", "node3")
 
 static const struct cib_resource *find_resource(const struct cluster *c, const char *id)
 {
@@ -36,187 +33,96 @@ static void expect(struct cluster *c, const char *reason)
     free(text);
 }
 
-static void start(struct cluster *c, const char *resources, const char *constraints)
-{
-    char *text = text_format("<resources>%s</resources><constraints>%s</constraints>", resources,
-                             constraints);
-    cluster_start(c, text);
-    free(text);
-}
-
-/* Ends the test: without its reason the resource runs. */
+/* Without its reason the resource runs. */
 static void expect_start(struct cluster *c)
 {
     cluster_work(c);
     assert_int_not_equal(find_resource(c, "app")->role, CIB_STOPPED);
-    cluster_stop(c);
 }
 
 static void set_property(struct cluster *c, const char *name, const char *value)
 {
-    cluster_run(c, (const char *const[]){"crm_attribute", "--name", name, "--update", value, NULL});
+    cluster_run(c, "crm_attribute --name %s --update %s", name, value);
 }
 
-static void remove_xml(struct cluster *c, const char *xpath)
-{
-    cluster_run(
-        c, (const char *const[]){"cibadmin", "--delete-all", "--force", "--xpath", xpath, NULL});
-}
-
-static void constraints_are_named(void **state)
-{
-    struct cluster c;
-    (void)state;
-    start(&c, APP, BAN("one", "node1") BAN("two", "node2") BAN("three", "node3"));
-    expect(&c, "banned from node1, node2 and node3 by one, two and three");
-    remove_xml(&c, "//rsc_location[@id='two']");
-    expect_start(&c);
-}
-
-/* Rules, tags and patterns name nodes and resources too. */
+/* Rules and tags name nodes and resources too. */
 static void constraints_can_name_it_by_other_means(void **state)
 {
-    struct cluster c;
-    (void)state;
+    struct cluster *c = *state;
     cluster_start(
-        &c,
+        c,
         "<resources>" APP "</resources><constraints>"
         "<rsc_location id='by-rule' rsc='app'><rule id='r' score='-INFINITY'>"
         "<expression id='e' attribute='#uname' operation='ne' value='node3'/></rule></rsc_location>"
         "<rsc_location id='by-tag' rsc='all' node='node3' score='-5'/>"
         "</constraints><tags><tag id='all'><obj_ref id='app'/></tag></tags>");
-    expect(&c, "banned from node1, node2 and node3 by by-rule and by-tag");
-    remove_xml(&c, "//rsc_location[@id='by-tag']");
-    expect_start(&c);
-    start(&c, APP,
-          "<rsc_location id='like' rsc-pattern='^a.p$' node='node1' score='-INFINITY'/>" BAN(
-              "two", "node2") BAN("three", "node3"));
-    expect(&c, "banned from node1, node2 and node3 by like, two and three");
-    remove_xml(&c, "//rsc_location[@id='like']");
-    expect_start(&c);
+    expect(c, "banned from node1, node2 and node3 by by-rule and by-tag");
+    cluster_remove(c, "//rsc_location[@id='by-tag']");
+    expect_start(c);
 }
 
 static void an_asymmetric_cluster_needs_a_constraint(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c, DB, "");
-    set_property(&c, "symmetric-cluster", "false");
-    cluster_run(&c, (const char *const[]){"cibadmin", "--create", "--scope", "resources",
-                                          "--xml-text", APP, NULL});
-    cluster_work(&c);
-    expect(&c,
+    struct cluster *c = *state;
+    cluster_start_with(c, DB, "");
+    set_property(c, "symmetric-cluster", "false");
+    cluster_create(c, "resources", APP);
+    cluster_work(c);
+    expect(c,
            "no constraint allows node1, node2 and node3, which symmetric-cluster=false requires");
-    set_property(&c, "symmetric-cluster", "true");
-    expect_start(&c);
+    set_property(c, "symmetric-cluster", "true");
+    expect_start(c);
 }
 
 /* The first thing that people meet who try Pacemaker. */
 static void nothing_starts_without_a_fencing_device(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c, APP, BAN("one", "node1") BAN("two", "node2") BAN("three", "node3"));
-    set_property(&c, "stonith-enabled", "true");
-    remove_xml(&c, "//rsc_location");
-    cluster_work(&c);
-    expect(&c,
+    struct cluster *c = *state;
+    cluster_start_with(c, APP, NOWHERE);
+    set_property(c, "stonith-enabled", "true");
+    cluster_remove(c, "//rsc_location");
+    cluster_work(c);
+    expect(c,
            "Pacemaker starts nothing, because no fencing device is configured; to try it without: "
            "'crm_attribute --name stonith-enabled --update false'");
-    set_property(&c, "stonith-enabled", "false");
-    expect_start(&c);
+    set_property(c, "stonith-enabled", "false");
+    expect_start(c);
 }
 
 /* Pacemaker starts nothing else before. */
 static void a_lost_node_is_fenced_first(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c, APP "<primitive id='power' class='stonith' type='fence_dummy'/>",
-          BAN("one", "node1") BAN("two", "node2") BAN("three", "node3"));
-    remove_xml(&c, "//rsc_location");
-    set_property(&c, "stonith-enabled", "true");
-    cluster_edit(&c, "//node_state[@id='3']", "in_ccm", "false");
-    cluster_edit(&c, "//node_state[@id='3']", "crmd", "offline");
-    expect(&c, "waits until node3 is fenced");
-    cluster_edit(&c, "//node_state[@id='3']", "expected", "down"); /* as after the fencing */
-    set_property(&c, "stonith-enabled", "false");
-    expect_start(&c);
-}
-
-static void too_little_room(void **state)
-{
-    struct cluster c;
-    (void)state;
-    start(&c,
-          "<primitive id='app' class='ocf' provider='pacemaker' type='Dummy'><utilization id='u'>"
-          "<nvpair id='m' name='memory' value='4000'/></utilization></primitive>",
-          BAN("two", "node2"));
-    remove_xml(&c, "//rsc_location[@id='two']");
-    set_property(&c, "placement-strategy", "utilization");
-    cluster_work(&c);
-    expect(&c, "too little memory on node1, node2 and node3");
-    set_property(&c, "placement-strategy", "default");
-    expect_start(&c);
+    struct cluster *c = *state;
+    cluster_start_with(c, APP "<primitive id='power' class='stonith' type='fence_dummy'/>",
+                       NOWHERE);
+    cluster_remove(c, "//rsc_location");
+    set_property(c, "stonith-enabled", "true");
+    cluster_edit(c, "//node_state[@id='3']", "in_ccm", "false");
+    cluster_edit(c, "//node_state[@id='3']", "crmd", "offline");
+    expect(c, "waits until node3 is fenced");
+    cluster_edit(c, "//node_state[@id='3']", "expected", "down"); /* as after the fencing */
+    set_property(c, "stonith-enabled", "false");
+    expect_start(c);
 }
 
 static void set_ticket(struct cluster *c, const char *name, const char *value)
 {
-    cluster_run(c, (const char *const[]){"crm_ticket", "--ticket", "site", "--force", "--set-attr",
-                                         name, "--attr-value", value, NULL});
+    cluster_run(c, "crm_ticket --ticket site --force --set-attr %s --attr-value %s", name, value);
     cluster_work(c);
 }
 
 static void a_ticket_is_away(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c, APP, "<rsc_ticket id='t' rsc='app' ticket='site' loss-policy='stop'/>");
-    expect(&c, "needs the ticket 'site', which is not granted to this cluster");
-    set_ticket(&c, "granted", "true");
-    set_ticket(&c, "standby", "true");
-    expect(&c, "needs the ticket 'site', which is in standby");
-    set_ticket(&c, "standby", "false");
-    expect_start(&c);
+    struct cluster *c = *state;
+    cluster_start_with(c, APP, "<rsc_ticket id='t' rsc='app' ticket='site' loss-policy='stop'/>");
+    expect(c, "needs the ticket 'site', which is not granted to this cluster");
+    set_ticket(c, "granted", "true");
+    set_ticket(c, "standby", "true");
+    expect(c, "needs the ticket 'site', which is in standby");
+    set_ticket(c, "standby", "false");
+    expect_start(c);
 }
 
-static void other_resources_are_missing(void **state)
-{
-    struct cluster c;
-    (void)state;
-    start(&c, APP STOPPED_DB, "<rsc_order id='o' first='db' then='app'/>");
-    expect(&c, "waits until 'db' is online");
-    remove_xml(&c, "//nvpair[@id='role']");
-    expect_start(&c);
-    start(&c, APP STOPPED_DB, "<rsc_colocation id='o' rsc='app' with-rsc='db' score='INFINITY'/>");
-    expect(&c, "must run with 'db', which does not run");
-    remove_xml(&c, "//nvpair[@id='role']");
-    expect_start(&c);
-}
-
-/* Each node has its own reason, and each counts. */
-static void nodes_differ(void **state)
-{
-    struct cluster c;
-    (void)state;
-    start(&c, DB APP,
-          "<rsc_location id='home' rsc='db' node='node1' score='INFINITY'/>" BAN(
-              "two",
-              "node2") "<rsc_colocation id='apart' rsc='app' with-rsc='db' score='-INFINITY'/>");
-    cluster_run(&c, (const char *const[]){"crm_attribute", "--node", "node3", "--name", "standby",
-                                          "--update", "on", NULL});
-    cluster_work(&c);
-    expect(&c,
-           "node3 is paused; banned from node2 by two; must not run with db, which is on node1");
-    remove_xml(&c, "//rsc_colocation");
-    expect_start(&c);
-}
-
-#define DUMMY(id, inner)                                                                           \
-    "<primitive id='" id "' class='ocf' provider='pacemaker' type='Dummy'>" inner "</primitive>"
-#define OPTION(name, value)                                                                        \
-    "<meta_attributes id='set-" name "'><nvpair id='" name "' name='" name "' value='" value       \
-    "'/></meta_attributes>"
 #define SET(id, attributes, references)                                                            \
     "<resource_set id='" id "' " attributes ">" references "</resource_set>"
 #define REF(id) "<resource_ref id='" id "'/>"
@@ -230,6 +136,22 @@ static const struct reason_case {
     const char *resources, *constraints, *reason, *removed;
     const char *script; /* runs before Pacemaker may start the resource */
 } reason_cases[] = {
+    {APP, BAN("c", "node1") ONLY_NODE1, "banned from node1, node2 and node3 by c, two and three"},
+    {APP, "<rsc_location id='c' rsc-pattern='^a.p$' node='node1' score='-INFINITY'/>" ONLY_NODE1,
+     "banned from node1, node2 and node3 by c, two and three"},
+    {APP STOPPED_DB, "<rsc_order id='o' first='db' then='app'/>", "waits until 'db' is online",
+     "//nvpair[@id='target-role']"},
+    {APP STOPPED_DB, "<rsc_colocation id='o' rsc='app' with-rsc='db' score='INFINITY'/>",
+     "must run with 'db', which does not run", "//nvpair[@id='target-role']"},
+    /* Each node has its own reason, and each counts. */
+    {DB APP,
+     "<rsc_location id='home' rsc='db' node='node1' score='INFINITY'/>"
+     "<rsc_colocation id='c' rsc='app' with-rsc='db' score='-INFINITY'/>" BAN("two", "node2"),
+     "node3 is paused; banned from node2 by two; must not run with db, which is on node1", NULL,
+     "crm_attribute -N node3 -n standby -v on"},
+    {DUMMY("app", "<utilization id='u'><nvpair id='m' name='memory' value='4000'/></utilization>"),
+     "", "too little memory on node1, node2 and node3", "//nvpair[@name='placement-strategy']",
+     "crm_attribute -n placement-strategy -v utilization"},
     {"<template id='t' class='ocf' provider='pacemaker' type='Dummy'/><primitive id='app' "
      "template='t'/>",
      "<rsc_location id='c' rsc='t' node='node1' score='-INFINITY'/>" ONLY_NODE1,
@@ -314,18 +236,17 @@ static const struct reason_case {
 
 static void each_kind_of_constraint_is_explained(void **state)
 {
-    struct cluster c;
-    (void)state;
+    struct cluster *c = *state;
     for (size_t i = 0; i < ARRAY_SIZE(reason_cases); i++) {
         const struct reason_case *each = &reason_cases[i];
-        start(&c, each->resources, each->constraints);
+        cluster_start_with(c, each->resources, each->constraints);
         if (each->script) {
-            cluster_run(&c, (const char *const[]){"sh", "-c", each->script, NULL});
-            cluster_work(&c);
+            cluster_run(c, "%s", each->script);
+            cluster_work(c);
         }
-        expect(&c, each->reason);
-        remove_xml(&c, each->removed ? each->removed : "//constraints/*[@id='c']");
-        expect_start(&c);
+        expect(c, each->reason);
+        cluster_remove(c, each->removed ? each->removed : "//constraints/*[@id='c']");
+        expect_start(c);
     }
 }
 
@@ -336,18 +257,16 @@ static void a_missing_score_attribute_bans_only_before_pacemaker_3(void **state)
         const char *features;
         enum obstacle_kind kind;
     } versions[] = {{"3.19.6", OBSTACLE_CONSTRAINT}, {"3.20.0", OBSTACLE_NONE}};
-    struct cluster c;
-    (void)state;
-    start(&c, APP,
-          "<rsc_location id='c' rsc='app'>" RULE("score-attribute='missing'",
-                                                 ANYWHERE) "</rsc_location>");
+    struct cluster *c = *state;
+    cluster_start_with(c, APP,
+                       "<rsc_location id='c' rsc='app'>" RULE("score-attribute='missing'",
+                                                              ANYWHERE) "</rsc_location>");
     for (size_t i = 0; i < ARRAY_SIZE(versions); i++) {
-        cluster_edit(&c, "/cib", "crm_feature_set", versions[i].features);
+        cluster_edit(c, "/cib", "crm_feature_set", versions[i].features);
         const struct obstacle o = obstacle_on_node(
-            c.snapshot.state, c.snapshot.tree, find_resource(&c, "app"), c.snapshot.state->nodes);
+            c->snapshot.state, c->snapshot.tree, find_resource(c, "app"), c->snapshot.state->nodes);
         assert_int_equal(o.kind, versions[i].kind);
     }
-    cluster_stop(&c);
 }
 
 /* Before the scheduler has run, no obstacle is named for a resource that it then starts. */
@@ -364,16 +283,15 @@ static void what_starts_has_no_obstacle(void **state)
          "waits for a node: banned from node2 and node3 by two and three; must run with db, which "
          "is not on node1"},
     };
-    struct cluster c;
-    (void)state;
+    struct cluster *c = *state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char *constraints = text_format("%s%s", cases[i].constraints,
                                         BAN("c1", "node1") BAN("c2", "node2") BAN("c3", "node3"));
-        start(&c, cases[i].resources, constraints);
-        remove_xml(&c, "//rsc_location[starts-with(@id, 'c')]");
-        char *text = obstacle_explain(c.snapshot.state, c.snapshot.tree, find_resource(&c, "app"));
+        cluster_start_with(c, cases[i].resources, constraints);
+        cluster_remove(c, "//rsc_location[starts-with(@id, 'c')]");
+        char *text = obstacle_explain(c->snapshot.state, c->snapshot.tree, find_resource(c, "app"));
         assert_string_equal(text ? text : "", cases[i].reason ? cases[i].reason : "");
-        expect_start(&c);
+        expect_start(c);
         free(text);
         free(constraints);
     }
@@ -393,41 +311,31 @@ static void expect_instance(const struct cluster *c, size_t node, const char *re
 
 static void instances_of_clones_have_their_own_reasons(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c, "<clone id='apps'>" APP "</clone>",
-          "<rsc_location id='two' rsc='apps' node='node2' score='-INFINITY'/>");
-    expect_instance(&c, 1, "banned from node2 by two");
-    remove_xml(&c, "//rsc_location");
-    cluster_run(&c, (const char *const[]){"crm_resource", "--resource", "apps", "--meta",
-                                          "--set-parameter", "clone-max", "--parameter-value", "2",
-                                          NULL});
-    expect_instance(&c, 1, "clone-max is 2, and that many instances run elsewhere");
-    cluster_run(&c, (const char *const[]){"crm_resource", "--resource", "apps", "--meta",
-                                          "--set-parameter", "target-role", "--parameter-value",
-                                          "Stopped", NULL});
-    expect_instance(&c, 1, NULL);
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    cluster_start_with(c, "<clone id='apps'>" APP "</clone>",
+                       "<rsc_location id='two' rsc='apps' node='node2' score='-INFINITY'/>");
+    expect_instance(c, 1, "banned from node2 by two");
+    cluster_remove(c, "//rsc_location");
+    cluster_set_meta(c, "apps", "clone-max", "2");
+    expect_instance(c, 1, "clone-max is 2, and that many instances run elsewhere");
+    cluster_set_meta(c, "apps", "target-role", "Stopped");
+    expect_instance(c, 1, NULL);
 }
 
 /* A failure of these kinds keeps the resource away until the administrator cleans up. */
 static void agents_refuse_a_node(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c, APP, BAN("one", "node1") BAN("two", "node2") BAN("three", "node3"));
-    remove_xml(&c, "//rsc_location");
+    struct cluster *c = *state;
+    cluster_start_with(c, APP, NOWHERE);
+    cluster_remove(c, "//rsc_location");
     for (int i = 0; i < 3; i++) { /* each failure ends what Pacemaker had planned */
-        cluster_run(&c, (const char *const[]){
-                            "crm_simulate", "--xml-file", c.cib, "--simulate", "--op-fail",
-                            "app_start_0@node1=5", "--op-fail", "app_start_0@node2=5", "--op-fail",
-                            "app_start_0@node3=2", "--save-output", c.next_cib, NULL});
-        assert_int_equal(rename(c.next_cib, c.cib), 0);
+        cluster_simulate(c, "--op-fail app_start_0@node1=5 --op-fail app_start_0@node2=5 "
+                            "--op-fail app_start_0@node3=2");
     }
-    cluster_work(&c);
-    expect(&c, "cannot run on node1, node2 and node3: User-injected result");
-    remove_xml(&c, "//lrm_resource | //transient_attributes");
-    expect_start(&c);
+    cluster_work(c);
+    expect(c, "cannot run on node1, node2 and node3: User-injected result");
+    cluster_remove(c, "//lrm_resource | //transient_attributes");
+    expect_start(c);
 }
 
 static void expect_advice(struct cluster *c, const char *part)
@@ -443,79 +351,66 @@ static void follow_advice(struct cluster *c, const char *command)
 {
     expect_advice(c, command);
     assert_false(find_resource(c, "app")->managed);
-    cluster_run(c, (const char *const[]){"sh", "-c", command, NULL});
+    cluster_run(c, "%s", command);
     assert_true(find_resource(c, "app")->managed);
-    cluster_stop(c);
 }
 
 static void advice_makes_pacemaker_manage_a_resource(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c, DUMMY("app", OPTION("maintenance", "true")), ""); /* it is offline */
+    struct cluster *c = *state;
+    cluster_start_with(c, DUMMY("app", OPTION("maintenance", "true")), ""); /* it is offline */
     follow_advice(
-        &c,
+        c,
         "crm_resource --resource app --meta --set-parameter maintenance --parameter-value false");
 
-    start(&c, APP, "");
-    cluster_run(
-        &c,
-        (const char *const[]){
-            "sh", "-c",
-            "cibadmin -C -o crm_config -X \"<cluster_property_set id='day' score='-1'>"
-            "<nvpair id='d' name='maintenance-mode' value='false'/></cluster_property_set>\" && "
-            "cibadmin -C -o crm_config -X \"<cluster_property_set id='night'><rule id='r' "
-            "score='0'>"
-            "<date_expression id='e' operation='gt' start='2020-01-01'/></rule>"
-            "<nvpair id='n' name='maintenance-mode' value='true'/></cluster_property_set>\"",
-            NULL});
-    follow_advice(&c, "crm_attribute --set-name night --name maintenance-mode --delete");
+    cluster_start_with(c, APP, "");
+    cluster_create(c, "crm_config",
+                   "<cluster_property_set id='day' score='-1'>"
+                   "<nvpair id='d' name='maintenance-mode' value='false'/></cluster_property_set>");
+    cluster_create(c, "crm_config",
+                   "<cluster_property_set id='night'><rule id='r' score='0'>"
+                   "<date_expression id='e' operation='gt' start='2020-01-01'/></rule>"
+                   "<nvpair id='n' name='maintenance-mode' value='true'/></cluster_property_set>");
+    follow_advice(c, "crm_attribute --set-name night --name maintenance-mode --delete");
 
-    start(&c,
-          "<template id='t' class='ocf' provider='pacemaker' type='Dummy'><meta_attributes "
-          "id='high' score='10'>"
-          "<nvpair id='n' name='is-managed' value='false'/></meta_attributes></template>"
-          "<primitive id='app' template='t'/>",
-          "");
-    expect_advice(&c, "change is-managed in the set high with 'pcs cluster edit'");
-    cluster_stop(&c);
+    cluster_start_with(
+        c,
+        "<template id='t' class='ocf' provider='pacemaker' type='Dummy'><meta_attributes "
+        "id='high' score='10'>"
+        "<nvpair id='n' name='is-managed' value='false'/></meta_attributes></template>"
+        "<primitive id='app' template='t'/>",
+        "");
+    expect_advice(c, "change is-managed in the set high with 'pcs cluster edit'");
 }
 
 static void one_failure_can_stop_all_instances(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start(&c,
-          "<clone id='apps'>" DUMMY("app", "<operations><op id='m' name='monitor' interval='10s' "
-                                           "on-fail='stop'/></operations>") "</clone>",
-          "");
-    cluster_run(&c, (const char *const[]){"crm_simulate", "--xml-file", c.cib, "--simulate",
-                                          "--op-inject", "app_monitor_10000@node2=7",
-                                          "--save-output", c.cib, NULL});
-    cluster_work(&c);
-    expect_instance(&c, 0, "app@node2 has failed, and on-fail=stop keeps all instances stopped");
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    cluster_start_with(
+        c,
+        "<clone id='apps'>" DUMMY("app", "<operations><op id='m' name='monitor' interval='10s' "
+                                         "on-fail='stop'/></operations>") "</clone>",
+        "");
+    cluster_simulate(c, "--op-inject app_monitor_10000@node2=7");
+    cluster_work(c);
+    expect_instance(c, 0, "app@node2 has failed, and on-fail=stop keeps all instances stopped");
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(constraints_are_named),
-        cmocka_unit_test(constraints_can_name_it_by_other_means),
-        cmocka_unit_test(an_asymmetric_cluster_needs_a_constraint),
-        cmocka_unit_test(nothing_starts_without_a_fencing_device),
-        cmocka_unit_test(a_lost_node_is_fenced_first),
-        cmocka_unit_test(too_little_room),
-        cmocka_unit_test(a_ticket_is_away),
-        cmocka_unit_test(other_resources_are_missing),
-        cmocka_unit_test(nodes_differ),
-        cmocka_unit_test(each_kind_of_constraint_is_explained),
-        cmocka_unit_test(a_missing_score_attribute_bans_only_before_pacemaker_3),
-        cmocka_unit_test(what_starts_has_no_obstacle),
-        cmocka_unit_test(instances_of_clones_have_their_own_reasons),
-        cmocka_unit_test(agents_refuse_a_node),
-        cmocka_unit_test(advice_makes_pacemaker_manage_a_resource),
-        cmocka_unit_test(one_failure_can_stop_all_instances),
+        CLUSTER_TEST(constraints_can_name_it_by_other_means),
+        CLUSTER_TEST(an_asymmetric_cluster_needs_a_constraint),
+        CLUSTER_TEST(nothing_starts_without_a_fencing_device),
+        CLUSTER_TEST(a_lost_node_is_fenced_first),
+        CLUSTER_TEST(a_ticket_is_away),
+        CLUSTER_TEST(each_kind_of_constraint_is_explained),
+        CLUSTER_TEST(a_missing_score_attribute_bans_only_before_pacemaker_3),
+        CLUSTER_TEST(what_starts_has_no_obstacle),
+        CLUSTER_TEST(instances_of_clones_have_their_own_reasons),
+        CLUSTER_TEST(agents_refuse_a_node),
+        CLUSTER_TEST(advice_makes_pacemaker_manage_a_resource),
+        CLUSTER_TEST(one_failure_can_stop_all_instances),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,166 +6,146 @@
 /* Tests with Pacemaker's scheduler the requests that change resources, groups and nodes. test_plan_move.c has the moves.
  * The scenarios have the refusals and failures, for which Pacemaker's tools are not needed. */
 
-static void members_follow_their_group(void **state)
+static bool has_constraint(const struct cluster *c, const char *kind)
 {
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    cluster_work(&c);
-    assert_string_not_equal(cluster_node_of(&c, "group:web"), "");
-    assert_string_equal(cluster_node_of(&c, "disk"), "");
-    cluster_stop(&c);
+    return cib_first(cib_first(cib_first(c->snapshot.tree, "configuration"), "constraints"), kind);
 }
 
 /* Its agent could only say that a parameter is missing. */
 static void a_new_resource_is_not_looked_for(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    assert_non_null(cluster_xml(&c, "clusapi-new-disk"));
-    EXPECT(0, &c, "'command':'set','object':'disk','parameters':{'state':'/run/disk'}");
-    assert_null(cluster_xml(&c, "clusapi-new-disk"));
-    assert_non_null(cluster_xml(&c, "clusapi-new-site"));
-    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['site']");
-    assert_null(cluster_xml(&c, "clusapi-new-site"));
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "site"), cluster_node_of(&c, "group:web"));
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_web(c);
+    cluster_work(c);
+    assert_string_not_equal(cluster_node_of(c, "group:web"), "");
+    assert_string_equal(cluster_node_of(c, "disk"), "");
+    assert_non_null(cluster_xml(c, "clusapi-new-disk"));
+    EXPECT(0, c, "'command':'set','object':'disk','parameters':{'state':'/run/disk'}");
+    assert_null(cluster_xml(c, "clusapi-new-disk"));
+    assert_non_null(cluster_xml(c, "clusapi-new-site"));
+    EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['site']");
+    assert_null(cluster_xml(c, "clusapi-new-site"));
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "site"), cluster_node_of(c, "group:web"));
 }
 
 static void of_alternatives_one_is_enough(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    make_member(&c, "web", "other");
-    EXPECT(ERR_SUCCESS, &c, "'command':'depend','object':'site','on':'other'");
-    EXPECT(ERR_SUCCESS, &c, "'command':'depend-only','object':'site','on':[['disk','other']]");
-    const struct cib_resource *site = snapshot_find(&c.snapshot, "site")->resource;
+    struct cluster *c = *state;
+    start_web(c);
+    make_member(c, "web", "other");
+    EXPECT(ERR_SUCCESS, c, "'command':'depend','object':'site','on':'other'");
+    EXPECT(ERR_SUCCESS, c, "'command':'depend-only','object':'site','on':[['disk','other']]");
+    const struct cib_resource *site = snapshot_find(&c->snapshot, "site")->resource;
     assert_int_equal(site->provider_count, 2);
     assert_false(site->is_alternative[0]);
     assert_true(site->is_alternative[1]);
-    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['site']");
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "site"), "");
-    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['other']");
-    cluster_work(&c);
-    assert_string_not_equal(cluster_node_of(&c, "site"), "");
-    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['disk']");
-    cluster_work(&c);
-    EXPECT(ERR_IO_PENDING, &c, "'command':'offline','objects':['other']");
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "other"), "");
-    assert_string_not_equal(cluster_node_of(&c, "site"), "");
+    EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['site']");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "site"), "");
+    EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['other']");
+    cluster_work(c);
+    assert_string_not_equal(cluster_node_of(c, "site"), "");
+    EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['disk']");
+    cluster_work(c);
+    EXPECT(ERR_IO_PENDING, c, "'command':'offline','objects':['other']");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "other"), "");
+    assert_string_not_equal(cluster_node_of(c, "site"), "");
 
-    make_group(&c, "new");
-    EXPECT(ERR_SUCCESS, &c, "'command':'change-group','object':'disk','group':'group:new'");
-    assert_string_equal(snapshot_find(&c.snapshot, "site")->resource->group, "new");
-    EXPECT(ERR_SUCCESS, &c, "'command':'depend-only','object':'site','on':['disk']");
-    assert_int_equal(snapshot_find(&c.snapshot, "site")->resource->provider_count, 1);
-    cluster_stop(&c);
+    make_group(c, "new");
+    EXPECT(ERR_SUCCESS, c, "'command':'change-group','object':'disk','group':'group:new'");
+    assert_string_equal(snapshot_find(&c->snapshot, "site")->resource->group, "new");
+    EXPECT(ERR_SUCCESS, c, "'command':'depend-only','object':'site','on':['disk']");
+    assert_int_equal(snapshot_find(&c->snapshot, "site")->resource->provider_count, 1);
 }
 
 /* It failed as often as it may, so that Pacemaker would leave it stopped. */
 static void what_fails_just_now_starts_when_asked(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    EXPECT(ERR_SUCCESS, &c, "'command':'exclude','object':'disk','node':'node2'");
-    EXPECT(ERR_SUCCESS, &c, "'command':'exclude','object':'disk','node':'node3'");
-    EXPECT(ERR_SUCCESS, &c,
+    struct cluster *c = *state;
+    start_web(c);
+    EXPECT(ERR_SUCCESS, c, "'command':'exclude','object':'disk','node':'node2'");
+    EXPECT(ERR_SUCCESS, c, "'command':'exclude','object':'disk','node':'node3'");
+    EXPECT(ERR_SUCCESS, c,
            "'command':'set','object':'disk','meta':{'migration-threshold':'1'},"
            "'operations':{'monitor-interval':10000}");
-    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['disk']");
-    cluster_work(&c);
-    fail_monitor(&c, "disk");
-    assert_string_equal(cluster_node_of(&c, "disk"), "");
-    leave_pending(&c, "//lrm_resource[@id='disk']/lrm_rsc_op[@operation='stop']");
+    EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['disk']");
+    cluster_work(c);
+    fail_monitor(c, "disk");
+    assert_string_equal(cluster_node_of(c, "disk"), "");
+    leave_pending(c, "//lrm_resource[@id='disk']/lrm_rsc_op[@operation='stop']");
     /* Each version of crm_resource does something else with a file, so one that fails shows the cleanup. */
     g_autofree char *before = g_strdup(getenv("PATH")),
-                    *path = g_strconcat(c.folder, ":", before, NULL),
-                    *tool = g_strconcat(c.folder, "/crm_resource", NULL);
+                    *path = g_strconcat(c->folder, ":", before, NULL),
+                    *tool = g_strconcat(c->folder, "/crm_resource", NULL);
     assert_int_equal(symlink("/bin/false", tool), 0);
     setenv("PATH", path, 1);
-    EXPECT(ERR_GEN_FAILURE, &c, "'command':'online','objects':['disk']");
+    EXPECT(ERR_GEN_FAILURE, c, "'command':'online','objects':['disk']");
     setenv("PATH", before, 1);
     assert_int_equal(unlink(tool), 0);
-    assert_non_null(strstr(c.reason, "crm_resource failed"));
-    cluster_stop(&c);
+    expect_reason(c, "crm_resource failed");
 }
 
 static void a_restart_starts_again_what_it_stopped(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_site(&c);
-    unsigned writes = c.writes;
-    EXPECT(ERR_IO_PENDING, &c, "'command':'restart','objects':['disk']");
-    assert_int_equal(c.writes, writes + 2);
-    cluster_work(&c);
-    assert_string_not_equal(cluster_node_of(&c, "disk"), "");
-    assert_string_not_equal(cluster_node_of(&c, "site"), "");
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_site(c);
+    unsigned writes = c->writes;
+    EXPECT(ERR_IO_PENDING, c, "'command':'restart','objects':['disk']");
+    assert_int_equal(c->writes, writes + 2);
+    cluster_work(c);
+    assert_string_not_equal(cluster_node_of(c, "disk"), "");
+    assert_string_not_equal(cluster_node_of(c, "site"), "");
 }
 
 static void a_group_starts_that_an_administrator_stopped(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_site(&c);
-    cluster_run(&c, (const char *const[]){"crm_resource", "--resource", "web", "--meta",
-                                          "--set-parameter", "target-role", "--parameter-value",
-                                          "Stopped", NULL});
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "site"), "");
-    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['disk','site']");
-    cluster_work(&c);
-    assert_string_not_equal(cluster_node_of(&c, "site"), "");
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_site(c);
+    cluster_set_meta(c, "web", "target-role", "Stopped");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "site"), "");
+    EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['disk','site']");
+    cluster_work(c);
+    assert_string_not_equal(cluster_node_of(c, "site"), "");
 }
 
 static void a_destroyed_group_stops_and_goes(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_site(&c);
-    make_group(&c, "other");
-    EXPECT(ERR_SUCCESS, &c, "'command':'destroy','group':'group:web','objects':['disk','site']");
-    assert_null(snapshot_find(&c.snapshot, "site"));
-    assert_null(snapshot_find(&c.snapshot, "group:web"));
-    assert_null(cib_first(cib_first(cib_first(c.snapshot.tree, "configuration"), "constraints"),
-                          "rsc_order"));
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_site(c);
+    make_group(c, "other");
+    EXPECT(ERR_SUCCESS, c, "'command':'destroy','group':'group:web','objects':['disk','site']");
+    assert_null(snapshot_find(&c->snapshot, "site"));
+    assert_null(snapshot_find(&c->snapshot, "group:web"));
+    assert_false(has_constraint(c, "rsc_order"));
 }
 
 /* Pacemaker starts both at once. With the group that is deleted its constraint goes. */
 static void groups_start_in_order(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_web(&c);
-    make_group(&c, "db");
+    struct cluster *c = *state;
+    start_web(c);
+    make_group(c, "db");
     const char *const request =
         "'command':'start-order','orders':[{'first':['group:db'],'then':['group:web','gone']}]";
-    EXPECT(ERR_SUCCESS, &c, request);
-    make_member(&c, "db", "data");
-    EXPECT(ERR_SUCCESS, &c, request);
-    const unsigned writes = c.writes;
-    EXPECT(ERR_SUCCESS, &c, request);
-    assert_int_equal(c.writes, writes);
-    EXPECT(ERR_IO_PENDING, &c,
+    EXPECT(ERR_SUCCESS, c, request);
+    make_member(c, "db", "data");
+    EXPECT(ERR_SUCCESS, c, request);
+    const unsigned writes = c->writes;
+    EXPECT(ERR_SUCCESS, c, request);
+    assert_int_equal(c->writes, writes);
+    EXPECT(ERR_IO_PENDING, c,
            "'command':'online','objects':['site','data'],'groups':['group:web','group:db']");
-    cluster_work(&c);
-    const char *first = strstr(c.output, "data            start on");
+    cluster_work(c);
+    const char *first = strstr(c->output, "data            start on");
     assert_non_null(first);
     assert_non_null(strstr(first, "site            start on"));
-    EXPECT(ERR_SUCCESS, &c, "'command':'destroy','group':'group:db','objects':['data']");
-    assert_string_not_equal(cluster_node_of(&c, "site"), "");
-    assert_null(cluster_xml(&c, "clusapi-start-web"));
-    assert_null(cluster_xml(&c, "clusapi-start-web-2"));
-    cluster_stop(&c);
+    EXPECT(ERR_SUCCESS, c, "'command':'destroy','group':'group:db','objects':['data']");
+    assert_string_not_equal(cluster_node_of(c, "site"), "");
+    assert_null(cluster_xml(c, "clusapi-start-web"));
+    assert_null(cluster_xml(c, "clusapi-start-web-2"));
 }
 
 /* Two groups on different nodes. */
@@ -182,25 +162,22 @@ static void start_two(struct cluster *c, char ret_node[16], char ret_other[16])
 /* The node takes neither the groups that have left it nor new ones. */
 static void a_closed_node_takes_no_groups(void **state)
 {
-    struct cluster c;
     char node[16], other[16];
-    (void)state;
-    start_two(&c, node, other);
-    EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'%s','drain':false", node);
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "site"), node);
-    EXPECT(ERR_CLUSTER_NODE_PAUSED, &c, "'command':'move','group':'group:db','node':'%s'", node);
-    EXPECT(ERR_SUCCESS, &c, "'command':'move','group':'group:web','node':'%s'", other);
-    EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'%s','drain':true", other);
-    cluster_work(&c);
-    assert_string_not_equal(cluster_node_of(&c, "site"), node);
-    assert_string_not_equal(cluster_node_of(&c, "site"), other);
-    EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'%s'", other);
-    EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'%s'", node);
-    assert_null(cib_first(cib_first(cib_first(c.snapshot.tree, "configuration"), "constraints"),
-                          "rsc_location"));
-    EXPECT(ERR_SUCCESS, &c, "'command':'move','group':'group:web','node':'%s'", node);
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_two(c, node, other);
+    EXPECT(ERR_SUCCESS, c, "'command':'pause','node':'%s','drain':false", node);
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "site"), node);
+    EXPECT(ERR_CLUSTER_NODE_PAUSED, c, "'command':'move','group':'group:db','node':'%s'", node);
+    EXPECT(ERR_SUCCESS, c, "'command':'move','group':'group:web','node':'%s'", other);
+    EXPECT(ERR_SUCCESS, c, "'command':'pause','node':'%s','drain':true", other);
+    cluster_work(c);
+    assert_string_not_equal(cluster_node_of(c, "site"), node);
+    assert_string_not_equal(cluster_node_of(c, "site"), other);
+    EXPECT(ERR_SUCCESS, c, "'command':'resume','node':'%s'", other);
+    EXPECT(ERR_SUCCESS, c, "'command':'resume','node':'%s'", node);
+    assert_false(has_constraint(c, "rsc_location"));
+    EXPECT(ERR_SUCCESS, c, "'command':'move','group':'group:web','node':'%s'", node);
 }
 
 /* Lets the adapter and Pacemaker respond to a change. */
@@ -212,19 +189,11 @@ static void respond(struct cluster *c)
     cluster_work(c);
 }
 
-static void configure(struct cluster *c, const char *scope, const char *xml)
-{
-    cluster_run(c, (const char *const[]){"cibadmin", "--create", "--scope", scope, "--xml-text",
-                                         xml, NULL});
-}
-
 /* "app" runs on node2 and prefers it; node2 is closed. */
 static void start_closed(struct cluster *c)
 {
-    cluster_start(c,
-                  "<resources><primitive id='app' class='ocf' provider='pacemaker' type='Dummy'/>"
-                  "</resources><constraints><rsc_location id='likes' rsc-pattern='app|a.p' "
-                  "node='node2' score='100'/></constraints>");
+    cluster_start_with(c, APP,
+                       "<rsc_location id='likes' rsc-pattern='app|a.p' node='node2' score='100'/>");
     EXPECT(ERR_SUCCESS, c, "'command':'pause','node':'node2','drain':false");
     cluster_work(c);
     assert_string_equal(cluster_node_of(c, "app"), "node2");
@@ -233,161 +202,137 @@ static void start_closed(struct cluster *c)
 /* No adapter runs between the administrator's change and Pacemaker's decision. */
 static void a_closed_node_starts_no_later_resource(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_closed(&c);
-    configure(&c, "resources",
-              "<primitive id='app2' class='ocf' provider='pacemaker' type='Dummy'/>");
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "app2"), "node1");
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_closed(c);
+    cluster_create(c, "resources", DUMMY("app2", ""));
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "app2"), "node1");
 }
 
 static void a_closed_node_restarts_only_what_it_keeps(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_closed(&c);
-    c.after_work = respond;
-    EXPECT(ERR_IO_PENDING, &c, "'command':'restart','objects':['app']");
-    respond(&c);
-    assert_string_equal(cluster_node_of(&c, "app"), "node2");
-    EXPECT(ERR_IO_PENDING, &c, "'command':'offline','objects':['app']");
-    cluster_work(&c);
-    respond(&c);
-    EXPECT(ERR_IO_PENDING, &c, "'command':'online','objects':['app']");
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "app"), "node1");
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_closed(c);
+    c->after_work = respond;
+    EXPECT(ERR_IO_PENDING, c, "'command':'restart','objects':['app']");
+    respond(c);
+    assert_string_equal(cluster_node_of(c, "app"), "node2");
+    EXPECT(ERR_IO_PENDING, c, "'command':'offline','objects':['app']");
+    cluster_work(c);
+    respond(c);
+    EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['app']");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "app"), "node1");
 }
 
 static void a_new_member_leaves_its_group_on_a_closed_node(void **state)
 {
-    struct cluster c;
     char node[16], other[16];
-    (void)state;
-    start_two(&c, node, other);
-    make_member(&c, "db", "data");
-    EXPECT(ERR_SUCCESS, &c, "'command':'set','object':'data','parameters':{'fake':'x'}");
-    EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'%s','drain':false", node);
-    const unsigned writes = c.writes;
-    EXPECT(ERR_SUCCESS, &c, "'command':'change-group','object':'data','group':'group:web'");
-    assert_int_equal(c.writes, writes + 1); /* before a second write, the group would leave */
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "site"), node);
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_two(c, node, other);
+    make_member(c, "db", "data");
+    EXPECT(ERR_SUCCESS, c, "'command':'set','object':'data','parameters':{'fake':'x'}");
+    EXPECT(ERR_SUCCESS, c, "'command':'pause','node':'%s','drain':false", node);
+    const unsigned writes = c->writes;
+    EXPECT(ERR_SUCCESS, c, "'command':'change-group','object':'data','group':'group:web'");
+    assert_int_equal(c->writes, writes + 1); /* before a second write, the group would leave */
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "site"), node);
 }
 
 static void a_pause_works_with_older_releases(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_closed(&c);
-    cluster_run(&c, (const char *const[]){"crm_attribute", "--node", "node2", "--name", CIB_CLOSED,
-                                          "--delete", NULL});
-    configure(&c, "resources",
-              "<primitive id='app2' class='ocf' provider='pacemaker' type='Dummy'/>");
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "app2"), "node2");
-    respond(&c);
-    assert_null(cluster_xml(&c, "clusapi-paused-node2"));
+    struct cluster *c = *state;
+    start_closed(c);
+    cluster_run(c, "crm_attribute --node node2 --name %s --delete", CIB_CLOSED);
+    cluster_create(c, "resources", DUMMY("app2", ""));
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "app2"), "node2");
+    respond(c);
+    assert_null(cluster_xml(c, "clusapi-paused-node2"));
 
-    cluster_run(&c, (const char *const[]){"crm_attribute", "--node", "node3", "--name", CIB_CLOSED,
-                                          "--update", "true", NULL});
-    configure(
-        &c, "constraints",
+    cluster_run(c, "crm_attribute --node node3 --name %s --update true", CIB_CLOSED);
+    cluster_create(
+        c, "constraints",
         "<rsc_location id='clusapi-closed-node3' node='node3' score='-INFINITY'><resource_set "
         "id='old'><resource_ref id='app'/></resource_set></rsc_location>");
-    respond(&c);
-    assert_non_null(cluster_xml(&c, "clusapi-paused-node3"));
-    EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'node3'");
-    assert_null(cluster_xml(&c, "clusapi-paused-node3"));
-    assert_null(cluster_xml(&c, "clusapi-closed-node3"));
-    cluster_stop(&c);
+    respond(c);
+    assert_non_null(cluster_xml(c, "clusapi-paused-node3"));
+    EXPECT(ERR_SUCCESS, c, "'command':'resume','node':'node3'");
+    assert_null(cluster_xml(c, "clusapi-paused-node3"));
+    assert_null(cluster_xml(c, "clusapi-closed-node3"));
 }
 
 /* Otherwise the node where the device runs could not be fenced. */
 static void a_closed_node_still_fences(void **state)
 {
-    struct cluster c;
-    (void)state;
-    start_closed(&c);
-    configure(&c, "resources", "<primitive id='a.p' class='stonith' type='fence_dummy'/>");
-    configure(&c, "resources",
-              "<primitive id='a-p' class='ocf' provider='pacemaker' type='Dummy'/>");
-    respond(&c);
-    assert_string_equal(cluster_node_of(&c, "a.p"), "node2");
-    assert_string_not_equal(cluster_node_of(&c, "a-p"), "node2");
-    cluster_stop(&c);
+    struct cluster *c = *state;
+    start_closed(c);
+    cluster_create(c, "resources", "<primitive id='a.p' class='stonith' type='fence_dummy'/>");
+    cluster_create(c, "resources", DUMMY("a-p", ""));
+    respond(c);
+    assert_string_equal(cluster_node_of(c, "a.p"), "node2");
+    assert_string_not_equal(cluster_node_of(c, "a-p"), "node2");
 }
 
 /* node3 joins after the possible owners were chosen. */
 static void a_later_node_is_no_possible_owner(void **state)
 {
-    struct cluster c;
-    (void)state;
-    cluster_start(&c,
-                  "<resources><primitive id='app' class='ocf' provider='pacemaker' type='Dummy'/>"
-                  "</resources><constraints><rsc_location id='likes' rsc='app' node='node3' "
-                  "score='100'/></constraints>");
-    cluster_edit(&c, "//*[@uname='node3']", "uname", "early");
-    EXPECT(ERR_SUCCESS, &c, "'command':'exclude','object':'app','node':'node1'");
-    cluster_edit(&c, "//*[@uname='early']", "uname", "node3");
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "app"), "node2");
-    EXPECT(ERR_SUCCESS, &c, "'command':'allow','object':'app','node':'node1'");
-    cluster_work(&c);
-    assert_string_not_equal(cluster_node_of(&c, "app"), "node3");
-    EXPECT(ERR_SUCCESS, &c, "'command':'allow','object':'app','node':'node3'");
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "app"), "node3");
-    assert_null(cib_next(cluster_xml(&c, "likes"), NULL));
+    struct cluster *c = *state;
+    cluster_start_with(c, APP, "<rsc_location id='likes' rsc='app' node='node3' score='100'/>");
+    cluster_edit(c, "//*[@uname='node3']", "uname", "early");
+    EXPECT(ERR_SUCCESS, c, "'command':'exclude','object':'app','node':'node1'");
+    cluster_edit(c, "//*[@uname='early']", "uname", "node3");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "app"), "node2");
+    EXPECT(ERR_SUCCESS, c, "'command':'allow','object':'app','node':'node1'");
+    cluster_work(c);
+    assert_string_not_equal(cluster_node_of(c, "app"), "node3");
+    EXPECT(ERR_SUCCESS, c, "'command':'allow','object':'app','node':'node3'");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "app"), "node3");
+    assert_null(cib_next(cluster_xml(c, "likes"), NULL));
 
-    configure(
-        &c, "constraints",
+    cluster_create(
+        c, "constraints",
         "<rsc_location id='only'  rsc='app'><rule id='rule' score='-INFINITY'><expression "
         "id='others' attribute='#uname' operation='ne' value='node1'/></rule></rsc_location>");
-    EXPECT(ERR_SUCCESS, &c, "'command':'allow','object':'app','node':'node2'");
-    cluster_work(&c);
-    assert_string_not_equal(cluster_node_of(&c, "app"), "node3");
-    cluster_stop(&c);
+    EXPECT(ERR_SUCCESS, c, "'command':'allow','object':'app','node':'node2'");
+    cluster_work(c);
+    assert_string_not_equal(cluster_node_of(c, "app"), "node3");
 }
 
 static void a_node_is_drained_to_another(void **state)
 {
-    struct cluster c;
     char node[16], other[16], third[] = "node?";
-    (void)state;
-    start_two(&c, node, other);
+    struct cluster *c = *state;
+    start_two(c, node, other);
     third[4] = (char)('1' + '2' + '3' - node[4] - other[4]); /* the number that is left */
-    EXPECT(ERR_SUCCESS, &c, "'command':'set','object':'disk','meta':{'maintenance':'true'}");
-    EXPECT(ERR_INVALID_STATE, &c, "'command':'pause','node':'%s','drain':true", node);
-    EXPECT(ERR_SUCCESS, &c, "'command':'set','object':'disk','meta':{'maintenance':null}");
-    EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'%s','drain':true,'to':'%s'", node, third);
-    assert_string_equal(cluster_node_of(&c, "site"), third);
-    cluster_work(&c);
-    assert_string_equal(cluster_node_of(&c, "site"), third);
-    assert_string_equal(cluster_node_of(&c, "group:db"), other);
-    assert_null(cib_first(cib_first(cib_first(c.snapshot.tree, "configuration"), "constraints"),
-                          "rsc_location"));
-    cluster_stop(&c);
+    EXPECT(ERR_SUCCESS, c, "'command':'set','object':'disk','meta':{'maintenance':'true'}");
+    EXPECT(ERR_INVALID_STATE, c, "'command':'pause','node':'%s','drain':true", node);
+    EXPECT(ERR_SUCCESS, c, "'command':'set','object':'disk','meta':{'maintenance':null}");
+    EXPECT(ERR_SUCCESS, c, "'command':'pause','node':'%s','drain':true,'to':'%s'", node, third);
+    assert_string_equal(cluster_node_of(c, "site"), third);
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "site"), third);
+    assert_string_equal(cluster_node_of(c, "group:db"), other);
+    assert_false(has_constraint(c, "rsc_location"));
 }
 
 /* Groups of Pacemaker's own tools beside "web" and "db". */
 static void start_mixed(struct cluster *c)
 {
-    cluster_start(
-        c, "<resources><group id='native'>"
-           "<primitive id='first' class='ocf' provider='pacemaker' type='Dummy'/>"
-           "<primitive id='second' class='ocf' provider='pacemaker' type='Dummy'><operations>"
-           "<op id='often' name='monitor' interval='10s'/>"
-           "<op id='seldom' name='monitor' interval='10min'/></operations></primitive></group>"
-           "<clone id='copies'><primitive id='each' class='ocf' provider='pacemaker' type='Dummy'/>"
-           "</clone><primitive id='ruled' class='ocf' provider='pacemaker' type='Dummy'>"
-           "<instance_attributes id='night'><rule id='hours' score='0'>"
-           "<date_expression id='when' operation='date_spec'><date_spec id='spec' years='2000'/>"
-           "</date_expression></rule><nvpair id='night-state' name='state' value='/run/night'/>"
-           "</instance_attributes></primitive></resources><constraints/>");
+    cluster_start_with(
+        c,
+        "<group id='native'><primitive id='first' " DUMMY_AGENT "/>"
+        "<primitive id='second' " DUMMY_AGENT "/></group>"
+        "<clone id='copies'><primitive id='each' " DUMMY_AGENT "/></clone>"
+        "<primitive id='ruled' " DUMMY_AGENT
+        "><instance_attributes id='night'><rule id='hours' score='0'>"
+        "<date_expression id='when' operation='date_spec'><date_spec id='spec' years='2000'/>"
+        "</date_expression></rule><nvpair id='night-state' name='state' value='/run/night'/>"
+        "</instance_attributes></primitive>",
+        "");
     make_group(c, "web");
     make_member(c, "web", "disk");
     make_member(c, "web", "site");
@@ -448,73 +393,65 @@ static void requests_write_what_they_say(void **state)
         {"'command':'delete','object':'data'", "db", "type", "group"},
         {"'command':'delete','object':'group:db'", "db", NULL, NULL},
     };
-    struct cluster c;
-    (void)state;
-    start_mixed(&c);
+    struct cluster *c = *state;
+    start_mixed(c);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        EXPECT(ERR_SUCCESS, &c, "%s", cases[i].request);
-        const xmlNode *n = cluster_xml(&c, cases[i].id);
+        EXPECT(ERR_SUCCESS, c, "%s", cases[i].request);
+        const xmlNode *n = cluster_xml(c, cases[i].id);
         const char *value = cases[i].value ? cib_attribute(n, cases[i].attribute) : NULL;
         if (cases[i].value ? !value || strcmp(value, cases[i].value) != 0 : n != NULL)
             fail_msg("%s: %s is %s", cases[i].request, cases[i].id, value ? value : "wrong");
     }
-    cluster_stop(&c);
 }
 
 static void a_pause_moves_nothing_that_others_like_to_run_with(void **state)
 {
-#define PLAIN(id) "<primitive id='" id "' class='ocf' provider='pacemaker' type='Dummy'/>"
-    static const char *const helpers[] = {PLAIN("helper"), "<group id='helper'>" PLAIN("a")
-                                                               PLAIN("b") PLAIN("c") "</group>"};
-    struct cluster c;
-    (void)state;
+    static const char *const helpers[] = {DUMMY("helper", ""),
+                                          "<group id='helper'>" DUMMY("a", "") DUMMY("b", "")
+                                              DUMMY("c", "") "</group>"};
+    struct cluster *c = *state;
     for (size_t i = 0; i < ARRAY_SIZE(helpers); i++) {
-        g_autofree char *text = g_strdup_printf(
-            "<resources><primitive id='web' class='ocf' provider='pacemaker' type='Dummy'>"
-            "<meta_attributes id='m'><nvpair id='s' name='resource-stickiness' value='100'/>"
-            "</meta_attributes></primitive>%s</resources><constraints>"
-            "<rsc_location id='first' rsc='web' node='node2' score='INFINITY'/>"
-            "<rsc_location id='home' rsc='helper' node='node3' score='2000'/>"
-            "<rsc_colocation id='likes' rsc='helper' with-rsc='web' score='500'/></constraints>",
-            helpers[i]);
-        cluster_start(&c, text);
-        cluster_edit(&c, "//*[@id='first']", "score", "0");
-        EXPECT(ERR_SUCCESS, &c, "'command':'pause','node':'node2','drain':false");
-        cluster_work(&c);
-        assert_string_equal(cluster_node_of(&c, "web"), "node2");
-        EXPECT(ERR_SUCCESS, &c, "'command':'move','group':'group:web','node':'node1'");
-        cluster_work(&c);
-        assert_string_equal(cluster_node_of(&c, "web"), "node1");
-        EXPECT(ERR_SUCCESS, &c, "'command':'resume','node':'node2'");
-        CIB_FOREACH (n, cluster_xml(&c, "home")->parent, NULL) {
+        g_autofree char *resources =
+            g_strconcat(DUMMY("web", OPTION("resource-stickiness", "100")), helpers[i], NULL);
+        cluster_start_with(c, resources,
+                           "<rsc_location id='first' rsc='web' node='node2' score='INFINITY'/>"
+                           "<rsc_location id='home' rsc='helper' node='node3' score='2000'/>"
+                           "<rsc_colocation id='likes' rsc='helper' with-rsc='web' score='500'/>");
+        cluster_edit(c, "//*[@id='first']", "score", "0");
+        EXPECT(ERR_SUCCESS, c, "'command':'pause','node':'node2','drain':false");
+        cluster_work(c);
+        assert_string_equal(cluster_node_of(c, "web"), "node2");
+        EXPECT(ERR_SUCCESS, c, "'command':'move','group':'group:web','node':'node1'");
+        cluster_work(c);
+        assert_string_equal(cluster_node_of(c, "web"), "node1");
+        EXPECT(ERR_SUCCESS, c, "'command':'resume','node':'node2'");
+        CIB_FOREACH (n, cluster_xml(c, "home")->parent, NULL) {
             assert_false(cib_id_has_prefix(n, "clusapi-paused-"));
         }
-        cluster_stop(&c);
     }
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(members_follow_their_group),
-        cmocka_unit_test(a_new_resource_is_not_looked_for),
-        cmocka_unit_test(of_alternatives_one_is_enough),
-        cmocka_unit_test(a_restart_starts_again_what_it_stopped),
-        cmocka_unit_test(what_fails_just_now_starts_when_asked),
-        cmocka_unit_test(a_group_starts_that_an_administrator_stopped),
-        cmocka_unit_test(a_destroyed_group_stops_and_goes),
-        cmocka_unit_test(groups_start_in_order),
-        cmocka_unit_test(a_closed_node_takes_no_groups),
-        cmocka_unit_test(a_closed_node_starts_no_later_resource),
-        cmocka_unit_test(a_closed_node_restarts_only_what_it_keeps),
-        cmocka_unit_test(a_new_member_leaves_its_group_on_a_closed_node),
-        cmocka_unit_test(a_pause_works_with_older_releases),
-        cmocka_unit_test(a_closed_node_still_fences),
-        cmocka_unit_test(a_later_node_is_no_possible_owner),
-        cmocka_unit_test(a_node_is_drained_to_another),
-        cmocka_unit_test(a_new_group_needs_an_id_and_a_name),
-        cmocka_unit_test(requests_write_what_they_say),
-        cmocka_unit_test(a_pause_moves_nothing_that_others_like_to_run_with),
+        CLUSTER_TEST(a_new_resource_is_not_looked_for),
+        CLUSTER_TEST(of_alternatives_one_is_enough),
+        CLUSTER_TEST(a_restart_starts_again_what_it_stopped),
+        CLUSTER_TEST(what_fails_just_now_starts_when_asked),
+        CLUSTER_TEST(a_group_starts_that_an_administrator_stopped),
+        CLUSTER_TEST(a_destroyed_group_stops_and_goes),
+        CLUSTER_TEST(groups_start_in_order),
+        CLUSTER_TEST(a_closed_node_takes_no_groups),
+        CLUSTER_TEST(a_closed_node_starts_no_later_resource),
+        CLUSTER_TEST(a_closed_node_restarts_only_what_it_keeps),
+        CLUSTER_TEST(a_new_member_leaves_its_group_on_a_closed_node),
+        CLUSTER_TEST(a_pause_works_with_older_releases),
+        CLUSTER_TEST(a_closed_node_still_fences),
+        CLUSTER_TEST(a_later_node_is_no_possible_owner),
+        CLUSTER_TEST(a_node_is_drained_to_another),
+        CLUSTER_TEST(a_new_group_needs_an_id_and_a_name),
+        CLUSTER_TEST(requests_write_what_they_say),
+        CLUSTER_TEST(a_pause_moves_nothing_that_others_like_to_run_with),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
