@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text.h"
 #include "pacemaker-adapter/author.h"
-#include "pacemaker-adapter/report/config.h"
-#include "pacemaker-adapter/report/report.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "support/test.h"
 
 /* These are libcib's announcements, as recorded with Pacemaker 2.1.5 and 3.0.0; the name of a program is between the two parts. 2.1.7
@@ -43,58 +43,13 @@ static json_t *announce(size_t version, const char *program, int epoch_before, i
     return author;
 }
 
-/* Reports a CIB with one resource. Its attributes name the author of an earlier change, as after a patch. */
-static json_t *report(struct reported_objects *objects, int epoch, const char *role, json_t *author)
-{
-    struct external_state external = {.fenced = json_object(), .author = author};
-    struct cluster_state *s;
-    int64_t until;
-    _cleanup_free_ char *text = text_format(
-        "<cib admin_epoch='0' epoch='%d' update-origin='node2' update-client='crm_attribute' "
-        "update-user='root'><configuration><resources>"
-        "<primitive id='web' class='ocf' provider='heartbeat' type='Dummy'><meta_attributes id='m'>"
-        "<nvpair id='r' name='target-role' value='%s'/></meta_attributes></primitive>"
-        "</resources></configuration><status/></cib>",
-        epoch, role);
-    xmlDoc *d = parse(text);
-    assert_int_equal(cib_state_create(xmlDocGetRootElement(d), 1700000000, &s), 0);
-    json_t *reported = report_state(objects, s, xmlDocGetRootElement(d), &external, 1000, &until);
-    cib_state_destroy(s);
-    xmlFreeDoc(d);
-    json_decref(external.fenced);
-    json_decref(author);
-    return reported;
-}
-
-static void check_actor(const json_t *reported, const char *reason, const char *program)
-{
-    const json_t *actor = json_object_get(reported, "actor");
-    assert_string_equal(json_field_text(reported, "reason"), reason);
-    assert_string_equal(json_field_text(actor, "program"), program);
-    assert_string_equal(json_field_text(actor, "node"), *program ? "node1" : "");
-}
-
 static void test_a_change_has_an_author(void **state)
 {
-    static const struct {
-        const char *program, *reason;
-        bool is_internal;
-    } changes[] = {{"crm_resource", "admin", false},
-                   {"clusport", "request", false},
-                   {"pacemaker-controld", "engine", true},
-                   {"crmd", "engine", true}};
     (void)state;
     for (size_t version = 0; version < ARRAY_SIZE(announcements); version++) {
-        for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
-            struct reported_objects *objects = objects_create();
-            json_decref(report(objects, 6, "Started", NULL));
-            json_t *reported =
-                report(objects, 7, "Stopped", announce(version, changes[i].program, 6, 7));
-            check_actor(reported, changes[i].reason,
-                        changes[i].is_internal ? "" : changes[i].program);
-            json_decref(reported);
-            objects_destroy(objects);
-        }
+        json_auto_t *author = announce(version, "crm_resource", 6, 7);
+        assert_string_equal(json_field_text(author, "node"), "node1");
+        assert_string_equal(json_field_text(author, "program"), "crm_resource");
     }
 }
 

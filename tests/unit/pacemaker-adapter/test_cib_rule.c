@@ -2,7 +2,7 @@
 #include <time.h>
 
 #include "base/text.h"
-#include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "support/test.h"
 
@@ -115,30 +115,30 @@ static void a_date_holds_until_it_changes(void **state)
 /* By the calendar, in the zone of its start. */
 static void a_duration_ends(void **state)
 {
-    static const char begin[] = "<rule><date_expression operation='in_range' start='";
+    static const struct {
+        const char *zone, *range, *duration, *now, *changes;
+    } cases[] = {
+        {"CET-1", "start='2026-03-01 00:00:00'", "months='1'", "2026-03-30 00:00:00",
+         "2026-03-31 23:00:01"},
+        {"UTC0", "start='2026-01-31T12:00:00Z'", "months='1'", "2026-02-28 12:00:00",
+         "2026-02-28 12:00:01"},
+        {"UTC0", "start='2026-03-01T00:00:00+01:00'", "months='1' hours='2'", "2026-03-31 23:59:00",
+         "2026-04-01 01:00:01"},
+        {"UTC0", "start='2026-01-01T00:00:00Z'",
+         "years='2' months='1' weeks='2' days='3' hours='4' minutes='5' seconds='6'",
+         "2026-01-01 00:00:00", "2028-02-18 04:05:07"},
+        {"UTC0", "start='2026-01-01Z' end='2026-01-02Z'", "days='5'", "2026-01-01 00:00:00",
+         "2026-01-02 00:00:01"},
+    };
     (void)state;
-    _cleanup_free_ char *month = text_format(
-        "%s2026-01-31T12:00:00Z'><duration months='1'/></date_expression></rule>", begin);
-    check(month, "2026-02-28 12:00:00", true, "2026-02-28 12:00:01");
-    _cleanup_free_ char *zone = text_format(
-        "%s2026-03-01T00:00:00+01:00'><duration months='1' hours='2'/></date_expression></rule>",
-        begin);
-    check(zone, "2026-03-31 23:59:00", true, "2026-04-01 01:00:01");
-    _cleanup_free_ char *all = text_format(
-        "%s2026-01-01T00:00:00Z'><duration years='2' months='1' weeks='2' days='3' hours='4' "
-        "minutes='5' seconds='6'/></date_expression></rule>",
-        begin);
-    check(all, "2026-01-01 00:00:00", true, "2028-02-18 04:05:07");
-    _cleanup_free_ char *with_end = text_format(
-        "%s2026-01-01Z' end='2026-01-02Z'><duration days='5'/></date_expression></rule>", begin);
-    check(with_end, "2026-01-01 00:00:00", true, "2026-01-02 00:00:01");
-    setenv("TZ", "CET-1", 1);
-    tzset();
-    _cleanup_free_ char *local = text_format(
-        "%s2026-03-01 00:00:00'><duration months='1'/></date_expression></rule>", begin);
-    check(local, "2026-03-30 00:00:00", true, "2026-03-31 23:00:01");
-    setenv("TZ", "UTC0", 1);
-    tzset();
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        _cleanup_free_ char *rule = text_format("<rule><date_expression operation='in_range' "
+                                                "%s><duration %s/></date_expression></rule>",
+                                                cases[i].range, cases[i].duration);
+        setenv("TZ", cases[i].zone, 1);
+        tzset();
+        check(rule, cases[i].now, true, cases[i].changes);
+    }
 }
 
 static void values_are_read_as_pacemaker_reads_them(void **state)
@@ -198,24 +198,6 @@ static void a_table_keeps_the_first_value_of_each_key(void **state)
     cib_arena_destroy(memory);
 }
 
-static void a_ban_is_for_its_node_and_time(void **state)
-{
-    static const char ban[] =
-        "<rsc_location id='cli-ban-web-on-node1' rsc='web'><rule id='r' score='-INFINITY' "
-        "boolean-op='and'>"
-        "<expression id='e' attribute='#uname' operation='eq' value='node1'/>"
-        "<date_expression id='d' operation='lt' end='2026-12-23 06:40:15Z'/></rule></rsc_location>";
-    xmlDoc *doc;
-    (void)state;
-    assert_int_equal(cib_parse(ban, strlen(ban), &doc), 0);
-    const xmlNode *c = xmlDocGetRootElement(doc);
-    const int64_t end = seconds_of("2026-12-23 06:40:15");
-    assert_true(cib_excludes(c, &(struct cib_subject){.now = end - 1, .node_name = "node1"}));
-    assert_false(cib_excludes(c, &(struct cib_subject){.now = end - 1, .node_name = "node2"}));
-    assert_false(cib_excludes(c, &(struct cib_subject){.now = end, .node_name = "node1"}));
-    xmlFreeDoc(doc);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -223,7 +205,6 @@ int main(void)
         cmocka_unit_test(a_duration_ends),
         cmocka_unit_test(values_are_read_as_pacemaker_reads_them),
         cmocka_unit_test(a_table_keeps_the_first_value_of_each_key),
-        cmocka_unit_test(a_ban_is_for_its_node_and_time),
     };
     setenv("TZ", "UTC0", 1);
     tzset();

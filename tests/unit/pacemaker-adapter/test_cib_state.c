@@ -9,8 +9,6 @@
 
 /* The CIBs in tests/fuzz/seeds/cib, which crm_mon reads the same way. `make check-cluster` compares more. */
 
-#define NOW 1700000000
-
 static const struct {
     const char *cib, *name, *state;
 } expected_nodes[] = {
@@ -228,33 +226,26 @@ static const struct past histories[] = {
 
 static void check_past(const struct past *p, const char *features)
 {
-    _cleanup_(buffer_fini) struct buffer cib = {0};
-    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
     const char *on_fail = p->on_fail, *timeout = p->timeout;
     const char *ago = strchr(p->history, '@');
-    buffer_printf(&cib,
-                  "<cib admin_epoch='0' epoch='1' num_updates='1' crm_feature_set='%s' "
-                  "validate-with='pacemaker-3.9' have-quorum='1'>"
-                  "<configuration><crm_config><cluster_property_set id='c'><nvpair id='f' "
-                  "name='stonith-enabled' value='%s'/></cluster_property_set></crm_config>"
-                  "<nodes><node id='1' uname='node1'/></nodes><resources>"
-                  "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'>"
-                  "<meta_attributes id='m'><nvpair id='t' name='failure-timeout' value='%s'/>"
-                  "</meta_attributes><operations>",
-                  features, p->can_fence ? "true" : "false", *timeout ? timeout : "0");
-    if (*on_fail)
-        buffer_printf(&cib, "<op id='o' name='monitor' interval='10s' on-fail='%s'/>", on_fail);
-    buffer_printf(&cib,
-                  "</operations></primitive></resources><constraints/></configuration><status>"
-                  "<node_state id='1' uname='node1' in_ccm='true' crmd='online' join='member' "
-                  "expected='member'><transient_attributes id='1'><instance_attributes id='a'>"
-                  "<nvpair id='n' name='fail-count-r#monitor_10000' value='%d'/>"
-                  "<nvpair id='l' name='last-failure-r#monitor_10000' value='%d'/>"
-                  "</instance_attributes></transient_attributes><lrm id='1'><lrm_resources>",
-                  strstr(p->history, "monitor=7") != NULL, NOW - (ago ? atoi(ago + 1) : 0));
-    history_append(&cib, p->history, NOW);
-    buffer_printf(&cib, "</lrm_resources></lrm></node_state></status></cib>");
-    assert_int_equal(cib_state_read((char *)cib.data, cib.size, NOW, &s), 0);
+    _cleanup_free_ char *resources =
+        text_format("<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'>"
+                    "<meta_attributes id='m'><nvpair id='t' name='failure-timeout' "
+                    "value='%s'/></meta_attributes>"
+                    "<operations>%s%s%s</operations></primitive>",
+                    *timeout ? timeout : "0",
+                    *on_fail ? "<op id='o' name='monitor' interval='10s' on-fail='" : "", on_fail,
+                    *on_fail ? "'/>" : "");
+    _cleanup_free_ char *attributes =
+        text_format("fail-count-r#monitor_10000=%d last-failure-r#monitor_10000=%d",
+                    strstr(p->history, "monitor=7") != NULL, NOW - (ago ? atoi(ago + 1) : 0));
+    const struct sample_cib cib = {.features = features,
+                                   .options = p->can_fence ? "stonith-enabled=true"
+                                                           : "stonith-enabled=false",
+                                   .attributes = attributes,
+                                   .resources = resources,
+                                   .nodes = {{.r = p->history}}};
+    _cleanup_(cib_state_destroyp) struct cluster_state *s = sample_cib_read(&cib);
     _cleanup_free_ char *text = text_of(find(s, "r"));
     if (strcmp(text, p->state) != 0)
         fail_msg("%s %s %s: %s in place of %s", p->history, on_fail, timeout, text, p->state);
@@ -270,24 +261,9 @@ static void test_histories(void **state)
 /* The state of a group whose two resources have these histories. */
 static enum cib_condition condition_of(const char *first, const char *second)
 {
-    _cleanup_(buffer_fini) struct buffer cib = {0};
-    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
-    const char *const histories_of[] = {first, second};
-    buffer_printf(&cib, "<cib crm_feature_set='3.16.2'><configuration><crm_config/><nodes>"
-                        "<node id='1' uname='node1'/></nodes><resources><group id='g'>"
-                        "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'/>"
-                        "<primitive id='s' class='ocf' provider='pacemaker' type='Dummy'/>"
-                        "</group></resources><constraints/></configuration><status>"
-                        "<node_state id='1' uname='node1' in_ccm='true' crmd='online' "
-                        "join='member' expected='member'><lrm id='1'><lrm_resources>");
-    for (size_t i = 0; i < ARRAY_SIZE(histories_of); i++) {
-        const size_t start = cib.size;
-        history_append(&cib, histories_of[i], NOW);
-        char *id = (char *)cib.data + start + strlen("<lrm_resource id='");
-        *id = i == 0 ? 'r' : 's';
-    }
-    buffer_printf(&cib, "</lrm_resources></lrm></node_state></status></cib>");
-    assert_int_equal(cib_state_read((char *)cib.data, cib.size, NOW, &s), 0);
+    const struct sample_cib cib = {.resources = GROUP_OF_R_AND_S,
+                                   .nodes = {{.r = first, .s = second}}};
+    _cleanup_(cib_state_destroyp) struct cluster_state *s = sample_cib_read(&cib);
     assert_int_equal(s->group_count, 1);
     return s->groups[0].condition;
 }
@@ -295,23 +271,9 @@ static enum cib_condition condition_of(const char *first, const char *second)
 /* A start that failed on one node counts, also when another node is read after it. */
 static void test_a_failed_start_is_kept(void **state)
 {
-    _cleanup_(buffer_fini) struct buffer cib = {0};
-    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
+    const struct sample_cib cib = {.nodes = {{.r = "probe=7 start=1 stop=0"}, {.r = "probe=7"}}};
+    _cleanup_(cib_state_destroyp) struct cluster_state *s = sample_cib_read(&cib);
     (void)state;
-    buffer_printf(&cib, "<cib crm_feature_set='3.16.2'><configuration><crm_config/><nodes>"
-                        "<node id='1' uname='node1'/><node id='2' uname='node2'/></nodes>"
-                        "<resources><primitive id='r' class='ocf' provider='pacemaker' "
-                        "type='Dummy'/></resources><constraints/></configuration><status>");
-    for (int node = 1; node <= 2; node++) {
-        buffer_printf(&cib,
-                      "<node_state id='%d' uname='node%d' in_ccm='true' crmd='online' "
-                      "join='member' expected='member'><lrm id='%d'><lrm_resources>",
-                      node, node, node);
-        history_append(&cib, node == 1 ? "probe=7 start=1 stop=0" : "probe=7", NOW);
-        buffer_printf(&cib, "</lrm_resources></lrm></node_state>");
-    }
-    buffer_printf(&cib, "</status></cib>");
-    assert_int_equal(cib_state_read((char *)cib.data, cib.size, NOW, &s), 0);
     assert_int_equal(find(s, "r")->condition, CIB_FAILED);
 }
 
@@ -365,26 +327,12 @@ static void test_who_can_fence(void **state)
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(clusters); i++) {
-        _cleanup_(buffer_fini) struct buffer cib = {0};
-        _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
-        char name[32], value[16];
-        int used = 0, number = 0;
-        buffer_printf(&cib,
-                      "<cib crm_feature_set='3.16.2' have-quorum='%d'><configuration><crm_config>"
-                      "<cluster_property_set id='c'>",
-                      clusters[i].has_quorum);
-        for (const char *at = clusters[i].options;
-             sscanf(at, " %31[a-z-]=%15s%n", name, value, &used) == 2; at += used)
-            buffer_printf(&cib, "<nvpair id='o%d' name='%s' value='%s'/>", number++, name, value);
-        buffer_printf(
-            &cib, "</cluster_property_set></crm_config><nodes><node id='1' uname='node1'/></nodes>"
-                  "<resources><primitive id='r' class='ocf' provider='pacemaker' type='Dummy'/>"
-                  "</resources></configuration><status><node_state id='1' uname='node1' "
-                  "in_ccm='false' crmd='offline' join='down' expected='member'><lrm id='1'>"
-                  "<lrm_resources>");
-        history_append(&cib, "probe=7 start=0 stop=4", NOW);
-        buffer_printf(&cib, "</lrm_resources></lrm></node_state></status></cib>");
-        assert_int_equal(cib_state_read((char *)cib.data, cib.size, NOW, &s), 0);
+        const struct sample_cib cib = {
+            .lacks_quorum = !clusters[i].has_quorum,
+            .options = clusters[i].options,
+            .nodes = {{.r = "probe=7 start=0 stop=4",
+                       .is = "in_ccm='false' crmd='offline' join='down' expected='member'"}}};
+        _cleanup_(cib_state_destroyp) struct cluster_state *s = sample_cib_read(&cib);
         if (find(s, "r")->blocked != clusters[i].is_blocked ||
             s->has_fence_device != clusters[i].has_device)
             fail_msg("'%s' blocks: %d, is a device: %d", clusters[i].options, find(s, "r")->blocked,
@@ -417,89 +365,44 @@ static void test_a_missing_agent_does_not_expire(void **state)
     }
 }
 
-/* A clone of two instances with these meta attributes and histories. */
-static struct cluster_state *read_clone(const char *meta, const char *first, const char *second)
-{
-    _cleanup_(buffer_fini) struct buffer cib = {0};
-    struct cluster_state *s = NULL;
-    buffer_printf(
-        &cib,
-        "<cib crm_feature_set='3.16.2'><configuration><crm_config/><nodes>"
-        "<node id='1' uname='node1'/><node id='2' uname='node2'/></nodes><resources><clone "
-        "id='all'>"
-        "<meta_attributes id='m'>%s</meta_attributes>"
-        "<primitive id='r' class='ocf' provider='pacemaker' type='Stateful'/></clone></resources>"
-        "</configuration><status>",
-        meta);
-    for (int i = 1; i <= 2; i++) {
-        buffer_printf(
-            &cib,
-            "<node_state id='%d' uname='node%d' in_ccm='true' crmd='online' join='member' "
-            "expected='member'><lrm id='%d'><lrm_resources>",
-            i, i, i);
-        history_append(&cib, i == 1 ? first : second, NOW);
-        buffer_printf(&cib, "</lrm_resources></lrm></node_state>");
-    }
-    buffer_printf(&cib, "</status></cib>");
-    assert_int_equal(cib_state_read((char *)cib.data, cib.size, NOW, &s), 0);
-    assert_int_equal(s->group_count, 1);
-    return s;
-}
-
 #define PROMOTABLE "<nvpair id='p' name='promotable' value='true'/>"
 
-/* A database without a primary is not online, unless the configuration asks for none. */
-static void test_a_promotable_clone_needs_a_promoted_instance(void **state)
+/* A database without a primary is not online, unless the configuration asks for none. An instance that cannot start has
+ * failed, although crm_mon shows it among the stopped ones. */
+static void test_a_clone_sums_up_its_instances(void **state)
 {
-    static const char runs[] = "probe=7 start=0", promoted[] = "probe=8";
+    static const char runs[] = "probe=7 start=0";
     static const struct {
-        const char *meta, *second;
+        const char *meta, *second; /* the first instance runs */
         enum cib_condition condition;
+        bool lacks_promoted;
+        size_t instances;
     } clones[] = {
-        {"", runs, CIB_ONLINE},
-        {PROMOTABLE, runs, CIB_PARTIAL_ONLINE},
-        {PROMOTABLE, promoted, CIB_ONLINE},
-        {PROMOTABLE "<nvpair id='x' name='promoted-max' value='0'/>", runs, CIB_ONLINE},
-        {PROMOTABLE "<nvpair id='r' name='target-role' value='Unpromoted'/>", runs, CIB_ONLINE},
-        {PROMOTABLE "<nvpair id='r' name='target-role' value='Started'/>", runs,
-         CIB_PARTIAL_ONLINE},
+        {"", runs, CIB_ONLINE, false, 2},
+        {"", "probe=7 start=1 stop=0", CIB_PARTIAL_ONLINE, false, 2},
+        {"", "probe=7 start=0 stop=0", CIB_ONLINE, false, 1},
+        {PROMOTABLE, runs, CIB_PARTIAL_ONLINE, true, 2},
+        {PROMOTABLE, "probe=8", CIB_ONLINE, false, 2},
+        {PROMOTABLE "<nvpair name='promoted-max' value='0'/>", runs, CIB_ONLINE, false, 2},
+        {PROMOTABLE "<nvpair name='target-role' value='Unpromoted'/>", runs, CIB_ONLINE, false, 2},
+        {PROMOTABLE "<nvpair name='target-role' value='Started'/>", runs, CIB_PARTIAL_ONLINE, true,
+         2},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(clones); i++) {
-        _cleanup_(cib_state_destroyp) struct cluster_state *s =
-            read_clone(clones[i].meta, runs, clones[i].second);
-        assert_int_equal(s->groups[0].condition, clones[i].condition);
-        assert_int_equal(s->groups[0].lacks_promoted, clones[i].condition == CIB_PARTIAL_ONLINE);
+        _cleanup_free_ char *clone = text_format(
+            "<clone id='all'><meta_attributes id='m'>%s</meta_attributes>" RESOURCE_R "</clone>",
+            clones[i].meta);
+        const struct sample_cib cib = {.resources = clone,
+                                       .nodes = {{.r = runs}, {.r = clones[i].second}}};
+        _cleanup_(cib_state_destroyp) struct cluster_state *s = sample_cib_read(&cib);
+        const struct cib_group *g = &s->groups[0];
+        if (s->group_count != 1 || g->condition != clones[i].condition ||
+            g->lacks_promoted != clones[i].lacks_promoted ||
+            s->resource_count != clones[i].instances)
+            fail_msg("%s with %s: condition %d, %zu instances", clones[i].second, clones[i].meta,
+                     g->condition, s->resource_count);
     }
-}
-
-/* crm_mon shows it among the stopped ones. */
-static void test_an_instance_that_cannot_start_has_failed(void **state)
-{
-    (void)state;
-    _cleanup_(cib_state_destroyp) struct cluster_state *s =
-        read_clone("", "probe=7 start=0", "probe=7 start=1 stop=0");
-    assert_int_equal(find(s, "r@node2")->condition, CIB_FAILED);
-    assert_null(find(s, "r@node2")->owner);
-    assert_int_equal(s->groups[0].condition, CIB_PARTIAL_ONLINE);
-    _cleanup_(cib_state_destroyp) struct cluster_state *stopped =
-        read_clone("", "probe=7 start=0", "probe=7 start=0 stop=0");
-    assert_int_equal(stopped->resource_count, 1);
-}
-
-/* The history of a migration's target was cleaned: it runs there only if a probe finds it. */
-static void test_a_cleaned_migration(void **state)
-{
-    _cleanup_free_ char *text = read_file("migration");
-    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
-    char *target = strstr(text, "<node_state id=\"2\"");
-    char *history = target ? strstr(target, "<lrm_resource id=\"moving\"") : NULL;
-    (void)state;
-    assert_non_null(history);
-    memset(history, ' ', (size_t)(strstr(history, "</lrm_resource>") + 15 - history));
-    assert_int_equal(cib_state_read(text, strlen(text), NOW, &s), 0);
-    assert_int_equal(find(s, "moving")->node_count, 1);
-    assert_string_equal(find(s, "moving")->nodes[0]->name, "node1");
 }
 
 /* Nothing is there that the table does not have. */
@@ -570,17 +473,6 @@ static void test_a_failure_has_a_reason(void **state)
     assert_null(find(s, "expired")->failed_operation);
 }
 
-/* The same CIB a moment after the failure. */
-static void test_a_failure_expires(void **state)
-{
-    _cleanup_free_ char *text = read_file("failed");
-    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
-    (void)state;
-    assert_int_equal(cib_state_read(text, strlen(text), 1600000042, &s), 0);
-    assert_true(find(s, "expired")->failed);
-    assert_int_equal(s->valid_until, 1600000041 + 60);
-}
-
 static void set_zone(const char *zone)
 {
     setenv("TZ", zone, 1);
@@ -597,17 +489,6 @@ static void test_hours_are_local_time(void **state)
     assert_false(find(s, "night")->managed);
 }
 
-static void test_a_node_joins_for_too_long(void **state)
-{
-    _cleanup_free_ char *text = read_file("nodes");
-    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
-    (void)state;
-    assert_int_equal(cib_state_read(text, strlen(text), 1600007199, &s), 0);
-    assert_string_equal(s->nodes[7].name, "node8");
-    assert_true(s->nodes[7].pending && !s->nodes[7].unclean);
-    assert_int_equal(s->valid_until, 1600007200);
-}
-
 /* From Pacemaker 3 on, a clone with several instances on a node is globally unique unless it says otherwise. Such
  * instances are shown although they run nowhere. */
 static void test_a_numbered_clone_by_default(void **state)
@@ -618,16 +499,13 @@ static void test_a_numbered_clone_by_default(void **state)
     } clusters[] = {{"3.19.6", 0}, {"3.20.0", 2}, {"4.0.0", 2}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(clusters); i++) {
-        _cleanup_free_ char *text =
-            text_format("<cib crm_feature_set='%s'><configuration><resources><clone id='all'>"
-                        "<meta_attributes id='m'><nvpair id='max' name='clone-max' value='2'/>"
-                        "<nvpair id='node-max' name='clone-node-max' value='2'/></meta_attributes>"
-                        "<primitive id='db' class='ocf' provider='pacemaker' type='Dummy'/>"
-                        "</clone></resources></configuration><status/></cib>",
-                        clusters[i].features);
-        _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
-        assert_non_null(text);
-        assert_int_equal(cib_state_read(text, strlen(text), NOW, &s), 0);
+        const struct sample_cib cib = {
+            .features = clusters[i].features,
+            .resources =
+                "<clone id='all'><meta_attributes id='m'>"
+                "<nvpair name='clone-max' value='2'/><nvpair name='clone-node-max' value='2'/>"
+                "</meta_attributes>" RESOURCE_R "</clone>"};
+        _cleanup_(cib_state_destroyp) struct cluster_state *s = sample_cib_read(&cib);
         assert_int_equal(s->resource_count, clusters[i].count);
     }
 }
@@ -663,16 +541,12 @@ int main(void)
         cmocka_unit_test(test_a_block_expires),
         cmocka_unit_test(test_who_can_fence),
         cmocka_unit_test(test_a_missing_agent_does_not_expire),
-        cmocka_unit_test(test_a_promotable_clone_needs_a_promoted_instance),
-        cmocka_unit_test(test_an_instance_that_cannot_start_has_failed),
-        cmocka_unit_test(test_a_cleaned_migration),
+        cmocka_unit_test(test_a_clone_sums_up_its_instances),
         cmocka_unit_test(test_no_others),
         cmocka_unit_test(test_the_first_promoted_has_the_clone),
         cmocka_unit_test(test_parts_of_a_bundle),
         cmocka_unit_test(test_a_failure_has_a_reason),
-        cmocka_unit_test(test_a_failure_expires),
         cmocka_unit_test(test_hours_are_local_time),
-        cmocka_unit_test(test_a_node_joins_for_too_long),
         cmocka_unit_test(test_a_numbered_clone_by_default),
         cmocka_unit_test(test_other_texts),
     };

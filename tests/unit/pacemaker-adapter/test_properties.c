@@ -216,9 +216,7 @@ static void common_properties_of_resources_are_written(void **state)
 
 static void private_properties_of_resources_are_written(void **state)
 {
-#define ON_SDB                                                                                     \
-    DISK_WITH(TYPED,                                                                               \
-              "<instance_attributes id='i'>" PAIR("device", "/dev/sdb") "</instance_attributes>")
+#define ON_SDB DISK_WITH(TYPED, PARAMETERS(PAIR("device", "/dev/sdb")))
     static const struct setting_case cases[] = {
         {ON_SDB, "{'Device':'/dev/sdc'}", "{'parameters':{'device':'/dev/sdc'}}"},
         {ON_SDB, "{'Device':null}", "{'parameters':{'device':null}}"},
@@ -432,8 +430,7 @@ static void the_configuration_is_shown_as_properties(void **state)
         {DISK_WITH(TYPED PAIR("clusapi-private-Size", "5") PAIR("clusapi-private-Own", "2:7")
                        PAIR("clusapi-private-Time", "13:00") PAIR("clusapi-Description", "first")
                            PAIR("clusapi-Description", "second") PAIR("clusapi-RestartDelay", "x"),
-                   "<instance_attributes id='i'>" PAIR("fstype", "xfs")
-                       PAIR("options", "ro sync") "</instance_attributes>"),
+                   PARAMETERS(PAIR("fstype", "xfs") PAIR("options", "ro sync"))),
          "disk",
          "{'Type':'Physical Disk','Size':5,'Own':7,'Time':'13:00','Description':'first',"
          "'RestartDelay':500,'FSType':'xfs','fstype':'xfs','Options':['ro','sync']}"},
