@@ -42,7 +42,7 @@ struct cib_write {
 };
 
 struct cib_connection {
-    struct snapshot *snapshot;
+    struct cluster_snapshot *snapshot;
     struct report_output *output;
     unsigned protocol;
     struct cib_events events;
@@ -62,14 +62,14 @@ struct cib_connection {
 /* libcib's callbacks have no context of their own. */
 static struct cib_connection *the_connection;
 
-static void forget_cib_state(struct snapshot *snapshot)
+static void forget_cib_state(struct cluster_snapshot *snapshot)
 {
     cib_state_destroy(snapshot->state);
     snapshot->state = NULL;
 }
 
 /* libcib must free the tree: it keeps data at each element, which xmlFreeDoc() would leak. */
-static void forget_tree(struct snapshot *snapshot)
+static void forget_tree(struct cluster_snapshot *snapshot)
 {
     forget_cib_state(snapshot);
     free_xml(snapshot->tree);
@@ -105,7 +105,7 @@ static void set_state_timer(struct cib_connection *c, int64_t until_ms)
                                    on_state_timer, c);
 }
 
-static int derive_state(struct snapshot *snapshot)
+static int derive_state(struct cluster_snapshot *snapshot)
 {
     const int64_t now =
         g_get_real_time() / G_USEC_PER_SEC; /* time() can be some milliseconds late */
@@ -118,7 +118,7 @@ static int derive_state(struct snapshot *snapshot)
 
 static void report_now(struct cib_connection *c)
 {
-    struct snapshot *snapshot = c->snapshot;
+    struct cluster_snapshot *snapshot = c->snapshot;
     int64_t until;
     if (c->idle)
         g_source_remove(c->idle);
@@ -194,7 +194,7 @@ static int reread_cib(struct cib_connection *c)
     return 0;
 }
 
-static void read_author(struct snapshot *snapshot, const xmlNode *message)
+static void read_author(struct cluster_snapshot *snapshot, const xmlNode *message)
 {
     json_t *author = author_of_change(message);
     if (!author)
@@ -388,7 +388,7 @@ static gboolean on_cib_retry(void *connection)
     return G_SOURCE_REMOVE;
 }
 
-struct cib_connection *cib_connection_create(struct snapshot *snapshot,
+struct cib_connection *cib_connection_create(struct cluster_snapshot *snapshot,
                                              struct report_output *output, unsigned protocol,
                                              const struct cib_events *events)
 {

@@ -19,7 +19,7 @@ struct cib_events {
 };
 
 /* `protocol` is the version that the service speaks: 1 or 2. No event comes before cib_connection_start(). */
-struct cib_connection *cib_connection_create(struct snapshot *snapshot,
+struct cib_connection *cib_connection_create(struct cluster_snapshot *snapshot,
                                              struct report_output *output, unsigned protocol,
                                              const struct cib_events *events);
 void cib_connection_start(struct cib_connection *c);

@@ -22,7 +22,7 @@ struct proof {
 };
 
 struct fencing_proofs {
-    const struct snapshot *snapshot;
+    const struct cluster_snapshot *snapshot;
     struct report_output *output;
     struct fencer *fencer; /* NULL while not connected */
     struct proof *first;
@@ -193,7 +193,7 @@ void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event
     }
 }
 
-struct fencing_proofs *fencing_proofs_create(const struct snapshot *snapshot,
+struct fencing_proofs *fencing_proofs_create(const struct cluster_snapshot *snapshot,
                                              struct report_output *output)
 {
     struct fencing_proofs *all = g_new0(struct fencing_proofs, 1);

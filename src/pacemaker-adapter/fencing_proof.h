@@ -12,7 +12,7 @@
 
 struct fencing_proofs;
 
-struct fencing_proofs *fencing_proofs_create(const struct snapshot *snapshot,
+struct fencing_proofs *fencing_proofs_create(const struct cluster_snapshot *snapshot,
                                              struct report_output *output);
 void fencing_proofs_destroy(struct fencing_proofs *all); /* accepts NULL */
 

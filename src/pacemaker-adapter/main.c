@@ -24,13 +24,13 @@
  * creates the parts, and passes commands and events on to them. They run in one thread, in GLib's default main loop. */
 
 struct adapter {
-    struct snapshot snapshot;
+    struct cluster_snapshot snapshot;
     struct report_output *output;
     struct cib_connection *connection;
     struct corosync_monitor *corosync;
     struct fencer *fencer;
     struct fencing_proofs *proofs;
-    struct requests *requests;
+    struct request_runner *requests;
     struct running *running;
     GMainLoop *loop;
     GString *input; /* part of a line that is not complete yet */
@@ -63,7 +63,7 @@ static void handle_input_line(struct adapter *a, const char *line)
 {
     json_auto_t *in = json_loads(line, 0, NULL);
     if (!handle_plain_command(a, in))
-        requests_handle(a->requests, line);
+        request_runner_handle(a->requests, line);
 }
 
 static gboolean on_standard_input(int fd, GIOCondition condition, void *adapter)
@@ -111,7 +111,7 @@ static void on_cib_state(void *adapter)
 {
     const struct adapter *a = adapter;
     running_update(a->running);
-    requests_state_changed(a->requests);
+    request_runner_state_changed(a->requests);
 }
 
 static void on_fencer_connected(void *adapter, struct fencer *fencer)
@@ -142,7 +142,7 @@ static void create_parts(struct adapter *a, unsigned protocol)
 
     /* The parts that receive events exist before the connections send the first one. */
     a->proofs = fencing_proofs_create(&a->snapshot, a->output);
-    a->requests = requests_create(&a->snapshot, a->connection, a->output);
+    a->requests = request_runner_create(&a->snapshot, a->connection, a->output);
     a->running = running_create(&a->snapshot, a->connection, a->output);
 
     cib_connection_start(a->connection);
@@ -157,7 +157,7 @@ static void destroy_parts(struct adapter *a)
     cib_connection_destroy(a->connection); /* this answers the requests that wait for a write */
 
     running_destroy(a->running);
-    requests_destroy(a->requests);
+    request_runner_destroy(a->requests);
     fencing_proofs_destroy(a->proofs);
 
     report_output_destroy(a->output);

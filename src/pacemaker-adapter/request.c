@@ -30,7 +30,7 @@
 #define MOVE_IDLE_MS 10000
 #endif
 
-/* Between two steps a request may wait for one change of the state. requests_state_changed() ends the wait:
+/* Between two steps a request may wait for one change of the state. request_runner_state_changed() ends the wait:
  *
  *   WAIT_NONE -> WAIT_RECOVERY, WAIT_CLEANUP or WAIT_STOP -> WAIT_NONE, and the next step follows
  *   WAIT_NONE -> WAIT_ARRIVAL or WAIT_EVICTION -> the answer
@@ -47,7 +47,7 @@ enum request_wait {
 };
 
 struct adapter_request {
-    struct requests *all;
+    struct request_runner *runner;
     int64_t number;
     int64_t begun; /* seconds since 1970 */
     json_t *in;
@@ -64,8 +64,8 @@ struct adapter_request {
     struct adapter_request *next;
 };
 
-struct requests {
-    const struct snapshot *snapshot;
+struct request_runner {
+    const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
     struct report_output *output;
     struct upkeep *upkeep;
@@ -88,24 +88,24 @@ static void adapter_request_free(struct adapter_request *r)
 }
 
 /* `code` is a Win32 code of base/error_codes.def; `reason` is for people, and may be NULL. */
-static void report_answer(const struct requests *all, int64_t request, uint32_t code,
+static void report_answer(const struct request_runner *runner, int64_t request, uint32_t code,
                           const char *reason)
 {
-    report_output_line(all->output, json_pack("{s:s, s:I, s:I, s:s}", "report", "answer", "request",
-                                              (json_int_t)request, "code", (json_int_t)code,
-                                              "reason", reason ? reason : ""));
+    report_output_line(runner->output, json_pack("{s:s, s:I, s:I, s:s}", "report", "answer",
+                                                 "request", (json_int_t)request, "code",
+                                                 (json_int_t)code, "reason", reason ? reason : ""));
 }
 
 static void answer_request(struct adapter_request *r, uint32_t code, const char *reason)
 {
-    struct adapter_request **at = &r->all->newest;
+    struct adapter_request **at = &r->runner->newest;
     while (*at && *at != r)
         at = &(*at)->next;
     *at = r->next;
-    for (struct adapter_request *other = r->all->newest; other; other = other->next)
+    for (struct adapter_request *other = r->runner->newest; other; other = other->next)
         if (other->wait == WAIT_TURN && !other->timer)
             other->timer = g_idle_add(on_turn, other);
-    report_answer(r->all, r->number, r->has_changed ? error_once_begun(code) : code, reason);
+    report_answer(r->runner, r->number, r->has_changed ? error_once_begun(code) : code, reason);
     adapter_request_free(r);
 }
 
@@ -149,8 +149,8 @@ static void plan_and_advance(struct adapter_request *r)
 {
     const unsigned stage = r->plan.stage;
     plan_fini(&r->plan);
-    r->plan = (struct plan){.snapshot = r->all->snapshot, .in = r->in, .stage = stage};
-    cib_edit_begin(&r->plan.edit, r->all->snapshot->tree);
+    r->plan = (struct plan){.snapshot = r->runner->snapshot, .in = r->in, .stage = stage};
+    cib_edit_begin(&r->plan.edit, r->runner->snapshot->tree);
     plan_request(&r->plan);
     advance_request(r);
 }
@@ -160,7 +160,7 @@ static void on_request_written(int code, void *context)
     struct adapter_request *r = context;
     /* Another node has created something with the same id. */
     bool is_taken = code == -ENXIO && r->plan.edit.new_id && !r->has_changed;
-    if (is_taken && r->all->snapshot->tree && ++r->attempts < MAX_ATTEMPTS) {
+    if (is_taken && r->runner->snapshot->tree && ++r->attempts < MAX_ATTEMPTS) {
         plan_and_advance(r);
     } else if (code) {
         answer_pacemaker(r, code);
@@ -173,8 +173,8 @@ static void on_request_written(int code, void *context)
 static void write_cib(struct adapter_request *r, enum cib_write_operation operation,
                       const xmlNode *data, int options)
 {
-    int error = r->section ? cib_connection_write(r->all->connection, operation, r->section, data,
-                                                  options, on_request_written, r)
+    int error = r->section ? cib_connection_write(r->runner->connection, operation, r->section,
+                                                  data, options, on_request_written, r)
                            : -ENOMEM;
     if (error < 0)
         answer_pacemaker(r, error);
@@ -231,7 +231,7 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer context)
     g_spawn_close_pid(pid);
     text[MAX(size, 0)] = '\0';
     if (status == 0) {
-        cib_connection_update(r->all->connection); /* patches may have come while the tool ran */
+        cib_connection_update(r->runner->connection); /* patches may have come while the tool ran */
         r->has_changed = true;
         if (r->plan.evicts)
             keep_warnings(r, text);
@@ -281,7 +281,7 @@ static const char *next_cleanup(const struct adapter_request *r)
 /* Each run of pcs writes the whole list of nodes. */
 static bool is_evicting(const struct adapter_request *r)
 {
-    const struct adapter_request *other = r->all->newest;
+    const struct adapter_request *other = r->runner->newest;
     while (other && (other == r || !other->plan.evicts))
         other = other->next;
     return other != NULL;
@@ -298,11 +298,11 @@ static void run_next_tool(struct adapter_request *r)
     /* The first run decides for all nodes. After it, an instance of a clone may already start on its node. */
     const bool is_first = cleaned && !json_object_get(r->cleaned, cleaned);
     /* A standby lasts until the cleanup, even if the resource starts on another node. */
-    switch (is_first && !r->plan.ends_standby ? cleanup_recovery_of(r->all->snapshot, cleaned)
+    switch (is_first && !r->plan.ends_standby ? cleanup_recovery_of(r->runner->snapshot, cleaned)
                                               : RECOVERY_NONE) {
     case RECOVERY_NONE:
         if (is_first)
-            cleanup_note(r->all->snapshot, cleaned, &r->cleaned);
+            cleanup_note(r->runner->snapshot, cleaned, &r->cleaned);
         run_tool(r);
         break;
     case RECOVERY_EXPECTED:
@@ -323,7 +323,7 @@ static gboolean on_cleanup_overdue(gpointer context)
     r->timer = 0;
     r->wait = WAIT_NONE;
     r->is_cleanup_overdue = true;
-    cib_connection_update(r->all->connection);
+    cib_connection_update(r->runner->connection);
     advance_request(r);
     return G_SOURCE_REMOVE;
 }
@@ -332,7 +332,7 @@ static gboolean on_cleanup_overdue(gpointer context)
  * Pacemaker avoids the nodes where it has failed. */
 static void check_cleanup(struct adapter_request *r)
 {
-    const char *pending = cleanup_pending(r->all->snapshot, r->cleaned);
+    const char *pending = cleanup_pending(r->runner->snapshot, r->cleaned);
     if (pending && !r->is_cleanup_overdue) {
         r->wait = WAIT_CLEANUP;
         if (!r->timer)
@@ -354,13 +354,15 @@ static bool is_switched(const struct adapter_request *r, enum cib_condition want
     size_t i;
     json_array_foreach(json_object_get(r->in, "groups"), i, id)
     {
-        const struct cib_object *o = snapshot_find(r->all->snapshot, json_string_value(id));
+        const struct cib_object *o =
+            cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
         if (o && o->group && !o->group->has_anchor && o->group->condition != wanted)
             return false;
     }
     json_array_foreach(json_object_get(r->in, "objects"), i, id)
     {
-        const struct cib_object *o = snapshot_find(r->all->snapshot, json_string_value(id));
+        const struct cib_object *o =
+            cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
         if (!o && wanted == CIB_ONLINE) /* it was deleted meanwhile */
             return false;
         if (o && o->resource && o->resource->condition != wanted)
@@ -385,16 +387,17 @@ static void check_stop(struct adapter_request *r)
     size_t i;
     json_array_foreach(json_object_get(r->in, "objects"), i, id)
     {
-        const struct cib_object *o = snapshot_find(r->all->snapshot, json_string_value(id));
+        const struct cib_object *o =
+            cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
         const struct cib_resource *one = o ? o->resource : NULL;
         if (one && one->blocked) {
             answer_request(r, ERR_RESOURCE_FAILED, "one of its resources could not be stopped");
             return;
         }
         const struct cib_resource *blocked =
-            one && one->node_count > 0
-                ? obstacle_blocked_dependent(r->all->snapshot->state, r->all->snapshot->tree, one)
-                : NULL;
+            one && one->node_count > 0 ? obstacle_blocked_dependent(r->runner->snapshot->state,
+                                                                    r->runner->snapshot->tree, one)
+                                       : NULL;
         if (blocked) {
             answer_request(r, ERR_RESOURCE_FAILED, "a resource that must stop first is blocked");
             return;
@@ -412,7 +415,8 @@ static void check_stop(struct adapter_request *r)
 static void check_eviction(struct adapter_request *r)
 {
     r->wait = WAIT_EVICTION;
-    if (snapshot_find(r->all->snapshot, json_string_value(json_object_get(r->in, "node"))))
+    if (cluster_snapshot_find(r->runner->snapshot,
+                              json_string_value(json_object_get(r->in, "node"))))
         return;
     const bool is_clean = r->warnings.size == 0;
     buffer_append(&r->warnings, "", 1);
@@ -423,16 +427,16 @@ static void check_eviction(struct adapter_request *r)
 /* Refuses a move that Pacemaker gave up after a failure, or never began. */
 static void refuse_move(struct adapter_request *r)
 {
-    const struct cib_object *o =
-        snapshot_find(r->all->snapshot, json_string_value(json_object_get(r->in, "group")));
+    const struct cib_object *o = cluster_snapshot_find(
+        r->runner->snapshot, json_string_value(json_object_get(r->in, "group")));
     const struct cib_resource *failed = NULL;
-    RESOURCES_FOREACH(one, r->all->snapshot)
+    RESOURCES_FOREACH(one, r->runner->snapshot)
     {
         if (o && o->group && one->in == o->group && one->failed_operation &&
             one->failed_time >= r->begun)
             failed = one;
     }
-    const struct cib_node *lost = obstacle_unfenced_node(r->all->snapshot->state);
+    const struct cib_node *lost = obstacle_unfenced_node(r->runner->snapshot->state);
     g_autofree char *failure = failed ? text_of_failure(failed) : NULL;
     _cleanup_free_ char *reason = NULL;
     if (failure)
@@ -451,13 +455,13 @@ static void refuse_move(struct adapter_request *r)
 /* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes it. */
 static void check_move(struct adapter_request *r, bool is_last)
 {
-    struct plan now = {.snapshot = r->all->snapshot,
+    struct plan now = {.snapshot = r->runner->snapshot,
                        .in = r->in,
                        .move = r->plan.move,
                        .moves_from = r->plan.moves_from,
                        .was_active = is_last ? 0 : r->plan.was_active};
     const bool is_drain = !json_object_get(r->in, "group");
-    cib_edit_begin(&now.edit, r->all->snapshot->tree);
+    cib_edit_begin(&now.edit, r->runner->snapshot->tree);
     bool has_arrived = is_drain ? plan_has_drained(&now) : plan_has_arrived(&now);
     if (now.edit.code)
         answer_request(r, now.edit.code, now.edit.reason);
@@ -475,17 +479,17 @@ static void check_move(struct adapter_request *r, bool is_last)
 static gboolean on_move_idle(gpointer context)
 {
     struct adapter_request *r = context;
-    struct requests *all = r->all;
-    if (!cib_connection_is_current(all->connection)) /* the next report derives it again */
+    struct request_runner *runner = r->runner;
+    if (!cib_connection_is_current(runner->connection)) /* the next report derives it again */
         return G_SOURCE_CONTINUE;
-    RESOURCES_FOREACH(one, all->snapshot)
+    RESOURCES_FOREACH(one, runner->snapshot)
     {
         if (one->pending_operation)
             return G_SOURCE_CONTINUE;
     }
     r->timer = 0;
     check_move(r, true); /* the answer frees r */
-    requests_state_changed(all);
+    request_runner_state_changed(runner);
     return G_SOURCE_REMOVE;
 }
 
@@ -494,7 +498,7 @@ static bool end_moves(const struct adapter_request *r, const char *reason)
 {
     const json_t *group = json_object_get(r->in, "group");
     bool found = false;
-    for (struct adapter_request *other = r->all->newest, *next; other; other = next) {
+    for (struct adapter_request *other = r->runner->newest, *next; other; other = next) {
         next = other->next;
         if (other != r && other->wait == WAIT_ARRIVAL &&
             json_equal(group, json_object_get(other->in, "group"))) {
@@ -509,7 +513,8 @@ static void await_arrival(struct adapter_request *r)
 {
     r->wait = WAIT_ARRIVAL;
     r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
-    const struct cib_object *to = snapshot_find(r->all->snapshot, json_field_text(r->in, "node"));
+    const struct cib_object *to =
+        cluster_snapshot_find(r->runner->snapshot, json_field_text(r->in, "node"));
     g_autofree char *reason = g_strdup_printf("overtaken by a later request to move it to %s",
                                               to && to->node ? to->node->name : "another node");
     end_moves(r, reason);
@@ -518,10 +523,10 @@ static void await_arrival(struct adapter_request *r)
 /* Cancels a move. Without its constraint the group stays where it is by now. */
 static void cancel_move(struct adapter_request *r)
 {
-    struct requests *all = r->all;
+    struct request_runner *runner = r->runner;
     if (end_moves(r, "the move was cancelled")) {
         answer_request(r, ERR_SUCCESS, NULL);
-        requests_state_changed(all);
+        request_runner_state_changed(runner);
     } else {
         plan_and_advance(r); /* another node may have begun the move */
     }
@@ -533,8 +538,8 @@ static void on_forecast(xmlDoc *after, void *context)
 {
     struct adapter_request *r = context;
     /* A patch during the forecast may have ended the state into which the objects point. */
-    cib_connection_update(r->all->connection);
-    if (after && r->all->snapshot->tree && plan_check_forecast(&r->plan, after) &&
+    cib_connection_update(r->runner->connection);
+    if (after && r->runner->snapshot->tree && plan_check_forecast(&r->plan, after) &&
         forecast_start(after, on_forecast, r) == 0)
         return;
     advance_request(r);
@@ -555,7 +560,7 @@ static void advance_request(struct adapter_request *r)
     const struct cib_edit *e = &r->plan.edit;
     if (e->code)
         answer_request(r, e->code, e->reason);
-    else if (!r->all->snapshot->tree)
+    else if (!r->runner->snapshot->tree)
         answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended during the request");
     else if (json_array_size(r->plan.tools) > 0)
         run_next_tool(r);
@@ -617,12 +622,12 @@ static bool follows_other_switch(const struct adapter_request *r)
 static gboolean on_turn(gpointer context)
 {
     struct adapter_request *r = context;
-    cib_connection_update(r->all->connection);
+    cib_connection_update(r->runner->connection);
     r->timer = 0;
     if (follows_other_switch(r))
         return G_SOURCE_REMOVE;
     r->wait = WAIT_NONE;
-    if (r->all->snapshot->tree)
+    if (r->runner->snapshot->tree)
         plan_and_advance(r);
     else
         answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended during the request");
@@ -632,15 +637,15 @@ static gboolean on_turn(gpointer context)
 /* ---- from the other parts ---- */
 
 /* Notes where a resource runs before its restart stops it. */
-static void note_owner(const struct snapshot *snapshot, json_t *in)
+static void note_owner(const struct cluster_snapshot *snapshot, json_t *in)
 {
     const char *id = json_string_value(json_array_get(json_object_get(in, "objects"), 0));
-    const struct cib_object *o = id ? snapshot_find(snapshot, id) : NULL;
+    const struct cib_object *o = id ? cluster_snapshot_find(snapshot, id) : NULL;
     if (o && o->resource && o->resource->owner)
         json_set_text(in, "owner", o->resource->owner->id);
 }
 
-static void begin_request(struct requests *all, const char *line)
+static void begin_request(struct request_runner *runner, const char *line)
 {
     json_error_t error;
     json_t *in = json_loads(line, JSON_REJECT_DUPLICATES, &error);
@@ -652,15 +657,16 @@ static void begin_request(struct requests *all, const char *line)
         json_decref(in);
         return;
     }
-    *r = (struct adapter_request){.all = all, .in = in, .next = all->newest};
+    *r = (struct adapter_request){.runner = runner, .in = in, .next = runner->newest};
     r->number = json_integer_value(number);
     r->begun = time(NULL);
-    all->newest = r;
-    const struct cib_object *o = snapshot_find(all->snapshot, json_field_text(in, "object"));
+    runner->newest = r;
+    const struct cib_object *o =
+        cluster_snapshot_find(runner->snapshot, json_field_text(in, "object"));
     properties_translate_request(in, o && o->group && o->group->has_anchor);
     const char *command = json_string_value(json_object_get(in, "command"));
     if (command && strcmp(command, "restart") == 0)
-        note_owner(all->snapshot, in);
+        note_owner(runner->snapshot, in);
     if (command && strcmp(command, "cancel") == 0)
         cancel_move(r);
     else if (follows_other_switch(r))
@@ -669,31 +675,31 @@ static void begin_request(struct requests *all, const char *line)
         plan_and_advance(r);
 }
 
-void requests_handle(struct requests *all, const char *line)
+void request_runner_handle(struct request_runner *runner, const char *line)
 {
-    cib_connection_update(all->connection);
-    if (all->snapshot->tree) {
-        begin_request(all, line);
+    cib_connection_update(runner->connection);
+    if (runner->snapshot->tree) {
+        begin_request(runner, line);
         return;
     }
     json_auto_t *in = json_loads(line, 0, NULL);
-    report_answer(all, json_integer_value(json_object_get(in, "request")),
-                  ERR_CLUSTER_NODE_NOT_READY, cib_connection_trouble(all->connection));
+    report_answer(runner, json_integer_value(json_object_get(in, "request")),
+                  ERR_CLUSTER_NODE_NOT_READY, cib_connection_trouble(runner->connection));
 }
 
-static bool is_move_of_request(const char *id, void *requests)
+static bool is_move_of_request(const char *id, void *context)
 {
-    const struct requests *all = requests;
-    for (const struct adapter_request *r = all->newest; r; r = r->next)
+    const struct request_runner *runner = context;
+    for (const struct adapter_request *r = runner->newest; r; r = r->next)
         if (r->plan.move && strcmp(r->plan.move, id) == 0)
             return true;
     return false;
 }
 
-void requests_state_changed(struct requests *all)
+void request_runner_state_changed(struct request_runner *runner)
 {
-    const struct snapshot *snapshot = all->snapshot;
-    for (struct adapter_request *r = all->newest, *next; r; r = next) {
+    const struct cluster_snapshot *snapshot = runner->snapshot;
+    for (struct adapter_request *r = runner->newest, *next; r; r = next) {
         next = r->next;
         if (r->wait == WAIT_ARRIVAL && !snapshot->tree)
             answer_request(r, ERR_RPC_S_CALL_FAILED,
@@ -714,32 +720,34 @@ void requests_state_changed(struct requests *all)
         }
     }
     if (snapshot->tree)
-        upkeep_constraints(all->upkeep);
+        upkeep_constraints(runner->upkeep);
 }
 
-static void on_constraint_removed(void *requests)
+static void on_constraint_removed(void *context)
 {
-    requests_state_changed(requests);
+    request_runner_state_changed(context);
 }
 
-struct requests *requests_create(const struct snapshot *snapshot, struct cib_connection *connection,
-                                 struct report_output *output)
+struct request_runner *request_runner_create(const struct cluster_snapshot *snapshot,
+                                             struct cib_connection *connection,
+                                             struct report_output *output)
 {
-    struct requests *all = g_new0(struct requests, 1);
+    struct request_runner *runner = g_new0(struct request_runner, 1);
     const struct upkeep_events events = {
-        .is_known = is_move_of_request, .removed = on_constraint_removed, .context = all};
-    *all = (struct requests){.snapshot = snapshot, .connection = connection, .output = output};
-    all->upkeep = upkeep_create(snapshot, connection, &events);
-    return all;
+        .is_known = is_move_of_request, .removed = on_constraint_removed, .context = runner};
+    *runner =
+        (struct request_runner){.snapshot = snapshot, .connection = connection, .output = output};
+    runner->upkeep = upkeep_create(snapshot, connection, &events);
+    return runner;
 }
 
-void requests_destroy(struct requests *all)
+void request_runner_destroy(struct request_runner *runner)
 {
-    while (all->newest) {
-        struct adapter_request *r = all->newest;
-        all->newest = r->next;
+    while (runner->newest) {
+        struct adapter_request *r = runner->newest;
+        runner->newest = r->next;
         adapter_request_free(r);
     }
-    upkeep_destroy(all->upkeep);
-    g_free(all);
+    upkeep_destroy(runner->upkeep);
+    g_free(runner);
 }

@@ -5,18 +5,19 @@
 #include "pacemaker-adapter/cib_connection.h"
 
 /* Carries out the requests of the service, and answers them (README.md). */
-struct requests;
+struct request_runner;
 
-struct requests *requests_create(const struct snapshot *snapshot, struct cib_connection *connection,
-                                 struct report_output *output);
+struct request_runner *request_runner_create(const struct cluster_snapshot *snapshot,
+                                             struct cib_connection *connection,
+                                             struct report_output *output);
 /* Drops the requests that have no answer yet. PRE: the connection has ended all writes, and the main loop has ended. */
-void requests_destroy(struct requests *all);
+void request_runner_destroy(struct request_runner *runner);
 
 /* Handles one line of standard input, without its newline. */
-void requests_handle(struct requests *all, const char *line);
+void request_runner_handle(struct request_runner *runner, const char *line);
 
 /* Advances the requests that wait for an outcome. Call it after each report of a state, and when Pacemaker has become
  * unavailable. */
-void requests_state_changed(struct requests *all);
+void request_runner_state_changed(struct request_runner *runner);
 
 #endif

@@ -27,7 +27,7 @@ struct running_entry {
 };
 
 struct running {
-    const struct snapshot *snapshot;
+    const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
     struct report_output *output;
     struct executor *executor;
@@ -51,7 +51,7 @@ static void running_entry_free(void *entry)
 
 /* ---- the resources of the state ---- */
 
-static bool runs_here(const struct snapshot *snapshot, const struct cib_resource *r)
+static bool runs_here(const struct cluster_snapshot *snapshot, const struct cib_resource *r)
 {
     for (size_t i = 0; i < r->node_count; i++)
         if (strcmp(r->nodes[i]->id, snapshot->external.local) == 0)
@@ -95,7 +95,7 @@ static json_t *make_instance_report(const struct running_entry *e, const char *k
 static void report_running(struct running_entry *e, const struct running_resource *found,
                            const struct cib_resource *configured)
 {
-    const struct snapshot *snapshot = e->running->snapshot;
+    const struct cluster_snapshot *snapshot = e->running->snapshot;
     json_t *line = make_instance_report(e, "running");
     if (!e->is_reported)
         e->stay = ++e->running->last_stay;
@@ -115,7 +115,7 @@ static void report_running(struct running_entry *e, const struct running_resourc
 
 static void report_recovery_if_new(struct running_entry *e, const struct cib_resource *configured)
 {
-    const struct snapshot *snapshot = e->running->snapshot;
+    const struct cluster_snapshot *snapshot = e->running->snapshot;
     json_t *line = make_instance_report(e, "recovery");
     json_set_value(line, "own", json_boolean(configured->in && configured->in->has_anchor));
     json_set_text(line, "obstacle",
@@ -261,7 +261,7 @@ static void on_monitor_event(void *running, const char *name, int call, enum mon
 /* Returns whether the loss still stands. */
 static bool advance_loss_of(struct running *r, struct running_entry *e)
 {
-    const struct snapshot *snapshot = r->snapshot;
+    const struct cluster_snapshot *snapshot = r->snapshot;
     const struct cib_resource *resource = find_local_resource(r, e->name);
     const struct cib_node *node = resource ? resource->owner : NULL;
     if (!node)
@@ -322,8 +322,8 @@ void running_update(struct running *r)
     forget_local_resources(r);
 }
 
-struct running *running_create(const struct snapshot *snapshot, struct cib_connection *connection,
-                               struct report_output *output)
+struct running *running_create(const struct cluster_snapshot *snapshot,
+                               struct cib_connection *connection, struct report_output *output)
 {
     struct running *r = g_new0(struct running, 1);
     *r = (struct running){.snapshot = snapshot, .connection = connection, .output = output};

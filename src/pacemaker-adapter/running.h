@@ -9,8 +9,8 @@
 
 struct running;
 
-struct running *running_create(const struct snapshot *snapshot, struct cib_connection *connection,
-                               struct report_output *output);
+struct running *running_create(const struct cluster_snapshot *snapshot,
+                               struct cib_connection *connection, struct report_output *output);
 void running_destroy(struct running *r); /* accepts NULL */
 
 /* These note that the CIB was read again, or is changed by this patch. */

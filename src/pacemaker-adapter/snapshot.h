@@ -9,7 +9,7 @@
  * The tree, the state and the objects belong together. They change only between two callbacks of the main loop: a function may
  * use any of them during one callback, but keeps only copies of ids until the next. Only cib_connection.c changes them; a write
  * goes through cib_connection_write(). */
-struct snapshot {
+struct cluster_snapshot {
     xmlNode *tree;                    /* <cib>; NULL while not connected to Pacemaker */
     struct cluster_state *state;      /* derived from the tree; NULL if the tree is */
     struct reported_objects *objects; /* objects as they were last reported */
@@ -21,8 +21,10 @@ struct snapshot {
          r < (snapshot)->state->resources + (snapshot)->state->resource_count; r++)
 
 /* Returns the object with this id, or NULL. */
-const struct cib_object *snapshot_find(const struct snapshot *snapshot, const char *id);
+const struct cib_object *cluster_snapshot_find(const struct cluster_snapshot *snapshot,
+                                               const char *id);
 /* Returns whether the resource has failed and Pacemaker may be about to restart it. */
-bool snapshot_recovers(const struct snapshot *snapshot, const struct cib_resource *r);
+bool cluster_snapshot_recovers(const struct cluster_snapshot *snapshot,
+                               const struct cib_resource *r);
 
 #endif

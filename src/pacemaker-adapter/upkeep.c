@@ -9,7 +9,7 @@
 #include "pacemaker-adapter/plan/pause.h"
 
 struct upkeep {
-    const struct snapshot *snapshot;
+    const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
     struct upkeep_events events;
     char *removal_path;  /* XPath of the constraint that is being removed, or NULL */
@@ -17,7 +17,7 @@ struct upkeep {
 };
 
 /* Without quorum, a write would change only the copy of the configuration that this partition has. */
-static bool may_write_unasked(const struct snapshot *snapshot)
+static bool may_write_unasked(const struct cluster_snapshot *snapshot)
 {
     return snapshot->state->has_quorum &&
            (!snapshot->external.cluster || snapshot->external.is_quorate);
@@ -71,7 +71,7 @@ static void on_nodes_closed(int code, void *upkeep)
  * has changed since it was planned. */
 static void close_nodes(struct upkeep *u)
 {
-    const struct snapshot *snapshot = u->snapshot;
+    const struct cluster_snapshot *snapshot = u->snapshot;
     const char *epoch = cib_attribute(snapshot->tree, "epoch");
     struct plan p = {.snapshot = snapshot};
     if (u->closing_epoch || !epoch || !may_write_unasked(snapshot))
@@ -96,8 +96,8 @@ void upkeep_constraints(struct upkeep *u)
     close_nodes(u);
 }
 
-struct upkeep *upkeep_create(const struct snapshot *snapshot, struct cib_connection *connection,
-                             const struct upkeep_events *events)
+struct upkeep *upkeep_create(const struct cluster_snapshot *snapshot,
+                             struct cib_connection *connection, const struct upkeep_events *events)
 {
     struct upkeep *u = g_new0(struct upkeep, 1);
     *u = (struct upkeep){.snapshot = snapshot, .connection = connection, .events = *events};

@@ -14,8 +14,8 @@ struct upkeep_events {
     void *context;
 };
 
-struct upkeep *upkeep_create(const struct snapshot *snapshot, struct cib_connection *connection,
-                             const struct upkeep_events *events);
+struct upkeep *upkeep_create(const struct cluster_snapshot *snapshot,
+                             struct cib_connection *connection, const struct upkeep_events *events);
 void upkeep_destroy(struct upkeep *u); /* PRE: the connection has ended all writes */
 
 /* Removes abandoned constraints, and updates those of closed nodes. PRE: the snapshot has a state. */

@@ -7,7 +7,7 @@
 
 #define NO_FAILURE (-1)
 
-enum recovery cleanup_recovery_of(const struct snapshot *snapshot, const char *resource)
+enum recovery cleanup_recovery_of(const struct cluster_snapshot *snapshot, const char *resource)
 {
     RESOURCES_FOREACH(one, snapshot)
     {
@@ -15,7 +15,7 @@ enum recovery cleanup_recovery_of(const struct snapshot *snapshot, const char *r
             continue;
         if (one->condition == CIB_PENDING && !plan_is_stopping(one))
             return RECOVERY_UNDER_WAY;
-        if (one->condition == CIB_PENDING || snapshot_recovers(snapshot, one))
+        if (one->condition == CIB_PENDING || cluster_snapshot_recovers(snapshot, one))
             return RECOVERY_EXPECTED;
     }
     return RECOVERY_NONE;
@@ -63,7 +63,7 @@ bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n)
                          counts_failures(n, r->id) || has_failed_probe(n, r->id));
 }
 
-bool cleanup_reaches_all(const struct snapshot *snapshot, const struct cib_resource *r)
+bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct cib_resource *r)
 {
     for (size_t i = 0; i < snapshot->state->node_count; i++) {
         const struct cib_node *n = &snapshot->state->nodes[i];
@@ -73,7 +73,7 @@ bool cleanup_reaches_all(const struct snapshot *snapshot, const struct cib_resou
     return true;
 }
 
-static bool has_fail_count(const struct snapshot *snapshot, const char *resource)
+static bool has_fail_count(const struct cluster_snapshot *snapshot, const char *resource)
 {
     for (size_t i = 0; i < snapshot->state->node_count; i++)
         if (snapshot->state->nodes[i].online &&
@@ -83,7 +83,7 @@ static bool has_fail_count(const struct snapshot *snapshot, const char *resource
 }
 
 /* Returns the time of the last failure in the history, or NO_FAILURE. A cleanup reaches only the nodes that are online. */
-static int64_t last_failure_of(const struct snapshot *snapshot, const char *resource)
+static int64_t last_failure_of(const struct cluster_snapshot *snapshot, const char *resource)
 {
     int64_t last = NO_FAILURE;
     RESOURCES_FOREACH(one, snapshot)
@@ -94,14 +94,14 @@ static int64_t last_failure_of(const struct snapshot *snapshot, const char *reso
     return last;
 }
 
-void cleanup_note(const struct snapshot *snapshot, const char *resource, json_t **cleaned)
+void cleanup_note(const struct cluster_snapshot *snapshot, const char *resource, json_t **cleaned)
 {
     if (!*cleaned)
         *cleaned = json_must(json_object());
     json_set_value(*cleaned, resource, json_integer(last_failure_of(snapshot, resource)));
 }
 
-const char *cleanup_pending(const struct snapshot *snapshot, json_t *cleaned)
+const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cleaned)
 {
     const char *resource;
     json_t *before;

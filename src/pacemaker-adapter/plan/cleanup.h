@@ -11,17 +11,17 @@
 /* An erased failure makes the executor forget the resource. If Pacemaker starts it just then, the controller loses the
  * executor, and with it all resources of the node. */
 enum recovery { RECOVERY_NONE, RECOVERY_EXPECTED, RECOVERY_UNDER_WAY };
-enum recovery cleanup_recovery_of(const struct snapshot *snapshot, const char *resource);
+enum recovery cleanup_recovery_of(const struct cluster_snapshot *snapshot, const char *resource);
 
 /* Returns whether the node is online and has a failure of the resource in one of the two places. */
 bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n);
 /* Returns whether one run without a node's name cleans up the resource. Such a run asks exactly the nodes that have a history of
  * the resource. If Pacemaker is stopped on one of them, the run waits a minute and fails. */
-bool cleanup_reaches_all(const struct snapshot *snapshot, const struct cib_resource *r);
+bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct cib_resource *r);
 
 /* Records in *cleaned, which may be NULL at first, that the resource is about to be cleaned up. */
-void cleanup_note(const struct snapshot *snapshot, const char *resource, json_t **cleaned);
+void cleanup_note(const struct cluster_snapshot *snapshot, const char *resource, json_t **cleaned);
 /* Returns one of these resources whose old failure is still in the CIB, or NULL. */
-const char *cleanup_pending(const struct snapshot *snapshot, json_t *cleaned);
+const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cleaned);
 
 #endif

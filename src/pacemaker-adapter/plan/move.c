@@ -389,7 +389,7 @@ void plan_cancel(struct plan *p)
 
 /* ---- abandoned moves ---- */
 
-static bool is_abandoned_move(const struct snapshot *snapshot, const char *id,
+static bool is_abandoned_move(const struct cluster_snapshot *snapshot, const char *id,
                               move_is_known *is_known, void *context)
 {
     const char *label = id + strlen(CIB_MOVE);
@@ -406,7 +406,7 @@ static bool is_abandoned_move(const struct snapshot *snapshot, const char *id,
     return false;
 }
 
-const xmlNode *move_leftover(const struct snapshot *snapshot, move_is_known *is_known,
+const xmlNode *move_leftover(const struct cluster_snapshot *snapshot, move_is_known *is_known,
                              void *context)
 {
     CIB_FOREACH (n, cib_first(cib_first(snapshot->tree, "configuration"), "constraints"), NULL) {

@@ -22,7 +22,7 @@ xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const
 typedef bool move_is_known(const char *id, void *context);
 /* Returns the constraint of an abandoned move, or NULL. A move is abandoned if this node began it and is_known() does not know
  * it, or if the node that began it is down. */
-const xmlNode *move_leftover(const struct snapshot *snapshot, move_is_known *is_known,
+const xmlNode *move_leftover(const struct cluster_snapshot *snapshot, move_is_known *is_known,
                              void *context);
 
 #endif

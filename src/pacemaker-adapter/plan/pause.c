@@ -221,7 +221,7 @@ void plan_restart_in_place(struct plan *p)
     }
 }
 
-const xmlNode *pause_leftover(const struct snapshot *snapshot)
+const xmlNode *pause_leftover(const struct cluster_snapshot *snapshot)
 {
     const xmlNode *constraints =
         cib_first(cib_first(snapshot->tree, "configuration"), "constraints");

@@ -14,6 +14,6 @@ void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id);
 /* Does what plan_restart() does. If the node in the field "owner" is closed, it keeps the resource although that has stopped. */
 void plan_restart_in_place(struct plan *p);
 /* Returns the constraint of a node that is no longer closed, or NULL. Older releases leave it when they resume a node. */
-const xmlNode *pause_leftover(const struct snapshot *snapshot);
+const xmlNode *pause_leftover(const struct cluster_snapshot *snapshot);
 
 #endif

@@ -15,7 +15,7 @@ const char *plan_text(struct plan *p, const char *field)
 
 const struct cib_object *plan_named(const struct plan *p, const json_t *id)
 {
-    return json_is_string(id) ? snapshot_find(p->snapshot, json_string_value(id)) : NULL;
+    return json_is_string(id) ? cluster_snapshot_find(p->snapshot, json_string_value(id)) : NULL;
 }
 
 const struct cib_object *plan_any(struct plan *p, const char *field)

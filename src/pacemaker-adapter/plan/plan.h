@@ -11,7 +11,7 @@
 /* A plan is what a request becomes: runs of programs, then one change of the CIB. Building it does no I/O; `edit` keeps the
  * error. */
 struct plan {
-    const struct snapshot *snapshot;
+    const struct cluster_snapshot *snapshot;
     const json_t *in; /* the request */
     struct cib_edit edit;
     json_t *tools;     /* array of runs, each a program and its arguments; may be NULL */

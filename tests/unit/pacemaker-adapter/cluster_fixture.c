@@ -152,14 +152,16 @@ static const char *xml_id(const xmlNode *parent, const char *id)
 }
 
 /* Here Pacemaker works only when it is told to. */
-bool snapshot_recovers(const struct snapshot *snapshot, const struct cib_resource *r)
+bool cluster_snapshot_recovers(const struct cluster_snapshot *snapshot,
+                               const struct cib_resource *r)
 {
     (void)snapshot;
     (void)r;
     return false;
 }
 
-const struct cib_object *snapshot_find(const struct snapshot *snapshot, const char *id)
+const struct cib_object *cluster_snapshot_find(const struct cluster_snapshot *snapshot,
+                                               const char *id)
 {
     static const struct cib_object cluster = {.id = ""};
     static struct cib_object objects[8];
@@ -269,7 +271,7 @@ static void stop_cluster(struct cluster *c)
 {
     if (!c->requests)
         return;
-    requests_destroy(c->requests);
+    request_runner_destroy(c->requests);
     forget(c);
     unlink(c->cib);
     unlink(c->next_cib);
@@ -300,7 +302,7 @@ static void create_folder(struct cluster *c)
     snprintf(c->cib, sizeof(c->cib), "%s/cib.xml", c->folder);
     snprintf(c->next_cib, sizeof(c->next_cib), "%s/next.xml", c->folder);
     c->requests =
-        requests_create(&c->snapshot, (struct cib_connection *)c, (struct report_output *)c);
+        request_runner_create(&c->snapshot, (struct cib_connection *)c, (struct report_output *)c);
     setenv("CIB_file", c->cib, 1);
 }
 
@@ -372,7 +374,7 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
         *at = '"';
     c->has_answer = false;
     const unsigned writes = c->writes;
-    requests_handle(c->requests, line);
+    request_runner_handle(c->requests, line);
     c->rounds = 0;
     for (int i = 0; !c->has_answer; i++) {
         assert_true(i < MAX_STEPS);
@@ -383,9 +385,9 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
         cluster_work(c);
         c->rounds++;
         run_hook(c, &c->after_work);
-        requests_state_changed(c->requests);
+        request_runner_state_changed(c->requests);
     }
-    requests_state_changed(c->requests);
+    request_runner_state_changed(c->requests);
     while (g_main_context_iteration(NULL, FALSE))
         ;
     if (c->writes == writes)
@@ -398,7 +400,7 @@ uint32_t cluster_request(struct cluster *c, const char *request, ...)
 
 const char *cluster_node_of(struct cluster *c, const char *resource)
 {
-    const struct cib_object *o = snapshot_find(&c->snapshot, resource);
+    const struct cib_object *o = cluster_snapshot_find(&c->snapshot, resource);
     assert_non_null(o);
     const struct cib_node *n = o->group ? o->group->owner : o->resource->owner;
     return n ? n->name : "";

@@ -9,8 +9,8 @@
  * cluster, and crm_simulate decides and does what Pacemaker would do. Objects have their names as
  * ids: those that a request gave them, else those of the XML. */
 struct cluster {
-    struct snapshot snapshot;
-    struct requests *requests;
+    struct cluster_snapshot snapshot;
+    struct request_runner *requests;
     char folder[64], cib[96], next_cib[96];
     uint32_t code;     /* of the last answer */
     char *reason;      /* or "" */

@@ -244,12 +244,12 @@ static void what_is_not_critical_fails_alone(void **state)
     start_web(c);
     EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['disk','site']");
     EXPECT(ERR_SUCCESS, c, "'command':'hold','group':'group:web','node':'1'");
-    assert_true(snapshot_find(&c->snapshot, "disk")->resource->is_critical);
+    assert_true(cluster_snapshot_find(&c->snapshot, "disk")->resource->is_critical);
     EXPECT(ERR_SUCCESS, c,
            "'command':'set','object':'disk','meta':{'migration-threshold':'1','critical':'false'},"
            "'operations':{'monitor-interval':10000}");
     EXPECT(ERR_SUCCESS, c, "'command':'hold','group':'group:web'");
-    assert_false(snapshot_find(&c->snapshot, "disk")->resource->is_critical);
+    assert_false(cluster_snapshot_find(&c->snapshot, "disk")->resource->is_critical);
     cluster_work(c);
     _cleanup_free_ char *first = strdup(cluster_node_of(c, "disk"));
     fail_monitor(c, "disk");

@@ -36,7 +36,7 @@ static void of_alternatives_one_is_enough(void **state)
     make_member(c, "web", "other");
     EXPECT(ERR_SUCCESS, c, "'command':'depend','object':'site','on':'other'");
     EXPECT(ERR_SUCCESS, c, "'command':'depend-only','object':'site','on':[['disk','other']]");
-    const struct cib_resource *site = snapshot_find(&c->snapshot, "site")->resource;
+    const struct cib_resource *site = cluster_snapshot_find(&c->snapshot, "site")->resource;
     assert_int_equal(site->provider_count, 2);
     assert_false(site->is_alternative[0]);
     assert_true(site->is_alternative[1]);
@@ -55,9 +55,9 @@ static void of_alternatives_one_is_enough(void **state)
 
     make_group(c, "new");
     EXPECT(ERR_SUCCESS, c, "'command':'change-group','object':'disk','group':'group:new'");
-    assert_string_equal(snapshot_find(&c->snapshot, "site")->resource->group, "new");
+    assert_string_equal(cluster_snapshot_find(&c->snapshot, "site")->resource->group, "new");
     EXPECT(ERR_SUCCESS, c, "'command':'depend-only','object':'site','on':['disk']");
-    assert_int_equal(snapshot_find(&c->snapshot, "site")->resource->provider_count, 1);
+    assert_int_equal(cluster_snapshot_find(&c->snapshot, "site")->resource->provider_count, 1);
 }
 
 /* It failed as often as it may, so that Pacemaker would leave it stopped. */
@@ -117,8 +117,8 @@ static void a_destroyed_group_stops_and_goes(void **state)
     start_site(c);
     make_group(c, "other");
     EXPECT(ERR_SUCCESS, c, "'command':'destroy','group':'group:web','objects':['disk','site']");
-    assert_null(snapshot_find(&c->snapshot, "site"));
-    assert_null(snapshot_find(&c->snapshot, "group:web"));
+    assert_null(cluster_snapshot_find(&c->snapshot, "site"));
+    assert_null(cluster_snapshot_find(&c->snapshot, "group:web"));
     assert_false(has_constraint(c, "rsc_order"));
 }
 
@@ -183,7 +183,7 @@ static void a_closed_node_takes_no_groups(void **state)
 /* Lets the adapter and Pacemaker respond to a change. */
 static void respond(struct cluster *c)
 {
-    requests_state_changed(c->requests);
+    request_runner_state_changed(c->requests);
     while (g_main_context_iteration(NULL, FALSE))
         ;
     cluster_work(c);
