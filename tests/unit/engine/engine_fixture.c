@@ -4,6 +4,7 @@
 #include <ftw.h>
 #include <sys/stat.h>
 
+#include "base/error.h"
 #include "base/macro.h"
 #include "support/service.h"
 #include "support/test.h"
@@ -137,6 +138,25 @@ uint32_t ask_engine(struct engine_fixture *f, struct model_command in)
 
     perform_actions(f);
     return code;
+}
+
+uint32_t ask_to_set(struct engine_fixture *f, enum command_kind kind, enum object_type type,
+                    const char *id, const char *name, const char *value)
+{
+    _cleanup_(property_table_fini) struct property_table table = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+
+    assert_int_equal(property_set_text(&table, name, value), 0);
+    assert_int_equal(property_list_encode(&table, &list), 0);
+    return ASK(f, .kind = kind, .object_type = type, .object_id = id, .data = list.data,
+               .size = list.size);
+}
+
+void set_watched_resources(struct engine_fixture *f, const char *names)
+{
+    assert_int_equal(ask_to_set(f, COMMAND_SET_PRIVATE_PROPERTIES, OBJECT_CLUSTER,
+                                model_cluster(f->model)->o.id, "WatchResources", names),
+                     ERR_SUCCESS);
 }
 
 size_t count_changes(struct engine_fixture *f, enum change_kind kind)

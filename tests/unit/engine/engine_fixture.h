@@ -31,6 +31,11 @@ void perform_actions(struct engine_fixture *f);
 
 /* A program's request; the Win32 code. */
 uint32_t ask_engine(struct engine_fixture *f, struct model_command in);
+#define ASK(f, ...) ask_engine(f, (struct model_command){__VA_ARGS__})
+/* Asks to set one property of an object to a text. */
+uint32_t ask_to_set(struct engine_fixture *f, enum command_kind kind, enum object_type type,
+                    const char *id, const char *name, const char *value);
+void set_watched_resources(struct engine_fixture *f, const char *names);
 size_t count_changes(struct engine_fixture *f, enum change_kind kind); /* so far */
 
 void write_type(struct engine_fixture *f, const char *name,

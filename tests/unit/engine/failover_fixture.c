@@ -51,7 +51,6 @@ static void take_action(struct fixture *f, const struct action *a)
         assert_non_null(a->operation.resource_id);
         assert_string_equal(a->type_name, "Dummy");
         p->resource_name = strdup(a->operation.resource_name);
-        p->timeout_ms = a->operation.timeout_ms;
         const struct property *setting = property_find(&a->operation.properties, "Setting");
         p->setting = setting ? strdup(setting->data) : NULL;
     }
@@ -198,21 +197,16 @@ void prerequisite_back(struct fixture *f, const char *resource)
     end(f, NULL, ERR_SUCCESS);
 }
 
-bool finish_one(struct fixture *f)
-{
-    for (size_t i = 0; i < f->manager->pending_count; i++) {
-        if (f->manager->pending[i].kind == ACTION_OPERATION) {
-            answer(f, i, 0);
-            return true;
-        }
-    }
-    return false;
-}
-
 void finish_all(struct fixture *f)
 {
-    while (finish_one(f))
-        ;
+    for (size_t i = 0; i < f->manager->pending_count;) {
+        if (f->manager->pending[i].kind == ACTION_OPERATION) {
+            answer(f, i, 0);
+            i = 0;
+        } else {
+            i++;
+        }
+    }
 }
 
 size_t next_timer(const struct fixture *f)
@@ -242,9 +236,32 @@ size_t pending_timers(const struct fixture *f)
     return n;
 }
 
+int failover_set_up(void **state)
+{
+    static struct fixture f;
+    failover_start(&f);
+    *state = &f;
+    return 0;
+}
+
+int failover_tear_down(void **state)
+{
+    failover_fini(*state);
+    return 0;
+}
+
+void create_chain(struct fixture *f)
+{
+    assert_int_equal(create_group(f, "G"), 0);
+    assert_int_equal(create_resource(f, "G", "P"), 0);
+    assert_int_equal(create_resource(f, "G", "M"), 0);
+    assert_int_equal(create_resource(f, "G", "D"), 0);
+    assert_int_equal(request2(f, COMMAND_ADD_DEPENDENCY, "M", "P"), 0);
+    assert_int_equal(request2(f, COMMAND_ADD_DEPENDENCY, "D", "M"), 0);
+}
+
 void pair_online(struct fixture *f)
 {
-    failover_start(f);
     assert_int_equal(create_group(f, "G"), 0);
     assert_int_equal(create_resource(f, "G", "D"), 0);
     assert_int_equal(create_resource(f, "G", "P"), 0);

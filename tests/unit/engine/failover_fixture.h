@@ -14,7 +14,6 @@ struct pending {
     enum operation_kind operation;
     char *resource_name; /* NULL: a timer */
     char *setting;       /* the private property "Setting" that goes with an operation, or NULL */
-    uint32_t timeout_ms; /* likewise */
     uint32_t delay_ms;
     int64_t due_ns; /* of a timer */
     uint64_t begun; /* the step that asked for it */
@@ -32,9 +31,17 @@ struct manager {
 };
 
 void failover_start(struct fixture *f); /* fixture_start(), by way of the manager */
-/* Starts with one provider P and its dependent D in group G, both online. The log is empty. */
-void pair_online(struct fixture *f);
 void failover_fini(struct fixture *f);
+/* A test whose *state is such a fixture. */
+#define FAILOVER_TEST(name)                                                                        \
+    cmocka_unit_test_setup_teardown(name, failover_set_up, failover_tear_down)
+int failover_set_up(void **state);
+int failover_tear_down(void **state);
+
+/* Creates a provider P and its dependent D in group G, and brings both online. The log is empty. */
+void pair_online(struct fixture *f);
+/* Creates group G, in which D depends on M, and M on P. */
+void create_chain(struct fixture *f);
 /* Another manager on what was stored: what was pending is forgotten. */
 void failover_reload(struct fixture *f);
 /* And the node is started. boot_id: SAME_BOOT, or another text when the machine was started too. */
@@ -51,7 +58,6 @@ void answer(struct fixture *f, size_t nth, int exit_code); /* any of `pending`, 
 void answer_id(struct fixture *f, enum action_kind kind, uint64_t id, int exit_code);
 void check_now(struct fixture *f, const char *resource); /* as when its process has ended */
 void prerequisite_back(struct fixture *f, const char *resource);
-bool finish_one(struct fixture *f); /* the oldest, with success; false when there is none */
 /* Operations as they come, all with success, until there is none. No timer fires. */
 void finish_all(struct fixture *f);
 /* The clock advances to the next timer, which fires. */

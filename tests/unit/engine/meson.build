@@ -1,17 +1,24 @@
-foreach name : ['embedded', 'following', 'links', 'local_watch', 'pacemaker']
-  test('engine-' + name,
-    executable('test_engine_' + name, 'test_' + name + '.c', 'engine_fixture.c',
-      link_args: name == 'following' ? '-Wl,--wrap=adapter_send' : [],
-      dependencies: [engine_dep, support_dep, cmocka_dep, name == 'links' ? log_record_dep : []]),
-    suite: 'unit', timeout: 60)
-endforeach
+with_engine = declare_dependency(sources: 'engine_fixture.c', dependencies: support_dep)
+with_adapter = declare_dependency(sources: 'adapter_fixture.c', dependencies: with_engine)
+with_failover = declare_dependency(sources: 'failover_fixture.c', dependencies: model_fixture)
+with_mirror = declare_dependency(sources: 'mirror_fixture.c', dependencies: [model_fixture, jansson_dep])
 
-foreach name, more : {'failover': [[], ['unit']], 'failover_starts': [[], ['unit']],
-  'histories': ['oracle.c', ['unit', 'long']]}
+foreach name, needs : {
+  'adapter': [with_adapter, frozen_clock_dep, log_record_dep, no_memory_dep],
+  'commands': [with_mirror, no_memory_dep],
+  'embedded': [with_engine],
+  'failover': [with_failover],
+  'failover_starts': [with_failover],
+  'following': [with_adapter, declare_dependency(link_args: '-Wl,--wrap=adapter_send')],
+  'histories': [with_failover, declare_dependency(sources: 'oracle.c')],
+  'links': [with_engine, log_record_dep],
+  'local_watch': [with_adapter],
+  'mirror': [with_mirror],
+  'pacemaker': [with_adapter],
+}
   test('engine-' + name,
-    executable('test_engine_' + name, 'test_' + name + '.c', 'failover_fixture.c', more[0],
-      dependencies: [engine_dep, model_fixture]),
-    suite: more[1], timeout: 120)
+    executable('test_engine_' + name, 'test_' + name + '.c', dependencies: [engine_dep, needs]),
+    suite: name == 'histories' ? ['unit', 'long'] : 'unit', timeout: 120)
 endforeach
 
 engine_stage = executable('stage', 'stage.c',
@@ -20,14 +27,3 @@ engine_stage = executable('stage', 'stage.c',
   dependencies: [engine_dep, support_dep, frozen_clock_dep, log_record_dep, no_memory_dep])
 test('engine-scenarios', play, args: [play_args, meson.current_source_dir() / 'scenarios'], depends: engine_stage,
   suite: 'unit', timeout: 120)
-
-test('engine-mirror',
-  executable('test_engine_mirror', 'test_mirror.c', dependencies: [engine_dep, model_fixture, jansson_dep]),
-  suite: 'unit')
-test('engine-commands',
-  executable('test_engine_commands', 'test_commands.c', dependencies: [engine_dep, model_fixture, jansson_dep, no_memory_dep]),
-  suite: 'unit')
-test('engine-adapter',
-  executable('test_engine_adapter', 'test_adapter.c', 'engine_fixture.c', link_args: '-Wl,--wrap=sd_event_source_set_time_relative',
-    dependencies: [engine_dep, support_dep, cmocka_dep, no_memory_dep]),
-  suite: 'unit', timeout: 60)

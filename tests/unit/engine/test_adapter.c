@@ -1,24 +1,23 @@
 /* SPDX-License-Identifier: MIT */
 #include "adapter_fixture.h"
 
-#include <signal.h>
+#include <poll.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 
 #include "base/fd_limit.h"
 #include "engine/pacemaker/adapter.h"
+#include "support/frozen_clock.h"
+#include "support/log_record.h"
 #include "support/no_memory.h"
 
 /* Tests the Pacemaker engine in trouble: its adapter ends, is slow or misbehaves, or memory is short. */
 
-static struct buffer delays; /* the delays that the engine has asked for, in milliseconds */
-
-/* The linker leads the call here. The test notes the delay, and does not wait for it. */
-int __real_sd_event_source_set_time_relative(sd_event_source *source, uint64_t usec);
-int __wrap_sd_event_source_set_time_relative(sd_event_source *source, uint64_t usec);
-int __wrap_sd_event_source_set_time_relative(sd_event_source *source, uint64_t usec)
+/* Waits until the adapter has ended, and lets the delay before the next one pass. */
+static void restart_after(struct engine_fixture *f, uint64_t ms)
 {
-    buffer_printf(&delays, "%u ", (unsigned)(usec / 1000));
-    return __real_sd_event_source_set_time_relative(source, 0);
+    clock_await_timer(f->loop, ms);
+    clock_run_ms(ms);
 }
 
 /* The model would lack what the line said, and the next adapter reports everything. */
@@ -30,6 +29,7 @@ static void an_adapter_that_is_not_understood_is_replaced(void **state)
     report("{'report':'state','gone':[\n");
     await_count(f, &answer_count, 1);
     assert_int_equal(answer_code, ERR_RPC_S_CALL_FAILED);
+    restart_after(f, 100);
     report_and_wait(f, WHOLE);
     assert_null(model_group(f->model, "db"));
 
@@ -58,8 +58,9 @@ static void a_missing_adapter_is_tried_again(void **state)
     assert_int_equal(unlink(path), 0);
     report("exit\n");
     await_count(f, &answer_count, 1);
-    assert_int_equal(sd_event_run(f->loop, UINT64_MAX), 1); /* the first attempt */
+    restart_after(f, 100);
     assert_int_equal(symlink(source_path("tests/support/socket_adapter"), path), 0);
+    restart_after(f, 200);
     report_and_wait(f, WHOLE);
     assert_null(model_group(f->model, "db"));
 }
@@ -124,7 +125,6 @@ static void start_script(struct engine_fixture *f, struct script *s, const char 
     write_type(f, "script", whole);
     assert_int_equal(chmod(path, 0700), 0);
     *s = (struct script){.lines = json_array()};
-    buffer_clear(&delays);
     assert_int_equal(adapter_create(f->loop, path, &events, &s->process), 0);
 }
 
@@ -144,13 +144,15 @@ static int send_to_script(struct script *s, const char *text)
 
 static void restarts_slow_down_until_an_adapter_reports(void **state)
 {
+    static const uint64_t delays_ms[] = {100, 200, 400, 800, 1600, 3200, 6400, 10000, 10000};
     struct script s;
     start_script(*state, &s, "[ $run = 10 ] && echo [10] && read line");
+    for (size_t i = 0; i < ARRAY_SIZE(delays_ms); i++)
+        restart_after(*state, delays_ms[i]);
     await_count(*state, &s.line_count, 1);
     assert_int_equal(send_to_script(&s, "end\n"), 0);
-    await_count(*state, &s.end_count, 11);
-    assert_int_equal(buffer_append(&delays, "", 1), 0);
-    assert_string_equal((char *)delays.data, "100 200 400 800 1600 3200 6400 10000 10000 100 200 ");
+    restart_after(*state, 100);
+    restart_after(*state, 200);
     end_script(&s, "[[10]]");
 }
 
@@ -166,6 +168,8 @@ static void a_new_adapter_inherits_nothing(void **state)
     assert_int_equal(send_to_script(&s, "end\n") | send_to_script(&s, flood), 0);
     await_count(*state, &s.end_count, 1);
     assert_int_equal(send_to_script(&s, "[0]\n"), -ENOTCONN);
+    restart_after(*state, 100);
+    restart_after(*state, 200);
     await_count(*state, &s.line_count, 2);
     assert_int_equal(send_to_script(&s, "[4]\n[5]\n"), 0);
     await_count(*state, &s.line_count, 4);
@@ -177,19 +181,14 @@ static void a_new_adapter_inherits_nothing(void **state)
 static void a_line_without_end_ends_the_adapter(void **state)
 {
     struct engine_fixture *f = *state;
-    _cleanup_free_ char *path = text_format("%s/log", f->folder);
-    char text[1024] = "";
     struct script s;
-    const int usual = dup(STDERR_FILENO), log = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    assert_int_equal(dup2(log, STDERR_FILENO), STDERR_FILENO);
+    log_take();
     start_script(f, &s,
                  "case $run in\n1) printf '%4000000s[1]\\n' ''; exec cat /dev/zero;;\n2) exit "
                  "3;;\n*) exec cat;;\nesac");
+    restart_after(f, 100);
     await_count(f, &s.end_count, 2);
-    dup2(usual, STDERR_FILENO);
-    close(usual);
-    assert_true(pread(log, text, sizeof(text) - 1, 0) > 0);
-    close(log);
+    const char *text = log_take();
     assert_non_null(strstr(text, "adapter_not_understood reason=\"the line is too long\""));
     assert_non_null(strstr(text, "adapter_ended signal=9 "));
     assert_non_null(strstr(text, "adapter_ended exit_code=3 "));
@@ -263,10 +262,8 @@ static void a_broken_model_is_left_alone(void **state)
     assert_int_equal(ASK(f, .kind = COMMAND_CREATE_KEY, .object_id = "A"), ERR_NOT_ENOUGH_MEMORY);
     assert_null(model_key(f->model, "A"));
     const unsigned before = quorum_count;
-    buffer_clear(&delays);
     report(WHOLE "no JSON\n");
-    while (delays.size == 0)
-        assert_int_equal(sd_event_run(f->loop, 30000000), 1);
+    clock_await_timer(f->loop, 100);
     assert_int_equal(quorum_count, before);
     assert_int_equal(failure_count, 1);
 }
@@ -306,7 +303,5 @@ int main(void)
         TEST(a_request_without_memory_is_forgotten),
         TEST(a_broken_model_is_left_alone),
     };
-    const int failed = cmocka_run_group_tests(tests, NULL, NULL);
-    buffer_fini(&delays);
-    return failed;
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }

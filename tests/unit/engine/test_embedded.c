@@ -8,13 +8,10 @@
 #include "engine_fixture.h"
 #include "support/test.h"
 
+/* Checks the embedded engine with real agents and files of types. Its decisions are checked in scenes/. */
+
 #define GROUP "aaaaaaaa-0000-4000-8000-000000000001"
 #define RESOURCE "aaaaaaaa-0000-4000-8000-000000000002"
-#define QUICK_APPLICATION                                                                          \
-    "{\"name\": \"Quick Application\", \"class\": \"user\","                                       \
-    " \"agent\": \"ocf:clusport:generic-application\", \"looks_alive_ms\": 100,"                   \
-    " \"properties\": [{\"name\": \"CommandLine\", \"format\": \"sz\", \"required\": true,"        \
-    " \"parameter\": \"command_line\"}]}"
 
 static bool in_state(struct engine_fixture *f, const void *state)
 {
@@ -30,36 +27,16 @@ static void await_state(struct engine_fixture *f, uint32_t state)
 
 static void make(struct engine_fixture *f, const char *type)
 {
-    assert_int_equal(
-        ask_engine(
-            f, (struct model_command){.kind = COMMAND_CREATE_GROUP, .new_id = GROUP, .name = "G"}),
-        ERR_SUCCESS);
-    assert_int_equal(ask_engine(f, (struct model_command){.kind = COMMAND_CREATE_RESOURCE,
-                                                          .new_id = RESOURCE,
-                                                          .parent_id = GROUP,
-                                                          .name = "R",
-                                                          .type_name = type}),
+    assert_int_equal(ASK(f, .kind = COMMAND_CREATE_GROUP, .new_id = GROUP, .name = "G"),
+                     ERR_SUCCESS);
+    assert_int_equal(ASK(f, .kind = COMMAND_CREATE_RESOURCE, .new_id = RESOURCE, .parent_id = GROUP,
+                         .name = "R", .type_name = type),
                      ERR_SUCCESS);
 }
 
 static uint32_t ask(struct engine_fixture *f, enum command_kind kind)
 {
-    return ask_engine(f, (struct model_command){.kind = kind, .object_id = RESOURCE});
-}
-
-static void set_text(struct engine_fixture *f, const char *name, const char *value)
-{
-    _cleanup_(property_table_fini) struct property_table table = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-
-    assert_int_equal(property_set_text(&table, name, value), 0);
-    assert_int_equal(property_list_encode(&table, &list), 0);
-    assert_int_equal(ask_engine(f, (struct model_command){.kind = COMMAND_SET_PRIVATE_PROPERTIES,
-                                                          .object_type = OBJECT_RESOURCE,
-                                                          .object_id = RESOURCE,
-                                                          .data = list.data,
-                                                          .size = list.size}),
-                     ERR_SUCCESS);
+    return ASK(f, .kind = kind, .object_id = RESOURCE);
 }
 
 /* The process that the application agent keeps for the resource. */
@@ -124,11 +101,8 @@ static void test_unknown_types(void **state)
     engine_start(f);
     perform_actions(f);
     for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-        assert_int_equal(ask_engine(f, (struct model_command){.kind = COMMAND_CREATE_RESOURCE,
-                                                              .new_id = RESOURCE,
-                                                              .parent_id = GROUP,
-                                                              .name = "R",
-                                                              .type_name = types[i]}),
+        assert_int_equal(ASK(f, .kind = COMMAND_CREATE_RESOURCE, .new_id = RESOURCE,
+                             .parent_id = GROUP, .name = "R", .type_name = types[i]),
                          ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
     assert_int_equal(count_changes(f, CHANGE_RESOURCE_ADDED), 0);
 }
@@ -137,71 +111,6 @@ static bool not_online(struct engine_fixture *f, const void *context)
 {
     (void)context;
     return model_resource(f->model, RESOURCE)->o.state != RESOURCE_ONLINE;
-}
-
-static void test_failure_is_noticed_and_repaired(void **state)
-{
-    struct engine_fixture *f = *state;
-    pid_t first, second;
-
-    write_type(f, "quick.json", QUICK_APPLICATION);
-    engine_start(f);
-    perform_actions(f);
-    make(f, "Quick Application");
-    set_text(f, "CommandLine", "sleep 600");
-    assert_int_equal(ask(f, COMMAND_ONLINE_RESOURCE), ERR_IO_PENDING);
-    await_state(f, RESOURCE_ONLINE);
-    first = application_pid(f);
-    assert_int_equal(kill(first, SIGKILL), 0);
-    run_until(f, not_online, NULL);
-    await_state(f, RESOURCE_ONLINE);
-    second = application_pid(f);
-    assert_true(second != first);
-    assert_int_equal(kill(second, 0), 0);
-    assert_int_equal(ask(f, COMMAND_OFFLINE_RESOURCE), ERR_IO_PENDING);
-    await_state(f, RESOURCE_OFFLINE);
-}
-
-/* A new engine finds the application running, and keeps its process. */
-static void test_application_survives_the_engine(void **state)
-{
-    struct engine_fixture *f = *state;
-    pid_t pid;
-
-    write_type(f, "quick.json", QUICK_APPLICATION);
-    engine_start(f);
-    perform_actions(f);
-    make(f, "Quick Application");
-    set_text(f, "CommandLine", "sleep 600");
-    assert_int_equal(ask(f, COMMAND_ONLINE_RESOURCE), ERR_IO_PENDING);
-    await_state(f, RESOURCE_ONLINE);
-    pid = application_pid(f);
-    engine_restart(f);
-    await_state(f, RESOURCE_ONLINE);
-    assert_int_equal(application_pid(f), pid);
-    assert_int_equal(kill(pid, 0), 0);
-    assert_int_equal(ask(f, COMMAND_OFFLINE_RESOURCE), ERR_IO_PENDING);
-    await_state(f, RESOURCE_OFFLINE);
-}
-
-/* An operation that cannot begin fails with a reason. */
-static void test_operation_without_agent(void **state)
-{
-    static const char type[] = "{\"name\": \"Agentless\"}";
-    struct engine_fixture *f = *state;
-    const struct resource *r;
-
-    engine_start(f);
-    assert_int_equal(ask_engine(f, (struct model_command){.kind = COMMAND_DEFINE_TYPE,
-                                                          .data = type,
-                                                          .size = strlen(type)}),
-                     ERR_SUCCESS);
-    make(f, "Agentless");
-    assert_int_equal(ask(f, COMMAND_ONLINE_RESOURCE), ERR_IO_PENDING);
-    await_state(f, RESOURCE_FAILED);
-    r = model_resource(f->model, RESOURCE);
-    assert_string_equal(r->failure, "it did not start: its type's definition names no agent");
-    assert_true(r->verified);
 }
 
 static void test_definition_files(void **state)
@@ -262,7 +171,9 @@ static void start_application(struct engine_fixture *f)
     assert_int_equal(ask(f, COMMAND_ONLINE_RESOURCE), ERR_IO_PENDING);
     assert_non_null(strstr(model_resource(f->model, RESOURCE)->failure, "CommandLine is not set"));
     assert_int_equal(ask(f, COMMAND_OFFLINE_RESOURCE), ERR_SUCCESS);
-    set_text(f, "CommandLine", "sleep 600");
+    assert_int_equal(ask_to_set(f, COMMAND_SET_PRIVATE_PROPERTIES, OBJECT_RESOURCE, RESOURCE,
+                                "CommandLine", "sleep 600"),
+                     ERR_SUCCESS);
     assert_int_equal(ask(f, COMMAND_ONLINE_RESOURCE), ERR_IO_PENDING);
     await_state(f, RESOURCE_ONLINE);
 }
@@ -275,22 +186,6 @@ static bool is_watched(struct engine_fixture *f, const void *context)
     return text;
 }
 
-static void select_watched(struct engine_fixture *f, const char *names)
-{
-    _cleanup_(property_table_fini) struct property_table table = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-
-    assert_int_equal(property_set_text(&table, "WatchResources", names), 0);
-    assert_int_equal(property_list_encode(&table, &list), 0);
-    assert_int_equal(
-        ask_engine(f, (struct model_command){.kind = COMMAND_SET_PRIVATE_PROPERTIES,
-                                             .object_type = OBJECT_CLUSTER,
-                                             .object_id = model_cluster(f->model)->o.id,
-                                             .data = list.data,
-                                             .size = list.size}),
-        ERR_SUCCESS);
-}
-
 static bool is_at_rest(struct engine_fixture *f, const void *context)
 {
     (void)context;
@@ -298,88 +193,29 @@ static bool is_at_rest(struct engine_fixture *f, const void *context)
 }
 
 /* The polls are too rare for this test, so only the watch can notice the end. */
-static void test_watch_and_shutdown(void **state)
+static void test_life_of_an_application(void **state)
 {
     static const char *const selections[] = {"none", "other r", "other", "G", "G2 R2", ""};
     struct engine_fixture *f = *state;
 
     start_application(f);
+    const pid_t first = application_pid(f);
+    engine_restart(f); /* the new engine finds the application running, and keeps its process */
     run_until(f, is_watched, NULL);
+    assert_int_equal(application_pid(f), first);
     for (size_t i = 0; i < ARRAY_SIZE(selections); i++) {
-        select_watched(f, selections[i]);
+        set_watched_resources(f, selections[i]);
         assert_int_equal(is_watched(f, NULL), i % 2);
     }
-    assert_int_equal(kill(application_pid(f), SIGKILL), 0);
+    assert_int_equal(kill(first, SIGKILL), 0);
     run_until(f, not_online, NULL);
     await_state(f, RESOURCE_ONLINE);
+    assert_int_not_equal(application_pid(f), first);
     assert_false(is_at_rest(f, NULL));
     f->engine->methods->shut_down(f->engine);
     run_until(f, is_at_rest, NULL);
     assert_int_equal(model_resource(f->model, RESOURCE)->o.state, RESOURCE_OFFLINE);
     assert_true(model_resource(f->model, RESOURCE)->want_online);
-}
-
-/* The engine's clock runs, so a failure after the RestartPeriod does not count with earlier ones. */
-static void test_restart_periods_end(void **state)
-{
-    struct engine_fixture *f = *state;
-    _cleanup_(property_table_fini) struct property_table table = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-
-    engine_start(f);
-    make(f, "ocf:heartbeat:Dummy");
-    property_set_dword(&table, "RestartThreshold", 1);
-    property_set_dword(&table, "RestartPeriod", 1);
-    property_set_dword(&table, "RestartDelay", 5);
-    property_set_dword(&table, "RetryPeriodOnFailure", UINT32_MAX);
-    assert_int_equal(property_list_encode(&table, &list), 0);
-    assert_int_equal(ask_engine(f, (struct model_command){.kind = COMMAND_SET_COMMON_PROPERTIES,
-                                                          .object_type = OBJECT_RESOURCE,
-                                                          .object_id = RESOURCE,
-                                                          .data = list.data,
-                                                          .size = list.size}),
-                     ERR_SUCCESS);
-    assert_int_equal(ask(f, COMMAND_ONLINE_RESOURCE), ERR_IO_PENDING);
-    for (int i = 0; i < 2; i++) {
-        await_state(f, RESOURCE_ONLINE);
-        assert_int_equal(ask(f, COMMAND_FAIL_RESOURCE), ERR_SUCCESS);
-    }
-    await_state(f, RESOURCE_ONLINE);
-}
-
-static unsigned answers;
-
-static void on_answer(void *context, uint64_t request, uint32_t code, const char *reason)
-{
-    const struct engine_fixture *f = context;
-
-    (void)reason;
-    assert_true(request == 1 && code == ERR_SUCCESS);
-    assert_null(model_group(f->model, GROUP));
-    answers++;
-}
-
-static bool is_answered(struct engine_fixture *f, const void *context)
-{
-    (void)f, (void)context;
-    return answers > 0;
-}
-
-static void test_group_is_destroyed_when_it_has_stopped(void **state)
-{
-    struct engine_fixture *f = *state;
-
-    f->options.host.answer = on_answer;
-    start_application(f);
-    assert_int_equal(
-        ask_engine(f, (struct model_command){.kind = COMMAND_DESTROY_GROUP, .object_id = GROUP}),
-        ENGINE_ANSWERS_LATER);
-    run_until(f, is_answered, NULL);
-    assert_null(model_resource(f->model, RESOURCE));
-    make(f, "ocf:heartbeat:Dummy");
-    assert_int_equal(ask(f, COMMAND_ONLINE_RESOURCE), ERR_IO_PENDING);
-    await_state(f, RESOURCE_ONLINE);
-    assert_int_equal(answers, 1);
 }
 
 int main(void)
@@ -389,14 +225,9 @@ int main(void)
         CASE(test_start_reports),
         CASE(test_type_by_agent_name),
         CASE(test_unknown_types),
-        CASE(test_failure_is_noticed_and_repaired),
-        CASE(test_application_survives_the_engine),
-        CASE(test_operation_without_agent),
         CASE(test_definition_files),
         CASE(test_first_folder_defines_a_type),
-        CASE(test_watch_and_shutdown),
-        CASE(test_restart_periods_end),
-        CASE(test_group_is_destroyed_when_it_has_stopped),
+        CASE(test_life_of_an_application),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

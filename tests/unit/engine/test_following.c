@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "adapter_fixture.h"
 
-#include <time.h>
+#include "base/clock.h"
+#include "engine/pacemaker/adapter.h"
+#include "support/wrap.h"
 
 /* The Pacemaker engine with an adapter that the test plays. Several nodes share one model: one leads, the others follow. */
 
@@ -14,11 +16,9 @@ static void one_that_follows_writes_nothing(void **state)
     assert_int_equal(f->changes.size, 0);
     assert_int_equal(ready_count, 0);
     assert_true(is_available);
-    assert_int_equal(
-        ask_engine(
-            f, (struct model_command){.kind = COMMAND_CREATE_GROUP, .new_id = "x", .name = "x"}),
-        ERR_CLUSTER_NODE_NOT_READY);
-    report_and_wait(f, "{\"report\": \"unavailable\", \"detail\": \"gone\"}\n");
+    assert_int_equal(ASK(f, .kind = COMMAND_CREATE_GROUP, .new_id = "x", .name = "x"),
+                     ERR_CLUSTER_NODE_NOT_READY);
+    report_and_wait(f, "{'report':'unavailable','detail':'gone'}\n");
     assert_false(is_available);
 }
 
@@ -28,7 +28,7 @@ static void one_that_begins_to_lead_asks_for_everything(void **state)
     start(f, true);
     report_and_wait(f, WHOLE);
     f->engine->methods->lead(f->engine, true);
-    expect_command("{\"command\":\"report\"}");
+    expect_command("{'command':'report'}");
     report_and_wait(f, PART); /* was under way */
     assert_null(model_cluster(f->model));
     report(WHOLE);
@@ -39,44 +39,34 @@ static void one_that_begins_to_lead_asks_for_everything(void **state)
 
     /* Another node leads for a while, and its model comes here. */
     f->engine->methods->lead(f->engine, false);
-    report_and_wait(f, "{\"report\": \"state\", \"gone\": [\"db\"]}\n");
+    report_and_wait(f, "{'report':'state','gone':['db']}\n");
     assert_non_null(model_group(f->model, "db"));
     model_destroy(f->model);
     f->options.model = f->model = model_create();
     assert_non_null(f->model);
     f->engine->methods->lead(f->engine, true);
-    expect_command("{\"command\":\"report\"}");
+    expect_command("{'command':'report'}");
     report(WHOLE);
     await_count(f, &ready_count, 2);
     report_and_wait(
         f, "{'report':'state','groups':[{'id':'web','name':'web','state':'Pending'}]}\n" SITE);
     assert_int_equal(model_group(f->model, "web")->o.state, GROUP_PENDING); /* as Pacemaker says */
-    assert_non_null(model_group(f->model, "web"));
     assert_null(model_group(f->model, "db"));
 }
 
 static void requests_end_with_the_lead(void **state)
 {
     struct engine_fixture *f = *state;
-    char line[256];
-    start(f, false);
-    report(WHOLE);
-    await_count(f, &ready_count, 1);
-    struct model_command in = {.kind = COMMAND_DELETE_GROUP, .object_id = "web"};
-    assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
-    assert_non_null(fgets(line, sizeof(line), command_lines));
-    assert_non_null(strstr(line, "\"delete\""));
+    start_leading(f);
+    assert_int_equal(ASK(f, .kind = COMMAND_DELETE_GROUP, .object_id = "db"), ENGINE_ANSWERS_LATER);
+    expect_command_with("delete");
     f->engine->methods->lead(f->engine, false);
-    report_and_wait(f, "{\"report\": \"answer\", \"request\": 1, \"code\": 0}\n");
-    assert_int_equal(answer_count, 0);
+    expect_answers(f, ANSWER(1, 0), 0, 0);
 }
 
 static bool is_sending_refused;
 
-struct adapter_process;
-int __real_adapter_send(struct adapter_process *a, const struct buffer *line),
-    __wrap_adapter_send(struct adapter_process *a, const struct buffer *line);
-int __wrap_adapter_send(struct adapter_process *a, const struct buffer *line)
+WRAP(int, adapter_send, struct adapter_process *a, const struct buffer *line)
 {
     return is_sending_refused ? -1 : __real_adapter_send(a, line);
 }
@@ -84,37 +74,25 @@ int __wrap_adapter_send(struct adapter_process *a, const struct buffer *line)
 /* A program asks again after ERROR_NOT_ENOUGH_MEMORY, as if nothing had happened: but the group has moved. */
 static void what_has_begun_is_not_undone(void **state)
 {
-    static const char *const answers[] = {
-        "{\"report\": \"answer\", \"request\": 1, \"code\": 8}\n",
-        "{\"report\": \"answer\", \"request\": 1, \"code\": 0}\n",
-        "{\"report\": \"answer\", \"request\": 1, \"code\": 8}\n"};
     const struct model_command in = {
         .kind = COMMAND_ONLINE_GROUP, .object_id = "web", .parent_id = "1"};
     struct engine_fixture *f = *state;
-    char line[256];
-    start(f, false);
-    report(WHOLE);
-    await_count(f, &ready_count, 1);
-    report_and_wait(
-        f, "{\"report\": \"state\", \"resources\": [{\"id\": \"site\", \"name\": \"site\", "
-           "\"group\": \"web\", \"agent\": \"a:b:c\", \"state\": \"Offline\"}]}\n");
-    for (int i = 0; i < 3; i++) {
-        if (i < 2)
-            assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
-        assert_non_null(fgets(line, sizeof(line), command_lines));
-        assert_non_null(strstr(line, i < 2 ? "\"move\"" : "\"online\""));
-        report_and_wait(f, answers[i]);
-        assert_int_equal(answer_count, i == 0 ? 1 : i);
-        assert_int_equal(answer_code, i == 2 ? ERR_RPC_S_CALL_FAILED : ERR_NOT_ENOUGH_MEMORY);
-    }
+    start_leading(f);
+    assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
+    expect_command_with("\"move\"");
+    expect_answers(f, ANSWER(1, 8), 1, ERR_NOT_ENOUGH_MEMORY);
+
+    assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
+    expect_command_with("\"move\"");
+    expect_answers(f, ANSWER(1, 0), 0, 0);
+    expect_command_with("\"online\"");
+    expect_answers(f, ANSWER(1, 8), 1, ERR_RPC_S_CALL_FAILED);
 
     /* The move succeeds, and the start cannot be sent. */
     assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
     is_sending_refused = true;
-    report_and_wait(f, answers[1]);
+    expect_answers(f, ANSWER(1, 0), 1, ERR_RPC_S_CALL_FAILED);
     is_sending_refused = false;
-    assert_int_equal(answer_count, 3);
-    assert_int_equal(answer_code, ERR_RPC_S_CALL_FAILED);
 }
 
 static void only_the_latest_watch_counts(void **state)
@@ -123,14 +101,12 @@ static void only_the_latest_watch_counts(void **state)
     start(f, true);
     report_and_wait(f, WHOLE);
     f->engine->methods->watch_node(f->engine, 2);
-    expect_command("{\"command\":\"mark\",\"node\":\"2\",\"mark\":1}");
+    expect_command("{'command':'mark','node':'2','mark':1}");
     f->engine->methods->watch_node(f->engine, 2);
-    expect_command("{\"command\":\"mark\",\"node\":\"2\",\"mark\":2}");
-    report_and_wait(f, "{\"report\": \"fencing\", \"node\": \"2\", \"mark\": 1, \"marked\": true, "
-                       "\"fenced\": true}\n");
+    expect_command("{'command':'mark','node':'2','mark':2}");
+    report_and_wait(f, "{'report':'fencing','mark':1,'fenced':true}\n");
     assert_int_equal(fenced.count, 0);
-    report("{\"report\": \"fencing\", \"node\": \"2\", \"mark\": 2, \"marked\": true, \"fenced\": "
-           "true}\n");
+    report("{'report':'fencing','mark':2,'fenced':true}\n");
     await_count(f, &fenced.count, 1);
     assert_int_equal(fenced.node, 2);
     assert_true(fenced.is_fenced);
@@ -144,26 +120,6 @@ static void only_the_latest_watch_counts(void **state)
                     "{'report':'fencing','mark':3,'fenced':true}\n{'report':'fencing','mark':3}\n");
     assert_int_equal(fenced.count, 3);
     assert_false(fenced.is_fenced);
-}
-
-/* Its successor missed what happened in between. */
-static void an_adapter_that_ends_takes_the_proof_along(void **state)
-{
-    struct engine_fixture *f = *state;
-    start(f, true);
-    f->engine->methods->watch_node(f->engine, 2); /* the adapter has not reported yet */
-    report(WHOLE);
-    await_count(f, &quorum_count, 1);
-    expect_command("{\"command\":\"mark\",\"node\":\"2\",\"mark\":1}");
-    report("{\"report\": \"fencing\", \"node\": \"2\", \"mark\": 1, \"marked\": true, \"fenced\": "
-           "true}\n");
-    await_count(f, &fenced.count, 1);
-    report("exit\n");
-    await_count(f, &fenced.count, 2);
-    assert_false(fenced.is_fenced);
-    report(WHOLE);
-    await_count(f, &quorum_count, 2);
-    expect_command("{\"command\":\"mark\",\"node\":\"2\",\"mark\":1}");
 }
 
 static void the_start_order_is_written_after_each_change(void **state)
@@ -212,11 +168,10 @@ static void the_start_order_is_written_after_each_change(void **state)
     expect_answers(f, PART ANSWER(1, 0) ANSWER(1, 0), 1, ERR_SUCCESS);
     expect_no_command(f);
 
-    char line[2048];
     assert_int_equal(ASK(f, .kind = COMMAND_CREATE_RESOURCE, .new_id = "n", .name = "new",
                          .parent_id = "db", .type_name = "ocf:clusport:generic-application"),
                      ENGINE_ANSWERS_LATER);
-    assert_non_null(fgets(line, sizeof(line), command_lines));
+    expect_command_with("create-resource");
     expect_answers(f, ANSWER(1, 0), 0, 0);
     expect_command(DB_THEN_WEB);
 
@@ -227,7 +182,7 @@ static void the_start_order_is_written_after_each_change(void **state)
     assert_int_equal(ask_engine(f, change), ERR_CLUSTER_NODE_NOT_READY);
     report_and_wait(f, "{'report':'state','whole':true,'groups':[{'id':'web','name':'web'},"
                        "{'id':'db','name':'db'}]}\n");
-    assert_non_null(fgets(line, sizeof(line), command_lines)); /* the mark */
+    expect_command_with("mark");
     expect_command(DB_THEN_WEB);
 }
 
@@ -383,14 +338,10 @@ static void events_name_the_author_of_a_change(void **state)
     assert_string_equal(last_change(f).actor.program, "clusportd");
     assert_int_equal(last_change(f).actor.pid, getpid());
     assert_int_equal(last_change(f).actor.uid, getuid());
-    struct timespec times[2];
-    clock_gettime(CLOCK_REALTIME, &times[0]);
+    const int64_t before_ns = clock_now_ns(CLOCK_REALTIME);
     assert_int_equal(
         ask_as(f, 1, (struct model_command){.kind = COMMAND_CREATE_KEY, .object_id = "A"}), 0);
-    clock_gettime(CLOCK_REALTIME, &times[1]);
-    assert_in_range(last_change(f).time_ns,
-                    times[0].tv_sec * INT64_C(1000000000) + times[0].tv_nsec,
-                    times[1].tv_sec * INT64_C(1000000000) + times[1].tv_nsec);
+    assert_in_range(last_change(f).time_ns, before_ns, clock_now_ns(CLOCK_REALTIME));
     assert_string_equal(last_change(f).actor.program, "shop");
     assert_int_equal(ask_as(f, 1,
                             (struct model_command){
@@ -422,7 +373,6 @@ static void a_request_lets_a_group_fail_over_again(void **state)
                  {{.kind = COMMAND_MOVE_GROUP, .object_id = "web"}, 0},
                  {{.kind = COMMAND_ONLINE_RESOURCE, .object_id = "site"}, 0}};
     struct engine_fixture *f = *state;
-    char line[256];
     start_leading(f);
     report_and_wait(f, "{'report':'state','nodes':[{'id':'2','name':'node2','state':'Up'}]}\n");
     const struct group *web = model_group(f->model, "web");
@@ -433,12 +383,13 @@ static void a_request_lets_a_group_fail_over_again(void **state)
             expect_answers(f, ANSWER(-1, 0) ANSWER(-1, 5), 0, 0);
         }
         assert_int_equal(ask_engine(f, cases[i].in), ENGINE_ANSWERS_LATER);
-        assert_non_null(fgets(line, sizeof(line), command_lines));
+        expect_command_with("\"request\":1");
         expect_answers(f, ANSWER(1, 0), 1, ERR_SUCCESS);
         assert_int_equal(web->failover_count, cases[i].failovers);
     }
 }
 
+/* A proof of fencing ends with its adapter, because the next one has missed what happened in between. */
 static void a_new_adapter_gets_the_same_marks(void **state)
 {
     struct engine_fixture *f = *state;
@@ -461,6 +412,7 @@ static void a_new_adapter_gets_the_same_marks(void **state)
             break;
         report("exit\n");
         await_count(f, &fenced.count, 2);
+        assert_false(fenced.is_fenced);
         assert_int_equal(fenced.node, 3);
     }
     expect_no_command(f);
@@ -504,7 +456,6 @@ int main(void)
         TEST(requests_end_with_the_lead),
         TEST(what_has_begun_is_not_undone),
         TEST(only_the_latest_watch_counts),
-        TEST(an_adapter_that_ends_takes_the_proof_along),
         TEST(the_start_order_is_written_after_each_change),
         TEST(nothing_is_asked_of_a_pacemaker_that_does_not_answer),
         TEST(each_answer_finds_its_request),

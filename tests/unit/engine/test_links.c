@@ -10,22 +10,13 @@
 
 /* Links of a network namespace of the test's own: veth pairs, one end's carrier is the other. */
 
-static void ip(const char *arguments)
-{
-    char command[256];
-
-    snprintf(command, sizeof(command), "ip %s", arguments);
-    if (system(command) != 0)
-        fail_msg("%s", command);
-}
-
-/* Runs several commands, one in each line. */
-static void ip_batch(const char *lines)
+/* Runs commands of ip, one in each line. */
+static void ip(const char *lines)
 {
     FILE *batch = popen("ip -batch -", "we");
 
     assert_non_null(batch);
-    fputs(lines, batch);
+    fprintf(batch, "%s\n", lines);
     if (pclose(batch) != 0)
         fail_msg("%s", lines);
 }
@@ -36,7 +27,7 @@ static int links_setup(void **state)
     assert_int_equal(unshare(CLONE_NEWNET), 0);
     engine_setup(state);
     ((struct engine_fixture *)*state)->options.networks = "clus*";
-    ip_batch("link add clus0 type veth peer name far0\nlink set clus0 up\nlink set far0 up\n");
+    ip("link add clus0 type veth peer name far0\nlink set clus0 up\nlink set far0 up");
     return 0;
 }
 
@@ -73,9 +64,14 @@ static bool is_gone(struct engine_fixture *f, const void *name)
     return !find(f, name);
 }
 
-static void expect(struct engine_fixture *f, struct expected x)
+static void expect_up(struct engine_fixture *f, const char *interface, const char *address)
 {
-    run_until(f, is_as, &x);
+    run_until(f, is_as, &(struct expected){interface, NETINTERFACE_UP, NETWORK_UP, address});
+}
+
+static void expect_down(struct engine_fixture *f, const char *interface, const char *address)
+{
+    run_until(f, is_as, &(struct expected){interface, NETINTERFACE_FAILED, NETWORK_DOWN, address});
 }
 
 static void test_up_and_down(void **state)
@@ -84,17 +80,17 @@ static void test_up_and_down(void **state)
     const struct netinterface *i;
 
     engine_start(f);
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_UP, NETWORK_UP, NULL});
+    expect_up(f, "node1 - clus0", NULL);
     i = find(f, "node1 - clus0");
     assert_string_equal(i->device, "clus0");
     assert_string_equal(i->network->o.name, "Cluster Network 1");
     assert_string_equal(i->node->o.name, "node1");
     ip("link set far0 down");
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_FAILED, NETWORK_DOWN, NULL});
+    expect_down(f, "node1 - clus0", NULL);
     ip("link set far0 up");
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_UP, NETWORK_UP, NULL});
+    expect_up(f, "node1 - clus0", NULL);
     ip("link set clus0 down");
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_FAILED, NETWORK_DOWN, NULL});
+    expect_down(f, "node1 - clus0", NULL);
 }
 
 static void expect_network(struct engine_fixture *f, const char *name, const char *value)
@@ -114,7 +110,7 @@ static void test_addresses(void **state)
 
     ip("addr add 192.0.2.1/24 dev clus0");
     engine_start(f);
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_UP, NETWORK_UP, "192.0.2.1"});
+    expect_up(f, "node1 - clus0", "192.0.2.1");
     expect_network(f, "Address", "192.0.2.0");
     expect_network(f, "AddressMask", "255.255.255.0");
     expect_network(f, "IPv4PrefixLengths", "24");
@@ -122,11 +118,11 @@ static void test_addresses(void **state)
     ip("addr add 192.0.2.2/24 dev clus0");
     ip("addr del 192.0.2.1/24 dev clus0");
     /* Without promotion the kernel takes the secondary address along. */
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_UP, NETWORK_UP, "2001:db8::1"});
+    expect_up(f, "node1 - clus0", "2001:db8::1");
     expect_network(f, "IPv6Addresses", "2001:db8::");
     expect_network(f, "AddressMask", "");
     ip("addr add 192.0.2.3/24 dev clus0");
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_UP, NETWORK_UP, "192.0.2.3"});
+    expect_up(f, "node1 - clus0", "192.0.2.3");
 }
 
 /* The kernel has queued its messages when the command returns. */
@@ -158,9 +154,7 @@ static void test_best_address_is_shown(void **state)
     ip("link add clus1 type veth peer name far1");
     engine_start(f);
     for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
-        char lines[200];
-        snprintf(lines, sizeof(lines), "%s\n", steps[i][0]);
-        ip_batch(lines);
+        ip(steps[i][0]);
         take_events(f);
         const struct netinterface *found = find(f, "node1 - clus1");
         const struct property *subnet = property_find(&found->network->o.common, "Subnet");
@@ -182,7 +176,7 @@ static void test_many_addresses(void **state)
     for (int i = 1; i <= 14; i++)
         buffer_printf(&lines, "addr del 10.0.%d.1/24 dev clus0\n", i);
     buffer_append(&lines, "", 1);
-    ip_batch((const char *)lines.data);
+    ip((const char *)lines.data);
     take_events(f);
     assert_string_equal(find(f, "node1 - clus0")->address, "10.0.15.1");
 }
@@ -196,7 +190,7 @@ static void test_link_without_a_carrier(void **state)
     engine_start(f);
     assert_int_equal(find(f, "node1 - lo")->o.state, NETINTERFACE_FAILED);
     ip("link set lo up");
-    expect(f, (struct expected){"node1 - lo", NETINTERFACE_UP, NETWORK_UP, "127.0.0.1"});
+    expect_up(f, "node1 - lo", "127.0.0.1");
 }
 
 static void test_names_of_links_and_networks(void **state)
@@ -206,9 +200,8 @@ static void test_names_of_links_and_networks(void **state)
     ip("link add clus1 type veth peer name clus2");
     engine_start(f);
     assert_int_equal(map_count(model_objects(f->model, OBJECT_NETWORK)), 3);
-    assert_int_equal(ask_engine(f, (struct model_command){.kind = COMMAND_RENAME_NETWORK,
-                                                          .object_id = "Cluster Network 1",
-                                                          .name = "Cluster Network 4"}),
+    assert_int_equal(ASK(f, .kind = COMMAND_RENAME_NETWORK, .object_id = "Cluster Network 1",
+                         .name = "Cluster Network 4"),
                      ERR_SUCCESS);
     ip("link add clus3 type veth peer name far3");
     take_events(f);
@@ -227,13 +220,13 @@ static void test_come_and_go(void **state)
     engine_start(f);
     perform_actions(f);
     ip("link add clus1 type veth peer name far1");
-    expect(f, (struct expected){"node1 - clus1", NETINTERFACE_FAILED, NETWORK_DOWN, NULL});
+    expect_down(f, "node1 - clus1", NULL);
     assert_string_equal(find(f, "node1 - clus1")->network->o.name, "Cluster Network 2");
     ip("link del far0");
     run_until(f, is_gone, "node1 - clus0");
     assert_null(model_network(f->model, "Cluster Network 1"));
     ip("link set far1 name clus9");
-    expect(f, (struct expected){"node1 - clus9", NETINTERFACE_FAILED, NETWORK_DOWN, NULL});
+    expect_down(f, "node1 - clus9", NULL);
     ip("link set clus9 name other");
     run_until(f, is_gone, "node1 - clus9");
 }
@@ -258,7 +251,7 @@ static void test_restart(void **state)
     ip("addr add 192.0.2.1/24 dev clus0");
     engine_start(f);
     /* The kernel reports a new carrier with a delay. */
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_UP, NETWORK_UP, NULL});
+    expect_up(f, "node1 - clus0", NULL);
     snprintf(network, sizeof(network), "%s", find(f, "node1 - clus0")->network->o.id);
     snprintf(interface, sizeof(interface), "%s", find(f, "node1 - clus0")->o.id);
     before = network_changes(f);
@@ -270,22 +263,25 @@ static void test_restart(void **state)
     ip("link set far0 down");
     ip("link add clus1 type veth peer name far1");
     engine_restart(f);
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_FAILED, NETWORK_DOWN, NULL});
+    expect_down(f, "node1 - clus0", NULL);
     assert_string_equal(find(f, "node1 - clus0")->o.id, interface);
     assert_string_equal(find(f, "node1 - clus0")->network->o.id, network);
     assert_string_equal(find(f, "node1 - clus1")->network->o.name, "Cluster Network 2");
+    assert_int_equal(
+        ASK(f, .kind = COMMAND_RENAME_NETWORK, .object_id = network, .name = "Storage"), 0);
     f->engine->methods->stop(f->engine);
     ip("link del clus1");
     engine_restart(f);
     perform_actions(f);
     assert_null(find(f, "node1 - clus1"));
-    /* An interface follows the name of its node, and keeps its id. */
+    /* An interface follows the name of its node, and keeps its id. A renamed network keeps its name. */
     f->engine->methods->stop(f->engine);
     f->options.node_name = "renamed";
     ip("link set far0 up");
     engine_restart(f);
-    expect(f, (struct expected){"renamed - clus0", NETINTERFACE_UP, NETWORK_UP, NULL});
+    expect_up(f, "renamed - clus0", NULL);
     assert_string_equal(find(f, "renamed - clus0")->o.id, interface);
+    assert_string_equal(find(f, "renamed - clus0")->network->o.name, "Storage");
 }
 
 static void test_patterns(void **state)
@@ -333,7 +329,7 @@ static void test_guests(void **state)
     /* A port that is no guest leads out of the machine. */
     ip("link add link far0 name out0 type macvlan");
     ip("link set out0 master guests");
-    expect(f, (struct expected){"node1 - guests", NETINTERFACE_FAILED, NETWORK_DOWN, NULL});
+    expect_down(f, "node1 - guests", NULL);
     ip("link del out0");
     run_until(f, is_gone, "node1 - guests");
 }
@@ -345,12 +341,12 @@ static void test_ports_of_a_bridge(void **state)
     char id[64];
 
     f->options.networks = NULL;
-    ip_batch("link add lan type bridge\nlink add link far0 name out0 type macvlan\n"
-             "link set out0 master lan\n");
+    ip("link add lan type bridge\nlink add link far0 name out0 type macvlan\n"
+       "link set out0 master lan");
     engine_start(f);
     assert_non_null(find(f, "node1 - lan"));
     snprintf(id, sizeof(id), "%s", find(f, "node1 - out0")->o.id);
-    ip_batch("link set out0 nomaster\nlink set clus0 master lan\nlink set lan up\n");
+    ip("link set out0 nomaster\nlink set clus0 master lan\nlink set lan up");
     take_events(f);
     assert_string_equal(find(f, "node1 - out0")->o.id, id);
     assert_null(find(f, "node1 - clus0")); /* it leads to a guest now */
@@ -416,43 +412,19 @@ static void test_filter_of_bridges(void **state)
 static void test_missed_events(void **state)
 {
     struct engine_fixture *f = *state;
-    char path[128];
-    FILE *batch;
+    _cleanup_(buffer_fini) struct buffer lines = {0};
 
-    ip_batch("link add clus1 type veth peer name far1\naddr add 192.0.2.1/24 dev clus0\n");
+    ip("link add clus1 type veth peer name far1\naddr add 192.0.2.1/24 dev clus0");
     engine_start(f);
     perform_actions(f);
-    snprintf(path, sizeof(path), "%s/batch", f->folder);
-    batch = fopen(path, "we");
-    assert_non_null(batch);
     for (int i = 0; i < 3000; i++)
-        fprintf(batch, "addr add 10.%d.%d.1/32 dev clus0\n", i / 250, i % 250);
-    fprintf(batch, "addr flush dev clus0\nlink set far0 down\naddr add 192.0.2.9/24 dev clus0\n");
-    fprintf(batch, "link del clus1\n");
-    fclose(batch);
-    snprintf(path, sizeof(path), "-batch %s/batch", f->folder);
-    ip(path);
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_FAILED, NETWORK_DOWN, "192.0.2.9"});
+        buffer_printf(&lines, "addr add 10.%d.%d.1/32 dev clus0\n", i / 250, i % 250);
+    buffer_append(&lines, "", 1);
+    ip((const char *)lines.data);
+    ip("addr flush dev clus0\nlink set far0 down\naddr add 192.0.2.9/24 dev clus0\nlink del clus1");
+    expect_down(f, "node1 - clus0", "192.0.2.9");
     assert_null(find(f, "node1 - clus1"));
     assert_string_equal(log_take(), "info: links_missed\n");
-}
-
-static void test_renamed_network_keeps_its_name(void **state)
-{
-    struct engine_fixture *f = *state;
-    struct model_command in = {.kind = COMMAND_RENAME_NETWORK, .name = "Storage"};
-
-    engine_start(f);
-    /* The kernel reports a new carrier with a delay. */
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_UP, NETWORK_UP, NULL});
-    in.object_id = find(f, "node1 - clus0")->network->o.id;
-    assert_int_equal(ask_engine(f, in), ERR_SUCCESS);
-    ip("link set far0 down");
-    expect(f, (struct expected){"node1 - clus0", NETINTERFACE_FAILED, NETWORK_DOWN, NULL});
-    assert_string_equal(find(f, "node1 - clus0")->network->o.name, "Storage");
-    engine_restart(f);
-    perform_actions(f);
-    assert_string_equal(find(f, "node1 - clus0")->network->o.name, "Storage");
 }
 
 int main(void)
@@ -466,7 +438,6 @@ int main(void)
         CASE(test_patterns),
         CASE(test_guests),
         CASE(test_missed_events),
-        CASE(test_renamed_network_keeps_its_name),
         CASE(test_best_address_is_shown),
         CASE(test_many_addresses),
         CASE(test_link_without_a_carrier),

@@ -3,6 +3,7 @@
 
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
 
 /* The Pacemaker engine watches a real process for an adapter that the test plays, and its death becomes a note. */
 
@@ -77,7 +78,6 @@ static void begin_with_program(struct engine_fixture *f)
 {
     commands_to_lose = 0;
     f->options.host.tell_leader = on_tell_leader;
-    f->options.node_name = "node1";
     start_leading(f);
     report_and_wait(f, ONLINE(""));
     start_watched_program(f);
@@ -106,17 +106,6 @@ static void bring_program_back(struct engine_fixture *f)
     start_watched_program(f);
     await_command(f);
     expect_command("{'command':'back','instance':'r'}");
-}
-
-static void set_watched_resources(struct engine_fixture *f, const char *names)
-{
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    assert_int_equal(property_set_text(&t, "WatchResources", names), 0);
-    assert_int_equal(property_list_encode(&t, &list), 0);
-    assert_int_equal(ASK(f, .kind = COMMAND_SET_PRIVATE_PROPERTIES, .object_type = OBJECT_CLUSTER,
-                         .data = list.data, .size = list.size),
-                     ERR_SUCCESS);
 }
 
 static void only_selected_resources_are_recovered(void **state)

@@ -3,78 +3,78 @@
 
 /* Tests how reports of the Pacemaker adapter become changes of the model. */
 
+#define IDLE(id, name, more) ON(id, name, "g", "Offline", more)
+
+static const char *read_only(const struct fixture *f, const struct object *o, const char *name)
+{
+    return property_text(f, o, PROPERTIES_COMMON_READ_ONLY, name);
+}
+
 static void a_whole_report_makes_everything(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show_cluster(&f);
-    const struct resource *site = model_resource(f.m, "site");
+    struct fixture *f = *state;
+    show_cluster(f);
+    const struct resource *site = model_resource(f->m, "site");
     assert_non_null(site);
     assert_int_equal(site->o.state, RESOURCE_ONLINE);
     assert_string_equal(site->resource_type->o.name, "ocf:heartbeat:nginx");
     assert_string_equal(resource_node(site)->o.name, "n1");
     assert_int_equal(site->providers.count, 1);
-    assert_int_equal(model_group(f.m, "web")->o.state, GROUP_ONLINE);
-    assert_string_equal(property_find(&model_resource(f.m, "disk")->o.private_, "device")->data,
+    assert_int_equal(model_group(f->m, "web")->o.state, GROUP_ONLINE);
+    assert_string_equal(property_find(&model_resource(f->m, "disk")->o.private_, "device")->data,
                         "/dev/sdb");
-    forget_log(&f);
-    show_cluster(&f); /* nothing new */
-    expect_nothing(&f);
-    fixture_reload(&f);
-    model_report_group_states(f.m);
-    show_cluster(&f); /* a service that was started again sees no difference either */
-    expect_nothing(&f);
-    fixture_fini(&f);
+    forget_log(f);
+    show_cluster(f); /* nothing new */
+    expect_nothing(f);
+    fixture_reload(f);
+    model_report_group_states(f->m);
+    show_cluster(f); /* a service that was started again sees no difference either */
+    expect_nothing(f);
 }
 
 static void a_failover_is_told_in_order(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show_cluster(&f);
-    forget_log(&f);
-    show(&f, "{'reason':'failure','nodes':[{'id':'1','name':'n1','state':'Down','detail':'not yet "
-             "fenced'}]," GROUP("Pending", "1") ",'resources':[" DISK("OnlinePending", "1") "]}");
-    EXPECT(&f, "node.state n1 Up>Down failure", "resource.state disk Online>OnlinePending failure",
+    struct fixture *f = *state;
+    show_cluster(f);
+    forget_log(f);
+    show(f, "{'reason':'failure','nodes':[{'id':'1','name':'n1','state':'Down','detail':'not yet "
+            "fenced'}]," GROUP("Pending", "1") ",'resources':[" DISK("OnlinePending", "1") "]}");
+    EXPECT(f, "node.state n1 Up>Down failure", "resource.state disk Online>OnlinePending failure",
            "group.state web Online>Pending failure");
-    assert_string_equal(model_node(f.m, "n1")->o.detail, "not yet fenced");
-    show(&f,
-         "{'reason':'failover'," GROUP("Online", "2") ",'resources':[" DISK("Online", "2") "]}");
-    EXPECT(&f, "resource.state disk OnlinePending>Online failover",
+    assert_string_equal(model_node(f->m, "n1")->o.detail, "not yet fenced");
+    show(f, "{'reason':'failover'," GROUP("Online", "2") ",'resources':[" DISK("Online", "2") "]}");
+    EXPECT(f, "resource.state disk OnlinePending>Online failover",
            "node.group-lost n1 ->'g' failover", "group.owner-node web '1'>'2' failover",
            "node.group-gained n2 ->'g' failover", "group.state web Pending>Online failover");
-    fixture_fini(&f);
 }
 
+/* A report of the disk and its group. */
+#define DISK_REPORT(reason, of_group, state, more)                                                 \
+    "{'reason':'" reason                                                                           \
+    "'," GROUP(of_group, "1") ",'resources':[{'id':'d','name':'disk','group':'g','agent':'ocf:"    \
+                              "heartbeat:Filesystem',"                                             \
+                              "'parameters':{'device':'/dev/sdb'},'state':'" state "'," more "}]}"
 #define FAILED_DISK(state, of_group, seconds)                                                      \
-    "{'reason':'request'," GROUP(of_group, "1") ",'resources':[{'id':'d','name':'disk','group':"   \
-                                                "'g','agent':'ocf:heartbeat:Filesystem','"         \
-                                                "parameters':{'device':'/dev/sdb'},'node':'1',"    \
-                                                "'failure':'monitor failed','state':'" state       \
-                                                "','failure_time':" seconds "}]}"
+    DISK_REPORT("request", of_group, state,                                                        \
+                "'node':'1','failure':'monitor failed','failure_time':" seconds)
 
 static void a_failure_is_told_once(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show_cluster(&f);
-    forget_log(&f);
-    show(&f, FAILED_DISK("OnlinePending", "Pending", "5"));
-    EXPECT(&f, "resource.state disk Online>OnlinePending failure",
+    struct fixture *f = *state;
+    show_cluster(f);
+    forget_log(f);
+    show(f, FAILED_DISK("OnlinePending", "Pending", "5"));
+    EXPECT(f, "resource.state disk Online>OnlinePending failure",
            "group.state web Online>Pending request");
-    show(&f, FAILED_DISK("Online", "Online", "5"));
-    EXPECT(&f, "resource.state disk OnlinePending>Online request",
+    show(f, FAILED_DISK("Online", "Online", "5"));
+    EXPECT(f, "resource.state disk OnlinePending>Online request",
            "group.state web Pending>Online request");
-    show(&f, FAILED_DISK("OnlinePending", "Pending", "6"));
-    EXPECT(&f, "resource.state disk Online>OnlinePending failure",
+    show(f, FAILED_DISK("OnlinePending", "Pending", "6"));
+    EXPECT(f, "resource.state disk Online>OnlinePending failure",
            "group.state web Online>Pending request");
-    assert_string_equal(model_resource(f.m, "disk")->failure, "monitor failed");
-    show_cluster(&f); /* the administrator has cleaned up */
-    assert_null(model_resource(f.m, "disk")->failure);
-    fixture_fini(&f);
+    assert_string_equal(model_resource(f->m, "disk")->failure, "monitor failed");
+    show_cluster(f); /* the administrator has cleaned up */
+    assert_null(model_resource(f->m, "disk")->failure);
 }
 
 #define INSTANCE(state, node, promoted)                                                            \
@@ -84,32 +84,25 @@ static void a_failure_is_told_once(void **state)
 
 static void a_promotion_is_an_event(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show(&f, "{" NODES "}");
-    show(&f, INSTANCE("Online", "1", "false"));
-    forget_log(&f);
-    show(&f, INSTANCE("Online", "1", "true"));
-    EXPECT(&f, "resource.role db@n1 'Unpromoted'>'Promoted' engine");
-    fixture_reload(&f);
-    show(&f, INSTANCE("Online", "1", "true"));
-    expect_nothing(&f);
-    show(&f, INSTANCE("Offline", "", "false"));
-    EXPECT(&f, "resource.role db@n1 'Promoted'>'Unpromoted' engine",
+    struct fixture *f = *state;
+    show(f, "{" NODES "}");
+    show(f, INSTANCE("Online", "1", "false"));
+    forget_log(f);
+    show(f, INSTANCE("Online", "1", "true"));
+    EXPECT(f, "resource.role db@n1 'Unpromoted'>'Promoted' engine");
+    fixture_reload(f);
+    show(f, INSTANCE("Online", "1", "true"));
+    expect_nothing(f);
+    show(f, INSTANCE("Offline", "", "false"));
+    EXPECT(f, "resource.role db@n1 'Promoted'>'Unpromoted' engine",
            "resource.state db@n1 Online>Offline engine", "group.state web Online>Offline engine");
-    assert_null(resource_node(model_resource(f.m, "db@n1"))); /* and not its group's owner */
-    fixture_fini(&f);
+    assert_null(resource_node(model_resource(f->m, "db@n1"))); /* and not its group's owner */
 }
 
 static void expect_status(const struct fixture *f, const char *resource, const char *expected)
 {
-    struct property_table t = {0};
-    assert_int_equal(
-        model_properties(f->m, &model_resource(f->m, resource)->o, PROPERTIES_COMMON_READ_ONLY, &t),
-        0);
-    assert_string_equal(property_find(&t, "ResourceSpecificStatus")->data, expected);
-    property_table_fini(&t);
+    const struct object *o = &model_resource(f->m, resource)->o;
+    assert_string_equal(read_only(f, o, "ResourceSpecificStatus"), expected);
 }
 
 #define WANTED_DISK(state)                                                                         \
@@ -121,112 +114,90 @@ static void expect_status(const struct fixture *f, const char *resource, const c
 /* The reason is shown even if Pacemaker reports only "stopped". */
 static void what_should_run_says_why_it_does_not(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show(&f, "{'whole':true," NODES "," GROUP("Offline", "1") ",'resources':[" WANTED_DISK(
-                 "Offline") "," WANTED_SITE "]}");
-    expect_status(&f, "site", "waits until 'disk' is online");
-    expect_status(&f, "disk",
+    struct fixture *f = *state;
+    show(f, "{'whole':true," NODES
+            "," GROUP("Offline", "1") ",'resources':[" WANTED_DISK("Offline") "," WANTED_SITE "]}");
+    expect_status(f, "site", "waits until 'disk' is online");
+    expect_status(f, "disk",
                   "the reason is unknown; if it stays offline, 'crm_simulate --live-check "
                   "--show-scores' shows how Pacemaker decides");
-    show(&f, "{'resources':[" WANTED_DISK("Online") "]}");
-    expect_status(&f, "disk", "");
-    show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Paused'},{'id':'2','name':'n2','state':"
-             "'Down'}]}");
-    expect_status(&f, "site", "no node that may run it is up");
-    show(&f, "{'groups':[{'id':'g','name':'web','state':'Offline','owner':'1','wanted':false}]}");
-    expect_status(&f, "site", "");
-    fixture_fini(&f);
-}
-
-static uint32_t drain_property(const struct fixture *f, const char *name)
-{
-    struct property_table t = {0};
-    assert_int_equal(
-        model_properties(f->m, &model_node(f->m, "n1")->o, PROPERTIES_COMMON_READ_ONLY, &t), 0);
-    uint32_t status = (uint32_t)property_find(&t, name)->number;
-    property_table_fini(&t);
-    return status;
+    show(f, "{'resources':[" WANTED_DISK("Online") "]}");
+    expect_status(f, "disk", "");
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Paused'},{'id':'2','name':'n2','state':"
+            "'Down'}]}");
+    expect_status(f, "site", "no node that may run it is up");
+    show(f, "{'groups':[{'id':'g','name':'web','state':'Offline','owner':'1','wanted':false}]}");
+    expect_status(f, "site", "");
 }
 
 static void a_node_in_standby_is_drained(void **state)
 {
-    (void)state;
-    struct fixture f;
+    struct fixture *f = *state;
     const struct model_command online = {.kind = COMMAND_ONLINE_GROUP, .object_id = "g"};
     const struct model_command online_disk = {.kind = COMMAND_ONLINE_RESOURCE, .object_id = "d"};
-    start(&f);
-    show_cluster(&f);
-    assert_int_equal(drain_property(&f, "NodeDrainStatus"), 0);
-    show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Paused'}]}");
-    assert_int_equal(drain_property(&f, "NodeDrainStatus"), 0);
-    assert_int_equal(encode(&f, &online, NULL), ERR_SHARING_PAUSED);
+    show_cluster(f);
+    const struct object *n1 = &model_node(f->m, "n1")->o;
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "0");
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Paused'}]}");
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "0");
+    assert_int_equal(encode(f, &online, NULL), ERR_SHARING_PAUSED);
     /* It is online, so that starts nothing. */
-    assert_int_equal(encode(&f, &online_disk, "{'command':'online','objects':['d']}"), 0);
-    show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Paused','drains_to':''}]}");
-    assert_int_equal(drain_property(&f, "NodeDrainStatus"), 1);
-    assert_int_equal(drain_property(&f, "NodeDrainTarget"), UINT32_MAX);
-    assert_int_equal(encode(&f, &online, "{'command':'online','objects':['d','s'],'groups':['g']}"),
+    assert_int_equal(encode(f, &online_disk, "{'command':'online','objects':['d']}"), 0);
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Paused','drains_to':''}]}");
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "1");
+    assert_string_equal(read_only(f, n1, "NodeDrainTarget"), "4294967295");
+    assert_int_equal(encode(f, &online, "{'command':'online','objects':['d','s'],'groups':['g']}"),
                      0); /* where it goes to */
-    show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Paused','drains_to':'2'}]," GROUP(
-                 "Failed", "1") ",'resources':[" DISK("Failed", "") "]}");
-    assert_int_equal(drain_property(&f, "NodeDrainStatus"), 3);
-    assert_int_equal(drain_property(&f, "NodeDrainTarget"), 2);
-    show(&f, "{" GROUP("Online", "2") ",'resources':[" DISK("Online", "2") "]}");
-    assert_int_equal(drain_property(&f, "NodeDrainStatus"), 2);
-    show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Up'}]}");
-    assert_int_equal(drain_property(&f, "NodeDrainStatus"), 0);
-    fixture_fini(&f);
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Paused','drains_to':'2'}]," GROUP(
+                "Failed", "1") ",'resources':[" DISK("Failed", "") "]}");
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "3");
+    assert_string_equal(read_only(f, n1, "NodeDrainTarget"), "2");
+    show(f, "{" GROUP("Online", "2") ",'resources':[" DISK("Online", "2") "]}");
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "2");
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Up'}]}");
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "0");
 }
 
 static void what_is_gone_goes(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show_cluster(&f);
-    show(&f, "{'gone':['d','nobody']}");
-    assert_null(model_resource(f.m, "disk"));
-    assert_int_equal(model_resource(f.m, "site")->providers.count, 0);
-    show(&f, "{'whole':true," NODES "}");
-    assert_null(model_resource(f.m, "site"));
-    assert_null(model_group(f.m, "web"));
-    assert_non_null(model_node(f.m, "n2"));
-    show(&f, "{'gone':['2']}");
-    assert_null(model_node(f.m, "n2"));
-    fixture_fini(&f);
+    struct fixture *f = *state;
+    show_cluster(f);
+    show(f, "{'gone':['d','nobody']}");
+    assert_null(model_resource(f->m, "disk"));
+    assert_int_equal(model_resource(f->m, "site")->providers.count, 0);
+    show(f, "{'whole':true," NODES "}");
+    assert_null(model_resource(f->m, "site"));
+    assert_null(model_group(f->m, "web"));
+    assert_non_null(model_node(f->m, "n2"));
+    show(f, "{'gone':['2']}");
+    assert_null(model_node(f->m, "n2"));
 }
 
 /* Names that differ in their case only, names that change hands, and a resource whose agent changed. */
 static void objects_change_names_groups_and_agents(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show(&f, "{" NODES ",'groups':[{'id':'a','name':'web','state':'Offline'},"
-             "{'id':'b','name':'Web','state':'Offline'}]}");
-    assert_string_equal(model_group(f.m, "b")->o.name, "Web (b)");
-    show(&f, "{'groups':[{'id':'a','name':'old','state':'Offline'},"
-             "{'id':'b','name':'Web','state':'Offline'}]}");
-    assert_string_equal(model_group(f.m, "b")->o.name, "Web");
-    show(&f, "{'gone':['a'],'groups':[{'id':'c','name':'old','state':'Offline'}]}");
-    assert_string_equal(model_group(f.m, "c")->o.name, "old");
-    show(&f,
+    struct fixture *f = *state;
+    show(f, "{" NODES ",'groups':[{'id':'a','name':'web','state':'Offline'},"
+            "{'id':'b','name':'Web','state':'Offline'}]}");
+    assert_string_equal(model_group(f->m, "b")->o.name, "Web (b)");
+    show(f, "{'groups':[{'id':'a','name':'old','state':'Offline'},"
+            "{'id':'b','name':'Web','state':'Offline'}]}");
+    assert_string_equal(model_group(f->m, "b")->o.name, "Web");
+    show(f, "{'gone':['a'],'groups':[{'id':'c','name':'old','state':'Offline'}]}");
+    assert_string_equal(model_group(f->m, "c")->o.name, "old");
+    show(f,
          "{'resources':[{'id':'r','name':'r','group':'b','agent':'ocf:x:a','state':'Offline'}]}");
-    show(&f,
+    show(f,
          "{'resources':[{'id':'r','name':'r','group':'c','agent':'ocf:x:a','state':'Offline'}]}");
-    assert_string_equal(model_resource(f.m, "r")->group->o.id, "c");
-    show(&f,
+    assert_string_equal(model_resource(f->m, "r")->group->o.id, "c");
+    show(f,
          "{'resources':[{'id':'r','name':'r','group':'c','agent':'ocf:x:b','state':'Offline'}]}");
-    assert_string_equal(model_resource(f.m, "r")->resource_type->o.name, "ocf:x:b");
-    fixture_fini(&f);
+    assert_string_equal(model_resource(f->m, "r")->resource_type->o.name, "ocf:x:b");
 }
 
 /* Reports that say nothing useful change nothing, and lose nothing. */
 static void odd_reports_do_no_harm(void **state)
 {
-    (void)state;
     static const char *const reports[] = {
         "{}",
         "{'nodes':3,'groups':{},'resources':[1,null,'x',[]],'gone':[7,null]}",
@@ -237,59 +208,42 @@ static void odd_reports_do_no_harm(void **state)
         "'state':'Strange','node':'99','depends':['s','d','nobody',5]}]}",
         "{'groups':[{'id':'g','name':'web','state':'','owner':'99'}]}",
     };
-    struct fixture f;
-    start(&f);
-    show_cluster(&f);
-    forget_log(&f);
+    struct fixture *f = *state;
+    show_cluster(f);
+    forget_log(f);
     for (size_t i = 0; i < ARRAY_SIZE(reports); i++)
-        show(&f, reports[i]);
-    expect_nothing(&f);
-    fixture_fini(&f);
+        show(f, reports[i]);
+    expect_nothing(f);
 }
 
-/* Owners and dependencies with "or", from a report and to a request. */
+/* Owners and dependencies with "or". A resource goes offline only with its last alternative. */
 static void owners_and_choices(void **state)
 {
-    (void)state;
-    static const char expression[] = "[cache] or [disk]";
-    struct fixture f;
-    start(&f);
-    show(&f, "{" NODES ",'groups':[{'id':'g','name':'web','owner':'1','preferred':['2','1'],"
-             "'common':{'GroupType':'102'}}],'resources':[" DISK(
-                 "Offline", "") ","
-                                "{'id':'c','name':'cache','group':'g','agent':'ocf:heartbeat:Dummy'"
-                                ",'state':'Offline'},"
-                                "{'id':'s','name':'site','group':'g','agent':'ocf:heartbeat:nginx',"
-                                "'state':'Offline',"
-                                "'excluded':['1'],'depends':[['d','c']]}]}");
-    show(&f, "{'resources':[{'id':'c','name':'cache','group':'g','agent':'ocf:heartbeat:Dummy',"
-             "'state':'Online','node':'2'}]}");
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_OFFLINE_RESOURCE, .object_id = "d"),
+    struct fixture *f = *state;
+    show(f, "{" NODES ",'groups':[{'id':'g','name':'web','owner':'1','preferred':['2','1'],"
+            "'common':{'GroupType':'102'}}]}");
+    show(f, "{'resources':[" DISK("Offline", "") "," ON("c", "cache", "g", "Offline", "") "]}");
+    show(f, "{'resources':[" IDLE("s", "site", ",'excluded':['1'],'depends':[['d','c']]") "]}");
+    show(f, "{'resources':[" ON("c", "cache", "g", "Online", ",'node':'2'") "]}");
+    assert_int_equal(encode(f, COMMAND(.kind = COMMAND_OFFLINE_RESOURCE, .object_id = "d"),
                             "{'command':'offline','objects':['d']}"),
                      0);
-    assert_int_equal(encode(&f, COMMAND(.kind = COMMAND_OFFLINE_RESOURCE, .object_id = "c"),
+    assert_int_equal(encode(f, COMMAND(.kind = COMMAND_OFFLINE_RESOURCE, .object_id = "c"),
                             "{'command':'offline','objects':['c','s']}"),
                      0);
-    const struct resource *site = model_resource(f.m, "site");
-    const struct group *web = model_group(f.m, "web");
+    const struct resource *site = model_resource(f->m, "site");
+    const struct group *web = model_group(f->m, "web");
     _cleanup_free_ char *text = dependency_expression(site);
     assert_string_equal(text, "([disk] or [cache])");
-    assert_false(resource_may_run_on(site, model_node(f.m, "n1")));
-    assert_true(resource_may_run_on(site, model_node(f.m, "n2")));
+    assert_false(resource_may_run_on(site, model_node(f->m, "n1")));
+    assert_true(resource_may_run_on(site, model_node(f->m, "n2")));
     assert_memory_equal(property_find(&web->o.common, PREFERRED_OWNERS)->data, "2\0001", 4);
     assert_int_equal(property_find(&web->o.common, "GroupType")->number, 102);
-    assert_int_equal(encode(&f,
-                            COMMAND(.kind = COMMAND_SET_DEPENDENCIES, .object_id = "s",
-                                    .data = expression, .size = strlen(expression)),
-                            "{'command':'depend-only','object':'s','on':[['c','d']]}"),
-                     0);
-    show(&f, "{'groups':[{'id':'g','name':'web','owner':'1','common':{'GroupType':'102'}}],"
-             "'resources':[{'id':'s','name':'site','group':'g','agent':'ocf:heartbeat:nginx',"
-             "'state':'Offline','depends':['c']}]}");
+    show(f, "{'groups':[{'id':'g','name':'web','owner':'1','common':{'GroupType':'102'}}],"
+            "'resources':[" IDLE("s", "site", ",'depends':['c']") "]}");
     assert_int_equal(site->providers.count, 1);
-    assert_true(resource_may_run_on(site, model_node(f.m, "n1")));
+    assert_true(resource_may_run_on(site, model_node(f->m, "n1")));
     assert_int_equal(property_find(&web->o.common, PREFERRED_OWNERS)->size, 0);
-    fixture_fini(&f);
 }
 
 static const char disk_type[] =
@@ -316,58 +270,35 @@ static uint32_t set_private(struct fixture *f, const char *name, const char *tex
 /* Pacemaker has no place for them: its reports leave them as they are. */
 static void what_is_ours_stays(void **state)
 {
-    (void)state;
     static const char report[] =
         "{'networks':[{'id':'l','name':'link 0','state':'Up'}],'nodes':[{'id':'1','name':'n1',"
         "'state':'Up','settings':{'rack':'3'}}]}";
-    struct fixture f;
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    start(&f);
-    show(&f, report);
-    assert_int_equal(property_set_text(&t, "Description", "left"), 0);
-    assert_int_equal(property_list_encode(&t, &list), 0);
-    const struct model_command steps[] = {
-        {.kind = COMMAND_RENAME_NETWORK, .object_id = "l", .name = "heartbeat"},
-        {.kind = COMMAND_SET_COMMON_PROPERTIES,
-         .object_type = OBJECT_NODE,
-         .object_id = "1",
-         .data = list.data,
-         .size = list.size},
-        {.kind = COMMAND_SET_PRIVATE_PROPERTIES,
-         .object_type = OBJECT_NODE,
-         .object_id = "1",
-         .data = list.data,
-         .size = list.size},
-    };
-    for (size_t i = 0; i < ARRAY_SIZE(steps); i++)
-        assert_int_equal(fixture_step(&f, &steps[i]), 0);
-    forget_log(&f);
-    show(&f, report);
-    expect_nothing(&f);
-    assert_non_null(model_network(f.m, "heartbeat"));
-    show(&f, "{'nodes':[{'id':'1','name':'n1','state':'Up'}]}");
-    const struct node *n = model_node(f.m, "n1");
+    struct fixture *f = *state;
+    show(f, report);
+    STEP(f, 0, RENAME_NETWORK, .object_id = "l", .name = "heartbeat");
+    SET(f, 0, SET_COMMON_PROPERTIES, NODE, "1", TEXT_PROPERTY("Description", "left"));
+    SET(f, 0, SET_PRIVATE_PROPERTIES, NODE, "1", TEXT_PROPERTY("Description", "left"));
+    forget_log(f);
+    show(f, report);
+    expect_nothing(f);
+    assert_non_null(model_network(f->m, "heartbeat"));
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Up'}]}");
+    const struct node *n = model_node(f->m, "n1");
     assert_int_equal(n->o.private_.count, 1);
     assert_string_equal(property_find(&n->o.common, "Description")->data, "left");
-    fixture_fini(&f);
 }
 
 /* A property of the type is the agent's parameter, and back. */
 static void properties_are_translated_both_ways(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    struct model_command define = {
-        .kind = COMMAND_DEFINE_TYPE, .data = disk_type, .size = strlen(disk_type)};
-    assert_int_equal(fixture_step(&f, &define), 0);
-    show(&f, "{" NODES "," GROUP("Offline", "1") "}");
-    show(&f, "{'resources':[{'id':'d','name':'disk','group':'g','agent':'ocf:heartbeat:Filesystem',"
-             "'state':'Offline','parameters':{'fstype':'xfs','device':'/dev/sdb'},"
-             "'type':'Physical Disk','private':{'Size':'5','Own':'2:7'},"
-             "'common':{'Description':'data','PendingTimeout':'18446744073709551617'}}]}");
-    const struct resource *r = model_resource(f.m, "disk");
+    struct fixture *f = *state;
+    STEP(f, 0, DEFINE_TYPE, DATA(disk_type));
+    show(f, "{" NODES "," GROUP("Offline", "1") "}");
+    show(f, "{'resources':[{'id':'d','name':'disk','group':'g','agent':'ocf:heartbeat:Filesystem',"
+            "'state':'Offline','parameters':{'fstype':'xfs','device':'/dev/sdb'},"
+            "'type':'Physical Disk','private':{'Size':'5','Own':'2:7'},"
+            "'common':{'Description':'data','PendingTimeout':'18446744073709551617'}}]}");
+    const struct resource *r = model_resource(f->m, "disk");
     assert_string_equal(r->resource_type->o.name, "Physical Disk");
     assert_string_equal(property_find(&r->o.private_, "FSType")->data, "xfs");
     assert_int_equal(property_find(&r->o.private_, "Size")->number, 5);
@@ -375,38 +306,29 @@ static void properties_are_translated_both_ways(void **state)
     assert_string_equal(property_find(&r->o.common, "Description")->data, "data");
     assert_null(property_find(&r->o.common, "PendingTimeout")); /* that is no number */
     assert_int_equal(
-        set_private(&f, "Device", "/dev/sdc", 0,
+        set_private(f, "Device", "/dev/sdc", 0,
                     "{'command':'set','object':'d','parameters':{'device':'/dev/sdc'}}"),
         0);
     assert_int_equal(
-        set_private(&f, "Size", NULL, 6, "{'command':'set','object':'d','private':{'Size':'6'}}"),
+        set_private(f, "Size", NULL, 6, "{'command':'set','object':'d','private':{'Size':'6'}}"),
         0);
-    assert_int_equal(set_private(&f, "Device", "/dev/sdb", 0, NULL), 0); /* as it is */
-    show(&f,
+    assert_int_equal(set_private(f, "Device", "/dev/sdb", 0, NULL), 0); /* as it is */
+    show(f,
          "{" GROUP("Online", "1") ",'resources':[{'id':'d','name':'disk','group':'g','agent':'ocf:"
                                   "heartbeat:Filesystem',"
                                   "'state':'Online','node':'1','type':'Physical Disk',"
                                   "'maintenance':true}]}");
     assert_true(r->in_maintenance);
-    assert_int_equal(encode(&f,
+    assert_int_equal(encode(f,
                             COMMAND(.kind = COMMAND_SET_MAINTENANCE, .object_id = "d",
                                     .data = "\0\0\0", .size = 4),
                             "{'command':'set','object':'d','maintenance':false}"),
                      0);
-    fixture_fini(&f);
 }
 
 static bool has_logged(const struct fixture *f, const char *text)
 {
     return f->log.size > 0 && memmem(f->log.data, f->log.size, text, strlen(text));
-}
-
-static uint32_t dword_of(const struct fixture *f, const struct object *o, enum property_scope scope,
-                         const char *name)
-{
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    assert_int_equal(model_properties(f->m, o, scope, &t), 0);
-    return (uint32_t)property_find(&t, name)->number;
 }
 
 #define SWITCHED(reason, wanted)                                                                   \
@@ -418,61 +340,52 @@ static uint32_t dword_of(const struct fixture *f, const struct object *o, enum p
 static void the_wanted_state_follows_the_reports(void **state)
 {
     static const struct {
-        const char *report;
-        bool is_wanted, has_events;
-    } steps[] = {{SWITCHED("request", "false"), false, false},
-                 {SWITCHED("admin", "true"), true, true},
-                 {SWITCHED("admin", "false"), false, true},
-                 {SWITCHED("engine", "true"), true, false}};
-    struct fixture f;
-    (void)state;
-    start(&f);
-    show(&f, SWITCHED("admin", "true"));
-    assert_false(has_logged(&f, "propert"));
+        const char *report, *wanted;
+        bool has_events;
+    } steps[] = {{SWITCHED("request", "false"), "0", false},
+                 {SWITCHED("admin", "true"), "1", true},
+                 {SWITCHED("admin", "false"), "0", true},
+                 {SWITCHED("engine", "true"), "1", false}};
+    struct fixture *f = *state;
+    show(f, SWITCHED("admin", "true"));
+    assert_false(has_logged(f, "propert"));
     for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
-        forget_log(&f);
-        show(&f, steps[i].report);
-        assert_int_equal(has_logged(&f, " web "), steps[i].has_events);
-        assert_int_equal(has_logged(&f, " disk "), steps[i].has_events);
-        assert_int_equal(
-            dword_of(&f, &model_group(f.m, "g")->o, PROPERTIES_COMMON, "PersistentState"),
-            steps[i].is_wanted);
-        assert_int_equal(
-            dword_of(&f, &model_resource(f.m, "d")->o, PROPERTIES_COMMON, "PersistentState"),
-            steps[i].is_wanted);
+        forget_log(f);
+        show(f, steps[i].report);
+        assert_int_equal(has_logged(f, " web "), steps[i].has_events);
+        assert_int_equal(has_logged(f, " disk "), steps[i].has_events);
+        assert_string_equal(
+            property_text(f, &model_group(f->m, "g")->o, PROPERTIES_COMMON, "PersistentState"),
+            steps[i].wanted);
+        assert_string_equal(
+            property_text(f, &model_resource(f->m, "d")->o, PROPERTIES_COMMON, "PersistentState"),
+            steps[i].wanted);
     }
-    fixture_fini(&f);
 }
 
 static void the_cluster_and_its_networks_are_shown(void **state)
 {
-    struct fixture f;
-    (void)state;
-    start(&f);
-    show(&f, "{" NODES ",'detail':'fencing is off','settings':{'batch-limit':'3'},'networks':["
-             "{'id':'l','name':'link','state':'Up','subnet':'10.0.0.0/"
-             "24'},{'id':'m','name':'Link','state':'Down'}],"
-             "'interfaces':[{'id':'i','name':'n2 - "
-             "link','network':'l','node':'2','address':'10.0.0.2','state':'Up'}]}");
-    show(&f, "{}");
-    const struct object *cluster = &model_cluster(f.m)->o;
-    const struct netinterface *i = map_get(model_objects(f.m, OBJECT_NETWORK_INTERFACE), "i");
+    struct fixture *f = *state;
+    show(f, "{" NODES ",'detail':'fencing is off','settings':{'batch-limit':'3'},'networks':["
+            "{'id':'l','name':'link','state':'Up','subnet':'10.0.0.0/"
+            "24'},{'id':'m','name':'Link','state':'Down'}],"
+            "'interfaces':[{'id':'i','name':'n2 - "
+            "link','network':'l','node':'2','address':'10.0.0.2','state':'Up'}]}");
+    show(f, "{}");
+    const struct object *cluster = &model_cluster(f->m)->o;
+    const struct netinterface *i = map_get(model_objects(f->m, OBJECT_NETWORK_INTERFACE), "i");
     assert_string_equal(cluster->detail, "fencing is off");
     assert_string_equal(property_find(&cluster->private_, "Pacemaker.batch-limit")->data, "3");
-    assert_string_equal(model_network(f.m, "m")->o.name, "Link (m)");
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    assert_int_equal(
-        model_properties(f.m, &model_network(f.m, "l")->o, PROPERTIES_COMMON_READ_ONLY, &t), 0);
-    assert_string_equal(property_find(&t, "AddressMask")->data, "255.255.255.0");
+    assert_string_equal(model_network(f->m, "m")->o.name, "Link (m)");
+    assert_string_equal(read_only(f, &model_network(f->m, "l")->o, "AddressMask"), "255.255.255.0");
     assert_string_equal(i->node->o.name, "n2");
     assert_string_equal(i->address, "10.0.0.2");
-    show(&f, "{'detail':'','settings':{},'gone':['m','i']}");
+    show(f, "{'detail':'','settings':{},'gone':['m','i']}");
     assert_int_equal(cluster->private_.count, 0);
-    assert_null(model_network(f.m, "m"));
-    assert_int_equal(map_count(model_objects(f.m, OBJECT_NETWORK_INTERFACE)), 0);
-    show(&f, "{'whole':true," NODES "}");
-    assert_null(model_network(f.m, "l"));
-    fixture_fini(&f);
+    assert_null(model_network(f->m, "m"));
+    assert_int_equal(map_count(model_objects(f->m, OBJECT_NETWORK_INTERFACE)), 0);
+    show(f, "{'whole':true," NODES "}");
+    assert_null(model_network(f->m, "l"));
 }
 
 /* Reports the resource "x", which is alone in its group. */
@@ -501,70 +414,62 @@ static const char *node_of_state_change(const struct fixture *f)
 static void details_of_resources_follow_the_reports(void **state)
 {
     char name[202] = "";
-    struct fixture f;
-    (void)state;
-    start(&f);
-    show_cluster(&f);
-    const struct resource *disk = model_resource(f.m, "d");
-    show_alone(&f, "other", "Online",
+    struct fixture *f = *state;
+    show_cluster(f);
+    const struct resource *disk = model_resource(f->m, "d");
+    show_alone(f, "other", "Online",
                "'node':'2','degraded':true,'private':{'Key':'1:AQI=','List':'5:a\\nb','Odd':'0:1','"
                "Text':'2x'}");
-    const struct resource *other = model_resource(f.m, "x");
+    const struct resource *other = model_resource(f->m, "x");
     assert_true(other->degraded && other->verified && !disk->degraded);
-    assert_string_equal(node_of_state_change(&f), "2");
+    assert_string_equal(node_of_state_change(f), "2");
     assert_memory_equal(property_find(&other->o.private_, "Key")->data, "\1\2", 2);
     assert_int_equal(property_find(&other->o.private_, "List")->size, 4);
     assert_string_equal(property_find(&other->o.private_, "Odd")->data, "0:1");
     assert_string_equal(property_find(&other->o.private_, "Text")->data, "2x");
-    show_alone(&f, "renamed", "Failed",
+    show_alone(f, "renamed", "Failed",
                "'restarts':true,'failure':'bad','failure_time':5,'common':{'Description':'d'}");
-    assert_true(has_logged(&f, "group.state own Online>Failed failure"));
+    assert_true(has_logged(f, "group.state own Online>Failed failure"));
     assert_string_equal(other->o.name, "renamed");
     assert_true(other->restarts);
-    assert_string_equal(node_of_state_change(&f), "2");
+    assert_string_equal(node_of_state_change(f), "2");
     assert_string_equal(resource_node(other)->o.id, "1");
     assert_int_equal(other->o.private_.count, 0);
-    show_alone(&f, "renamed", "Failed", "'failure':'worse','failure_time':5");
+    show_alone(f, "renamed", "Failed", "'failure':'worse','failure_time':5");
     assert_string_equal(other->failure, "worse");
     assert_null(property_find(&other->o.common, "Description"));
-    show_alone(&f, "renamed", "Failed", "'failure':'at no time'");
+    show_alone(f, "renamed", "Failed", "'failure':'at no time'");
     assert_string_equal(other->failure, "worse");
-    forget_log(&f);
-    show(&f, "{'gone':['x','s','o']}");
-    assert_false(has_logged(&f, "Failed>Offline"));
-    assert_true(has_logged(&f, "resource.state site Online>Offline engine"));
+    forget_log(f);
+    show(f, "{'gone':['x','s','o']}");
+    assert_false(has_logged(f, "Failed>Offline"));
+    assert_true(has_logged(f, "resource.state site Online>Offline engine"));
     assert_int_equal(disk->dependents.count, 0);
     /* The API allows names of 200 characters. */
     for (size_t length = 200; length <= 201; length++) {
         _cleanup_free_ char *report =
             text_format("{'groups':[{'id':'long','name':'%s'},{'id':'none','name':''}]}",
                         (char *)memset(name, 'x', length));
-        show(&f, report);
-        assert_string_equal(model_group(f.m, "long")->o.name, length == 200 ? name : "long");
-        assert_string_equal(model_group(f.m, "none")->o.name, "none");
+        show(f, report);
+        assert_string_equal(model_group(f->m, "long")->o.name, length == 200 ? name : "long");
+        assert_string_equal(model_group(f->m, "none")->o.name, "none");
     }
-    fixture_fini(&f);
 }
 
 /* Programs see an object before the events that name it, and its last state before it is deleted. */
 static void objects_come_and_go_in_order(void **state)
 {
-    struct fixture f;
-    (void)state;
-    start(&f);
-    show(
-        &f,
-        "{'whole':true,'reason':'admin'," NODES
-        ",'networks':[{'id':'l','name':'link','state':'Up'}],'interfaces':[{'id':'i','name':'n2 - "
-        "link','network':'l','node':'2','address':'10.0.0.2','state':'Unreachable'}],'groups':[{'"
-        "id':'g','name':'web','state':'Online',"
-        "'owner':'2','wanted':true,'preferred':['2']}],'resources':[" ON(
-            "s", "site", "g", "Online",
-            ",'wanted':true,'node':'2','depends':['d'],'excluded':['1']") "," ON("d", "disk", "g",
-                                                                                 "Online",
-                                                                                 ",'node':'2'") "]"
-                                                                                                "}");
-    EXPECT(&f, "node.added n1 ->Up admin", "node.added n2 ->Up admin",
+    struct fixture *f = *state;
+    show(f, "{'whole':true,'reason':'admin'," NODES ","
+            "'networks':[{'id':'l','name':'link','state':'Up'}],"
+            "'interfaces':[{'id':'i','name':'n2 - link','network':'l','node':'2',"
+            "'address':'10.0.0.2','state':'Unreachable'}],"
+            "'groups':[{'id':'g','name':'web','state':'Online','owner':'2','wanted':true,"
+            "'preferred':['2']}],"
+            "'resources':[{'id':'s','name':'site','group':'g','agent':'a:b:c','state':'Online',"
+            "'wanted':true,'node':'2','depends':['d'],'excluded':['1']},"
+            "{'id':'d','name':'disk','group':'g','agent':'a:b:c','state':'Online','node':'2'}]}");
+    EXPECT(f, "node.added n1 ->Up admin", "node.added n2 ->Up admin",
            "network.added link ->Up admin", "netinterface.added n2 - link ->Unreachable admin",
            "group.added web ->9999 admin", "resource-type.added a:b:c ->- admin",
            "resource.added site ->Offline admin", "group.resource-gained web ->'s' admin",
@@ -573,15 +478,13 @@ static void objects_come_and_go_in_order(void **state)
            "group.preferred-owners web ->2 admin", "resource.possible-owners site 1,2>2 admin",
            "resource.state site Offline>Online admin", "resource.state disk Offline>Online admin",
            "group.state web Offline>Online admin");
-    show(&f, "{'whole':true,'reason':'admin','nodes':[{'id':'1','name':'n1','state':'Up'}]}");
-    EXPECT(&f, "resource.dependencies site '([disk])'>'' admin",
-           "resource.dependents disk s> admin", "resource.state site Online>Offline admin",
-           "resource.deleted site Offline>- admin", "group.resource-lost web ->'s' admin",
-           "resource.state disk Online>Offline admin", "resource.deleted disk Offline>- admin",
-           "group.resource-lost web ->'d' admin", "group.deleted web Online>- admin",
-           "netinterface.deleted n2 - link Unreachable>- admin", "network.deleted link Up>- admin",
-           "node.deleted n2 Up>- admin");
-    fixture_fini(&f);
+    show(f, "{'whole':true,'reason':'admin','nodes':[{'id':'1','name':'n1','state':'Up'}]}");
+    EXPECT(f, "resource.dependencies site '([disk])'>'' admin", "resource.dependents disk s> admin",
+           "resource.state site Online>Offline admin", "resource.deleted site Offline>- admin",
+           "group.resource-lost web ->'s' admin", "resource.state disk Online>Offline admin",
+           "resource.deleted disk Offline>- admin", "group.resource-lost web ->'d' admin",
+           "group.deleted web Online>- admin", "netinterface.deleted n2 - link Unreachable>- admin",
+           "network.deleted link Up>- admin", "node.deleted n2 Up>- admin");
 }
 
 static void all_states_are_understood(void **state)
@@ -608,9 +511,7 @@ static void all_states_are_understood(void **state)
          ",'group':'g','agent':'a:b:c'",
          {"OnlinePending", "Online", "OfflinePending", "Failed", "Offline"}},
     };
-    struct fixture f;
-    (void)state;
-    start(&f);
+    struct fixture *f = *state;
     for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
         for (const char *const *name = kinds[i].names; *name; name++) {
             _cleanup_free_ char *report =
@@ -618,123 +519,108 @@ static void all_states_are_understood(void **state)
                             kinds[i].list, kinds[i].id, *name, *name, kinds[i].more);
             json_auto_t *json = parse(report);
             /* fixture_end() would refuse a group whose state does not follow from its resources. */
-            fixture_begin(&f, REASON_ENGINE);
-            mirror_apply(f.m, json);
-            assert_int_equal(model_end(f.m), 0);
-            model_output_fini(&f.out);
-            const struct object *o = map_get(model_objects(f.m, kinds[i].type), kinds[i].id);
+            fixture_begin(f, REASON_ENGINE);
+            mirror_apply(f->m, json);
+            assert_int_equal(model_end(f->m), 0);
+            model_output_fini(&f->out);
+            const struct object *o = map_get(model_objects(f->m, kinds[i].type), kinds[i].id);
             assert_string_equal(o->name, "the name");
             assert_string_equal(object_state_name(o->type, o->state), *name);
             if (o->type != OBJECT_NETWORK && o->type != OBJECT_NETWORK_INTERFACE)
                 assert_string_equal(o->detail, *name);
         }
-    fixture_fini(&f);
 }
 
 /* Each report has all fields, so a field that is absent is false. */
 static void marks_of_a_resource_come_and_go(void **state)
 {
-    struct fixture f;
-    (void)state;
-    start(&f);
-    show(&f, "{" NODES "}");
-    show_alone(&f, "x", "Online",
+    struct fixture *f = *state;
+    show(f, "{" NODES "}");
+    show_alone(f, "x", "Online",
                "'degraded':true,'maintenance':true,'instance':true,'promoted':true,'node':'2'");
-    const struct resource *r = model_resource(f.m, "x");
+    const struct resource *r = model_resource(f->m, "x");
     assert_true(r->degraded && r->in_maintenance && r->is_instance && r->is_promoted);
     assert_true(has_logged(
-        &f, "Offline>Online engine\nresource.role x")); /* it runs before it is promoted */
-    show_alone(&f, "x", "Online", "'node':'1'");
+        f, "Offline>Online engine\nresource.role x")); /* it runs before it is promoted */
+    show_alone(f, "x", "Online", "'node':'1'");
     assert_false(r->degraded || r->in_maintenance || r->is_instance || r->is_promoted);
-    show_alone(&f, "x", "Failed", "'restarts':true,'failure':'bad','failure_time':1700000000");
+    show_alone(f, "x", "Failed", "'restarts':true,'failure':'bad','failure_time':1700000000");
     assert_int_equal(r->failure_time_ns, 1700000000 * INT64_C(1000000000));
-    show_alone(&f, "x", "Failed", "'restarts':false");
+    show_alone(f, "x", "Failed", "'restarts':false");
     assert_false(r->restarts);
-    show_alone(&f, "x", "Online", "'node':'1'");
-    show_alone(&f, "x", "Failed", "'node':'1'");
-    EXPECT(&f, "resource.state x Online>Failed failure", "group.state own Online>Failed failure");
-    fixture_fini(&f);
+    show_alone(f, "x", "Online", "'node':'1'");
+    show_alone(f, "x", "Failed", "'node':'1'");
+    EXPECT(f, "resource.state x Online>Failed failure", "group.state own Online>Failed failure");
 }
-
-#define IDLE(id, name, more) ON(id, name, "g", "Offline", more)
 
 static void resources_swap_names_and_providers(void **state)
 {
-    struct fixture f;
-    (void)state;
-    start(&f);
-    show(&f, "{" NODES "," GROUP("Offline", "1") ",'resources':[" IDLE("a", "one", "") "," IDLE(
-                 "b", "two", "") "," IDLE("c", "three", "") "," IDLE("d", "four", "") "]}");
-    show(&f, "{'resources':[" IDLE("a", "two", "") "," IDLE("b", "one", "") "," IDLE(
-                 "e", "ONE", ",'depends':[['gone','a','b'],'a',['c','d']]") "]}");
-    _cleanup_free_ char *text = dependency_expression(model_resource(f.m, "e"));
+    struct fixture *f = *state;
+    show(f, "{" NODES "," GROUP("Offline", "1") ",'resources':[" IDLE("a", "one", "") "," IDLE(
+                "b", "two", "") "," IDLE("c", "three", "") "," IDLE("d", "four", "") "]}");
+    show(f, "{'resources':[" IDLE("a", "two", "") "," IDLE("b", "one", "") "," IDLE(
+                "e", "ONE", ",'depends':[['gone','a','b'],'a',['c','d']]") "]}");
+    _cleanup_free_ char *text = dependency_expression(model_resource(f->m, "e"));
     assert_string_equal(text, "([two] or [one]) and ([three] or [four])");
-    assert_string_equal(model_resource(f.m, "e")->o.name, "ONE (e)");
-    fixture_fini(&f);
+    assert_string_equal(model_resource(f->m, "e")->o.name, "ONE (e)");
 }
 
 #define DISK_AFTER_LOSS(state, node, more)                                                         \
-    "{" GROUP(state, "1") ",'resources':[{'id':'d','name':'disk','group':'g','agent':'ocf:"        \
-                          "heartbeat:Filesystem',"                                                 \
-                          "'parameters':{'device':'/dev/sdb'},'state':'" state "','node':'" node   \
-                          "'" more "}]}"
+    DISK_REPORT("engine", state, state, "'node':'" node "'" more)
 #define SIMULATED(seconds)                                                                         \
     ",'simulated':true,'failure':'told','detail':'a; told; b','failure_time':" seconds
 
 static void a_loss_is_a_note_and_then_the_reason(void **state)
 {
-    (void)state;
-    struct fixture f;
-    start(&f);
-    show_cluster(&f);
-    SET(&f, 0, NOTE_LOSSES, NODE, "n2", TEXT_PROPERTY("d", "elsewhere"));
-    SET(&f, ERR_CLUSTER_NODE_NOT_FOUND, NOTE_LOSSES, NODE, "n3", TEXT_PROPERTY("d", "nowhere"));
-    STEP(&f, ERR_INVALID_PARAMETER, NOTE_LOSSES, .object_id = "n1", DATA("x"));
-    assert_null(model_resource(f.m, "disk")->o.detail);
-    SET(&f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"), TEXT_PROPERTY("x", "y"));
-    fixture_reload(&f); /* another node leads now */
-    model_report_group_states(f.m);
-    show_cluster(&f);
-    const struct resource *disk = model_resource(f.m, "disk");
+    struct fixture *f = *state;
+    show_cluster(f);
+    SET(f, 0, NOTE_LOSSES, NODE, "n2", TEXT_PROPERTY("d", "elsewhere"));
+    SET(f, ERR_CLUSTER_NODE_NOT_FOUND, NOTE_LOSSES, NODE, "n3", TEXT_PROPERTY("d", "nowhere"));
+    STEP(f, ERR_INVALID_PARAMETER, NOTE_LOSSES, .object_id = "n1", DATA("x"));
+    assert_null(model_resource(f->m, "disk")->o.detail);
+    SET(f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"), TEXT_PROPERTY("x", "y"));
+    fixture_reload(f); /* another node leads now */
+    model_report_group_states(f->m);
+    show_cluster(f);
+    const struct resource *disk = model_resource(f->m, "disk");
     assert_string_equal(disk->o.detail, "it is gone, and Pacemaker has not checked it yet");
 
-    show(&f, DISK_AFTER_LOSS("Failed", "1", SIMULATED("5")));
+    show(f, DISK_AFTER_LOSS("Failed", "1", SIMULATED("5")));
     assert_string_equal(disk->o.detail, "a; check on n1 failed: it is gone; b");
-    SET(&f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "late"));
-    show(&f, DISK_AFTER_LOSS("Online", "1", SIMULATED("5")));
+    SET(f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "late"));
+    show(f, DISK_AFTER_LOSS("Online", "1", SIMULATED("5")));
     assert_string_equal(disk->o.detail, "a; check on n1 failed: it is gone; b");
-    show(&f, DISK_AFTER_LOSS("Online", "1", SIMULATED("6"))); /* a program has asked for it */
+    show(f, DISK_AFTER_LOSS("Online", "1", SIMULATED("6"))); /* a program has asked for it */
     assert_string_equal(disk->failure, "told");
 
-    SET(&f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"));
-    show(&f, DISK_AFTER_LOSS("Online", "2", ""));
+    SET(f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"));
+    show(f, DISK_AFTER_LOSS("Online", "2", ""));
     assert_null(disk->o.detail);
-    fixture_fini(&f);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_whole_report_makes_everything),
-        cmocka_unit_test(a_failover_is_told_in_order),
-        cmocka_unit_test(a_failure_is_told_once),
-        cmocka_unit_test(a_loss_is_a_note_and_then_the_reason),
-        cmocka_unit_test(a_promotion_is_an_event),
-        cmocka_unit_test(what_should_run_says_why_it_does_not),
-        cmocka_unit_test(a_node_in_standby_is_drained),
-        cmocka_unit_test(what_is_gone_goes),
-        cmocka_unit_test(objects_change_names_groups_and_agents),
-        cmocka_unit_test(odd_reports_do_no_harm),
-        cmocka_unit_test(owners_and_choices),
-        cmocka_unit_test(what_is_ours_stays),
-        cmocka_unit_test(properties_are_translated_both_ways),
-        cmocka_unit_test(the_wanted_state_follows_the_reports),
-        cmocka_unit_test(the_cluster_and_its_networks_are_shown),
-        cmocka_unit_test(details_of_resources_follow_the_reports),
-        cmocka_unit_test(objects_come_and_go_in_order),
-        cmocka_unit_test(all_states_are_understood),
-        cmocka_unit_test(marks_of_a_resource_come_and_go),
-        cmocka_unit_test(resources_swap_names_and_providers),
+        MIRROR_TEST(a_whole_report_makes_everything),
+        MIRROR_TEST(a_failover_is_told_in_order),
+        MIRROR_TEST(a_failure_is_told_once),
+        MIRROR_TEST(a_loss_is_a_note_and_then_the_reason),
+        MIRROR_TEST(a_promotion_is_an_event),
+        MIRROR_TEST(what_should_run_says_why_it_does_not),
+        MIRROR_TEST(a_node_in_standby_is_drained),
+        MIRROR_TEST(what_is_gone_goes),
+        MIRROR_TEST(objects_change_names_groups_and_agents),
+        MIRROR_TEST(odd_reports_do_no_harm),
+        MIRROR_TEST(owners_and_choices),
+        MIRROR_TEST(what_is_ours_stays),
+        MIRROR_TEST(properties_are_translated_both_ways),
+        MIRROR_TEST(the_wanted_state_follows_the_reports),
+        MIRROR_TEST(the_cluster_and_its_networks_are_shown),
+        MIRROR_TEST(details_of_resources_follow_the_reports),
+        MIRROR_TEST(objects_come_and_go_in_order),
+        MIRROR_TEST(all_states_are_understood),
+        MIRROR_TEST(marks_of_a_resource_come_and_go),
+        MIRROR_TEST(resources_swap_names_and_providers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: MIT */
+#include "adapter_fixture.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include "support/count.h"
+
+int commands;
+unsigned ready_count, answer_count, quorum_count;
+uint32_t answer_code;
+uint64_t answer_number;
+char answer_reason[200];
+bool is_available, is_quorate;
+struct fencing fenced;
+
+static int reports;
+static FILE *command_lines;
+static size_t descriptors_before;
+
+static void on_ready(void *context)
+{
+    (void)context;
+    ready_count++;
+}
+
+static void on_answer(void *context, uint64_t request, uint32_t code, const char *reason)
+{
+    (void)context;
+    snprintf(answer_reason, sizeof(answer_reason), "%s", reason ? reason : "");
+    answer_number = request;
+    answer_code = code;
+    answer_count++;
+}
+
+void on_quorum(void *context, bool quorate)
+{
+    (void)context;
+    is_quorate = quorate;
+    quorum_count++;
+}
+
+static void on_available(void *context, bool available)
+{
+    (void)context;
+    is_available = available;
+}
+
+static void on_fenced(void *context, uint32_t node, bool is_fenced)
+{
+    (void)context;
+    fenced.node = node;
+    fenced.is_fenced = is_fenced;
+    fenced.count++;
+}
+
+static bool has_reached(struct engine_fixture *f, const void *counter)
+{
+    const unsigned *const *c = counter;
+    (void)f;
+    return *c[0] >= *c[1];
+}
+
+void await_count(struct engine_fixture *f, const unsigned *counter, unsigned value)
+{
+    run_until(f, has_reached, (const unsigned *[]){counter, &value});
+}
+
+void report(const char *lines)
+{
+    _cleanup_free_ char *text = strdup(lines);
+    for (char *at = text; (at = strchr(at, '\''));)
+        *at = '"';
+    assert_int_equal(write(reports, text, strlen(text)), (ssize_t)strlen(text));
+}
+
+void report_and_wait(struct engine_fixture *f, const char *line)
+{
+    report(line);
+    report("{'report':'quorum','quorate':true}\n");
+    unsigned before = quorum_count;
+    await_count(f, &quorum_count, before + (strstr(line, "quorate") ? 2 : 1));
+}
+
+void expect_command(const char *expected)
+{
+    char line[256];
+    assert_non_null(fgets(line, sizeof(line), command_lines));
+    line[strcspn(line, "\n")] = '\0';
+    for (char *at = line; (at = strchr(at, '"'));)
+        *at = '\'';
+    assert_string_equal(line, expected);
+}
+
+void expect_command_with(const char *part)
+{
+    char line[2048];
+    assert_non_null(fgets(line, sizeof(line), command_lines));
+    if (!strstr(line, part))
+        fail_msg("the engine sent %s instead of %s", line, part);
+}
+
+void expect_no_command(struct engine_fixture *f)
+{
+    f->engine->methods->watch_node(f->engine, 99);
+    expect_command_with("\"node\":\"99\"");
+}
+
+void start(struct engine_fixture *f, bool follows)
+{
+    f->options.follows = follows;
+    if (!f->options.adapter)
+        f->options.adapter = source_path("tests/support/socket_adapter");
+    f->options.host.ready = on_ready;
+    f->options.host.answer = on_answer;
+    f->options.host.quorum = on_quorum;
+    f->options.host.available = on_available;
+    f->options.host.fenced = on_fenced;
+    assert_int_equal(engine_pacemaker_create(&f->engine), 0);
+    assert_int_equal(f->engine->methods->start(f->engine, &f->options), 0);
+}
+
+void start_leading(struct engine_fixture *f)
+{
+    start(f, false);
+    report_and_wait(f, WHOLE PART SITE);
+    assert_int_equal(ready_count, 1);
+    assert_string_equal(model_cluster(f->model)->o.name, "prod");
+    assert_string_equal(model_cluster(f->model)->o.id, "c-1");
+}
+
+void expect_answers(struct engine_fixture *f, const char *lines, unsigned count, uint32_t code)
+{
+    answer_count = 0;
+    report_and_wait(f, lines);
+    assert_int_equal(answer_count, count);
+    if (count > 0)
+        assert_int_equal(answer_code, code);
+}
+
+void await_command(struct engine_fixture *f)
+{
+    while (poll(&(struct pollfd){.fd = commands, .events = POLLIN}, 1, 0) == 0)
+        assert_true(sd_event_run(f->loop, 1000) >= 0);
+}
+
+static int make_pipe(const struct engine_fixture *f, const char *name, const char *variable)
+{
+    char path[96];
+    snprintf(path, sizeof(path), "%s/%s", f->folder, name);
+    if (mkfifo(path, 0600) < 0 || setenv(variable, path, 1) < 0)
+        return -1;
+    return open(path, O_RDWR | O_CLOEXEC);
+}
+
+int setup(void **state)
+{
+    descriptors_before = count_descriptors();
+    ready_count = answer_count = quorum_count = fenced.count = 0;
+    if (engine_setup(state) < 0)
+        return -1;
+    reports = make_pipe(*state, "reports", "TEST_REPORTS");
+    commands = make_pipe(*state, "commands", "TEST_COMMANDS");
+    command_lines = commands < 0 ? NULL : fdopen(commands, "r");
+    return reports >= 0 && command_lines ? 0 : -1;
+}
+
+int teardown(void **state)
+{
+    int r = engine_teardown(state);
+    close(reports);
+    fclose(command_lines);
+    assert_int_equal(count_descriptors(), descriptors_before);
+    assert_int_equal(waitpid(-1, NULL, WNOHANG), -1); /* no adapter is left */
+    return r;
+}
