@@ -99,6 +99,18 @@ struct agent_runner *make_runner(struct agent_fixture *f)
     return runner;
 }
 
+void restart_runner(struct agent_fixture *f)
+{
+    agent_runner_destroy(f->runner);
+    f->runner = make_runner(f);
+}
+
+void take_events(struct agent_fixture *f)
+{
+    while (sd_event_run(f->loop, 0) > 0)
+        ;
+}
+
 int agent_fixture_setup(void **state)
 {
     struct agent_fixture *f = calloc(1, sizeof(*f));
@@ -195,10 +207,7 @@ void install_own_agent(struct agent_fixture *f, const char *name, const char *te
     snprintf(path, sizeof(path), "%s/ocf/%.*s", f->folder, (int)strcspn(name, "/"), name);
     mkdir(path, 0755);
     snprintf(path, sizeof(path), "%s/ocf/%s", f->folder, name);
-    FILE *file = fopen(path, "we");
-    assert_non_null(file);
-    fputs(text, file);
-    fclose(file);
+    write_text(path, text);
     assert_int_equal(chmod(path, 0755), 0);
 }
 
@@ -207,13 +216,35 @@ void act(struct agent_fixture *f, const char *what)
     assert_int_equal(property_set_text(&f->properties, "act", what), 0);
 }
 
-pid_t read_pid(struct agent_fixture *f, const char *name)
+void write_text(const char *path, const char *text)
 {
-    char path[256], line[64];
+    FILE *file = fopen(path, "we");
 
-    scratch_path(f, name, path);
+    assert_true(file && fputs(text, file) >= 0 && fclose(file) == 0);
+}
+
+void write_pid(const char *path, pid_t pid)
+{
+    char line[32];
+
+    snprintf(line, sizeof(line), "%d\n", pid);
+    write_text(path, line);
+}
+
+pid_t read_pid_at(const char *path)
+{
+    char line[128];
+
     assert_true(read_file(path, line, sizeof(line)));
     return (pid_t)strtol(line, NULL, 10);
+}
+
+pid_t read_pid(struct agent_fixture *f, const char *name)
+{
+    char path[256];
+
+    scratch_path(f, name, path);
+    return read_pid_at(path);
 }
 
 bool is_gone(pid_t pid)

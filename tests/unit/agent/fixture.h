@@ -34,6 +34,8 @@ int agent_fixture_setup(void **state);
 int agent_fixture_teardown(void **state);
 
 struct agent_runner *make_runner(struct agent_fixture *f); /* another one in the same folder */
+void restart_runner(struct agent_fixture *f);
+void take_events(struct agent_fixture *f); /* runs the loop until nothing is due */
 void scratch_path(struct agent_fixture *f, const char *name, char out[256]); /* in HA_RSCTMP */
 void end_agents(struct agent_fixture *f); /* by force; runners leave them running */
 
@@ -48,6 +50,13 @@ void await_watched(struct agent_fixture *f, const char *expected);
 /* begin() and await_result(); the exit code. */
 int run(struct agent_fixture *f, enum operation_kind kind, const char *definition);
 
+/* Runs an operation, and compares its exit code and its reason. */
+#define EXPECT_RUN(f, kind, definition, code, reason)                                              \
+    do {                                                                                           \
+        assert_int_equal(run(f, kind, definition), code);                                          \
+        assert_string_equal((f)->detail, reason);                                                  \
+    } while (0)
+
 /* Installs an agent such as "own/name" where the runner looks first. */
 void install_own_agent(struct agent_fixture *f, const char *name, const char *text);
 void act(struct agent_fixture *f, const char *what);       /* tells the agent "talker" what to do */
@@ -55,6 +64,9 @@ pid_t read_pid(struct agent_fixture *f, const char *name); /* waits for this fil
 bool is_gone(pid_t pid); /* waits for the end of a process, which may remain a zombie */
 #define TALKER "{\"name\": \"t\", \"agent\": \"ocf:test:talker\"}"
 
+void write_text(const char *path, const char *text);
+void write_pid(const char *path, pid_t pid);
+pid_t read_pid_at(const char *path); /* waits until the file is there with a line */
 void remove_tree(const char *path);
 bool read_file(const char *path, char *out, size_t size); /* waits until it is there with a line */
 

@@ -25,6 +25,6 @@ foreach name : ['application', 'shipped']
     depends: shipped_agents, suite: 'plain', timeout: 120)
 endforeach
 
-test('agent-generic_service', find_program('test_generic_service'), suite: 'plain')
+test('agent-generic_service', files('test_generic_service.py'), suite: 'plain')
 test('agent-exit_codes', files('test_exit_codes.py'), args: meson.project_build_root(),
   depends: shipped_agents, suite: 'plain', timeout: 60)

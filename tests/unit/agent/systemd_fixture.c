@@ -223,7 +223,7 @@ int systemd_setup(void **state)
     manager->active_state = "active";
     manager->sub_state = "running";
     manager->job_result = "done";
-    *state = manager;
+    *state = manager->f;
     return 0;
 }
 

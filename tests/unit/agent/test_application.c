@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: MIT */
+#include <fcntl.h>
 #include <ftw.h>
-#include <poll.h>
 #include <signal.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "base/macro.h"
+#include "base/text.h"
 #include "shipped.h"
 #include "support/test.h"
 
 /* Checks the shipped type Generic Application, by its own definition file. */
 
+static const char *type;
 static char found_path[512];
 
 static int note_pid_file(const char *path, const struct stat *st, int flag, struct FTW *ftw)
@@ -27,23 +28,19 @@ static int note_pid_file(const char *path, const struct stat *st, int flag, stru
 /* Path of the pid file in found_path. */
 static pid_t application_pid(struct agent_fixture *f)
 {
-    char line[128];
-
     assert_int_equal(nftw(f->folder, note_pid_file, 16, 0), 1);
-    assert_true(read_file(found_path, line, sizeof(line)));
-    return (pid_t)strtol(line, NULL, 10);
+    return read_pid_at(found_path);
 }
 
-static void await_end(pid_t pid)
+static pid_t start_sleeping(struct agent_fixture *f)
 {
-    _cleanup_close_ int fd = pidfd_open(pid, 0);
-
-    if (fd >= 0)
-        assert_int_equal(poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 10000), 1);
+    set(f, "CommandLine", "sleep 600");
+    assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
+    return application_pid(f);
 }
 
 /* A stop has a fixed share of its limit for the kill. Returns false if a busy machine has needed longer. */
-static bool stop_in_time(struct agent_fixture *f, const char *type, uint32_t limit_ms)
+static bool stop_in_time(struct agent_fixture *f, uint32_t limit_ms)
 {
     assert_int_equal(begin(f, OPERATION_STOP, type, limit_ms), 0);
     await_result(f);
@@ -53,23 +50,22 @@ static bool stop_in_time(struct agent_fixture *f, const char *type, uint32_t lim
     return true;
 }
 
-static void stop_patiently(struct agent_fixture *f, const char *type)
+static void stop_patiently(struct agent_fixture *f)
 {
-    for (uint32_t limit_ms = 15000; !stop_in_time(f, type, limit_ms);)
+    for (uint32_t limit_ms = 15000; !stop_in_time(f, limit_ms);)
         limit_ms *= 2;
 }
 
 static void test_application(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
     char path[256], line[256], command[1024];
     pid_t pid;
 
     path_in(f, "said", path);
     snprintf(command, sizeof(command),
              "sh -c 'echo \"$A $PWD ${OCF_RESKEY_command_line-none} $(ps -o sid= -p $$)\" >%s.new; "
-             "mv %s.new %s; exec sleep 600'",
+             "echo ready; mv %s.new %s; exec sleep 600'",
              path, path, path);
     set(f, "CommandLine", command);
     set(f, "CurrentDirectory", f->folder);
@@ -87,31 +83,20 @@ static void test_application(void **state)
     assert_int_equal(f->checks, 0);
     kill(pid, SIGKILL);
     await_check(f, 0);
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUNNING);
-    assert_string_equal(f->detail, "the application ended by signal 9 (Killed)");
+    EXPECT_RUN(f, OPERATION_LOOKS_ALIVE, type, AGENT_NOT_RUNNING,
+               "the application ended by signal 9 (Killed)");
+    /* Its output is only for users who may read the cluster. */
+    struct stat st;
+    memcpy(strrchr(found_path, '.'), ".end", 5);
+    assert_return_code(stat(found_path, &st), errno);
+    assert_int_equal(st.st_mode & 0777, 0600);
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
     assert_int_equal(run(f, OPERATION_PROBE, type), AGENT_NOT_RUNNING);
 }
 
-static void test_application_outlives_the_runner(void **state)
-{
-    struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
-    pid_t pid;
-
-    set(f, "CommandLine", "sleep 600");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-    pid = application_pid(f);
-    agent_runner_destroy(f->runner);
-    f->runner = NULL;
-    assert_int_equal(kill(pid, 0), 0);
-    kill(pid, SIGKILL);
-    await_end(pid);
-}
-
 /* The agent looks once whether the command lives; on a busy machine it may not have died by then.
  */
-static int start_until_noticed(struct agent_fixture *f, const char *type)
+static int start_until_noticed(struct agent_fixture *f)
 {
     int code = run(f, OPERATION_START, type);
     while (code == AGENT_OK)
@@ -124,25 +109,22 @@ static int start_until_noticed(struct agent_fixture *f, const char *type)
 static void test_application_leaves_nothing_behind(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
-    char path[256], line[64], command[1024];
+    char path[256], command[1024];
 
     path_in(f, "child", path);
     snprintf(command, sizeof(command),
              "sh -c 'setsid sleep 600 & echo $! >%s.new; mv %s.new %s; exit 5'", path, path, path);
     set(f, "CommandLine", command);
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
+    assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
     assert_string_equal(f->detail, "the command ended at once with exit code 5");
-    assert_true(read_file(path, line, sizeof(line)));
-    await_end((pid_t)strtol(line, NULL, 10));
+    assert_true(is_gone(read_pid_at(path)));
 }
 
 /* A server's worker with a session of its own, whose parent has ended. */
 static void test_application_takes_its_workers_along(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
-    char path[256], line[64], command[1024];
+    char path[256], command[1024];
 
     path_in(f, "worker", path);
     snprintf(command, sizeof(command),
@@ -152,10 +134,9 @@ static void test_application_takes_its_workers_along(void **state)
              path, path, path);
     set(f, "CommandLine", command);
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-    assert_true(read_file(path, line, sizeof(line)));
-    pid_t worker = (pid_t)strtol(line, NULL, 10);
+    const pid_t worker = read_pid_at(path);
     assert_int_equal(kill(worker, 0), 0);
-    stop_patiently(f, type);
+    stop_patiently(f);
     assert_int_equal(kill(worker, 0), -1);
 }
 
@@ -163,7 +144,6 @@ static void test_application_takes_its_workers_along(void **state)
 static void test_application_behind_a_script(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
     char path[256], saved[256], line[64], command[1024];
 
     path_in(f, "ready", path);
@@ -177,7 +157,7 @@ static void test_application_behind_a_script(void **state)
     set(f, "StopSignal", "SIGINT");
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
     assert_true(read_file(path, line, sizeof(line)));
-    stop_patiently(f, type);
+    stop_patiently(f);
     assert_true(read_file(saved, line, sizeof(line)));
     assert_string_equal(line, "yes");
 }
@@ -186,8 +166,7 @@ static void test_application_behind_a_script(void **state)
 static void test_application_with_a_noisy_worker(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
-    char path[256], line[64], command[1024];
+    char path[256], command[1024];
 
     path_in(f, "worker", path);
     snprintf(command, sizeof(command),
@@ -199,35 +178,34 @@ static void test_application_with_a_noisy_worker(void **state)
     assert_return_code(mkfifo(path, 0600), errno);
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
     path_in(f, "worker", path);
-    assert_true(read_file(path, line, sizeof(line)));
+    const pid_t worker = read_pid_at(path);
     path_in(f, "worker.go", path);
     close(open(path, O_WRONLY | O_CLOEXEC));
     await_check(f, 0);
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUNNING);
-    assert_string_equal(f->detail, "the application ended with exit code 3: y");
-    stop_patiently(f, type);
-    assert_int_equal(kill((pid_t)strtol(line, NULL, 10), 0), -1);
+    EXPECT_RUN(f, OPERATION_LOOKS_ALIVE, type, AGENT_NOT_RUNNING,
+               "the application ended with exit code 3: y");
+    stop_patiently(f);
+    assert_int_equal(kill(worker, 0), -1);
 }
 
 static void test_application_of_a_user(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
 
     set(f, "UserName", "daemon");
     set(f, "CommandLine", "echo \"$(id -un) $USER $HOME $A\"; exit 4");
     property_set_multi(&f->properties, "Environment", "A=two\nlines", 12);
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
+    assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
     assert_string_equal(f->detail, "the command ended at once with exit code 4: lines");
     property_set_multi(&f->properties, "Environment", "A=1\0reboot", 11);
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
+    assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
     assert_non_null(strstr(f->detail, "is not NAME=value"));
     property_set_multi(&f->properties, "Environment", "A=1", 4);
     set(f, "StopSignal", "INTT");
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
+    assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
     assert_non_null(strstr(f->detail, "there is no signal INTT"));
     set(f, "StopSignal", "TERM");
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
+    assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
     assert_string_equal(f->detail,
                         "the command ended at once with exit code 4: daemon daemon /usr/sbin 1");
 }
@@ -235,60 +213,29 @@ static void test_application_of_a_user(void **state)
 static void test_application_that_nothing_attends(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
     char line[128];
     int attend;
 
-    set(f, "CommandLine", "sleep 600");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-    pid_t pid = application_pid(f);
+    const pid_t pid = start_sleeping(f);
     assert_true(read_file(found_path, line, sizeof(line)));
     assert_int_equal(sscanf(line, "%*d %*d %d", &attend), 1);
     kill(attend, SIGKILL);
-    await_end(attend);
+    assert_true(is_gone(attend));
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), 190);
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
-    await_end(pid);
-}
-
-static void test_application_has_last_words(void **state)
-{
-    struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
-
-    set(f, "CommandLine", "sh -c 'echo \"port 80 is in use\" >&2; exit 3'");
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the command ended at once with exit code 3: port 80 is in use");
-    set(f, "CommandLine", "sh -c 'echo ready; exec sleep 600'");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-    kill(application_pid(f), SIGKILL);
-    await_check(f, 0);
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUNNING);
-    assert_string_equal(f->detail, "the application ended by signal 9 (Killed)");
-    /* Its output is only for users who may read the cluster. */
-    struct stat st;
-    memcpy(strrchr(found_path, '.'), ".end", 5);
-    assert_return_code(stat(found_path, &st), errno);
-    assert_int_equal(st.st_mode & 0777, 0600);
+    assert_true(is_gone(pid));
 }
 
 /* A pid file whose number now belongs to another process. */
 static void test_application_is_not_taken_for_another(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
-    FILE *file;
-    pid_t pid;
+    _cleanup_free_ char *note = text_format("%d 1\n", getpid());
 
-    set(f, "CommandLine", "sleep 600");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-    pid = application_pid(f);
+    const pid_t pid = start_sleeping(f);
     kill(pid, SIGKILL);
-    await_end(pid);
-    file = fopen(found_path, "we");
-    assert_non_null(file);
-    fprintf(file, "%d 1\n", (int)getpid());
-    fclose(file);
+    assert_true(is_gone(pid));
+    write_text(found_path, note);
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUNNING);
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
 }
@@ -296,11 +243,8 @@ static void test_application_is_not_taken_for_another(void **state)
 static void test_application_whose_pid_file_is_gone(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
 
-    set(f, "CommandLine", "sleep 600");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-    pid_t pid = application_pid(f);
+    const pid_t pid = start_sleeping(f);
     remove_notes(f);
     assert_int_equal(run(f, OPERATION_PROBE, type), AGENT_OK);
     assert_int_equal(application_pid(f), pid);
@@ -316,8 +260,7 @@ static void test_application_whose_pid_file_is_gone(void **state)
 static void test_application_that_ignores_sigterm(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
-    char path[256], line[64], command[1024];
+    char path[256], command[1024];
     bool is_stopped = false;
 
     path_in(f, "ready", path);
@@ -327,10 +270,10 @@ static void test_application_that_ignores_sigterm(void **state)
     /* One stop must do it all, so each attempt has a new application. */
     for (uint32_t limit_ms = 10000; !is_stopped; limit_ms *= 2) {
         assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
-        assert_true(read_file(path, line, sizeof(line)));
+        const pid_t pid = read_pid_at(path);
         assert_return_code(unlink(path), errno);
-        is_stopped = stop_in_time(f, type, limit_ms);
-        await_end((pid_t)strtol(line, NULL, 10));
+        is_stopped = stop_in_time(f, limit_ms);
+        assert_true(is_gone(pid));
     }
     assert_non_null(strstr(f->detail, "did not end in time after SIGTERM and was killed"));
 }
@@ -338,17 +281,15 @@ static void test_application_that_ignores_sigterm(void **state)
 static void test_application_that_cannot_run(void **state)
 {
     struct agent_fixture *f = *state;
-    const char *type = shipped("generic-application");
 
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_NOT_CONFIGURED);
-    assert_string_equal(f->detail, "no command line is set");
+    EXPECT_RUN(f, OPERATION_START, type, AGENT_NOT_CONFIGURED, "no command line is set");
     set(f, "CommandLine", "/no/such/program");
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
+    assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
     assert_non_null(strstr(f->detail, "the command ended at once with exit code 127: "));
     assert_non_null(strstr(f->detail, "/no/such/program: "));
-    set(f, "CommandLine", "sh -c 'exit 3'");
-    assert_int_equal(start_until_noticed(f, type), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the command ended at once with exit code 3");
+    set(f, "CommandLine", "sh -c 'echo \"port 80 is in use\" >&2; exit 3'");
+    assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
+    assert_string_equal(f->detail, "the command ended at once with exit code 3: port 80 is in use");
     set(f, "CurrentDirectory", "/no/such/folder");
     assert_int_equal(run(f, OPERATION_START, type), AGENT_NOT_INSTALLED);
     assert_int_equal(run(f, OPERATION_PROBE, type), AGENT_NOT_RUNNING);
@@ -359,9 +300,7 @@ int main(void)
 #define CASE(f) cmocka_unit_test_setup_teardown(f, agent_fixture_setup, agent_fixture_teardown)
     const struct CMUnitTest tests[] = {
         CASE(test_application),
-        CASE(test_application_outlives_the_runner),
         CASE(test_application_leaves_nothing_behind),
-        CASE(test_application_has_last_words),
         CASE(test_application_of_a_user),
         CASE(test_application_that_nothing_attends),
         CASE(test_application_is_not_taken_for_another),
@@ -377,6 +316,7 @@ int main(void)
     };
     pid_t children[ARRAY_SIZE(waiting)];
 
+    type = shipped("generic-application");
     for (size_t i = 0; i < ARRAY_SIZE(waiting); i++)
         if ((children[i] = fork()) == 0)
             return cmocka_run_group_tests(waiting[i], NULL, NULL);

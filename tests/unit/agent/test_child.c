@@ -4,11 +4,12 @@
 
 #include "base/child.h"
 #include "base/macro.h"
+#include "base/text.h"
 #include "fixture.h"
 #include "support/no_memory.h"
 #include "support/test.h"
 
-/* Checks that the service reaps the daemons that agents leave, and never takes the exit status of an agent. */
+/* Checks what a child inherits, and that the service reaps the daemons that agents leave, and never takes the exit status of an agent. */
 
 /* Starts a shell. If ret_printed is not NULL, reads a number that it prints. */
 static pid_t spawn_script(const char *script, pid_t *ret_printed)
@@ -39,6 +40,48 @@ static void assert_exit_code(pid_t pid, int expected)
     child_reap(pid, &info);
     assert_true(info.si_pid == pid && info.si_code == CLD_EXITED && info.si_status == expected);
     assert_int_equal(kill(pid, 0), -1);
+}
+
+static void test_a_child_inherits_only_what_it_is_given(void **state)
+{
+    sigset_t blocked, before;
+    int ends[2];
+
+    (void)state;
+    assert_return_code(chdir("/dev") | pipe(ends), errno);
+    _cleanup_free_ char *script = text_format(
+        "echo $WORD $(pwd); for n in 0 2; do [ /proc/$$/fd/$n -ef /dev/null ] || exit; done;"
+        "for n in 3 %d; do [ -e /proc/$$/fd/$n ] && exit; done; kill -USR1 $$",
+        ends[1]);
+    sigemptyset(&blocked);
+    sigaddset(&blocked, SIGUSR1);
+    sigprocmask(SIG_BLOCK, &blocked, &before);
+    signal(SIGUSR1, SIG_IGN);
+    for (int is_detached = 0; is_detached <= 1; is_detached++) {
+        char said[32] = "";
+        const struct child_program program = {.path = "/bin/sh",
+                                              .argv = (char *[]){"sh", "-c", script, NULL},
+                                              .envp = (char *[]){"WORD=given", NULL},
+                                              .standard = {-1, ends[1], -1},
+                                              .is_detached = is_detached};
+        siginfo_t info;
+        pid_t pid;
+        assert_int_equal(child_spawn(&program, &pid), 0);
+        assert_int_equal(getsid(pid), is_detached ? pid : getsid(0));
+        child_reap(pid, &info);
+        assert_true(info.si_code == CLD_KILLED && info.si_status == SIGUSR1);
+        assert_true(read(ends[0], said, sizeof(said) - 1) > 0);
+        assert_string_equal(said, is_detached ? "given /\n" : "given /dev\n");
+    }
+    signal(SIGUSR1, SIG_DFL);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    close(ends[0]);
+    close(ends[1]);
+    const struct child_program missing = {.path = "/proc/none",
+                                          .argv = (char *[]){"none", NULL},
+                                          .envp = (char *[]){NULL},
+                                          .standard = {-1, -1, -1}};
+    assert_int_equal(child_spawn(&missing, &(pid_t){0}), -ENOENT);
 }
 
 /* The number of a reaped child may later be that of an orphan. */
@@ -96,6 +139,7 @@ static void test_orphans_are_reaped(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_child_inherits_only_what_it_is_given),
         cmocka_unit_test(test_reaped_children_are_forgotten),
         cmocka_unit_test(test_other_children_are_left_alone_without_adoption),
         cmocka_unit_test(test_orphans_are_reaped),

@@ -6,8 +6,8 @@
 #include <sys/wait.h>
 
 #include "agent/dead_start.h"
-#include "agent/process_table.h"
 #include "base/child.h"
+#include "base/proc.h"
 #include "base/text.h"
 #include "fixture.h"
 #include "support/frozen_clock.h"
@@ -43,11 +43,11 @@ static pid_t spawn_script(const char *script, char *const *environment)
 
 static void await_program(pid_t pid, const char *name)
 {
-    struct process_entry e;
+    struct proc_stat st;
     do {
-        assert_true(process_entry_read(pid, &e));
+        assert_true(proc_read_stat(pid, &st));
         sched_yield();
-    } while (strcmp(e.name, name) != 0);
+    } while (strcmp(st.name, name) != 0);
 }
 
 /* Starts a shell whose child runs `sleep` or `tail`. The test's folder is the id of the resource. */
@@ -118,8 +118,7 @@ static void await_monitor(uint64_t looks)
         assert_true(sd_event_run(the.f->loop, 30000000) > 0);
     while (count_threads() > threads) /* until the search for its processes has ended */
         sched_yield();
-    while (sd_event_run(the.f->loop, 0) > 0)
-        ;
+    take_events(the.f);
 }
 
 static void test_only_the_answer_not_running_counts(void **state)

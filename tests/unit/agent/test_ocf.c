@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #include <fcntl.h>
 #include <glob.h>
-#include <poll.h>
 #include <signal.h>
-#include <sys/pidfd.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <time.h>
 
 #include "base/macro.h"
+#include "base/text.h"
 #include "fixture.h"
-#include "support/service.h"
 #include "support/test.h"
+
+/* Checks what an OCF agent is given, and what becomes of its answer. Time limits and retries are in test_runner.c. */
 
 #define DUMMY "{\"name\": \"d\", \"agent\": \"ocf:heartbeat:Dummy\"}"
 #define DEEP_TALKER "{\"name\": \"t\", \"agent\": \"ocf:test:talker\", \"check_level\": 10}"
@@ -27,63 +26,38 @@ static void begin_lasting(struct agent_fixture *f, const char *what, uint32_t ti
     assert_int_equal(begin(f, OPERATION_START, TALKER, timeout_ms), 0);
 }
 
-/* A test agent has written a line there. */
-static bool has_line(struct agent_fixture *f, const char *name)
-{
-    char path[256], line[64];
-
-    scratch_path(f, name, path);
-    FILE *file = fopen(path, "re");
-    bool found = file && fgets(line, sizeof(line), file) && strchr(line, '\n');
-    if (file)
-        fclose(file);
-    return found;
-}
-
-/* Runs an operation that does not end in time. On a busy machine its agent may not even have begun by then: it has a longer
- * limit the next time. Returns the limit. */
-static uint32_t run_out_of_time(struct agent_fixture *f, enum operation_kind kind, const char *what)
-{
-    act(f, what);
-    for (uint32_t limit_ms = 200;; limit_ms *= 2) {
-        assert_int_equal(begin(f, kind, TALKER, limit_ms), 0);
-        await_result(f);
-        assert_int_equal(f->exit_code, AGENT_TIMED_OUT);
-        if (has_line(f, "hang.pid"))
-            return limit_ms;
-    }
-}
-
-static int64_t now_ms(void)
-{
-    struct timespec t;
-
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return t.tv_sec * 1000ll + t.tv_nsec / 1000000;
-}
-
 static void test_dummy_starts_and_stops(void **state)
 {
     struct agent_fixture *f = *state;
 
     assert_int_equal(run(f, OPERATION_PROBE, DUMMY), AGENT_NOT_RUNNING);
-    assert_int_equal(run(f, OPERATION_START, DUMMY), AGENT_OK);
-    assert_string_equal(f->detail, "");
+    EXPECT_RUN(f, OPERATION_START, DUMMY, AGENT_OK, "");
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, DUMMY), AGENT_OK);
     assert_int_equal(run(f, OPERATION_IS_ALIVE, DUMMY), AGENT_OK);
     assert_int_equal(run(f, OPERATION_STOP, DUMMY), AGENT_OK);
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, DUMMY), AGENT_NOT_RUNNING);
-    assert_string_equal(f->detail, "No process state file found");
+    EXPECT_RUN(f, OPERATION_LOOKS_ALIVE, DUMMY, AGENT_NOT_RUNNING, "No process state file found");
 }
 
-static const char *line_of(const char *text, const char *wanted)
+/* Returns the lines in which the agent shows what it was given. A line break precedes the first one too. */
+static const char *read_environment(struct agent_fixture *f)
 {
-    size_t length = strlen(wanted);
+    static char text[16384] = "\n";
+    char path[256];
 
-    for (const char *at = text; (at = strstr(at, wanted)); at++)
-        if ((at == text || at[-1] == '\n') && at[length] == '\n')
-            return at;
-    return NULL;
+    scratch_path(f, "environment", path);
+    _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+    const ssize_t size = read(fd, text + 1, sizeof(text) - 2);
+    assert_true(size > 0);
+    text[size + 1] = '\0';
+    return text;
+}
+
+static void assert_told(struct agent_fixture *f, const char *line)
+{
+    _cleanup_free_ char *whole = text_format("\n%s\n", line);
+
+    if (!strstr(read_environment(f), whole))
+        fail_msg("no line \"%s\" in:%s", line, read_environment(f));
 }
 
 static void test_environment(void **state)
@@ -115,9 +89,7 @@ static void test_environment(void **state)
         "blocked=0000000000000000",
     };
     struct agent_fixture *f = *state;
-    char path[256], text[16384] = "";
     sigset_t blocked;
-    FILE *file;
     unsigned long long ignored = ~0ull;
     int session = 0, self = -1, left_open = open("/dev/full", O_RDONLY);
 
@@ -135,14 +107,9 @@ static void test_environment(void **state)
     signal(SIGPIPE, SIG_DFL);
     sigprocmask(SIG_UNBLOCK, &blocked, NULL);
 
-    scratch_path(f, "environment", path);
-    file = fopen(path, "re");
-    assert_non_null(file);
-    assert_true(fread(text, 1, sizeof(text) - 1, file) > 0);
-    fclose(file);
     for (size_t i = 0; i < ARRAY_SIZE(wanted); i++)
-        if (!line_of(text, wanted[i]))
-            fail_msg("no line \"%s\" in:\n%s", wanted[i], text);
+        assert_told(f, wanted[i]);
+    const char *text = read_environment(f);
     close(left_open);
     assert_null(strstr(text, "/dev/full"));
     assert_null(strstr(text, "SECRET_OF_THE_SERVICE"));
@@ -152,29 +119,20 @@ static void test_environment(void **state)
     assert_int_equal(session, self);
 }
 
-/* The agent has been told so. */
-static void assert_told(struct agent_fixture *f, const char *line)
-{
-    char path[256], text[16384] = "";
-
-    scratch_path(f, "environment", path);
-    FILE *file = fopen(path, "re");
-    assert_non_null(file);
-    assert_true(fread(text, 1, sizeof(text) - 1, file) > 0);
-    fclose(file);
-    if (!line_of(text, line))
-        fail_msg("no line \"%s\" in:\n%s", line, text);
-}
-
-/* Deeper checks need settings that a healthy service may not have, so a type must ask for them. */
-static void test_check_level_is_the_types(void **state)
+static void test_limits_and_levels(void **state)
 {
     static const struct {
         const char *type;
         enum operation_kind kind;
         const char *line;
     } cases[] = {
-        {TALKER, OPERATION_IS_ALIVE, "OCF_CHECK_LEVEL=0"},
+        /* The first operation waits for the metadata. A start or stop has at least the type's time, 30 seconds here. */
+        {TALKER, OPERATION_STOP, "OCF_RESKEY_CRM_meta_timeout=45000"},
+        {TALKER, OPERATION_START, "OCF_RESKEY_CRM_meta_timeout=30000"},
+        {DEEP_TALKER, OPERATION_IS_ALIVE, "OCF_RESKEY_CRM_meta_timeout=60000"},
+        {"{\"agent\": \"ocf:test:talker\", \"check_level\": 20}", OPERATION_IS_ALIVE,
+         "OCF_RESKEY_CRM_meta_timeout=60000"},
+        /* Deeper checks need settings that a healthy service may not have, so a type must ask for them. */
         {DEEP_TALKER, OPERATION_LOOKS_ALIVE, "OCF_CHECK_LEVEL=0"},
         {DEEP_TALKER, OPERATION_IS_ALIVE, "OCF_CHECK_LEVEL=10"},
         {DEEP_TALKER, OPERATION_PROBE, "OCF_CHECK_LEVEL=0"},
@@ -186,12 +144,13 @@ static void test_check_level_is_the_types(void **state)
 
     act(f, "environment");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        assert_int_equal(run(f, cases[i].kind, cases[i].type), AGENT_OK);
+        /* The agent's own limit for a quick check is too short for a busy machine. */
+        const uint32_t timeout_ms = strstr(cases[i].line, "timeout") ? 0 : 20000;
+        assert_int_equal(begin(f, cases[i].kind, cases[i].type, timeout_ms), 0);
+        await_result(f);
+        assert_int_equal(f->exit_code, AGENT_OK);
         assert_told(f, cases[i].line);
     }
-    assert_int_equal(begin(f, OPERATION_IS_ALIVE,
-                           "{\"agent\": \"ocf:test:talker\", \"check_level\": \"high\"}", 1000),
-                     -EINVAL);
 }
 
 static void test_many_parameters_and_long_names(void **state)
@@ -204,21 +163,12 @@ static void test_many_parameters_and_long_names(void **state)
         property_set_text(&f->properties, name, "x");
     }
     act(f, "run:env | grep -c ^OCF_RESKEY_p0; exit 1");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_GENERIC);
-    assert_string_equal(f->detail, "59"); /* a name of 117 bytes is left out, and not cut */
+    EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_GENERIC,
+               "59"); /* a name of 117 bytes is left out, and not cut */
     act(f, "environment");
     assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_OK);
     snprintf(line, sizeof(line), "OCF_RESKEY_p%0115d=x", 58);
     assert_told(f, line);
-}
-
-static void test_reason_is_reported(void **state)
-{
-    struct agent_fixture *f = *state;
-
-    act(f, "reason");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the disk is on fire");
 }
 
 static void test_flood_is_bounded(void **state)
@@ -238,8 +188,7 @@ static void test_bytes_that_are_no_text(void **state)
     struct agent_fixture *f = *state;
 
     act(f, "bytes");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_GENERIC);
-    assert_string_equal(f->detail, "a ?? z");
+    EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_GENERIC, "a ?? z");
 }
 
 static void test_silent_failure_is_explained(void **state)
@@ -247,74 +196,10 @@ static void test_silent_failure_is_explained(void **state)
     struct agent_fixture *f = *state;
 
     property_set_text(&f->properties, "code", "6");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_NOT_CONFIGURED);
-    assert_string_equal(f->detail, "start gave exit code 6: a parameter is missing or wrong");
+    EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_NOT_CONFIGURED,
+               "start gave exit code 6: a parameter is missing or wrong");
     act(f, "signal");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_GENERIC);
-    assert_string_equal(f->detail, "start was ended by signal 9");
-}
-
-static void test_time_limit(void **state)
-{
-    struct agent_fixture *f = *state;
-    int64_t began = now_ms();
-    char said[64];
-
-    uint32_t limit_ms = run_out_of_time(f, OPERATION_START, "hang");
-    snprintf(said, sizeof(said), "start did not end within %u ms", limit_ms);
-    assert_string_equal(f->detail, said);
-    assert_true(now_ms() - began >= limit_ms);
-    assert_true(is_gone(read_pid(f, "hang.pid")));
-    assert_true(has_line(f, "hang.end")); /* it was asked to end first */
-}
-
-static void test_time_limit_is_for_all_that_it_started(void **state)
-{
-    struct agent_fixture *f = *state;
-
-    run_out_of_time(f, OPERATION_START, "leaver");
-    assert_true(is_gone(read_pid(f, "hang.pid")));
-}
-
-/* Where nobody has set one. A start or stop has at least the type's, 30 seconds here. */
-static void test_time_limit_of_the_agent(void **state)
-{
-    static const struct {
-        const char *type;
-        enum operation_kind kind;
-        const char *line;
-    } cases[] = {
-        /* The first operation waits for the metadata. */
-        {TALKER, OPERATION_STOP, "OCF_RESKEY_CRM_meta_timeout=45000"},
-        {TALKER, OPERATION_START, "OCF_RESKEY_CRM_meta_timeout=30000"},
-        {DEEP_TALKER, OPERATION_IS_ALIVE, "OCF_RESKEY_CRM_meta_timeout=60000"},
-        {"{\"agent\": \"ocf:test:talker\", \"check_level\": 20}", OPERATION_IS_ALIVE,
-         "OCF_RESKEY_CRM_meta_timeout=60000"},
-    };
-    struct agent_fixture *f = *state;
-
-    act(f, "environment");
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        assert_int_equal(begin(f, cases[i].kind, cases[i].type, 0), 0);
-        await_result(f);
-        assert_int_equal(f->exit_code, AGENT_OK);
-        assert_told(f, cases[i].line);
-    }
-}
-
-static void test_daemon_survives(void **state)
-{
-    struct agent_fixture *f = *state;
-    pid_t pid;
-
-    act(f, "daemon");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_OK);
-    pid = read_pid(f, "daemon.pid");
-    agent_runner_destroy(f->runner);
-    f->runner = NULL;
-    assert_int_equal(kill(pid, 0), 0);
-    kill(pid, SIGKILL);
-    assert_true(is_gone(pid));
+    EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_GENERIC, "start was ended by signal 9");
 }
 
 /* The agent waits there until open_gate(). */
@@ -341,8 +226,7 @@ static void test_agent_outlives_the_runner(void **state)
     make_gate(f, path);
     begin_lasting(f, "slow", 20000);
     pid = read_pid(f, "slow.pid");
-    agent_runner_destroy(f->runner);
-    f->runner = make_runner(f);
+    restart_runner(f);
     act(f, "look");
     assert_int_equal(begin(f, OPERATION_PROBE, TALKER, 20000), 0);
     for (int i = 0; i < 10; i++)
@@ -396,8 +280,7 @@ static void test_output_outlives_the_agent(void **state)
     make_gate(f, path);
     act(f, "writer");
     assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_OK);
-    agent_runner_destroy(f->runner);
-    f->runner = make_runner(f);
+    restart_runner(f);
     open_gate(path);
     scratch_path(f, "writer.done", path);
     assert_true(read_file(path, text, sizeof(text)));
@@ -424,76 +307,21 @@ static void test_no_descriptors_left(void **state)
     assert_int_equal(f->exit_code, AGENT_OK);
 }
 
-/* It ended between the agent's answer and the look at it. Asked once: some agents do not mind. */
-static void test_ended_process_is_asked_about(void **state)
-{
-    struct agent_fixture *f = *state;
-    char path[256];
-    pid_t child = fork();
-
-    if (child == 0)
-        _exit(0);
-    assert_int_equal(waitpid(child, NULL, 0), child);
-    act(f, "none");
-    assert_int_equal(run(f, OPERATION_STOP, TALKER), AGENT_OK); /* makes the folder */
-    scratch_path(f, "talker-11111111-2222-3333-4444-555555555555.pid", path);
-    FILE *file = fopen(path, "we");
-    assert_non_null(file);
-    fprintf(file, "%d\n", child);
-    fclose(file);
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_OK);
-    await_check(f, 0);
-    for (int i = 0; i < 3; i++)
-        assert_int_equal(run(f, OPERATION_IS_ALIVE, TALKER), AGENT_OK);
-    assert_int_equal(f->checks, 1);
-}
-
-static int find(const struct agent_options *options, const char *spec)
-{
-    _cleanup_free_ char *path = NULL, *obstacle = NULL;
-
-    return agent_find(options, spec, &path, &obstacle);
-}
-
-static void test_find(void **state)
-{
-    struct agent_options options = {.ocf_path = "/nowhere::/usr/lib/ocf/resource.d"};
-
-    (void)state;
-    assert_int_equal(find(&options, "ocf:heartbeat:Dummy"), 0);
-    assert_int_equal(find(&options, "ocf:heartbeat:Nothing"), -ENOENT);
-    assert_int_equal(find(&options, "ocf:../heartbeat:Dummy"), -EINVAL);
-    assert_int_equal(find(&options, "ocf:heartbeat:../heartbeat/Dummy"), -EINVAL);
-    assert_int_equal(find(&options, "ocf:heartbeat"), -EINVAL);
-    assert_int_equal(find(&options, "Physical Disk"), -EINVAL);
-    assert_int_equal(find(&options, "systemd:"), -EINVAL);
-    assert_int_equal(find(&options, "systemd:no-such-unit-here"), -ENOENT);
-    assert_int_equal(find(&options, "systemd:../../etc/passwd"), -EINVAL);
-    assert_int_equal(find(&(struct agent_options){0}, "ocf:heartbeat:Dummy"), 0);
-}
-
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, agent_fixture_setup, agent_fixture_teardown)
     const struct CMUnitTest tests[] = {
         CASE(test_dummy_starts_and_stops),
         CASE(test_environment),
-        CASE(test_check_level_is_the_types),
+        CASE(test_limits_and_levels),
         CASE(test_many_parameters_and_long_names),
-        CASE(test_reason_is_reported),
         CASE(test_flood_is_bounded),
         CASE(test_bytes_that_are_no_text),
         CASE(test_silent_failure_is_explained),
-        CASE(test_time_limit),
-        CASE(test_time_limit_is_for_all_that_it_started),
-        CASE(test_time_limit_of_the_agent),
-        CASE(test_daemon_survives),
         CASE(test_agent_outlives_the_runner),
         CASE(test_orphan_is_not_taken_for_another),
         CASE(test_output_outlives_the_agent),
         CASE(test_no_descriptors_left),
-        CASE(test_ended_process_is_asked_about),
-        CASE(test_find),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -74,12 +74,6 @@ static size_t count_scratch_files(struct agent_fixture *f, const char *pattern)
     return count;
 }
 
-static void take_events(struct agent_fixture *f)
-{
-    while (sd_event_run(f->loop, 0) > 0)
-        ;
-}
-
 /* Begins an operation with this script, and waits until it has written the file "pid". */
 static pid_t begin_script(struct agent_fixture *f, enum operation_kind kind, uint32_t timeout_ms,
                           const char *script)
@@ -118,6 +112,20 @@ static void test_late_agent_is_asked_to_end_and_then_killed(void **state)
     assert_int_equal(count_scratch_files(f, "operation-*"), 0);
 }
 
+/* The agent ends when it is asked to, and its child does not. */
+static void test_time_limit_is_for_all_that_it_started(void **state)
+{
+    struct agent_fixture *f = *state;
+    act(f, "leaver");
+    take_events(f);
+    assert_int_equal(begin(f, OPERATION_START, TALKER, 700), 0);
+    const pid_t child = read_pid(f, "hang.pid");
+    clock_run_ms(700);
+    await_result(f);
+    assert_int_equal(f->exit_code, AGENT_TIMED_OUT);
+    assert_true(is_gone(child));
+}
+
 static void test_limit_of_a_check_is_that_of_the_metadata(void **state)
 {
     struct agent_fixture *f = *state;
@@ -139,8 +147,7 @@ static void test_agents_without_metadata(void **state)
             "echo '<action name=\"monitor\" timeout=\"9s\"/>'; " SHOWS_PID "%s",
             ends[i]);
         install_own_agent(f, "own/a", text);
-        agent_runner_destroy(f->runner);
-        f->runner = make_runner(f);
+        restart_runner(f);
         assert_int_equal(begin(f, OPERATION_PROBE, OWN, 0), 0);
         read_pid(f, "pid");
         remove_scratch_file(f, "pid");
@@ -176,6 +183,20 @@ static void test_more_than_may_run_at_once(void **state)
     await_result(f);
     assert_int_equal(f->result_id, f->last_id);
     assert_int_equal(f->exit_code, AGENT_OK);
+}
+
+/* An agent that waits for its program looks for this file. */
+static void test_overtaken_operation_is_marked_until_it_ends(void **state)
+{
+    struct agent_fixture *f = *state;
+    const pid_t pid = begin_script(f, OPERATION_START, 60000, SHOWS_PID WAITS);
+    agent_overtake(f->runner, f->last_id + 1);
+    assert_int_equal(count_scratch_files(f, "overtaken-*"), 0);
+    agent_overtake(f->runner, f->last_id);
+    assert_int_equal(count_scratch_files(f, "overtaken-" RESOURCE_ID), 1);
+    kill(pid, SIGKILL);
+    await_result(f);
+    assert_int_equal(count_scratch_files(f, "overtaken-*"), 0);
 }
 
 /* ---- attempts without an answer ---- */
@@ -372,8 +393,7 @@ static void test_reason_is_improved_and_has_no_secret(void **state)
     struct agent_fixture *f = *state;
     property_set_text(&f->properties, "password", "sesame");
     act(f, "run:echo 'x ERROR: sesame is wrong'; echo 'ocf-exit-reason:[login] failed'; exit 1");
-    assert_int_equal(run(f, OPERATION_START, TALKER), AGENT_GENERIC);
-    assert_string_equal(f->detail, "*** is wrong");
+    EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_GENERIC, "*** is wrong");
     assert_null(strstr(log_take(), "sesame"));
 }
 
@@ -547,9 +567,11 @@ int main(void)
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
     const struct CMUnitTest tests[] = {
         CASE(test_late_agent_is_asked_to_end_and_then_killed),
+        CASE(test_time_limit_is_for_all_that_it_started),
         CASE(test_limit_of_a_check_is_that_of_the_metadata),
         CASE(test_agents_without_metadata),
         CASE(test_more_than_may_run_at_once),
+        CASE(test_overtaken_operation_is_marked_until_it_ends),
         CASE(test_no_answer_is_asked_again),
         CASE(test_time_limit_after_no_answer),
         CASE(test_absent_agent),

@@ -5,19 +5,20 @@
 #include <sys/stat.h>
 
 #include "agent/scratch.h"
+#include "base/disk.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "fixture.h"
 #include "support/log_record.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
 #define EARLIER_BOOT "11111111-1111-1111-1111-111111111111"
 
 static bool is_copy_on_write;
 
 /* Replaces the function of src/base, so that the test needs no btrfs. */
-bool __wrap_disk_writes_in_place(const char *path);
-bool __wrap_disk_writes_in_place(const char *path)
+WRAP(bool, disk_writes_in_place, const char *path)
 {
     return !is_copy_on_write || strcmp(path, "/run") == 0;
 }

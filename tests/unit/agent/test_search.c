@@ -41,20 +41,6 @@ static const char *in_folder(const char *name)
     return path;
 }
 
-static void put_text(const char *name, const char *text)
-{
-    FILE *file = fopen(in_folder(name), "we");
-    assert_non_null(file);
-    fputs(text, file);
-    fclose(file);
-}
-
-static void put_pid(const char *name, pid_t pid)
-{
-    _cleanup_free_ char *text = text_format("%d\n", pid);
-    put_text(name, text);
-}
-
 /* Starts a process with this name. instance and argument are "" if it has none. */
 static pid_t start_child(const char *name, const char *instance, const char *argument)
 {
@@ -84,6 +70,12 @@ static void await_next_tick(void)
         sched_yield();
 }
 
+static void set_time_of_file(const char *name, int64_t seconds)
+{
+    const struct timespec times[2] = {{0, UTIME_OMIT}, {(time_t)seconds, 0}};
+    assert_int_equal(utimensat(AT_FDCWD, in_folder(name), times, 0), 0);
+}
+
 static void set_parameter(const char *name, const char *value)
 {
     assert_int_equal(parameters_add(&the.s.parameters, name, value), 0);
@@ -111,10 +103,10 @@ static void test_pid_files_of_parameters(void **state)
         text_format("/%01100d log %s\nx%s\npid \"%s\";", 0, in_folder("number"), in_folder("b.pid"),
                     in_folder("a.pid"));
     (void)state;
-    put_pid("a.pid", a);
-    put_pid("b.pid", b);
-    put_pid("number", b);
-    put_text("conf", conf);
+    write_pid(in_folder("a.pid"), a);
+    write_pid(in_folder("b.pid"), b);
+    write_pid(in_folder("number"), b);
+    write_text(in_folder("conf"), conf);
     set_parameter("port", in_folder("number"));
     assert_int_equal(search(NULL), 0);
     set_parameter("options", options);
@@ -142,23 +134,21 @@ static void test_pid_files_of_other_processes(void **state)
     _cleanup_free_ char *name = text_format("agent-%s.pid", the.id);
     (void)state;
     set_parameter("pid", in_folder("x"));
-    put_pid("x", other);
+    write_pid(in_folder("x"), other);
     assert_int_equal(search(NULL), 0);
-    put_pid("x", 1);
+    write_pid(in_folder("x"), 1);
     assert_int_equal(search(NULL), 0);
-    put_pid("x", own);
+    write_pid(in_folder("x"), own);
     assert_int_equal(search("x"), own);
-    const struct timespec old[2] = {{time(NULL) - 3600, 0}, {time(NULL) - 3600, 0}};
-    utimensat(AT_FDCWD, in_folder("x"), old,
-              0); /* the process has got the number of an earlier one */
+    set_time_of_file("x", time(NULL) - 3600); /* the process has the number of an earlier one */
     assert_int_equal(search(NULL), 0);
 
     set_parameter("second_pid", in_folder("y"));
-    put_pid("y", own);
+    write_pid(in_folder("y"), own);
     assert_int_equal(search("y"), own);
 
-    put_pid("x", own);
-    put_pid(name, other);
+    write_pid(in_folder("x"), own);
+    write_pid(in_folder(name), other);
     kill(other, SIGKILL);
     waitid(P_PID, (id_t)other, &(siginfo_t){0}, WEXITED | WNOWAIT);
     assert_int_equal(search(NULL), 0); /* the agent's own file decides */
@@ -191,11 +181,11 @@ static void test_environment_and_names(void **state)
     the.s.taken = calloc(3, sizeof(pid_t));
     the.s.taken[0] = getpid();
     the.s.taken[1] = first;
-    put_pid("first.pid", first);
-    put_pid("second.pi", second);
+    write_pid(in_folder("first.pid"), first);
+    write_pid(in_folder("second.pi"), second);
     assert_int_equal(search(NULL), second);
     mkdir(in_folder("run"), 0700);
-    put_pid("run/second.pid", second);
+    write_pid(in_folder("run/second.pid"), second);
     assert_int_equal(search("run/second.pid"), second);
     the.s.start_ended = the.s.start_began + 1;
     set_parameter("config", "/nowhere/first.xml");
@@ -226,12 +216,6 @@ static int64_t started_at(pid_t pid)
     return process_started_at(&e);
 }
 
-static void set_time_of_file(const char *name, int64_t seconds)
-{
-    const struct timespec times[2] = {{0, UTIME_OMIT}, {(time_t)seconds, 0}};
-    assert_int_equal(utimensat(AT_FDCWD, in_folder(name), times, 0), 0);
-}
-
 /* Clocks differ a little, and times are rounded. */
 static void test_slack_of_times(void **state)
 {
@@ -249,7 +233,7 @@ static void test_slack_of_times(void **state)
         assert_int_equal(search(NULL), cases[i].is_found ? pid : 0);
     }
     set_parameter("pidfile", in_folder("x"));
-    put_pid("x", pid);
+    write_pid(in_folder("x"), pid);
     set_time_of_file("x", at - 2);
     assert_int_equal(search("x"), pid);
     set_time_of_file("x", at - 3);
@@ -281,7 +265,7 @@ static void test_name_of_the_file(void **state)
     const pid_t pid = start_child("other", "", "");
     the.s.start_began = the.s.start_ended = started_at(pid);
     assert_int_equal(mkdir(in_folder("a"), 0700) | mkdir(in_folder("a/b"), 0700), 0);
-    put_pid("a/b/own.pid", pid);
+    write_pid(in_folder("a/b/own.pid"), pid);
     set_parameter("binary", name);
     assert_int_equal(search(NULL), pid);
     set_parameter("data", in_folder("a"));
@@ -296,8 +280,8 @@ static void test_defaults_of_the_agent(void **state)
     static const char *const names[] = {"port", "config"};
     const pid_t pid = start_child("a", "", "");
     _cleanup_free_ char *conf = text_format("pidfile=%s", in_folder("a.pid"));
-    put_pid("a.pid", pid);
-    put_text("conf", conf);
+    write_pid(in_folder("a.pid"), pid);
+    write_text(in_folder("conf"), conf);
     free(the.s.ocf_path);
     the.s.ocf_path = strdup(in_folder("ocf"));
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
@@ -356,8 +340,8 @@ static void test_watch_that_ends_during_its_search(void **state)
     struct agent_fixture *f = *state;
     struct watch *w;
     _cleanup_free_ char *name = text_format("agent-%s.pid", the.id);
-    put_pid(name, start_child("a", "", ""));
-    put_pid("agent-r.pid", getpid());
+    write_pid(in_folder(name), start_child("a", "", ""));
+    write_pid(in_folder("agent-r.pid"), getpid());
     assert_int_equal(
         watch_create(&(struct watch_options){f->loop, f->folder, f->folder, NULL, NULL}, &w), 0);
     watch_begin(w, &(struct watched_resource){.id = the.id, .agent = "ocf:own:agent"});
@@ -462,8 +446,7 @@ static void search_in_run(void)
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_free_ char *path = text_format("%s/vm.pid", cases[i].folder);
         assert_int_equal(mkdir(cases[i].folder, 0755), 0);
-        FILE *file = fopen(path, "we");
-        assert_true(file && fprintf(file, "%d\n", pid) > 0 && fclose(file) == 0);
+        write_pid(path, pid);
         free(TAKE_PTR(the.s.pid_file));
         the.s.pid = 0;
         process_search_run(&the.s);
@@ -500,8 +483,7 @@ static void test_addresses_and_mounts(void **state)
     watch_begin(w, &r);
     snprintf(expected, sizeof(expected), "address 192.0.2.1/24, mount %s", in_folder("disk"));
     run_ip("address add 192.0.2.9/32 dev lo"); /* this concerns neither */
-    while (sd_event_run(f->loop, 0) > 0)
-        ;
+    take_events(f);
     assert_watched(w, expected);
     assert_int_equal(umount(in_folder("disk")), 0);
     snprintf(expected, sizeof(expected), "%s is no longer mounted", in_folder("disk"));

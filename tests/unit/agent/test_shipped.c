@@ -7,6 +7,7 @@
 
 #include "agent/definition.h"
 #include "base/macro.h"
+#include "base/text.h"
 #include "shipped.h"
 #include "support/service.h"
 #include "support/test.h"
@@ -18,14 +19,12 @@ static void test_script(void **state)
     struct agent_fixture *f = *state;
     const char *type = shipped("generic-script");
     char path[256], said[256], line[256];
-    FILE *script;
 
     path_in(f, "script", path);
     path_in(f, "said", said);
-    script = fopen(path, "we");
-    assert_non_null(script);
-    fprintf(script, "#!/bin/sh\necho \"$1\" >%s\n[ \"$1\" != IsAlive ]\n", said);
-    fclose(script);
+    _cleanup_free_ char *script =
+        text_format("#!/bin/sh\necho \"$1\" >%s\n[ \"$1\" != IsAlive ]\n", said);
+    write_text(path, script);
     set(f, "ScriptFilepath", path);
     assert_int_equal(run(f, OPERATION_START, type), AGENT_PERMISSION);
     chmod(path, 0755);
@@ -34,8 +33,7 @@ static void test_script(void **state)
     assert_true(read_file(said, line, sizeof(line)));
     assert_string_equal(line, "Online");
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_OK);
-    assert_int_equal(run(f, OPERATION_IS_ALIVE, type), AGENT_GENERIC);
-    assert_string_equal(f->detail, "IsAlive gave exit code 1");
+    EXPECT_RUN(f, OPERATION_IS_ALIVE, type, AGENT_GENERIC, "IsAlive gave exit code 1");
     remove_notes(f);
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_OK);
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
@@ -216,8 +214,7 @@ static void test_physical_disk(void **state)
     set(f, "EndProcesses", "false");
     assert_int_equal(run(f, OPERATION_START, type), AGENT_GENERIC);
     assert_non_null(strstr(f->detail, "is ext4; to say so: FSType=ext4"));
-    assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
-    assert_string_equal(f->detail, "");
+    EXPECT_RUN(f, OPERATION_STOP, type, AGENT_OK, "");
     set(f, "FSType", "ext4");
     set(f, "EndProcesses", "true");
 
@@ -424,14 +421,13 @@ static void test_ip_address(void **state)
                             "ip link set far0 up && ip link set lo up"),
                      0);
     set(f, "Address", "192.0.2.7/24");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_GENERIC);
-    assert_string_equal(f->detail, "no network of this machine includes 192.0.2.7; with Device and "
-                                   "SubnetMask it starts all the same");
+    EXPECT_RUN(f, OPERATION_START, type, AGENT_GENERIC,
+               "no network of this machine includes 192.0.2.7; with Device and "
+               "SubnetMask it starts all the same");
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
     set(f, "Device", "clus0");
     set(f, "Address", "192.0.2.700");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_NOT_CONFIGURED);
-    assert_string_equal(f->detail, "not an IP address: '192.0.2.700'");
+    EXPECT_RUN(f, OPERATION_START, type, AGENT_NOT_CONFIGURED, "not an IP address: '192.0.2.700'");
     set(f, "Address", "192.0.2.7/24");
     assert_int_equal(run(f, OPERATION_PROBE, type), AGENT_NOT_RUNNING);
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
@@ -450,8 +446,8 @@ static void test_ip_address(void **state)
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_OK);
     assert_int_equal(system("ip link set far0 down"), 0); /* as if the cable was pulled */
     await_check(f, 1);
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUN);
-    assert_string_equal(f->detail, "the network interface clus0 has no carrier");
+    EXPECT_RUN(f, OPERATION_LOOKS_ALIVE, type, AGENT_NOT_RUN,
+               "the network interface clus0 has no carrier");
     /* A short interruption is no failure. */
     assert_int_equal(begin(f, OPERATION_LOOKS_ALIVE, type, 0), 0);
     assert_int_equal(system("ip link set far0 up"), 0);
@@ -512,60 +508,15 @@ static void test_ip_address_of_another_machine(void **state)
     assert_int_equal(system(command), 0);
     set(f, "Device", "clus0");
     set(f, "Address", "2001:db8::7/64");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_GENERIC);
-    assert_string_equal(f->detail, "another machine has 2001:db8::7");
+    EXPECT_RUN(f, OPERATION_START, type, AGENT_GENERIC, "another machine has 2001:db8::7");
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
     set(f, "Address", "192.0.2.7/24");
     set(f, "DetectConflict", "true");
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_GENERIC);
-    assert_string_equal(f->detail, "another machine has 192.0.2.7");
+    EXPECT_RUN(f, OPERATION_START, type, AGENT_GENERIC, "another machine has 192.0.2.7");
     assert_false(has_address("192.0.2.7/24"));
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
     kill(other, SIGKILL);
     assert_int_equal(waitpid(other, NULL, 0), other);
-}
-
-static const char *resolved(const char *type, const struct property_table *properties,
-                            const char *parameter)
-{
-    static char value[256];
-    _cleanup_(definition_fini) struct definition d = {0};
-    const char *found;
-
-    assert_int_equal(definition_resolve(type, properties, &d), 0);
-    found = strcmp(parameter, "agent") == 0 ? d.agent : parameters_find(&d.parameters, parameter);
-    snprintf(value, sizeof(value), "%s", found ? found : "(none)");
-    return value;
-}
-
-static void test_parameters(void **state)
-{
-    struct agent_fixture *f = *state;
-    const char *type =
-        "{\"agent\": \"ocf:a:b\", \"parameters\": {\"fixed\": \"yes\", \"mode\": \"fast\"},"
-        " \"properties\": [{\"name\": \"Count\", \"format\": \"dword\", \"parameter\": \"count\"},"
-        " {\"name\": \"Mode\", \"format\": \"sz\", \"parameter\": \"mode\"},"
-        " {\"name\": \"Size\", \"format\": \"dword\", \"default\": 7, \"parameter\": \"size\"},"
-        " {\"name\": \"Many\", \"default\": [\"x\", \"y\"], \"parameter\": \"many\"},"
-        " {\"name\": \"Empty\", \"default\": \"d\", \"parameter\": \"empty\"},"
-        " {\"name\": \"Note\", \"format\": \"sz\"}]}";
-
-    property_set_dword(&f->properties, "count", UINT32_MAX);
-    set(f, "Mode", "slow");
-    set(f, "Note", "for people");
-    set(f, "Empty", "");
-    set(f, "Unknown", "value");
-    assert_string_equal(resolved(type, &f->properties, "agent"), "ocf:a:b");
-    assert_string_equal(resolved(type, &f->properties, "count"), "4294967295");
-    assert_string_equal(resolved(type, &f->properties, "mode"), "fast");
-    assert_string_equal(resolved(type, &f->properties, "fixed"), "yes");
-    assert_string_equal(resolved(type, &f->properties, "size"), "7");
-    assert_string_equal(resolved(type, &f->properties, "many"), "x y");
-    assert_string_equal(resolved(type, &f->properties, "empty"), "(none)");
-    assert_string_equal(resolved(type, &f->properties, "Note"), "(none)");
-    assert_string_equal(resolved(type, &f->properties, "Unknown"), "(none)");
-    assert_string_equal(resolved("{\"agent\": \"ocf:a:b\"}", &f->properties, "Unknown"), "value");
-    assert_string_equal(resolved("{\"agent\": \"ocf:a:b\"}", &f->properties, "Empty"), "");
 }
 
 static void test_anchor_of_a_group(void **state)
@@ -596,17 +547,18 @@ static void test_every_definition(void **state)
         struct model *model = model_create();
         struct model_output out = {0};
         const char *text = shipped(files[i]);
-        const char *agent = resolved(text, &none, "agent");
+        _cleanup_(definition_fini) struct definition d = {0};
         _cleanup_free_ char *path = NULL, *obstacle = NULL;
         const struct change_actor actor = {.node = "n", .program = "test"};
         const struct model_command inputs[] = {
             {.kind = COMMAND_FORM_CLUSTER, .new_id = "c0", .name = "c"},
             {.kind = COMMAND_DEFINE_TYPE, .data = text, .size = strlen(text)}};
 
-        if (strcmp(agent, "systemd:") != 0)
-            assert_int_equal(
-                agent_find(&(struct agent_options){.ocf_path = ocf_path}, agent, &path, &obstacle),
-                0);
+        assert_int_equal(definition_resolve(text, &none, &d), 0);
+        if (strcmp(d.agent, "systemd:") != 0)
+            assert_int_equal(agent_find(&(struct agent_options){.ocf_path = ocf_path}, d.agent,
+                                        &path, &obstacle),
+                             0);
         model_begin(model, 1, &actor, &out);
         for (size_t k = 0; k < ARRAY_SIZE(inputs); k++)
             assert_int_equal(model_apply(model, &inputs[k]), 0);
@@ -620,22 +572,19 @@ static void test_every_definition(void **state)
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, agent_fixture_setup, agent_fixture_teardown)
+#define DISK_CASE(f) cmocka_unit_test_setup_teardown(f, agent_fixture_setup, disk_teardown)
     const struct CMUnitTest tests[] = {
         CASE(test_script),
         CASE(test_network_name),
         CASE(test_anchor_of_a_group),
-        cmocka_unit_test_setup_teardown(test_physical_disk, agent_fixture_setup, disk_teardown),
-        cmocka_unit_test_setup_teardown(test_disk_that_has_just_left, agent_fixture_setup,
-                                        disk_teardown),
-        cmocka_unit_test_setup_teardown(test_disks_with_similar_names, agent_fixture_setup,
-                                        disk_teardown),
-        cmocka_unit_test_setup_teardown(test_folder_with_a_blank, agent_fixture_setup,
-                                        disk_teardown),
-        cmocka_unit_test_setup_teardown(test_bind_mount, agent_fixture_setup, disk_teardown),
+        DISK_CASE(test_physical_disk),
+        DISK_CASE(test_disk_that_has_just_left),
+        DISK_CASE(test_disks_with_similar_names),
+        DISK_CASE(test_folder_with_a_blank),
+        DISK_CASE(test_bind_mount),
         CASE(test_ip_address),
         CASE(test_ip_address_of_another_machine),
         CASE(test_file_share),
-        CASE(test_parameters),
         CASE(test_every_definition),
     };
 

@@ -12,55 +12,50 @@
 
 static void test_start_and_stop(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_OK);
     assert_string_equal(manager->last_call, "StartUnit web.service replace");
     assert_int_equal(run(f, OPERATION_STOP, UNIT), AGENT_OK);
     assert_string_equal(manager->last_call, "StopUnit web.service replace");
     manager->job_result = "failed";
-    assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the start job of web.service ended: failed");
+    EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
+               "the start job of web.service ended: failed");
     manager->job_result = "canceled";
-    assert_int_equal(run(f, OPERATION_STOP, UNIT), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the stop job of web.service ended: canceled");
+    EXPECT_RUN(f, OPERATION_STOP, UNIT, AGENT_GENERIC,
+               "the stop job of web.service ended: canceled");
 }
 
 /* Its start job is "done", but nothing runs. */
 static void test_unit_that_does_not_run(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     manager->active_state = "inactive";
-    assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_GENERIC);
-    assert_string_equal(f->detail, "web.service is inactive after its start: it has ended already");
+    EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
+               "web.service is inactive after its start: it has ended already");
     manager->active_state = "failed";
     manager->trigger = -1;
-    assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_GENERIC);
-    assert_string_equal(f->detail,
-                        "web.service is failed after its start: ConditionHost=|web is not met");
+    EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
+               "web.service is failed after its start: ConditionHost=|web is not met");
     manager->active_state = "inactive";
     manager->condition = -1;
-    assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_GENERIC);
-    assert_string_equal(f->detail, "web.service is inactive after its start: "
-                                   "ConditionPathExists=!/srv/web/off is not met");
+    EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
+               "web.service is inactive after its start: "
+               "ConditionPathExists=!/srv/web/off is not met");
     assert_int_equal(run(f, OPERATION_STOP, UNIT), AGENT_OK);
 }
 
 static void test_unit_from_property(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
     const char *type = "{\"agent\": \"systemd:\", \"properties\": [{\"name\": \"ServiceName\","
                        " \"format\": \"sz\", \"parameter\": \"unit\"}]}";
 
-    (void)state;
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_NOT_RUN);
-    assert_string_equal(f->detail, "no unit is named");
+    EXPECT_RUN(f, OPERATION_START, type, AGENT_NOT_RUN, "no unit is named");
     property_set_text(&f->properties, "ServiceName", "../../../tmp/web"); /* would be a path */
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_NOT_RUN);
-    assert_string_equal(f->detail, "no unit can have the name '../../../tmp/web'");
+    EXPECT_RUN(f, OPERATION_START, type, AGENT_NOT_RUN,
+               "no unit can have the name '../../../tmp/web'");
     property_set_text(&f->properties, "ServiceName", "data.mount");
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
     assert_string_equal(manager->last_call, "StartUnit data.mount replace");
@@ -92,9 +87,8 @@ static void test_monitor(void **state)
         {"inactive", AGENT_NOT_RUNNING, AGENT_NOT_RUNNING},
         {"failed", AGENT_GENERIC, AGENT_NOT_RUNNING},
     };
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(expected); i++) {
         manager->active_state = expected[i].active_state;
         assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, UNIT), expected[i].monitor);
@@ -106,30 +100,20 @@ static void test_monitor(void **state)
     no_answer(f, OPERATION_IS_ALIVE, "web.service is activating");
 }
 
-static void test_unit_that_fails(void **state)
+static void await_flag(struct agent_fixture *f, const bool *flag)
 {
-    struct agent_fixture *f = manager->f;
-
-    (void)state;
-    assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_OK);
-    /* Its answer comes after the bus took the request for signals. */
-    assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, UNIT), AGENT_OK);
-    assert_int_equal(f->checks, 0);
-    change_unit("failed", "failed", 0);
-    await_check(f, 0);
-    assert_int_equal(run(f, OPERATION_IS_ALIVE, UNIT), AGENT_GENERIC);
+    while (!*flag)
+        assert_true(sd_event_run(f->loop, 20000000) > 0);
 }
 
 /* Neither a restart by hand nor one by Restart= is a failure. What comes of it can be one. */
 static void test_unit_that_restarts(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_OK);
     manager->was_asked = false;
-    while (!manager->was_asked) /* by the watch, which waits for signals by then */
-        assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
+    await_flag(f, &manager->was_asked); /* by the watch, which waits for signals by then */
     change_unit("deactivating", "stop-sigterm", 5);
     change_unit("inactive", "dead", 5);
     change_unit("activating", "start", 5);
@@ -156,51 +140,45 @@ static void test_unit_that_restarts(void **state)
 /* It ends before the watch has subscribed to its signals. */
 static void test_unit_that_is_down_at_once(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     assert_int_equal(run(f, OPERATION_IS_ALIVE, UNIT), AGENT_OK);
     manager->active_state = "inactive";
     await_check(f, 0);
 }
 
-static void count_any_check(void *fixture, const char *resource_id, const char *what)
+static void count_check(void *fixture, const char *resource_id, const char *what)
 {
-    (void)resource_id, (void)what;
+    assert_string_equal(resource_id, "r");
+    assert_true(strcmp(what, "unit web.service ended") == 0 ||
+                strcmp(what, "unit alias.service ended") == 0);
     ((struct agent_fixture *)fixture)->checks++;
 }
 
-static void count_check(void *checks, const char *resource_id, const char *what)
+/* Watches a resource without the runner. */
+static struct watch *watch_unit_of(struct agent_fixture *f, const char *agent)
 {
-    assert_string_equal(resource_id, "r");
-    assert_string_equal(what, "unit web.service ended");
-    ++*(unsigned *)checks;
+    const struct watch_options options = {f->loop, f->folder, .check = count_check, .context = f};
+    struct watch *watch = NULL;
+
+    assert_int_equal(watch_create(&options, &watch), 0);
+    watch_begin(watch, &(struct watched_resource){.id = "r", .agent = agent});
+    return watch;
 }
 
 /* Pacemaker has classes for them. On Debian the scripts have systemd do the work. */
 static void test_unit_of_an_init_script(void **state)
 {
     static const char *const agents[] = {"service:web", "lsb:web"};
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(agents); i++) {
-        struct watch *watch = NULL;
-        unsigned checks = 0;
         manager->active_state = "active";
         manager->was_asked = false;
-        assert_int_equal(watch_create(&(struct watch_options){.loop = f->loop,
-                                                              .scratch = f->folder,
-                                                              .check = count_check,
-                                                              .context = &checks},
-                                      &watch),
-                         0);
-        watch_begin(watch, &(struct watched_resource){.id = "r", .agent = agents[i]});
-        while (!manager->was_asked)
-            assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
+        struct watch *watch = watch_unit_of(f, agents[i]);
+        await_flag(f, &manager->was_asked);
         change_unit("failed", "failed", 0);
-        while (checks == 0)
-            assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
+        await_check(f, i);
         assert_null(watch_describe(watch, "r"));
         watch_destroy(watch);
     }
@@ -232,8 +210,7 @@ static void observe_unit(const char *agent, const char *first_state, const char 
                      &watch),
         0);
     watch_begin(watch, &(struct watched_resource){.id = "r", .agent = agent});
-    while (!manager->was_asked)
-        assert_true(sd_event_run(f->loop, UINT64_MAX) >= 0);
+    await_flag(f, &manager->was_asked);
     for (size_t i = 0; i <= ARRAY_SIZE(steps); i++) {
         exchange_messages();
         if (i < ARRAY_SIZE(steps))
@@ -253,19 +230,10 @@ static void test_observer_learns_how_a_unit_ended(void **state)
 /* The signals come from the path of the unit's own name. A unit that ends again is reported again. */
 static void test_alias(void **state)
 {
-    struct agent_fixture *f = manager->f;
-    struct watch *watch = NULL;
+    struct agent_fixture *f = *state;
+    struct watch *watch = watch_unit_of(f, "systemd:alias");
 
-    (void)state;
-    assert_int_equal(watch_create(&(struct watch_options){.loop = f->loop,
-                                                          .scratch = f->folder,
-                                                          .check = count_any_check,
-                                                          .context = f},
-                                  &watch),
-                     0);
-    watch_begin(watch, &(struct watched_resource){.id = "r", .agent = "systemd:alias"});
-    while (!manager->was_asked_by_id)
-        assert_true(sd_event_run(f->loop, 20000000) > 0);
+    await_flag(f, &manager->was_asked_by_id);
     for (unsigned i = 0; i < 2; i++) {
         change_unit("active", "running", 0);
         change_unit("inactive", "dead", 0);
@@ -294,9 +262,8 @@ static void begin_job(struct agent_fixture *f, enum operation_kind kind, uint32_
 /* An ordinary stop would wait for the service, and its time limit would have systemd kill the unit. */
 static void test_stops_at_shutdown(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     begin_job(f, OPERATION_STOP, 7000);
     begin_job(f, OPERATION_START, 7000);
     agent_runner_shut_down(f->runner);
@@ -315,9 +282,8 @@ static void test_stops_at_shutdown(void **state)
 
 static void test_machine_without_systemd(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     /* The bus exists, but systemd is not on it. The runner keeps its connection without the variable. */
     assert_int_equal(run(f, OPERATION_STOP, UNIT), AGENT_OK);
     leave_bus();
@@ -343,10 +309,9 @@ static int find_unit(const char *spec)
 /* This case comes last, because the process keeps its own /run. */
 static void test_unit_stops_after_the_service(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
     char text[100] = "";
 
-    (void)state;
     if (unshare(CLONE_NEWNS) < 0) {
         print_message("skipped: a mount namespace needs root\n");
         skip();
@@ -400,12 +365,10 @@ static void test_unit_stops_after_the_service(void **state)
 
 static void test_no_such_unit(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     manager->refusal = "org.freedesktop.systemd1.NoSuchUnit";
-    assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_NOT_RUN);
-    assert_string_equal(f->detail, "there is no unit web.service");
+    EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_NOT_RUN, "there is no unit web.service");
     assert_int_equal(run(f, OPERATION_STOP, UNIT), AGENT_OK);
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, UNIT), AGENT_NOT_RUNNING);
     manager->refusal = "org.freedesktop.DBus.Error.AccessDenied";
@@ -413,15 +376,13 @@ static void test_no_such_unit(void **state)
     no_answer(f, OPERATION_LOOKS_ALIVE, "web.service: as the test wants");
     manager->refusal = manager->active_state = NULL;
     no_answer(f, OPERATION_LOOKS_ALIVE, "web.service: the state is hidden");
-    assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_GENERIC);
-    assert_string_equal(f->detail, "web.service: the state is hidden");
+    EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC, "web.service: the state is hidden");
 }
 
 static void test_job_without_end(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     begin_job(f, OPERATION_START, 200);
     begin_job(f, OPERATION_STOP, 300);
     begin_job(f, OPERATION_STOP, 100);
@@ -448,21 +409,19 @@ static void test_errors_of_the_bus(void **state)
     static const char *const names[] = {
         SD_BUS_ERROR_SERVICE_UNKNOWN, SD_BUS_ERROR_NAME_HAS_NO_OWNER, SD_BUS_ERROR_NO_SERVER,
         SD_BUS_ERROR_FILE_NOT_FOUND, "org.freedesktop.DBus.Error.Spawn.ChildExited"};
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         manager->refusal = names[i];
-        assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_NOT_RUN);
-        assert_string_equal(f->detail, "systemd does not answer: as the test wants");
+        EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_NOT_RUN,
+                   "systemd does not answer: as the test wants");
     }
 }
 
 static void test_job_outlasts_an_earlier_operation(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     manager->job_result = NULL;
     assert_int_equal(begin(f, OPERATION_IS_ALIVE, UNIT, 20000), 0);
     assert_int_equal(begin(f, OPERATION_STOP, UNIT, 20000), 0);
@@ -475,9 +434,8 @@ static void test_job_outlasts_an_earlier_operation(void **state)
 
 static void test_no_systemd_on_the_bus(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     leave_bus();
     assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_NOT_RUN);
     assert_non_null(strstr(f->detail, "systemd does not answer"));
@@ -486,9 +444,8 @@ static void test_no_systemd_on_the_bus(void **state)
 
 static void test_bus_goes_away(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     begin_job(f, OPERATION_STOP, 700);
     begin_job(f, OPERATION_START, 20000);
     stop_bus();
@@ -506,23 +463,20 @@ static void test_bus_goes_away(void **state)
 
 static void test_watch_continues_on_a_new_bus(void **state)
 {
-    struct agent_fixture *f = manager->f;
+    struct agent_fixture *f = *state;
 
-    (void)state;
     for (unsigned i = 0; i < 2; i++) {
         manager->active_state = "active";
         manager->was_asked = false;
         assert_int_equal(run(f, OPERATION_IS_ALIVE, UNIT), AGENT_OK);
         manager->subscribed = false; /* the watch has a connection of its own */
-        while (!manager->was_asked)
-            assert_true(sd_event_run(f->loop, 20000000) > 0);
+        await_flag(f, &manager->was_asked);
         assert_true(manager->subscribed);
         change_unit("failed", "failed", 0);
         await_check(f, i);
         leave_bus();
         stop_bus();
-        while (sd_event_run(f->loop, 0) > 0)
-            ;
+        take_events(f);
         open_bus();
     }
 }
@@ -535,7 +489,6 @@ int main(void)
         CASE(test_unit_that_does_not_run),
         CASE(test_unit_from_property),
         CASE(test_monitor),
-        CASE(test_unit_that_fails),
         CASE(test_unit_that_restarts),
         CASE(test_unit_of_an_init_script),
         CASE(test_no_such_unit),

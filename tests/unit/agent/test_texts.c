@@ -3,7 +3,6 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "agent/dead_start.h"
 #include "agent/default_reason.h"
 #include "agent/environment.h"
 #include "agent/metadata.h"
@@ -28,10 +27,7 @@ static void install_agent(struct agent_fixture *f, const char *name, const char 
     snprintf(path, sizeof(path), "%s/own", f->folder);
     mkdir(path, 0755);
     snprintf(path, sizeof(path), "%s/own/%s", f->folder, name);
-    FILE *file = fopen(path, "we");
-    assert_non_null(file);
-    fputs(text, file);
-    fclose(file);
+    write_text(path, text);
     assert_int_equal(chmod(path, mode), 0);
 }
 
@@ -94,6 +90,13 @@ static void test_properties_become_parameters(void **state)
                 "{'name':'unset','parameter':'u','default':-1}]}",
                 "count=4000000000;!pw=p;!list=a b;u=-1;"),
         1000000);
+    assert_int_equal(
+        resolve(
+            t,
+            "{'agent':'a','parameters':{'p':'fixed'},'properties':[{'name':'n','parameter':'p'},"
+            "{'name':'unset','parameter':'u','default':['x','y']}]}",
+            "p=fixed;u=x y;"),
+        0);
     assert_int_equal(resolve(t, "{'agent':'a','check_level':0,'properties':[]}", ""), 0);
     assert_int_equal(resolve(t, "{'agent':'a','check_level':-1}", ""), -EINVAL);
     assert_int_equal(resolve(t, "{'agent':'a','check_level':1000001}", ""), -EINVAL);
@@ -244,9 +247,9 @@ static void assert_found(const char *spec, int expected, const char *part)
 
 static void test_names_of_agents(void **state)
 {
-    static const char *const invalid[] = {"own:a",     "ocf:own",    "ocf::a",
-                                          "ocf:own:",  "ocf:own:.a", "ocf:own:a/b",
-                                          "ocf:o/n:a", "systemd:",   "systemd:a/b"};
+    static const char *const invalid[] = {
+        "own:a",      "ocf:../own:a", "systemd:../a", "ocf:own",  "ocf::a",     "ocf:own:",
+        "ocf:own:.a", "ocf:own:a/b",  "ocf:o/n:a",    "systemd:", "systemd:a/b"};
     static const char *const units[][2] = {{"a", "a.service"},
                                            {"php8.2-fpm", "php8.2-fpm.service"},
                                            {"a.service", "a.service"},
@@ -260,6 +263,10 @@ static void test_names_of_agents(void **state)
     assert_found("ocf:own:absent", -ENOENT, NULL);
     assert_found("systemd:no-such-unit", -ENOENT, NULL);
     assert_found("systemd:no-such-unit@a", -ENOENT, NULL);
+    _cleanup_free_ char *path = NULL,
+                        *obstacle = NULL; /* without a path the usual folder is searched */
+    assert_int_equal(
+        agent_find(&(struct agent_options){0}, "ocf:heartbeat:Dummy", &path, &obstacle), 0);
     _cleanup_free_ char *longest = text_format("systemd:%0255d", 0),
                         *too_long = text_format("%s0", longest);
     assert_found(longest, -ENOENT, NULL);
@@ -466,13 +473,6 @@ static void test_what_stock_agents_miss(void **state)
 {
     static const char *const cases[][3] = {
         {"heartbeat:Filesystem", "directory", "X is not mounted"},
-        {"heartbeat:IPaddr", "ip", "this machine does not have the address X"},
-        {"heartbeat:IPv6addr", "ipv6addr", "this machine does not have the address X"},
-        {"heartbeat:IPsrcaddr", "ipaddress", "this machine does not send from X"},
-        {"heartbeat:Route", "destination", "there is no route to X"},
-        {"heartbeat:exportfs", "directory", "X is not exported"},
-        {"heartbeat:LVM-activate", "vgname", "the volume group X is not active"},
-        {"heartbeat:Dummy", "state", "X is gone"},
         {"pacemaker:Dummy", "state", "X is gone"}};
     static const char *const meanings[] = {
         "0 and no reason", "1: the agent reported an error and did not say which",

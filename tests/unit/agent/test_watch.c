@@ -6,7 +6,6 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <time.h>
 
 #include "agent/watch.h"
 #include "base/macro.h"
@@ -19,7 +18,6 @@
  * is this one, called with other arguments. */
 
 #define LIMIT_USEC 30000000u
-#define MOMENT_MS 1000 /* for a program that ends on purpose */
 
 /* ---- the program ---- */
 
@@ -101,15 +99,6 @@ static int serve(char *const argv[])
 
 static bool is_alone;
 
-/* A guess by name may find the daemon of another test that runs at the same time. */
-static void skip_unless_alone(void)
-{
-    if (is_alone)
-        return;
-    print_message("skipped: hiding other processes takes root\n");
-    skip();
-}
-
 struct watch_fixture {
     sd_event *loop;
     struct watch *watch;
@@ -117,7 +106,6 @@ struct watch_fixture {
     const char *id; /* of the resource: of no other test's, whose programs may still run */
     pid_t pid;      /* of the program */
     int alive[2];   /* a pipe that all processes of the program inherit */
-    int64_t start_began, start_ended;
     unsigned checks;
     char what[128];
 };
@@ -175,20 +163,6 @@ static void path_in(const struct watch_fixture *f, const char *name, char ret[25
     snprintf(ret, 256, "%s/%s", f->folder, name);
 }
 
-/* As the agent's metadata has it. */
-static void pid_file_of_agent(const struct watch_fixture *f, char ret[256])
-{
-    snprintf(ret, 256, "%s/server_%s.pid", f->folder, f->id);
-}
-
-static pid_t read_number(const char *path)
-{
-    char line[32];
-
-    assert_true(read_file(path, line, sizeof(line)));
-    return (pid_t)strtol(line, NULL, 10);
-}
-
 /* pid_file: "" for a program without one. */
 static void start_program(struct watch_fixture *f, const char *pid_file, const char *environment)
 {
@@ -198,7 +172,6 @@ static void start_program(struct watch_fixture *f, const char *pid_file, const c
     path_in(f, "note", note);
     assert_true(readlink("/proc/self/exe", program, sizeof(program) - 1) > 0);
     snprintf(instance, sizeof(instance), "OCF_RESOURCE_INSTANCE=%s", f->id);
-    f->start_began = time(NULL);
     pid_t first = fork();
     assert_true(first >= 0);
     if (first == 0) {
@@ -207,17 +180,13 @@ static void start_program(struct watch_fixture *f, const char *pid_file, const c
     }
     assert_int_equal(waitpid(first, &status, 0), first);
     assert_int_equal(status, 0);
-    f->start_ended = time(NULL);
-    f->pid = read_number(note);
+    f->pid = read_pid_at(note);
 }
 
 static void find_program(struct watch_fixture *f, struct parameters *parameters)
 {
-    watch_begin(f->watch, &(struct watched_resource){.id = f->id,
-                                                     .agent = "ocf:test:server",
-                                                     .parameters = parameters,
-                                                     .start_began = f->start_began,
-                                                     .start_ended = f->start_ended});
+    watch_begin(f->watch, &(struct watched_resource){
+                              .id = f->id, .agent = "ocf:test:server", .parameters = parameters});
 }
 
 static bool is_watched(const struct watch_fixture *f, pid_t pid)
@@ -236,12 +205,12 @@ static void await_process(struct watch_fixture *f, pid_t pid)
     assert_int_equal(f->checks, 0);
 }
 
-/* The watch asks once for the program that just ended. */
-static void await_one_check(struct watch_fixture *f)
+/* The watch asks for one check. */
+static void kill_program(struct watch_fixture *f)
 {
-    char expected[64];
+    _cleanup_free_ char *expected = text_format("process %d ended", f->pid);
 
-    snprintf(expected, sizeof(expected), "process %d ended", f->pid);
+    assert_int_equal(kill(f->pid, SIGKILL), 0);
     while (f->checks == 0)
         assert_true(sd_event_run(f->loop, LIMIT_USEC) > 0);
     while (sd_event_run(f->loop, 0) > 0)
@@ -249,12 +218,6 @@ static void await_one_check(struct watch_fixture *f)
     assert_int_equal(f->checks, 1);
     assert_string_equal(f->what, expected);
     assert_null(watch_describe(f->watch, f->id));
-}
-
-static void kill_program(struct watch_fixture *f)
-{
-    assert_int_equal(kill(f->pid, SIGKILL), 0);
-    await_one_check(f);
 }
 
 /* Waits for the end without the loop, so that the watch learns of it later. */
@@ -267,63 +230,12 @@ static void end_program(const struct watch_fixture *f, int signal)
     assert_int_equal(poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, -1), 1);
 }
 
-static void test_pid_file_in_a_configuration(void **state)
-{
-    _cleanup_(parameters_fini) struct parameters parameters = {0};
-    struct watch_fixture *f = *state;
-    char pid_file[256], configuration[256];
-
-    path_in(f, "a.pid", pid_file);
-    path_in(f, "conf", configuration);
-    FILE *file = fopen(configuration, "we");
-    assert_non_null(file);
-    fprintf(file, "# pid /nowhere/b.pid;\nuser nobody; pid %s;\n", pid_file);
-    fclose(file);
-    assert_int_equal(parameters_add(&parameters, "options", "-v -c"), 0);
-    assert_int_equal(parameters_add(&parameters, "configfile", configuration), 0);
-    start_program(f, pid_file, "overwrite");
-    f->start_began = f->start_ended = 0;
-    find_program(f, &parameters);
-    await_process(f, f->pid);
-    kill_program(f);
-}
-
-/* The agent's metadata contains the resource's id. */
-static void test_pid_file_of_the_agent(void **state)
-{
-    struct watch_fixture *f = *state;
-    char pid_file[256];
-
-    pid_file_of_agent(f, pid_file);
-    start_program(f, pid_file, "overwrite");
-    f->start_began = f->start_ended = 0;
-    find_program(f, NULL);
-    await_process(f, f->pid);
-    kill_program(f);
-}
-
-static void test_pid_file_with_the_name_of_a_configuration(void **state)
-{
-    _cleanup_(parameters_fini) struct parameters parameters = {0};
-    struct watch_fixture *f = *state;
-    char pid_file[256];
-
-    path_in(f, "small.pid", pid_file);
-    assert_int_equal(parameters_add(&parameters, "config", "/nowhere/small.xml"), 0);
-    start_program(f, pid_file, "overwrite");
-    f->start_began = f->start_ended = 0;
-    find_program(f, &parameters);
-    await_process(f, f->pid);
-    kill_program(f);
-}
-
 /* The program's worker has the same environment. */
 static void test_environment(void **state)
 {
     struct watch_fixture *f = *state;
 
     start_program(f, "", "keep");
-    f->start_began = f->start_ended = 0;
     find_program(f, NULL);
     await_process(f, f->pid);
     kill_program(f);
@@ -346,111 +258,41 @@ static void test_address_has_no_process(void **state)
     }
 }
 
-static void test_name(void **state)
-{
-    struct watch_fixture *f = *state;
-
-    skip_unless_alone();
-    start_program(f, "", "overwrite");
-    find_program(f, NULL);
-    await_process(f, f->pid);
-    kill_program(f);
-}
-
 /* The next run of the service knows when the program was started. */
 static void test_name_after_a_restart(void **state)
 {
     struct agent_fixture *f = *state;
     char program[200] = "", type[300], path[256], expected[32];
 
-    skip_unless_alone();
+    if (!is_alone) { /* a guess by name may find the daemon of another test */
+        print_message("skipped: hiding other processes takes root\n");
+        skip();
+    }
     assert_true(readlink("/proc/self/exe", program, sizeof(program) - 1) > 0);
     snprintf(type, sizeof(type),
              "{\"agent\": \"ocf:test:daemon\", \"parameters\": {\"program\": \"%s\"}}", program);
     assert_int_equal(run(f, OPERATION_START, type), AGENT_OK);
     scratch_path(f, "daemon", path);
-    snprintf(expected, sizeof(expected), "process %d", read_number(path));
+    snprintf(expected, sizeof(expected), "process %d", read_pid_at(path));
     await_watched(f, expected);
-    agent_runner_destroy(f->runner);
-    f->runner = make_runner(f);
+    restart_runner(f);
     assert_int_equal(run(f, OPERATION_PROBE, type), AGENT_OK);
     await_watched(f, expected);
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
 }
 
+/* Only the pid file leads to the program. The agent's metadata names it, with the resource's id. */
 static void test_program_that_replaces_its_process(void **state)
 {
     struct watch_fixture *f = *state;
     char pid_file[256];
 
-    pid_file_of_agent(f, pid_file);
+    snprintf(pid_file, sizeof(pid_file), "%s/server_%s.pid", f->folder, f->id);
     start_program(f, pid_file, "overwrite");
     find_program(f, NULL);
     await_process(f, f->pid);
     end_program(f, SIGUSR2);
-    f->pid = read_number(pid_file);
-    await_process(f, f->pid);
-    kill_program(f);
-}
-
-static int64_t milliseconds(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
-/* A restart by the program's owner. */
-static void test_program_that_comes_back(void **state)
-{
-    struct watch_fixture *f = *state;
-    char pid_file[256];
-
-    path_in(f, "web.pid", pid_file); /* found by the process, whose environment is known */
-    start_program(f, pid_file, "keep");
-    find_program(f, NULL);
-    await_process(f, f->pid);
-    end_program(f, SIGTERM);
-    while (is_watched(f, f->pid))
-        assert_true(sd_event_run(f->loop, LIMIT_USEC) > 0);
-    start_program(f, pid_file, "keep");
-    await_process(f, f->pid);
-
-    const int64_t begun = milliseconds();
-    end_program(f, SIGTERM);
-    await_one_check(f);
-    assert_true(milliseconds() - begun >= MOMENT_MS);
-}
-
-/* A mistaken watch must not keep the agent busy. */
-static void test_limit(void **state)
-{
-    struct watch_fixture *f = *state;
-
-    for (unsigned i = 1; i <= 5; i++) {
-        start_program(f, "", "keep");
-        find_program(f, NULL);
-        while (!is_watched(f, f->pid))
-            assert_true(sd_event_run(f->loop, LIMIT_USEC) > 0);
-        end_program(f, SIGKILL);
-        while (f->checks < i)
-            assert_true(sd_event_run(f->loop, LIMIT_USEC) > 0);
-    }
-    start_program(f, "", "keep");
-    find_program(f, NULL);
-    while (!is_watched(f, f->pid))
-        assert_true(sd_event_run(f->loop, LIMIT_USEC) > 0);
-    end_program(f, SIGKILL);
-    while (is_watched(f, f->pid))
-        assert_true(sd_event_run(f->loop, LIMIT_USEC) > 0);
-    while (sd_event_run(f->loop, 0) > 0)
-        ;
-    assert_int_equal(f->checks, 5);
-    /* An agent that said in between that the resource has stopped was asked with good reason. */
-    watch_end(f->watch, f->id);
-    f->checks = 0;
-    start_program(f, "", "keep");
-    find_program(f, NULL);
+    f->pid = read_pid_at(pid_file);
     await_process(f, f->pid);
     kill_program(f);
 }
@@ -483,7 +325,6 @@ static void test_stopped_resources_leave_no_memory(void **state)
     path_in(f, "small.pid", pid_file);
     assert_int_equal(parameters_add(&parameters, "config", "/nowhere/small.xml"), 0);
     start_program(f, pid_file, "overwrite");
-    f->start_began = f->start_ended = 0;
     const size_t before = watch_passing_resources(f, &parameters, 0, 20);
     assert_in_range(watch_passing_resources(f, &parameters, 20, 80), 0, before + 16384);
 }
@@ -493,17 +334,11 @@ int main(int argc, char *argv[])
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
     const struct CMUnitTest tests[] = {
-        CASE(test_pid_file_in_a_configuration),
-        CASE(test_pid_file_of_the_agent),
-        CASE(test_pid_file_with_the_name_of_a_configuration),
         CASE(test_environment),
         CASE(test_address_has_no_process),
-        CASE(test_name),
         cmocka_unit_test_setup_teardown(test_name_after_a_restart, agent_fixture_setup,
                                         agent_fixture_teardown),
         CASE(test_program_that_replaces_its_process),
-        CASE(test_program_that_comes_back),
-        CASE(test_limit),
 #if __GLIBC_PREREQ(2, 33)
         CASE(test_stopped_resources_leave_no_memory),
 #endif

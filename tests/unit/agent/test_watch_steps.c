@@ -12,6 +12,7 @@
 #include "support/frozen_clock.h"
 #include "support/no_memory.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
 /* Checks the watch of processes step by step, under a frozen clock. The test runs the jobs of its threads, and says
  * what a search finds. */
@@ -34,16 +35,13 @@ static struct {
     char search[200]; /* describes what the last search was given */
 } the;
 
-/* The linker's option --wrap leads the calls here. */
-void __wrap_worker_submit(struct worker *w, struct worker_job *job);
-void __wrap_worker_submit(struct worker *w, struct worker_job *job)
+WRAP(void, worker_submit, struct worker *w, struct worker_job *job)
 {
     assert_true(w && the.job_count < ARRAY_SIZE(the.jobs));
     the.jobs[the.job_count++] = job;
 }
 
-void __wrap_process_search_run(struct process_search *s);
-void __wrap_process_search_run(struct process_search *s)
+WRAP(void, process_search_run, struct process_search *s)
 {
     size_t taken = 0;
     while (s->taken[taken])
@@ -61,12 +59,6 @@ void __wrap_process_search_run(struct process_search *s)
     s->is_guess = the.result.is_guess;
 }
 
-static void take_events(void)
-{
-    while (sd_event_run(the.f->loop, 0) > 0)
-        ;
-}
-
 static void run_job(void)
 {
     struct worker_job *job = the.jobs[0];
@@ -74,7 +66,7 @@ static void run_job(void)
     memmove(the.jobs, the.jobs + 1, --the.job_count * sizeof(the.jobs[0]));
     job->run(job);
     job->done(job);
-    take_events();
+    take_events(the.f);
 }
 
 static void on_check(void *context, const char *resource_id, const char *what)
@@ -99,13 +91,7 @@ static void end_process(pid_t pid)
     for (size_t i = 0; i < the.child_count; i++)
         if (the.children[i] == pid)
             the.children[i] = the.children[--the.child_count];
-    take_events();
-}
-
-static void write_pid_file(pid_t pid)
-{
-    FILE *file = fopen(the.pid_file, "we");
-    assert_true(file && fprintf(file, "%d\n", pid) > 0 && fclose(file) == 0);
+    take_events(the.f);
 }
 
 static void report_running(const char *id, const char *agent, int64_t began)
@@ -158,6 +144,11 @@ static void test_checks_are_limited(void **state)
         clock_run_ms(10000 + 60001); /* the count starts over after a quiet minute */
         assert_true(is_end_reported());
     }
+    /* An agent that says in between that the resource has stopped was asked with good reason. */
+    for (int i = 0; i < 6; i++) {
+        watch_end(the.watch, "r");
+        assert_true(is_end_reported());
+    }
 }
 
 /* A resource without a process is searched at growing intervals, and only once at a time. */
@@ -198,7 +189,7 @@ static void test_program_has_a_moment_to_come_back(void **state)
         run_job();
         assert_watched("r", 0);
         report_running("r", "ocf:own:a", 0);
-        write_pid_file(pid = start_process());
+        write_pid(the.pid_file, pid = start_process());
         clock_run_ms(MOMENT_MS - 1);
         assert_int_equal(the.job_count, 0);
         clock_run_ms(1);
@@ -222,7 +213,7 @@ static void test_pid_file_that_names_an_ended_process(void **state)
 {
     const pid_t pid = watch_new_process("r", true);
     (void)state;
-    write_pid_file(pid);
+    write_pid(the.pid_file, pid);
     end_process(pid);
     run_job();
     assert_int_equal(the.checks, 1);
@@ -239,7 +230,7 @@ static void test_pid_file_on_a_disk_that_hangs(void **state)
     end_process(watch_new_process("r", true));
     clock_run_ms(MOMENT_MS);
     assert_int_equal(the.checks, 1);
-    write_pid_file(start_process());
+    write_pid(the.pid_file, start_process());
     run_job(); /* its answer comes too late */
     assert_watched("r", 0);
 }
@@ -344,7 +335,7 @@ static void test_observer_is_told_at_once_and_gets_no_guess(void **state)
     assert_string_equal(the.what, "stopped");
     for (int poll = 0; poll < 2; poll++) {
         if (poll == 1)
-            write_pid_file(start_process());
+            write_pid(the.pid_file, start_process());
         clock_run_ms(250);
         run_job();
     }

@@ -54,6 +54,7 @@ static void test_entries_have_numbers(void **state)
     struct map *m = map_create();
     char keys[100][8];
     assert_non_null(m);
+    assert_null(map_last(m));
     assert_null(map_at(m, 0));
     for (int i = 0; i < 100; i++) {
         snprintf(keys[i], sizeof(keys[i]), "%d", i);
@@ -67,6 +68,7 @@ static void test_entries_have_numbers(void **state)
     map_remove(m, keys[0]);
     assert_ptr_equal(map_at(m, 49)->value, keys[51]);
     assert_ptr_equal(map_at(m, 0)->value, keys[1]);
+    assert_null(map_at(m, 98));
     map_destroy(m);
 }
 
@@ -103,20 +105,6 @@ static void test_order_is_insertion_order(void **state)
     }
 }
 
-static void test_numbers_of_entries_follow_a_removal(void **state)
-{
-    struct map *m = map_create();
-    (void)state;
-    assert_null(map_last(m));
-    assert_null(map_at(m, 0));
-    assert_int_equal(map_put(m, "a", m) | map_put(m, "b", m) | map_put(m, "c", m), 0);
-    assert_string_equal(map_at(m, 1)->key, "b");
-    assert_non_null(map_remove(m, "a"));
-    assert_string_equal(map_at(m, 1)->key, "c");
-    assert_null(map_at(m, 2));
-    map_destroy(m);
-}
-
 static void test_keys_with_the_same_hash_differ(void **state)
 {
     char a[2000] = "", b[2000] = "";
@@ -140,7 +128,6 @@ int main(void)
         cmocka_unit_test(test_numbers_as_keys),
         cmocka_unit_test(test_entries_have_numbers),
         cmocka_unit_test(test_order_is_insertion_order),
-        cmocka_unit_test(test_numbers_of_entries_follow_a_removal),
         cmocka_unit_test(test_keys_with_the_same_hash_differ),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -136,18 +136,6 @@ static void test_utf16_round_trip(void **state)
     assert_memory_equal(b.data, "a\0\x3D\xD8\x00\xDE", 6);
 }
 
-static void test_lone_surrogates_are_refused(void **state)
-{
-    static const uint8_t lone[][4] = {
-        {0x00, 0xD8, 'a', 0}, {0x00, 0xDC, 'a', 0}, {'a', 0, 0x00, 0xD8}, {0x00, 0xD8, 0x00, 0xD8}};
-    (void)state;
-    for (size_t i = 0; i < ARRAY_SIZE(lone); i++) {
-        char *text = (char *)"untouched";
-        assert_int_equal(utf16_to_utf8(lone[i], 2, &text), -EILSEQ);
-        assert_string_equal(text, "untouched");
-    }
-}
-
 static void test_utf16_at_the_ends_of_the_surrogates(void **state)
 {
     static const struct {
@@ -166,6 +154,8 @@ static void test_utf16_at_the_ends_of_the_surrogates(void **state)
         {{0xD800, 0xE000}, 2, NULL},
         {{0xD7FF, 0xDC00}, 2, NULL},
         {{0xDC00, 0xDC00}, 2, NULL},
+        {{0xD800, 'a'}, 2, NULL},
+        {{'a', 0xD800}, 2, NULL},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -175,8 +165,10 @@ static void test_utf16_at_the_ends_of_the_surrogates(void **state)
             buffer_append_u16(&wire, cases[i].units[k]);
         assert_int_equal(utf16_to_utf8(wire.data, cases[i].count, &text),
                          cases[i].utf8 ? 0 : -EILSEQ);
-        if (!cases[i].utf8)
+        if (!cases[i].utf8) {
+            assert_null(text);
             continue;
+        }
         assert_string_equal(text, cases[i].utf8);
         assert_int_equal(utf16_length(text), cases[i].count);
         assert_int_equal(utf16_append(&again, text, false), 0);
@@ -241,7 +233,6 @@ int main(void)
         cmocka_unit_test(test_end_of_long_text_is_not_hashed),
         cmocka_unit_test(test_paths),
         cmocka_unit_test(test_utf16_round_trip),
-        cmocka_unit_test(test_lone_surrogates_are_refused),
         cmocka_unit_test(test_utf16_at_the_ends_of_the_surrogates),
         cmocka_unit_test(test_utf16_ends_at_a_nul),
         cmocka_unit_test(test_a_sequence_must_end_within_the_size),
