@@ -1,8 +1,3 @@
-test('service-old_library',
-  executable('test_old_library', 'test_old_library.c', '../../../src/service/old_library.c', include_directories: include_dir,
-    dependencies: [base_dep, cmocka_dep]),
-  suite: 'unit', timeout: 30)
-
 stage_args = []
 foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettime', 'time', 'strerror', 'gethostname', 'geteuid',
                     'getgrnam', 'guid_make', 'log_write', 'shutdown_ask',
@@ -22,25 +17,20 @@ foreach name : ['objects', 'controls', 'registry', 'ports', 'pipeline', 'start',
     suite: 'unit', timeout: 120)
 endforeach
 
-test('service-devices',
-  executable('test_devices', 'test_devices.c',
-    objects: clusportd.extract_objects('node/disk.c', 'node/disk_signature.c', 'node/hardware.c'),
-    include_directories: [include_dir, tests_include], dependencies: [change_dep, base_dep, no_memory_dep, cmocka_dep]),
-  suite: 'unit', timeout: 30)
-
-test('service-account_groups',
-  executable('test_account_groups', 'test_account_groups.c', objects: clusportd.extract_objects('account_groups.c'),
-    link_args: ['-Wl,--wrap=getpwnam_r', '-Wl,--wrap=getgrouplist'],
-    include_directories: [include_dir, tests_include], dependencies: [no_memory_dep, cmocka_dep]),
-  suite: 'unit', timeout: 30)
-
-test('service-access',
-  executable('test_access', 'test_access.c', objects: clusportd.extract_objects('access.c'),
-    link_args: '-Wl,--wrap=geteuid', include_directories: include_dir, dependencies: [base_dep, cmocka_dep]),
-  suite: 'unit', timeout: 30)
-
-test('service-shutdown',
-  executable('test_shutdown', 'test_shutdown.c', objects: clusportd.extract_objects('shutdown.c'),
-    link_args: ['-Wl,--wrap=sd_bus_open_system', '-Wl,--wrap=sd_notify', '-Wl,--wrap=sd_event_source_set_time_relative'],
-    include_directories: include_dir, dependencies: [base_dep, systemd_dep, cmocka_dep]),
-  suite: 'unit', timeout: 30)
+# Each of these tests is linked with only a few files of the service.
+foreach name, it : {
+  'access': {'files': ['access.c'], 'wraps': ['geteuid']},
+  'account_groups': {'files': ['account_groups.c'], 'wraps': ['getpwnam_r', 'getgrouplist'], 'needs': no_memory_dep},
+  'devices': {'files': ['node/disk.c', 'node/disk_signature.c', 'node/hardware.c'], 'needs': [change_dep, no_memory_dep]},
+  'old_library': {'files': ['old_library.c']},
+  'shutdown': {'files': ['shutdown.c'], 'wraps': ['sd_bus_open_system', 'sd_notify'], 'needs': frozen_clock_dep},
+}
+  wraps = []
+  foreach function : it.get('wraps', [])
+    wraps += '-Wl,--wrap=' + function
+  endforeach
+  test('service-' + name,
+    executable('test_' + name, 'test_' + name + '.c', objects: clusportd.extract_objects(it['files']), link_args: wraps,
+      dependencies: [base_dep, cmocka_dep, it.get('needs', [])]),
+    suite: 'unit', timeout: 30)
+endforeach

@@ -4,13 +4,13 @@
 #include "base/macro.h"
 #include "service/options.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
 enum { READERS = 10, ADMINS = 11, OTHERS = 12, FORWARDER = 20 };
 
 static uid_t own_user;
 
-__typeof__(geteuid) __wrap_geteuid;
-uid_t __wrap_geteuid(void)
+WRAP(uid_t, geteuid, void)
 {
     return own_user;
 }

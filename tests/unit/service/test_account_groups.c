@@ -7,6 +7,7 @@
 #include "service/account_groups.h"
 #include "support/no_memory.h"
 #include "support/test.h"
+#include "support/wrap.h"
 
 static const struct account {
     size_t size; /* of its texts; 0 if it does not exist */
@@ -14,9 +15,8 @@ static const struct account {
     int lookup_error, result;
 } * account;
 
-__typeof__(getpwnam_r) __wrap_getpwnam_r;
-int __wrap_getpwnam_r(const char *name, struct passwd *entry, char *texts, size_t size,
-                      struct passwd **ret)
+WRAP(int, getpwnam_r, const char *name, struct passwd *entry, char *texts, size_t size,
+     struct passwd **ret)
 {
     assert_string_equal(name, "ann");
     const int error = size < account->size ? ERANGE : account->lookup_error;
@@ -26,8 +26,7 @@ int __wrap_getpwnam_r(const char *name, struct passwd *entry, char *texts, size_
     return error;
 }
 
-__typeof__(getgrouplist) __wrap_getgrouplist;
-int __wrap_getgrouplist(const char *name, gid_t primary, gid_t *groups, int *count)
+WRAP(int, getgrouplist, const char *name, gid_t primary, gid_t *groups, int *count)
 {
     assert_string_equal(name, "ann");
     const int room = *count;

@@ -6,9 +6,9 @@
 
 #include "base/macro.h"
 #include "service/shutdown.h"
+#include "support/frozen_clock.h"
 #include "support/test.h"
-
-#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
+#include "support/wrap.h"
 
 static sd_event *loop;
 static sd_bus *systemd;
@@ -30,8 +30,7 @@ static int on_question(sd_bus_message *m, _unused_ void *context, _unused_ sd_bu
                          : sd_bus_reply_method_errorf(m, SD_BUS_ERROR_FAILED, "stopping");
 }
 
-WRAP(sd_bus_open_system);
-int __wrap_sd_bus_open_system(sd_bus **ret)
+WRAP(int, sd_bus_open_system, sd_bus **ret)
 {
     int ends[2];
     if (bus_error)
@@ -45,21 +44,12 @@ int __wrap_sd_bus_open_system(sd_bus **ret)
     return sd_bus_start(*ret);
 }
 
-WRAP(sd_notify);
-int __wrap_sd_notify(int unset, const char *state)
+WRAP(int, sd_notify, int unset, const char *state)
 {
     assert_false(unset);
     assert_string_equal(state, "EXTEND_TIMEOUT_USEC=30000000");
     holds++;
     return 1;
-}
-
-/* Lets the five seconds between two notifications pass at once. */
-WRAP(sd_event_source_set_time_relative);
-int __wrap_sd_event_source_set_time_relative(sd_event_source *source, uint64_t usec)
-{
-    assert_int_equal(usec, 5000000);
-    return sd_event_source_set_time(source, 1);
 }
 
 static void on_answer(void *context, bool shuts_down)
@@ -79,13 +69,15 @@ static void only_a_stopping_machine_shuts_down(_unused_ void **state)
         while (answer < 0)
             assert_true(sd_event_run(loop, UINT64_MAX) >= 0);
         assert_int_equal(answer, i == 2);
-        if (answer)
+        if (answer) {
             shutdown_hold(s);
-        while (answer && holds < 3)
-            assert_true(sd_event_run(loop, UINT64_MAX) >= 0);
+            clock_run_ms(10000);
+            assert_true(holds == 3 && clock_has_timer(5000));
+        }
         shutdown_free(TAKE_PTR(s));
         sd_bus_close_unref(systemd);
         assert_int_equal(sd_event_run(loop, 0), 0);
+        assert_int_equal(clock_count_timers(), 0);
     }
     bus_error = -ENOENT;
     assert_int_equal(shutdown_ask(loop, on_answer, NULL, &s), -ENOENT);
