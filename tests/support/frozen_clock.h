@@ -6,14 +6,19 @@
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
-/* Replaces the clock of sd-event's timers by one that only the test advances. So a test can check each delay exactly,
- * and neither waits nor depends on the machine's load. A timer that is due runs at the next turn of its loop. */
+/* A clock that only the test advances. So a test can check each delay exactly, and neither waits nor depends on the machine's
+ * load. */
 
 uint64_t frozen_clock_us(void);
-/* Makes clock_gettime() follow this clock too. CLOCK_MONOTONIC is then frozen_clock_us(), and the other two clocks continue
+void clock_skip_to_us(uint64_t us); /* runs no timer */
+/* Makes clock_gettime() follow this clock. CLOCK_MONOTONIC is then frozen_clock_us(), and the other two clocks continue
  * from these values. */
 void clock_freeze_system(int64_t realtime_ns, int64_t boottime_ns);
 void clock_thaw_system(void);
+
+/* With frozen_clock_dep the timers of sd-event follow the clock, and one that is due runs at the next turn of its loop. With
+ * frozen_system_clock_dep they stay real, and the following functions do not exist. */
+
 /* Returns whether an enabled timer is due in exactly this time. */
 bool clock_has_timer(uint64_t ms);
 /* Runs the loop until there is such a timer. */

@@ -24,9 +24,10 @@ no_memory_dep = declare_dependency(sources: files('no_memory.c'), link_args: no_
 checked_locks_dep = declare_dependency(sources: files('checked_locks.c'),
   link_args: ['-Wl,--wrap=pthread_mutex_lock', '-Wl,--wrap=pthread_mutex_unlock'])
 
-frozen_clock_dep = declare_dependency(sources: files('frozen_clock.c'),
-  dependencies: [systemd_dep, cmocka_dep],
-  link_args: '-Wl,--wrap=clock_gettime,--wrap=sd_event_now,--wrap=sd_event_add_time,'
+frozen_system_clock_dep = declare_dependency(sources: files('frozen_clock.c'), link_args: '-Wl,--wrap=clock_gettime')
+frozen_clock_dep = declare_dependency(sources: files('frozen_timers.c'),
+  dependencies: [frozen_system_clock_dep, systemd_dep, cmocka_dep],
+  link_args: '-Wl,--wrap=sd_event_now,--wrap=sd_event_add_time,'
     + '--wrap=sd_event_add_time_relative,--wrap=sd_event_source_set_time,--wrap=sd_event_source_set_time_relative')
 log_record_dep = declare_dependency(sources: files('log_record.c'), link_args: '-Wl,--wrap=log_write')
 

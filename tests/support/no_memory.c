@@ -36,7 +36,7 @@ static bool must_fail(void)
 }
 
 /* The linker's option --wrap leads the calls here. */
-#define WRAP(type, failure, name, parameters, arguments)                                           \
+#define WRAP_ALLOCATOR(type, failure, name, parameters, arguments)                                 \
     type __real_##name parameters;                                                                 \
     type __wrap_##name parameters;                                                                 \
     type __wrap_##name parameters                                                                  \
@@ -45,11 +45,11 @@ static bool must_fail(void)
     }
 
 /* clang-format off */
-WRAP(void *, NULL, malloc, (size_t size), (size))
-WRAP(void *, NULL, calloc, (size_t count, size_t size), (count, size))
-WRAP(void *, NULL, realloc, (void *p, size_t size), (p, size))
-WRAP(void *, NULL, reallocarray, (void *p, size_t count, size_t size), (p, count, size))
-WRAP(char *, NULL, strdup, (const char *s), (s))
-WRAP(char *, NULL, strndup, (const char *s, size_t size), (s, size))
-WRAP(int, -1, vasprintf, (char **ret, const char *format, va_list arguments), (ret, format, arguments))
+WRAP_ALLOCATOR(void *, NULL, malloc, (size_t size), (size))
+WRAP_ALLOCATOR(void *, NULL, calloc, (size_t count, size_t size), (count, size))
+WRAP_ALLOCATOR(void *, NULL, realloc, (void *p, size_t size), (p, size))
+WRAP_ALLOCATOR(void *, NULL, reallocarray, (void *p, size_t count, size_t size), (p, count, size))
+WRAP_ALLOCATOR(char *, NULL, strdup, (const char *s), (s))
+WRAP_ALLOCATOR(char *, NULL, strndup, (const char *s, size_t size), (s, size))
+WRAP_ALLOCATOR(int, -1, vasprintf, (char **ret, const char *format, va_list arguments), (ret, format, arguments))
 /* clang-format on */

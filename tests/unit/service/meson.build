@@ -1,5 +1,5 @@
 stage_args = []
-foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'clock_gettime', 'time', 'strerror', 'gethostname', 'geteuid',
+foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'time', 'strerror', 'gethostname', 'geteuid',
                     'getgrnam', 'guid_make', 'log_write', 'shutdown_ask',
                     'shutdown_hold', 'rpc_server_create', 'worker_submit', 'worker_abandon', 'ndr_encode',
                     'rpc_arena_alloc', 'rpc_arena_text',
@@ -11,7 +11,7 @@ endforeach
 service_stage = executable('stage', 'stage/calls.c', 'stage/failures.c', 'stage/stage.c',
   'stage/stand_ins.c', 'stage/texts.c',
   objects: clusportd.extract_all_objects(recursive: false), c_args: service_args, link_args: stage_args,
-  include_directories: [include_dir, tests_include], dependencies: [service_needs, sqlite_dep, no_memory_dep])
+  include_directories: [include_dir, tests_include], dependencies: [service_needs, sqlite_dep, no_memory_dep, frozen_system_clock_dep])
 foreach name : ['objects', 'controls', 'registry', 'ports', 'pipeline', 'start', 'history', 'failures']
   test('service-scenarios-' + name, play, args: [play_args, files('scenarios' / name + '.txt')], depends: service_stage,
     suite: 'unit', timeout: 120)

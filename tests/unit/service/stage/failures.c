@@ -19,7 +19,7 @@ bool is_set_to_fail(const char *function)
 }
 
 #define MAY_FAIL(name, parameters, ...)                                                            \
-    WRAP(name);                                                                                    \
+    __typeof__(name) __real_##name, __wrap_##name;                                                 \
     int __wrap_##name parameters                                                                   \
     {                                                                                              \
         return is_set_to_fail(#name) ? -ENOMEM : __real_##name(__VA_ARGS__);                       \
@@ -47,17 +47,14 @@ MAY_FAIL(sd_event_add_signal,
 MAY_FAIL(worker_create, (sd_event * loop, const char *name, size_t threads, struct worker **ret),
          loop, name, threads, ret)
 
-WRAP(model_end);
-int __wrap_model_end(struct model *m)
+WRAP(int, model_end, struct model *m)
 {
     const int r = __real_model_end(m);
     return is_set_to_fail("model_end") ? -ENOMEM : r;
 }
 
-WRAP(sd_event_add_time_relative);
-int __wrap_sd_event_add_time_relative(sd_event *loop, sd_event_source **ret, clockid_t clock,
-                                      uint64_t usec, uint64_t accuracy,
-                                      sd_event_time_handler_t handler, void *data)
+WRAP(int, sd_event_add_time_relative, sd_event *loop, sd_event_source **ret, clockid_t clock,
+     uint64_t usec, uint64_t accuracy, sd_event_time_handler_t handler, void *data)
 {
     if (set.timeouts)
         say("timeout: %llu us\n", (unsigned long long)usec);
@@ -66,15 +63,13 @@ int __wrap_sd_event_add_time_relative(sd_event *loop, sd_event_source **ret, clo
                : __real_sd_event_add_time_relative(loop, ret, clock, usec, accuracy, handler, data);
 }
 
-WRAP(sd_listen_fds);
-int __wrap_sd_listen_fds(int unset)
+WRAP(int, sd_listen_fds, int unset)
 {
     return set.sockets ? (int)set.sockets : __real_sd_listen_fds(unset);
 }
 
-WRAP(agent_control);
-int __wrap_agent_control(const struct agent_options *options, const struct agent_question *q,
-                         struct buffer *answer)
+WRAP(int, agent_control, const struct agent_options *options, const struct agent_question *q,
+     struct buffer *answer)
 {
     if (set.agent_errno)
         return set.agent_errno == ETIMEDOUT ? AGENT_TIMED_OUT : -(int)set.agent_errno;
@@ -106,21 +101,18 @@ bool should_allocation_fail(void)
 }
 
 /* An allocation from an arena can fail too, even if the arena has free space now. */
-WRAP(rpc_arena_alloc);
-void *__wrap_rpc_arena_alloc(struct rpc_arena *a, size_t size)
+WRAP(void *, rpc_arena_alloc, struct rpc_arena *a, size_t size)
 {
     return should_allocation_fail() ? NULL : __real_rpc_arena_alloc(a, size);
 }
 
-WRAP(rpc_arena_text);
-char *__wrap_rpc_arena_text(struct rpc_arena *a, const char *text)
+WRAP(char *, rpc_arena_text, struct rpc_arena *a, const char *text)
 {
     return should_allocation_fail() ? NULL : __real_rpc_arena_text(a, text);
 }
 
-WRAP(ndr_encode);
-int __wrap_ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void *args,
-                      struct buffer *out)
+WRAP(int, ndr_encode, const struct rpc_op *op, enum rpc_direction direction, const void *args,
+     struct buffer *out)
 {
     if (direction == RPC_IN || set.no_reply == 0)
         return __real_ndr_encode(op, direction, args, out);

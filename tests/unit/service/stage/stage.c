@@ -21,14 +21,13 @@
 #include "unit/journal/unseal.h"
 
 #define MAX_WORDS 24
-#define BEGIN_S 1700000000 /* Tuesday 2023-11-14 22:13:20 UTC */
-#define UPTIME_S 1000
+#define BEGIN_NS (1700000000123 * NS_PER_MS) /* Tuesday 2023-11-14 22:13:20 UTC */
+#define UPTIME_NS (1000456 * NS_PER_MS)
 
 struct settings set;
 struct service *service;
 struct buffer said;
 bool is_rehearsal;
-static uint32_t seconds; /* time since the scenario began */
 
 static void say_list(const char *format, va_list args)
 {
@@ -73,23 +72,9 @@ uint32_t number_of(const char *word)
 
 /* ---- the machine ---- */
 
-int64_t scenario_time_ns(void)
+WRAP(time_t, time, time_t *ret)
 {
-    return (BEGIN_S + (int64_t)seconds) * 1000000000 + 123000000;
-}
-
-WRAP(clock_gettime);
-int __wrap_clock_gettime(clockid_t clock, struct timespec *ret)
-{
-    const time_t begin = clock == CLOCK_REALTIME ? BEGIN_S : UPTIME_S;
-    *ret = (struct timespec){begin + seconds, clock == CLOCK_REALTIME ? 123000000 : 456000000};
-    return 0;
-}
-
-WRAP(time);
-time_t __wrap_time(time_t *ret)
-{
-    return ret ? __real_time(ret) : BEGIN_S + seconds;
+    return ret ? __real_time(ret) : (time_t)(clock_now_ns(CLOCK_REALTIME) / NS_PER_S);
 }
 
 /* No scenario loses power. These two also replace the calls of SQLite. */
@@ -103,24 +88,21 @@ __attribute__((visibility("default"))) int fdatasync(int fd)
     return fsync(fd);
 }
 
-WRAP(gethostname);
-int __wrap_gethostname(char *name, size_t size)
+WRAP(int, gethostname, char *name, size_t size)
 {
     snprintf(name, size, "n1.example.org");
     return 0;
 }
 
 /* C libraries have different texts. */
-WRAP(strerror);
-char *__wrap_strerror(int error)
+WRAP(char *, strerror, int error)
 {
     static char text[20];
     snprintf(text, sizeof(text), "errno %d", error);
     return text;
 }
 
-WRAP(geteuid);
-uid_t __wrap_geteuid(void)
+WRAP(uid_t, geteuid, void)
 {
     return set.uid && service_runs ? set.uid : __real_geteuid();
 }
@@ -132,8 +114,7 @@ void *__wrap_getgrnam(const char *name)
     return __real_getgrnam(*set.group ? set.group : name);
 }
 
-WRAP(guid_make);
-int __wrap_guid_make(char ret[GUID_TEXT_SIZE])
+WRAP(int, guid_make, char ret[GUID_TEXT_SIZE])
 {
     static unsigned count;
     count += !is_rehearsal;
@@ -141,8 +122,7 @@ int __wrap_guid_make(char ret[GUID_TEXT_SIZE])
     return 0;
 }
 
-WRAP(log_write);
-void __wrap_log_write(enum log_level level, const char *format, ...)
+WRAP(void, log_write, enum log_level level, const char *format, ...)
 {
     va_list args;
     say("%s: ", level == LOG_LEVEL_ERROR     ? "error"
@@ -154,16 +134,14 @@ void __wrap_log_write(enum log_level level, const char *format, ...)
     say("\n");
 }
 
-WRAP(sd_notify);
-int __wrap_sd_notify(int unset, const char *state)
+WRAP(int, sd_notify, int unset, const char *state)
 {
     (void)unset;
     say("systemd: %.*s\n", (int)strcspn(state, "\n"), state);
     return is_set_to_fail("sd_notify") ? -ENOMEM : 1;
 }
 
-WRAP(execv);
-int __wrap_execv(const char *path, char *const argv[])
+WRAP(int, execv, const char *path, char *const argv[])
 {
     (void)argv;
     say("executes %s with %s\n", path,
@@ -180,9 +158,8 @@ int __wrap_execv(const char *path, char *const argv[])
 
 static void (*on_machine_state)(void *context, bool shuts_down);
 
-WRAP(shutdown_ask);
-int __wrap_shutdown_ask(sd_event *loop, void (*answer)(void *context, bool shuts_down),
-                        void *context, struct shutdown **ret)
+WRAP(int, shutdown_ask, sd_event *loop, void (*answer)(void *context, bool shuts_down),
+     void *context, struct shutdown **ret)
 {
     AS_STAGE;
     (void)loop, (void)context;
@@ -194,8 +171,7 @@ int __wrap_shutdown_ask(sd_event *loop, void (*answer)(void *context, bool shuts
     return 0;
 }
 
-WRAP(shutdown_hold);
-void __wrap_shutdown_hold(struct shutdown *s)
+WRAP(void, shutdown_hold, struct shutdown *s)
 {
     PRE(s);
     say("systemd is told to wait\n");
@@ -203,8 +179,7 @@ void __wrap_shutdown_hold(struct shutdown *s)
 
 static bool (*is_trusted)(void *context, const struct principal *client);
 
-WRAP(rpc_server_create);
-int __wrap_rpc_server_create(const struct rpc_server_options *options, struct rpc_server **ret)
+WRAP(int, rpc_server_create, const struct rpc_server_options *options, struct rpc_server **ret)
 {
     struct rpc_server_options o = *options;
     if (is_set_to_fail("rpc_server_create"))
@@ -221,8 +196,7 @@ int __wrap_rpc_server_create(const struct rpc_server_options *options, struct rp
 
 static struct worker_job *jobs, **jobs_end = &jobs;
 
-WRAP(worker_submit);
-void __wrap_worker_submit(struct worker *w, struct worker_job *job)
+WRAP(void, worker_submit, struct worker *w, struct worker_job *job)
 {
     (void)w;
     job->next = NULL;
@@ -241,8 +215,7 @@ static void end_first_job(bool runs)
     job->done(job);
 }
 
-WRAP(worker_abandon);
-void __wrap_worker_abandon(struct worker *w, unsigned patience_s)
+WRAP(void, worker_abandon, struct worker *w, unsigned patience_s)
 {
     while (jobs)
         end_first_job(false);
@@ -355,7 +328,7 @@ static void play_set(char **words)
 
 static void play_wait(char **words)
 {
-    seconds += number_of(words[0]);
+    clock_skip_to_us(frozen_clock_us() + number_of(words[0]) * UINT64_C(1000000));
 }
 
 static void play_signal(char **words)
@@ -502,8 +475,7 @@ static void play_steps(void)
 
 static bool is_cut_short; /* the scenario has ended before the service */
 
-WRAP(sd_event_loop);
-int __wrap_sd_event_loop(sd_event *loop)
+WRAP(int, sd_event_loop, sd_event *loop)
 {
     int code = 0;
     play_steps();
@@ -525,6 +497,7 @@ static unsigned count_open_files(void)
 int __real_main(int argc, char *argv[]), __wrap_main(int argc, char *argv[]);
 int __wrap_main(int argc, char *argv[])
 {
+    clock_freeze_system(BEGIN_NS, UPTIME_NS);
     const unsigned files = count_open_files();
     fail_allocations_if(should_allocation_fail);
     for (; argc > 3 && strcmp(argv[argc - 3], "set") == 0; argv[argc -= 3] = NULL)

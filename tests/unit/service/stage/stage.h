@@ -9,10 +9,13 @@
 #include <stdbool.h>
 
 #include "base/buffer.h"
+#include "base/clock.h"
 #include "base/macro.h"
 #include "model/model.h"
 #include "rpc/transport.h"
 #include "service/service.h"
+#include "support/frozen_clock.h"
+#include "support/wrap.h"
 
 /* The step `set NAME VALUE` changes these. */
 #define SETTINGS(N, T)                                                                             \
@@ -51,8 +54,6 @@ struct settings {
 #undef TEXT
 };
 
-#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
-
 /* stage.c */
 extern struct settings set;
 extern struct service *service;
@@ -62,8 +63,7 @@ extern bool is_rehearsal;
 void say(const char *format, ...) _printf_(1, 2);
 _Noreturn void give_up(const char *problem, const char *word);
 uint32_t number_of(const char *word); /* returns 0 for NULL */
-int64_t scenario_time_ns(void);
-void settle(void); /* runs the service until it has nothing to do */
+void settle(void);                    /* runs the service until it has nothing to do */
 
 /* failures.c */
 bool is_set_to_fail(const char *function); /* also sets errno */

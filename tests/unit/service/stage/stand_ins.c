@@ -55,7 +55,7 @@ static struct engine_action *make_actions(unsigned count)
 
 static void begin(struct model *m, const struct change_actor *actor, struct model_output *out)
 {
-    model_begin(m, scenario_time_ns(), actor, out);
+    model_begin(m, clock_now_ns(CLOCK_REALTIME), actor, out);
 }
 
 static void end(struct model_output *out)
