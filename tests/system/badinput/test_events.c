@@ -282,6 +282,7 @@ static void test_two_clusters(void **state)
 
     assert_int_equal(MoveClusterGroup(s->group, node), ERROR_INVALID_HANDLE);
     assert_int_equal(OnlineClusterGroup(s->group, node), ERROR_INVALID_HANDLE);
+    assert_int_equal(SetClusterGroupNodeList(s->group, 1, &node), ERROR_INVALID_HANDLE);
     assert_int_equal(ChangeClusterResourceGroup(s->resource, group), ERROR_INVALID_HANDLE);
     assert_int_equal(
         ClusterGroupControl(s->group, node, CLUSCTL_GROUP_GET_NAME, NULL, 0, NULL, 0, NULL),

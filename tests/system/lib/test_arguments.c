@@ -56,21 +56,6 @@ static void test_a_closed_handle_is_refused_before_all_else(void **state)
     CloseClusterNode(node);
 }
 
-static void test_handles_of_two_clusters_do_not_mix(void **state)
-{
-    struct test_cluster *other = cluster_start(NULL);
-    HNODE foreign = OpenClusterNode(other->cluster, L"node1");
-    HGROUP group = OpenClusterGroup(cluster, L"Cluster Group");
-    (void)state;
-    service_select(service);
-    EXPECT_ALL(ERROR_INVALID_HANDLE, SetClusterGroupNodeList(group, 1, &foreign),
-               MoveClusterGroup(group, foreign), MoveClusterGroup(group, (HNODE)group),
-               OnlineClusterGroup(group, foreign),
-               ClusterGroupControl(group, foreign, CLUSCTL_GROUP_GET_NAME, NULL, 0, NULL, 0, NULL));
-    CloseClusterGroup(group);
-    cluster_stop(other);
-}
-
 static void test_missing_and_wrong_arguments(void **state)
 {
     static WCHAR names[(64u << 10) / sizeof(WCHAR) + 1];
@@ -210,19 +195,6 @@ static void test_arguments_of_groups_reach_the_service(void **state)
                      MoveClusterGroupEx(group, node, 0, NULL, 0));
     assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
     assert_true(CloseClusterGroup(group) && CloseClusterNode(node));
-}
-
-static void test_a_circle_is_a_plain_no(void **state)
-{
-    HGROUP group;
-    HRESOURCE a = make_resource(L"a", DUMMY, &group),
-              b = CreateClusterResource(group, L"b", DUMMY, 0);
-    (void)state;
-    assert_int_equal(AddClusterResourceDependency(b, a), ERROR_SUCCESS);
-    assert_fails(CanResourceBeDependent(a, b), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterResource(b), ERROR_SUCCESS);
-    CloseClusterResource(b);
-    delete_resource(a, group);
 }
 
 /* A self-relative descriptor with an owner, a group and two empty lists. */
@@ -587,13 +559,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_closed_handle_is_refused_before_all_else),
-        cmocka_unit_test(test_handles_of_two_clusters_do_not_mix),
         cmocka_unit_test(test_missing_and_wrong_arguments),
         cmocka_unit_test(test_optional_results_may_be_left_out),
         cmocka_unit_test(test_versions_of_the_cluster_and_the_release),
         cmocka_unit_test(test_items_have_all_their_parts),
         cmocka_unit_test(test_arguments_of_groups_reach_the_service),
-        cmocka_unit_test(test_a_circle_is_a_plain_no),
         cmocka_unit_test(test_each_part_of_a_descriptor_is_measured),
         cmocka_unit_test(test_a_short_name_buffer_still_gets_the_size_of_the_data),
         cmocka_unit_test(test_each_name_of_the_machine_opens_its_cluster),

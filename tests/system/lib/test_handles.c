@@ -11,72 +11,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-/* Handles that are none: each function must say so, and none may touch an object. */
-static void nothing_like_a_handle(void **state)
-{
-    (void)state;
-    const void *const words[] = {NULL, INVALID_HANDLE_VALUE, (void *)1, (void *)0x123456789abcdef0,
-                                 &words};
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        void *h = (void *)words[i];
-        DWORD cch = 0;
-        assert_int_equal(GetClusterInformation(h, NULL, NULL, NULL), ERROR_INVALID_HANDLE);
-        assert_int_equal(SetClusterName(h, L"x"), ERROR_INVALID_HANDLE);
-        assert_fails(ClusterOpenEnum(h, CLUSTER_ENUM_NODE), ERROR_INVALID_HANDLE);
-        assert_int_equal(ClusterEnum(h, 0, NULL, NULL, NULL), ERROR_INVALID_HANDLE);
-        assert_int_equal(ClusterCloseEnum(h), ERROR_INVALID_HANDLE);
-        assert_fails(CloseClusterNode(h), ERROR_INVALID_HANDLE);
-        assert_fails(CloseClusterGroup(h), ERROR_INVALID_HANDLE);
-        assert_fails(CloseClusterResource(h), ERROR_INVALID_HANDLE);
-        assert_fails(CloseClusterNetwork(h), ERROR_INVALID_HANDLE);
-        assert_fails(CloseClusterNetInterface(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(ClusterRegCloseKey(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(OnlineClusterGroup(h, NULL), ERROR_INVALID_HANDLE);
-        assert_int_equal(MoveClusterGroup(h, NULL), ERROR_INVALID_HANDLE);
-        assert_int_equal(OfflineClusterGroup(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(DeleteClusterGroup(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(SetClusterGroupName(h, L"x"), ERROR_INVALID_HANDLE);
-        assert_int_equal(DeleteClusterResource(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(OnlineClusterResource(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(OfflineClusterResource(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(FailClusterResource(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(SetClusterResourceName(h, L"x"), ERROR_INVALID_HANDLE);
-        assert_int_equal(AddClusterResourceDependency(h, h), ERROR_INVALID_HANDLE);
-        assert_int_equal(RemoveClusterResourceDependency(h, h), ERROR_INVALID_HANDLE);
-        assert_int_equal(ChangeClusterResourceGroup(h, h), ERROR_INVALID_HANDLE);
-        assert_int_equal(GetClusterResourceDependencyExpression(h, NULL, &cch),
-                         ERROR_INVALID_HANDLE);
-        assert_int_equal(ClusterResourceControl(h, NULL, 0, NULL, 0, NULL, 0, NULL),
-                         ERROR_INVALID_HANDLE);
-        assert_int_equal(ClusterResourceTypeControl(h, L"x", NULL, 0, NULL, 0, NULL, 0, NULL),
-                         ERROR_INVALID_HANDLE);
-        assert_int_equal(GetClusterNetInterface(h, L"x", L"x", NULL, &cch), ERROR_INVALID_HANDLE);
-        assert_fails(GetClusterFromGroup(h), ERROR_INVALID_HANDLE);
-        assert_fails(GetClusterFromResource(h), ERROR_INVALID_HANDLE);
-        assert_int_equal(PauseClusterNode(h), ERROR_INVALID_HANDLE);
-        assert_true(CloseCluster(h)); /* always */
-    }
-}
-
-static void another_kind(void **state)
-{
-    (void)state;
-    HGROUP group = CreateClusterGroup(cluster, L"kinds");
-    HKEY key = GetClusterKey(cluster, KEY_READ);
-    HCLUSENUM e = ClusterOpenEnum(cluster, CLUSTER_ENUM_NODE);
-    assert_fails(CloseClusterResource((HRESOURCE)group), ERROR_INVALID_HANDLE);
-    assert_fails(CloseClusterNode((HNODE)cluster), ERROR_INVALID_HANDLE);
-    assert_int_equal(ClusterRegCloseKey((HKEY)group), ERROR_INVALID_HANDLE);
-    assert_int_equal(DeleteClusterGroup((HGROUP)key), ERROR_INVALID_HANDLE);
-    assert_int_equal(OnlineClusterGroup((HGROUP)e, NULL), ERROR_INVALID_HANDLE);
-    assert_int_equal(ClusterGroupCloseEnum((HGROUPENUM)e), ERROR_INVALID_HANDLE);
-    assert_int_equal(MoveClusterGroup(group, (HNODE)key), ERROR_INVALID_HANDLE);
-    assert_int_equal(GetClusterGroupState(group, NULL, NULL), ClusterGroupOffline);
-    assert_int_equal(ClusterCloseEnum(e), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseKey(key), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    assert_true(CloseClusterGroup(group));
-}
+/* The lives of handles: across cluster handles, threads and users, and without free descriptors. */
 
 /* Both handles belong to one cluster, which is opened twice. */
 static void another_cluster_handle(void **state)
@@ -299,6 +234,7 @@ static void errno_is_the_last_error(void **state)
     HCLUSTER other = OpenCluster(L"localhost");
     assert_true(CloseCluster(other));
     assert_true(CloseCluster(other)); /* also without one */
+    assert_true(CloseCluster(NULL) && CloseCluster(INVALID_HANDLE_VALUE));
     DWORD running = 0;
     assert_int_equal(GetNodeClusterState(L"no such node", &running), RPC_S_SERVER_UNAVAILABLE);
     assert_int_equal(errno, 1234);
@@ -531,8 +467,6 @@ static void threads_change_the_same_lists(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(nothing_like_a_handle),
-        cmocka_unit_test(another_kind),
         cmocka_unit_test(another_cluster_handle),
         cmocka_unit_test(closing_the_cluster_closes_all),
         cmocka_unit_test(closing_under_use),

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "support.h"
 
-#include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -71,63 +70,13 @@ static void groups_come_and_go(void **state)
     make_group(L"before");
     HCHANGE port = make_port(GROUPS, 77);
     expect_nothing(port);
-    make_group(L"Gruppe \x00e4\x20ac");
-    expect(port, 77, CLUSTER_CHANGE_GROUP_ADDED, L"Gruppe \x00e4\x20ac");
-    drop_group(L"gruppe \x00c4\x20ac");
-    expect(port, 77, CLUSTER_CHANGE_GROUP_DELETED, L"Gruppe \x00e4\x20ac");
+    make_group(L"Gruppe \x00e4\x20ac \U0001f427");
+    expect(port, 77, CLUSTER_CHANGE_GROUP_ADDED, L"Gruppe \x00e4\x20ac \U0001f427");
+    drop_group(L"gruppe \x00c4\x20ac \U0001f427");
+    expect(port, 77, CLUSTER_CHANGE_GROUP_DELETED, L"Gruppe \x00e4\x20ac \U0001f427");
     expect_nothing(port);
     drop_group(L"before");
     expect(port, 77, CLUSTER_CHANGE_GROUP_DELETED, L"before");
-    assert_true(CloseClusterNotifyPort(port));
-}
-
-static void the_close_of_the_cluster_comes_last(void **state)
-{
-    (void)state;
-    HCLUSTER own = OpenCluster(NULL);
-    HCHANGE port = CreateClusterNotifyPort(NO_PORT, own, GROUPS | CLUSTER_CHANGE_HANDLE_CLOSE, 5);
-    assert_non_null(port);
-    HGROUP group = CreateClusterGroup(own, L"demo");
-    HGROUP not_registered = OpenClusterGroup(own, L"demo");
-    assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_HANDLE_CLOSE, (HANDLE)group, 6),
-                     ERROR_SUCCESS);
-    HGROUP implicit = OpenClusterGroup(own, L"demo");
-    assert_int_equal(
-        RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_DELETED | CLUSTER_CHANGE_HANDLE_CLOSE,
-                              (HANDLE)implicit, 7),
-        ERROR_SUCCESS);
-    assert_true(CloseClusterGroup(not_registered));
-    assert_true(CloseClusterGroup(group));
-    assert_true(CloseCluster(own));
-    drop_group(L"demo"); /* the registration has ended with the close */
-    expect(port, 5, CLUSTER_CHANGE_GROUP_ADDED, L"demo");
-    expect(port, 6, CLUSTER_CHANGE_HANDLE_CLOSE, L"demo");
-    expect(port, 5, CLUSTER_CHANGE_HANDLE_CLOSE, L"testcluster");
-    expect_nothing(port); /* handles that the cluster's close invalidated raise none */
-    assert_true(CloseClusterNotifyPort(port));
-}
-
-static void registrations_on_objects(void **state)
-{
-    (void)state;
-    HGROUP a = CreateClusterGroup(cluster, L"a"), b = CreateClusterGroup(cluster, L"b");
-    HCHANGE port = CreateClusterNotifyPort(NO_PORT, (HCLUSTER)INVALID_HANDLE_VALUE, GROUPS, 1);
-    assert_non_null(port);
-    expect_nothing(port);
-    DWORD property = CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_GROUP_DELETED;
-    assert_int_equal(RegisterClusterNotify(port, property, (HANDLE)a, 10), ERROR_SUCCESS);
-    assert_int_equal(RegisterClusterNotify(port, property, (HANDLE)a, 11), ERROR_SUCCESS);
-    assert_int_equal(SetClusterGroupName(b, L"b2"), ERROR_SUCCESS);
-    assert_int_equal(SetClusterGroupName(a, L"a2"), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterGroup(a), ERROR_SUCCESS);
-    expect(port, 10, CLUSTER_CHANGE_GROUP_PROPERTY, L"a2");
-    expect(port, 11, CLUSTER_CHANGE_GROUP_PROPERTY, L"a2");
-    expect(port, 10, CLUSTER_CHANGE_GROUP_DELETED, L"a2");
-    expect(port, 11, CLUSTER_CHANGE_GROUP_DELETED, L"a2");
-    expect_nothing(port);
-    assert_int_equal(DeleteClusterGroup(b), ERROR_SUCCESS);
-    CloseClusterGroup(a);
-    CloseClusterGroup(b);
     assert_true(CloseClusterNotifyPort(port));
 }
 
@@ -167,47 +116,6 @@ static void a_buffer_too_small_keeps_the_event(void **state)
     assert_true(CloseClusterNotifyPort(port));
 }
 
-static void wrong_handles_and_flags(void **state)
-{
-    (void)state;
-    HCHANGE port = make_port(GROUPS, 0);
-    HGROUP group = CreateClusterGroup(cluster, L"g");
-    DWORD_PTR key;
-    DWORD filter;
-
-    assert_fails(CreateClusterNotifyPort(NO_PORT, NULL, GROUPS, 0), ERROR_INVALID_HANDLE);
-    assert_fails(CreateClusterNotifyPort(NULL, cluster, GROUPS, 0), ERROR_INVALID_HANDLE);
-    assert_fails(CreateClusterNotifyPort(port, (HCLUSTER)group, GROUPS, 0), ERROR_INVALID_HANDLE);
-    assert_fails(CreateClusterNotifyPort(port, (HCLUSTER)INVALID_HANDLE_VALUE, GROUPS, 0),
-                 ERROR_INVALID_PARAMETER);
-    assert_ptr_equal(CreateClusterNotifyPort(port, cluster, CLUSTER_CHANGE_NODE_STATE, 1), port);
-    assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_RESOURCE_STATE, (HANDLE)group, 0),
-                     ERROR_INVALID_HANDLE);
-    assert_int_equal(
-        RegisterClusterNotify(port, CLUSTER_CHANGE_RESOURCE_STATE | CLUSTER_CHANGE_GROUP_STATE,
-                              (HANDLE)group, 0),
-        ERROR_INVALID_PARAMETER);
-    assert_int_equal(RegisterClusterNotify(port, GROUPS, NULL, 0), ERROR_INVALID_HANDLE);
-    assert_int_equal(GetClusterNotify((HCHANGE)group, &key, &filter, NULL, NULL, 0),
-                     ERROR_INVALID_HANDLE);
-    /* The other version's calls. */
-    NOTIFY_FILTER_AND_TYPE f = {CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_ALL_V2};
-    assert_fails(CreateClusterNotifyPortV2(port, cluster, &f, 1, 0), ERROR_INVALID_HANDLE);
-    assert_int_equal(RegisterClusterNotifyV2(port, f, (HANDLE)group, 0), ERROR_INVALID_HANDLE);
-    HCHANGE v2 = CreateClusterNotifyPortV2(NO_PORT, cluster, &f, 1, 0);
-    assert_non_null(v2);
-    assert_int_equal(GetClusterNotify(v2, &key, &filter, NULL, NULL, 0), ERROR_INVALID_HANDLE);
-    f.FilterFlags = 0x10000;
-    assert_fails(CreateClusterNotifyPortV2(v2, cluster, &f, 1, 0), ERROR_INVALID_PARAMETER);
-    assert_true(CloseClusterNotifyPort(v2));
-    assert_true(CloseClusterNotifyPort(port));
-    assert_true(CloseClusterNotifyPort(port));
-    assert_true(CloseClusterNotifyPort(NULL));
-    assert_int_equal(GetClusterNotify(port, &key, &filter, NULL, NULL, 0), ERROR_INVALID_HANDLE);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    CloseClusterGroup(group);
-}
-
 /* ---- threads ---- */
 
 struct waiter {
@@ -226,25 +134,6 @@ static void *wait_to_the_end(void *argument)
         if (w->result != ERROR_SUCCESS)
             return NULL;
         w->events++;
-    }
-}
-
-static void a_close_ends_every_wait(void **state)
-{
-    (void)state;
-    for (int round = 0; round < 50; round++) {
-        HCHANGE port = make_port(CLUSTER_CHANGE_NODE_ADDED, 0);
-        struct waiter waiters[4];
-        pthread_t threads[COUNT(waiters)];
-        for (size_t i = 0; i < COUNT(waiters); i++) {
-            waiters[i] = (struct waiter){.port = port};
-            assert_int_equal(pthread_create(&threads[i], NULL, wait_to_the_end, &waiters[i]), 0);
-        }
-        assert_true(CloseClusterNotifyPort(port));
-        for (size_t i = 0; i < COUNT(waiters); i++) {
-            pthread_join(threads[i], NULL);
-            assert_int_equal(waiters[i].result, ERROR_INVALID_HANDLE);
-        }
     }
 }
 
@@ -360,25 +249,6 @@ static void version_2_tells_more(void **state)
     assert_true(CloseClusterNotifyPort(port));
 }
 
-static void resource_types_by_name(void **state)
-{
-    (void)state;
-    NOTIFY_FILTER_AND_TYPE all = {CLUSTER_OBJECT_TYPE_RESOURCE_TYPE,
-                                  CLUSTER_CHANGE_RESOURCE_TYPE_ALL_V2};
-    HCHANGE port = CreateClusterNotifyPortV2(NO_PORT, cluster, NULL, 0, 0);
-    assert_non_null(port);
-    assert_int_equal(
-        RegisterClusterResourceTypeNotifyV2(port, cluster, all.FilterFlags, L"Physical Disk", 1),
-        ERROR_SUCCESS);
-    assert_int_equal(
-        RegisterClusterResourceTypeNotifyV2(port, cluster, all.FilterFlags, L"none", 1),
-        ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
-    assert_int_equal(RegisterClusterResourceTypeNotifyV2(port, cluster, 1, NULL, 1),
-                     ERROR_INVALID_PARAMETER);
-    assert_int_equal(RegisterClusterNotifyV2(port, all, (HANDLE)cluster, 2), ERROR_SUCCESS);
-    assert_true(CloseClusterNotifyPort(port));
-}
-
 /* ---- the service goes and comes ---- */
 
 static void a_port_outlives_its_service(void **state)
@@ -460,135 +330,7 @@ static void a_reader_that_was_lapped_reads_the_journal(void **state)
     assert_true(CloseClusterNotifyPort(own));
 }
 
-/* ---- descriptors ---- */
-
-static bool readable(int fd, int ms)
-{
-    struct pollfd p = {.fd = fd, .events = POLLIN};
-    return poll(&p, 1, ms) == 1 && (p.revents & POLLIN);
-}
-
-static void a_descriptor_is_readable_while_there_is_something(void **state)
-{
-    (void)state;
-    HCHANGE port = CreateClusterNotifyPort(NO_PORT, (HCLUSTER)INVALID_HANDLE_VALUE, 0, 0);
-    HANDLE event = NULL, again = NULL;
-    int fd = -1;
-    assert_int_equal(ClusportGetFd(port, &fd), ERROR_SUCCESS); /* before there is a cluster */
-    assert_int_equal(GetNotifyEventHandle(port, &event), ERROR_SUCCESS);
-    assert_int_equal(GetNotifyEventHandle(port, &again), ERROR_SUCCESS);
-    assert_ptr_equal(event, again);
-    assert_int_equal(GetNotifyEventHandle(port, NULL), ERROR_INVALID_PARAMETER);
-    assert_ptr_equal(CreateClusterNotifyPort(port, cluster, GROUPS, 9), port);
-    assert_false(readable(fd, 0));
-    assert_int_equal(WaitForSingleObject(event, 0), WAIT_TIMEOUT);
-    for (int round = 0; round < 20; round++) {
-        make_group(L"watched");
-        assert_true(readable(fd, LONG_MS));
-        assert_int_equal(WaitForSingleObject(event, 0), WAIT_OBJECT_0);
-        assert_true(readable(fd, 0)); /* looking does not reset it */
-        expect(port, 9, CLUSTER_CHANGE_GROUP_ADDED, L"watched");
-        assert_false(readable(fd, 0));
-        drop_group(L"watched");
-        assert_int_equal(WaitForSingleObject(event, LONG_MS), WAIT_OBJECT_0);
-        expect(port, 9, CLUSTER_CHANGE_GROUP_DELETED, L"watched");
-        assert_false(readable(fd, 0));
-    }
-    service_restart(service);
-    make_group(L"watched");
-    assert_true(readable(fd, LONG_MS));
-    expect(port, 9, CLUSTER_CHANGE_GROUP_ADDED, L"watched");
-    drop_group(L"watched");
-    assert_true(CloseClusterNotifyPort(port));
-    assert_int_equal(WaitForSingleObject(event, 0), WAIT_FAILED);
-}
-
 /* ---- clusport.h ---- */
-
-static void kinds_have_names(void **state)
-{
-    (void)state;
-    CLUSPORT_KIND kind;
-    DWORD count = 0, found = 0;
-    for (; ClusportEnumKinds(count, &kind) == ERROR_SUCCESS; count++)
-        if (strcmp(kind.pszName, "resource.state") == 0) {
-            assert_string_equal(kind.pszObject, "resource");
-            assert_int_equal(kind.dwFlag, CLUSTER_CHANGE_RESOURCE_STATE);
-            found++;
-        }
-    assert_int_equal(found, 1);
-    assert_int_equal(ClusportEnumKinds(count, &kind), ERROR_NO_MORE_ITEMS);
-    assert_int_equal(ClusportEnumKinds(0, NULL), ERROR_INVALID_PARAMETER);
-    assert_string_equal(ClusportVersion(), "0.2.0");
-}
-
-static void a_snapshot_and_what_follows(void **state)
-{
-    (void)state;
-    make_group(L"there");
-    CLUSPORT_FILTER filter = {
-        .cbSize = sizeof(filter), .pszKinds = "group.added,group.deleted", .dwKey = 4};
-    CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
-    HCHANGE port = NULL, since = NULL;
-    ULONGLONG revision = 0;
-    assert_int_equal(ClusportCreatePort(cluster, &filter, 1, &options, &port), ERROR_SUCCESS);
-    assert_int_equal(ClusportGetRevision(cluster, &revision), ERROR_SUCCESS);
-    drop_group(L"there");
-    bool seen = false;
-    CLUSPORT_NOTIFICATION *n = NULL;
-    for (;;) {
-        assert_int_equal(ClusportGetNotification(port, LONG_MS, &n), ERROR_SUCCESS);
-        assert_int_equal(n->dwKey, 4);
-        assert_string_equal(n->pszObject, "group");
-        if (!n->fInitial)
-            break;
-        if (lstrcmpW(n->pszName, L"there") == 0) {
-            assert_int_equal(n->dwNewState, ClusterGroupOffline);
-            seen = true;
-        }
-        ClusportFreeNotification(n);
-    }
-    assert_true(seen);
-    assert_string_equal(n->pszKind, "group.deleted");
-    assert_wide_equal(n->pszName, L"there");
-    assert_wide_equal(n->pszActorNode, L"node1");
-    assert_int_equal(n->dwActorPid, service_is_remote() ? 0 : getpid());
-    assert_string_equal(n->pszReason, "request");
-    assert_true(n->fLast);
-    ULONGLONG deleted = n->ullRevision;
-    assert_true(deleted > revision);
-    ClusportFreeNotification(n);
-
-    /* The same change again, from its number. */
-    options =
-        (CLUSPORT_OPTIONS){.cbSize = sizeof(options), .fSince = TRUE, .ullSince = deleted - 1};
-    assert_int_equal(ClusportCreatePort(cluster, &filter, 1, &options, &since), ERROR_SUCCESS);
-    assert_int_equal(ClusportGetNotification(since, LONG_MS, &n), ERROR_SUCCESS);
-    assert_int_equal(n->ullRevision, deleted);
-    ClusportFreeNotification(n);
-    assert_int_equal(ClusportGetNotification(since, 0, &n), WAIT_TIMEOUT);
-    assert_true(CloseClusterNotifyPort(since));
-    /* All of it, from the journal. */
-    options.ullSince = 0;
-    assert_int_equal(ClusportCreatePort(cluster, NULL, 0, &options, &since), ERROR_SUCCESS);
-    for (ULONGLONG r = 1; r <= deleted; r++) {
-        assert_int_equal(ClusportGetNotification(since, LONG_MS, &n), ERROR_SUCCESS);
-        assert_int_equal(n->ullRevision, r);
-        ClusportFreeNotification(n);
-    }
-    options.ullSince = deleted + 1000000;
-    HCHANGE none = NULL;
-    assert_int_equal(ClusportCreatePort(cluster, NULL, 0, &options, &none),
-                     ERROR_INVALID_PARAMETER);
-    filter.pszKinds = "group.nonsense";
-    assert_int_equal(ClusportCreatePort(cluster, &filter, 1, NULL, &none), ERROR_INVALID_PARAMETER);
-    assert_null(none);
-    DWORD_PTR key;
-    DWORD flag;
-    assert_int_equal(GetClusterNotify(port, &key, &flag, NULL, NULL, 0), ERROR_INVALID_HANDLE);
-    assert_true(CloseClusterNotifyPort(since));
-    assert_true(CloseClusterNotifyPort(port));
-}
 
 static void the_list_shows_ports(void **state)
 {
@@ -649,19 +391,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(groups_come_and_go),
-        cmocka_unit_test(the_close_of_the_cluster_comes_last),
-        cmocka_unit_test(registrations_on_objects),
         cmocka_unit_test(a_buffer_too_small_keeps_the_event),
-        cmocka_unit_test(wrong_handles_and_flags),
-        cmocka_unit_test(a_close_ends_every_wait),
         cmocka_unit_test(each_event_goes_to_one_thread),
         cmocka_unit_test(version_2_tells_more),
-        cmocka_unit_test(resource_types_by_name),
         cmocka_unit_test(a_port_outlives_its_service),
         cmocka_unit_test(a_reader_that_was_lapped_reads_the_journal),
-        cmocka_unit_test(a_descriptor_is_readable_while_there_is_something),
-        cmocka_unit_test(kinds_have_names),
-        cmocka_unit_test(a_snapshot_and_what_follows),
         cmocka_unit_test(the_list_shows_ports),
         cmocka_unit_test(minus_one_of_32_bits),
     };

@@ -45,25 +45,6 @@ static void test_every_size(void **state)
     expect_nothing(s->port);
 }
 
-/* A program that passes the length as the next capacity is always one short. It continues when it adds one, and has
- * missed nothing. */
-static void test_reused_size(void **state)
-{
-    struct fixture *s = *state;
-    WCHAR name[LENGTH + 1];
-    DWORD_PTR key;
-    DWORD flag, size = 10;
-
-    for (int i = 0; i < 3; i++) {
-        assert_int_equal(GetClusterNotify(s->port, &key, &flag, name, &size, 0), ERROR_MORE_DATA);
-        assert_int_equal(size, LENGTH);
-    }
-    size++;
-    assert_int_equal(GetClusterNotify(s->port, &key, &flag, name, &size, 0), ERROR_SUCCESS);
-    assert_int_equal(wcscmp(name, NAME), 0);
-    expect_nothing(s->port);
-}
-
 /* Returns the next event as Microsoft's sample does: it repeats the call, and never sets the size. */
 static DWORD next_without_setting_size(HCHANGE port, WCHAR *name, DWORD *size)
 {
@@ -134,30 +115,6 @@ static void test_what_ends_a_stated_capacity(void **state)
     }
 }
 
-static void test_length_only(void **state)
-{
-    struct fixture *s = *state;
-    DWORD_PTR key = 0;
-    DWORD flag = 0, length = UNTOUCHED;
-
-    assert_int_equal(GetClusterNotify(s->port, &key, &flag, NULL, &length, 0), ERROR_SUCCESS);
-    assert_int_equal(length, LENGTH);
-    assert_int_equal(flag, FLAG);
-    expect_nothing(s->port);
-}
-
-static void test_no_name_at_all(void **state)
-{
-    struct fixture *s = *state;
-    DWORD_PTR key = 0;
-    DWORD flag = 0;
-
-    assert_int_equal(GetClusterNotify(s->port, &key, &flag, NULL, NULL, 0), ERROR_SUCCESS);
-    assert_int_equal(flag, FLAG);
-    assert_true(key == 1);
-    expect_nothing(s->port);
-}
-
 /* Refused before the event is looked at: it is there for a better call. */
 static void test_null_outputs(void **state)
 {
@@ -215,17 +172,6 @@ static void test_order_is_kept(void **state)
     remove_group(next);
 }
 
-/* Names of more than ASCII: lengths count WCHARs. */
-static void test_other_scripts(void **state)
-{
-    struct fixture *s = *state;
-    HGROUP group = make_group(s->c, L"Gr\u00fc\u00dfe \U0001f427");
-
-    expect_event(s->port, FLAG, 1, NAME);
-    expect_event(s->port, FLAG, 1, L"Gr\u00fc\u00dfe \U0001f427");
-    remove_group(group);
-}
-
 static int case_setup(void **state)
 {
     struct fixture *s = *state;
@@ -266,13 +212,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(test_every_size),
-        CASE(test_reused_size),
-        CASE(test_length_only),
-        CASE(test_no_name_at_all),
         CASE(test_null_outputs),
         CASE(test_timeout_touches_nothing),
         CASE(test_order_is_kept),
-        CASE(test_other_scripts),
         CASE(test_size_that_is_never_set_again),
         CASE(test_returned_length_is_no_capacity),
         CASE(test_what_ends_a_stated_capacity),

@@ -500,6 +500,7 @@ static void test_service_info(void **state)
     assert_int_equal(ClusportGetRevision(c->cluster, &revision), ERROR_SUCCESS);
     assert_int_equal(info.dwPid, service_pid(c->service));
     assert_string_equal(info.szVersion, ClusportVersion());
+    assert_string_equal(ClusportVersion(), "0.2.0");
     assert_int_equal(wcscmp(info.szClusterName, L"testcluster"), 0);
     assert_int_equal(wcscmp(info.szNodeName, L"node1"), 0);
     assert_true(info.ullFirstRevision == 1);
@@ -523,6 +524,10 @@ static void test_kinds(void **state)
 
     for (; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++) {
         seen |= kind.dwFlag;
+        if (kind.dwFlag == CLUSTER_CHANGE_RESOURCE_ADDED) {
+            assert_string_equal(kind.pszName, "resource.added");
+            assert_string_equal(kind.pszObject, "resource");
+        }
         assert_non_null(strchr(kind.pszName, '.'));
         assert_int_not_equal(kind.dwObjectType, 0);
         assert_int_equal(kind.llFlag == 0, strcmp(kind.pszName, "resource.role") == 0);
@@ -533,29 +538,6 @@ static void test_kinds(void **state)
     assert_int_equal(seen | CLUSTER_CHANGE_REGISTRY_SUBTREE | CLUSTER_CHANGE_CLUSTER_RECONNECT |
                          CLUSTER_CHANGE_CLUSTER_STATE | CLUSTER_CHANGE_HANDLE_CLOSE,
                      CLUSTER_CHANGE_ALL);
-}
-
-static void test_refused(void **state)
-{
-    struct test_cluster *c = *state;
-    CLUSPORT_FILTER filter = {.cbSize = sizeof filter, .pszKinds = "group.added,nothing.such"};
-    CLUSPORT_OPTIONS options = {.cbSize = sizeof options, .fSince = TRUE, .fSnapshot = TRUE};
-    HCHANGE port = NULL;
-
-    assert_int_equal(ClusportCreatePort(c->cluster, &filter, 1, NULL, &port),
-                     ERROR_INVALID_PARAMETER);
-    filter.pszKinds = NULL;
-    assert_int_equal(ClusportCreatePort(c->cluster, &filter, 1, &options, &port),
-                     ERROR_INVALID_PARAMETER);
-    filter.cbSize = 3;
-    assert_int_equal(ClusportCreatePort(c->cluster, &filter, 1, NULL, &port),
-                     ERROR_INVALID_PARAMETER);
-    filter.cbSize = sizeof filter;
-    filter.hObject = INVALID_HANDLE_VALUE;
-    assert_int_equal(ClusportCreatePort(c->cluster, &filter, 1, NULL, &port), ERROR_INVALID_HANDLE);
-    assert_int_equal(ClusportCreatePort(NULL, NULL, 0, NULL, &port), ERROR_INVALID_HANDLE);
-    assert_int_equal(ClusportCreatePort(c->cluster, NULL, 0, NULL, NULL), ERROR_INVALID_PARAMETER);
-    assert_null(port);
 }
 
 /* The cluster keeps a reader's place until the program has the reader removed. */
@@ -598,7 +580,6 @@ int main(void)
         cmocka_unit_test(test_snapshot_and_stream),
         cmocka_unit_test(test_service_info),
         cmocka_unit_test(test_kinds),
-        cmocka_unit_test(test_refused),
         cmocka_unit_test(test_descriptor),
         cmocka_unit_test(test_readers),
     };

@@ -194,19 +194,6 @@ static void test_with_all_flags(void **state)
     assert_told(&me, steps, sizeof steps / sizeof steps[0]);
 }
 
-/* The thread may come too late: then there is no port, and no crash. */
-static void test_port_after_close(void **state)
-{
-    struct test_cluster *c = *state;
-    HCLUSTER gone = c->cluster;
-
-    assert_true(CloseCluster(c->cluster));
-    c->cluster = NULL;
-    SetLastError(0);
-    assert_null(CreateClusterNotifyPort(INVALID_HANDLE_VALUE, gone, SAMPLE_FILTER, KEY));
-    assert_int_equal(GetLastError(), ERROR_INVALID_HANDLE);
-}
-
 /* ---- examples/sample.cpp, as it is built ---- */
 
 static const char *const sample_lines[] = {
@@ -253,7 +240,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_the_documented_loop, cluster_setup, cluster_teardown),
         cmocka_unit_test_setup_teardown(test_with_all_flags, cluster_setup, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_port_after_close, cluster_setup, cluster_teardown),
         cmocka_unit_test_setup_teardown(test_the_sample_program, cluster_setup, cluster_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

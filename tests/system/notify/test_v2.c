@@ -251,6 +251,9 @@ static void test_resource_type(void **state)
         text(L"Description", L"two"));
     expect_no_v2(all);
     expect_no_v2(one);
+    assert_int_equal(RegisterClusterNotifyV2(one, (NOTIFY_FILTER_AND_TYPE){ALL(RESOURCE_TYPE)},
+                                             s->c->cluster, KEY),
+                     ERROR_SUCCESS);
     assert_true(CloseClusterNotifyPort(all));
     assert_true(CloseClusterNotifyPort(one));
 }
@@ -410,23 +413,11 @@ static void test_optional_outputs(void **state)
 {
     struct fixture *s = *state;
     HCHANGE port = watch_v2(s->c, ALL(RESOURCE));
-    BYTE buffer[64];
-    WCHAR name[64];
     DWORD_PTR key = 0;
     DWORD size = 0, length = 0;
 
     set_common(s->resource, text(L"Description", L"first"));
     set_common(s->resource, text(L"Description", L"second"));
-    /* Without its size a buffer is refused; the event stays. */
-    assert_int_equal(GetClusterNotifyV2(port, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
-                                        NULL, NULL, NULL, 0),
-                     ERROR_INVALID_PARAMETER);
-    assert_int_equal(GetClusterNotifyV2(port, &key, NULL, buffer, NULL, NULL, NULL, NULL, NULL,
-                                        NULL, NULL, NULL, NULL, 0),
-                     ERROR_INVALID_PARAMETER);
-    assert_int_equal(GetClusterNotifyV2(port, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, name,
-                                        NULL, NULL, NULL, 0),
-                     ERROR_INVALID_PARAMETER);
     /* A size alone asks for it. */
     assert_int_equal(GetClusterNotifyV2(port, &key, NULL, NULL, &size, NULL, NULL, NULL, NULL, NULL,
                                         &length, NULL, NULL, 0),

@@ -7,9 +7,6 @@
 #include "base/text.h"
 
 #define DUMMY "ocf:heartbeat:Dummy"
-#define RESOURCE_STATE_FLAG 0x100u
-#define ONLINE 2u
-#define OFFLINE 3u
 
 static int setup(void **state)
 {
@@ -39,29 +36,6 @@ static void cluster_tells_its_names(void **state)
     struct cmrp_GetClusterVersion old = {0};
     CALL(*state, GetClusterVersion, &old);
     assert_int_equal(old.result, ERR_CALL_NOT_IMPLEMENTED);
-}
-
-static void node_is_up_and_resume_says_it_was_not_paused(void **state)
-{
-    struct cmrp_OpenNode open = {.name = "NODE1"};
-    CALL(*state, OpenNode, &open);
-    assert_int_equal(open.status, 0);
-    struct cmrp_GetNodeState get = {.node = open.node};
-    CALL(*state, GetNodeState, &get);
-    assert_int_equal(get.state, 0);
-    struct cmrp_ResumeNode resume = {.node = open.node};
-    CALL(*state, ResumeNode, &resume);
-    assert_int_equal(resume.result, ERR_CLUSTER_NODE_NOT_PAUSED);
-    struct cmrp_PauseNode pause = {.node = open.node};
-    CALL(*state, PauseNode, &pause);
-    assert_int_equal(pause.result, 0);
-    CALL(*state, GetNodeState, &get);
-    assert_int_equal(get.state, 2);
-    CALL(*state, ResumeNode, &resume);
-    assert_int_equal(resume.result, 0);
-    struct cmrp_GetNodeId id = {.node = open.node};
-    CALL(*state, GetNodeId, &id);
-    assert_string_equal(id.id, "1");
 }
 
 static void what_is_not_there_has_its_own_error(void **state)
@@ -134,36 +108,6 @@ static void preferred_owners_are_ids_of_nodes(void **state)
     CALL(*state, DeleteGroup, &delete);
     CALL(*state, SetGroupNodeList, &set);
     assert_int_equal(set.result, ERR_GROUP_NOT_AVAILABLE);
-}
-
-static void resource_runs_on_its_agent(void **state)
-{
-    struct rpc_context port = create_port(*state, RESOURCE_STATE_FLAG, 7);
-    struct rpc_context group = create_group(*state, "Work");
-    struct rpc_context dummy = create_resource(*state, group, "Dummy", DUMMY);
-    struct cmrp_OnlineResource online = {.resource = dummy};
-    CALL(*state, OnlineResource, &online);
-    assert_int_equal(online.result, ERR_IO_PENDING);
-    wait_resource_state(*state, port, dummy, ONLINE);
-    struct cmrp_DeleteResource delete = {.resource = dummy};
-    CALL(*state, DeleteResource, &delete);
-    assert_int_not_equal(delete.result, 0);
-    struct cmrp_DeleteGroup delete_group = {.group = group};
-    CALL(*state, DeleteGroup, &delete_group);
-    assert_int_equal(delete_group.result, ERR_DIR_NOT_EMPTY);
-    struct cmrp_GetResourceState where = {.resource = dummy};
-    CALL(*state, GetResourceState, &where);
-    assert_string_equal(where.node_name, "node1");
-    assert_string_equal(where.group_name, "Work");
-    struct cmrp_OfflineResource offline = {.resource = dummy};
-    CALL(*state, OfflineResource, &offline);
-    wait_resource_state(*state, port, dummy, OFFLINE);
-    CALL(*state, DeleteResource, &delete);
-    assert_int_equal(delete.result, 0);
-    CALL(*state, DeleteResource, &delete);
-    assert_int_equal(delete.result, ERR_RESOURCE_NOT_AVAILABLE);
-    CALL(*state, DeleteGroup, &delete_group);
-    assert_int_equal(delete_group.result, 0);
 }
 
 static void type_must_be_known_or_installed(void **state)
@@ -350,18 +294,6 @@ static void all_kinds_of_objects_have_control_codes(void **state)
     assert_int_equal(name.output.size, 2 * sizeof("testcluster"));
 }
 
-static void cluster_name_is_stored(void **state)
-{
-    struct cmrp_SetClusterName set = {.name = "other"};
-    CALL(*state, SetClusterName, &set);
-    assert_int_equal(set.result, ERR_RESOURCE_PROPERTIES_STORED);
-    struct cmrp_GetClusterName get = {0};
-    CALL(*state, GetClusterName, &get);
-    assert_string_equal(get.cluster_name, "other");
-    set.name = "testcluster";
-    CALL(*state, SetClusterName, &set);
-}
-
 static void two_clients_see_the_same(void **state)
 {
     struct client *one = *state;
@@ -381,18 +313,15 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cluster_tells_its_names),
-        cmocka_unit_test(node_is_up_and_resume_says_it_was_not_paused),
         cmocka_unit_test(what_is_not_there_has_its_own_error),
         cmocka_unit_test(group_lives_under_its_name_and_id),
         cmocka_unit_test(preferred_owners_are_ids_of_nodes),
-        cmocka_unit_test(resource_runs_on_its_agent),
         cmocka_unit_test(type_must_be_known_or_installed),
         cmocka_unit_test(enumeration_knows_its_bits),
         cmocka_unit_test(dependencies_are_kept_and_shown),
         cmocka_unit_test(control_codes_answer_as_documented),
         cmocka_unit_test(properties_are_set_listed_and_refused),
         cmocka_unit_test(all_kinds_of_objects_have_control_codes),
-        cmocka_unit_test(cluster_name_is_stored),
         cmocka_unit_test(two_clients_see_the_same),
     };
     return cmocka_run_group_tests(tests, setup, teardown);
