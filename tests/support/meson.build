@@ -4,8 +4,14 @@ support_lib = static_library('support', 'service.c', 'rounds.c', 'threads.c',
   include_directories: [include_dir, tests_include])
 support_dep = declare_dependency(link_with: support_lib, dependencies: [base_dep, cmocka_dep],
   include_directories: tests_include)
-# Programs that use the public API compile this themselves, with their width of WCHAR.
-cluster_source = files('cluster.c')
+# Tests of the public API, by the suffix of their name for each width of WCHAR. Most of them ignore cmocka's state.
+api_test_deps = {}
+foreach suffix, library : {'': clusapi_dep, '-w16': clusapi_w16_dep}
+  common = declare_dependency(compile_args: ['-UCLUSAPI_NO_WCHAR_CHECK', '-Wno-unused-parameter'],
+    dependencies: [library, support_dep, threads_dep])
+  helpers = static_library('api-support' + suffix, 'cluster.c', 'events.c', dependencies: common)
+  api_test_deps += {suffix: declare_dependency(link_with: helpers, dependencies: common)}
+endforeach
 # This replaces Corosync for a single service with the Pacemaker engine.
 lone_group = shared_module('lone-group', 'lone_group.c', name_prefix: '', include_directories: include_dir,
   dependencies: base_dep)

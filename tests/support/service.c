@@ -394,6 +394,27 @@ void service_stop(struct test_service *s)
     free(s);
 }
 
+static void fail_at_exit(void)
+{
+    fflush(NULL);
+    _exit(1);
+}
+
+void expect_no_connection(const struct test_service *s)
+{
+    for (int fd = 0; fd < 1024; fd++) {
+        struct sockaddr_un peer = {0};
+        if (getpeername(fd, (struct sockaddr *)&peer, &(socklen_t){sizeof(peer) - 1}) == 0 &&
+            peer.sun_family == AF_UNIX && strcmp(peer.sun_path, service_socket(s)) == 0) {
+            fputs("ERROR: the connection outlives the cluster handle: the test has left a handle "
+                  "open, or the library a reference\n",
+                  stderr);
+            atexit(fail_at_exit);
+            return;
+        }
+    }
+}
+
 const char *service_socket(const struct test_service *s)
 {
     return s->socket;

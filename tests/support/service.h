@@ -26,6 +26,13 @@ bool service_is_remote(void);
             skip();                                                                                \
         }                                                                                          \
     } while (0)
+#define skip_unless_root()                                                                         \
+    do {                                                                                           \
+        if (geteuid() != 0) {                                                                      \
+            print_message("skipped: this test needs root\n");                                      \
+            skip();                                                                                \
+        }                                                                                          \
+    } while (0)
 void service_stop(struct test_service *s);  /* halts the service and removes its folder */
 void service_kill(struct test_service *s);  /* sends SIGKILL and waits */
 void service_halt(struct test_service *s);  /* sends SIGTERM and expects exit code 0 */
@@ -40,6 +47,10 @@ void service_forget(struct test_service *s); /* removes the state folder of a st
 /* Sets variables, as "NAME=value", for each service that starts later. The array ends with NULL, and stays the caller's. */
 void service_environment(const char *const variables[]);
 void service_restart(struct test_service *s); /* kills the service and starts it again */
+
+/* Each reference that the library fails to release keeps the connection, and no sanitizer sees that. The program then
+ * fails when it ends, because cmocka ignores a failure in the teardown of a group. */
+void expect_no_connection(const struct test_service *s);
 
 const char *service_socket(const struct test_service *s);
 const char *service_folder(const struct test_service *s); /* scratch folder, with "state" in it */

@@ -9,6 +9,33 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#define LONGEST_WAIT_MS 60000
+
+pthread_t start_pthread(void *(*run)(void *), void *argument)
+{
+    pthread_t thread;
+    if (pthread_create(&thread, NULL, run, argument) != 0)
+        abort();
+    return thread;
+}
+
+void *join_pthread(pthread_t thread)
+{
+    void *result = NULL;
+    if (pthread_join(thread, &result) != 0)
+        abort();
+    return result;
+}
+
+void yield_or_abort(int64_t began_ms, const char *file, int line)
+{
+    if (clock_now_ms(CLOCK_MONOTONIC) - began_ms > LONGEST_WAIT_MS) {
+        fprintf(stderr, "%s:%d: the wait does not end\n", file, line);
+        abort();
+    }
+    sched_yield();
+}
+
 /* A thread that has ended counts as sleeping. */
 static bool sleeps(long thread_id)
 {

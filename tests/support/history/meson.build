@@ -8,7 +8,7 @@ recorder = shared_module('recorder', 'recorder.c', 'record_calls.c', 'record_ser
 add_test_setup('recorded', is_default: true, env: python_path,
   exe_wrapper: [find_program('run'), recorder.full_path()])
 
-test_sample = executable('test_sample', 'test_sample.c', dependencies: notify_loop_dep)
+test_sample = executable('test_sample', 'test_sample.c', dependencies: api_test_deps[''])
 test('history-checker', find_program('test_checker.py'), args: [recorder, test_sample], suite: 'plain', timeout: 120)
 test('history-log', find_program('test_log.py'), suite: 'plain')
 test('promises-page', find_program('check-promises'),

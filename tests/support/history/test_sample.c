@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <wchar.h>
 
-#include "system/notify/loop.h"
+#include "support/events.h"
 
 /* A short program that does a little of everything that the checker looks at; test_checker.py falsifies
  * its history. */
@@ -74,22 +74,22 @@ static void drain_v2_to(HCHANGE port, DWORD type, LONGLONG last)
         ;
 }
 
-static void drain_own(struct test_cluster *c, HCHANGE port)
+static void drain_own(HCHANGE port)
 {
     ULONGLONG last = 0, revision = 0;
-    assert_int_equal(ClusportGetRevision(c->cluster, &last), ERROR_SUCCESS);
+    assert_int_equal(ClusportGetRevision(cluster, &last), ERROR_SUCCESS);
     while (revision < last)
         assert_int_equal(read_own(port, EVENT_WAIT_MS, &revision), ERROR_SUCCESS);
     while (next_own(port) == ERROR_SUCCESS)
         ;
 }
 
-static HCHANGE own_port(struct test_cluster *c, const CLUSPORT_OPTIONS *options)
+static HCHANGE own_port(const CLUSPORT_OPTIONS *options)
 {
     const CLUSPORT_FILTER filters[] = {{sizeof(CLUSPORT_FILTER), "*", NULL, 5},
                                        {sizeof(CLUSPORT_FILTER), "group.*", NULL, 6}};
     HCHANGE port = NULL;
-    assert_int_equal(ClusportCreatePort(c->cluster, filters, 2, options, &port), ERROR_SUCCESS);
+    assert_int_equal(ClusportCreatePort(cluster, filters, 2, options, &port), ERROR_SUCCESS);
     return port;
 }
 
@@ -105,22 +105,21 @@ static void set_values(HKEY key, DWORD count)
 
 static void sample(void **state)
 {
-    struct test_cluster *c = *state;
     NOTIFY_FILTER_AND_TYPE filters[] = {
         {CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_ALL_V2},
         {CLUSTER_OBJECT_TYPE_RESOURCE, CLUSTER_CHANGE_RESOURCE_ALL_V2}};
-    HCHANGE v1 = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, c->cluster, CLUSTER_CHANGE_ALL, 1);
-    HCHANGE v2 = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, c->cluster, filters, 2, 7);
-    HCHANGE own = own_port(c, NULL), slow = own_port(c, NULL);
+    HCHANGE v1 = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_ALL, 1);
+    HCHANGE v2 = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, cluster, filters, 2, 7);
+    HCHANGE own = own_port(NULL), slow = own_port(NULL);
     assert_non_null(v1);
     assert_non_null(v2);
 
-    HGROUP group = make_group(c, L"group");
+    HGROUP group = make_group(L"group");
     assert_int_equal(RegisterClusterNotify(
                          v1, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 2),
                      ERROR_SUCCESS);
     ULONGLONG since = 0;
-    assert_int_equal(ClusportGetRevision(c->cluster, &since), ERROR_SUCCESS);
+    assert_int_equal(ClusportGetRevision(cluster, &since), ERROR_SUCCESS);
     HRESOURCE resource = make_resource(group, L"resource", L"Dummy");
     assert_int_equal(SetClusterGroupName(group, L"renamed"), ERROR_SUCCESS);
     assert_int_equal(next_v1(v1, 2), ERROR_MORE_DATA);
@@ -130,30 +129,30 @@ static void sample(void **state)
     drain_v2_to(v2, CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_COMMON_PROPERTY_V2);
     assert_int_equal(next_own(own), ERROR_SUCCESS);
 
-    service_restart(c->service);
-    online_and_wait(c, resource);
+    service_restart(service);
+    online_and_wait(resource);
     assert_int_equal(SetClusterGroupName(group, L"again"), ERROR_SUCCESS);
-    drain_own(c, own);
+    drain_own(own);
     drain_v2_to(v2, CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_COMMON_PROPERTY_V2);
     drain_v1_to(v1, CLUSTER_CHANGE_GROUP_PROPERTY, 2);
     CLUSPORT_OPTIONS from = {.cbSize = sizeof(from), .fSince = TRUE, .ullSince = since};
     CLUSPORT_OPTIONS snapshot = {.cbSize = sizeof(snapshot), .fSnapshot = TRUE};
-    HCHANGE resumed = own_port(c, &from), joined = own_port(c, &snapshot);
-    remove_resource(c, resource);
-    drain_own(c, resumed);
-    drain_own(c, joined);
+    HCHANGE resumed = own_port(&from), joined = own_port(&snapshot);
+    remove_resource(resource);
+    drain_own(resumed);
+    drain_own(joined);
     assert_true(CloseClusterGroup(group));
     drain_v1(v1);
 
-    HKEY root = GetClusterKey(c->cluster, KEY_ALL_ACCESS);
+    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS);
     assert_non_null(root);
     ULONGLONG early;
     assert_int_equal(read_own(slow, EVENT_WAIT_MS, &early), ERROR_SUCCESS);
     assert_int_equal(read_own(slow, EVENT_WAIT_MS, &early), ERROR_SUCCESS);
     set_values(root, 400);
-    drain_own(c, slow);
+    drain_own(slow);
     set_values(root, 3);
-    drain_own(c, slow);
+    drain_own(slow);
     assert_int_equal(ClusterRegCloseKey(root), ERROR_SUCCESS);
 
     const HCHANGE ports[] = {v1, v2, own, slow, resumed, joined};
@@ -165,8 +164,8 @@ static void sample(void **state)
 
 static int setup(void **state)
 {
-    *state = cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", "100",
-                                            "--log-level", "info", NULL});
+    cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", "100", "--log-level",
+                                   "info", NULL});
     return 0;
 }
 

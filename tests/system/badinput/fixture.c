@@ -1,16 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
-#include "support/cluster.h"
+#include "support/count.h"
 
-#include <dirent.h>
 #include <malloc.h>
 #include <signal.h>
 #include <spawn.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 extern char **environ;
 
@@ -49,7 +44,7 @@ static void start_observer(struct fixture *s)
 static void stop_observer(struct fixture *s)
 {
     int status = 0;
-    assert_int_equal(ClusterRegSetValue(s->key, L"end", REG_BINARY, NULL, 0), ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(s->key, L"end", REG_BINARY, NULL, 0));
     read_line(s->observer_output, "all was delivered");
     assert_int_equal(waitpid(s->observer, &status, 0), s->observer);
     assert_int_equal(status, 0);
@@ -60,8 +55,7 @@ void fixture_mark(struct fixture *s)
 {
     static uint32_t count;
     count++;
-    assert_int_equal(ClusterRegSetValue(s->key, L"mark", REG_DWORD, (const BYTE *)&count, 4),
-                     ERROR_SUCCESS);
+    set_dword(s->key, L"mark", count);
 }
 
 /* ---- handles ---- */
@@ -122,17 +116,9 @@ static void was(struct fixture *s, void *word)
     s->stale[s->stale_count++] = word;
 }
 
-static HKEY make_key(HKEY parent, LPCWSTR name)
-{
-    HKEY key = NULL;
-    assert_int_equal(ClusterRegCreateKey(parent, name, 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    return key;
-}
-
 static void open_objects(struct fixture *s)
 {
-    HCLUSTER c = s->cluster;
+    HCLUSTER c = cluster;
     keep(s, KIND_CLUSTER, c);
     keep(s, KIND_NODE, OpenClusterNode(c, L"node1"));
     s->group = keep(s, KIND_GROUP, CreateClusterGroup(c, L"stage"));
@@ -145,27 +131,26 @@ static void open_objects(struct fixture *s)
     s->key = keep(s, KIND_KEY, make_key(s->root, L"stage"));
     keep(s, KIND_KEY, s->root);
     static const WCHAR text[] = L"a text";
-    assert_int_equal(ClusterRegSetValue(s->key, L"text", REG_SZ, (const BYTE *)text, sizeof(text)),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(s->key, L"text", REG_SZ, (const BYTE *)text, sizeof(text)));
     ClusterRegCloseKey(make_key(s->key, L"sub"));
 }
 
 static void open_enumerations(struct fixture *s)
 {
-    keep(s, KIND_CLUSTER_ENUM, ClusterOpenEnum(s->cluster, CLUSTER_ENUM_ALL));
+    keep(s, KIND_CLUSTER_ENUM, ClusterOpenEnum(cluster, CLUSTER_ENUM_ALL));
     keep(s, KIND_NODE_ENUM, ClusterNodeOpenEnum(good_handle(s, KIND_NODE), CLUSTER_NODE_ENUM_ALL));
     keep(s, KIND_GROUP_ENUM, ClusterGroupOpenEnum(s->group, CLUSTER_GROUP_ENUM_ALL));
     keep(s, KIND_RESOURCE_ENUM, ClusterResourceOpenEnum(s->resource, CLUSTER_RESOURCE_ENUM_ALL));
     keep(s, KIND_TYPE_ENUM,
-         ClusterResourceTypeOpenEnum(s->cluster, L"Physical Disk", CLUSTER_RESOURCE_TYPE_ENUM_ALL));
+         ClusterResourceTypeOpenEnum(cluster, L"Physical Disk", CLUSTER_RESOURCE_TYPE_ENUM_ALL));
     keep(s, KIND_NETWORK_ENUM,
          ClusterNetworkOpenEnum(good_handle(s, KIND_NETWORK), CLUSTER_NETWORK_ENUM_ALL));
-    keep(s, KIND_GROUPSET_ENUM, ClusterGroupSetOpenEnum(s->cluster));
-    keep(s, KIND_CLUSTER_ENUM_EX, ClusterOpenEnumEx(s->cluster, CLUSTER_ENUM_ALL, NULL));
+    keep(s, KIND_GROUPSET_ENUM, ClusterGroupSetOpenEnum(cluster));
+    keep(s, KIND_CLUSTER_ENUM_EX, ClusterOpenEnumEx(cluster, CLUSTER_ENUM_ALL, NULL));
     keep(s, KIND_NODE_ENUM_EX,
          ClusterNodeOpenEnumEx(good_handle(s, KIND_NODE), CLUSTER_NODE_ENUM_ALL, NULL));
-    keep(s, KIND_GROUP_ENUM_EX, ClusterGroupOpenEnumEx(s->cluster, NULL, 0, NULL, 0, 0));
-    keep(s, KIND_RESOURCE_ENUM_EX, ClusterResourceOpenEnumEx(s->cluster, NULL, 0, NULL, 0, 0));
+    keep(s, KIND_GROUP_ENUM_EX, ClusterGroupOpenEnumEx(cluster, NULL, 0, NULL, 0, 0));
+    keep(s, KIND_RESOURCE_ENUM_EX, ClusterResourceOpenEnumEx(cluster, NULL, 0, NULL, 0, 0));
 }
 
 static DWORD WINAPI nothing(LPVOID unused)
@@ -179,17 +164,17 @@ static void open_ports(struct fixture *s)
     HCHANGE own = NULL;
     HANDLE event = NULL;
     keep(s, KIND_PORT_V1,
-         CreateClusterNotifyPort(INVALID_HANDLE_VALUE, s->cluster, CLUSTER_CHANGE_GROUP_STATE, 1));
-    keep(s, KIND_PORT_V2, CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, s->cluster, NULL, 0, 1));
-    assert_int_equal(ClusportCreatePort(s->cluster, NULL, 0, NULL, &own), ERROR_SUCCESS);
+         CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_STATE, 1));
+    keep(s, KIND_PORT_V2, CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, cluster, NULL, 0, 1));
+    assert_ok(ClusportCreatePort(cluster, NULL, 0, NULL, &own));
     keep(s, KIND_PORT_CLUSPORT, own);
     for (size_t i = 0, ports = s->live_count; i < ports; i++) {
         if (!kind_takes(KIND_PORT_ANY, s->live[i].kind))
             continue;
-        assert_int_equal(GetNotifyEventHandle(s->live[i].word, &event), ERROR_SUCCESS);
+        assert_ok(GetNotifyEventHandle(s->live[i].word, &event));
         keep(s, KIND_EVENT, event);
     }
-    keep(s, KIND_THREAD, CreateThread(NULL, 0, nothing, NULL, 0, NULL));
+    keep(s, KIND_THREAD, start_thread(nothing, NULL));
     assert_int_equal(WaitForSingleObject(good_handle(s, KIND_THREAD), INFINITE), WAIT_OBJECT_0);
 }
 
@@ -200,23 +185,21 @@ static void open_batches(struct fixture *s)
     HREGREADBATCHREPLY reply = NULL;
     HREGBATCHPORT port = NULL;
     HREGBATCHNOTIFICATION notification = NULL;
-    assert_int_equal(ClusterRegCreateBatchNotifyPort(s->key, &port), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatchNotifyPort(s->key, &port));
     keep(s, KIND_BATCH_PORT, port);
-    assert_int_equal(ClusterRegCreateBatch(s->key, &batch), ERROR_SUCCESS);
-    assert_int_equal(
-        ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"batch", REG_BINARY, NULL, 0),
-        ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseBatch(batch, TRUE, NULL), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatch(s->key, &batch));
+    assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"batch", REG_BINARY, NULL, 0));
+    assert_ok(ClusterRegCloseBatch(batch, TRUE, NULL));
     was(s, batch);
-    assert_int_equal(ClusterRegGetBatchNotification(port, &notification), ERROR_SUCCESS);
+    assert_ok(ClusterRegGetBatchNotification(port, &notification));
     keep(s, KIND_BATCH_NOTIFICATION, notification);
-    assert_int_equal(ClusterRegCreateBatch(s->key, &batch), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatch(s->key, &batch));
     keep(s, KIND_BATCH, batch);
-    assert_int_equal(ClusterRegCreateReadBatch(s->key, &reads), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseReadBatch(reads, &reply), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateReadBatch(s->key, &reads));
+    assert_ok(ClusterRegCloseReadBatch(reads, &reply));
     was(s, reads);
     keep(s, KIND_READ_BATCH_REPLY, reply);
-    assert_int_equal(ClusterRegCreateReadBatch(s->key, &reads), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateReadBatch(s->key, &reads));
     keep(s, KIND_READ_BATCH, reads);
 }
 
@@ -226,7 +209,7 @@ static void open_others(struct fixture *s)
     static const char *const args[] = {"--networks", "lo", NULL};
     s->other_service = service_start(args);
     HCLUSTER c = s->other_cluster = OpenCluster(NULL);
-    service_select(s->service);
+    service_select(service);
     HGROUP group = CreateClusterGroup(c, L"stage");
     keep_as(s, KIND_CLUSTER, c, true);
     keep_as(s, KIND_NODE, OpenClusterNode(c, L"node1"), true);
@@ -252,32 +235,30 @@ static void make_stale(struct fixture *s)
     was(s, OpenClusterNetInterface(c, L"node1 - lo"));
     was(s, GetClusterKey(c, KEY_READ));
     CloseCluster(c);
-    HCLUSENUM e = ClusterOpenEnum(s->cluster, CLUSTER_ENUM_ALL);
+    HCLUSENUM e = ClusterOpenEnum(cluster, CLUSTER_ENUM_ALL);
     was(s, e);
-    assert_int_equal(ClusterCloseEnum(e), ERROR_SUCCESS);
-    HGROUPENUMEX items = ClusterGroupOpenEnumEx(s->cluster, NULL, 0, NULL, 0, 0);
+    assert_ok(ClusterCloseEnum(e));
+    HGROUPENUMEX items = ClusterGroupOpenEnumEx(cluster, NULL, 0, NULL, 0, 0);
     was(s, items);
-    assert_int_equal(ClusterGroupCloseEnumEx(items), ERROR_SUCCESS);
-    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, s->cluster, 0, 0);
+    assert_ok(ClusterGroupCloseEnumEx(items));
+    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, 0, 0);
     HANDLE event = NULL;
-    assert_int_equal(GetNotifyEventHandle(port, &event), ERROR_SUCCESS);
+    assert_ok(GetNotifyEventHandle(port, &event));
     was(s, port);
     was(s, event);
     assert_true(CloseClusterNotifyPort(port));
-    HANDLE thread = CreateThread(NULL, 0, nothing, NULL, 0, NULL);
+    HANDLE thread = start_thread(nothing, NULL);
     was(s, thread);
     assert_true(CloseHandle(thread));
 }
 
 /* ---- start and stop ---- */
 
-struct fixture *fixture_start(void)
+int fixture_setup(void **state)
 {
-    static const char *const args[] = {"--networks", "lo", NULL};
     struct fixture *s = calloc(1, sizeof(*s));
     assert_non_null(s);
-    s->service = service_start(args);
-    s->cluster = OpenCluster(NULL);
+    cluster_setup_with_network(state);
     open_objects(s);
     start_observer(s);
     open_enumerations(s);
@@ -286,67 +267,52 @@ struct fixture *fixture_start(void)
     keep(s, KIND_SYNC, CreateEvent(NULL, TRUE, TRUE, NULL));
     open_others(s);
     make_stale(s);
-    return s;
+    *state = s;
+    return 0;
 }
 
-void fixture_stop(struct fixture *s)
+int fixture_teardown(void **state)
 {
+    struct fixture *s = *state;
     setenv("CMOCKA_TEST_ABORT", "1", 1); /* cmocka ignores a failure in the teardown of a group */
     stop_observer(s);
     for (size_t i = 0; i < s->live_count; i++)
         if (kind_takes(KIND_PORT_ANY, s->live[i].kind))
             CloseClusterNotifyPort(s->live[i].word);
-    assert_int_equal(ClusterCloseEnum(good_handle(s, KIND_CLUSTER_ENUM)), ERROR_SUCCESS);
-    assert_int_equal(ClusterNodeCloseEnum(good_handle(s, KIND_NODE_ENUM)), ERROR_SUCCESS);
-    assert_int_equal(ClusterGroupCloseEnum(good_handle(s, KIND_GROUP_ENUM)), ERROR_SUCCESS);
-    assert_int_equal(ClusterResourceCloseEnum(good_handle(s, KIND_RESOURCE_ENUM)), ERROR_SUCCESS);
-    assert_int_equal(ClusterResourceTypeCloseEnum(good_handle(s, KIND_TYPE_ENUM)), ERROR_SUCCESS);
-    assert_int_equal(ClusterNetworkCloseEnum(good_handle(s, KIND_NETWORK_ENUM)), ERROR_SUCCESS);
+    assert_ok(ClusterCloseEnum(good_handle(s, KIND_CLUSTER_ENUM)));
+    assert_ok(ClusterNodeCloseEnum(good_handle(s, KIND_NODE_ENUM)));
+    assert_ok(ClusterGroupCloseEnum(good_handle(s, KIND_GROUP_ENUM)));
+    assert_ok(ClusterResourceCloseEnum(good_handle(s, KIND_RESOURCE_ENUM)));
+    assert_ok(ClusterResourceTypeCloseEnum(good_handle(s, KIND_TYPE_ENUM)));
+    assert_ok(ClusterNetworkCloseEnum(good_handle(s, KIND_NETWORK_ENUM)));
     HREGREADBATCHREPLY reply = NULL;
-    assert_int_equal(ClusterRegCloseBatch(good_handle(s, KIND_BATCH), TRUE, NULL), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegBatchCloseNotification(good_handle(s, KIND_BATCH_NOTIFICATION)),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseBatchNotifyPort(good_handle(s, KIND_BATCH_PORT)),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseReadBatch(good_handle(s, KIND_READ_BATCH), &reply),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseReadBatchReply(reply), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseReadBatchReply(good_handle(s, KIND_READ_BATCH_REPLY)),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterGroupSetCloseEnum(good_handle(s, KIND_GROUPSET_ENUM)), ERROR_SUCCESS);
-    assert_int_equal(ClusterCloseEnumEx(good_handle(s, KIND_CLUSTER_ENUM_EX)), ERROR_SUCCESS);
-    assert_int_equal(ClusterNodeCloseEnumEx(good_handle(s, KIND_NODE_ENUM_EX)), ERROR_SUCCESS);
-    assert_int_equal(ClusterGroupCloseEnumEx(good_handle(s, KIND_GROUP_ENUM_EX)), ERROR_SUCCESS);
-    assert_int_equal(ClusterResourceCloseEnumEx(good_handle(s, KIND_RESOURCE_ENUM_EX)),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseBatch(good_handle(s, KIND_BATCH), TRUE, NULL));
+    assert_ok(ClusterRegBatchCloseNotification(good_handle(s, KIND_BATCH_NOTIFICATION)));
+    assert_ok(ClusterRegCloseBatchNotifyPort(good_handle(s, KIND_BATCH_PORT)));
+    assert_ok(ClusterRegCloseReadBatch(good_handle(s, KIND_READ_BATCH), &reply));
+    assert_ok(ClusterRegCloseReadBatchReply(reply));
+    assert_ok(ClusterRegCloseReadBatchReply(good_handle(s, KIND_READ_BATCH_REPLY)));
+    assert_ok(ClusterGroupSetCloseEnum(good_handle(s, KIND_GROUPSET_ENUM)));
+    assert_ok(ClusterCloseEnumEx(good_handle(s, KIND_CLUSTER_ENUM_EX)));
+    assert_ok(ClusterNodeCloseEnumEx(good_handle(s, KIND_NODE_ENUM_EX)));
+    assert_ok(ClusterGroupCloseEnumEx(good_handle(s, KIND_GROUP_ENUM_EX)));
+    assert_ok(ClusterResourceCloseEnumEx(good_handle(s, KIND_RESOURCE_ENUM_EX)));
     assert_true(CloseHandle(good_handle(s, KIND_THREAD)));
     assert_true(CloseHandle(good_handle(s, KIND_SYNC)));
     CloseCluster(s->other_cluster);
-    CloseCluster(s->cluster);
     expect_no_connection(s->other_service);
-    expect_no_connection(s->service);
     service_stop(s->other_service);
-    service_stop(s->service);
+    cluster_stop();
     free(s);
+    return 0;
 }
 
 /* ---- holdings ---- */
 
-static unsigned count_entries(const char *folder)
-{
-    unsigned count = 0;
-    DIR *d = opendir(folder);
-    assert_non_null(d);
-    while (readdir(d))
-        count++;
-    closedir(d);
-    return count;
-}
-
 struct holdings holdings_now(void)
 {
-    struct holdings h = {.descriptors = count_entries("/proc/self/fd"),
-                         .threads = count_entries("/proc/self/task")};
+    struct holdings h = {.descriptors = count_paths("/proc/self/fd/*"),
+                         .threads = count_paths("/proc/self/task/*")};
     h.bytes = __sanitizer_get_current_allocated_bytes ? __sanitizer_get_current_allocated_bytes()
                                                       : mallinfo2().uordblks;
     return h;

@@ -4,10 +4,7 @@
 
 #include <windows.h>
 
-#include <clusport.h>
-
-#include "support/service.h"
-#include "support/test.h"
+#include "support/events.h"
 
 /* A cluster with one object of each kind, and a handle of each kind to it; another program, the
  * observer, that listens to all changes meanwhile. Every handle of the process is known here, so
@@ -64,8 +61,8 @@ struct live {
 #define MAX_LIVE 96
 
 struct fixture {
-    struct test_service *service, *other_service;
-    HCLUSTER cluster, other_cluster;
+    struct test_service *other_service;
+    HCLUSTER other_cluster;
     HGROUP group;
     HRESOURCE resource;
     HKEY root, key; /* key: "stage", with a subkey "sub" and a value "text" */
@@ -77,9 +74,9 @@ struct fixture {
     int observer_output;
 };
 
-struct fixture *fixture_start(void);
-/* The observer has got everything; nothing of ours is left in the service. */
-void fixture_stop(struct fixture *s);
+/* These are for a group of cmocka, whose state is the fixture. The teardown checks that the observer has got all events. */
+int fixture_setup(void **state);
+int fixture_teardown(void **state);
 
 bool kind_takes(enum kind wanted, enum kind given);
 void *good_handle(const struct fixture *s, enum kind kind);

@@ -1,14 +1,11 @@
 # Bad input to every public function, by programs of either width, linked as any other is.
 badinput_observer = executable('badinput_observer', 'observer.c', dependencies: clusapi_dep)
-foreach width : [['', clusapi_dep], ['-w16', clusapi_w16_dep]]
+foreach suffix, api : api_test_deps
   foreach name : ['table', 'registry', 'events', 'lists']
-    program = executable('test_badinput_@0@@1@'.format(name, width[0]), 'test_@0@.c'.format(name), 'fixture.c', cluster_source,
-      c_args: '-UCLUSAPI_NO_WCHAR_CHECK',
-      include_directories: [tests_include, include_dir],
-      dependencies: [width[1], support_dep, cmocka_dep, threads_dep])
-    library_tests += {'badinput-' + name + width[0]: program}
-    test('badinput-' + name + width[0], program,
-      depends: badinput_observer, suite: [width[0] == '' ? 'system' : 'w16'] + (name == 'lists' ? ['long'] : []), timeout: 240)
+    program = executable('test_badinput_' + name + suffix, 'test_' + name + '.c', 'fixture.c', dependencies: api)
+    library_tests += {'badinput-' + name + suffix: program}
+    test('badinput-' + name + suffix, program,
+      depends: badinput_observer, suite: [suffix == '' ? 'system' : 'w16'] + (name == 'lists' ? ['long'] : []), timeout: 240)
   endforeach
 endforeach
 

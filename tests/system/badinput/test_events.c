@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 /* The buffers of GetClusterNotifyV2: with every capacity for each of them, alone and together, the
  * event is kept until all fit, the sizes of those that were too small become what is needed, and
  * nothing is written behind a buffer. */
@@ -27,24 +24,20 @@ static DWORD get(HCHANGE port, BYTE *data, WCHAR *const text[TEXTS], struct even
     if (error == ERROR_SUCCESS || error == ERROR_MORE_DATA) {
         assert_int_equal(filter.dwObjectType, CLUSTER_OBJECT_TYPE_RESOURCE);
         assert_int_equal(filter.FilterFlags, CLUSTER_CHANGE_RESOURCE_COMMON_PROPERTY_V2);
-        assert_int_equal(key, 7);
+        assert_int_equal(key, V2_KEY);
     }
     return error;
 }
 
-static HCHANGE listen(const struct fixture *s)
+static HCHANGE watch_resources(void)
 {
-    NOTIFY_FILTER_AND_TYPE filter = {CLUSTER_OBJECT_TYPE_RESOURCE,
-                                     CLUSTER_CHANGE_RESOURCE_COMMON_PROPERTY_V2};
-    HCHANGE port = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, s->cluster, &filter, 1, 7);
-    assert_non_null(port);
-    return port;
+    return watch_v2(CLUSTER_OBJECT_TYPE_RESOURCE, CLUSTER_CHANGE_RESOURCE_COMMON_PROPERTY_V2);
 }
 
 /* A change with something for each buffer. */
 static void change(const struct fixture *s, LPCWSTR name)
 {
-    assert_int_equal(SetClusterResourceName(s->resource, name), ERROR_SUCCESS);
+    assert_ok(SetClusterResourceName(s->resource, name));
 }
 
 /* Reads what the event holds, without consuming it: first nothing fits, then the name does not. */
@@ -88,7 +81,7 @@ static DWORD try(HCHANGE port, const struct event *whole, int small, DWORD capac
         assert_int_equal(t.cch[i], whole->cch[i]); /* with exactly so much it works */
         assert_int_equal(((BYTE *)text[i])[size[i]], 0x5a);
         if (i != small && i != NAME)
-            assert_int_equal(lstrcmpW(text[i], whole->text[i]), 0);
+            assert_wide_equal(text[i], whole->text[i]);
         free(text[i]);
     }
     free(data);
@@ -98,7 +91,7 @@ static DWORD try(HCHANGE port, const struct event *whole, int small, DWORD capac
 static void test_each_buffer(void **state)
 {
     const struct fixture *s = *state;
-    HCHANGE port = listen(s);
+    HCHANGE port = watch_resources();
     change(s, L"another name");
     change(s, L"stage");
     for (int again = 0; again < 2; again++) { /* the second event is there all the time */
@@ -108,19 +101,18 @@ static void test_each_buffer(void **state)
             for (DWORD capacity = 0; capacity < needed; capacity++)
                 assert_int_equal(try(port, &whole, small, capacity), ERROR_MORE_DATA);
         }
-        assert_int_equal(try(port, &whole, NAME, whole.cch[NAME] + (DWORD)again), ERROR_SUCCESS);
+        assert_ok(try(port, &whole, NAME, whole.cch[NAME] + (DWORD)again));
     }
     struct event t = {0};
     WCHAR *const none[TEXTS] = {NULL};
     assert_int_equal(get(port, NULL, none, &t), WAIT_TIMEOUT);
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 /* A buffer without its size is refused before the event is looked at. */
 static void test_no_sizes(void **state)
 {
     const struct fixture *s = *state;
-    HCHANGE port = listen(s);
+    HCHANGE port = watch_resources();
     change(s, L"no sizes");
     WCHAR text[128];
     BYTE data[1024];
@@ -140,15 +132,13 @@ static void test_no_sizes(void **state)
     assert_int_equal(key, 0x5a);
     assert_int_equal(filter.dwObjectType, 0x5a);
     /* The key alone is enough, and takes it. */
-    assert_int_equal(GetClusterNotifyV2(port, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
-                                        NULL, NULL, NULL, 0),
-                     ERROR_SUCCESS);
-    assert_int_equal(key, 7);
+    assert_ok(GetClusterNotifyV2(port, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
+                                 NULL, NULL, 0));
+    assert_int_equal(key, V2_KEY);
     assert_int_equal(GetClusterNotifyV2(port, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
                                         NULL, NULL, NULL, 0),
                      WAIT_TIMEOUT);
     change(s, L"stage");
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 /* ---- filters ---- */
@@ -166,14 +156,14 @@ static void test_filters(void **state)
         {CLUSTER_OBJECT_TYPE_RESOURCE, 1ll << 40},
         {CLUSTER_OBJECT_TYPE_QUORUM, 2},
     };
-    HCHANGE port = listen(s);
-    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+    HCHANGE port = watch_resources();
+    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
         NOTIFY_FILTER_AND_TYPE filters[2] = {
             {CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_ALL_V2}, wrong[i]};
-        assert_null(CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, s->cluster, filters, 2, 0));
-        assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
-        assert_null(CreateClusterNotifyPortV2(port, s->cluster, filters, 2, 0));
-        assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+        assert_fails(CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, cluster, filters, 2, 0),
+                     ERROR_INVALID_PARAMETER);
+        assert_fails(CreateClusterNotifyPortV2(port, cluster, filters, 2, 0),
+                     ERROR_INVALID_PARAMETER);
         assert_int_equal(RegisterClusterNotifyV2(port, wrong[i], s->group, 0),
                          ERROR_INVALID_PARAMETER);
     }
@@ -184,19 +174,17 @@ static void test_filters(void **state)
                      ERROR_INVALID_PARAMETER);
     /* None of the good filters beside a wrong one was registered: nothing comes of them. */
     DWORD_PTR key = 0;
-    assert_int_equal(SetClusterGroupName(s->group, L"renamed"), ERROR_SUCCESS);
-    assert_int_equal(SetClusterGroupName(s->group, L"stage"), ERROR_SUCCESS);
+    assert_ok(SetClusterGroupName(s->group, L"renamed"));
+    assert_ok(SetClusterGroupName(s->group, L"stage"));
     assert_int_equal(GetClusterNotifyV2(port, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
                                         NULL, NULL, NULL, 0),
                      WAIT_TIMEOUT);
-    assert_true(CloseClusterNotifyPort(port));
 }
 
-static DWORD own(const struct fixture *s, const CLUSPORT_FILTER *filter,
-                 const CLUSPORT_OPTIONS *options)
+static DWORD own(const CLUSPORT_FILTER *filter, const CLUSPORT_OPTIONS *options)
 {
     HCHANGE port = (HCHANGE)(void *)(uintptr_t)0x5a;
-    DWORD error = ClusportCreatePort(s->cluster, filter, filter ? 1 : 0, options, &port);
+    DWORD error = ClusportCreatePort(cluster, filter, filter ? 1 : 0, options, &port);
     if (error == ERROR_SUCCESS)
         assert_true(CloseClusterNotifyPort(port));
     else
@@ -210,59 +198,55 @@ static void test_own_filters(void **state)
     static const char *const kinds[] = {"",   ",",         "nothing",         "resource.state,",
                                         " *", "re*source", "resource.statex", "RESOURCE.STATE",
                                         "**", "group.*,,", "\xff\xfe"};
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
         CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = kinds[i]};
-        if (own(s, &filter, NULL) != ERROR_INVALID_PARAMETER)
+        if (own(&filter, NULL) != ERROR_INVALID_PARAMETER)
             fail_msg("\"%s\" is taken", kinds[i]);
     }
     char *many = malloc(1u << 20);
     memset(many, 'x', 1u << 20);
     many[(1u << 20) - 1] = '\0';
     CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = many};
-    assert_int_equal(own(s, &filter, NULL), ERROR_INVALID_PARAMETER);
+    assert_int_equal(own(&filter, NULL), ERROR_INVALID_PARAMETER);
     free(many);
     for (DWORD size = 0; size < sizeof(filter); size += 4) {
         filter = (CLUSPORT_FILTER){.cbSize = size};
-        assert_int_equal(own(s, &filter, NULL), ERROR_INVALID_PARAMETER);
+        assert_int_equal(own(&filter, NULL), ERROR_INVALID_PARAMETER);
     }
     for (size_t i = 0; i < s->live_count; i++) {
         const struct live *l = &s->live[i];
         bool object = l->kind <= KIND_KEY && !l->other;
         filter = (CLUSPORT_FILTER){.cbSize = sizeof(filter), .hObject = l->word};
-        assert_int_equal(own(s, &filter, NULL), object ? ERROR_SUCCESS : ERROR_INVALID_HANDLE);
+        assert_int_equal(own(&filter, NULL), object ? ERROR_SUCCESS : ERROR_INVALID_HANDLE);
     }
     for (size_t i = 0; i < s->stale_count; i++) {
         filter = (CLUSPORT_FILTER){.cbSize = sizeof(filter), .hObject = s->stale[i]};
-        assert_int_equal(own(s, &filter, NULL), ERROR_INVALID_HANDLE);
+        assert_int_equal(own(&filter, NULL), ERROR_INVALID_HANDLE);
     }
 }
 
 static void test_own_options(void **state)
 {
-    const struct fixture *s = *state;
-    ULONGLONG revision = 0;
-    assert_int_equal(ClusportGetRevision(s->cluster, &revision), ERROR_SUCCESS);
+    ULONGLONG revision = last_revision();
     const ULONGLONG ahead[] = {revision + 1, revision + 1000, INT64_MAX,
                                1ull << 63,   UINT64_MAX - 1,  UINT64_MAX};
-    for (size_t i = 0; i < sizeof(ahead) / sizeof(ahead[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(ahead); i++) {
         CLUSPORT_OPTIONS o = {.cbSize = sizeof(o), .fSince = TRUE, .ullSince = ahead[i]};
-        assert_int_equal(own(s, NULL, &o), ERROR_INVALID_PARAMETER);
+        assert_int_equal(own(NULL, &o), ERROR_INVALID_PARAMETER);
     }
     CLUSPORT_OPTIONS both = {.cbSize = sizeof(both), .fSince = TRUE, .fSnapshot = TRUE};
-    assert_int_equal(own(s, NULL, &both), ERROR_INVALID_PARAMETER);
+    assert_int_equal(own(NULL, &both), ERROR_INVALID_PARAMETER);
     CLUSPORT_OPTIONS old = {.cbSize = sizeof(old), .fSince = TRUE, .ullSince = 0};
-    assert_int_equal(own(s, NULL, &old), ERROR_SUCCESS);
+    assert_ok(own(NULL, &old));
     for (DWORD size = 0; size < sizeof(old); size += 4) {
         CLUSPORT_OPTIONS o = {.cbSize = size};
         const bool is_first_version = size == offsetof(CLUSPORT_OPTIONS, pszHistory);
-        assert_int_equal(own(s, NULL, &o),
-                         is_first_version ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
+        assert_int_equal(own(NULL, &o), is_first_version ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
     }
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info) - 1};
-    assert_int_equal(ClusportGetServiceInfo(s->cluster, &info), ERROR_INVALID_PARAMETER);
+    assert_int_equal(ClusportGetServiceInfo(cluster, &info), ERROR_INVALID_PARAMETER);
     CLUSTERVERSIONINFO version = {.dwVersionInfoSize = sizeof(version) + 1};
-    assert_int_equal(GetClusterInformation(s->cluster, NULL, NULL, &version),
-                     ERROR_INVALID_PARAMETER);
+    assert_int_equal(GetClusterInformation(cluster, NULL, NULL, &version), ERROR_INVALID_PARAMETER);
 }
 
 /* ---- two clusters ---- */
@@ -272,7 +256,7 @@ static void test_two_clusters(void **state)
 {
     const struct fixture *s = *state;
     static const char *const args[] = {"--cluster-name", "far", NULL};
-    struct test_service *service = service_start(args); /* CLUSPORT_SOCKET is now its */
+    struct test_service *far_service = service_start(args); /* CLUSPORT_SOCKET is now its */
     HCLUSTER far = OpenCluster(NULL);
     HNODE node = OpenClusterNode(far, NULL);
     HGROUP group = CreateClusterGroup(far, L"stage");
@@ -287,48 +271,34 @@ static void test_two_clusters(void **state)
     assert_int_equal(
         ClusterGroupControl(s->group, node, CLUSCTL_GROUP_GET_NAME, NULL, 0, NULL, 0, NULL),
         ERROR_INVALID_HANDLE);
-    assert_null(CreateClusterNotifyPort(v1, far, CLUSTER_CHANGE_ALL, 0));
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_fails(CreateClusterNotifyPort(v1, far, CLUSTER_CHANGE_ALL, 0), ERROR_INVALID_PARAMETER);
     assert_int_equal(RegisterClusterNotify(v1, CLUSTER_CHANGE_GROUP_STATE, group, 0),
                      ERROR_INVALID_PARAMETER);
     /* A port without a registration yet belongs to none. */
-    HCHANGE port = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, s->cluster, &filter, 1, 0);
+    HCHANGE port = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, cluster, &filter, 1, 0);
     assert_non_null(port);
-    assert_null(CreateClusterNotifyPortV2(port, far, &filter, 1, 0));
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
+    assert_fails(CreateClusterNotifyPortV2(port, far, &filter, 1, 0), ERROR_INVALID_PARAMETER);
     assert_int_equal(RegisterClusterNotifyV2(port, filter, group, 0), ERROR_INVALID_PARAMETER);
     assert_int_equal(RegisterClusterResourceTypeNotifyV2(port, far, 1, L"Physical Disk", 0),
                      ERROR_INVALID_PARAMETER);
     assert_true(CloseClusterNotifyPort(port));
     CLUSPORT_FILTER own_filter = {.cbSize = sizeof(own_filter), .hObject = group};
-    assert_int_equal(own(s, &own_filter, NULL), ERROR_INVALID_HANDLE);
+    assert_int_equal(own(&own_filter, NULL), ERROR_INVALID_HANDLE);
 
     /* Nothing of that was for the far one. */
     assert_int_equal(GetClusterGroupState(group, NULL, NULL), ClusterGroupOffline);
     CloseCluster(far);
-    service_stop(service);
-    service_select(s->service);
+    service_stop(far_service);
+    service_select(service);
     assert_int_equal(GetClusterGroupState(s->group, NULL, NULL), ClusterGroupOffline);
-}
-
-static int start(void **state)
-{
-    *state = fixture_start();
-    return 0;
-}
-
-static int stop(void **state)
-{
-    fixture_stop(*state);
-    return 0;
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_each_buffer), cmocka_unit_test(test_no_sizes),
-        cmocka_unit_test(test_filters),     cmocka_unit_test(test_own_filters),
-        cmocka_unit_test(test_own_options), cmocka_unit_test(test_two_clusters),
+        CLUSTER_TEST(test_each_buffer), CLUSTER_TEST(test_no_sizes),
+        CLUSTER_TEST(test_filters),     CLUSTER_TEST(test_own_filters),
+        CLUSTER_TEST(test_own_options), CLUSTER_TEST(test_two_clusters),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, fixture_setup, fixture_teardown);
 }

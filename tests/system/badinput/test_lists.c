@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "support/rounds.h"
 
 /* These tests make wrong property lists and control buffers from good ones, by changing each field of each entry and
@@ -82,26 +79,26 @@ typedef DWORD (*control_fn)(const struct fixture *s, DWORD code, void *in, DWORD
         return call;                                                                               \
     }
 #define BUFFERS in, in_size, out, out_size, returned
-CONTROL(cluster, ClusterControl(s->cluster, NULL, code, BUFFERS))
-CONTROL(node, ClusterNodeControl(good_handle(s, KIND_NODE), NULL, code, BUFFERS))
-CONTROL(group, ClusterGroupControl(s->group, NULL, code, BUFFERS))
-CONTROL(resource, ClusterResourceControl(s->resource, NULL, code, BUFFERS))
-CONTROL(type, ClusterResourceTypeControl(s->cluster, L"Physical Disk", NULL, code, BUFFERS))
-CONTROL(network, ClusterNetworkControl(good_handle(s, KIND_NETWORK), NULL, code, BUFFERS))
-CONTROL(netinterface,
+CONTROL(control_cluster, ClusterControl(cluster, NULL, code, BUFFERS))
+CONTROL(control_node, ClusterNodeControl(good_handle(s, KIND_NODE), NULL, code, BUFFERS))
+CONTROL(control_group, ClusterGroupControl(s->group, NULL, code, BUFFERS))
+CONTROL(control_resource, ClusterResourceControl(s->resource, NULL, code, BUFFERS))
+CONTROL(control_type, ClusterResourceTypeControl(cluster, L"Physical Disk", NULL, code, BUFFERS))
+CONTROL(control_network, ClusterNetworkControl(good_handle(s, KIND_NETWORK), NULL, code, BUFFERS))
+CONTROL(control_netinterface,
         ClusterNetInterfaceControl(good_handle(s, KIND_NETINTERFACE), NULL, code, BUFFERS))
 
 static const struct {
     control_fn control;
     DWORD object;
-} objects[] = {{cluster, CLUS_OBJECT_CLUSTER},
-               {node, CLUS_OBJECT_NODE},
-               {group, CLUS_OBJECT_GROUP},
-               {resource, CLUS_OBJECT_RESOURCE},
-               {type, CLUS_OBJECT_RESOURCE_TYPE},
-               {network, CLUS_OBJECT_NETWORK},
-               {netinterface, CLUS_OBJECT_NETINTERFACE}};
-#define OBJECTS (sizeof(objects) / sizeof(objects[0]))
+} objects[] = {{control_cluster, CLUS_OBJECT_CLUSTER},
+               {control_node, CLUS_OBJECT_NODE},
+               {control_group, CLUS_OBJECT_GROUP},
+               {control_resource, CLUS_OBJECT_RESOURCE},
+               {control_type, CLUS_OBJECT_RESOURCE_TYPE},
+               {control_network, CLUS_OBJECT_NETWORK},
+               {control_netinterface, CLUS_OBJECT_NETINTERFACE}};
+#define OBJECTS (ARRAY_SIZE(objects))
 
 static DWORD code_for(size_t object, DWORD function)
 {
@@ -118,8 +115,7 @@ static void read_properties(const struct fixture *s, size_t object, bool is_priv
 {
     DWORD function = is_private ? CLCTL_GET_PRIVATE_PROPERTIES : CLCTL_GET_COMMON_PROPERTIES;
     DWORD code = code_for(object, function);
-    assert_int_equal(objects[object].control(s, code, NULL, 0, p->data, sizeof(p->data), &p->size),
-                     ERROR_SUCCESS);
+    assert_ok(objects[object].control(s, code, NULL, 0, p->data, sizeof(p->data), &p->size));
 }
 
 static bool is_documented(DWORD error)
@@ -307,8 +303,7 @@ static void test_large_lists(void **state)
     const struct fixture *s = *state;
     const size_t capacity = 8u << 20;
     BYTE *data = calloc(1, capacity);
-    HGROUP empty = CreateClusterGroup(s->cluster, L"large");
-    assert_non_null(empty);
+    HGROUP empty = make_group(L"large");
     for (DWORD count = 4096; count <= 4097; count++) {
         DWORD at = 4;
         memcpy(data, &count, 4);
@@ -325,8 +320,7 @@ static void test_large_lists(void **state)
                                              data, at, NULL, 0, NULL),
                          count == 4096 ? ERROR_SUCCESS : ERROR_NOT_ENOUGH_QUOTA);
     }
-    assert_int_equal(DeleteClusterGroup(empty), ERROR_SUCCESS);
-    assert_true(CloseClusterGroup(empty));
+    remove_group(empty);
     struct list l = {0};
     add_dword(&l, 1, true);
     add_property(&l, L"large", CLUSPROP_SYNTAX_LIST_VALUE_BINARY, "", 0);
@@ -334,12 +328,11 @@ static void test_large_lists(void **state)
     memset(data, 0, capacity);
     memcpy(data, l.data, l.size);
     memcpy(data + length_at, &size, 4);
-    ULONGLONG before = 0, after = 0;
-    assert_int_equal(ClusportGetRevision(s->cluster, &before), ERROR_SUCCESS);
+    ULONGLONG before = last_revision();
     assert_int_equal(
-        node(s, CLUSCTL_NODE_SET_PRIVATE_PROPERTIES, data, l.size + size, NULL, 0, NULL),
+        control_node(s, CLUSCTL_NODE_SET_PRIVATE_PROPERTIES, data, l.size + size, NULL, 0, NULL),
         ERROR_NOT_ENOUGH_QUOTA);
-    assert_int_equal(ClusportGetRevision(s->cluster, &after), ERROR_SUCCESS);
+    ULONGLONG after = last_revision();
     assert_true(before == after);
     free(data);
     fixture_mark(*state);
@@ -403,18 +396,18 @@ static void test_rooms_of_codes(void **state)
     for (size_t i = 0; i < sizeof(functions) / 4; i++) {
         static BYTE whole[1u << 20];
         DWORD needed = 0, code = code_for(3, functions[i]), size = 0;
-        DWORD error = resource(s, code, NULL, 0, whole, sizeof(whole), &needed);
+        DWORD error = control_resource(s, code, NULL, 0, whole, sizeof(whole), &needed);
         if (error == ERROR_INVALID_FUNCTION)
             continue;
         known++;
-        assert_int_equal(error, ERROR_SUCCESS);
+        assert_ok(error);
         assert_true(needed < 4096);
-        assert_int_equal(resource(s, code, NULL, 0, whole, 0xffffffff, &size), ERROR_SUCCESS);
+        assert_ok(control_resource(s, code, NULL, 0, whole, 0xffffffff, &size));
         assert_int_equal(size, needed);
         for (DWORD capacity = 0; capacity <= needed + 1; capacity++) {
             BYTE *exact = malloc(capacity + 1);
             memset(exact, 0x5a, capacity + 1);
-            error = resource(s, code, NULL, 0, capacity ? exact : NULL, capacity, &size);
+            error = control_resource(s, code, NULL, 0, capacity ? exact : NULL, capacity, &size);
             assert_int_equal(error, capacity < needed ? ERROR_MORE_DATA : ERROR_SUCCESS);
             assert_int_equal(size, needed);
             assert_int_equal(exact[capacity], 0x5a);
@@ -428,18 +421,6 @@ static void test_rooms_of_codes(void **state)
     assert_true(known >= 11);
 }
 
-static int start(void **state)
-{
-    *state = fixture_start();
-    return 0;
-}
-
-static int stop(void **state)
-{
-    fixture_stop(*state);
-    return 0;
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -447,5 +428,5 @@ int main(void)
         cmocka_unit_test(test_values),        cmocka_unit_test(test_large_lists),
         cmocka_unit_test(test_unknown_codes), cmocka_unit_test(test_rooms_of_codes),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, fixture_setup, fixture_teardown);
 }

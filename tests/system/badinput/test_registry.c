@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 
 /* Registry contents of every odd kind: refused with the documented code, or kept, given back and
@@ -11,21 +9,12 @@
 
 #define LARGEST (1u << 20)
 
-static HCHANGE listen(const struct fixture *s)
-{
-    const CLUSPORT_FILTER filter = {
-        .cbSize = sizeof(filter), .pszKinds = "registry.value", .hObject = s->key};
-    HCHANGE port = NULL;
-    assert_int_equal(ClusportCreatePort(s->cluster, &filter, 1, NULL, &port), ERROR_SUCCESS);
-    return port;
-}
-
 /* The port's next event has these data as the new value. */
-static void expect_event(HCHANGE port, LPCWSTR name, DWORD type, const void *data, DWORD size)
+static void expect_new_value(HCHANGE port, LPCWSTR name, DWORD type, const void *data, DWORD size)
 {
     CLUSPORT_NOTIFICATION *n = NULL;
-    assert_int_equal(ClusportGetNotification(port, 0, &n), ERROR_SUCCESS);
-    assert_int_equal(lstrcmpW(n->pszParentId, name), 0);
+    assert_ok(ClusportGetNotification(port, 0, &n));
+    assert_wide_equal(n->pszParentId, name);
     assert_int_equal(n->NewValue.dwKind, ClusportValueRegistry);
     assert_int_equal(n->NewValue.dwNumber, type);
     assert_int_equal(n->NewValue.cbData, size);
@@ -34,22 +23,15 @@ static void expect_event(HCHANGE port, LPCWSTR name, DWORD type, const void *dat
     ClusportFreeNotification(n);
 }
 
-static void expect_no_event(HCHANGE port)
-{
-    CLUSPORT_NOTIFICATION *n = NULL;
-    assert_int_equal(ClusportGetNotification(port, 0, &n), WAIT_TIMEOUT);
-    assert_null(n);
-}
-
 /* Set, and then found by each way of looking. */
 static void kept(const struct fixture *s, HCHANGE port, LPCWSTR name, DWORD type, const void *data,
                  DWORD size)
 {
     static BYTE got[LARGEST * 2 + 1];
     DWORD got_type = 0, got_size = sizeof(got);
-    assert_int_equal(ClusterRegSetValue(s->key, name, type, data, size), ERROR_SUCCESS);
-    expect_event(port, name, type, data, size);
-    assert_int_equal(ClusterRegQueryValue(s->key, name, &got_type, got, &got_size), ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(s->key, name, type, data, size));
+    expect_new_value(port, name, type, data, size);
+    assert_ok(ClusterRegQueryValue(s->key, name, &got_type, got, &got_size));
     assert_int_equal(got_type, type);
     assert_int_equal(got_size, size);
     if (size > 0)
@@ -70,8 +52,8 @@ static void test_odd_sizes(void **state)
 {
     const struct fixture *s = *state;
     static const DWORD types[] = {REG_SZ, REG_EXPAND_SZ, REG_MULTI_SZ};
-    HCHANGE port = listen(s);
-    for (size_t t = 0; t < sizeof(types) / sizeof(types[0]); t++) {
+    HCHANGE port = watch_kinds("registry.value", s->key, NULL);
+    for (size_t t = 0; t < ARRAY_SIZE(types); t++) {
         for (DWORD size = 1; size < sizeof(letters); size++) {
             if (sizeof(WCHAR) == 2 || size % sizeof(WCHAR) == 0)
                 kept(s, port, L"odd", types[t], letters, size);
@@ -82,16 +64,15 @@ static void test_odd_sizes(void **state)
         }
         kept(s, port, L"odd", types[t], NULL, 0);
     }
-    expect_no_event(port);
-    assert_true(CloseClusterNotifyPort(port));
+    expect_no_notification(port);
 }
 
 static void test_no_texts(void **state)
 {
     const struct fixture *s = *state;
     const WCHAR texts[][3] = {{(WCHAR)0xd800, L'a', 0}, {L'a', (WCHAR)0xdfff, 0}, {(WCHAR)0xd83d}};
-    HCHANGE port = listen(s);
-    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+    HCHANGE port = watch_kinds("registry.value", s->key, NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         if (sizeof(WCHAR) == 2)
             kept(s, port, L"no text", REG_SZ, texts[i], sizeof(texts[i]));
         else
@@ -99,8 +80,7 @@ static void test_no_texts(void **state)
                                                 sizeof(texts[i])),
                              ERROR_INVALID_PARAMETER);
     }
-    expect_no_event(port);
-    assert_true(CloseClusterNotifyPort(port));
+    expect_no_notification(port);
 }
 
 static void test_types_and_sizes(void **state)
@@ -109,18 +89,17 @@ static void test_types_and_sizes(void **state)
     static const DWORD types[] = {REG_NONE,   REG_BINARY, REG_DWORD,        REG_DWORD_BIG_ENDIAN,
                                   REG_LINK,   8,          REG_QWORD,        12,
                                   0x7fffffff, 0x80000000, (DWORD)0xffffffff};
-    HCHANGE port = listen(s);
-    for (size_t t = 0; t < sizeof(types) / sizeof(types[0]); t++)
+    HCHANGE port = watch_kinds("registry.value", s->key, NULL);
+    for (size_t t = 0; t < ARRAY_SIZE(types); t++)
         for (DWORD size = 1; size < 10; size++)
             kept(s, port, L"typed", types[t], letters, size);
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 static void test_large_values(void **state)
 {
     skip_if_remote("such large events come from the journal, and this test does not wait");
     const struct fixture *s = *state;
-    HCHANGE port = listen(s);
+    HCHANGE port = watch_kinds("registry.value", s->key, NULL);
     BYTE *data = calloc(1, LARGEST * 2 + 4);
     assert_non_null(data);
     for (size_t i = 0; i < LARGEST * 2; i++)
@@ -144,19 +123,18 @@ static void test_large_values(void **state)
                          ERROR_INVALID_PARAMETER);
         assert_int_equal(ClusterRegSetValue(s->key, L"huge", REG_SZ, data, 0xfffffffc - 4 * back),
                          ERROR_INVALID_PARAMETER);
-        assert_int_equal(ClusterGroupControl(s->group, NULL, CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES,
-                                             data, 0xffffffff - back, NULL, 0, NULL),
+        assert_int_equal(control(s->group, CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES, data,
+                                 0xffffffff - back, NULL, 0, NULL),
                          ERROR_INVALID_PARAMETER);
     }
     /* Just over what a request takes: refused here, and the connection is kept. An empty list for
      * 32-bit WCHARs stays one, whatever comes behind it. */
-    assert_int_equal(ClusterGroupControl(s->group, NULL, CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES, data,
-                                         (16u << 20) + 4, NULL, 0, NULL),
+    assert_int_equal(control(s->group, CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES, data, (16u << 20) + 4,
+                             NULL, 0, NULL),
                      sizeof(WCHAR) == 2 ? ERROR_INVALID_PARAMETER : ERROR_SUCCESS);
     munmap(data, huge);
-    expect_no_event(port);
-    assert_int_equal(ClusterRegDeleteValue(s->key, L"large"), ERROR_SUCCESS);
-    assert_true(CloseClusterNotifyPort(port));
+    expect_no_notification(port);
+    assert_ok(ClusterRegDeleteValue(s->key, L"large"));
 }
 
 /* ---- names ---- */
@@ -185,22 +163,21 @@ static void test_names(void **state)
     const struct fixture *s = *state;
     static const LPCWSTR malformed[] = {L"\\",   L"\\a",    L"a\\",   L"a\\\\b",
                                         L"\\\\", L"a\\b\\", L"\\a\\b"};
-    for (size_t i = 0; i < sizeof(malformed) / sizeof(malformed[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(malformed); i++) {
         assert_int_equal(create(s->key, malformed[i]), ERROR_INVALID_NAME);
         HKEY key = NULL;
         assert_int_equal(ClusterRegOpenKey(s->key, malformed[i], KEY_READ, &key),
                          ERROR_FILE_NOT_FOUND);
         assert_int_equal(ClusterRegDeleteKey(s->key, malformed[i]), ERROR_FILE_NOT_FOUND);
     }
-    assert_int_equal(create(s->key, of_length(255)), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegDeleteKey(s->key, of_length(255)), ERROR_SUCCESS);
+    assert_ok(create(s->key, of_length(255)));
+    assert_ok(ClusterRegDeleteKey(s->key, of_length(255)));
     assert_int_equal(create(s->key, of_length(256)), ERROR_INVALID_NAME);
     assert_int_equal(create(s->key, of_length(33000)), ERROR_INVALID_NAME);
 
     BYTE byte = 1;
-    assert_int_equal(ClusterRegSetValue(s->key, of_length(16383), REG_BINARY, &byte, 1),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegDeleteValue(s->key, of_length(16383)), ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(s->key, of_length(16383), REG_BINARY, &byte, 1));
+    assert_ok(ClusterRegDeleteValue(s->key, of_length(16383)));
     assert_int_equal(ClusterRegSetValue(s->key, of_length(16384), REG_BINARY, &byte, 1),
                      ERROR_INVALID_NAME);
 }
@@ -210,29 +187,27 @@ static void test_names_in_another_case(void **state)
     const struct fixture *s = *state;
     DWORD first = 1, second = 2, got = 0, size = sizeof(got);
     HKEY key = NULL;
-    assert_int_equal(create(s->key, L"CaSe\\\u00c4"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegOpenKey(s->key, L"cAsE\\\u00e4", KEY_READ, &key), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegSetValue(key, L"W\u00d6RT", REG_DWORD, (BYTE *)&first, 4), 0);
-    assert_int_equal(ClusterRegSetValue(key, L"w\u00f6rt", REG_DWORD, (BYTE *)&second, 4), 0);
-    assert_int_equal(ClusterRegQueryValue(key, L"W\u00f6Rt", NULL, (BYTE *)&got, &size), 0);
+    assert_ok(create(s->key, L"CaSe\\\u00c4"));
+    assert_ok(ClusterRegOpenKey(s->key, L"cAsE\\\u00e4", KEY_READ, &key));
+    assert_ok(ClusterRegSetValue(key, L"W\u00d6RT", REG_DWORD, (BYTE *)&first, 4));
+    assert_ok(ClusterRegSetValue(key, L"w\u00f6rt", REG_DWORD, (BYTE *)&second, 4));
+    assert_ok(ClusterRegQueryValue(key, L"W\u00f6Rt", NULL, (BYTE *)&got, &size));
     assert_int_equal(got, 2);
     DWORD values = 0;
-    assert_int_equal(ClusterRegQueryInfoKey(key, NULL, NULL, &values, NULL, NULL, NULL, NULL), 0);
+    assert_ok(ClusterRegQueryInfoKey(key, NULL, NULL, &values, NULL, NULL, NULL, NULL));
     assert_int_equal(values, 1);
     ClusterRegCloseKey(key);
-    assert_int_equal(ClusterRegDeleteKey(s->key, L"case\\\u00e4"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegDeleteKey(s->key, L"CASE"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteKey(s->key, L"case\\\u00e4"));
+    assert_ok(ClusterRegDeleteKey(s->key, L"CASE"));
 
-    assert_null(CreateClusterGroup(s->cluster, L"STAGE"));
-    assert_int_equal(GetLastError(), ERROR_OBJECT_ALREADY_EXISTS);
-    assert_null(CreateClusterResource(s->group, L"sTaGe", L"OCF:heartbeat:Dummy", 0));
-    assert_int_equal(GetLastError(), ERROR_OBJECT_ALREADY_EXISTS);
+    assert_fails(CreateClusterGroup(cluster, L"STAGE"), ERROR_OBJECT_ALREADY_EXISTS);
+    assert_fails(CreateClusterResource(s->group, L"sTaGe", L"OCF:heartbeat:Dummy", 0),
+                 ERROR_OBJECT_ALREADY_EXISTS);
     assert_int_equal(
-        CreateClusterResourceType(s->cluster, L"PHYSICAL DISK", NULL, L"ocf:heartbeat:Dummy", 0, 0),
+        CreateClusterResourceType(cluster, L"PHYSICAL DISK", NULL, L"ocf:heartbeat:Dummy", 0, 0),
         ERROR_ALREADY_EXISTS);
-    HGROUP same = OpenClusterGroup(s->cluster, L"sTAGe");
+    HGROUP same = OpenClusterGroup(cluster, L"sTAGe");
     assert_non_null(same);
-    assert_true(CloseClusterGroup(same));
 }
 
 /* A key that is too deep through a handle on the way is refused as one by its whole path is. */
@@ -251,8 +226,8 @@ static void test_depth_through_handles(void **state)
     assert_int_equal(error, ERROR_INVALID_NAME);
     assert_int_equal(depth, (32767 - 5) / 256);
     for (; depth > 0; depth--) {
-        assert_int_equal(ClusterRegDeleteKey(keys[depth - 1], of_length(255)), ERROR_SUCCESS);
-        assert_int_equal(ClusterRegCloseKey(keys[depth]), ERROR_SUCCESS);
+        assert_ok(ClusterRegDeleteKey(keys[depth - 1], of_length(255)));
+        assert_ok(ClusterRegCloseKey(keys[depth]));
     }
 }
 
@@ -264,7 +239,7 @@ static void test_indices(void **state)
     static const DWORD indices[] = {1000, 0x7fffffff, 0x80000000, 0xfffffffe, 0xffffffff};
     WCHAR name[64];
     CLUSPORT_KIND kind;
-    for (size_t i = 0; i < sizeof(indices) / sizeof(indices[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(indices); i++) {
         DWORD at = indices[i], cch = 64;
         assert_int_equal(ClusterRegEnumKey(s->key, at, name, &cch, NULL), ERROR_NO_MORE_ITEMS);
         assert_int_equal(ClusterRegEnumValue(s->key, at, name, &cch, NULL, NULL, NULL),
@@ -305,12 +280,11 @@ static void test_descriptors(void **state)
         {{.Revision = 1, .Control = 0x8000, .Owner = 20}, {1, 255}},    /* too many parts */
         {{.Revision = 1, .Control = 0x8004, .Dacl = 20}, {2, 0, 4}},    /* smaller than its head */
     };
-    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++)
         assert_int_equal(ClusterRegSetKeySecurity(s->key, all, &wrong[i]), ERROR_INVALID_PARAMETER);
-    }
     HKEY key = NULL;
-    assert_int_equal(create(s->key, L"secure"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegDeleteKey(s->key, L"secure"), ERROR_SUCCESS);
+    assert_ok(create(s->key, L"secure"));
+    assert_ok(ClusterRegDeleteKey(s->key, L"secure"));
     assert_int_equal(ClusterRegCreateKey(s->key, L"v", 0xfffffff1, KEY_READ, NULL, &key, NULL),
                      ERROR_INVALID_PARAMETER);
 
@@ -329,34 +303,22 @@ static void test_descriptors(void **state)
         free(exact);
     }
     size = sizeof(capacity);
-    assert_int_equal(ClusterRegGetKeySecurity(s->key, all, capacity, &size), ERROR_SUCCESS);
+    assert_ok(ClusterRegGetKeySecurity(s->key, all, capacity, &size));
     assert_int_equal(size, needed);
-}
-
-static int start(void **state)
-{
-    *state = fixture_start();
-    return 0;
-}
-
-static int stop(void **state)
-{
-    fixture_stop(*state);
-    return 0;
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_odd_sizes),
-        cmocka_unit_test(test_no_texts),
-        cmocka_unit_test(test_types_and_sizes),
-        cmocka_unit_test(test_large_values),
-        cmocka_unit_test(test_names),
-        cmocka_unit_test(test_names_in_another_case),
-        cmocka_unit_test(test_depth_through_handles),
-        cmocka_unit_test(test_indices),
-        cmocka_unit_test(test_descriptors),
+        CLUSTER_TEST(test_odd_sizes),
+        CLUSTER_TEST(test_no_texts),
+        CLUSTER_TEST(test_types_and_sizes),
+        CLUSTER_TEST(test_large_values),
+        CLUSTER_TEST(test_names),
+        CLUSTER_TEST(test_names_in_another_case),
+        CLUSTER_TEST(test_depth_through_handles),
+        CLUSTER_TEST(test_indices),
+        CLUSTER_TEST(test_descriptors),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, fixture_setup, fixture_teardown);
 }

@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
 
-#include <errno.h>
 #include <pthread.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 /* These tests call each exported function of src/lib/functions.def with one wrong parameter at a time, in each way.
  * The function must return the documented error, change no output, keep no resource and disturb no other program. */
@@ -135,7 +131,7 @@ static const struct function functions[] = {
 #include "lib/functions.def"
 };
 #undef F
-#define FUNCTIONS (sizeof(functions) / sizeof(functions[0]))
+#define FUNCTIONS (ARRAY_SIZE(functions))
 
 /* Those that have nothing behind them look at no parameter: any call will do. */
 #define F(...)
@@ -316,7 +312,7 @@ static void walk_handles(const struct fixture *s, const struct function *f, size
                                 good - 1,
                                 ~good,
                                 good >> 1};
-    for (size_t k = 0; k < sizeof(numbers) / sizeof(numbers[0]); k++)
+    for (size_t k = 0; k < ARRAY_SIZE(numbers); k++)
         if (!is_live(s, (void *)(uintptr_t)numbers[k]))
             wrong_handle(s, f, i, "a number", (void *)(uintptr_t)numbers[k]);
     if (!p->optional)
@@ -405,7 +401,7 @@ static void walk_texts(const struct fixture *s, const struct function *f, size_t
     const struct parameter *p = &f->parameters[i];
     if (p->what != WHAT_NAME)
         return;
-    for (size_t k = 0; k < sizeof(no_texts) / sizeof(no_texts[0]); k++)
+    for (size_t k = 0; k < ARRAY_SIZE(no_texts); k++)
         wrong_text(s, f, i, "no text", no_texts[k], ERROR_NO_UNICODE_TRANSLATION);
     wrong_text(s, f, i, "empty", L"", p->empty);
     wrong_text(s, f, i, "10,000 characters long", longer_text, p->longer);
@@ -482,7 +478,7 @@ static void try_other_capacities(const struct function *f, struct frame *frame, 
                                  DWORD length)
 {
     static const DWORD capacities[] = {0x7fffffff, 0x80000000, 0xfffffffe, 0xffffffff};
-    for (size_t k = 0; k < sizeof(capacities) / sizeof(capacities[0]); k++) {
+    for (size_t k = 0; k < ARRAY_SIZE(capacities); k++) {
         frame->words[i - 1] = (uintptr_t)frame->outputs[i - 1];
         frame->sizes[i] = capacities[k];
         DWORD code = call(f, frame);
@@ -539,14 +535,7 @@ static int start(void **state)
         long_text[i] = L'x';
     for (size_t i = 0; i < 10000; i++)
         longer_text[i] = L'x';
-    *state = fixture_start();
-    return 0;
-}
-
-static int stop(void **state)
-{
-    fixture_stop(*state);
-    return 0;
+    return fixture_setup(state);
 }
 
 static void test_handles(void **state)
@@ -593,8 +582,7 @@ static void test_nothing_right(void **state)
 static void test_not_built(void **state)
 {
     static const struct frame nothing;
-    (void)state;
-    for (size_t i = 0; i < sizeof(not_built) / sizeof(not_built[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(not_built); i++)
         if (call(&not_built[i], &nothing) != ERROR_CALL_NOT_IMPLEMENTED ||
             !strstr(ClusportGetReason(), not_built[i].name))
             fail_msg("%s does not say that it is not built", not_built[i].name);
@@ -628,7 +616,7 @@ static void test_good_handles_are_good(void **state)
     static struct frame frame;
     size_t found = 0;
     for (size_t i = 0; i < FUNCTIONS; i++) {
-        for (size_t k = 0; k < sizeof(harmless) / sizeof(harmless[0]); k++) {
+        for (size_t k = 0; k < ARRAY_SIZE(harmless); k++) {
             if (strcmp(functions[i].name, harmless[k]) != 0)
                 continue;
             prepare(*state, &functions[i], &frame);
@@ -637,7 +625,7 @@ static void test_good_handles_are_good(void **state)
             found++;
         }
     }
-    assert_int_equal(found, sizeof(harmless) / sizeof(harmless[0]));
+    assert_int_equal(found, ARRAY_SIZE(harmless));
 }
 
 int main(void)
@@ -648,5 +636,5 @@ int main(void)
         cmocka_unit_test(test_nothing_right),   cmocka_unit_test(test_not_built),
         cmocka_unit_test(test_nothing_is_kept), cmocka_unit_test(test_good_handles_are_good),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, start, fixture_teardown);
 }

@@ -9,7 +9,7 @@ faults_driver_lib = static_library('faults-driver', 'driver.c', c_args: fault_ar
   dependencies: support_dep)
 
 test('faults-client',
-  executable('test_faults_client', 'test_client.c', cluster_source,
+  executable('test_faults_client', 'test_client.c',
     link_with: faults_driver_lib, dependencies: [clusapi_dep, support_dep, threads_dep]),
   depends: faults_injector, suite: ['plain', 'long'], timeout: 180)
 test('faults-service',

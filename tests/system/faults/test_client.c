@@ -6,7 +6,7 @@
 
 #include "clusport.h"
 #include "driver.h"
-#include "support/cluster.h"
+#include "support/service.h"
 
 /* The client library, each call of its own made to fail. Another cluster handle, whose calls never
  * fail, makes the changes that are to be reported and looks at what is true. */

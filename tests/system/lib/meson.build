@@ -1,6 +1,6 @@
 # Against a real service, by a program of either width, linked as any other is. 'threads' runs only in the plain
 # build: AddressSanitizer does not know that a cancelled thread has left its functions.
-foreach width : [['', clusapi_dep], ['-w16', clusapi_w16_dep]]
+foreach suffix, api : api_test_deps
   foreach name, suites : {
     'arguments': ['system'],
     'cluster': ['system'],
@@ -16,12 +16,9 @@ foreach width : [['', clusapi_dep], ['-w16', clusapi_w16_dep]]
     'threads': ['plain', 'long'],
     'win32': ['unit'],
   }
-    program = executable('test_@0@@1@'.format(name, width[0]), 'test_@0@.c'.format(name), 'support.c', cluster_source,
-      c_args: '-UCLUSAPI_NO_WCHAR_CHECK',
-      include_directories: tests_include,
-      dependencies: [width[1], support_dep, cmocka_dep, threads_dep])
-    library_tests += {'lib-' + name + width[0]: program}
-    test('lib-' + name + width[0], program, suite: width[0] == '' ? suites : ['w16'], timeout: 120,
+    program = executable('test_' + name + suffix, 'test_' + name + '.c', dependencies: api)
+    library_tests += {'lib-' + name + suffix: program}
+    test('lib-' + name + suffix, program, suite: suffix == '' ? suites : ['w16'], timeout: 120,
       env: {'GLIBC_TUNABLES': 'glibc.malloc.tcache_count=0'}) # then mallinfo2() is exact
   endforeach
 endforeach

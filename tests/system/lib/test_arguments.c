@@ -1,14 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Arguments of the library that are wrong, optional or at a limit, and each field of its results. */
-#include "support.h"
+#include "support/events.h"
 
-#include <errno.h>
 #include <sched.h>
-#include <string.h>
-
-#include <clusport.h>
-
-#include "base/macro.h"
 
 /* Checks the results of many calls, and names the first that differs. */
 #define EXPECT_ALL(code, ...)                                                                      \
@@ -31,7 +25,6 @@ static void test_a_closed_handle_is_refused_before_all_else(void **state)
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
     ULONGLONG revision;
     DWORD size = 0, granted = 7;
-    (void)state;
     assert_true(CloseCluster(closed));
     EXPECT_ALL(ERROR_INVALID_HANDLE, ClusportGetRevision(closed, &revision),
                ClusportGetQuorum(closed, &(BOOL){0}),
@@ -53,19 +46,17 @@ static void test_a_closed_handle_is_refused_before_all_else(void **state)
                ERROR_OF(OpenClusterNodeEx(closed, L"node1", GENERIC_READ, &granted)));
     assert_null(OpenClusterEx(NULL, 0, &granted));
     assert_int_equal(granted, 7);
-    CloseClusterNode(node);
 }
 
 static void test_missing_and_wrong_arguments(void **state)
 {
     static WCHAR names[(64u << 10) / sizeof(WCHAR) + 1];
-    HKEY key = GetClusterKey(cluster, KEY_ALL_ACCESS), opened;
+    HKEY key = open_root_key(), opened;
     HNODE node = OpenClusterNode(cluster, L"node1");
     CLUSPORT_RELEASE release = {.cbSize = sizeof(release) - 1};
     HREGBATCH batch;
     LPSTR loss;
-    (void)state;
-    assert_int_equal(ClusterRegCreateBatch(key, &batch), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatch(key, &batch));
     EXPECT_ALL(ERROR_INVALID_PARAMETER, (DWORD)ClusterRegOpenKey(key, NULL, KEY_READ, &opened),
                (DWORD)ClusterRegOpenKey(key, L"Nodes", KEY_READ, NULL),
                (DWORD)ClusterRegCreateKey(key, L"k", 0, KEY_READ, NULL, NULL, NULL),
@@ -87,9 +78,7 @@ static void test_missing_and_wrong_arguments(void **state)
         ERROR_OF(GetClusterResourceTypeKey(cluster, L"IP Address\\Parameters", KEY_READ)),
         ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
     assert_int_equal(ERROR_OF(OpenClusterGroupSet(cluster, L"none")), ERROR_GROUPSET_NOT_FOUND);
-    assert_int_equal(ClusterRegCloseBatch(batch, FALSE, NULL), ERROR_SUCCESS);
-    ClusterRegCloseKey(key);
-    CloseClusterNode(node);
+    assert_ok(ClusterRegCloseBatch(batch, FALSE, NULL));
 }
 
 static void test_optional_results_may_be_left_out(void **state)
@@ -99,14 +88,13 @@ static void test_optional_results_may_be_left_out(void **state)
     HCLUSENUM list = ClusterOpenEnum(cluster, CLUSTER_ENUM_NODE);
     HGROUPENUMEX groups = ClusterGroupOpenEnumEx(cluster, NULL, 0, NULL, 0, 0);
     DWORD type = 0, log_size = 7;
-    (void)state;
     EXPECT_ALL(ERROR_SUCCESS, ClusportSync(reading, NULL),
                GetClusterQuorumResource(cluster, NULL, NULL, NULL, NULL, &log_size));
     assert_int_not_equal(log_size, 7);
     EXPECT_ALL(ERROR_MORE_DATA, ClusterEnum(list, 0, &type, text, &(DWORD){1}),
                ClusterGroupEnumEx(groups, 0, NULL, &(DWORD){4096}));
     assert_int_equal(type, CLUSTER_ENUM_NODE);
-    assert_int_equal(ClusterGroupCloseEnumEx(groups) | ClusterCloseEnum(list), ERROR_SUCCESS);
+    assert_ok(ClusterGroupCloseEnumEx(groups) | ClusterCloseEnum(list));
     assert_true(CloseClusterNode(node) && CloseCluster(reading));
 }
 
@@ -114,10 +102,9 @@ static void test_versions_of_the_cluster_and_the_release(void **state)
 {
     CLUSPORT_RELEASE library = {.cbSize = sizeof(library)}, of_service = library;
     CLUSTERVERSIONINFO version;
-    (void)state;
     memset(&version, 0xff, sizeof(version));
     version.dwVersionInfoSize = sizeof(version);
-    assert_int_equal(GetClusterInformation(cluster, NULL, NULL, &version), ERROR_SUCCESS);
+    assert_ok(GetClusterInformation(cluster, NULL, NULL, &version));
     assert_true(version.MinorVersion == 0 && version.szCSDVersion[0] == 0 && version.dwFlags == 0 &&
                 version.dwReserved == 0);
     assert_int_equal(version.dwClusterLowestVersion, version.dwClusterHighestVersion);
@@ -132,11 +119,11 @@ static void test_versions_of_the_cluster_and_the_release(void **state)
 
 static void expect_one_property(const void *list, DWORD size, LPCWSTR name, DWORD value)
 {
-    BYTE expected[256];
-    const DWORD least = dword_property(expected, name, value);
+    const struct property expected = dword_property(name, value);
+    const DWORD least = expected.size - sizeof(DWORD); /* the second end mark may be missing */
     assert_int_equal((uintptr_t)list % sizeof(void *), 0);
-    assert_in_range(size, least, least + sizeof(DWORD)); /* a second end mark may follow */
-    assert_memory_equal(list, expected, least);
+    assert_in_range(size, least, expected.size);
+    assert_memory_equal(list, expected.data, least);
 }
 
 static void test_items_have_all_their_parts(void **state)
@@ -147,32 +134,25 @@ static void test_items_have_all_their_parts(void **state)
         BYTE bytes[2048];
     } item;
     HGROUP group;
-    HRESOURCE resource = make_resource(L"odd", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"odd", DUMMY, &group);
     HGROUPENUMEX groups = ClusterGroupOpenEnumEx(cluster, L"Priority\0", sizeof(L"Priority0"),
                                                  L"GroupType\0", sizeof(L"GroupType0"), 0);
     HRESENUMEX resources = ClusterResourceOpenEnumEx(
         cluster, L"RestartDelay\0", sizeof(L"RestartDelay0"), L"Flags\0", sizeof(L"Flags0"), 0);
-    DWORD size = 0;
-    (void)state;
-    assert_int_equal(
-        ClusterGroupControl(group, NULL, CLUSCTL_GROUP_GET_ID, NULL, 0, text, sizeof(text), &size),
-        ERROR_SUCCESS);
-    assert_int_equal(ClusterGroupEnumEx(groups, 1, &item.group, &(DWORD){sizeof(item)}),
-                     ERROR_SUCCESS);
+    DWORD size = control_get(group, CLUSCTL_GROUP_GET_ID, text, sizeof(text));
+    assert_ok(ClusterGroupEnumEx(groups, 1, &item.group, &(DWORD){sizeof(item)}));
     assert_wide_equal(item.group.lpszId, text);
     assert_int_equal(item.group.cbId, size);
     expect_one_property(item.group.pProperties, item.group.cbProperties, L"Priority", 2000);
     expect_one_property(item.group.pRoProperties, item.group.cbRoProperties, L"GroupType",
                         ClusGroupTypeUnknown);
-    assert_int_equal(ClusterResourceEnumEx(resources, 0, &item.resource, &(DWORD){sizeof(item)}),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterResourceEnumEx(resources, 0, &item.resource, &(DWORD){sizeof(item)}));
     expect_one_property(item.resource.pProperties, item.resource.cbProperties, L"RestartDelay",
                         500);
     expect_one_property(item.resource.pRoProperties, item.resource.cbRoProperties, L"Flags", 0);
-    assert_int_equal(ClusterGroupCloseEnumEx(groups) | ClusterResourceCloseEnumEx(resources),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusportForceDeleteResource(resource), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
+    assert_ok(ClusterGroupCloseEnumEx(groups) | ClusterResourceCloseEnumEx(resources));
+    assert_ok(ClusportForceDeleteResource(resource));
+    assert_ok(DeleteClusterGroup(group));
     assert_true(CloseClusterResource(resource) && CloseClusterGroup(group));
 }
 
@@ -184,16 +164,14 @@ static void test_arguments_of_groups_reach_the_service(void **state)
     HNODE node = OpenClusterNode(cluster, L"node1");
     BYTE list[2048];
     DWORD size = 0;
-    (void)state;
-    assert_int_equal(ClusterGroupControl(group, node, CLUSCTL_GROUP_GET_RO_COMMON_PROPERTIES, NULL,
-                                         0, list, sizeof(list), &size),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterGroupControl(group, node, CLUSCTL_GROUP_GET_RO_COMMON_PROPERTIES, NULL, 0,
+                                  list, sizeof(list), &size));
     assert_memory_equal(find_value(list, size, L"GroupType"), &(DWORD){ClusGroupTypeFileServer}, 4);
     assert_int_equal(OnlineClusterGroupEx(group, node, 0, list, 4),
                      OnlineClusterGroupEx(group, NULL, 0, NULL, 0));
     assert_int_equal(MoveClusterGroupEx(group, node, 0, list, 4),
                      MoveClusterGroupEx(group, node, 0, NULL, 0));
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
+    assert_ok(DeleteClusterGroup(group));
     assert_true(CloseClusterGroup(group) && CloseClusterNode(node));
 }
 
@@ -219,30 +197,25 @@ static void test_each_part_of_a_descriptor_is_measured(void **state)
 {
     static const BYTE damages[][2] = {{0, 2},   {3, 0},  {4, 19}, {6, 1}, {20, 2},
                                       {21, 16}, {32, 2}, {46, 7}, {54, 7}};
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key = NULL;
+    HKEY root = open_root_key();
     BYTE out[128];
     DWORD size = sizeof(out);
-    (void)state;
-    assert_int_equal(ClusterRegCreateKey(root, L"secured", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
+    HKEY key = make_key(root, L"secured");
     for (size_t i = 0; i < ARRAY_SIZE(damages); i++)
         assert_int_equal(set_changed_descriptor(key, damages[i][0], damages[i][1]),
                          ERROR_INVALID_PARAMETER);
-    assert_int_equal(set_changed_descriptor(key, 55, 1), ERROR_SUCCESS);  /* a list of 264 bytes */
-    assert_int_equal(set_changed_descriptor(key, 33, 15), ERROR_SUCCESS); /* the group ends last */
+    assert_ok(set_changed_descriptor(key, 55, 1));  /* a list of 264 bytes */
+    assert_ok(set_changed_descriptor(key, 33, 15)); /* the group ends last */
     assert_int_equal(ClusterRegGetKeySecurity(key, GROUP_SECURITY_INFORMATION, NULL, &size),
                      ERROR_INSUFFICIENT_BUFFER);
     assert_int_equal(size, 20 + 8 + 4 * 15);
-    assert_int_equal(ClusterRegGetKeySecurity(key, GROUP_SECURITY_INFORMATION, out, &size),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegGetKeySecurity(key, GROUP_SECURITY_INFORMATION, out, &size));
     assert_memory_equal(out + 22, descriptor + 34, sizeof(descriptor) - 34);
 
-    assert_int_equal(ClusterRegDeleteKey(root, L"secured"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteKey(root, L"secured"));
     EXPECT_ALL(ERROR_KEY_DELETED,
                (DWORD)ClusterRegGetKeySecurity(key, GROUP_SECURITY_INFORMATION, out, &size),
                (DWORD)ClusterRegQueryInfoKey(key, NULL, NULL, NULL, NULL, &size, NULL, NULL));
-    ClusterRegCloseKey(key);
-    ClusterRegCloseKey(root);
 }
 
 static void test_a_short_name_buffer_still_gets_the_size_of_the_data(void **state)
@@ -251,28 +224,20 @@ static void test_a_short_name_buffer_still_gets_the_size_of_the_data(void **stat
          key = NULL; /* the access of a key restricts nothing */
     FILETIME first = {0}, second = {0};
     DWORD type = 0, size = 0;
-    (void)state;
-    assert_int_equal(ClusterRegCreateKey(root, L"values", 0, GENERIC_READ, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegQueryInfoKey(key, NULL, NULL, NULL, NULL, NULL, NULL, &first),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegSetValue(key, L"name", REG_BINARY, (const BYTE *)"abc", 3),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegQueryInfoKey(key, NULL, NULL, NULL, NULL, NULL, NULL, &second),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateKey(root, L"values", 0, GENERIC_READ, NULL, &key, NULL));
+    assert_ok(ClusterRegQueryInfoKey(key, NULL, NULL, NULL, NULL, NULL, NULL, &first));
+    assert_ok(ClusterRegSetValue(key, L"name", REG_BINARY, (const BYTE *)"abc", 3));
+    assert_ok(ClusterRegQueryInfoKey(key, NULL, NULL, NULL, NULL, NULL, NULL, &second));
     assert_int_not_equal(first.dwLowDateTime, second.dwLowDateTime);
     assert_int_equal(ClusterRegEnumValue(key, 0, text, &(DWORD){2}, &type, NULL, &size),
                      ERROR_MORE_DATA);
     assert_true(type == REG_BINARY && size == 3);
-    ClusterRegCloseKey(key);
-    ClusterRegCloseKey(root);
 }
 
 static void test_each_name_of_the_machine_opens_its_cluster(void **state)
 {
     static const LPCWSTR names[] = {L"BOX.example.test", L"box",      L"", L".",
                                     L"LocalHost",        L"127.1.2.3"};
-    (void)state;
     if (unshare(CLONE_NEWUTS) < 0) {
         print_message("only root can give the test a host name of its own\n");
         skip();
@@ -290,39 +255,30 @@ static void test_each_name_of_the_machine_opens_its_cluster(void **state)
 static void test_a_batch_notification_names_the_key_of_each_value(void **state)
 {
     static const LPCWSTR keys[] = {L"one", L"two", L"one"};
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key = NULL;
     HREGBATCHPORT port;
-    (void)state;
-    assert_int_equal(ClusterRegCreateKey(root, L"watched", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCreateBatchNotifyPort(key, &port), ERROR_SUCCESS);
+    HKEY key = make_key(open_root_key(), L"watched");
+    assert_ok(ClusterRegCreateBatchNotifyPort(key, &port));
     for (WCHAR round = 'a'; round <= 'b'; round++) { /* in the second round the keys exist */
         HREGBATCHNOTIFICATION notification;
         CLUSTER_BATCH_COMMAND command;
         HREGBATCH batch;
-        assert_int_equal(ClusterRegCreateBatch(key, &batch), ERROR_SUCCESS);
+        assert_ok(ClusterRegCreateBatch(key, &batch));
         for (DWORD i = 0; i < ARRAY_SIZE(keys); i++) {
             const WCHAR value[] = {round, (WCHAR)('0' + i), 0};
-            assert_int_equal(
-                ClusterRegBatchAddCommand(batch, CLUSREG_CREATE_KEY, keys[i], 0, NULL, 0),
-                ERROR_SUCCESS);
-            assert_int_equal(
-                ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, value, REG_DWORD, &i, 4),
-                ERROR_SUCCESS);
+            assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_CREATE_KEY, keys[i], 0, NULL, 0));
+            assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, value, REG_DWORD, &i, 4));
         }
-        assert_int_equal(ClusterRegCloseBatch(batch, TRUE, NULL), ERROR_SUCCESS);
-        assert_int_equal(ClusterRegGetBatchNotification(port, &notification), ERROR_SUCCESS);
+        assert_ok(ClusterRegCloseBatch(batch, TRUE, NULL));
+        assert_ok(ClusterRegGetBatchNotification(port, &notification));
         for (DWORD i = 0; i < 2 * ARRAY_SIZE(keys); i++) {
-            assert_int_equal(ClusterRegBatchReadCommand(notification, &command), ERROR_SUCCESS);
+            assert_ok(ClusterRegBatchReadCommand(notification, &command));
             assert_int_equal(command.Command, i % 2 ? CLUSREG_SET_VALUE : CLUSREG_CREATE_KEY);
             assert_wide_equal(command.wzName,
                               i % 2 ? ((WCHAR[]){round, (WCHAR)('0' + i / 2), 0}) : keys[i / 2]);
         }
-        assert_int_equal(ClusterRegBatchCloseNotification(notification), ERROR_SUCCESS);
+        assert_ok(ClusterRegBatchCloseNotification(notification));
     }
-    assert_int_equal(ClusterRegCloseBatchNotifyPort(port), ERROR_SUCCESS);
-    ClusterRegCloseKey(key);
-    ClusterRegCloseKey(root);
+    assert_ok(ClusterRegCloseBatchNotifyPort(port));
 }
 
 typedef DWORD(WINAPI *control_function)(void *, HNODE, DWORD, LPVOID, DWORD, LPVOID, DWORD,
@@ -331,9 +287,9 @@ typedef DWORD(WINAPI *control_function)(void *, HNODE, DWORD, LPVOID, DWORD, LPV
 static void test_each_kind_answers_through_a_host_node_and_names_its_close(void **state)
 {
     HGROUP group;
-    HRESOURCE resource = make_resource(L"hosted", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"hosted", DUMMY, &group);
     HNODE host = OpenClusterNode(cluster, NULL);
-    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, 0, 0);
+    HCHANGE port = watch(0, 0);
     const struct {
         void *function, *object;
         DWORD code;
@@ -353,19 +309,14 @@ static void test_each_kind_answers_through_a_host_node_and_names_its_close(void 
     CLUS_RESOURCE_CLASS_INFO class;
     DWORD size = 0;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
-        assert_int_equal(((control_function)kinds[i].function)(kinds[i].object, host, kinds[i].code,
-                                                               NULL, 0, text, sizeof(text), NULL),
-                         ERROR_SUCCESS);
+        assert_ok(((control_function)kinds[i].function)(kinds[i].object, host, kinds[i].code, NULL,
+                                                        0, text, sizeof(text), NULL));
         assert_wide_equal(text, kinds[i].name);
-        assert_int_equal(
-            RegisterClusterNotify(port, CLUSTER_CHANGE_HANDLE_CLOSE, kinds[i].object, 1),
-            ERROR_SUCCESS);
+        assert_ok(RegisterClusterNotify(port, CLUSTER_CHANGE_HANDLE_CLOSE, kinds[i].object, 1));
         assert_true(CloseHandle(kinds[i].object));
-        assert_int_equal(
-            GetClusterNotify(port, &(DWORD_PTR){0}, &(DWORD){0}, text, &(DWORD){64}, INFINITE),
-            ERROR_SUCCESS);
+        assert_ok(
+            GetClusterNotify(port, &(DWORD_PTR){0}, &(DWORD){0}, text, &(DWORD){64}, INFINITE));
         assert_wide_equal(text, kinds[i].name);
     }
     EXPECT_ALL(ERROR_SUCCESS,
@@ -375,70 +326,57 @@ static void test_each_kind_answers_through_a_host_node_and_names_its_close(void 
                                           CLUSCTL_RESOURCE_TYPE_GET_CLASS_INFO, NULL, 0, &class,
                                           sizeof(class), NULL));
     assert_int_equal(class.rc, CLUS_RESCLASS_STORAGE);
-    ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_GET_CLASS_INFO, NULL, 0, NULL, 0,
-                           &size);
+    control(resource, CLUSCTL_RESOURCE_GET_CLASS_INFO, NULL, 0, NULL, 0, &size);
     assert_int_equal(size, sizeof(class));
     assert_true(CloseClusterNotifyPort(port) && CloseClusterNode(host));
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
 }
 
 static void test_a_new_type_has_what_the_program_gave(void **state)
 {
     BYTE list[4096];
-    DWORD size = 0;
 
-    (void)state;
-    assert_int_equal(CreateClusterResourceType(cluster, L"Made", L"Shown", DUMMY, 700, 900),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterResourceTypeControl(cluster, L"Made", NULL,
-                                                CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL,
-                                                0, list, sizeof(list), &size),
-                     ERROR_SUCCESS);
+    assert_ok(CreateClusterResourceType(cluster, L"Made", L"Shown", DUMMY, 700, 900));
+    DWORD size =
+        control_get(L"Made", CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, list, sizeof(list));
     assert_memory_equal(find_value(list, size, L"LooksAlivePollInterval"), &(DWORD){700}, 4);
     assert_memory_equal(find_value(list, size, L"IsAlivePollInterval"), &(DWORD){900}, 4);
-    assert_int_equal(ClusterResourceTypeControl(cluster, L"Made", NULL,
-                                                CLUSCTL_RESOURCE_TYPE_GET_RO_COMMON_PROPERTIES,
-                                                NULL, 0, list, sizeof(list), &size),
-                     ERROR_SUCCESS);
+    size = control_get(L"Made", CLUSCTL_RESOURCE_TYPE_GET_RO_COMMON_PROPERTIES, list, sizeof(list));
     assert_wide_equal(find_value(list, size, L"Name"), L"Shown");
-    assert_int_equal(DeleteClusterResourceType(cluster, L"Made"), ERROR_SUCCESS);
+    assert_ok(DeleteClusterResourceType(cluster, L"Made"));
 }
 
 static void test_a_handle_keeps_its_object_and_its_access(void **state)
 {
     HGROUP group;
-    HRESOURCE resource = make_resource(L"first", DUMMY, &group),
-              provider = CreateClusterResource(group, L"provider", DUMMY, 0);
+    HRESOURCE resource = make_with_group(L"first", DUMMY, &group),
+              provider = make_resource(group, L"provider", DUMMY);
     HGROUPSET set = CreateClusterGroupSet(cluster, L"set");
     HCLUSTER reading = OpenClusterEx(NULL, GENERIC_READ, NULL);
     HNODE own = OpenClusterNodeEx(cluster, NULL, GENERIC_READ, NULL);
     HGROUP guarded = OpenClusterGroupEx(cluster, L"first", GENERIC_READ, NULL);
 
-    (void)state;
     EXPECT_ALL(ERROR_ACCESS_DENIED, PauseClusterNode(own),
                ERROR_OF(CreateClusterGroupSet(reading, L"x")),
                AddClusterGroupToGroupSetDependency(guarded, set),
                ClusterRemoveGroupFromGroupSet(guarded), SetGroupDependencyExpression(guarded, L""),
                ClusportClaimReader(reading, L"r", 0, &(ULONGLONG){0}));
-    assert_int_equal(AddClusterResourceDependency(resource, provider), ERROR_SUCCESS);
-    assert_int_equal(SetClusterResourceName(resource, L"second") | DeleteClusterGroupSet(set),
-                     ERROR_SUCCESS);
+    assert_ok(AddClusterResourceDependency(resource, provider));
+    assert_ok(SetClusterResourceName(resource, L"second") | DeleteClusterGroupSet(set));
     assert_true(CloseClusterGroupSet(CreateClusterGroupSet(cluster, L"set")));
     assert_int_equal(DeleteClusterGroupSet(set), ERROR_GROUPSET_NOT_FOUND);
-    assert_int_equal(ClusportForceDeleteResource(resource), ERROR_SUCCESS);
+    assert_ok(ClusportForceDeleteResource(resource));
     assert_int_not_equal(ERROR_OF(GetClusterResourceKey(resource, KEY_READ)), ERROR_FILE_NOT_FOUND);
     assert_true(CloseCluster(reading));
-    delete_resource(provider, group);
+    remove_with_group(provider, group);
 }
 
 static void test_a_refusal_has_its_reason_until_the_next_call(void **state)
 {
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key;
+    HKEY root = open_root_key();
     HNETWORK network = OpenClusterNetwork(cluster, L"Cluster Network 1");
 
-    (void)state;
-    assert_int_equal(ClusterRegCreateKey(root, L"full\\sub", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
+    make_key(root, L"full\\sub");
     assert_int_equal(ClusterRegDeleteKey(root, L"full"), ERROR_ACCESS_DENIED);
     assert_non_null(strstr(ClusportGetReason(), "subkeys"));
     assert_int_equal(GetClusterNetworkState(network), ClusterNetworkUp);
@@ -449,12 +387,11 @@ static void test_a_refusal_has_its_reason_until_the_next_call(void **state)
 static void test_a_batch_has_each_command_that_the_api_knows(void **state)
 {
     static BYTE largest[(1u << 19) * sizeof(WCHAR)];
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS);
+    HKEY root = open_root_key();
     HREGBATCH batch;
     INT failed = 7;
 
-    (void)state;
-    assert_int_equal(ClusterRegCreateBatch(root, &batch), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatch(root, &batch));
     for (int command = 0; command <= CLUSREG_LAST_COMMAND; command++) {
         const bool is_known =
             (command >= CLUSREG_SET_VALUE && command <= CLUSREG_DELETE_VALUE) ||
@@ -463,14 +400,12 @@ static void test_a_batch_has_each_command_that_the_api_knows(void **state)
             ClusterRegBatchAddCommand(batch, (CLUSTER_REG_COMMAND)command, L"v", 0, NULL, 0),
             is_known ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
     }
-    assert_int_equal(
-        ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_SZ, largest, sizeof(largest)),
-        ERROR_SUCCESS);
+    assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_SZ, largest,
+                                        sizeof(largest)));
     assert_int_equal(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_SZ, largest, 2),
                      sizeof(WCHAR) == 2 ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
-    assert_int_equal(ClusterRegCloseBatch(batch, FALSE, &failed), ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseBatch(batch, FALSE, &failed));
     assert_int_equal(failed, -1);
-    ClusterRegCloseKey(root);
 }
 
 static void test_a_batch_notification_selects_its_key_again_after_a_deletion(void **state)
@@ -482,27 +417,22 @@ static void test_a_batch_notification_selects_its_key_again_after_a_deletion(voi
                  {CLUSREG_DELETE_KEY, L"old"},  {CLUSREG_CREATE_KEY, L"kept"},
                  {CLUSREG_SET_VALUE, L"b"},     {CLUSREG_CREATE_KEY, L""},
                  {CLUSREG_SET_VALUE, L"c"}};
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key, old;
     HREGBATCHNOTIFICATION notification;
     CLUSTER_BATCH_COMMAND command;
     HREGBATCHPORT port;
     HREGBATCH batch;
 
-    (void)state;
-    assert_int_equal(ClusterRegCreateKey(root, L"x\\yy", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCreateKey(key, L"old", 0, KEY_ALL_ACCESS, NULL, &old, NULL),
-                     ERROR_SUCCESS);
+    HKEY key = make_key(open_root_key(), L"x\\yy");
+    make_key(key, L"old");
     EXPECT_ALL(ERROR_SUCCESS, (DWORD)ClusterRegCreateBatchNotifyPort(key, &port),
                (DWORD)ClusterRegCreateBatch(key, &batch));
     for (size_t i = 0; i < ARRAY_SIZE(steps); i++)
-        assert_int_equal(ClusterRegBatchAddCommand(batch, steps[i].command, steps[i].name, REG_SZ,
-                                                   L"text", sizeof(L"text")),
-                         ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseBatch(batch, TRUE, NULL), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegGetBatchNotification(port, &notification), ERROR_SUCCESS);
+        assert_ok(ClusterRegBatchAddCommand(batch, steps[i].command, steps[i].name, REG_SZ, L"text",
+                                            sizeof(L"text")));
+    assert_ok(ClusterRegCloseBatch(batch, TRUE, NULL));
+    assert_ok(ClusterRegGetBatchNotification(port, &notification));
     for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
-        assert_int_equal(ClusterRegBatchReadCommand(notification, &command), ERROR_SUCCESS);
+        assert_ok(ClusterRegBatchReadCommand(notification, &command));
         assert_int_equal(command.Command, steps[i].command);
         assert_wide_equal(command.wzName, steps[i].name);
         assert_int_equal(command.cbData,
@@ -526,18 +456,17 @@ static void test_each_text_needs_room_for_its_end(void **state)
                  {ClusportGetJournalStatus, "\"leader\""},
                  {describe_dummy, "Dummy"}};
     static char bytes[8192];
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         DWORD needed = 0;
-        assert_int_equal(texts[i].get(cluster, NULL, NULL), ERROR_SUCCESS);
+        assert_ok(texts[i].get(cluster, NULL, NULL));
         assert_int_equal(texts[i].get(cluster, bytes, NULL), ERROR_INVALID_PARAMETER);
-        assert_int_equal(texts[i].get(cluster, NULL, &needed), ERROR_SUCCESS);
+        assert_ok(texts[i].get(cluster, NULL, &needed));
         assert_in_range(needed, 1, sizeof(bytes) - 1);
         DWORD size = needed - 1;
         memset(bytes, '#', sizeof(bytes));
         assert_int_equal(texts[i].get(cluster, bytes, &size), ERROR_MORE_DATA);
         assert_true(size == needed && bytes[0] == '#');
-        assert_int_equal(texts[i].get(cluster, bytes, &size), ERROR_SUCCESS);
+        assert_ok(texts[i].get(cluster, bytes, &size));
         assert_true(size == needed && strlen(bytes) == needed - 1 && bytes[needed] == '#');
         assert_true(texts[i].part[0] ? strstr(bytes, texts[i].part) != NULL
                                      : (needed > 1) == service_is_remote());
@@ -548,34 +477,32 @@ static void test_the_input_of_a_control_has_a_limit(void **state)
 {
     const DWORD limit = 32u << 20;
     void *zeroes = calloc(1, limit + 1);
-    (void)state;
-    assert_int_equal(
-        ClusterControl(cluster, NULL, CLUSCTL_CLUSTER_UNKNOWN, zeroes, limit + 1, NULL, 0, NULL),
-        ERROR_INVALID_PARAMETER);
+    assert_int_equal(control(cluster, CLUSCTL_CLUSTER_UNKNOWN, zeroes, limit + 1, NULL, 0, NULL),
+                     ERROR_INVALID_PARAMETER);
     free(zeroes);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_a_closed_handle_is_refused_before_all_else),
-        cmocka_unit_test(test_missing_and_wrong_arguments),
-        cmocka_unit_test(test_optional_results_may_be_left_out),
-        cmocka_unit_test(test_versions_of_the_cluster_and_the_release),
-        cmocka_unit_test(test_items_have_all_their_parts),
-        cmocka_unit_test(test_arguments_of_groups_reach_the_service),
-        cmocka_unit_test(test_each_part_of_a_descriptor_is_measured),
-        cmocka_unit_test(test_a_short_name_buffer_still_gets_the_size_of_the_data),
-        cmocka_unit_test(test_each_name_of_the_machine_opens_its_cluster),
-        cmocka_unit_test(test_a_batch_notification_names_the_key_of_each_value),
-        cmocka_unit_test(test_each_kind_answers_through_a_host_node_and_names_its_close),
-        cmocka_unit_test(test_a_new_type_has_what_the_program_gave),
-        cmocka_unit_test(test_a_handle_keeps_its_object_and_its_access),
-        cmocka_unit_test(test_a_refusal_has_its_reason_until_the_next_call),
-        cmocka_unit_test(test_a_batch_has_each_command_that_the_api_knows),
-        cmocka_unit_test(test_a_batch_notification_selects_its_key_again_after_a_deletion),
-        cmocka_unit_test(test_each_text_needs_room_for_its_end),
-        cmocka_unit_test(test_the_input_of_a_control_has_a_limit),
+        CLUSTER_TEST(test_a_closed_handle_is_refused_before_all_else),
+        CLUSTER_TEST(test_missing_and_wrong_arguments),
+        CLUSTER_TEST(test_optional_results_may_be_left_out),
+        CLUSTER_TEST(test_versions_of_the_cluster_and_the_release),
+        CLUSTER_TEST(test_items_have_all_their_parts),
+        CLUSTER_TEST(test_arguments_of_groups_reach_the_service),
+        CLUSTER_TEST(test_each_part_of_a_descriptor_is_measured),
+        CLUSTER_TEST(test_a_short_name_buffer_still_gets_the_size_of_the_data),
+        CLUSTER_TEST(test_each_name_of_the_machine_opens_its_cluster),
+        CLUSTER_TEST(test_a_batch_notification_names_the_key_of_each_value),
+        CLUSTER_TEST(test_each_kind_answers_through_a_host_node_and_names_its_close),
+        CLUSTER_TEST(test_a_new_type_has_what_the_program_gave),
+        CLUSTER_TEST(test_a_handle_keeps_its_object_and_its_access),
+        CLUSTER_TEST(test_a_refusal_has_its_reason_until_the_next_call),
+        CLUSTER_TEST(test_a_batch_has_each_command_that_the_api_knows),
+        CLUSTER_TEST(test_a_batch_notification_selects_its_key_again_after_a_deletion),
+        CLUSTER_TEST(test_each_text_needs_room_for_its_end),
+        CLUSTER_TEST(test_the_input_of_a_control_has_a_limit),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

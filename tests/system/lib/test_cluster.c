@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "support.h"
+#include "support/cluster.h"
 
 #include <sched.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 static DWORD cluster_name(void *context, LPWSTR buffer, LPDWORD cch)
 {
@@ -16,9 +12,8 @@ static DWORD cluster_name(void *context, LPWSTR buffer, LPDWORD cch)
 
 static void names_of_the_local_service(void **state)
 {
-    (void)state;
     static const LPCWSTR names[] = {NULL, L"", L".", L"localhost", L"node1", L"TESTCLUSTER"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         HCLUSTER c = OpenCluster(names[i]);
         assert_non_null(c);
         assert_int_not_equal(c, cluster);
@@ -26,11 +21,8 @@ static void names_of_the_local_service(void **state)
         assert_true(CloseCluster(c));
     }
     char host[256] = "";
-    WCHAR wide[256] = {0};
     assert_int_equal(gethostname(host, sizeof(host) - 1), 0);
-    for (size_t i = 0; host[i]; i++)
-        wide[i] = (WCHAR)host[i];
-    HCLUSTER c = OpenCluster(wide);
+    HCLUSTER c = OpenCluster(wide(host));
     assert_non_null(c);
     CloseCluster(c);
     /* The name has spaces, so that it is not looked up in DNS. */
@@ -41,9 +33,8 @@ static void names_of_the_local_service(void **state)
 
 static void addresses_of_this_machine(void **state)
 {
-    (void)state;
     static const LPCWSTR own[] = {L"127.0.0.1", L"127.1.2.3", L"::1"};
-    for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
         HCLUSTER c = OpenCluster(own[i]);
         assert_true(c || i == 2); /* not every machine has IPv6 */
         if (c)
@@ -69,7 +60,6 @@ static int open_by_full_name(const char *hosts)
 
 static void full_name_of_this_machine(void **state)
 {
-    (void)state;
     char hosts[] = "/tmp/clusport-hosts-XXXXXX";
     int status = 0, fd = mkstemp(hosts);
     assert_true(fd >= 0);
@@ -92,23 +82,21 @@ static void full_name_of_this_machine(void **state)
 
 static void no_service(void **state)
 {
-    (void)state;
     skip_if_remote("it removes the socket");
     setenv("CLUSPORT_SOCKET", "/nonexistent/socket", 1);
     assert_fails(OpenCluster(NULL), RPC_S_SERVER_UNAVAILABLE);
     DWORD s = 99;
-    assert_int_equal(GetNodeClusterState(NULL, &s), ERROR_SUCCESS);
+    assert_ok(GetNodeClusterState(NULL, &s));
     assert_int_not_equal(s, ClusterStateRunning);
     setenv("CLUSPORT_SOCKET", service_socket(service), 1);
 }
 
 static void node_cluster_state(void **state)
 {
-    (void)state;
     DWORD s = 99;
-    assert_int_equal(GetNodeClusterState(NULL, &s), ERROR_SUCCESS);
+    assert_ok(GetNodeClusterState(NULL, &s));
     assert_int_equal(s, ClusterStateRunning);
-    assert_int_equal(GetNodeClusterState(L"node1", &s), ERROR_SUCCESS);
+    assert_ok(GetNodeClusterState(L"node1", &s));
     assert_int_equal(s, ClusterStateRunning);
     assert_int_equal(GetNodeClusterState(L"no such node", &s), RPC_S_SERVER_UNAVAILABLE);
     assert_int_equal(GetNodeClusterState(NULL, NULL), ERROR_INVALID_PARAMETER);
@@ -116,10 +104,9 @@ static void node_cluster_state(void **state)
 
 static void information(void **state)
 {
-    (void)state;
     check_text(cluster_name, cluster, L"testcluster");
     CLUSTERVERSIONINFO info = {.dwVersionInfoSize = sizeof(info)};
-    assert_int_equal(GetClusterInformation(cluster, NULL, NULL, &info), ERROR_SUCCESS);
+    assert_ok(GetClusterInformation(cluster, NULL, NULL, &info));
     assert_int_equal(info.MajorVersion, 10); /* Windows Server 2022 */
     assert_int_equal(info.MinorVersion, 0);
     assert_int_equal(info.BuildNumber, 20348);
@@ -129,7 +116,7 @@ static void information(void **state)
     assert_true(info.dwClusterHighestVersion >= info.dwClusterLowestVersion);
     CLUSTERVERSIONINFO small = {.dwVersionInfoSize = sizeof(CLUSTERVERSIONINFO_NT4),
                                 .dwReserved = 77};
-    assert_int_equal(GetClusterInformation(cluster, NULL, NULL, &small), ERROR_SUCCESS);
+    assert_ok(GetClusterInformation(cluster, NULL, NULL, &small));
     assert_int_equal(small.MajorVersion, info.MajorVersion);
     assert_int_equal(small.dwReserved, 77);
     small.dwVersionInfoSize = 7;
@@ -138,7 +125,6 @@ static void information(void **state)
 
 static void renaming_the_cluster(void **state)
 {
-    (void)state;
     assert_int_equal(SetClusterName(cluster, NULL), ERROR_INVALID_PARAMETER);
     DWORD r = SetClusterName(cluster, L"n\u00e4me");
     assert_true(r == ERROR_SUCCESS || r == ERROR_RESOURCE_PROPERTIES_STORED);
@@ -156,7 +142,7 @@ static bool enum_holds(DWORD flag, LPCWSTR wanted)
     for (DWORD i = 0; i < count; i++) {
         WCHAR name[256];
         DWORD type = 0, cch = 256;
-        assert_int_equal(ClusterEnum(e, i, &type, name, &cch), ERROR_SUCCESS);
+        assert_ok(ClusterEnum(e, i, &type, name, &cch));
         assert_int_equal(type, flag);
         assert_int_equal(cch, lstrlenW(name));
         found = found || lstrcmpiW(name, wanted) == 0;
@@ -164,7 +150,7 @@ static bool enum_holds(DWORD flag, LPCWSTR wanted)
     WCHAR name[256];
     DWORD type = 0, cch = 256;
     assert_int_equal(ClusterEnum(e, count, &type, name, &cch), ERROR_NO_MORE_ITEMS);
-    assert_int_equal(ClusterCloseEnum(e), ERROR_SUCCESS);
+    assert_ok(ClusterCloseEnum(e));
     assert_int_equal(ClusterCloseEnum(e), ERROR_INVALID_HANDLE);
     assert_int_equal(ClusterEnum(e, 0, &type, name, &cch), ERROR_INVALID_HANDLE);
     assert_fails(ClusterGetEnumCount(e), ERROR_INVALID_HANDLE);
@@ -179,20 +165,18 @@ static DWORD first_entry(void *context, LPWSTR buffer, LPDWORD cch)
 
 static void enumeration(void **state)
 {
-    (void)state;
-    HGROUP group = CreateClusterGroup(cluster, L"enumerated");
+    HGROUP group = make_group(L"enumerated");
     assert_true(enum_holds(CLUSTER_ENUM_NODE, L"node1"));
     assert_true(enum_holds(CLUSTER_ENUM_GROUP, L"enumerated"));
     assert_true(enum_holds(CLUSTER_ENUM_RESTYPE, L"Physical Disk"));
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    CloseClusterGroup(group);
+    remove_group(group);
     assert_false(enum_holds(CLUSTER_ENUM_GROUP, L"enumerated"));
 
     HCLUSENUM e = ClusterOpenEnum(cluster, CLUSTER_ENUM_NODE);
     check_text(first_entry, e, L"node1");
     WCHAR name[8];
     DWORD cch = 8;
-    assert_int_equal(ClusterEnum(e, 0, NULL, name, &cch), ERROR_SUCCESS);
+    assert_ok(ClusterEnum(e, 0, NULL, name, &cch));
     ClusterCloseEnum(e);
     assert_fails(ClusterOpenEnum(cluster, 0x100), ERROR_INVALID_PARAMETER);
     assert_fails(ClusterOpenEnum(NULL, CLUSTER_ENUM_NODE), ERROR_INVALID_HANDLE);
@@ -200,17 +184,14 @@ static void enumeration(void **state)
 
 static void control_codes(void **state)
 {
-    (void)state;
     BYTE buffer[16384];
-    DWORD size = 0;
-    assert_int_equal(ClusterControl(cluster, NULL, CLUSCTL_CLUSTER_GET_COMMON_PROPERTIES, NULL, 0,
-                                    buffer, sizeof(buffer), &size),
-                     ERROR_SUCCESS);
+    DWORD size =
+        control_get(cluster, CLUSCTL_CLUSTER_GET_COMMON_PROPERTIES, buffer, sizeof(buffer));
     assert_true(size >= 4);
-    assert_int_equal(ClusterControl(cluster, NULL, CLUSCTL_CLUSTER_GET_COMMON_PROPERTIES, NULL, 0,
-                                    NULL, 5, &size),
-                     ERROR_INVALID_PARAMETER);
-    assert_int_equal(ClusterControl(cluster, NULL, CLUSCTL_CLUSTER_UNKNOWN, NULL, 0, NULL, 0, NULL),
+    assert_int_equal(
+        control(cluster, CLUSCTL_CLUSTER_GET_COMMON_PROPERTIES, NULL, 0, NULL, 5, &size),
+        ERROR_INVALID_PARAMETER);
+    assert_int_equal(control(cluster, CLUSCTL_CLUSTER_UNKNOWN, NULL, 0, NULL, 0, NULL),
                      ERROR_INVALID_FUNCTION);
     assert_int_equal(ClusterControl(cluster, NULL, CLUSCTL_NODE_GET_NAME, NULL, 0, NULL, 0, NULL),
                      ERROR_INVALID_FUNCTION);
@@ -218,12 +199,9 @@ static void control_codes(void **state)
 
 static void quorum_resource(void **state)
 {
-    (void)state;
     WCHAR name[64], device[64];
     DWORD cch_name = 64, cch_device = 64, log_size = 0;
-    assert_int_equal(
-        GetClusterQuorumResource(cluster, name, &cch_name, device, &cch_device, &log_size),
-        ERROR_SUCCESS);
+    assert_ok(GetClusterQuorumResource(cluster, name, &cch_name, device, &cch_device, &log_size));
     assert_int_equal(cch_name, lstrlenW(name));
     assert_int_equal(
         GetClusterQuorumResource(NULL, name, &cch_name, device, &cch_device, &log_size),
@@ -238,14 +216,13 @@ static DWORD node_id(void *context, LPWSTR buffer, LPDWORD cch)
 
 static void nodes(void **state)
 {
-    (void)state;
     HNODE node = OpenClusterNode(cluster, L"NODE1"), own = OpenClusterNode(cluster, NULL);
     assert_non_null(node);
     assert_non_null(own);
     assert_int_not_equal(node, own);
     WCHAR id[64];
     DWORD cch = 64;
-    assert_int_equal(GetClusterNodeId(node, id, &cch), ERROR_SUCCESS);
+    assert_ok(GetClusterNodeId(node, id, &cch));
     check_text(node_id, node, id);
     check_text(node_id, NULL, id);
     HNODE by_id = OpenClusterNode(cluster, id);
@@ -255,17 +232,14 @@ static void nodes(void **state)
     assert_fails(OpenClusterNode(NULL, L"node1"), ERROR_INVALID_HANDLE);
 
     assert_int_equal(ResumeClusterNode(node), ERROR_CLUSTER_NODE_NOT_PAUSED);
-    assert_int_equal(PauseClusterNode(node), ERROR_SUCCESS);
+    assert_ok(PauseClusterNode(node));
     assert_int_equal(GetClusterNodeState(own), ClusterNodePaused);
-    assert_int_equal(PauseClusterNode(node), ERROR_SUCCESS);
-    assert_int_equal(ResumeClusterNode(node), ERROR_SUCCESS);
+    assert_ok(PauseClusterNode(node));
+    assert_ok(ResumeClusterNode(node));
     assert_int_equal(GetClusterNodeState(own), ClusterNodeUp);
 
     WCHAR name[64];
-    DWORD size = 0;
-    assert_int_equal(
-        ClusterNodeControl(node, NULL, CLUSCTL_NODE_GET_NAME, NULL, 0, name, sizeof(name), &size),
-        ERROR_SUCCESS);
+    DWORD size = control_get(node, CLUSCTL_NODE_GET_NAME, name, sizeof(name));
     assert_wide_equal(name, L"node1");
     assert_int_equal(size, sizeof(L"node1"));
 
@@ -278,15 +252,13 @@ static void nodes(void **state)
     assert_non_null(e);
     assert_int_equal(ClusterNodeEnum(e, ClusterNodeGetEnumCount(e), NULL, NULL, NULL),
                      ERROR_NO_MORE_ITEMS);
-    assert_int_equal(ClusterNodeCloseEnum(e), ERROR_SUCCESS);
+    assert_ok(ClusterNodeCloseEnum(e));
 
     assert_true(CloseClusterNode(node));
     assert_fails(CloseClusterNode(node), ERROR_INVALID_HANDLE);
     SetLastError(0);
     assert_int_equal(GetClusterNodeState(node), ClusterNodeStateUnknown);
     assert_int_equal(GetLastError(), ERROR_INVALID_HANDLE);
-    CloseClusterNode(own);
-    CloseClusterNode(by_id);
 }
 
 static void check_key(HKEY key, LPCWSTR name)
@@ -294,58 +266,52 @@ static void check_key(HKEY key, LPCWSTR name)
     WCHAR text[256];
     DWORD size = sizeof(text);
     assert_non_null(key);
-    assert_int_equal(ClusterRegQueryValue(key, L"Name", NULL, (BYTE *)text, &size), ERROR_SUCCESS);
+    assert_ok(ClusterRegQueryValue(key, L"Name", NULL, (BYTE *)text, &size));
     assert_wide_equal(text, name);
-    assert_int_equal(ClusterRegCloseKey(key), ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseKey(key));
 }
 
 static void networks(void **state)
 {
-    (void)state;
     HCLUSENUM e = ClusterOpenEnum(cluster, CLUSTER_ENUM_NETWORK | CLUSTER_ENUM_NETINTERFACE);
     assert_non_null(e);
     for (DWORD i = 0; i < ClusterGetEnumCount(e); i++) {
         WCHAR name[256], again[256];
-        DWORD type = 0, cch = 256, size = 0;
-        assert_int_equal(ClusterEnum(e, i, &type, name, &cch), ERROR_SUCCESS);
+        DWORD type = 0, cch = 256;
+        assert_ok(ClusterEnum(e, i, &type, name, &cch));
         if (type == CLUSTER_ENUM_NETWORK) {
             HNETWORK n = OpenClusterNetwork(cluster, name);
             assert_non_null(n);
             assert_int_not_equal(GetClusterNetworkState(n), ClusterNetworkStateUnknown);
             check_key(GetClusterNetworkKey(n, KEY_READ), name);
-            assert_int_equal(ClusterNetworkControl(n, NULL, CLUSCTL_NETWORK_GET_NAME, NULL, 0,
-                                                   again, sizeof(again), &size),
-                             ERROR_SUCCESS);
+            control_get(n, CLUSCTL_NETWORK_GET_NAME, again, sizeof(again));
             assert_wide_equal(again, name);
             cch = 256;
-            assert_int_equal(GetClusterNetworkId(n, again, &cch), ERROR_SUCCESS);
+            assert_ok(GetClusterNetworkId(n, again, &cch));
             HNETWORKENUM interfaces = ClusterNetworkOpenEnum(n, CLUSTER_NETWORK_ENUM_ALL);
             assert_true(ClusterNetworkGetEnumCount(interfaces) > 0);
             cch = 256;
-            assert_int_equal(ClusterNetworkEnum(interfaces, 0, &type, again, &cch), ERROR_SUCCESS);
-            assert_int_equal(ClusterNetworkCloseEnum(interfaces), ERROR_SUCCESS);
+            assert_ok(ClusterNetworkEnum(interfaces, 0, &type, again, &cch));
+            assert_ok(ClusterNetworkCloseEnum(interfaces));
             WCHAR interface[256];
             cch = 256;
-            assert_int_equal(GetClusterNetInterface(cluster, L"node1", name, interface, &cch),
-                             ERROR_SUCCESS);
+            assert_ok(GetClusterNetInterface(cluster, L"node1", name, interface, &cch));
             assert_wide_equal(interface, again);
             HCLUSTER other = GetClusterFromNetwork(n);
             assert_non_null(other);
             CloseCluster(other);
-            assert_int_equal(SetClusterNetworkName(n, L"Backbone"), ERROR_SUCCESS);
+            assert_ok(SetClusterNetworkName(n, L"Backbone"));
             HNETWORK renamed = OpenClusterNetwork(cluster, L"backbone");
             assert_non_null(renamed);
             assert_true(CloseClusterNetwork(renamed));
-            assert_int_equal(SetClusterNetworkName(n, name), ERROR_SUCCESS);
+            assert_ok(SetClusterNetworkName(n, name));
             assert_true(CloseClusterNetwork(n));
         } else {
             HNETINTERFACE n = OpenClusterNetInterface(cluster, name);
             assert_non_null(n);
             assert_int_not_equal(GetClusterNetInterfaceState(n), ClusterNetInterfaceStateUnknown);
             check_key(GetClusterNetInterfaceKey(n, KEY_READ), name);
-            assert_int_equal(ClusterNetInterfaceControl(n, NULL, CLUSCTL_NETINTERFACE_GET_NODE,
-                                                        NULL, 0, again, sizeof(again), &size),
-                             ERROR_SUCCESS);
+            control_get(n, CLUSCTL_NETINTERFACE_GET_NODE, again, sizeof(again));
             assert_wide_equal(again, L"node1");
             HCLUSTER other = GetClusterFromNetInterface(n);
             assert_non_null(other);
@@ -367,21 +333,15 @@ static void networks(void **state)
 
 static void resource_types(void **state)
 {
-    (void)state;
     BYTE buffer[16384];
-    DWORD size = 0;
-    assert_int_equal(ClusterResourceTypeControl(cluster, L"physical disk", NULL,
-                                                CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL,
-                                                0, buffer, sizeof(buffer), &size),
-                     ERROR_SUCCESS);
+    DWORD size = control_get(L"physical disk", CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, buffer,
+                             sizeof(buffer));
     assert_true(size > 4);
-    assert_int_equal(ClusterResourceTypeControl(cluster, L"no such", NULL,
-                                                CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL,
-                                                0, buffer, sizeof(buffer), &size),
+    assert_int_equal(control(L"no such", CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL, 0,
+                             buffer, sizeof(buffer), &size),
                      ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
-    assert_int_equal(ClusterResourceTypeControl(cluster, NULL, NULL,
-                                                CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL,
-                                                0, buffer, sizeof(buffer), &size),
+    assert_int_equal(control(NULL, CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, NULL, 0, buffer,
+                             sizeof(buffer), &size),
                      ERROR_INVALID_PARAMETER);
     HRESTYPEENUM e =
         ClusterResourceTypeOpenEnum(cluster, L"Physical Disk", CLUSTER_RESOURCE_TYPE_ENUM_NODES);
@@ -389,15 +349,14 @@ static void resource_types(void **state)
     assert_int_equal(ClusterResourceTypeGetEnumCount(e), 1);
     WCHAR name[64];
     DWORD cch = 64, type = 0;
-    assert_int_equal(ClusterResourceTypeEnum(e, 0, &type, name, &cch), ERROR_SUCCESS);
+    assert_ok(ClusterResourceTypeEnum(e, 0, &type, name, &cch));
     assert_wide_equal(name, L"node1");
     assert_int_equal(type, CLUSTER_RESOURCE_TYPE_ENUM_NODES);
-    assert_int_equal(ClusterResourceTypeCloseEnum(e), ERROR_SUCCESS);
+    assert_ok(ClusterResourceTypeCloseEnum(e));
     assert_fails(ClusterResourceTypeOpenEnum(cluster, L"no such", 1),
                  ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
     LPCWSTR agent = L"ocf:heartbeat:Dummy";
-    assert_int_equal(CreateClusterResourceType(cluster, L"Own", L"Our own", agent, 700, 0),
-                     ERROR_SUCCESS);
+    assert_ok(CreateClusterResourceType(cluster, L"Own", L"Our own", agent, 700, 0));
     assert_int_equal(CreateClusterResourceType(cluster, L"OWN", NULL, agent, 0, 0),
                      ERROR_ALREADY_EXISTS);
     assert_int_equal(CreateClusterResourceType(cluster, L"Other", NULL, L"", 0, 0),
@@ -406,15 +365,12 @@ static void resource_types(void **state)
                      ERROR_INVALID_PARAMETER);
     assert_int_equal(CreateClusterResourceType(NULL, L"Other", NULL, agent, 0, 0),
                      ERROR_INVALID_HANDLE);
-    HGROUP group = CreateClusterGroup(cluster, L"of our own");
-    HRESOURCE resource = CreateClusterResource(group, L"one of our own", L"own", 0);
-    assert_non_null(resource);
+    HGROUP group = make_group(L"of our own");
+    HRESOURCE resource = make_resource(group, L"one of our own", L"own");
     assert_int_equal(DeleteClusterResourceType(cluster, L"Own"), ERROR_DIR_NOT_EMPTY);
-    assert_int_equal(DeleteClusterResource(resource), ERROR_SUCCESS);
-    assert_true(CloseClusterResource(resource));
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    assert_true(CloseClusterGroup(group));
-    assert_int_equal(DeleteClusterResourceType(cluster, L"own"), ERROR_SUCCESS);
+    remove_resource(resource);
+    remove_group(group);
+    assert_ok(DeleteClusterResourceType(cluster, L"own"));
     assert_int_equal(DeleteClusterResourceType(cluster, L"own"),
                      ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
     assert_int_equal(DeleteClusterResourceType(cluster, NULL), ERROR_INVALID_PARAMETER);
@@ -437,5 +393,5 @@ int main(void)
         cmocka_unit_test(networks),
         cmocka_unit_test(resource_types),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

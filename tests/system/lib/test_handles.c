@@ -1,39 +1,31 @@
 /* SPDX-License-Identifier: MIT */
-#include "support.h"
+#include "support/cluster.h"
+#include "support/count.h"
 
-#include <dirent.h>
-#include <errno.h>
 #include <grp.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 /* The lives of handles: across cluster handles, threads and users, and without free descriptors. */
 
 /* Both handles belong to one cluster, which is opened twice. */
 static void another_cluster_handle(void **state)
 {
-    (void)state;
     HCLUSTER second = OpenCluster(NULL);
-    HGROUP group = CreateClusterGroup(cluster, L"mine");
+    HGROUP group = make_group(L"mine");
     HNODE node = OpenClusterNode(second, NULL);
-    assert_int_equal(MoveClusterGroup(group, node), ERROR_SUCCESS);
+    assert_ok(MoveClusterGroup(group, node));
     WCHAR name[16];
-    assert_int_equal(
-        ClusterGroupControl(group, node, CLUSCTL_GROUP_GET_NAME, NULL, 0, name, sizeof(name), NULL),
-        ERROR_SUCCESS);
+    assert_ok(ClusterGroupControl(group, node, CLUSCTL_GROUP_GET_NAME, NULL, 0, name, sizeof(name),
+                                  NULL));
     CloseCluster(second);
     assert_int_equal(MoveClusterGroup(group, node), ERROR_INVALID_HANDLE);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    CloseClusterGroup(group);
+    remove_group(group);
 }
 
 static void closing_the_cluster_closes_all(void **state)
 {
-    (void)state;
     HCLUSTER c = OpenCluster(NULL);
     HNODE node = OpenClusterNode(c, NULL), second = OpenClusterNode(c, NULL);
     HKEY key = GetClusterKey(c, KEY_READ);
@@ -48,7 +40,7 @@ static void closing_the_cluster_closes_all(void **state)
     assert_int_equal(ClusterRegCloseKey(key), ERROR_INVALID_HANDLE);
     assert_fails(OpenClusterNode(c, NULL), ERROR_INVALID_HANDLE);
     assert_int_equal(ClusterGetEnumCount(e), 1); /* a picture needs no cluster */
-    assert_int_equal(ClusterCloseEnum(e), ERROR_SUCCESS);
+    assert_ok(ClusterCloseEnum(e));
     assert_int_equal(GetClusterNodeState(survivor), ClusterNodeUp);
     assert_true(CloseCluster(derived));
     assert_int_equal(GetClusterNodeState(survivor), ClusterNodeStateUnknown);
@@ -80,25 +72,22 @@ static void *use(void *context)
 
 static void closing_under_use(void **state)
 {
-    (void)state;
     struct race r = {.cluster = OpenCluster(NULL)};
     atomic_store(&r.node, OpenClusterNode(r.cluster, NULL));
     pthread_t threads[3];
     for (int i = 0; i < 3; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, use, &r), 0);
+        threads[i] = start_pthread(use, &r);
     for (int i = 0; i < 200; i++) {
         HNODE next = OpenClusterNode(r.cluster, NULL);
         assert_non_null(next);
         assert_true(CloseClusterNode(atomic_exchange(&r.node, next)));
     }
-    while (atomic_load(&r.answers) == 0)
-        ;
+    WAIT_WHILE(atomic_load(&r.answers) == 0);
     assert_true(CloseCluster(r.cluster));
-    while (atomic_load(&r.refusals) == 0)
-        ;
+    WAIT_WHILE(atomic_load(&r.refusals) == 0);
     atomic_store(&r.ended, true);
     for (int i = 0; i < 3; i++)
-        pthread_join(threads[i], NULL);
+        join_pthread(threads[i]);
 }
 
 static void *open_until_refused(void *context)
@@ -113,17 +102,15 @@ static void *open_until_refused(void *context)
 
 static void closing_under_opening(void **state)
 {
-    (void)state;
     for (int round = 0; round < 10; round++) {
         struct race r = {.cluster = OpenCluster(NULL)};
         pthread_t threads[2];
         for (int i = 0; i < 2; i++)
-            assert_int_equal(pthread_create(&threads[i], NULL, open_until_refused, &r), 0);
-        while (atomic_load(&r.answers) < 5)
-            ;
+            threads[i] = start_pthread(open_until_refused, &r);
+        WAIT_WHILE(atomic_load(&r.answers) < 5);
         assert_true(CloseCluster(r.cluster));
         for (int i = 0; i < 2; i++)
-            pthread_join(threads[i], NULL);
+            join_pthread(threads[i]);
     }
 }
 
@@ -167,34 +154,31 @@ static void *read_batches(void *context)
 
 static void threads_share_a_batch_port(void **state)
 {
-    (void)state;
     struct batch_race r = {0};
-    HKEY key = GetClusterKey(cluster, KEY_ALL_ACCESS);
-    assert_int_equal(ClusterRegCreateBatchNotifyPort(key, &r.port), ERROR_SUCCESS);
+    HKEY key = open_root_key();
+    assert_ok(ClusterRegCreateBatchNotifyPort(key, &r.port));
     pthread_t threads[4];
     for (int i = 0; i < 4; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, read_batches, &r), 0);
+        threads[i] = start_pthread(read_batches, &r);
     for (DWORD i = 0; i < BATCHES; i++) {
         HREGBATCH batch;
-        assert_int_equal(ClusterRegCreateBatch(key, &batch), ERROR_SUCCESS);
+        assert_ok(ClusterRegCreateBatch(key, &batch));
         for (int v = 0; v < VALUES; v++) {
             const WCHAR name[] = {(WCHAR)('a' + v), 0};
-            assert_int_equal(
-                ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, name, REG_DWORD, &i, sizeof(i)),
-                ERROR_SUCCESS);
+            assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, name, REG_DWORD, &i,
+                                                sizeof(i)));
         }
-        assert_int_equal(ClusterRegCloseBatch(batch, TRUE, NULL), ERROR_SUCCESS);
+        assert_ok(ClusterRegCloseBatch(batch, TRUE, NULL));
         if (i == BATCHES / 2)
             service_restart(service);
     }
-    while (atomic_load(&r.count) < BATCHES) /* the test's time limit ends it */
-        ;
+    WAIT_WHILE(atomic_load(&r.count) < BATCHES);
     for (int i = 0; i < BATCHES; i++)
         assert_int_equal(atomic_load(&r.seen[i]), 1);
-    assert_int_equal(ClusterRegCloseBatchNotifyPort(r.port), ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseBatchNotifyPort(r.port));
     for (int i = 0; i < 4; i++)
-        pthread_join(threads[i], NULL);
-    assert_int_equal(ClusterRegCloseKey(key), ERROR_SUCCESS);
+        join_pthread(threads[i]);
+    assert_ok(ClusterRegCloseKey(key));
 }
 
 static void *own_error(void *context)
@@ -210,18 +194,15 @@ static void *own_error(void *context)
 
 static void last_error_is_the_threads_own(void **state)
 {
-    (void)state;
     SetLastError(12345);
-    pthread_t t;
-    assert_int_equal(pthread_create(&t, NULL, own_error, NULL), 0);
-    pthread_join(t, NULL);
+    pthread_t t = start_pthread(own_error, NULL);
+    join_pthread(t);
     assert_int_equal(GetLastError(), 12345);
 }
 
 /* .NET's Marshal.GetLastWin32Error() and JNA's Native.getLastError() read errno. */
 static void errno_is_the_last_error(void **state)
 {
-    (void)state;
     errno = 0;
     assert_null(OpenClusterGroup(cluster, L"nope"));
     assert_int_equal(errno, ERROR_GROUP_NOT_FOUND);
@@ -249,13 +230,12 @@ static DWORD WINAPI nothing(LPVOID unused)
 
 static void close_handle_closes_every_kind(void **state)
 {
-    (void)state;
     HCLUSTER c = OpenCluster(NULL);
     HGROUP group = CreateClusterGroup(c, L"closed");
-    HRESOURCE resource = CreateClusterResource(group, L"closed", DUMMY, 0);
+    HRESOURCE resource = make_resource(group, L"closed", DUMMY);
     HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, c, CLUSTER_CHANGE_HANDLE_CLOSE, 7);
     HANDLE event = NULL;
-    assert_int_equal(GetNotifyEventHandle(port, &event), ERROR_SUCCESS);
+    assert_ok(GetNotifyEventHandle(port, &event));
     HNODE node = OpenClusterNode(c, NULL);
     HNETWORK network = OpenClusterNetwork(c, L"Cluster Network 1");
     const HANDLE handles[] = {node,
@@ -268,12 +248,12 @@ static void close_handle_closes_every_kind(void **state)
                               OpenClusterNetInterface(c, L"node1 - lo"),
                               GetClusterKey(c, KEY_READ),
                               ClusterOpenEnum(c, CLUSTER_ENUM_ALL),
-                              CreateThread(NULL, 0, nothing, NULL, 0, NULL)};
-    assert_int_equal(DeleteClusterResource(resource), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
+                              start_thread(nothing, NULL)};
+    assert_ok(DeleteClusterResource(resource));
+    assert_ok(DeleteClusterGroup(group));
     assert_true(CloseHandle(resource));
     assert_true(CloseHandle(group));
-    for (size_t i = 0; i < sizeof(handles) / sizeof(handles[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(handles); i++) {
         assert_non_null(handles[i]);
         assert_true(CloseHandle(handles[i]));
         assert_fails(CloseHandle(handles[i]), ERROR_INVALID_HANDLE);
@@ -286,7 +266,7 @@ static void close_handle_closes_every_kind(void **state)
     assert_fails(CloseHandle(left), ERROR_INVALID_HANDLE);
     DWORD_PTR key = 0;
     DWORD filter = 0;
-    assert_int_equal(GetClusterNotify(port, &key, &filter, NULL, NULL, 20000), ERROR_SUCCESS);
+    assert_ok(GetClusterNotify(port, &key, &filter, NULL, NULL, 20000));
     assert_int_equal(filter, CLUSTER_CHANGE_HANDLE_CLOSE);
     assert_true(CloseHandle(event)); /* it is the port's, and stays */
     assert_int_equal(WaitForSingleObject(event, 0), WAIT_TIMEOUT);
@@ -294,23 +274,11 @@ static void close_handle_closes_every_kind(void **state)
     assert_int_equal(WaitForSingleObject(event, 0), WAIT_FAILED);
 }
 
-static unsigned count_descriptors(void)
-{
-    unsigned count = 0;
-    DIR *d = opendir("/proc/self/fd");
-    assert_non_null(d);
-    while (readdir(d))
-        count++;
-    closedir(d);
-    return count;
-}
-
 /* Programs open the cluster for each event; some close it by CloseHandle, and some never do. */
 static void a_cluster_handle_for_each_event(void **state)
 {
-    (void)state;
     CloseClusterNotifyPort(CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, 1, 0));
-    unsigned before = count_descriptors();
+    size_t before = count_descriptors();
     HCLUSTER left[1000];
     for (int i = 0; i < 1000; i++) {
         left[i] = OpenCluster(NULL);
@@ -347,13 +315,12 @@ static void *open_and_close(void *context)
 /* The last handle of a connection is closed while other threads open theirs. */
 static void threads_share_connections(void **state)
 {
-    (void)state;
     CloseCluster(cluster);
     pthread_t threads[4];
     for (int i = 0; i < 4; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, open_and_close, NULL), 0);
+        threads[i] = start_pthread(open_and_close, NULL);
     for (int i = 0; i < 4; i++)
-        pthread_join(threads[i], NULL);
+        join_pthread(threads[i]);
     cluster = OpenCluster(NULL);
     assert_non_null(cluster);
 }
@@ -361,11 +328,7 @@ static void threads_share_connections(void **state)
 /* A connection is shared between calls of one user only. */
 static void a_program_that_changes_its_user(void **state)
 {
-    (void)state;
-    if (geteuid() != 0) {
-        print_message("needs root\n");
-        skip();
-    }
+    skip_unless_root();
     assert_int_equal(seteuid(65534), 0);
     HCLUSTER refused = OpenCluster(NULL);
     DWORD error = GetLastError();
@@ -374,7 +337,7 @@ static void a_program_that_changes_its_user(void **state)
     assert_int_equal(error, ERROR_ACCESS_DENIED);
     HCLUSTER allowed = OpenCluster(NULL);
     assert_non_null(allowed);
-    unsigned before = count_descriptors();
+    size_t before = count_descriptors();
     gid_t groups[64], other = 65534;
     int count = getgroups(64, groups);
     assert_int_equal(setgroups(1, &other), 0);
@@ -389,7 +352,6 @@ static void a_program_that_changes_its_user(void **state)
 /* With any number of descriptors left, what fails says so. */
 static void no_descriptor_is_left(void **state)
 {
-    (void)state;
     struct rlimit limit;
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
     CloseCluster(cluster);
@@ -450,15 +412,14 @@ static void *open_and_close_together(void *shared)
 /* Each step begins in all threads at once, so that only its own locks order them, and ThreadSanitizer misses none. */
 static void threads_change_the_same_lists(void **state)
 {
-    (void)state;
     HCLUSTER shared = OpenCluster(NULL);
     HNODE oldest = OpenClusterNode(shared, NULL);
     pthread_t threads[3];
     pthread_barrier_init(&together, NULL, 3);
     for (int i = 0; i < 3; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, open_and_close_together, shared), 0);
+        threads[i] = start_pthread(open_and_close_together, shared);
     for (int i = 0; i < 3; i++)
-        pthread_join(threads[i], NULL);
+        join_pthread(threads[i]);
     pthread_barrier_destroy(&together);
     assert_true(CloseCluster(shared));
     assert_fails(CloseClusterNode(oldest), ERROR_INVALID_HANDLE);
@@ -481,5 +442,5 @@ int main(void)
         cmocka_unit_test(a_program_that_changes_its_user),
         cmocka_unit_test(no_descriptor_is_left),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "support.h"
+#include "support/cluster.h"
 
-#include <clusport.h>
 #include <grp.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 /* Handles with a certain access, and enumerations that give items. */
 
@@ -16,10 +11,9 @@
 
 static void a_handle_for_reading_changes_nothing(void **state)
 {
-    (void)state;
     DWORD granted = 0;
     HGROUP group = NULL;
-    HRESOURCE resource = make_resource(L"guarded", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"guarded", DUMMY, &group);
     HCLUSTER reading = OpenClusterEx(NULL, GENERIC_READ, &granted);
     assert_int_equal(granted, GENERIC_READ);
     assert_fails(CreateClusterGroup(reading, L"x"), ERROR_ACCESS_DENIED);
@@ -32,8 +26,8 @@ static void a_handle_for_reading_changes_nothing(void **state)
     for (int round = 0; round < 2; round++) {
         assert_int_equal(GetClusterGroupState(read_group, NULL, NULL), ClusterGroupOffline);
         assert_int_equal(SetClusterGroupName(read_group, L"x"), ERROR_ACCESS_DENIED);
-        assert_int_equal(ClusterGroupControl(read_group, NULL, CLUSCTL_GROUP_SET_COMMON_PROPERTIES,
-                                             &list, sizeof(list), NULL, 0, NULL),
+        assert_int_equal(control(read_group, CLUSCTL_GROUP_SET_COMMON_PROPERTIES, &list,
+                                 sizeof(list), NULL, 0, NULL),
                          ERROR_ACCESS_DENIED);
         assert_int_equal(OnlineClusterResource(read_resource), ERROR_ACCESS_DENIED);
         assert_int_equal(ClusportForceDeleteResource(read_resource), ERROR_ACCESS_DENIED);
@@ -43,19 +37,16 @@ static void a_handle_for_reading_changes_nothing(void **state)
     /* An object that is opened through it has an access of its own; its cluster has that of the cluster's handle. */
     HGROUP writing = OpenClusterGroupEx(reading, L"guarded", GENERIC_READ | GENERIC_ALL, &granted);
     assert_int_equal(granted, GENERIC_ALL);
-    assert_int_equal(SetClusterGroupName(writing, L"renamed"), ERROR_SUCCESS);
+    assert_ok(SetClusterGroupName(writing, L"renamed"));
     HCLUSTER again = GetClusterFromGroup(writing);
     assert_fails(CreateClusterGroup(again, L"x"), ERROR_ACCESS_DENIED);
     CloseCluster(again);
     CloseCluster(reading);
-    CloseClusterGroup(read_group);
-    CloseClusterResource(read_resource);
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
 }
 
 static void every_kind_can_be_opened_with_an_access(void **state)
 {
-    (void)state;
     DWORD granted[4] = {0};
     HNODE own = OpenClusterNodeEx(cluster, NULL, MAXIMUM_ALLOWED, &granted[0]);
     HNODE node = OpenClusterNodeEx(cluster, L"node1", GENERIC_READ, &granted[1]);
@@ -91,12 +82,8 @@ static bool gets_what_a_reader_may_have(void)
 /* The last test: other services are reached from now on. */
 static void a_user_who_may_only_read(void **state)
 {
-    (void)state;
     skip_if_remote("the ticket decides, not the uid");
-    if (geteuid() != 0) {
-        puts("skipped: needs root to become another user");
-        skip();
-    }
+    skip_unless_root();
     struct test_service *guarded =
         service_start((const char *const[]){"--read-group", "nogroup", NULL});
     assert_int_equal(chmod(service_folder(guarded), 0755), 0);
@@ -117,7 +104,7 @@ static void expect_text(const void *item, DWORD size, LPCWSTR text, DWORD bytes,
 {
     const BYTE *begin = item, *at = (const BYTE *)text;
     assert_true(at > begin && at + bytes <= begin + size);
-    assert_int_equal(bytes, (lstrlenW(text) + 1) * (int)sizeof(WCHAR));
+    assert_int_equal(bytes, size_of_string(text));
     assert_wide_equal(text, expected);
 }
 
@@ -131,16 +118,15 @@ static void *get_item(void *function, HANDLE e, DWORD index, DWORD *size)
     assert_int_equal(get(e, index, NULL, size), ERROR_MORE_DATA);
     void *item = malloc(*size);
     assert_non_null(item);
-    assert_int_equal(get(e, index, item, size), ERROR_SUCCESS);
+    assert_ok(get(e, index, item, size));
     return item;
 }
 
 /* The enumeration without Ex has the same names in the same order. */
 static void cluster_objects(void **state)
 {
-    (void)state;
     HGROUP group = NULL;
-    HRESOURCE resource = make_resource(L"Gr\u00fcn\U0001f600", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"Gr\u00fcn\U0001f600", DUMMY, &group);
     HCLUSENUMEX items = ClusterOpenEnumEx(cluster, CLUSTER_ENUM_ALL, NULL);
     HCLUSENUM names = ClusterOpenEnum(cluster, CLUSTER_ENUM_ALL);
     DWORD count = ClusterGetEnumCountEx(items), size, found = 0;
@@ -148,7 +134,7 @@ static void cluster_objects(void **state)
     for (DWORD i = 0; i < count; i++) {
         WCHAR name[256];
         DWORD type = 0, cch = 256;
-        assert_int_equal(ClusterEnum(names, i, &type, name, &cch), ERROR_SUCCESS);
+        assert_ok(ClusterEnum(names, i, &type, name, &cch));
         CLUSTER_ENUM_ITEM *item = get_item(ClusterEnumEx, items, i, &size);
         assert_int_equal(item->dwVersion, CLUSTER_ENUM_ITEM_VERSION_1);
         assert_int_equal(item->dwType, type);
@@ -164,18 +150,17 @@ static void cluster_objects(void **state)
     size = 99;
     assert_int_equal(ClusterEnumEx(items, count, NULL, &size), ERROR_NO_MORE_ITEMS);
     assert_int_equal(size, 99);
-    assert_int_equal(ClusterCloseEnumEx(items), ERROR_SUCCESS);
+    assert_ok(ClusterCloseEnumEx(items));
     assert_int_equal(ClusterCloseEnumEx(items), ERROR_INVALID_HANDLE);
-    assert_int_equal(ClusterCloseEnum(names), ERROR_SUCCESS);
+    assert_ok(ClusterCloseEnum(names));
     assert_fails(ClusterOpenEnumEx(cluster, 0x10000000, NULL), ERROR_INVALID_PARAMETER);
     assert_fails(ClusterOpenEnumEx(cluster, CLUSTER_ENUM_ALL, &size), ERROR_INVALID_PARAMETER);
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
 }
 
 static void node_objects(void **state)
 {
-    (void)state;
-    HGROUP group = CreateClusterGroup(cluster, L"here");
+    HGROUP group = make_group(L"here");
     HNODE node = OpenClusterNode(cluster, NULL);
     HNODEENUMEX items = ClusterNodeOpenEnumEx(node, CLUSTER_NODE_ENUM_GROUPS, NULL);
     DWORD size, found = 0;
@@ -187,10 +172,8 @@ static void node_objects(void **state)
         free(item);
     }
     assert_int_equal(found, 1);
-    assert_int_equal(ClusterNodeCloseEnumEx(items), ERROR_SUCCESS);
-    CloseClusterNode(node);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    CloseClusterGroup(group);
+    assert_ok(ClusterNodeCloseEnumEx(items));
+    remove_group(group);
 }
 
 /* A property list has exactly this property, a number; 0: it is empty. */
@@ -204,7 +187,7 @@ static void expect_number(const void *list, DWORD size, LPCWSTR name, DWORD numb
     const BYTE *at =
         (const BYTE *)list + 3 * sizeof(DWORD); /* the count, the name's syntax and size */
     assert_wide_equal((LPCWSTR)(const void *)at, name);
-    at += ((DWORD)(lstrlenW(name) + 1) * sizeof(WCHAR) + 3) / 4 * 4 + 2 * sizeof(DWORD);
+    at += (size_of_string(name) + 3) / 4 * 4 + 2 * sizeof(DWORD);
     memcpy(&value, at, sizeof(value));
     assert_int_equal(value, number);
     assert_true(at + sizeof(value) < (const BYTE *)list + size);
@@ -224,16 +207,15 @@ static CLUSTER_GROUP_ENUM_ITEM *find_group(HGROUPENUMEX items, LPCWSTR name, DWO
 
 static void all_groups(void **state)
 {
-    (void)state;
     static const WCHAR names[] = L"priority\0No such property\0", ro_names[] = L"GroupType\0";
     HCLUSTER own = OpenCluster(NULL);
-    HGROUP group = CreateClusterGroup(cluster, L"listed");
+    HGROUP group = make_group(L"listed");
     HGROUPENUMEX items =
         ClusterGroupOpenEnumEx(own, names, sizeof(names), ro_names, sizeof(ro_names), 0);
     HGROUPENUMEX bare = ClusterGroupOpenEnumEx(own, NULL, 0, NULL, 0, 0);
     DWORD size;
     CloseCluster(own);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS); /* the items stay as they were */
+    assert_ok(DeleteClusterGroup(group)); /* the items stay as they were */
     CloseClusterGroup(group);
     CLUSTER_GROUP_ENUM_ITEM *item = find_group(items, L"listed", &size);
     assert_int_equal(item->dwVersion, CLUSTER_GROUP_ENUM_ITEM_VERSION_1);
@@ -253,8 +235,8 @@ static void all_groups(void **state)
     expect_number(item->pProperties, item->cbProperties, NULL, 0);
     expect_number(item->pRoProperties, item->cbRoProperties, NULL, 0);
     free(item);
-    assert_int_equal(ClusterGroupCloseEnumEx(items), ERROR_SUCCESS);
-    assert_int_equal(ClusterGroupCloseEnumEx(bare), ERROR_SUCCESS);
+    assert_ok(ClusterGroupCloseEnumEx(items));
+    assert_ok(ClusterGroupCloseEnumEx(bare));
     assert_fails(ClusterGroupOpenEnumEx(cluster, NULL, 0, NULL, 0, 1), ERROR_INVALID_PARAMETER);
     assert_fails(ClusterGroupOpenEnumEx(cluster, names, 70000, NULL, 0, 0),
                  ERROR_INVALID_PARAMETER);
@@ -262,11 +244,10 @@ static void all_groups(void **state)
 
 static void all_resources(void **state)
 {
-    (void)state;
     static const WCHAR names[] = L"RestartPeriod\0";
     HGROUP group = NULL;
-    HRESOURCE resource = make_resource(L"item", DUMMY, &group);
-    assert_int_equal(SetClusterGroupName(group, L"of a group"), ERROR_SUCCESS);
+    HRESOURCE resource = make_with_group(L"item", DUMMY, &group);
+    assert_ok(SetClusterGroupName(group, L"of a group"));
     HRESENUMEX items = ClusterResourceOpenEnumEx(cluster, names, sizeof(names), NULL, 0, 0);
     DWORD size;
     assert_int_equal(ClusterResourceGetEnumCountEx(items), 1);
@@ -280,8 +261,8 @@ static void all_resources(void **state)
     assert_true(CloseClusterResource(by_id));
     assert_true(CloseClusterGroup(owner));
     free(item);
-    assert_int_equal(ClusterResourceCloseEnumEx(items), ERROR_SUCCESS);
-    delete_resource(resource, group);
+    assert_ok(ClusterResourceCloseEnumEx(items));
+    remove_with_group(resource, group);
 }
 
 int main(void)
@@ -295,5 +276,5 @@ int main(void)
         cmocka_unit_test(all_resources),
         cmocka_unit_test(a_user_who_may_only_read),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

@@ -1,53 +1,39 @@
 /* SPDX-License-Identifier: MIT */
-#include "support.h"
-
-#include <stdlib.h>
-#include <string.h>
+#include "support/cluster.h"
 
 static HKEY root;
 
 static int open_root(void **state)
 {
-    if (start_service(state) < 0)
-        return -1;
-    root = GetClusterKey(cluster, KEY_ALL_ACCESS);
-    return root ? 0 : -1;
+    cluster_setup_with_network(state);
+    root = open_root_key();
+    return 0;
 }
 
-static int close_root(void **state)
-{
-    ClusterRegCloseKey(root);
-    return stop_service(state);
-}
-
-static HKEY make_key(LPCWSTR path)
+static HKEY new_key(LPCWSTR path)
 {
     HKEY key = NULL;
     DWORD disposition = 0;
-    assert_int_equal(ClusterRegCreateKey(root, path, REG_OPTION_NON_VOLATILE, KEY_ALL_ACCESS, NULL,
-                                         &key, &disposition),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateKey(root, path, REG_OPTION_NON_VOLATILE, KEY_ALL_ACCESS, NULL, &key,
+                                  &disposition));
     assert_int_equal(disposition, REG_CREATED_NEW_KEY);
     return key;
 }
 
 static void keys(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Keys\\Deep"), same = NULL, parent = NULL;
+    HKEY key = new_key(L"Keys\\Deep"), same = NULL, parent = NULL;
     DWORD disposition = 0;
     SECURITY_ATTRIBUTES unused = {sizeof(unused), root, FALSE};
-    assert_int_equal(
-        ClusterRegCreateKey(root, L"keys\\deep", 0, KEY_READ, &unused, &same, &disposition),
-        ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateKey(root, L"keys\\deep", 0, KEY_READ, &unused, &same, &disposition));
     assert_int_equal(disposition, REG_OPENED_EXISTING_KEY);
-    assert_int_equal(ClusterRegCloseKey(same), ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseKey(same));
     assert_int_equal(ClusterRegCloseKey(same), ERROR_INVALID_HANDLE);
 
-    assert_int_equal(ClusterRegOpenKey(root, L"Keys", KEY_READ, &parent), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegOpenKey(parent, L"Deep", KEY_READ, &same), ERROR_SUCCESS);
+    assert_ok(ClusterRegOpenKey(root, L"Keys", KEY_READ, &parent));
+    assert_ok(ClusterRegOpenKey(parent, L"Deep", KEY_READ, &same));
     ClusterRegCloseKey(same);
-    assert_int_equal(ClusterRegOpenKey(parent, L"", KEY_READ, &same), ERROR_SUCCESS);
+    assert_ok(ClusterRegOpenKey(parent, L"", KEY_READ, &same));
     ClusterRegCloseKey(same);
     assert_int_equal(ClusterRegOpenKey(parent, L"None", KEY_READ, &same), ERROR_FILE_NOT_FOUND);
     assert_int_equal(ClusterRegOpenKey(parent, NULL, KEY_READ, &same), ERROR_INVALID_PARAMETER);
@@ -57,14 +43,14 @@ static void keys(void **state)
         ERROR_INVALID_PARAMETER);
 
     assert_int_equal(ClusterRegDeleteKey(root, L"Keys"), ERROR_ACCESS_DENIED);
-    assert_int_equal(ClusterRegDeleteKey(parent, L"Deep"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteKey(parent, L"Deep"));
     assert_int_equal(ClusterRegDeleteKey(parent, L"Deep"), ERROR_FILE_NOT_FOUND);
     assert_int_equal(ClusterRegSetValue(key, L"v", REG_DWORD, (const BYTE *)"1234", 4),
                      ERROR_KEY_DELETED);
     assert_int_equal(ClusterRegOpenKey(key, L"x", KEY_READ, &same), ERROR_KEY_DELETED);
     ClusterRegCloseKey(key);
     ClusterRegCloseKey(parent);
-    assert_int_equal(ClusterRegDeleteKey(root, L"Keys"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteKey(root, L"Keys"));
     assert_fails(GetClusterKey(NULL, KEY_READ), ERROR_INVALID_HANDLE);
 }
 
@@ -79,19 +65,17 @@ static DWORD first_key(void *context, LPWSTR buffer, LPDWORD cch)
 
 static void enumerating_keys(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Enum"), child = make_key(L"Enum\\W\u00f6rter\U0001f600");
+    HKEY key = new_key(L"Enum");
+    new_key(L"Enum\\W\u00f6rter\U0001f600");
     check_text(first_key, key, L"W\u00f6rter\U0001f600");
     WCHAR name[64];
     DWORD cch = 64;
     assert_int_equal(ClusterRegEnumKey(key, 1, name, &cch, NULL), ERROR_NO_MORE_ITEMS);
     WCHAR first[64];
     DWORD first_cch = 64;
-    assert_int_equal(ClusterRegEnumKey(root, 0, first, &first_cch, NULL), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegEnumKey(NULL, 0, name, &cch, NULL), ERROR_SUCCESS);
+    assert_ok(ClusterRegEnumKey(root, 0, first, &first_cch, NULL));
+    assert_ok(ClusterRegEnumKey(NULL, 0, name, &cch, NULL));
     assert_wide_equal(name, first);
-    ClusterRegCloseKey(child);
-    ClusterRegCloseKey(key);
 }
 
 /* Sizes are those of the program's own form, whatever the width of its texts. */
@@ -99,30 +83,29 @@ static void check_value(HKEY key, LPCWSTR name, DWORD type, const void *data, DW
 {
     BYTE buffer[8192];
     DWORD got_type = 99, got = sizeof(buffer);
-    assert_int_equal(ClusterRegSetValue(key, name, type, data, size), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegQueryValue(key, name, &got_type, buffer, &got), ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(key, name, type, data, size));
+    assert_ok(ClusterRegQueryValue(key, name, &got_type, buffer, &got));
     assert_int_equal(got_type, type);
     assert_int_equal(got, size);
     if (size > 0)
         assert_memory_equal(buffer, data, size);
 
     got = 0;
-    assert_int_equal(ClusterRegQueryValue(key, name, NULL, NULL, &got), ERROR_SUCCESS);
+    assert_ok(ClusterRegQueryValue(key, name, NULL, NULL, &got));
     assert_int_equal(got, size);
     if (size > 0) {
         got = size - 1;
         assert_int_equal(ClusterRegQueryValue(key, name, NULL, buffer, &got), ERROR_MORE_DATA);
         assert_int_equal(got, size);
-        assert_int_equal(ClusterRegQueryValue(key, name, NULL, buffer, &got), ERROR_SUCCESS);
+        assert_ok(ClusterRegQueryValue(key, name, NULL, buffer, &got));
     }
-    assert_int_equal(ClusterRegQueryValue(key, name, &got_type, NULL, NULL), ERROR_SUCCESS);
+    assert_ok(ClusterRegQueryValue(key, name, &got_type, NULL, NULL));
     assert_int_equal(ClusterRegQueryValue(key, name, NULL, buffer, NULL), ERROR_INVALID_PARAMETER);
 }
 
 static void values(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Values");
+    HKEY key = new_key(L"Values");
     static const WCHAR text[] = L"a\u00e4\U0001f600", multi[] = L"one\0two\0";
     const DWORD number = 0x12345678;
     check_value(key, L"text", REG_SZ, text, sizeof(text));
@@ -136,7 +119,7 @@ static void values(void **state)
     BYTE data[64];
     DWORD size = sizeof(data);
     assert_int_equal(ClusterRegQueryValue(key, L"none", NULL, data, &size), ERROR_FILE_NOT_FOUND);
-    assert_int_equal(ClusterRegDeleteValue(key, L"odd"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteValue(key, L"odd"));
     assert_int_equal(ClusterRegDeleteValue(key, L"odd"), ERROR_FILE_NOT_FOUND);
     assert_int_equal(ClusterRegDeleteValue(key, NULL), ERROR_INVALID_PARAMETER);
     assert_int_equal(ClusterRegSetValue(key, NULL, REG_SZ, NULL, 0), ERROR_INVALID_PARAMETER);
@@ -144,33 +127,28 @@ static void values(void **state)
     if (sizeof(WCHAR) == 4)
         assert_int_equal(ClusterRegSetValue(key, L"x", REG_SZ, data, 3), ERROR_INVALID_PARAMETER);
     assert_int_equal(ClusterRegQueryValue(NULL, L"x", NULL, data, &size), ERROR_INVALID_HANDLE);
-    ClusterRegCloseKey(key);
 }
 
 static void a_large_value(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Large");
+    HKEY key = new_key(L"Large");
     const DWORD count = 50000, bytes = count * sizeof(WCHAR);
     WCHAR *text = calloc(count, sizeof(WCHAR)), *got = calloc(count, sizeof(WCHAR));
     for (DWORD i = 0; i < count - 1; i++)
         text[i] = (WCHAR)(L'a' + i % 26);
-    assert_int_equal(ClusterRegSetValue(key, L"v", REG_SZ, (const BYTE *)text, bytes),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(key, L"v", REG_SZ, (const BYTE *)text, bytes));
     DWORD size = bytes - 1, cch = 8, type = 0;
     WCHAR name[8];
     assert_int_equal(ClusterRegQueryValue(key, L"v", NULL, (BYTE *)got, &size), ERROR_MORE_DATA);
     assert_int_equal(size, bytes);
-    assert_int_equal(ClusterRegQueryValue(key, L"v", NULL, (BYTE *)got, &size), ERROR_SUCCESS);
+    assert_ok(ClusterRegQueryValue(key, L"v", NULL, (BYTE *)got, &size));
     assert_memory_equal(got, text, bytes);
     size = bytes;
     memset(got, 0, bytes);
-    assert_int_equal(ClusterRegEnumValue(key, 0, name, &cch, &type, (BYTE *)got, &size),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegEnumValue(key, 0, name, &cch, &type, (BYTE *)got, &size));
     assert_memory_equal(got, text, bytes);
     free(text);
     free(got);
-    ClusterRegCloseKey(key);
 }
 
 static DWORD first_value(void *context, LPWSTR buffer, LPDWORD cch)
@@ -181,8 +159,7 @@ static DWORD first_value(void *context, LPWSTR buffer, LPDWORD cch)
 
 static void enumerating_values(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"EnumValues");
+    HKEY key = new_key(L"EnumValues");
     static const WCHAR text[] = L"text";
     ClusterRegSetValue(key, L"first", REG_SZ, (const BYTE *)text, sizeof(text));
     ClusterRegSetValue(key, L"second", REG_BINARY, (const BYTE *)"xyz", 3);
@@ -190,8 +167,7 @@ static void enumerating_values(void **state)
 
     WCHAR name[16], data[16];
     DWORD cch = 16, type = 0, size = sizeof(data);
-    assert_int_equal(ClusterRegEnumValue(key, 0, name, &cch, &type, (BYTE *)data, &size),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegEnumValue(key, 0, name, &cch, &type, (BYTE *)data, &size));
     assert_int_equal(type, REG_SZ);
     assert_int_equal(size, sizeof(text));
     assert_wide_equal(data, text);
@@ -205,21 +181,19 @@ static void enumerating_values(void **state)
                      ERROR_NO_MORE_ITEMS);
     assert_int_equal(ClusterRegEnumValue(key, 0, name, &cch, &type, (BYTE *)data, NULL),
                      ERROR_INVALID_PARAMETER);
-    ClusterRegCloseKey(key);
 }
 
 static void information(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Info"), child = make_key(L"Info\\Longer");
+    HKEY key = new_key(L"Info");
+    new_key(L"Info\\Longer");
     static const WCHAR text[] = L"four";
     ClusterRegSetValue(key, L"name", REG_SZ, (const BYTE *)text, sizeof(text));
     ClusterRegSetValue(key, L"n", REG_BINARY, (const BYTE *)"abc", 3);
     DWORD subkeys = 0, subkey_length = 0, values = 0, name_length = 0, largest = 0, security = 0;
     FILETIME written = {0};
-    assert_int_equal(ClusterRegQueryInfoKey(key, &subkeys, &subkey_length, &values, &name_length,
-                                            &largest, &security, &written),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegQueryInfoKey(key, &subkeys, &subkey_length, &values, &name_length, &largest,
+                                     &security, &written));
     assert_int_equal(subkeys, 1);
     assert_int_equal(subkey_length, 6);
     assert_int_equal(values, 2);
@@ -227,16 +201,12 @@ static void information(void **state)
     assert_int_equal(largest, sizeof(text));
     assert_true(security > 20);
     assert_int_not_equal(written.dwHighDateTime, 0);
-    assert_int_equal(ClusterRegQueryInfoKey(key, NULL, NULL, NULL, NULL, NULL, NULL, NULL),
-                     ERROR_SUCCESS);
-    ClusterRegCloseKey(child);
-    ClusterRegCloseKey(key);
+    assert_ok(ClusterRegQueryInfoKey(key, NULL, NULL, NULL, NULL, NULL, NULL, NULL));
 }
 
 static void security(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Secure");
+    HKEY key = new_key(L"Secure");
     const SECURITY_INFORMATION parts =
         OWNER_SECURITY_INFORMATION | GROUP_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION;
     DWORD size = 0;
@@ -247,9 +217,9 @@ static void security(void **state)
     assert_int_equal(ClusterRegGetKeySecurity(key, parts, descriptor, &capacity),
                      ERROR_INSUFFICIENT_BUFFER);
     assert_int_equal(capacity, size);
-    assert_int_equal(ClusterRegGetKeySecurity(key, parts, descriptor, &capacity), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegSetKeySecurity(key, parts, descriptor), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegGetKeySecurity(key, parts, again, &capacity), ERROR_SUCCESS);
+    assert_ok(ClusterRegGetKeySecurity(key, parts, descriptor, &capacity));
+    assert_ok(ClusterRegSetKeySecurity(key, parts, descriptor));
+    assert_ok(ClusterRegGetKeySecurity(key, parts, again, &capacity));
     assert_memory_equal(again, descriptor, size);
     descriptor[0] = 9;
     assert_int_equal(ClusterRegSetKeySecurity(key, parts, descriptor), ERROR_INVALID_PARAMETER);
@@ -258,14 +228,13 @@ static void security(void **state)
                      ERROR_INVALID_PARAMETER);
     free(descriptor);
     free(again);
-    ClusterRegCloseKey(key);
 }
 
 static void expect_text(HKEY key, LPCWSTR name, LPCWSTR wanted)
 {
     WCHAR text[128];
     DWORD type = 0, size = sizeof(text);
-    assert_int_equal(ClusterRegQueryValue(key, name, &type, (BYTE *)text, &size), ERROR_SUCCESS);
+    assert_ok(ClusterRegQueryValue(key, name, &type, (BYTE *)text, &size));
     assert_int_equal(type, REG_SZ);
     assert_wide_equal(text, wanted);
 }
@@ -273,25 +242,22 @@ static void expect_text(HKEY key, LPCWSTR name, LPCWSTR wanted)
 static HKEY open_key(HKEY parent, LPCWSTR name)
 {
     HKEY key = NULL;
-    assert_int_equal(ClusterRegOpenKey(parent, name, KEY_READ, &key), ERROR_SUCCESS);
+    assert_ok(ClusterRegOpenKey(parent, name, KEY_READ, &key));
     return key;
 }
 
 /* Programs look up groups and resources where Windows keeps them. */
 static void the_clusters_own_keys(void **state)
 {
-    (void)state;
     HGROUP group;
-    HRESOURCE resource = make_resource(L"kept", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"kept", DUMMY, &group);
     WCHAR id[64], name[64];
-    DWORD size = 0, index = 0, cch = 64;
-    assert_int_equal(ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_GET_ID, NULL, 0, id,
-                                            sizeof(id), &size),
-                     ERROR_SUCCESS);
+    DWORD index = 0, cch = 64;
+    DWORD size = control_get(resource, CLUSCTL_RESOURCE_GET_ID, id, sizeof(id));
     expect_text(root, L"ClusterName", L"testcluster");
 
     HKEY resources = open_key(root, L"Resources"), one = open_key(resources, id);
-    assert_int_equal(ClusterRegEnumKey(resources, 0, name, &cch, NULL), ERROR_SUCCESS);
+    assert_ok(ClusterRegEnumKey(resources, 0, name, &cch, NULL));
     assert_wide_equal(name, id);
     expect_text(one, L"Name", L"kept");
     expect_text(one, L"Type", DUMMY);
@@ -302,8 +268,7 @@ static void the_clusters_own_keys(void **state)
         HKEY key = open_key(groups, name);
         WCHAR contents[128] = L"";
         size = sizeof(contents);
-        assert_int_equal(ClusterRegQueryValue(key, L"Contains", NULL, (BYTE *)contents, &size),
-                         ERROR_SUCCESS);
+        assert_ok(ClusterRegQueryValue(key, L"Contains", NULL, (BYTE *)contents, &size));
         found = found || lstrcmpW(contents, id) == 0;
         ClusterRegCloseKey(key);
         index++;
@@ -318,21 +283,17 @@ static void the_clusters_own_keys(void **state)
     assert_int_equal(ClusterRegSetValue(one, L"Name", REG_SZ, NULL, 0), ERROR_ACCESS_DENIED);
     assert_int_equal(ClusterRegDeleteValue(root, L"ClusterName"), ERROR_ACCESS_DENIED);
     assert_int_equal(ClusterRegDeleteKey(root, L"Resources"), ERROR_ACCESS_DENIED);
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
     size = sizeof(name);
     assert_int_equal(ClusterRegQueryValue(one, L"Name", NULL, (BYTE *)name, &size),
                      ERROR_KEY_DELETED);
-    ClusterRegCloseKey(one);
-    ClusterRegCloseKey(groups);
-    ClusterRegCloseKey(resources);
 }
 
 /* The keys that programs get by an object's handle. They add values and subkeys, which go with the object. */
 static void keys_of_objects(void **state)
 {
-    (void)state;
     HGROUP group;
-    HRESOURCE resource = make_resource(L"kept", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"kept", DUMMY, &group);
     HNODE node = OpenClusterNode(cluster, NULL);
     static const WCHAR text[] = L"mine";
     HKEY keys[] = {
@@ -344,20 +305,17 @@ static void keys_of_objects(void **state)
     ClusterRegCloseKey(open_key(keys[1], L"Parameters"));
     for (size_t i = 0; i < 4; i++) {
         HKEY own = NULL;
-        assert_int_equal(
-            ClusterRegSetValue(keys[i], L"Own", REG_SZ, (const BYTE *)text, sizeof(text)),
-            ERROR_SUCCESS);
+        assert_ok(ClusterRegSetValue(keys[i], L"Own", REG_SZ, (const BYTE *)text, sizeof(text)));
         expect_text(keys[i], L"Own", text);
-        assert_int_equal(ClusterRegCreateKey(keys[i], L"Own\\Deep", 0, KEY_READ, NULL, &own, NULL),
-                         ERROR_SUCCESS);
+        assert_ok(ClusterRegCreateKey(keys[i], L"Own\\Deep", 0, KEY_READ, NULL, &own, NULL));
         ClusterRegCloseKey(own);
     }
     assert_int_equal(ClusterRegDeleteKey(keys[0], L"Own"), ERROR_ACCESS_DENIED);
-    assert_int_equal(ClusterRegDeleteValue(keys[0], L"Own"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegSyncDatabase(cluster, 0), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteValue(keys[0], L"Own"));
+    assert_ok(ClusterRegSyncDatabase(cluster, 0));
 
     HKEY deep = open_key(keys[1], L"Own\\Deep");
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
     assert_int_equal(ClusterRegSetValue(deep, L"v", REG_BINARY, NULL, 0), ERROR_KEY_DELETED);
     assert_int_equal(ClusterRegSetValue(keys[1], L"v", REG_BINARY, NULL, 0), ERROR_KEY_DELETED);
     ClusterRegCloseKey(deep);
@@ -371,15 +329,13 @@ static void keys_of_objects(void **state)
 static HREGBATCH begin_batch(HKEY key)
 {
     HREGBATCH batch = NULL;
-    assert_int_equal(ClusterRegCreateBatch(key, &batch), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatch(key, &batch));
     return batch;
 }
 
 static void add(HREGBATCH batch, CLUSTER_REG_COMMAND command, LPCWSTR name, DWORD number)
 {
-    assert_int_equal(
-        ClusterRegBatchAddCommand(batch, command, name, REG_DWORD, &number, sizeof(number)),
-        ERROR_SUCCESS);
+    assert_ok(ClusterRegBatchAddCommand(batch, command, name, REG_DWORD, &number, sizeof(number)));
 }
 
 static void commit(HREGBATCH batch, LONG error, INT failed)
@@ -400,24 +356,22 @@ static DWORD number_of(HKEY key, LPCWSTR name)
 /* The flags say whether the batch is carried out. */
 static void ends_of_batches(void **state)
 {
-    (void)state;
     for (DWORD flags = 0; flags < 2; flags++) {
         HREGBATCH batch;
         INT failed = 99;
-        assert_int_equal(ClusterRegCreateBatch(root, &batch), ERROR_SUCCESS);
+        assert_ok(ClusterRegCreateBatch(root, &batch));
         add(batch, CLUSREG_SET_VALUE, L"flags", 7);
-        assert_int_equal(ClusterRegCloseBatchEx(batch, flags, &failed), ERROR_SUCCESS);
+        assert_ok(ClusterRegCloseBatchEx(batch, flags, &failed));
         assert_int_equal(failed, -1);
         assert_int_equal(number_of(root, L"flags"), flags ? 7 : 0);
     }
-    assert_int_equal(ClusterRegDeleteValue(root, L"flags"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteValue(root, L"flags"));
 }
 
 /* All of its commands or none. */
 static void batches(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Batch"), old = make_key(L"Batch\\Old\\Deep"), deep = NULL;
+    HKEY key = new_key(L"Batch"), old = new_key(L"Batch\\Old\\Deep"), deep = NULL;
     HREGBATCH batch = begin_batch(key);
     add(batch, CLUSREG_SET_VALUE, L"here", 1);
     add(batch, CLUSREG_CREATE_KEY, L"New\\Deep", 0);
@@ -444,7 +398,7 @@ static void batches(void **state)
 
     batch = begin_batch(key);
     add(batch, CLUSREG_SET_VALUE, L"here", 4);
-    assert_int_equal(ClusterRegCloseBatch(batch, FALSE, NULL), ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseBatch(batch, FALSE, NULL));
     assert_int_equal(number_of(key, L"here"), 1);
 
     batch = begin_batch(root); /* a key that is not for programs to write */
@@ -458,14 +412,11 @@ static void batches(void **state)
                      ERROR_INVALID_PARAMETER);
     commit(batch, ERROR_SUCCESS, -1);
     assert_int_equal(ClusterRegCreateBatch(NULL, &batch), ERROR_INVALID_PARAMETER);
-    ClusterRegCloseKey(deep);
-    ClusterRegCloseKey(key);
 }
 
 /* Each as the registry was before the batch. */
 static void conditions_of_batches(void **state)
 {
-    (void)state;
     static const struct {
         CLUSTER_REG_COMMAND command;
         LPCWSTR name;
@@ -488,11 +439,10 @@ static void conditions_of_batches(void **state)
                       {CLUSREG_CONDITION_KEY_NOT_EXISTS, L"None", 0, true},
                       {CLUSREG_CONDITION_KEY_NOT_EXISTS, L"Sub", 0, false}};
     const DWORD five = 5;
-    HKEY key = make_key(L"Conditions");
-    ClusterRegCloseKey(make_key(L"Conditions\\Sub"));
-    assert_int_equal(ClusterRegSetValue(key, L"five", REG_DWORD, (const BYTE *)&five, 4),
-                     ERROR_SUCCESS);
-    for (DWORD i = 0; i < sizeof(conditions) / sizeof(conditions[0]); i++) {
+    HKEY key = new_key(L"Conditions");
+    ClusterRegCloseKey(new_key(L"Conditions\\Sub"));
+    set_dword(key, L"five", five);
+    for (DWORD i = 0; i < ARRAY_SIZE(conditions); i++) {
         HREGBATCH batch = begin_batch(key);
         add(batch, CLUSREG_SET_VALUE, L"last", i + 1);
         add(batch, conditions[i].command, conditions[i].name, conditions[i].number);
@@ -500,72 +450,66 @@ static void conditions_of_batches(void **state)
                conditions[i].holds ? -1 : 1);
         assert_int_equal(number_of(key, L"last") == i + 1, conditions[i].holds);
     }
-    ClusterRegCloseKey(key);
 }
 
 static void expect_read(HREGREADBATCHREPLY reply, LPCWSTR subkey, LPCWSTR name, DWORD type,
                         LPCWSTR text)
 {
     CLUSTER_READ_BATCH_COMMAND c = {0};
-    assert_int_equal(ClusterRegReadBatchReplyNextCommand(reply, &c), ERROR_SUCCESS);
+    assert_ok(ClusterRegReadBatchReplyNextCommand(reply, &c));
     assert_int_equal(c.Command, text ? CLUSREG_READ_VALUE : CLUSREG_READ_ERROR);
     assert_int_equal(c.dwOptions, type);
     assert_wide_equal(c.wzSubkeyName, subkey);
     assert_wide_equal(c.wzValueName, name);
-    assert_int_equal(c.cbData, text ? (lstrlenW(text) + 1) * sizeof(WCHAR) : 0);
+    assert_int_equal(c.cbData, text ? size_of_string(text) : 0);
     if (text)
         assert_wide_equal((LPCWSTR)(const void *)c.lpData, text);
 }
 
 static void read_batches(void **state)
 {
-    (void)state;
     HGROUP group;
-    HRESOURCE resource = make_resource(L"read", DUMMY, &group);
-    HKEY key = make_key(L"Reads"), own = GetClusterResourceKey(resource, KEY_ALL_ACCESS);
+    HRESOURCE resource = make_with_group(L"read", DUMMY, &group);
+    HKEY key = new_key(L"Reads"), own = GetClusterResourceKey(resource, KEY_ALL_ACCESS);
     static const WCHAR text[] = L"a\u00e4\U0001f600";
     HREGREADBATCH batch = NULL;
     HREGREADBATCHREPLY reply = NULL;
-    ClusterRegCloseKey(make_key(L"Reads\\Sub"));
+    ClusterRegCloseKey(new_key(L"Reads\\Sub"));
     assert_int_equal(ClusterRegSetValue(key, NULL, REG_SZ, NULL, 0), ERROR_INVALID_PARAMETER);
-    assert_int_equal(ClusterRegSetValue(key, L"", REG_SZ, (const BYTE *)text, sizeof(text)),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegSetValue(own, L"own", REG_SZ, (const BYTE *)text, sizeof(text)),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(key, L"", REG_SZ, (const BYTE *)text, sizeof(text)));
+    assert_ok(ClusterRegSetValue(own, L"own", REG_SZ, (const BYTE *)text, sizeof(text)));
 
-    assert_int_equal(ClusterRegCreateReadBatch(key, &batch), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegReadBatchAddCommand(batch, NULL, NULL), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegReadBatchAddCommand(batch, L"Sub", L"none"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegReadBatchAddCommand(batch, L"None", L"none"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegReadBatchAddCommand(batch, NULL, NULL), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseReadBatch(batch, &reply), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateReadBatch(key, &batch));
+    assert_ok(ClusterRegReadBatchAddCommand(batch, NULL, NULL));
+    assert_ok(ClusterRegReadBatchAddCommand(batch, L"Sub", L"none"));
+    assert_ok(ClusterRegReadBatchAddCommand(batch, L"None", L"none"));
+    assert_ok(ClusterRegReadBatchAddCommand(batch, NULL, NULL));
+    assert_ok(ClusterRegCloseReadBatch(batch, &reply));
     expect_read(reply, L"", L"", REG_SZ, text);
     expect_read(reply, L"Sub", L"none", ERROR_FILE_NOT_FOUND, NULL);
     expect_read(reply, L"None", L"none", ERROR_FILE_NOT_FOUND, NULL);
     expect_read(reply, L"", L"", REG_SZ, text);
     CLUSTER_READ_BATCH_COMMAND c;
     assert_int_equal(ClusterRegReadBatchReplyNextCommand(reply, &c), ERROR_NO_MORE_ITEMS);
-    assert_int_equal(ClusterRegCloseReadBatchReply(reply), ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseReadBatchReply(reply));
     assert_int_equal(ClusterRegCloseReadBatchReply(reply), ERROR_INVALID_HANDLE);
 
     /* An object's properties, and what programs keep beside them. */
-    assert_int_equal(ClusterRegCreateReadBatch(own, &batch), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegReadBatchAddCommand(batch, NULL, L"Name"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegReadBatchAddCommand(batch, NULL, L"own"), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseReadBatchEx(batch, 2, &reply), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateReadBatch(own, &batch));
+    assert_ok(ClusterRegReadBatchAddCommand(batch, NULL, L"Name"));
+    assert_ok(ClusterRegReadBatchAddCommand(batch, NULL, L"own"));
+    assert_ok(ClusterRegCloseReadBatchEx(batch, 2, &reply));
     expect_read(reply, L"", L"Name", REG_SZ, L"read");
     expect_read(reply, L"", L"own", REG_SZ, text);
     ClusterRegCloseReadBatchReply(reply);
-    delete_resource(resource, group);
-    ClusterRegCloseKey(own);
-    ClusterRegCloseKey(key);
+    remove_with_group(resource, group);
 }
 
 static void expect_command(HREGBATCHNOTIFICATION n, CLUSTER_REG_COMMAND command, LPCWSTR name,
                            DWORD number)
 {
     CLUSTER_BATCH_COMMAND c = {0};
-    assert_int_equal(ClusterRegBatchReadCommand(n, &c), ERROR_SUCCESS);
+    assert_ok(ClusterRegBatchReadCommand(n, &c));
     assert_int_equal(c.Command, command);
     assert_wide_equal(c.wzName, name);
     assert_int_equal(c.cbData, number ? sizeof(number) : 0);
@@ -578,7 +522,7 @@ static void expect_end(HREGBATCHNOTIFICATION n)
 {
     CLUSTER_BATCH_COMMAND c;
     assert_int_equal(ClusterRegBatchReadCommand(n, &c), ERROR_NO_MORE_ITEMS);
-    assert_int_equal(ClusterRegBatchCloseNotification(n), ERROR_SUCCESS);
+    assert_ok(ClusterRegBatchCloseNotification(n));
     assert_int_equal(ClusterRegBatchCloseNotification(n), ERROR_INVALID_HANDLE);
 }
 
@@ -590,19 +534,16 @@ static DWORD WINAPI wait_for_batch(LPVOID port)
 
 static void batch_ports(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"Ports"), other = make_key(L"Ports2"), same = open_key(root, L"pORTS");
+    HKEY key = new_key(L"Ports"), other = new_key(L"Ports2"), same = open_key(root, L"pORTS");
     HREGBATCHPORT port = NULL;
     HREGBATCHNOTIFICATION n = NULL;
     const DWORD one = 1;
-    assert_int_equal(ClusterRegSetValue(key, L"old", REG_DWORD, (const BYTE *)&one, 4),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCreateBatchNotifyPort(same, &port), ERROR_SUCCESS);
+    set_dword(key, L"old", one);
+    assert_ok(ClusterRegCreateBatchNotifyPort(same, &port));
     ClusterRegCloseKey(same);
 
     /* Neither what is no batch, nor a batch elsewhere, nor one that changes nothing. */
-    assert_int_equal(ClusterRegSetValue(key, L"single", REG_DWORD, (const BYTE *)&one, 4),
-                     ERROR_SUCCESS);
+    set_dword(key, L"single", one);
     HREGBATCH batch = begin_batch(other);
     add(batch, CLUSREG_SET_VALUE, L"v", 1);
     commit(batch, ERROR_SUCCESS, -1);
@@ -624,7 +565,7 @@ static void batch_ports(void **state)
     add(batch, CLUSREG_DELETE_KEY, L"A", 0);
     commit(batch, ERROR_SUCCESS, -1);
 
-    assert_int_equal(ClusterRegGetBatchNotification(port, &n), ERROR_SUCCESS);
+    assert_ok(ClusterRegGetBatchNotification(port, &n));
     expect_command(n, CLUSREG_VALUE_DELETED, L"old", 1);
     expect_command(n, CLUSREG_SET_VALUE, L"old", 2);
     expect_command(n, CLUSREG_SET_VALUE, L"new", 3);
@@ -634,100 +575,86 @@ static void batch_ports(void **state)
     expect_command(n, CLUSREG_VALUE_DELETED, L"deep", 4);
     expect_command(n, CLUSREG_DELETE_VALUE, L"deep", 4);
     expect_end(n);
-    assert_int_equal(ClusterRegGetBatchNotification(port, &n), ERROR_SUCCESS);
+    assert_ok(ClusterRegGetBatchNotification(port, &n));
     expect_command(n, CLUSREG_DELETE_KEY, L"A\\B", 0);
     expect_command(n, CLUSREG_DELETE_KEY, L"A", 0);
     expect_end(n);
 
     DWORD result = 0;
-    HANDLE thread = CreateThread(NULL, 0, wait_for_batch, port, 0, NULL);
-    assert_int_equal(ClusterRegCloseBatchNotifyPort(port), ERROR_SUCCESS);
+    HANDLE thread = start_thread(wait_for_batch, port);
+    assert_ok(ClusterRegCloseBatchNotifyPort(port));
     assert_int_equal(WaitForSingleObject(thread, INFINITE), WAIT_OBJECT_0);
     assert_true(GetExitCodeThread(thread, &result)); /* it may be late, and find no port */
     assert_true(result == ERROR_NO_MORE_ITEMS || result == ERROR_INVALID_HANDLE);
     CloseHandle(thread);
     assert_int_equal(ClusterRegCloseBatchNotifyPort(port), ERROR_INVALID_HANDLE);
-    ClusterRegCloseKey(other);
-    ClusterRegCloseKey(key);
 }
 
 static LONG set_text(HKEY key, LPCWSTR name, LPCWSTR text)
 {
-    return (LONG)ClusterRegSetValue(key, name, REG_SZ, (const BYTE *)text,
-                                    (lstrlenW(text) + 1) * sizeof(WCHAR));
+    return (LONG)ClusterRegSetValue(key, name, REG_SZ, (const BYTE *)text, size_of_string(text));
 }
 
 /* A program's key keeps its values when an object gets the same path. */
 static void a_key_becomes_that_of_an_object(void **state)
 {
-    (void)state;
-    HKEY key = make_key(L"ResourceTypes\\Later");
-    assert_int_equal(set_text(key, L"Name", L"hidden"), ERROR_SUCCESS);
-    assert_int_equal(set_text(key, L"own", L"text"), ERROR_SUCCESS);
-    assert_int_equal(CreateClusterResourceType(cluster, L"Later", NULL, DUMMY, 0, 0),
-                     ERROR_SUCCESS);
+    HKEY key = new_key(L"ResourceTypes\\Later");
+    assert_ok(set_text(key, L"Name", L"hidden"));
+    assert_ok(set_text(key, L"own", L"text"));
+    assert_ok(CreateClusterResourceType(cluster, L"Later", NULL, DUMMY, 0, 0));
     expect_text(key, L"Name", L"Later");
     expect_text(key, L"own", L"text");
     expect_text(key, L"Name (program)", L"hidden");
 
     HREGREADBATCH batch = NULL;
     HREGREADBATCHREPLY reply = NULL;
-    assert_int_equal(ClusterRegCreateReadBatch(key, &batch), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateReadBatch(key, &batch));
     for (LPCWSTR const *name = (LPCWSTR[]){L"Name", L"own", L"Name (program)", NULL}; *name; name++)
-        assert_int_equal(ClusterRegReadBatchAddCommand(batch, NULL, *name), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseReadBatch(batch, &reply), ERROR_SUCCESS);
+        assert_ok(ClusterRegReadBatchAddCommand(batch, NULL, *name));
+    assert_ok(ClusterRegCloseReadBatch(batch, &reply));
     expect_read(reply, L"", L"Name", REG_SZ, L"Later");
     expect_read(reply, L"", L"own", REG_SZ, L"text");
     expect_read(reply, L"", L"Name (program)", REG_SZ, L"hidden");
-    assert_int_equal(ClusterRegCloseReadBatchReply(reply), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterResourceType(cluster, L"Later"), ERROR_SUCCESS);
-    ClusterRegCloseKey(key);
+    assert_ok(ClusterRegCloseReadBatchReply(reply));
+    assert_ok(DeleteClusterResourceType(cluster, L"Later"));
 }
 
 /* Older programs set properties that way. */
 static void properties_by_the_registry(void **state)
 {
-    (void)state;
     HGROUP group;
-    HRESOURCE resource = make_resource(L"old", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"old", DUMMY, &group);
     HKEY own = GetClusterResourceKey(resource, KEY_ALL_ACCESS),
          private_ = open_key(own, L"Parameters");
     HKEY of_group = GetClusterGroupKey(group, KEY_ALL_ACCESS);
     const DWORD minute = 60000;
-    assert_int_equal(ClusterRegSetValue(own, L"PendingTimeout", REG_DWORD, (const BYTE *)&minute,
-                                        sizeof(minute)),
-                     ERROR_SUCCESS);
+    set_dword(own, L"PendingTimeout", minute);
     assert_int_equal(number_of(own, L"PendingTimeout"), minute);
     assert_int_equal(set_text(own, L"PendingTimeout", L"a minute"), ERROR_INVALID_DATA);
-    assert_int_equal(ClusterRegDeleteValue(own, L"PendingTimeout"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteValue(own, L"PendingTimeout"));
     assert_int_not_equal(number_of(own, L"PendingTimeout"), minute);
     assert_int_equal(set_text(own, L"Name", L"new"), ERROR_ACCESS_DENIED);
 
-    assert_int_equal(set_text(private_, L"fake", L"text"), ERROR_SUCCESS);
+    assert_ok(set_text(private_, L"fake", L"text"));
     expect_text(private_, L"fake", L"text");
     assert_int_equal(ClusterRegDeleteValue(private_, L"none"), ERROR_FILE_NOT_FOUND);
-    assert_int_equal(set_text(of_group, L"Description", L"of the group"), ERROR_SUCCESS);
+    assert_ok(set_text(of_group, L"Description", L"of the group"));
     expect_text(of_group, L"Description", L"of the group");
     ClusterRegCloseKey(open_key(of_group, L"Parameters"));
-    ClusterRegCloseKey(of_group);
-    ClusterRegCloseKey(private_);
-    ClusterRegCloseKey(own);
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
 }
 
 static void add_text(HREGBATCH batch, LPCWSTR name, LPCWSTR text)
 {
-    assert_int_equal(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, name, REG_SZ, text,
-                                               (lstrlenW(text) + 1) * sizeof(WCHAR)),
-                     ERROR_SUCCESS);
+    assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, name, REG_SZ, text,
+                                        size_of_string(text)));
 }
 
 /* All of one object, or none. */
 static void properties_by_a_batch(void **state)
 {
-    (void)state;
     HGROUP group;
-    HRESOURCE resource = make_resource(L"of a batch", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"of a batch", DUMMY, &group);
     HKEY own = GetClusterResourceKey(resource, KEY_ALL_ACCESS),
          private_ = open_key(own, L"Parameters");
     HREGBATCH batch = begin_batch(own);
@@ -758,9 +685,7 @@ static void properties_by_a_batch(void **state)
     add(batch, CLUSREG_DELETE_VALUE, L"missing", 0);
     commit(batch, ERROR_SUCCESS, -1);
     assert_int_equal(ClusterRegDeleteValue(private_, L"new"), ERROR_FILE_NOT_FOUND);
-    ClusterRegCloseKey(private_);
-    ClusterRegCloseKey(own);
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
 }
 
 int main(void)
@@ -784,5 +709,5 @@ int main(void)
         cmocka_unit_test(read_batches),
         cmocka_unit_test(batch_ports),
     };
-    return cmocka_run_group_tests(tests, open_root, close_root);
+    return cmocka_run_group_tests(tests, open_root, cluster_teardown);
 }

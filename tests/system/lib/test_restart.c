@@ -1,28 +1,23 @@
 /* SPDX-License-Identifier: MIT */
-#include "support.h"
+#include "support/cluster.h"
 
 #include <fcntl.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 /* The service is killed and restarted, and the handles keep working. */
 
 static void handles_go_on(void **state)
 {
-    (void)state;
     HGROUP group;
-    HRESOURCE resource = make_resource(L"lasting", DUMMY, &group);
+    HRESOURCE resource = make_with_group(L"lasting", DUMMY, &group);
     HNODE node = OpenClusterNode(cluster, NULL);
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key = NULL;
-    assert_int_equal(ClusterRegCreateKey(root, L"Lasting", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(SetClusterResourceName(resource, L"under another name"), ERROR_SUCCESS);
+    HKEY root = open_root_key();
+    HKEY key = make_key(root, L"Lasting");
+    assert_ok(SetClusterResourceName(resource, L"under another name"));
     for (int round = 0; round < 3; round++) {
         service_restart(service);
         assert_int_equal(GetClusterResourceState(resource, NULL, NULL, NULL, NULL),
@@ -30,9 +25,7 @@ static void handles_go_on(void **state)
         assert_int_equal(GetClusterGroupState(group, NULL, NULL), ClusterGroupOffline);
         assert_int_equal(GetClusterNodeState(node), ClusterNodeUp);
         const DWORD number = (DWORD)round;
-        assert_int_equal(
-            ClusterRegSetValue(key, L"n", REG_DWORD, (const BYTE *)&number, sizeof(number)),
-            ERROR_SUCCESS);
+        set_dword(key, L"n", number);
         HNODE other = OpenClusterNode(cluster, L"node1");
         assert_non_null(other);
         assert_true(CloseClusterNode(other));
@@ -40,22 +33,18 @@ static void handles_go_on(void **state)
     service_halt(service); /* in order this time */
     service_again(service);
     WCHAR name[64];
-    DWORD size = 0;
-    assert_int_equal(ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_GET_NAME, NULL, 0,
-                                            name, sizeof(name), &size),
-                     ERROR_SUCCESS);
+    control_get(resource, CLUSCTL_RESOURCE_GET_NAME, name, sizeof(name));
     assert_wide_equal(name, L"under another name");
-    assert_int_equal(ClusterRegCloseKey(key), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegDeleteKey(root, L"Lasting"), ERROR_SUCCESS);
+    assert_ok(ClusterRegCloseKey(key));
+    assert_ok(ClusterRegDeleteKey(root, L"Lasting"));
     ClusterRegCloseKey(root);
     CloseClusterNode(node);
-    delete_resource(resource, group);
+    remove_with_group(resource, group);
 }
 
 /* Closed, or used first, while there is no service. */
 static void without_a_service(void **state)
 {
-    (void)state;
     HNODE node = OpenClusterNode(cluster, NULL), kept = OpenClusterNode(cluster, NULL);
     service_kill(service);
     assert_true(CloseClusterNode(node));
@@ -78,17 +67,14 @@ static void *call_meanwhile(void *context)
 /* A call made while the service is away waits for it. */
 static void a_call_waits(void **state)
 {
-    (void)state;
     HNODE node = OpenClusterNode(cluster, NULL);
     service_kill(service);
-    pthread_t t;
-    assert_int_equal(pthread_create(&t, NULL, call_meanwhile, node), 0);
+    pthread_t t = start_pthread(call_meanwhile, node);
     service_again(service);
     void *group = NULL;
     pthread_join(t, &group);
     assert_non_null(group);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    CloseClusterGroup(group);
+    remove_group(group);
     CloseClusterNode(node);
 }
 
@@ -114,11 +100,10 @@ static void *read_on(void *context)
 /* No reader learns that the service was killed under it again and again. */
 static void threads_read_through_kills(void **state)
 {
-    (void)state;
     struct readers r = {.node = OpenClusterNode(cluster, NULL)};
     pthread_t threads[4];
     for (int i = 0; i < 4; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, read_on, &r), 0);
+        threads[i] = start_pthread(read_on, &r);
     for (int round = 0; round < 4; round++) {
         /* Each thread gets an answer of this service, because a call gives up if three services die under it. */
         for (int i = 0; i < 4; i++)
@@ -128,11 +113,8 @@ static void threads_read_through_kills(void **state)
         service_restart(service);
     }
     atomic_store(&r.ended, true);
-    for (int i = 0; i < 4; i++) {
-        void *error = NULL;
-        pthread_join(threads[i], &error);
-        assert_int_equal((uintptr_t)error, ERROR_SUCCESS);
-    }
+    for (int i = 0; i < 4; i++)
+        assert_ok((uintptr_t)join_pthread(threads[i]));
     CloseClusterNode(r.node);
 }
 
@@ -162,46 +144,38 @@ static void *write_on(void *context)
  */
 static void changes_through_kills(void **state)
 {
-    (void)state;
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS);
+    HKEY root = open_root_key();
     struct writer w = {0};
-    assert_int_equal(ClusterRegCreateKey(root, L"Written", 0, KEY_ALL_ACCESS, NULL, &w.key, NULL),
-                     ERROR_SUCCESS);
-    pthread_t t;
-    assert_int_equal(pthread_create(&t, NULL, write_on, &w), 0);
+    w.key = make_key(root, L"Written");
+    pthread_t t = start_pthread(write_on, &w);
     for (unsigned round = 0; round < 4; round++) {
         unsigned before = atomic_load(&w.acknowledged);
-        while (atomic_load(&w.acknowledged) < before + 5)
-            ;
+        WAIT_WHILE(atomic_load(&w.acknowledged) < before + 5);
         service_kill(service);
         unsigned kept = atomic_load(&w.acknowledged);
         service_again(service);
         DWORD n = 0, size = sizeof(n);
-        assert_int_equal(ClusterRegQueryValue(w.key, L"n", NULL, (BYTE *)&n, &size), ERROR_SUCCESS);
+        assert_ok(ClusterRegQueryValue(w.key, L"n", NULL, (BYTE *)&n, &size));
         assert_true(n >= kept);
         assert_true(atomic_load(&w.unknown) <= round + 1);
     }
     atomic_store(&w.ended, true);
-    void *error = NULL;
-    pthread_join(t, &error);
-    assert_int_equal((uintptr_t)error, ERROR_SUCCESS);
+    assert_ok((uintptr_t)join_pthread(t));
     ClusterRegCloseKey(w.key);
-    assert_int_equal(ClusterRegDeleteKey(root, L"Written"), ERROR_SUCCESS);
+    assert_ok(ClusterRegDeleteKey(root, L"Written"));
     ClusterRegCloseKey(root);
 }
 
 /* An object that was deleted while the handle's connection was down is gone. */
 static void deleted_meanwhile(void **state)
 {
-    (void)state;
     HCLUSTER second = OpenCluster(NULL);
-    HGROUP group = CreateClusterGroup(cluster, L"short"), same = OpenClusterGroup(second, L"short");
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key = NULL;
-    assert_int_equal(ClusterRegCreateKey(root, L"Short", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
+    HGROUP group = make_group(L"short"), same = OpenClusterGroup(second, L"short");
+    HKEY root = open_root_key();
+    HKEY key = make_key(root, L"Short");
     service_restart(service);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegDeleteKey(root, L"Short"), ERROR_SUCCESS);
+    assert_ok(DeleteClusterGroup(group));
+    assert_ok(ClusterRegDeleteKey(root, L"Short"));
     SetLastError(ERROR_SUCCESS);
     assert_int_equal(GetClusterGroupState(same, NULL, NULL), ClusterGroupStateUnknown);
     assert_true(GetLastError() == ERROR_GROUP_NOT_FOUND ||
@@ -216,7 +190,6 @@ static void deleted_meanwhile(void **state)
 /* A child process has handles of its own only, and leaves its parent's connection alone. */
 static void after_a_fork(void **state)
 {
-    (void)state;
     HNODE node = OpenClusterNode(cluster, NULL);
     pid_t child = fork();
     if (child == 0) {
@@ -236,12 +209,6 @@ static void after_a_fork(void **state)
 
 /* ---- backup ---- */
 
-static void put_wide(LPWSTR wide, const char *text)
-{
-    while ((*wide++ = (WCHAR)*text++))
-        ;
-}
-
 static void expect_refusals(const char *folder, const char *own_folder)
 {
     WCHAR path[300];
@@ -257,13 +224,13 @@ static void expect_refusals(const char *folder, const char *own_folder)
         {folder, ERROR_ACCESS_DENIED},
     };
     assert_int_equal(chmod(folder, 01777), 0); /* as /tmp: others could add a log for SQLite */
-    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
-        put_wide(path, wrong[i].path);
+    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
+        lstrcpyW(path, wide(wrong[i].path));
         assert_int_equal(BackupClusterDatabase(cluster, path), wrong[i].error);
         assert_int_equal(RestoreClusterDatabase(path, TRUE, NULL), wrong[i].error);
     }
     assert_int_equal(chmod(folder, 0700), 0);
-    put_wide(path, folder); /* nothing is in it */
+    lstrcpyW(path, wide(folder)); /* nothing is in it */
     assert_int_equal(RestoreClusterDatabase(path, TRUE, NULL), ERROR_FILE_NOT_FOUND);
     snprintf(file, sizeof(file), "%s/clusport.db", folder);
     int copy = open(file, O_CREAT | O_CLOEXEC, 0600);
@@ -282,22 +249,20 @@ static void expect_refusals(const char *folder, const char *own_folder)
  * again. The old handles wait, because the history is different. */
 static void a_backup_is_restored(void **state)
 {
-    (void)state;
     char folder[256], own_folder[256], file[300];
     WCHAR path[300];
     snprintf(own_folder, sizeof(own_folder), "%s/state", service_folder(service));
     snprintf(folder, sizeof(folder), "%s/backup", service_folder(service));
     snprintf(file, sizeof(file), "%s/clusport.db", folder);
-    put_wide(path, folder);
+    lstrcpyW(path, wide(folder));
     assert_int_equal(mkdir(folder, 0700), 0);
     expect_refusals(folder, own_folder);
 
     HGROUP group = NULL, later = NULL;
-    HRESOURCE resource = make_resource(L"saved", DUMMY, &group);
-    OnlineClusterResource(resource);
-    wait_for_state(resource, ClusterResourceOnline);
+    HRESOURCE resource = make_with_group(L"saved", DUMMY, &group);
+    online_and_wait(resource);
     for (int i = 0; i < 2; i++) /* the second replaces the first */
-        assert_int_equal(BackupClusterDatabase(cluster, path), ERROR_SUCCESS);
+        assert_ok(BackupClusterDatabase(cluster, path));
     struct stat st;
     assert_int_equal(stat(file, &st), 0);
     assert_int_equal(st.st_mode & 07777, 0600);
@@ -312,13 +277,12 @@ static void a_backup_is_restored(void **state)
                                   NULL};
     assert_int_equal(run_program(damage, NULL, NULL), 0);
     assert_int_equal(RestoreClusterDatabase(path, FALSE, NULL), ERROR_INVALID_DATA);
-    assert_int_equal(BackupClusterDatabase(cluster, path), ERROR_SUCCESS);
-    HRESOURCE unsaved = make_resource(L"unsaved", DUMMY, &later);
-    OnlineClusterResource(unsaved);
-    wait_for_state(unsaved, ClusterResourceOnline);
+    assert_ok(BackupClusterDatabase(cluster, path));
+    HRESOURCE unsaved = make_with_group(L"unsaved", DUMMY, &later);
+    online_and_wait(unsaved);
 
     const pid_t before = service_pid(service);
-    assert_int_equal(RestoreClusterDatabase(path, FALSE, NULL), ERROR_SUCCESS);
+    assert_ok(RestoreClusterDatabase(path, FALSE, NULL));
     HCLUSTER restored = NULL;
     HGROUP gone = NULL;
     do { /* until the service has started again */
@@ -329,14 +293,13 @@ static void a_backup_is_restored(void **state)
     assert_int_equal(service_pid(service), before);
     snprintf(file, sizeof(file), "%s/state/restored.db", service_folder(service));
     assert_int_equal(access(file, F_OK), -1);
-    HRESOURCE saved = OpenClusterResource(restored, L"saved");
-    assert_non_null(saved);
-    wait_for_state(saved, ClusterResourceOnline);
-    OfflineClusterResource(saved);
-    wait_for_state(saved, ClusterResourceOffline);
     CloseCluster(cluster);
     cluster = restored;
-    delete_resource(saved, OpenClusterGroup(cluster, L"saved"));
+    HRESOURCE saved = OpenClusterResource(cluster, L"saved");
+    assert_non_null(saved);
+    wait_for_state(saved, ClusterResourceOnline);
+    offline_and_wait(saved);
+    remove_with_group(saved, OpenClusterGroup(cluster, L"saved"));
 }
 
 int main(void)
@@ -347,5 +310,5 @@ int main(void)
         cmocka_unit_test(changes_through_kills), cmocka_unit_test(deleted_meanwhile),
         cmocka_unit_test(after_a_fork),          cmocka_unit_test(a_backup_is_restored),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Which cluster handles share a connection, which socket of several a handle uses, and what closed handles leave. */
-#include "support.h"
+#include "support/cluster.h"
+#include "support/interpose.h"
 
-#include <dlfcn.h>
-#include <errno.h>
 #include <grp.h>
 #include <malloc.h>
 #include <pthread.h>
@@ -11,18 +10,12 @@
 #include <semaphore.h>
 #include <signal.h>
 #include <stdatomic.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 
-#include <clusport.h>
 #include <windows.h>
 
-#include "base/macro.h"
 #include "base/text.h"
 #include "support/count.h"
-#include "support/threads.h"
 
 /* Returns whether a new handle uses a connection that exists already. Its close must leave no descriptor. */
 static bool new_handle_shares(void)
@@ -40,7 +33,6 @@ static void test_only_a_valid_timeout_needs_its_own_connection(void **state)
     static const char *const valid[] = {"1000", "9000", "010", "86400"}, *const ignored[] = {
                                                                              "",    "0",   "86401",
                                                                              "50s", "+50", "x"};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(valid); i++) {
         setenv("CLUSPORT_CALL_TIMEOUT", valid[i], 1);
         assert_false(new_handle_shares());
@@ -61,11 +53,7 @@ static void test_only_a_valid_timeout_needs_its_own_connection(void **state)
 static void test_another_group_needs_its_own_connection(void **state)
 {
     const gid_t group = getegid();
-    (void)state;
-    if (geteuid() != 0) {
-        print_message("only root can change its group\n");
-        skip();
-    }
+    skip_unless_root();
     assert_return_code(setegid(group + 1), errno);
     const bool shares = new_handle_shares();
     assert_return_code(setegid(group), errno);
@@ -74,7 +62,6 @@ static void test_another_group_needs_its_own_connection(void **state)
 
 static void test_a_renamed_cluster_needs_a_new_connection(void **state)
 {
-    (void)state;
     assert_int_equal(SetClusterName(cluster, L"renamed"), ERROR_RESOURCE_PROPERTIES_STORED);
     const bool shares = new_handle_shares();
     assert_int_equal(SetClusterName(cluster, L"testcluster"), ERROR_RESOURCE_PROPERTIES_STORED);
@@ -85,7 +72,7 @@ static void test_a_renamed_cluster_needs_a_new_connection(void **state)
 static pid_t pid_of_service(HCLUSTER handle)
 {
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
-    assert_int_equal(ClusportGetServiceInfo(handle, &info), ERROR_SUCCESS);
+    assert_ok(ClusportGetServiceInfo(handle, &info));
     return (pid_t)info.dwPid;
 }
 
@@ -95,7 +82,6 @@ static void test_a_handle_finds_its_history_among_several_sockets(void **state)
     _cleanup_free_ char *sockets = text_format("%s/none:%s:%s", service_folder(own),
                                                service_socket(own), service_socket(service));
     const size_t before = count_descriptors();
-    (void)state;
     setenv("CLUSPORT_SOCKET", sockets, 1);
     HCLUSTER first = OpenCluster(NULL);
     assert_int_equal(pid_of_service(first), service_pid(own));
@@ -115,7 +101,6 @@ static void test_each_further_group_counts(void **state)
 {
     gid_t before[256];
     const int count = getgroups(ARRAY_SIZE(before), before);
-    (void)state;
     if (setgroups(3, (gid_t[]){1, 2, 3}) < 0) {
         print_message("only root can change its groups\n");
         skip();
@@ -130,7 +115,6 @@ static void test_each_further_group_counts(void **state)
 
 /* ---- what closed handles leave ---- */
 
-extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak)); /* of a sanitizer */
 size_t __sanitizer_get_current_allocated_bytes(void) __attribute__((weak));
 
 /* The context handles that this thread has opened, less those that it has closed. */
@@ -147,13 +131,11 @@ static void await_other_opens(void)
 }
 
 /* Counts the requests of MS-CMRP that open and close a context handle, by their operation numbers. */
-__attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msghdr *m, int flags)
+INSTEAD_OF_LIBC
+ssize_t sendmsg(int fd, const struct msghdr *m, int flags)
 {
     static const BYTE opens[] = {0, 8, 9, 28, 29, 30, 41, 42, 66, 81, 92, 117, 129},
                       closes[] = {1, 11, 37, 44, 67, 82, 93};
-    __typeof__(sendmsg) *real = __interceptor_sendmsg
-                                    ? __interceptor_sendmsg
-                                    : (__typeof__(sendmsg) *)dlsym(RTLD_NEXT, "sendmsg");
     const BYTE *pdu = m->msg_iov[0].iov_base;
     void (*run)(void) = before_next_request;
 
@@ -167,15 +149,13 @@ __attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msgh
         if (pdu[22] == 41 && awaited_opens > 0)
             await_other_opens();
     }
-    return real(fd, m, flags);
+    return BEHIND(sendmsg)(fd, m, flags);
 }
-
-#define SUCCEEDS(call) assert_int_equal(call, ERROR_SUCCESS)
 
 static void use_objects(HCLUSTER c)
 {
     HGROUP group = CreateClusterGroup(c, L"brief");
-    HRESOURCE resource = CreateClusterResource(group, L"brief", DUMMY, 0);
+    HRESOURCE resource = make_resource(group, L"brief", DUMMY);
     HCLUSENUM names = ClusterOpenEnum(c, CLUSTER_ENUM_NODE);
     HCLUSENUMEX items = ClusterOpenEnumEx(c, CLUSTER_ENUM_NODE, NULL);
     CLUSPORT_PORT *ports;
@@ -187,21 +167,21 @@ static void use_objects(HCLUSTER c)
     assert_non_null(GetClusterGroupKey(group, KEY_READ));
     assert_true(CloseHandle(GetClusterFromGroup(group)));
     assert_int_equal(ClusterGetEnumCount(names), 1);
-    SUCCEEDS(ClusterEnum(names, 0, NULL, NULL, NULL));
+    assert_ok(ClusterEnum(names, 0, NULL, NULL, NULL));
     assert_int_equal(ClusterEnumEx(items, 0, NULL, &(DWORD){0}), ERROR_MORE_DATA);
-    SUCCEEDS(ClusterCloseEnum(names));
+    assert_ok(ClusterCloseEnum(names));
     assert_true(CloseHandle(items));
-    SUCCEEDS(ClusportListPorts(c, &ports, &(DWORD){0}));
+    assert_ok(ClusportListPorts(c, &ports, &(DWORD){0}));
     ClusportFreePorts(ports);
-    SUCCEEDS(ClusportDescribeWatch(resource, NULL, NULL));
-    SUCCEEDS(ClusportForceDeleteResource(resource));
-    SUCCEEDS(DeleteClusterGroup(group));
+    assert_ok(ClusportDescribeWatch(resource, NULL, NULL));
+    assert_ok(ClusportForceDeleteResource(resource));
+    assert_ok(DeleteClusterGroup(group));
 }
 
 static void use_batches(HCLUSTER c)
 {
     static DWORD number;
-    HKEY root = GetClusterKey(c, KEY_ALL_ACCESS), key;
+    HKEY root = GetClusterKey(c, KEY_ALL_ACCESS);
     HREGBATCH batch;
     HREGBATCHPORT port;
     HREGBATCHNOTIFICATION notification;
@@ -209,22 +189,22 @@ static void use_batches(HCLUSTER c)
     HREGREADBATCHREPLY reply;
 
     number++;
-    SUCCEEDS(ClusterRegCreateKey(root, L"used", 0, KEY_ALL_ACCESS, NULL, &key, NULL));
-    SUCCEEDS(ClusterRegOpenKey(root, L"used", KEY_ALL_ACCESS, &key));
-    SUCCEEDS(ClusterRegCreateBatchNotifyPort(root, &port));
-    SUCCEEDS(ClusterRegCreateBatch(key, &batch));
-    SUCCEEDS(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_DWORD, &number, 4));
-    SUCCEEDS(ClusterRegCloseBatch(batch, TRUE, NULL));
-    SUCCEEDS(ClusterRegGetBatchNotification(port, &notification));
-    SUCCEEDS(ClusterRegBatchReadCommand(notification, &(CLUSTER_BATCH_COMMAND){0}));
-    SUCCEEDS(ClusterRegBatchCloseNotification(notification));
-    SUCCEEDS(ClusterRegCloseBatchNotifyPort(port));
-    SUCCEEDS(ClusterRegCreateReadBatch(root, &reads));
-    SUCCEEDS(ClusterRegReadBatchAddCommand(reads, L"other", L"v"));
-    SUCCEEDS(ClusterRegReadBatchAddCommand(reads, L"used", L"v"));
-    SUCCEEDS(ClusterRegCloseReadBatch(reads, &reply));
-    SUCCEEDS(ClusterRegReadBatchReplyNextCommand(reply, &(CLUSTER_READ_BATCH_COMMAND){0}));
-    SUCCEEDS(ClusterRegCloseReadBatchReply(reply));
+    HKEY key = make_key(root, L"used");
+    assert_ok(ClusterRegOpenKey(root, L"used", KEY_ALL_ACCESS, &key));
+    assert_ok(ClusterRegCreateBatchNotifyPort(root, &port));
+    assert_ok(ClusterRegCreateBatch(key, &batch));
+    assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_DWORD, &number, 4));
+    assert_ok(ClusterRegCloseBatch(batch, TRUE, NULL));
+    assert_ok(ClusterRegGetBatchNotification(port, &notification));
+    assert_ok(ClusterRegBatchReadCommand(notification, &(CLUSTER_BATCH_COMMAND){0}));
+    assert_ok(ClusterRegBatchCloseNotification(notification));
+    assert_ok(ClusterRegCloseBatchNotifyPort(port));
+    assert_ok(ClusterRegCreateReadBatch(root, &reads));
+    assert_ok(ClusterRegReadBatchAddCommand(reads, L"other", L"v"));
+    assert_ok(ClusterRegReadBatchAddCommand(reads, L"used", L"v"));
+    assert_ok(ClusterRegCloseReadBatch(reads, &reply));
+    assert_ok(ClusterRegReadBatchReplyNextCommand(reply, &(CLUSTER_READ_BATCH_COMMAND){0}));
+    assert_ok(ClusterRegCloseReadBatchReply(reply));
 }
 
 static void use_ports(HCLUSTER c)
@@ -240,23 +220,23 @@ static void use_ports(HCLUSTER c)
     HANDLE event;
     DWORD_PTR key;
 
-    SUCCEEDS(RegisterClusterNotify(v1, CLUSTER_CHANGE_HANDLE_CLOSE, group, 3));
-    SUCCEEDS(RegisterClusterNotifyV2(v2, filter, group, 4));
+    assert_ok(RegisterClusterNotify(v1, CLUSTER_CHANGE_HANDLE_CLOSE, group, 3));
+    assert_ok(RegisterClusterNotifyV2(v2, filter, group, 4));
     assert_int_equal(RegisterClusterNotify(v2, 1, group, 5), ERROR_INVALID_HANDLE);
     assert_int_equal(RegisterClusterNotify(v1, 1, v2, 5), ERROR_INVALID_HANDLE);
     assert_int_equal(ClusportCreatePort(cluster, &of_group, 1, NULL, &refused),
                      ERROR_INVALID_HANDLE);
     assert_null(CreateClusterNotifyPort(INVALID_HANDLE_VALUE, (HCLUSTER)group, 1, 0));
-    SUCCEEDS(ClusportCreatePort(c, &of_group, 1, &snapshot, &own));
-    SUCCEEDS(GetNotifyEventHandle(v1, &event));
-    SUCCEEDS(ClusportGetFd(v2, &(int){0}));
+    assert_ok(ClusportCreatePort(c, &of_group, 1, &snapshot, &own));
+    assert_ok(GetNotifyEventHandle(v1, &event));
+    assert_ok(ClusportGetFd(v2, &(int){0}));
     assert_true(CloseClusterGroup(group));
     assert_int_equal(WaitForSingleObject(event, INFINITE), WAIT_OBJECT_0);
     assert_int_equal(WaitForSingleObject(v1, 0), WAIT_FAILED);
-    SUCCEEDS(GetClusterNotify(v1, &key, &(DWORD){0}, NULL, NULL, 0));
-    SUCCEEDS(GetClusterNotifyV2(v2, &key, &filter, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
-                                NULL, NULL, 0));
-    SUCCEEDS(ClusportGetNotification(own, 0, &n));
+    assert_ok(GetClusterNotify(v1, &key, &(DWORD){0}, NULL, NULL, 0));
+    assert_ok(GetClusterNotifyV2(v2, &key, &filter, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
+                                 NULL, NULL, 0));
+    assert_ok(ClusportGetNotification(own, 0, &n));
     ClusportFreeNotification(n);
     assert_int_equal(ClusportGetPosition(own, NULL), ERROR_INVALID_PARAMETER);
     assert_true(CloseClusterNotifyPort(v1) && CloseHandle(v2) && CloseClusterNotifyPort(own));
@@ -270,7 +250,7 @@ static DWORD WINAPI set_event(LPVOID event)
 static void use_threads(void)
 {
     HANDLE event = CreateEventW(NULL, TRUE, FALSE, NULL);
-    const HANDLE both[] = {event, CreateThread(NULL, 0, set_event, event, 0, NULL)};
+    const HANDLE both[] = {event, start_thread(set_event, event)};
 
     assert_int_equal(WaitForMultipleObjects(2, both, TRUE, INFINITE), WAIT_OBJECT_0);
     assert_true(ResetEvent(event) && GetExitCodeThread(both[1], &(DWORD){0}));
@@ -290,7 +270,6 @@ static void use_all_kinds_of_handles(void)
 
 static void test_closed_handles_leave_no_context_in_the_service(void **state)
 {
-    (void)state;
     contexts = 0;
     HNODE node = OpenClusterNode(cluster, L"node1");
     assert_int_equal(contexts, 1);
@@ -309,7 +288,6 @@ static size_t bytes_in_use(void)
  * in some rounds, but only a leak does that in each. */
 static void test_closed_handles_leave_no_memory(void **state)
 {
-    (void)state;
     for (int round = 0; round < 40; round++) {
         const size_t bytes = bytes_in_use();
         setenv("CLUSPORT_CALL_TIMEOUT", "1000", 1); /* so each round has a connection of its own */
@@ -344,14 +322,13 @@ static void test_two_threads_that_reopen_a_handle_keep_one_context(void **state)
 {
     HGROUP group = OpenClusterGroup(cluster, L"Cluster Group");
     struct state_reader readers[] = {{.group = group}, {.group = group}};
-    (void)state;
     service_restart(service);
     assert_true(CloseClusterNode(OpenClusterNode(cluster, L"node1")));
     awaited_opens = ARRAY_SIZE(readers);
     for (size_t i = 0; i < ARRAY_SIZE(readers); i++)
-        assert_int_equal(pthread_create(&readers[i].thread, NULL, read_state, &readers[i]), 0);
+        readers[i].thread = start_pthread(read_state, &readers[i]);
     for (size_t i = 0; i < ARRAY_SIZE(readers); i++) {
-        assert_int_equal(pthread_join(readers[i].thread, NULL), 0);
+        join_pthread(readers[i].thread);
         assert_int_not_equal(readers[i].state, ClusterGroupStateUnknown);
     }
     assert_int_equal(awaited_opens, 0);
@@ -371,8 +348,7 @@ static struct {
 
 static void await_sleep_of(const atomic_bool *has_begun)
 {
-    while (!*has_begun)
-        sched_yield();
+    WAIT_WHILE(!*has_begun);
     await_sleep_of_other_threads();
 }
 
@@ -400,19 +376,18 @@ static void *close_port(void *unused)
 
 static void begin_to_close_port(void)
 {
-    assert_int_equal(pthread_create(&closing.closer, NULL, close_port, NULL), 0);
+    closing.closer = start_pthread(close_port, NULL);
     await_sleep_of(&closing.has_closer);
 }
 
 static void test_a_port_that_begins_to_close_refuses_a_registration(void **state)
 {
-    (void)state;
     sem_init(&closing.is_held, 0, 0);
     sem_init(&closing.may_go, 0, 0);
     closing.port =
         CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_ADDED, 0);
     HNODE node = OpenClusterNode(cluster, NULL);
-    assert_int_equal(pthread_create(&closing.waiter, NULL, wait_on_port, NULL), 0);
+    closing.waiter = start_pthread(wait_on_port, NULL);
     await_sleep_of(&closing.has_waiter);
     signal(SIGUSR1, hold_thread);
     pthread_kill(closing.waiter, SIGUSR1);
@@ -424,8 +399,8 @@ static void test_a_port_that_begins_to_close_refuses_a_registration(void **state
     alarm(0);
     sem_post(&closing.may_go);
     assert_int_equal(error, ERROR_INVALID_HANDLE);
-    assert_int_equal(pthread_join(closing.closer, NULL), 0);
-    assert_int_equal(pthread_join(closing.waiter, NULL), 0);
+    join_pthread(closing.closer);
+    join_pthread(closing.waiter);
     assert_int_equal(closing.result_of_wait, ERROR_INVALID_HANDLE);
     assert_true(CloseClusterNode(node));
 }
@@ -443,5 +418,5 @@ int main(void)
         cmocka_unit_test(test_a_port_that_begins_to_close_refuses_a_registration),
         cmocka_unit_test(test_two_threads_that_reopen_a_handle_keep_one_context),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

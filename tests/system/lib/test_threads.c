@@ -1,25 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-#include "support.h"
+#include "support/events.h"
 
-#include <clusport.h>
 #include <dlfcn.h>
-#include <errno.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
-#include <stdio.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 #include <windows.h>
 
 #include "support/rounds.h"
-#include "support/threads.h"
 
 /* Programs call fork(), closefrom() and pthread_cancel() without the library's knowledge. */
-
-#define WAIT_MS 20000 /* only a failure waits so long */
 
 #define CHILD_CHECK(what)                                                                          \
     if (!(what))                                                                                   \
@@ -70,7 +63,7 @@ static _Noreturn void use_inherited_handles(void)
     DWORD_PTR key;
     DWORD flag;
     int fd;
-    alarm(WAIT_MS / 1000);
+    alarm(EVENT_WAIT_MS / 1000);
     SetLastError(0);
     CHILD_CHECK(GetClusterGroupState(shared.group, NULL, NULL) == ClusterGroupStateUnknown);
     CHILD_CHECK(GetLastError() == ERROR_INVALID_HANDLE);
@@ -87,23 +80,20 @@ static _Noreturn void use_inherited_handles(void)
 
 static void a_child_has_none_of_the_handles(void **state)
 {
-    (void)state;
-    pthread_t thread;
     HGROUP group = shared.group = CreateClusterGroup(cluster, L"Busy");
     assert_non_null(group);
     shared.port =
         CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_ADDED, 1);
     shared.key = GetClusterKey(cluster, KEY_READ);
-    assert_int_equal(GetNotifyEventHandle(shared.port, &shared.event), ERROR_SUCCESS);
-    assert_int_equal(pthread_create(&thread, NULL, use_everything, NULL), 0);
+    assert_ok(GetNotifyEventHandle(shared.port, &shared.event));
+    pthread_t thread = start_pthread(use_everything, NULL);
     in_children(use_inherited_handles, test_rounds(200, 10000));
     shared.over = true;
-    assert_int_equal(pthread_join(thread, NULL), 0);
+    join_pthread(thread);
     assert_int_equal(GetClusterGroupState(group, NULL, NULL), ClusterGroupOffline);
     assert_true(CloseClusterNotifyPort(shared.port));
-    assert_int_equal(ClusterRegCloseKey(shared.key), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterGroup(group), ERROR_SUCCESS);
-    assert_true(CloseClusterGroup(group));
+    assert_ok(ClusterRegCloseKey(shared.key));
+    remove_group(group);
 }
 
 /* ---- a thread is preempted while it closes a port ---- */
@@ -134,51 +124,41 @@ static struct {
     DWORD result;
 } closing;
 
-static DWORD wait_on_closing_port(DWORD milliseconds)
-{
-    DWORD_PTR key;
-    DWORD flag;
-    return GetClusterNotify(closing.port, &key, &flag, NULL, NULL, milliseconds);
-}
-
 static void *run_waiter_of_closing_port(void *unused)
 {
     closing.has_begun = true;
-    closing.result = wait_on_closing_port(WAIT_MS);
+    closing.result = take_event(closing.port, EVENT_WAIT_MS);
     return unused;
 }
 
 static void change_cluster_if_port_is_invalid(void)
 {
     on_last_unlock = NULL;
-    if (wait_on_closing_port(0) != ERROR_INVALID_HANDLE) {
+    if (take_event(closing.port, 0) != ERROR_INVALID_HANDLE) {
         on_last_unlock = change_cluster_if_port_is_invalid;
         return;
     }
     CloseCluster(closing.cluster);
     closing.group = CreateClusterGroup(cluster, L"Late");
-    pthread_join(closing.waiter, NULL);
+    join_pthread(closing.waiter);
 }
 
 /* CloseCluster() skips such a port, so its waiter would get an event for a registration that has ended. */
 static void test_a_port_delivers_nothing_once_its_handle_is_invalid(void **state)
 {
-    (void)state;
     closing.cluster = OpenCluster(NULL);
     closing.port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, closing.cluster,
                                            CLUSTER_CHANGE_GROUP_ADDED, 1);
     assert_non_null(closing.port);
-    assert_int_equal(pthread_create(&closing.waiter, NULL, run_waiter_of_closing_port, NULL), 0);
-    while (!closing.has_begun)
-        sched_yield();
+    closing.waiter = start_pthread(run_waiter_of_closing_port, NULL);
+    WAIT_WHILE(!closing.has_begun);
     await_sleep_of_other_threads();
     held_locks = 0;
     on_last_unlock = change_cluster_if_port_is_invalid;
     assert_true(CloseClusterNotifyPort(closing.port));
     on_last_unlock = NULL;
     assert_non_null(closing.group);
-    assert_int_equal(DeleteClusterGroup(closing.group), ERROR_SUCCESS);
-    assert_true(CloseClusterGroup(closing.group));
+    remove_group(closing.group);
     assert_int_equal(closing.result, ERROR_INVALID_HANDLE);
 }
 
@@ -205,7 +185,7 @@ static _Noreturn void close_all_descriptors(void)
     DWORD flag, size = 0;
     int sockets[SOCKETS], fd;
     char byte;
-    alarm(WAIT_MS / 1000);
+    alarm(EVENT_WAIT_MS / 1000);
     HCLUSTER own = OpenCluster(NULL);
     HCHANGE port =
         CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own, CLUSTER_CHANGE_GROUP_ADDED, 1);
@@ -239,7 +219,6 @@ static _Noreturn void close_all_descriptors(void)
 
 static void a_program_may_close_all_descriptors(void **state)
 {
-    (void)state;
     in_children(close_all_descriptors, test_rounds(20, 5000));
 }
 
@@ -258,16 +237,12 @@ static void *open_and_close(void *unused)
 /* Wherever it is: the thread ends, and leaves nothing locked. */
 static void a_cancelled_thread_hangs_nobody(void **state)
 {
-    (void)state;
     for (uint64_t i = test_rounds(300, 10000); i > 0; i--) {
-        pthread_t thread;
-        void *result;
-        assert_int_equal(pthread_create(&thread, NULL, open_and_close, NULL), 0);
+        pthread_t thread = start_pthread(open_and_close, NULL);
         for (int turn = 0; turn < (int)(i % 50); turn++)
             sched_yield();
         assert_int_equal(pthread_cancel(thread), 0);
-        assert_int_equal(pthread_join(thread, &result), 0);
-        assert_ptr_equal(result, PTHREAD_CANCELED);
+        assert_ptr_equal(join_pthread(thread), PTHREAD_CANCELED);
         HNODE node = OpenClusterNode(cluster, NULL);
         assert_int_equal(GetClusterNodeState(node), ClusterNodeUp);
         assert_true(CloseClusterNode(node));
@@ -285,16 +260,12 @@ static void *wait_for_ever(void *port)
 
 static void a_cancelled_wait_ends_with_the_port(void **state)
 {
-    (void)state;
-    pthread_t thread;
-    void *result;
     HCHANGE port =
         CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_ADDED, 1);
-    assert_int_equal(pthread_create(&thread, NULL, wait_for_ever, port), 0);
+    pthread_t thread = start_pthread(wait_for_ever, port);
     assert_int_equal(pthread_cancel(thread), 0);
     assert_true(CloseClusterNotifyPort(port));
-    assert_int_equal(pthread_join(thread, &result), 0);
-    assert_ptr_equal(result, PTHREAD_CANCELED);
+    assert_ptr_equal(join_pthread(thread), PTHREAD_CANCELED);
 }
 
 static void *sleep_for_ever(void *ret_has_begun)
@@ -306,13 +277,10 @@ static void *sleep_for_ever(void *ret_has_begun)
 
 static void test_a_sleeping_thread_can_be_cancelled(void **state)
 {
-    pthread_t thread;
     void *result = NULL;
     atomic_bool has_begun = false;
-    (void)state;
-    assert_int_equal(pthread_create(&thread, NULL, sleep_for_ever, &has_begun), 0);
-    while (!has_begun)
-        sched_yield();
+    pthread_t thread = start_pthread(sleep_for_ever, &has_begun);
+    WAIT_WHILE(!has_begun);
     await_sleep_of_other_threads();
     assert_int_equal(pthread_cancel(thread), 0);
     assert_int_equal(pthread_timedjoin_np(thread, &result, &(struct timespec){time(NULL) + 20, 0}),
@@ -331,5 +299,5 @@ int main(void)
         cmocka_unit_test(test_a_sleeping_thread_can_be_cancelled),
     };
     /* A cancelled thread leaves its handles open. */
-    return cmocka_run_group_tests(tests, start_service, stop_service_in_use);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown_in_use);
 }

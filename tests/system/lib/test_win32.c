@@ -1,24 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 /* The calls of windows.h and strsafe.h at their limits, through the library. */
-#include "support.h"
+#include "support/cluster.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <time.h>
 
 #include <strsafe.h>
 #include <windows.h>
-
-#include "base/macro.h"
 
 #define MAX_WIDTH 65535 /* largest width and precision in a format */
 
@@ -31,7 +26,6 @@
 
 static void test_sizes_of_arguments(void **state)
 {
-    (void)state;
     EXPECT_FORMAT(L"-1 -32768 65536", L"%hhd %hd %d", 0x1ff, 0x18000, 0x10000);
     EXPECT_FORMAT(L"255 32768 65536", L"%hhu %hu %u", 0x1ff, 0x18000, 0x10000);
     EXPECT_FORMAT(L"-4294967298 -4294967298", L"%lld %zd", -0x100000002LL, (ssize_t)-0x100000002);
@@ -60,7 +54,6 @@ static void test_widths_have_a_limit(void **state)
         {L"a%", 1, STRSAFE_E_INVALID_PARAMETER},
         {NULL, 1, STRSAFE_E_INVALID_PARAMETER},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         WCHAR out[4] = L"old";
         assert_int_equal(StringCchPrintfW(out, 4, cases[i].format, cases[i].number, 1),
@@ -74,7 +67,6 @@ static void test_output_that_fails(void **state)
     static const WCHAR lone[] = {'a', 0xd800, 0};
     char bytes[8] = "";
     FILE *memory = fmemopen(bytes, sizeof(bytes), "w"), *full = fopen("/dev/full", "we");
-    (void)state;
     assert_int_equal(clusport_fwprintf(memory, L"%n", NULL), -1);
     assert_int_equal(errno, EINVAL);
     assert_int_equal(clusport_fwprintf(memory, L"%*d", MAX_WIDTH + 1, 1), -1);
@@ -103,7 +95,6 @@ static void test_strsafe_refuses_wrong_buffers(void **state)
         StringCchPrintfW(out, 0, L""),
         StringCchPrintfW(out, STRSAFE_MAX_CCH + 1ULL, L""),
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(results); i++)
         if (results[i] != STRSAFE_E_INVALID_PARAMETER)
             fail_msg("call %zu returns %x", i, (unsigned)results[i]);
@@ -125,7 +116,6 @@ static void test_conversions_check_their_arguments(void **state)
 {
     WCHAR wide[2];
     char bytes[2];
-    (void)state;
     assert_int_equal(MultiByteToWideChar(CP_OEMCP, 0, "abc", 2, wide, 2), 2);
     assert_int_equal(WideCharToMultiByte(CP_THREAD_ACP, WC_NO_BEST_FIT_CHARS | WC_ERR_INVALID_CHARS,
                                          L"abc", 2, bytes, 2, NULL, NULL),
@@ -149,7 +139,6 @@ static void test_flags_of_messages(void **state)
 {
     const DWORD system = FORMAT_MESSAGE_FROM_SYSTEM;
     char out[256];
-    (void)state;
     SetLastError(ERROR_MORE_DATA);
     assert_int_equal(errno, ERROR_MORE_DATA); /* .NET and JNA read it there */
     const DWORD length = FormatMessageA(system, NULL, ERROR_ACCESS_DENIED, 0, out, 256, NULL);
@@ -166,7 +155,6 @@ static void test_flags_of_messages(void **state)
 static void test_memory_grows_with_zeroes(void **state)
 {
     BYTE *p = LocalAlloc(LMEM_FIXED, 2000);
-    (void)state;
     memset(p, 7, 2000);
     p = LocalReAlloc(p, 100, LMEM_ZEROINIT); /* the bytes behind it stay as they are */
     const size_t kept = malloc_usable_size(p);
@@ -184,12 +172,11 @@ static void test_the_library_is_loaded_by_its_windows_name(void **state)
 {
     static const LPCWSTR names[] = {L"clusapi", L"ClusApi.DLL", L"C:\\Windows\\clusapi.dll",
                                     L"./clusapi"};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         SetLastError(ERROR_SUCCESS);
         HMODULE library = LoadLibraryW(names[i]);
         assert_non_null(GetProcAddress(library, "OpenCluster"));
-        assert_int_equal(GetLastError(), ERROR_SUCCESS);
+        assert_ok(GetLastError());
         assert_fails(GetProcAddress(library, NULL), ERROR_PROC_NOT_FOUND);
         assert_true(FreeLibrary(library));
     }
@@ -215,7 +202,6 @@ static void test_clocks(void **state)
     const FILETIME june_2021 = {0, 0x01d76000};
     FILETIME t;
     SYSTEMTIME local;
-    (void)state;
     GetSystemTimeAsFileTime(&t);
     assert_in_range(steps_since_1970(t), wall, steps_of(CLOCK_REALTIME));
     Sleep(3);
@@ -238,7 +224,6 @@ static void test_clocks(void **state)
 static void test_no_wait_ends_early(void **state)
 {
     HANDLE never = CreateEventW(NULL, FALSE, FALSE, NULL);
-    (void)state;
     for (BOOL all = FALSE; all <= TRUE; all++) {
         const DWORD ms = all ? 20 : 1010;
         const ULONGLONG before = steps_of(CLOCK_MONOTONIC);
@@ -251,7 +236,6 @@ static void test_no_wait_ends_early(void **state)
 static void test_the_most_objects_of_a_wait(void **state)
 {
     HANDLE events[MAXIMUM_WAIT_OBJECTS + 1], unset = CreateEventW(NULL, TRUE, FALSE, NULL);
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(events); i++)
         events[i] = unset;
     HANDLE set = events[MAXIMUM_WAIT_OBJECTS - 1] = CreateEventW(NULL, TRUE, TRUE, NULL);
@@ -281,7 +265,6 @@ static void test_a_thread_has_its_stack(void **state)
     size_t size = 0;
     DWORD is_detached = FALSE;
     HANDLE thread = CreateThread(NULL, wanted, measure_stack, &size, 0, NULL);
-    (void)state;
     assert_int_equal(WaitForSingleObject(thread, INFINITE), WAIT_OBJECT_0);
     assert_true(size >= wanted);
     assert_true(GetExitCodeThread(thread, &is_detached));
@@ -303,7 +286,6 @@ static void test_events_and_threads_need_a_descriptor(void **state)
 {
     const int fd = lowest_free_descriptor();
     struct rlimit limit;
-    (void)state;
     HANDLE event = CreateEventW(NULL, TRUE, FALSE, NULL);
     assert_int_equal(fcntl(fd, F_GETFD), FD_CLOEXEC);
     assert_true(ResetEvent(event)); /* must not block, although the event is not set */
@@ -345,7 +327,6 @@ static int create_event_and_fork(void)
 
 static void test_a_child_has_no_handle_of_its_parent(void **state)
 {
-    (void)state;
     assert_int_equal(status_of(create_event_and_fork), 0);
 }
 
@@ -434,7 +415,6 @@ static void test_handlers_decide_whether_the_program_ends(void **state)
                  {accept_all_but_an_interrupt, SIGHUP, "a1a2"},
                  {start_a_child_with_a_handler, SIGHUP, "r6a2"},
                  {run_as_under_nohup, SIGTERM, "a6"}};
-    (void)state;
     signal(SIGINT, SIG_DFL); /* a shell ignores some signals for its jobs in the background */
     signal(SIGQUIT, SIG_DFL);
     signal(SIGHUP, SIG_DFL);
@@ -452,7 +432,6 @@ static void test_the_computer_name_is_the_host_name_up_to_a_dot(void **state)
     WCHAR name[HOST_NAME_MAX + 1];
     char longest[HOST_NAME_MAX];
     DWORD size = ARRAY_SIZE(name);
-    (void)state;
     if (unshare(CLONE_NEWUTS) < 0) {
         print_message("only root can set a host name of its own\n");
         skip();
@@ -480,7 +459,6 @@ static int use_descriptor_0(void)
 
 static void test_a_program_without_standard_input_can_wait(void **state)
 {
-    (void)state;
     assert_int_equal(status_of(use_descriptor_0), 0);
 }
 
@@ -504,16 +482,14 @@ static void test_interrupted_output_is_complete(void **state)
 {
     static char text[40001], received[2 * sizeof(text)];
     struct sigaction before;
-    pthread_t thread;
     void *result;
     size_t size = 0;
-    (void)state;
     for (size_t i = 0; i < sizeof(text) / 5; i++)
         snprintf(text + 5 * i, 6, "%04u ", (unsigned)i % 10000);
     assert_return_code(pipe(slow_pipe), errno);
     assert_return_code(fcntl(slow_pipe[1], F_SETPIPE_SZ, 4096), errno);
     sigaction(SIGUSR1, &(struct sigaction){.sa_handler = ignore_signal}, &before);
-    assert_int_equal(pthread_create(&thread, NULL, print_numbers, text), 0);
+    pthread_t thread = start_pthread(print_numbers, text);
     for (ssize_t n; (n = read(slow_pipe[0], received + size, 256)) > 0;) {
         size += (size_t)n;
         assert_true(size < sizeof(text));

@@ -1,8 +1,5 @@
 # The notification loop end to end: a real service, real agents, the public API only.
-notify_loop_lib = static_library('notify-loop', 'loop.c', 'states.c', 'v2.c', cluster_source,
-  dependencies: [clusapi_dep.partial_dependency(includes: true, compile_args: true), support_dep])
-notify_loop_dep = declare_dependency(link_with: notify_loop_lib,
-  dependencies: [clusapi_dep, support_dep, threads_dep])
+notify_states = static_library('notify-states', 'states.c', dependencies: api_test_deps[''])
 
 foreach name, suites : {
     'loop': ['system'],
@@ -26,7 +23,8 @@ foreach name, suites : {
     'handle_close': ['system'],
     'users': ['system'],
   }
-  program = executable('test_notify_' + name, 'test_' + name + '.c', dependencies: [notify_loop_dep, name == 'no_room' ? sqlite_dep : []])
+  program = executable('test_notify_' + name, 'test_' + name + '.c', link_with: notify_states,
+    dependencies: [api_test_deps[''], name == 'no_room' ? sqlite_dep : []])
   library_tests += {'notify-' + name: program}
   test('notify-' + name, program,
     priority: name == 'hung' ? 1 : 0, # it only waits, and longest: it is to start first

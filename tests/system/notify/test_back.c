@@ -1,29 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-#include <dlfcn.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <unistd.h>
 
-#include "loop.h"
+#include "support/events.h"
+#include "support/interpose.h"
 
 /* The connection is lost and comes back at the moments where a port could miss that it did, and
  * sleep for ever. The library's calls of libc go through here, so that the moment is not luck. */
-
-#define INSTEAD_OF_LIBC __attribute__((visibility("default")))
-
-/* The function that this test wraps is a sanitizer's, if the program has one, or libc's. */
-extern __typeof__(pthread_create) __interceptor_pthread_create __attribute__((weak));
-extern __typeof__(connect) __interceptor_connect __attribute__((weak));
-extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak));
-extern __typeof__(recvmsg) __interceptor_recvmsg __attribute__((weak));
-extern __typeof__(pthread_cond_wait) __interceptor_pthread_cond_wait __attribute__((weak));
-#define BEHIND(name)                                                                               \
-    (__interceptor_##name ? __interceptor_##name : (__typeof__(name) *)dlsym(RTLD_NEXT, #name))
 
 /* ---- a thread that begins late ---- */
 
@@ -126,69 +111,53 @@ ssize_t recvmsg(int fd, struct msghdr *message, int flags)
 
 /* ---- the tests ---- */
 
-static void remove_by_name(struct test_cluster *c, LPCWSTR name)
-{
-    HGROUP group = OpenClusterGroup(c->cluster, name);
-    assert_non_null(group);
-    remove_group(group);
-}
-
 /* The connection is lost and made again by a call before the session's thread runs at all. */
 static void test_watched_late(void **state)
 {
-    struct test_cluster *c = *state;
-
     set_gate(true);
-    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 1);
-    service_restart(c->service);
-    HGROUP group = make_group(c, L"Group");
+    HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED, 1);
+    service_restart(service);
+    HGROUP group = make_group(L"Group");
     set_gate(false);
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Group");
     remove_group(group);
     assert_true(CloseClusterNotifyPort(port));
 }
 
-static struct {
-    struct test_cluster *test_cluster;
-    HCHANGE observer;
-} at_registration;
+static HCHANGE observer;
 
 /* Until the other ports of the session were notified. */
 static void restart_and_wait(void)
 {
-    service_restart(at_registration.test_cluster->service);
-    expect_event(at_registration.observer, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
+    service_restart(service);
+    expect_event(observer, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
 }
 
 /* The port's first registration has got its feed; then the service goes, and is back for all other
  * ports before this one belongs to them. */
 static void test_registered_meanwhile(void **state)
 {
-    struct test_cluster *c = *state;
-
-    at_registration.test_cluster = c;
-    at_registration.observer = watch(c, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
+    observer = watch(CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
     before_request = restart_and_wait;
-    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_HANDLE_CLOSE, 2);
+    HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_HANDLE_CLOSE, 2);
     assert_null(before_request);
-    make_group(c, L"Group");
+    make_group(L"Group");
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 2, L"Group");
-    remove_by_name(c, L"Group");
-    assert_true(CloseClusterNotifyPort(at_registration.observer));
+    remove_group_by_name(L"Group");
+    assert_true(CloseClusterNotifyPort(observer));
     assert_true(CloseClusterNotifyPort(port));
 }
 
 /* The service is back, but its feed cannot be had at first. */
 static void test_no_descriptor(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
+    HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
 
     atomic_store(&refused_descriptors, 3);
-    service_restart(c->service);
+    service_restart(service);
     expect_event(port, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
     assert_int_equal(atomic_load(&refused_descriptors), 0);
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Group");
     remove_group(group);
     assert_true(CloseClusterNotifyPort(port));
@@ -197,19 +166,18 @@ static void test_no_descriptor(void **state)
 /* A change that the port has not seen yet still comes before the close. */
 static void test_closed_meanwhile(void **state)
 {
-    struct test_cluster *c = *state;
-    HGROUP group = make_group(c, L"Group");
-    HCHANGE port = watch(c, 0, 0);
+    HGROUP group = make_group(L"Group");
+    HCHANGE port = watch(0, 0);
 
     set_gate(true);
     watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 1);
-    service_restart(c->service);
-    assert_int_equal(SetClusterGroupName(group, L"Renamed"), ERROR_SUCCESS);
+    service_restart(service);
+    assert_ok(SetClusterGroupName(group, L"Renamed"));
     assert_true(CloseClusterGroup(group));
     set_gate(false);
     expect_event(port, CLUSTER_CHANGE_GROUP_PROPERTY, 1, L"Renamed");
     expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 1, L"Group");
-    remove_by_name(c, L"Renamed");
+    remove_group_by_name(L"Renamed");
     assert_true(CloseClusterNotifyPort(port));
 }
 
@@ -223,27 +191,26 @@ static void rename_by_another(const char *from, const char *to)
  * what it did was before the close, and what the next one does is not. */
 static void test_closed_without_service(void **state)
 {
-    struct test_cluster *c = *state;
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
 
     set_gate(true);
-    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_CLUSTER_RECONNECT, 2);
+    HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_CLUSTER_RECONNECT, 2);
     watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 1);
-    service_restart(c->service);
+    service_restart(service);
     rename_by_another("Group", "Before");
-    service_kill(c->service);
+    service_kill(service);
     connects = 0;
     assert_true(CloseClusterGroup(group));
     assert_in_range(connects, 1, 2); /* a close does not wait for a service */
     expect_nothing(port);            /* it is not known yet what comes before */
-    service_again(c->service);
+    service_again(service);
     rename_by_another("Before", "After");
     set_gate(false);
     expect_event(port, CLUSTER_CHANGE_CLUSTER_RECONNECT, 2, L"testcluster");
     expect_event(port, CLUSTER_CHANGE_GROUP_PROPERTY, 1, L"Before");
     expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 1, L"Group");
-    remove_by_name(c, L"After");
-    remove_group(make_group(c, L"End"));
+    remove_group_by_name(L"After");
+    remove_group(make_group(L"End"));
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 2, L"End");
     assert_true(CloseClusterNotifyPort(port));
 }
@@ -277,30 +244,29 @@ static int listen_instead(const char *path)
  * service is there all the same, and what it does next is from after the close. */
 static void test_closed_during_old_attempt(void **state)
 {
-    struct test_cluster *c = *state;
-    HGROUP group = make_group(c, L"Group"), other = OpenClusterGroup(c->cluster, L"Group");
+    HGROUP group = make_group(L"Group"), other = OpenClusterGroup(cluster, L"Group");
     pthread_t closer;
 
     set_gate(true);
-    HCHANGE port = watch(c, 0, 0);
+    HCHANGE port = watch(0, 0);
     watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 1);
     watch_too(port, CLUSTER_CHANGE_GROUP_DELETED, other, 2);
-    service_kill(c->service);
-    int listener = listen_instead(service_socket(c->service));
+    service_kill(service);
+    int listener = listen_instead(service_socket(service));
     assert_int_equal(BEHIND(pthread_create)(&closer, NULL, close_group, other), 0);
     unanswered = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
     assert_true(unanswered >= 0);
     close(listener);
-    unlink(service_socket(c->service));
-    service_again(c->service);
+    unlink(service_socket(service));
+    service_again(service);
     before_wait = break_off_attempt;
     assert_true(CloseClusterGroup(group));
     assert_null(before_wait);
-    pthread_join(closer, NULL);
+    join_pthread(closer);
     rename_by_another("Group", "After");
     set_gate(false);
     expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, 1, L"Group");
-    remove_by_name(c, L"After");
+    remove_group_by_name(L"After");
     expect_nothing(port);
     assert_true(CloseClusterNotifyPort(port));
 }
@@ -308,14 +274,12 @@ static void test_closed_during_old_attempt(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_closed_meanwhile, cluster_setup, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_closed_without_service, cluster_setup,
-                                        cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_closed_during_old_attempt, cluster_setup,
-                                        cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_watched_late, cluster_setup, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_registered_meanwhile, cluster_setup, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_no_descriptor, cluster_setup, cluster_teardown),
+        OWN_CLUSTER_TEST(test_closed_meanwhile, cluster_setup),
+        OWN_CLUSTER_TEST(test_closed_without_service, cluster_setup),
+        OWN_CLUSTER_TEST(test_closed_during_old_attempt, cluster_setup),
+        OWN_CLUSTER_TEST(test_watched_late, cluster_setup),
+        OWN_CLUSTER_TEST(test_registered_meanwhile, cluster_setup),
+        OWN_CLUSTER_TEST(test_no_descriptor, cluster_setup),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

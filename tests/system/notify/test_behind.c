@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <clusport.h>
-#include <dlfcn.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <string.h>
 #include <sys/socket.h>
 
-#include "v2.h"
+#include "support/events.h"
+#include "support/interpose.h"
 
 /* Readers that fall behind: the shared memory is small here, and in the second half of the tests
  * the journal keeps little too. Lost changes are reported with their exact extent. */
@@ -16,17 +14,9 @@
 #define LAP 400 /* more than the memory holds */
 #define KEPT "100"
 
-static void set_first(struct test_cluster *c)
+static void set_first(void)
 {
-    HKEY root = GetClusterKey(c->cluster, KEY_ALL_ACCESS), key = NULL;
-    const DWORD value = 1;
-
-    assert_int_equal(ClusterRegCreateKey(root, L"First", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegSetValue(key, L"v", REG_DWORD, (const BYTE *)&value, 4),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseKey(key), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseKey(root), ERROR_SUCCESS);
+    set_dword(make_key(open_root_key(), L"First"), L"v", 1);
 }
 
 #define WRITERS 8
@@ -52,72 +42,54 @@ static void *write_values(void *context)
 }
 
 /* By several at once: one write to the disk serves them all. */
-static void change_values_times(struct test_cluster *c, DWORD times)
+static void change_values(DWORD times)
 {
-    HKEY root = GetClusterKey(c->cluster, KEY_ALL_ACCESS), key = NULL;
+    HKEY root = open_root_key();
     struct writer writers[WRITERS];
     pthread_t threads[WRITERS];
 
-    assert_int_equal(ClusterRegCreateKey(root, L"Key", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
+    HKEY key = make_key(root, L"Key");
     for (DWORD i = 0; i < WRITERS; i++) {
         writers[i] = (struct writer){.key = key, .times = times / WRITERS + (i < times % WRITERS)};
-        assert_int_equal(pthread_create(&threads[i], NULL, write_values, &writers[i]), 0);
+        threads[i] = start_pthread(write_values, &writers[i]);
     }
-    for (DWORD i = 0; i < WRITERS; i++) {
-        void *wrong;
-        assert_int_equal(pthread_join(threads[i], &wrong), 0);
-        assert_null(wrong);
-    }
-    assert_int_equal(ClusterRegCloseKey(key), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseKey(root), ERROR_SUCCESS);
-}
-
-static void change_values(struct test_cluster *c)
-{
-    change_values_times(c, CHANGES);
+    for (DWORD i = 0; i < WRITERS; i++)
+        assert_null(join_pthread(threads[i]));
+    assert_ok(ClusterRegCloseKey(key));
+    assert_ok(ClusterRegCloseKey(root));
 }
 
 #define FLAGS (CLUSTER_CHANGE_REGISTRY_VALUE | CLUSTER_CHANGE_REGISTRY_SUBTREE)
 
 static void test_out_of_the_journal(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE v1 = watch(c, FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1), own = NULL;
-    CLUSPORT_NOTIFICATION *n = NULL;
-    ULONGLONG revision = 0, last = 0;
+    HCHANGE v1 = watch(FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
 
-    assert_int_equal(ClusportCreatePort(c->cluster, NULL, 0, NULL, &own), ERROR_SUCCESS);
-    assert_int_equal(ClusportGetRevision(c->cluster, &revision), ERROR_SUCCESS);
-    change_values(c);
+    HCHANGE own = watch_kinds(NULL, NULL, NULL);
+    ULONGLONG revision = last_revision();
+    change_values(CHANGES);
     for (int i = 0; i < CHANGES; i++)
         expect_event(v1, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
     expect_nothing(v1);
-    assert_int_equal(ClusportGetRevision(c->cluster, &last), ERROR_SUCCESS);
+    ULONGLONG last = last_revision();
     while (revision < last) {
-        assert_int_equal(ClusportGetNotification(own, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
+        const CLUSPORT_NOTIFICATION *n = next_notification(own);
         assert_true(n->ullRevision == ++revision);
-        ClusportFreeNotification(n);
     }
-    assert_int_equal(ClusportGetNotification(own, 0, &n), WAIT_TIMEOUT);
-    assert_true(CloseClusterNotifyPort(v1));
-    assert_true(CloseClusterNotifyPort(own));
+    expect_no_notification(own);
 }
 
 /* Delivered and lost together are all that there was. */
 static void test_lost_with_its_extent(void **state)
 {
-    struct test_cluster *c = *state;
-    CLUSPORT_NOTIFICATION *n = NULL;
-    ULONGLONG revision = 0, last = 0, lost = 0;
-    HCHANGE own = NULL;
+    ULONGLONG lost = 0;
 
-    assert_int_equal(ClusportCreatePort(c->cluster, NULL, 0, NULL, &own), ERROR_SUCCESS);
-    assert_int_equal(ClusportGetRevision(c->cluster, &revision), ERROR_SUCCESS);
-    change_values(c);
-    assert_int_equal(ClusportGetRevision(c->cluster, &last), ERROR_SUCCESS);
+    HCHANGE own = watch_kinds(NULL, NULL, NULL);
+    ULONGLONG revision = last_revision();
+    change_values(CHANGES);
+    ULONGLONG last = last_revision();
     while (revision < last) {
-        assert_int_equal(ClusportGetNotification(own, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
+        const CLUSPORT_NOTIFICATION *n = next_notification(own);
         if (strcmp(n->pszKind, "port.lost") == 0) {
             assert_true(n->ullLostFirst == revision + 1);
             assert_true(n->ullLostCount == n->ullLostLast - n->ullLostFirst + 1);
@@ -126,40 +98,34 @@ static void test_lost_with_its_extent(void **state)
         } else {
             assert_true(n->ullRevision == ++revision);
         }
-        ClusportFreeNotification(n);
     }
-    assert_int_equal(ClusportGetNotification(own, 0, &n), WAIT_TIMEOUT);
+    expect_no_notification(own);
     assert_true(lost > 0);
-    assert_true(CloseClusterNotifyPort(own));
 }
 
 /* Version 1 is notified by RECONNECT, version 2 by LOST_NOTIFICATIONS, where they asked for them; the
  * list of ports counts for all. */
 static void test_lost_to_the_versions(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE asks = watch(c, FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
-    HCHANGE does_not = watch(c, FLAGS, 2);
-    HCHANGE v2 = watch_v2(c, ALL(REGISTRY));
+    HCHANGE asks = watch(FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
+    HCHANGE does_not = watch(FLAGS, 2);
+    HCHANGE v2 = watch_v2(ALL(REGISTRY));
     NOTIFY_FILTER_AND_TYPE filter = {ALL(CLUSTER)};
     CLUSPORT_PORT *ports = NULL;
     DWORD count = 0;
 
-    assert_ptr_equal(CreateClusterNotifyPortV2(v2, c->cluster, &filter, 1, KEY), v2);
-    change_values(c);
+    assert_ptr_equal(CreateClusterNotifyPortV2(v2, cluster, &filter, 1, V2_KEY), v2);
+    change_values(CHANGES);
     expect_event(asks, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
     expect_event(asks, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
     expect_event(does_not, CLUSTER_CHANGE_REGISTRY_VALUE, 2, L"Key");
     has_nothing(expect_v2(v2, CLUSTER, CLUSTER_LOST_NOTIFICATIONS, NULL, NULL, NULL, NULL));
     has_nothing(expect_v2(v2, REGISTRY, REGISTRY_VALUE, L"v", NULL, L"Key", NULL));
-    assert_int_equal(ClusportListPorts(c->cluster, &ports, &count), ERROR_SUCCESS);
+    assert_ok(ClusportListPorts(cluster, &ports, &count));
     assert_int_equal(count, service_is_remote() ? 0 : 3);
     for (DWORD i = 0; i < count; i++)
         assert_true(ports[i].ullLost > 0 && ports[i].ullLost < CHANGES);
     ClusportFreePorts(ports);
-    assert_true(CloseClusterNotifyPort(asks));
-    assert_true(CloseClusterNotifyPort(does_not));
-    assert_true(CloseClusterNotifyPort(v2));
 }
 
 static void expect_more_data(HCHANGE port)
@@ -176,38 +142,34 @@ static void expect_more_data(HCHANGE port)
 
 /* An event that did not fit the buffer is kept for the next call, though memory and journal hold it no
  * longer and the service was killed in between. */
-static void shown_is_kept(struct test_cluster *c, HCHANGE port)
+static void shown_is_kept(HCHANGE port)
 {
     expect_more_data(port);
-    change_values_times(c, 2 * LAP);
+    change_values(2 * LAP);
     expect_more_data(port);
-    service_restart(c->service);
+    service_restart(service);
     expect_more_data(port);
     expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"First");
 }
 
 static void test_shown_is_kept(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
+    HCHANGE port = watch(FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
 
-    set_first(c);
-    shown_is_kept(c, port);
+    set_first();
+    shown_is_kept(port);
     expect_event(port, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
     expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 static void test_shown_by_the_journal_is_kept(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
+    HCHANGE port = watch(FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
 
-    set_first(c);
-    change_values_times(c, LAP); /* out of the memory */
-    shown_is_kept(c, port);
+    set_first();
+    change_values(LAP); /* out of the memory */
+    shown_is_kept(port);
     expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 /* The registrations of a port are notified of a change one after the other; in between it falls behind.
@@ -216,149 +178,128 @@ static void test_told_is_not_lost(void **state)
 {
     static const CLUSPORT_FILTER filters[] = {{.cbSize = sizeof(filters[0]), .dwKey = 1},
                                               {.cbSize = sizeof(filters[0]), .dwKey = 2}};
-    struct test_cluster *c = *state;
-    CLUSPORT_NOTIFICATION *n = NULL;
-    ULONGLONG revision = 0;
+    const CLUSPORT_NOTIFICATION *n = NULL;
     HCHANGE own = NULL;
 
-    assert_int_equal(ClusportGetRevision(c->cluster, &revision), ERROR_SUCCESS);
-    assert_int_equal(ClusportCreatePort(c->cluster, filters, 2, NULL, &own), ERROR_SUCCESS);
-    set_first(c); /* two changes, which the port fetches together */
+    ULONGLONG revision = last_revision();
+    assert_ok(ClusportCreatePort(cluster, filters, 2, NULL, &own));
+    set_first(); /* two changes, which the port fetches together */
     for (unsigned i = 0; i < 4; i++) {
-        assert_int_equal(ClusportGetNotification(own, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
+        n = next_notification(own);
         assert_true(n->ullRevision == revision + 1 + i / 2 && n->dwKey == 1 + i % 2);
-        ClusportFreeNotification(n);
-        change_values_times(c, LAP);
+        change_values(LAP);
     }
-    assert_int_equal(ClusportGetNotification(own, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
-    assert_string_equal(n->pszKind, "port.lost");
+    n = expect_kind(own, "port.lost", NULL);
     assert_true(n->ullLostFirst == revision + 3);
-    ClusportFreeNotification(n);
     assert_true(CloseClusterNotifyPort(own));
 }
 
 /* A call of version 1 gives what registrations ask for, also after one of ours that gives more. */
 static void test_lost_is_not_given_unasked(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, FLAGS, 1);
-    CLUSPORT_NOTIFICATION *n = NULL;
+    HCHANGE port = watch(FLAGS, 1);
 
-    change_values_times(c, LAP);
-    assert_int_equal(ClusportGetNotification(port, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
-    assert_string_equal(n->pszKind, "port.lost");
-    ClusportFreeNotification(n);
-    change_values_times(c, LAP);
+    change_values(LAP);
+    expect_kind(port, "port.lost", NULL);
+    change_values(LAP);
     expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 static void commit_batch(HKEY key, LPCWSTR name)
 {
     HREGBATCH batch = NULL;
-    assert_int_equal(ClusterRegCreateBatch(key, &batch), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, name, REG_SZ, NULL, 0),
-                     ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseBatch(batch, TRUE, NULL), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatch(key, &batch));
+    assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, name, REG_SZ, NULL, 0));
+    assert_ok(ClusterRegCloseBatch(batch, TRUE, NULL));
 }
 
 static void test_lost_batches(void **state)
 {
-    struct test_cluster *c = *state;
-    HKEY root = GetClusterKey(c->cluster, KEY_ALL_ACCESS);
+    HKEY root = open_root_key();
     HREGBATCHPORT port = NULL;
     HREGBATCHNOTIFICATION n = NULL;
     CLUSTER_BATCH_COMMAND command;
 
-    assert_int_equal(ClusterRegCreateBatchNotifyPort(root, &port), ERROR_SUCCESS);
+    assert_ok(ClusterRegCreateBatchNotifyPort(root, &port));
     commit_batch(root, L"lost");
-    change_values_times(c, LAP);
+    change_values(LAP);
     commit_batch(root, L"kept");
     assert_int_equal(ClusterRegGetBatchNotification(port, &n), ERROR_INVALID_DATA);
-    assert_int_equal(ClusterRegGetBatchNotification(port, &n), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegBatchReadCommand(n, &command), ERROR_SUCCESS);
-    assert_int_equal(lstrcmpW(command.wzName, L"kept"), 0);
-    assert_int_equal(ClusterRegBatchCloseNotification(n), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseBatchNotifyPort(port), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseKey(root), ERROR_SUCCESS);
+    assert_ok(ClusterRegGetBatchNotification(port, &n));
+    assert_ok(ClusterRegBatchReadCommand(n, &command));
+    assert_wide_equal(command.wzName, L"kept");
+    assert_ok(ClusterRegBatchCloseNotification(n));
+    assert_ok(ClusterRegCloseBatchNotifyPort(port));
 }
 
 static int small_memory(void **state)
 {
-    *state = cluster_start((const char *[]){"--feed-size", "64K", "--log-level", "info", NULL});
+    cluster_start((const char *[]){"--feed-size", "64K", "--log-level", "info", NULL});
     return 0;
 }
 
 static int medium_journal(void **state)
 {
-    *state = cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", "600",
-                                            "--log-level", "info", NULL});
+    cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", "600", "--log-level",
+                                   "info", NULL});
     return 0;
 }
 
 static int small_journal(void **state)
 {
-    *state = cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", KEPT,
-                                            "--log-level", "info", NULL});
+    cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", KEPT, "--log-level",
+                                   "info", NULL});
     return 0;
 }
 
-extern __typeof__(sendmsg) __interceptor_sendmsg __attribute__((weak)); /* of a sanitizer */
 static atomic_bool journal_fails;
 
 /* While `journal_fails` is set, turns each ReadJournal into an operation that the service lacks. */
-__attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msghdr *m, int flags)
+INSTEAD_OF_LIBC
+ssize_t sendmsg(int fd, const struct msghdr *m, int flags)
 {
-    __typeof__(sendmsg) *real = __interceptor_sendmsg
-                                    ? __interceptor_sendmsg
-                                    : (__typeof__(sendmsg) *)dlsym(RTLD_NEXT, "sendmsg");
     BYTE *pdu = journal_fails && m->msg_iov[0].iov_len >= 24 ? m->msg_iov[0].iov_base : NULL;
     if (pdu && pdu[2] == 0 && pdu[20] != 0 && pdu[22] == 1)
         pdu[22] = 250;
-    return real(fd, m, flags);
+    return BEHIND(sendmsg)(fd, m, flags);
 }
 
 static void test_a_failed_read_of_the_journal_is_reported_and_repeated(void **state)
 {
-    struct test_cluster *c = *state;
     CLUSPORT_NOTIFICATION *n = NULL;
     struct pollfd polled = {.events = POLLIN};
 
     skip_if_remote("the requests are encrypted");
-    HCHANGE port = watch(c, FLAGS, 1);
-    change_values_times(c, LAP);
+    HCHANGE port = watch(FLAGS, 1);
+    change_values(LAP);
     journal_fails = true;
-    assert_int_equal(ClusportGetFd(port, &polled.fd), ERROR_SUCCESS);
+    assert_ok(ClusportGetFd(port, &polled.fd));
     assert_int_equal(poll(&polled, 1, EVENT_WAIT_MS), 1);
     const DWORD error = ClusportGetNotification(port, EVENT_WAIT_MS, &n);
     journal_fails = false;
     assert_int_equal(error, RPC_S_PROCNUM_OUT_OF_RANGE);
     /* The descriptor's thread may have read once more in between. */
     if (ClusportGetNotification(port, EVENT_WAIT_MS, &n) == error)
-        assert_int_equal(ClusportGetNotification(port, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
+        assert_ok(ClusportGetNotification(port, EVENT_WAIT_MS, &n));
     assert_non_null(n);
     ClusportFreeNotification(n);
     for (int i = 1; i < LAP; i++)
         expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
     expect_nothing(port);
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_out_of_the_journal, small_memory, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_lost_with_its_extent, small_journal, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_shown_is_kept, small_journal, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_shown_by_the_journal_is_kept, medium_journal,
-                                        cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_told_is_not_lost, small_journal, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_lost_is_not_given_unasked, small_journal,
-                                        cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_lost_to_the_versions, small_journal, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_lost_batches, small_journal, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_a_failed_read_of_the_journal_is_reported_and_repeated,
-                                        small_memory, cluster_teardown),
+        OWN_CLUSTER_TEST(test_out_of_the_journal, small_memory),
+        OWN_CLUSTER_TEST(test_lost_with_its_extent, small_journal),
+        OWN_CLUSTER_TEST(test_shown_is_kept, small_journal),
+        OWN_CLUSTER_TEST(test_shown_by_the_journal_is_kept, medium_journal),
+        OWN_CLUSTER_TEST(test_told_is_not_lost, small_journal),
+        OWN_CLUSTER_TEST(test_lost_is_not_given_unasked, small_journal),
+        OWN_CLUSTER_TEST(test_lost_to_the_versions, small_journal),
+        OWN_CLUSTER_TEST(test_lost_batches, small_journal),
+        OWN_CLUSTER_TEST(test_a_failed_read_of_the_journal_is_reported_and_repeated, small_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

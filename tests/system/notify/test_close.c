@@ -1,18 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include <dirent.h>
 #include <limits.h>
 #include <linux/futex.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/syscall.h>
-#include <unistd.h>
 
-#include "loop.h"
+#include "support/count.h"
+#include "support/events.h"
 #include "support/rounds.h"
 
 /* Closing: a port under its waiters, a cluster under its port, twice, and by stale handles. */
@@ -21,25 +16,13 @@
 
 /* ---- what the process uses ---- */
 
-static size_t entries(const char *path)
-{
-    DIR *d = opendir(path);
-    size_t n = 0;
-
-    assert_non_null(d);
-    while (readdir(d))
-        n++;
-    closedir(d);
-    return n;
-}
-
 struct use {
     size_t fds, threads;
 };
 
 static struct use measure(void)
 {
-    return (struct use){entries("/proc/self/fd"), entries("/proc/self/task")};
+    return (struct use){count_paths("/proc/self/fd/*"), count_paths("/proc/self/task/*")};
 }
 
 static struct use at_first;
@@ -82,20 +65,16 @@ static void start_waiters(struct round *r, HANDLE *threads)
 {
     pthread_barrier_init(&r->begin, NULL, WAITERS + 1);
     pthread_barrier_init(&r->end, NULL, WAITERS + 1);
-    for (int i = 0; i < WAITERS; i++) {
-        threads[i] = CreateThread(NULL, 0, waiter, r, 0, NULL);
-        assert_non_null(threads[i]);
-    }
+    for (int i = 0; i < WAITERS; i++)
+        threads[i] = start_thread(waiter, r);
 }
 
 static void end_waiters(struct round *r, HANDLE *threads)
 {
     r->over = true;
     pthread_barrier_wait(&r->begin);
-    for (int i = 0; i < WAITERS; i++) {
-        assert_int_equal(WaitForSingleObject(threads[i], EVENT_WAIT_MS), WAIT_OBJECT_0);
-        assert_true(CloseHandle(threads[i]));
-    }
+    for (int i = 0; i < WAITERS; i++)
+        join_thread(threads[i]);
     pthread_barrier_destroy(&r->begin);
     pthread_barrier_destroy(&r->end);
     assert_int_equal(r->wrong, 0);
@@ -104,8 +83,7 @@ static void end_waiters(struct round *r, HANDLE *threads)
 /* They may be before their call, on their way to sleep, asleep, or just woken by an event. */
 static void test_closed_under_waiters(void **state)
 {
-    struct test_cluster *c = *state;
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
     struct round r = {0};
     HANDLE threads[WAITERS];
     HCHANGE first = NULL;
@@ -113,11 +91,11 @@ static void test_closed_under_waiters(void **state)
 
     start_waiters(&r, threads);
     for (uint64_t i = 0; i < rounds; i++) {
-        r.port = watch(c, CLUSTER_CHANGE_GROUP_PROPERTY, 1);
+        r.port = watch(CLUSTER_CHANGE_GROUP_PROPERTY, 1);
         first = first ? first : r.port;
         pthread_barrier_wait(&r.begin);
         if (i % 20 == 0)
-            assert_int_equal(SetClusterGroupName(group, i % 40 ? L"One" : L"Other"), ERROR_SUCCESS);
+            assert_ok(SetClusterGroupName(group, i % 40 ? L"One" : L"Other"));
         for (uint64_t spin = 0; spin < i % 1000 * 10; spin++)
             atomic_signal_fence(memory_order_seq_cst);
         assert_true(CloseClusterNotifyPort(r.port));
@@ -141,20 +119,15 @@ static DWORD WINAPI waits_for_event(LPVOID parameter)
 
 static void test_closed_under_event_waiters(void **state)
 {
-    struct test_cluster *c = *state;
-
     for (int i = 0; i < 50; i++) {
-        HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_PROPERTY, 1);
+        HCHANGE port = watch(CLUSTER_CHANGE_GROUP_PROPERTY, 1);
         HANDLE event = NULL;
-        DWORD code = 0;
 
-        assert_int_equal(GetNotifyEventHandle(port, &event), ERROR_SUCCESS);
-        HANDLE thread = CreateThread(NULL, 0, waits_for_event, event, 0, NULL);
+        assert_ok(GetNotifyEventHandle(port, &event));
+        HANDLE thread = start_thread(waits_for_event, event);
         assert_true(CloseClusterNotifyPort(port));
-        assert_int_equal(WaitForSingleObject(thread, EVENT_WAIT_MS), WAIT_OBJECT_0);
-        assert_true(GetExitCodeThread(thread, &code));
+        const DWORD code = join_thread(thread);
         assert_true(code == WAIT_OBJECT_0 || code == WAIT_FAILED);
-        assert_true(CloseHandle(thread));
     }
 }
 
@@ -172,27 +145,24 @@ static DWORD WINAPI closer(LPVOID parameter)
 
 static void test_closed_twice(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, CLUSTER_CHANGE_ALL, 1);
+    HCHANGE port = watch(CLUSTER_CHANGE_ALL, 1);
 
     assert_true(CloseClusterNotifyPort(port));
     assert_true(CloseClusterNotifyPort(port));
     assert_true(CloseClusterNotifyPort(NULL));
     assert_true(CloseClusterNotifyPort(INVALID_HANDLE_VALUE));
-    assert_true(CloseClusterNotifyPort((HCHANGE)(void *)c->cluster));
-    HGROUP group = make_group(c, L"Group"); /* the cluster's handle was none of its business */
+    assert_true(CloseClusterNotifyPort((HCHANGE)(void *)cluster));
+    HGROUP group = make_group(L"Group"); /* the cluster's handle was none of its business */
     remove_group(group);
 
     for (int i = 0; i < 200; i++) {
-        struct round r = {.port = watch(c, CLUSTER_CHANGE_GROUP_STATE, 1)};
+        struct round r = {.port = watch(CLUSTER_CHANGE_GROUP_STATE, 1)};
         HANDLE threads[2];
         pthread_barrier_init(&r.begin, NULL, 2);
         for (int t = 0; t < 2; t++)
-            threads[t] = CreateThread(NULL, 0, closer, &r, 0, NULL);
-        for (int t = 0; t < 2; t++) {
-            assert_int_equal(WaitForSingleObject(threads[t], EVENT_WAIT_MS), WAIT_OBJECT_0);
-            assert_true(CloseHandle(threads[t]));
-        }
+            threads[t] = start_thread(closer, &r);
+        for (int t = 0; t < 2; t++)
+            join_thread(threads[t]);
         pthread_barrier_destroy(&r.begin);
         assert_int_equal(r.wrong, 0);
         expect_stale(r.port);
@@ -203,31 +173,28 @@ static void test_closed_twice(void **state)
 static DWORD WINAPI registers(LPVOID parameter)
 {
     struct round *r = parameter;
-    HCLUSTER cluster = OpenCluster(NULL);
+    HCLUSTER own_cluster = OpenCluster(NULL);
 
     pthread_barrier_wait(&r->begin);
     for (int i = 0; i < 20; i++) {
-        DWORD error =
-            RegisterClusterNotify(r->port, CLUSTER_CHANGE_CLUSTER_PROPERTY, cluster, (DWORD_PTR)i);
+        DWORD error = RegisterClusterNotify(r->port, CLUSTER_CHANGE_CLUSTER_PROPERTY, own_cluster,
+                                            (DWORD_PTR)i);
         if (error != ERROR_SUCCESS && error != ERROR_INVALID_HANDLE)
             r->wrong++;
     }
-    CloseCluster(cluster);
+    CloseCluster(own_cluster);
     return 0;
 }
 
 static void test_closed_under_registration(void **state)
 {
-    struct test_cluster *c = *state;
-
     for (int i = 0; i < 50; i++) {
-        struct round r = {.port = watch(c, CLUSTER_CHANGE_GROUP_STATE, 1)};
+        struct round r = {.port = watch(CLUSTER_CHANGE_GROUP_STATE, 1)};
         pthread_barrier_init(&r.begin, NULL, 2);
-        HANDLE thread = CreateThread(NULL, 0, registers, &r, 0, NULL);
+        HANDLE thread = start_thread(registers, &r);
         pthread_barrier_wait(&r.begin);
         assert_true(CloseClusterNotifyPort(r.port));
-        assert_int_equal(WaitForSingleObject(thread, EVENT_WAIT_MS), WAIT_OBJECT_0);
-        assert_true(CloseHandle(thread));
+        join_thread(thread);
         pthread_barrier_destroy(&r.begin);
         assert_int_equal(r.wrong, 0);
     }
@@ -246,30 +213,26 @@ static DWORD WINAPI waits_once(LPVOID parameter)
 /* One of the waiters gets the close event; the port's close ends the others. */
 static void test_cluster_closed_under_waiters(void **state)
 {
-    (void)state;
     for (int round = 0; round < 50; round++) {
-        HCLUSTER cluster = OpenCluster(NULL);
-        HCHANGE port =
-            CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_HANDLE_CLOSE, 1);
+        HCLUSTER own_cluster = OpenCluster(NULL);
+        HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster,
+                                               CLUSTER_CHANGE_HANDLE_CLOSE, 1);
         HANDLE threads[WAITERS];
         unsigned delivered = 0, ended = 0;
 
         assert_non_null(port);
         for (int i = 0; i < WAITERS; i++)
-            threads[i] = CreateThread(NULL, 0, waits_once, port, 0, NULL);
-        assert_true(CloseCluster(cluster));
+            threads[i] = start_thread(waits_once, port);
+        assert_true(CloseCluster(own_cluster));
         while (delivered == 0) /* one of them ends with it */
             for (int i = 0; i < WAITERS; i++)
                 delivered += WaitForSingleObject(threads[i], 1) == WAIT_OBJECT_0;
         assert_true(CloseClusterNotifyPort(port));
         delivered = 0;
         for (int i = 0; i < WAITERS; i++) {
-            DWORD code = 0;
-            assert_int_equal(WaitForSingleObject(threads[i], EVENT_WAIT_MS), WAIT_OBJECT_0);
-            assert_true(GetExitCodeThread(threads[i], &code));
+            const DWORD code = join_thread(threads[i]);
             delivered += code == CLUSTER_CHANGE_HANDLE_CLOSE;
             ended += code == ERROR_INVALID_HANDLE;
-            assert_true(CloseHandle(threads[i]));
         }
         assert_int_equal(delivered, 1);
         assert_int_equal(ended, WAITERS - 1);
@@ -279,24 +242,20 @@ static void test_cluster_closed_under_waiters(void **state)
 /* Without HANDLE_CLOSE nothing comes; what was there already can still be had. */
 static void test_cluster_closed_silently(void **state)
 {
-    struct test_cluster *c = *state;
-    HCLUSTER cluster = OpenCluster(NULL);
+    HCLUSTER own_cluster = OpenCluster(NULL);
     HCHANGE port =
-        CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_ADDED, 1);
+        CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster, CLUSTER_CHANGE_GROUP_ADDED, 1);
 
-    HGROUP before = make_group(c, L"Before");
-    assert_true(CloseCluster(cluster));
-    HGROUP after = make_group(c, L"After");
+    HGROUP before = make_group(L"Before");
+    assert_true(CloseCluster(own_cluster));
+    HGROUP after = make_group(L"After");
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Before");
     expect_nothing(port);
-    HANDLE thread = CreateThread(NULL, 0, waits_once, port, 0, NULL);
+    HANDLE thread = start_thread(waits_once, port);
     assert_int_equal(WaitForSingleObject(thread, 10), WAIT_TIMEOUT);
     assert_true(CloseClusterNotifyPort(port));
-    DWORD code = 0;
-    assert_int_equal(WaitForSingleObject(thread, EVENT_WAIT_MS), WAIT_OBJECT_0);
-    assert_true(GetExitCodeThread(thread, &code));
+    const DWORD code = join_thread(thread);
     assert_int_equal(code, ERROR_INVALID_HANDLE);
-    assert_true(CloseHandle(thread));
     remove_group(before);
     remove_group(after);
 }
@@ -304,10 +263,9 @@ static void test_cluster_closed_silently(void **state)
 /* Unread events are gone with the port. */
 static void test_closed_with_events(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 1);
+    HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED, 1);
 
-    remove_group(make_group(c, L"Group"));
+    remove_group(make_group(L"Group"));
     assert_true(CloseClusterNotifyPort(port));
     expect_stale(port);
 }
@@ -356,21 +314,10 @@ static DWORD WINAPI steals_waiters(LPVOID parameter)
 static HANDLE wait_and_be_moved(HCHANGE port, struct thief *t)
 {
     long before = t->moved;
-    HANDLE thread = CreateThread(NULL, 0, waits_once, port, 0, NULL);
+    HANDLE thread = start_thread(waits_once, port);
 
-    while (t->moved == before)
-        sched_yield();
+    WAIT_WHILE(t->moved == before);
     return thread;
-}
-
-static void expect_code(HANDLE thread, DWORD expected)
-{
-    DWORD code = 0;
-
-    assert_int_equal(WaitForSingleObject(thread, EVENT_WAIT_MS), WAIT_OBJECT_0);
-    assert_true(GetExitCodeThread(thread, &code));
-    assert_int_equal(code, expected);
-    assert_true(CloseHandle(thread));
 }
 
 static DWORD WINAPI closes(LPVOID parameter)
@@ -381,51 +328,50 @@ static DWORD WINAPI closes(LPVOID parameter)
 static void test_waiters_are_stolen(void **state)
 {
     skip_if_remote("no other program can map the futex of a copied feed");
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 1);
-    HCHANGE with_event = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 1);
+    HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED, 1);
+    HCHANGE with_event = watch(CLUSTER_CHANGE_GROUP_ADDED, 1);
     struct thief thief = {.futex = find_wake_word()};
     HANDLE event = NULL;
 
-    HANDLE stealing = CreateThread(NULL, 0, steals_waiters, &thief, 0, NULL);
+    HANDLE stealing = start_thread(steals_waiters, &thief);
     HANDLE waiting = wait_and_be_moved(port, &thief);
     long before = thief.moved;
-    assert_int_equal(GetNotifyEventHandle(with_event, &event), ERROR_SUCCESS);
-    while (thief.moved == before)
-        sched_yield();
-    HGROUP group = make_group(c, L"Group");
-    expect_code(waiting, CLUSTER_CHANGE_GROUP_ADDED);
+    assert_ok(GetNotifyEventHandle(with_event, &event));
+    WAIT_WHILE(thief.moved == before);
+    HGROUP group = make_group(L"Group");
+    assert_int_equal(join_thread(waiting), CLUSTER_CHANGE_GROUP_ADDED);
     assert_int_equal(WaitForSingleObject(event, EVENT_WAIT_MS), WAIT_OBJECT_0);
     assert_true(CloseClusterNotifyPort(with_event));
 
     waiting = wait_and_be_moved(port, &thief);
-    HANDLE closing = CreateThread(NULL, 0, closes, port, 0, NULL);
-    expect_code(closing, TRUE);
-    expect_code(waiting, ERROR_INVALID_HANDLE);
+    HANDLE closing = start_thread(closes, port);
+    assert_int_equal(join_thread(closing), TRUE);
+    assert_int_equal(join_thread(waiting), ERROR_INVALID_HANDLE);
     thief.over = true;
-    expect_code(stealing, 0);
+    assert_int_equal(join_thread(stealing), 0);
     remove_group(group);
 }
 
 /* ---- nothing is left behind ---- */
 
-static void open_and_close_all(struct test_cluster *c)
+static void open_and_close_all(void)
 {
-    HCLUSTER cluster = OpenCluster(NULL);
-    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_ALL, 1);
+    HCLUSTER own_cluster = OpenCluster(NULL);
+    HCHANGE port =
+        CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster, CLUSTER_CHANGE_ALL, 1);
     HANDLE event = NULL;
 
-    assert_int_equal(GetNotifyEventHandle(port, &event), ERROR_SUCCESS);
-    remove_group(make_group(c, L"Group"));
+    assert_ok(GetNotifyEventHandle(port, &event));
+    remove_group(make_group(L"Group"));
     assert_int_equal(WaitForSingleObject(event, EVENT_WAIT_MS), WAIT_OBJECT_0);
-    assert_true(CloseCluster(cluster));
+    assert_true(CloseCluster(own_cluster));
     assert_true(CloseClusterNotifyPort(port));
 }
 
 static void test_nothing_is_left(void **state)
 {
     for (int i = 0; i < 50; i++)
-        open_and_close_all(*state);
+        open_and_close_all();
     struct use now = measure();
     /* A thread that was waited for is the kernel's for a moment more. */
     for (int i = 0; i < 1000 && now.threads > at_first.threads; i++, now = measure())
@@ -437,15 +383,15 @@ static void test_nothing_is_left(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_closed_under_waiters),
-        cmocka_unit_test(test_closed_under_event_waiters),
-        cmocka_unit_test(test_closed_twice),
-        cmocka_unit_test(test_closed_under_registration),
-        cmocka_unit_test(test_cluster_closed_under_waiters),
-        cmocka_unit_test(test_cluster_closed_silently),
-        cmocka_unit_test(test_closed_with_events),
-        cmocka_unit_test(test_waiters_are_stolen),
-        cmocka_unit_test(test_nothing_is_left),
+        CLUSTER_TEST(test_closed_under_waiters),
+        CLUSTER_TEST(test_closed_under_event_waiters),
+        CLUSTER_TEST(test_closed_twice),
+        CLUSTER_TEST(test_closed_under_registration),
+        CLUSTER_TEST(test_cluster_closed_under_waiters),
+        CLUSTER_TEST(test_cluster_closed_silently),
+        CLUSTER_TEST(test_closed_with_events),
+        CLUSTER_TEST(test_waiters_are_stolen),
+        CLUSTER_TEST(test_nothing_is_left),
     };
     return cmocka_run_group_tests(tests, cluster_setup, cluster_teardown);
 }

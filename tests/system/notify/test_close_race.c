@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include <clusport.h>
-#include <dirent.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <windows.h>
 
-#include "loop.h"
+#include "support/count.h"
+#include "support/events.h"
 #include "support/rounds.h"
 
 /* Ports of all versions closed as fast as they can be made, under threads that wait on them,
@@ -28,7 +24,6 @@ struct slot {
 };
 
 struct race {
-    HCLUSTER cluster;
     HGROUP group; /* the changer's */
     struct slot slots[SLOTS];
     _Atomic bool over;
@@ -38,13 +33,6 @@ struct race {
 static struct race race;
 
 /* ---- threads that use the ports ---- */
-
-static DWORD wait_v1(HCHANGE port, DWORD wait)
-{
-    DWORD_PTR key;
-    DWORD flag;
-    return GetClusterNotify(port, &key, &flag, NULL, NULL, wait);
-}
 
 static DWORD wait_v2(HCHANGE port, DWORD wait)
 {
@@ -76,7 +64,7 @@ static bool check_result(DWORD error)
 
 static void *waiter(void *argument)
 {
-    static DWORD (*const ways[])(HCHANGE, DWORD) = {wait_v1, wait_v2, wait_own};
+    static DWORD (*const ways[])(HCHANGE, DWORD) = {take_event, wait_v2, wait_own};
     unsigned me = (unsigned)(size_t)argument;
     struct slot *slot = &race.slots[me % SLOTS];
 
@@ -104,17 +92,17 @@ static void *registrar(void *unused)
 {
     (void)unused;
     while (!race.over) {
-        HCLUSTER cluster = OpenCluster(NULL);
-        HGROUP group = OpenClusterGroup(race.cluster, L"Always");
+        HCLUSTER own_cluster = OpenCluster(NULL);
+        HGROUP group = OpenClusterGroup(cluster, L"Always");
         NOTIFY_FILTER_AND_TYPE filter = {CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_ALL_V2};
         for (int i = 0; i < 20; i++) {
-            check_result(
-                RegisterClusterNotify(race.slots[0].port, CLUSTER_CHANGE_HANDLE_CLOSE, cluster, 2));
+            check_result(RegisterClusterNotify(race.slots[0].port, CLUSTER_CHANGE_HANDLE_CLOSE,
+                                               own_cluster, 2));
             check_result(
                 RegisterClusterNotify(race.slots[0].port, CLUSTER_CHANGE_GROUP_STATE, group, 3));
             check_result(RegisterClusterNotifyV2(race.slots[1].port, filter, group, 4));
         }
-        if (!CloseClusterGroup(group) || !CloseCluster(cluster))
+        if (!CloseClusterGroup(group) || !CloseCluster(own_cluster))
             race.wrong++;
     }
     return NULL;
@@ -150,12 +138,12 @@ static HCHANGE make_port(unsigned version)
     HCHANGE port = NULL;
 
     if (version == 0)
-        port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, race.cluster,
-                                       CLUSTER_CHANGE_GROUP_PROPERTY, 1);
+        port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_PROPERTY,
+                                       1);
     else if (version == 1)
-        port = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, race.cluster, &filter, 1, 1);
+        port = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, cluster, &filter, 1, 1);
     else
-        assert_int_equal(ClusportCreatePort(race.cluster, NULL, 0, NULL, &port), ERROR_SUCCESS);
+        assert_ok(ClusportCreatePort(cluster, NULL, 0, NULL, &port));
     assert_non_null(port);
     return port;
 }
@@ -171,16 +159,11 @@ static void expect_gone(HCHANGE port)
 /* The changer never pauses, so a port that stays open must deliver. */
 static void await_delivery(const struct slot *slot)
 {
-    const ULONGLONG end = GetTickCount64() + EVENT_WAIT_MS;
     const unsigned before = slot->delivered;
-
-    while (slot->delivered == before) {
-        assert_true(GetTickCount64() < end);
-        sched_yield();
-    }
+    WAIT_WHILE(slot->delivered == before);
 }
 
-static void close_ports(uint64_t rounds, struct test_random *random)
+static void close_and_replace_ports(uint64_t rounds, struct test_random *random)
 {
     HCHANGE stale[STALE] = {NULL};
 
@@ -211,14 +194,7 @@ struct use {
 
 static struct use measure(void)
 {
-    struct use use = {.bytes = mallinfo2().uordblks};
-    DIR *d = opendir("/proc/self/fd");
-
-    assert_non_null(d);
-    while (readdir(d))
-        use.fds++;
-    closedir(d);
-    return use;
+    return (struct use){.fds = count_descriptors(), .bytes = mallinfo2().uordblks};
 }
 
 /* Starts and ends with no port. */
@@ -231,17 +207,17 @@ static struct use run(uint64_t rounds, struct test_random *random)
     for (unsigned i = 0; i < SLOTS; i++)
         race.slots[i].port = make_port(i);
     for (size_t i = 0; i < WAITERS; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, waiter, (void *)i), 0);
+        threads[i] = start_pthread(waiter, (void *)i);
     for (size_t i = 0; i < 3; i++)
-        assert_int_equal(pthread_create(&threads[WAITERS + i], NULL, bodies[i], NULL), 0);
-    close_ports(rounds, random);
+        threads[WAITERS + i] = start_pthread(bodies[i], NULL);
+    close_and_replace_ports(rounds, random);
     for (unsigned i = 0; i < SLOTS; i++)
         await_delivery(&race.slots[i]);
     race.over = true;
     for (unsigned i = 0; i < SLOTS; i++)
         assert_true(CloseClusterNotifyPort(race.slots[i].port));
     for (size_t i = 0; i < WAITERS + 3; i++)
-        assert_int_equal(pthread_join(threads[i], NULL), 0);
+        join_pthread(threads[i]);
     assert_int_equal(race.wrong, 0);
     return measure();
 }
@@ -250,13 +226,11 @@ static struct use run(uint64_t rounds, struct test_random *random)
 
 static void test_race(void **state)
 {
-    struct test_cluster *c = *state;
     uint64_t rounds = test_rounds(2000, 1000000), seed = test_seed(1);
     struct test_random random = random_of(seed);
 
-    race.cluster = c->cluster;
-    race.group = make_group(c, L"One");
-    HGROUP always = make_group(c, L"Always");
+    race.group = make_group(L"One");
+    HGROUP always = make_group(L"Always");
     struct use before = run(rounds / 10 + 100, &random);
     struct use after = run(rounds, &random);
     print_message("seed %ju: %u waits ended; %zu and %zu descriptors, %zu and %zu bytes\n",

@@ -1,237 +1,186 @@
 /* SPDX-License-Identifier: MIT */
-#include "loop.h"
+#include "support/events.h"
 
 #include <signal.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 /* One case raises each flag of version 1. It is registered cluster-wide, for one handle, and both ways on one port,
  * where each registration is notified under its own key. */
 
-struct fixture {
-    struct test_cluster *c;
-    char types[64]; /* a folder of type definitions that the service reads */
-    HNODE node;
-    HGROUP group;
-    HRESOURCE resource, other;
-};
+static char types[64]; /* a folder of type definitions that the service reads */
+static HNODE node;
+static HGROUP group;
+static HRESOURCE resource, other;
+static HANDLE doomed; /* the object that the next case deletes */
 
 struct flag_case {
     const char *title;
     DWORD flag;
     LPCWSTR name;   /* in the event */
     unsigned count; /* of events, all alike */
-    /* The handle to register; NULL: the flag is for a whole cluster only. */
-    HANDLE (*open)(struct fixture *s);
+    /* The address of the handle to register, or NULL if the flag is only for a whole cluster. */
+    void *handle;
     bool of_others; /* a handle goes with the flag, but the event is never about its object */
-    void (*raise)(struct fixture *s);
-    void (*undo)(struct fixture *s);
+    void (*raise)(void);
+    void (*undo)(void);
 };
-
-/* ---- handles ---- */
-
-static HANDLE the_node(struct fixture *s)
-{
-    return s->node;
-}
-
-static HANDLE the_group(struct fixture *s)
-{
-    return s->group;
-}
-
-static HANDLE the_resource(struct fixture *s)
-{
-    return s->resource;
-}
-
-static HANDLE the_cluster(struct fixture *s)
-{
-    return s->c->cluster;
-}
 
 /* ---- what is done ---- */
 
-static void pause_and_resume(struct fixture *s)
+static void pause_and_resume(void)
 {
-    assert_int_equal(PauseClusterNode(s->node), ERROR_SUCCESS);
-    assert_int_equal(ResumeClusterNode(s->node), ERROR_SUCCESS);
+    assert_ok(PauseClusterNode(node));
+    assert_ok(ResumeClusterNode(node));
 }
 
-static void describe_node(struct fixture *s)
+static void describe_node(void)
 {
-    struct property p = text(L"Description", L"in the cellar");
-    assert_int_equal(ClusterNodeControl(s->node, NULL, CLUSCTL_NODE_SET_COMMON_PROPERTIES, p.data,
-                                        p.size, NULL, 0, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(control_set(node, CLUSCTL_NODE_SET_COMMON_PROPERTIES,
+                          text_property(L"Description", L"in the cellar")));
 }
 
-static void online_resource(struct fixture *s)
+static void online_resource(void)
 {
-    assert_int_equal(OnlineClusterResource(s->resource), ERROR_IO_PENDING);
+    assert_int_equal(OnlineClusterResource(resource), ERROR_IO_PENDING);
 }
 
-static void offline_resource(struct fixture *s)
+static void offline_resource(void)
 {
-    offline_and_wait(s->c, s->resource);
+    offline_and_wait(resource);
 }
 
-static void add_resource(struct fixture *s)
+static void add_resource(void)
 {
-    assert_true(CloseClusterResource(make_resource(s->group, L"Added", L"Dummy")));
+    doomed = make_resource(group, L"Added", L"Dummy");
 }
 
-static HANDLE doomed_resource(struct fixture *s)
+static void delete_resource(void)
 {
-    return OpenClusterResource(s->c->cluster, L"Added");
+    assert_ok(DeleteClusterResource(doomed));
 }
 
-static void delete_resource(struct fixture *s)
+static void describe_resource(void)
 {
-    HRESOURCE doomed = doomed_resource(s);
-    assert_int_equal(DeleteClusterResource(doomed), ERROR_SUCCESS);
-    assert_true(CloseClusterResource(doomed));
+    set_common(resource, text_property(L"Description", L"nothing to see"));
 }
 
-static void describe_resource(struct fixture *s)
+static void set_private_property(void)
 {
-    set_common(s->resource, text(L"Description", L"nothing to see"));
+    set_private(resource, text_property(L"anything", L"may be kept"));
 }
 
-static void set_private_property(struct fixture *s)
+static void rename_resource(void)
 {
-    set_private(s->resource, text(L"anything", L"may be kept"));
+    assert_ok(SetClusterResourceName(resource, L"Renamed"));
 }
 
-static void rename_resource(struct fixture *s)
+static void rename_resource_back(void)
 {
-    assert_int_equal(SetClusterResourceName(s->resource, L"Renamed"), ERROR_SUCCESS);
+    assert_ok(SetClusterResourceName(resource, L"Resource"));
 }
 
-static void rename_resource_back(struct fixture *s)
+static void add_dependency(void)
 {
-    assert_int_equal(SetClusterResourceName(s->resource, L"Resource"), ERROR_SUCCESS);
+    assert_ok(AddClusterResourceDependency(resource, other));
 }
 
-static void add_dependency(struct fixture *s)
+static void remove_dependency(void)
 {
-    assert_int_equal(AddClusterResourceDependency(s->resource, s->other), ERROR_SUCCESS);
+    assert_ok(RemoveClusterResourceDependency(resource, other));
 }
 
-static void remove_dependency(struct fixture *s)
+static void online_group(void)
 {
-    assert_int_equal(RemoveClusterResourceDependency(s->resource, s->other), ERROR_SUCCESS);
+    assert_int_equal(OnlineClusterGroup(group, NULL), ERROR_IO_PENDING);
 }
 
-static void online_group(struct fixture *s)
+static void offline_group(void)
 {
-    assert_int_equal(OnlineClusterGroup(s->group, NULL), ERROR_IO_PENDING);
+    assert_int_equal(OfflineClusterGroup(group), ERROR_IO_PENDING);
+    wait_for_state(resource, ClusterResourceOffline);
+    wait_for_state(other, ClusterResourceOffline);
 }
 
-static void offline_group(struct fixture *s)
+static void add_group(void)
 {
-    assert_int_equal(OfflineClusterGroup(s->group), ERROR_IO_PENDING);
-    wait_resource_state(s->c, s->resource, ClusterResourceOffline);
-    wait_resource_state(s->c, s->other, ClusterResourceOffline);
+    doomed = make_group(L"Added");
 }
 
-static void add_group(struct fixture *s)
+static void delete_group(void)
 {
-    assert_true(CloseClusterGroup(make_group(s->c, L"Added")));
+    assert_ok(DeleteClusterGroup(doomed));
 }
 
-static HANDLE doomed_group(struct fixture *s)
+static void describe_group(void)
 {
-    return OpenClusterGroup(s->c->cluster, L"Added");
+    assert_ok(control_set(group, CLUSCTL_GROUP_SET_COMMON_PROPERTIES,
+                          text_property(L"Description", L"of friends")));
 }
 
-static void delete_group(struct fixture *s)
+static void rename_group(void)
 {
-    remove_group(doomed_group(s));
+    assert_ok(SetClusterGroupName(group, L"Renamed"));
 }
 
-static void describe_group(struct fixture *s)
+static void rename_group_back(void)
 {
-    struct property p = text(L"Description", L"of friends");
-    assert_int_equal(ClusterGroupControl(s->group, NULL, CLUSCTL_GROUP_SET_COMMON_PROPERTIES,
-                                         p.data, p.size, NULL, 0, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(SetClusterGroupName(group, L"Group"));
 }
 
-static void rename_group(struct fixture *s)
-{
-    assert_int_equal(SetClusterGroupName(s->group, L"Renamed"), ERROR_SUCCESS);
-}
-
-static void rename_group_back(struct fixture *s)
-{
-    assert_int_equal(SetClusterGroupName(s->group, L"Group"), ERROR_SUCCESS);
-}
-
-static void define_type(struct fixture *s)
+static void define_type(void)
 {
     shell("echo '{\"name\": \"Novelty\", \"agent\": \"ocf:heartbeat:Dummy\"}' >%s/novelty.json",
-          s->types);
-    assert_int_equal(kill(service_pid(s->c->service), SIGHUP), 0);
+          types);
+    assert_int_equal(kill(service_pid(service), SIGHUP), 0);
 }
 
-static void delete_type(struct fixture *s)
+static void delete_type(void)
 {
-    assert_int_equal(DeleteClusterResourceType(s->c->cluster, L"Novelty"), ERROR_SUCCESS);
+    assert_ok(DeleteClusterResourceType(cluster, L"Novelty"));
 }
 
-static void describe_type(struct fixture *s)
+static void describe_type(void)
 {
-    struct property p = text(L"Description", L"does nothing");
-    assert_int_equal(ClusterResourceTypeControl(s->c->cluster, L"Dummy", NULL,
-                                                CLUSCTL_RESOURCE_TYPE_SET_COMMON_PROPERTIES, p.data,
-                                                p.size, NULL, 0, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(control_set(L"Dummy", CLUSCTL_RESOURCE_TYPE_SET_COMMON_PROPERTIES,
+                          text_property(L"Description", L"does nothing")));
 }
 
-static void describe_cluster(struct fixture *s)
+static void describe_cluster(void)
 {
-    struct property p = text(L"Description", L"of grapes");
-    assert_int_equal(ClusterControl(s->c->cluster, NULL, CLUSCTL_CLUSTER_SET_COMMON_PROPERTIES,
-                                    p.data, p.size, NULL, 0, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(control_set(cluster, CLUSCTL_CLUSTER_SET_COMMON_PROPERTIES,
+                          text_property(L"Description", L"of grapes")));
 }
 
-static void rename_cluster(struct fixture *s)
+static void rename_cluster(void)
 {
-    assert_int_equal(SetClusterName(s->c->cluster, L"grapes"), ERROR_RESOURCE_PROPERTIES_STORED);
+    assert_int_equal(SetClusterName(cluster, L"grapes"), ERROR_RESOURCE_PROPERTIES_STORED);
 }
 
-static void rename_cluster_back(struct fixture *s)
+static void rename_cluster_back(void)
 {
-    assert_int_equal(SetClusterName(s->c->cluster, L"testcluster"),
-                     ERROR_RESOURCE_PROPERTIES_STORED);
+    assert_int_equal(SetClusterName(cluster, L"testcluster"), ERROR_RESOURCE_PROPERTIES_STORED);
 }
 
-static void choose_quorum(struct fixture *s, LPCWSTR name)
+static void choose_quorum(LPCWSTR name)
 {
-    HRESOURCE witness = OpenClusterResource(s->c->cluster, name);
+    HRESOURCE witness = OpenClusterResource(cluster, name);
     assert_non_null(witness);
-    assert_int_equal(SetClusterQuorumResource(witness, NULL, 0), ERROR_SUCCESS);
+    assert_ok(SetClusterQuorumResource(witness, NULL, 0));
     assert_true(CloseClusterResource(witness));
 }
 
-static void make_quorum(struct fixture *s)
+static void make_quorum(void)
 {
-    choose_quorum(s, L"Witness");
+    choose_quorum(L"Witness");
 }
 
-static void make_quorum_anew(struct fixture *s)
+static void make_quorum_anew(void)
 {
-    choose_quorum(s, L"Other witness");
+    choose_quorum(L"Other witness");
 }
 
-static void online_quorum(struct fixture *s)
+static void online_quorum(void)
 {
-    HRESOURCE witness = OpenClusterResource(s->c->cluster, L"Other witness");
+    HRESOURCE witness = OpenClusterResource(cluster, L"Other witness");
     assert_int_equal(OnlineClusterResource(witness), ERROR_IO_PENDING);
     assert_true(CloseClusterResource(witness));
 }
@@ -241,36 +190,36 @@ static void online_quorum(struct fixture *s)
 #define CASE(what) #what, CLUSTER_CHANGE_##what
 
 static const struct flag_case cases[] = {
-    {CASE(NODE_STATE), L"node1", 2, the_node, false, pause_and_resume, NULL},
-    {CASE(NODE_PROPERTY), L"node1", 1, the_node, false, describe_node, NULL},
+    {CASE(NODE_STATE), L"node1", 2, &node, false, pause_and_resume, NULL},
+    {CASE(NODE_PROPERTY), L"node1", 1, &node, false, describe_node, NULL},
 
     /* OnlinePending and Online. */
-    {CASE(RESOURCE_STATE), L"Resource", 2, the_resource, false, online_resource, offline_resource},
-    {CASE(RESOURCE_ADDED), L"Added", 1, the_resource, true, add_resource, NULL},
-    {CASE(RESOURCE_DELETED), L"Added", 1, doomed_resource, false, delete_resource, NULL},
-    {CASE(RESOURCE_PROPERTY), L"Resource", 1, the_resource, false, describe_resource, NULL},
-    {CASE(RESOURCE_PROPERTY), L"Resource", 1, the_resource, false, set_private_property, NULL},
-    {CASE(RESOURCE_PROPERTY), L"Renamed", 1, the_resource, false, rename_resource,
+    {CASE(RESOURCE_STATE), L"Resource", 2, &resource, false, online_resource, offline_resource},
+    {CASE(RESOURCE_ADDED), L"Added", 1, &resource, true, add_resource, NULL},
+    {CASE(RESOURCE_DELETED), L"Added", 1, &doomed, false, delete_resource, NULL},
+    {CASE(RESOURCE_PROPERTY), L"Resource", 1, &resource, false, describe_resource, NULL},
+    {CASE(RESOURCE_PROPERTY), L"Resource", 1, &resource, false, set_private_property, NULL},
+    {CASE(RESOURCE_PROPERTY), L"Renamed", 1, &resource, false, rename_resource,
      rename_resource_back},
-    {CASE(RESOURCE_PROPERTY), L"Resource", 1, the_resource, false, add_dependency, NULL},
-    {CASE(RESOURCE_PROPERTY), L"Resource", 1, the_resource, false, remove_dependency, NULL},
+    {CASE(RESOURCE_PROPERTY), L"Resource", 1, &resource, false, add_dependency, NULL},
+    {CASE(RESOURCE_PROPERTY), L"Resource", 1, &resource, false, remove_dependency, NULL},
 
     /* Pending and Online. */
-    {CASE(GROUP_STATE), L"Group", 2, the_group, false, online_group, offline_group},
-    {CASE(GROUP_ADDED), L"Added", 1, the_group, true, add_group, NULL},
-    {CASE(GROUP_DELETED), L"Added", 1, doomed_group, false, delete_group, NULL},
-    {CASE(GROUP_PROPERTY), L"Group", 1, the_group, false, describe_group, NULL},
-    {CASE(GROUP_PROPERTY), L"Renamed", 1, the_group, false, rename_group, rename_group_back},
-    {CASE(GROUP_PROPERTY), L"Group", 1, the_group, false, add_resource, NULL},
-    {CASE(GROUP_PROPERTY), L"Group", 1, the_group, false, delete_resource, NULL},
+    {CASE(GROUP_STATE), L"Group", 2, &group, false, online_group, offline_group},
+    {CASE(GROUP_ADDED), L"Added", 1, &group, true, add_group, NULL},
+    {CASE(GROUP_DELETED), L"Added", 1, &doomed, false, delete_group, NULL},
+    {CASE(GROUP_PROPERTY), L"Group", 1, &group, false, describe_group, NULL},
+    {CASE(GROUP_PROPERTY), L"Renamed", 1, &group, false, rename_group, rename_group_back},
+    {CASE(GROUP_PROPERTY), L"Group", 1, &group, false, add_resource, NULL},
+    {CASE(GROUP_PROPERTY), L"Group", 1, &group, false, delete_resource, NULL},
 
     {CASE(RESOURCE_TYPE_ADDED), L"Novelty", 1, NULL, false, define_type, NULL},
     {CASE(RESOURCE_TYPE_DELETED), L"Novelty", 1, NULL, false, delete_type, NULL},
     {CASE(RESOURCE_TYPE_PROPERTY), L"Dummy", 1, NULL, false, describe_type, NULL},
 
-    {CASE(CLUSTER_PROPERTY), L"testcluster", 1, the_cluster, false, describe_cluster, NULL},
-    {CASE(CLUSTER_PROPERTY), L"grapes", 1, the_cluster, false, rename_cluster, rename_cluster_back},
-    {CASE(CLUSTER_PROPERTY), L"testcluster", 1, the_cluster, false, make_quorum, NULL},
+    {CASE(CLUSTER_PROPERTY), L"testcluster", 1, &cluster, false, describe_cluster, NULL},
+    {CASE(CLUSTER_PROPERTY), L"grapes", 1, &cluster, false, rename_cluster, rename_cluster_back},
+    {CASE(CLUSTER_PROPERTY), L"testcluster", 1, &cluster, false, make_quorum, NULL},
     {CASE(QUORUM_STATE), L"Other witness", 1, NULL, false, make_quorum_anew, NULL},
     {CASE(QUORUM_STATE), L"Other witness", 2, NULL, false, online_quorum, NULL},
 };
@@ -297,12 +246,11 @@ static const struct {
 
 static void test_every_flag_has_a_case(void **state)
 {
-    (void)state;
     DWORD seen = 0;
 
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         seen |= cases[i].flag;
-    for (size_t i = 0; i < sizeof elsewhere / sizeof elsewhere[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(elsewhere); i++) {
         assert_int_equal(seen & elsewhere[i].flags, 0);
         seen |= elsewhere[i].flags;
     }
@@ -312,12 +260,14 @@ static void test_every_flag_has_a_case(void **state)
 #define KEY_OF_ALL 0x100000001
 #define KEY_OF_ONE 0x200000002
 
-static void run_case(struct fixture *s, const struct flag_case *c)
+static void run_case(const struct flag_case *c)
 {
-    HANDLE object = c->open ? c->open(s) : NULL;
-    HCHANGE all = watch(s->c, c->flag, KEY_OF_ALL);
-    HCHANGE one = watch(s->c, 0, 0);
-    HCHANGE both = watch(s->c, c->flag, KEY_OF_ALL);
+    HANDLE object = NULL;
+    if (c->handle)
+        memcpy(&object, c->handle, sizeof(object));
+    HCHANGE all = watch(c->flag, KEY_OF_ALL);
+    HCHANGE one = watch(0, 0);
+    HCHANGE both = watch(c->flag, KEY_OF_ALL);
     bool is_told = object && !c->of_others;
 
     print_message("%s\n", c->title);
@@ -325,7 +275,7 @@ static void run_case(struct fixture *s, const struct flag_case *c)
         watch_too(one, c->flag, object, KEY_OF_ONE);
         watch_too(both, c->flag, object, KEY_OF_ONE);
     }
-    c->raise(s);
+    c->raise();
     for (unsigned i = 0; i < c->count; i++) {
         expect_event(all, c->flag, KEY_OF_ALL, c->name);
         expect_event(both, c->flag, KEY_OF_ALL, c->name);
@@ -340,188 +290,161 @@ static void run_case(struct fixture *s, const struct flag_case *c)
     assert_true(CloseClusterNotifyPort(all));
     assert_true(CloseClusterNotifyPort(one));
     assert_true(CloseClusterNotifyPort(both));
-    if (c->open == doomed_resource)
-        assert_true(CloseClusterResource(object));
-    if (c->open == doomed_group)
-        assert_true(CloseClusterGroup(object));
     if (c->undo)
-        c->undo(s);
+        c->undo();
 }
 
 static void test_cases(void **state)
 {
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
-        run_case(*state, &cases[i]);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+        run_case(&cases[i]);
 }
 
 /* A handle's registration hears nothing of other objects of the kind. */
 static void test_other_objects(void **state)
 {
-    struct fixture *s = *state;
-    HCHANGE port = watch(s->c, 0, 0);
+    HCHANGE port = watch(0, 0);
 
-    watch_too(port, CLUSTER_CHANGE_RESOURCE_STATE | CLUSTER_CHANGE_RESOURCE_PROPERTY, s->resource,
+    watch_too(port, CLUSTER_CHANGE_RESOURCE_STATE | CLUSTER_CHANGE_RESOURCE_PROPERTY, resource,
               KEY_OF_ONE);
-    online_and_wait(s->c, s->other);
-    set_common(s->other, text(L"Description", L"another"));
-    offline_and_wait(s->c, s->other);
+    online_and_wait(other);
+    set_common(other, text_property(L"Description", L"another"));
+    offline_and_wait(other);
     expect_nothing(port);
-    describe_resource(s); /* as it is already: no change */
+    describe_resource(); /* as it is already: no change */
     expect_nothing(port);
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 /* Two registrations get two events. */
 static void test_twice(void **state)
 {
-    struct fixture *s = *state;
-    HCHANGE port = watch(s->c, 0, 0);
+    HCHANGE port = watch(0, 0);
 
-    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY, s->group, 1);
-    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY, s->group, 2);
-    rename_group(s);
+    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY, group, 1);
+    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY, group, 2);
+    rename_group();
     expect_event(port, CLUSTER_CHANGE_GROUP_PROPERTY, 1, L"Renamed");
     expect_event(port, CLUSTER_CHANGE_GROUP_PROPERTY, 2, L"Renamed");
     expect_nothing(port);
-    rename_group_back(s);
-    assert_true(CloseClusterNotifyPort(port));
+    rename_group_back();
 }
 
 /* Flags that do not go together are refused, and none of them is registered. */
 static void test_refused(void **state)
 {
-    struct fixture *s = *state;
-    HCHANGE port = watch(s->c, 0, 0);
-    HKEY root = GetClusterKey(s->c->cluster, KEY_READ);
+    HCHANGE port = watch(0, 0);
+    HKEY root = GetClusterKey(cluster, KEY_READ);
 
-    assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE, s->resource, 1),
+    assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE, resource, 1),
                      ERROR_INVALID_HANDLE);
     assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_RESOURCE_STATE, root, 1),
                      ERROR_INVALID_HANDLE);
     assert_int_equal(
         RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE | CLUSTER_CHANGE_RESOURCE_STATE,
-                              s->group, 1),
+                              group, 1),
         ERROR_INVALID_PARAMETER);
     assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE, NULL, 1),
                      ERROR_INVALID_HANDLE);
     assert_int_equal(
         RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE, INVALID_HANDLE_VALUE, 1),
         ERROR_INVALID_HANDLE);
-    assert_int_equal(RegisterClusterNotify(NULL, CLUSTER_CHANGE_GROUP_STATE, s->group, 1),
+    assert_int_equal(RegisterClusterNotify(NULL, CLUSTER_CHANGE_GROUP_STATE, group, 1),
                      ERROR_INVALID_HANDLE);
     assert_int_equal(
-        RegisterClusterNotify((HCHANGE)(void *)s->group, CLUSTER_CHANGE_GROUP_STATE, s->group, 1),
+        RegisterClusterNotify((HCHANGE)(void *)group, CLUSTER_CHANGE_GROUP_STATE, group, 1),
         ERROR_INVALID_HANDLE);
-    online_and_wait(s->c, s->resource);
-    offline_and_wait(s->c, s->resource);
+    online_and_wait(resource);
+    offline_and_wait(resource);
     expect_nothing(port);
 
-    SetLastError(0);
-    assert_null(CreateClusterNotifyPort(port, INVALID_HANDLE_VALUE, CLUSTER_CHANGE_ALL, 1));
-    assert_int_equal(GetLastError(), ERROR_INVALID_PARAMETER);
-    assert_null(CreateClusterNotifyPort(port, NULL, CLUSTER_CHANGE_ALL, 1));
-    assert_int_equal(GetLastError(), ERROR_INVALID_HANDLE);
-    assert_null(CreateClusterNotifyPort(NULL, s->c->cluster, CLUSTER_CHANGE_ALL, 1));
-    assert_int_equal(GetLastError(), ERROR_INVALID_HANDLE);
+    assert_fails(CreateClusterNotifyPort(port, INVALID_HANDLE_VALUE, CLUSTER_CHANGE_ALL, 1),
+                 ERROR_INVALID_PARAMETER);
+    assert_fails(CreateClusterNotifyPort(port, NULL, CLUSTER_CHANGE_ALL, 1), ERROR_INVALID_HANDLE);
+    assert_fails(CreateClusterNotifyPort(NULL, cluster, CLUSTER_CHANGE_ALL, 1),
+                 ERROR_INVALID_HANDLE);
     /* The port is as before: it can be added to. */
-    assert_ptr_equal(CreateClusterNotifyPort(port, s->c->cluster, CLUSTER_CHANGE_GROUP_ADDED, 1),
-                     port);
-    add_group(s);
+    assert_ptr_equal(CreateClusterNotifyPort(port, cluster, CLUSTER_CHANGE_GROUP_ADDED, 1), port);
+    add_group();
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Added");
-    delete_group(s);
-    assert_int_equal(ClusterRegCloseKey(root), ERROR_SUCCESS);
-    assert_true(CloseClusterNotifyPort(port));
+    delete_group();
 }
 
 /* A port of no cluster at first. */
 static void test_port_of_no_cluster(void **state)
 {
-    struct fixture *s = *state;
     HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, INVALID_HANDLE_VALUE, 0, 0);
 
     assert_non_null(port);
     expect_nothing(port);
-    add_group(s);
-    assert_ptr_equal(CreateClusterNotifyPort(port, s->c->cluster, CLUSTER_CHANGE_GROUP_DELETED, 7),
-                     port);
-    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY, s->group, 8);
+    add_group();
+    assert_ptr_equal(CreateClusterNotifyPort(port, cluster, CLUSTER_CHANGE_GROUP_DELETED, 7), port);
+    watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY, group, 8);
     /* A change from before the registration is not reported. */
     expect_nothing(port);
-    delete_group(s);
-    rename_group(s);
+    delete_group();
+    rename_group();
     expect_event(port, CLUSTER_CHANGE_GROUP_DELETED, 7, L"Added");
     expect_event(port, CLUSTER_CHANGE_GROUP_PROPERTY, 8, L"Renamed");
-    rename_group_back(s);
+    rename_group_back();
     assert_true(CloseClusterNotifyPort(port));
 }
 
 /* Handles of before and after a new name are of one cluster. */
 static void test_renamed_cluster(void **state)
 {
-    struct fixture *s = *state;
-    HCHANGE port = watch(s->c, CLUSTER_CHANGE_GROUP_ADDED, 1);
+    HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED, 1);
 
-    rename_cluster(s);
+    rename_cluster();
     HCLUSTER again = OpenCluster(L"grapes");
     assert_non_null(again);
     assert_ptr_equal(CreateClusterNotifyPort(port, again, CLUSTER_CHANGE_GROUP_DELETED, 2), port);
-    rename_cluster_back(s);
-    remove_group(make_group(s->c, L"g"));
+    rename_cluster_back();
+    remove_group(make_group(L"g"));
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"g");
     expect_event(port, CLUSTER_CHANGE_GROUP_DELETED, 2, L"g");
     expect_nothing(port);
     assert_true(CloseCluster(again));
-    assert_true(CloseClusterNotifyPort(port));
 }
 
 /* ---- the fixture ---- */
 
 static int fixture_setup(void **state)
 {
-    struct fixture *s = calloc(1, sizeof(*s));
-    char types[1024];
+    char paths[1024];
 
-    strcpy(s->types, "/tmp/clusport-types-XXXXXX");
-    assert_non_null(mkdtemp(s->types));
-    snprintf(types, sizeof types, "%s:%s", s->types, source_path("tests/support/types"));
-    s->c = cluster_start((const char *[]){"--types", types, NULL});
-    s->node = OpenClusterNode(s->c->cluster, L"node1");
-    assert_non_null(s->node);
-    s->group = make_group(s->c, L"Group");
-    s->resource = make_resource(s->group, L"Resource", L"Dummy");
-    s->other = make_resource(s->group, L"Other", L"Dummy");
-    HGROUP core = make_group(s->c, L"Witnesses");
+    strcpy(types, "/tmp/clusport-types-XXXXXX");
+    assert_non_null(mkdtemp(types));
+    snprintf(paths, sizeof paths, "%s:%s", types, source_path("tests/support/types"));
+    cluster_start((const char *[]){"--types", paths, NULL});
+    node = OpenClusterNode(cluster, L"node1");
+    assert_non_null(node);
+    group = make_group(L"Group");
+    resource = make_resource(group, L"Resource", L"Dummy");
+    other = make_resource(group, L"Other", L"Dummy");
+    HGROUP core = make_group(L"Witnesses");
     assert_true(CloseClusterResource(make_resource(core, L"Witness", L"Witness")));
     assert_true(CloseClusterResource(make_resource(core, L"Other witness", L"Witness")));
     assert_true(CloseClusterGroup(core));
-    *state = s;
     return 0;
 }
 
 static int fixture_teardown(void **state)
 {
-    struct fixture *s = *state;
-
-    assert_true(CloseClusterResource(s->other));
-    assert_true(CloseClusterResource(s->resource));
-    assert_true(CloseClusterGroup(s->group));
-    assert_true(CloseClusterNode(s->node));
-    cluster_stop(s->c);
-    shell("rm -rf %s", s->types);
-    free(s);
+    cluster_stop();
+    shell("rm -rf %s", types);
     return 0;
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_every_flag_has_a_case),
-        cmocka_unit_test(test_cases),
-        cmocka_unit_test(test_other_objects),
-        cmocka_unit_test(test_twice),
-        cmocka_unit_test(test_refused),
-        cmocka_unit_test(test_port_of_no_cluster),
-        cmocka_unit_test(test_renamed_cluster),
+        CLUSTER_TEST(test_every_flag_has_a_case),
+        CLUSTER_TEST(test_cases),
+        CLUSTER_TEST(test_other_objects),
+        CLUSTER_TEST(test_twice),
+        CLUSTER_TEST(test_refused),
+        CLUSTER_TEST(test_port_of_no_cluster),
+        CLUSTER_TEST(test_renamed_cluster),
     };
     return cmocka_run_group_tests(tests, fixture_setup, fixture_teardown);
 }

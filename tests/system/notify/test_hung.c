@@ -1,20 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include <clusport.h>
-#include <errno.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <sys/wait.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "loop.h"
+#include "support/events.h"
 
 /* A service that is there and does not answer: stopped, or another program on its socket. It holds
  * up no call that does not need it, and none that does for ever. */
@@ -24,50 +17,25 @@
 
 /* ---- what must come to its end while the service does not answer ---- */
 
-struct act {
-    DWORD (*run)(void *context);
-    void *context;
-    DWORD result;
-};
-
-static DWORD WINAPI run_act(LPVOID parameter)
-{
-    struct act *a = parameter;
-    a->result = a->run(a->context);
-    return 0;
-}
-
 /* On a thread of its own, so that one that hangs is found. */
 static DWORD ends(DWORD (*run)(void *context), void *context)
 {
-    struct act a = {run, context, 0};
-    HANDLE thread = CreateThread(NULL, 0, run_act, &a, 0, NULL);
-    assert_non_null(thread);
-    assert_int_equal(WaitForSingleObject(thread, 2 * EVENT_WAIT_MS), WAIT_OBJECT_0);
-    assert_true(CloseHandle(thread));
-    return a.result;
-}
-
-static DWORD take(HCHANGE port, DWORD wait)
-{
-    DWORD_PTR key;
-    DWORD flag;
-    return GetClusterNotify(port, &key, &flag, NULL, NULL, wait);
+    return join_thread(start_thread(run, context));
 }
 
 static DWORD does_not_wait(void *port)
 {
-    return take(port, 0);
+    return take_event(port, 0);
 }
 
 static DWORD waits_a_little(void *port)
 {
-    return take(port, 50);
+    return take_event(port, 50);
 }
 
 static DWORD waits(void *port)
 {
-    return take(port, INFINITE);
+    return take_event(port, INFINITE);
 }
 
 static DWORD closes_port(void *port)
@@ -75,9 +43,9 @@ static DWORD closes_port(void *port)
     return CloseClusterNotifyPort(port) ? ERROR_SUCCESS : ERROR_INVALID_FUNCTION;
 }
 
-static DWORD closes_cluster(void *cluster)
+static DWORD closes_cluster(void *own_cluster)
 {
-    return CloseCluster(cluster) ? ERROR_SUCCESS : GetLastError();
+    return CloseCluster(own_cluster) ? ERROR_SUCCESS : GetLastError();
 }
 
 struct registration {
@@ -91,7 +59,7 @@ static DWORD registers(void *context)
     return RegisterClusterNotify(r->port, CLUSTER_CHANGE_GROUP_STATE, r->group, 2);
 }
 
-static DWORD is_readable(void *port)
+static DWORD polls_descriptor(void *port)
 {
     struct pollfd p = {.events = POLLIN};
     DWORD error = ClusportGetFd(port, &p.fd);
@@ -122,79 +90,66 @@ static DWORD asks_state(void *group)
 static DWORD opens(void *unused)
 {
     (void)unused;
-    HCLUSTER cluster = OpenCluster(NULL);
-    DWORD error = cluster ? ERROR_SUCCESS : GetLastError();
-    CloseCluster(cluster);
+    HCLUSTER own_cluster = OpenCluster(NULL);
+    DWORD error = own_cluster ? ERROR_SUCCESS : GetLastError();
+    CloseCluster(own_cluster);
     return error;
 }
 
 /* ---- a stopped service ---- */
 
-static void stop(struct test_cluster *c)
+static void stop(void)
 {
     int status;
-    pid_t pid = service_pid(c->service);
+    pid_t pid = service_pid(service);
     assert_int_equal(kill(pid, SIGSTOP), 0);
     assert_int_equal(waitpid(pid, &status, WUNTRACED), pid);
     assert_true(WIFSTOPPED(status));
 }
 
-static void go_on(struct test_cluster *c)
+static void go_on(void)
 {
-    assert_int_equal(kill(service_pid(c->service), SIGCONT), 0);
+    assert_int_equal(kill(service_pid(service), SIGCONT), 0);
 }
 
-static void change_values(struct test_cluster *c)
+static void change_values(void)
 {
-    HKEY root = GetClusterKey(c->cluster, KEY_ALL_ACCESS), key = NULL;
+    HKEY key = make_key(open_root_key(), L"Key");
     static DWORD value;
-
-    assert_int_equal(ClusterRegCreateKey(root, L"Key", 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    for (DWORD i = 0; i < CHANGES; i++) {
-        value++;
-        assert_int_equal(ClusterRegSetValue(key, L"v", REG_DWORD, (const BYTE *)&value, 4),
-                         ERROR_SUCCESS);
-    }
-    assert_int_equal(ClusterRegCloseKey(key), ERROR_SUCCESS);
-    assert_int_equal(ClusterRegCloseKey(root), ERROR_SUCCESS);
+    for (DWORD i = 0; i < CHANGES; i++)
+        set_dword(key, L"v", ++value);
 }
 
 /* Both ports need the journal, which the stopped service cannot read for them. */
 static void test_stopped(void **state)
 {
-    struct test_cluster *c = *state;
-    struct registration r = {.group = make_group(c, L"Group")};
-    HCHANGE closed = watch(c, FLAGS, 1), kept = watch(c, FLAGS, 1), other;
-    HGROUP second = OpenClusterGroup(c->cluster, L"Group");
-    struct act waiter = {waits, closed, 0};
+    struct registration r = {.group = make_group(L"Group")};
+    HCHANGE closed = watch(FLAGS, 1), kept = watch(FLAGS, 1), other;
+    HGROUP second = OpenClusterGroup(cluster, L"Group");
     int fd = -1;
 
     assert_non_null(second);
-    change_values(c);
-    stop(c);
+    change_values();
+    stop();
     assert_int_equal(ends(does_not_wait, closed), WAIT_TIMEOUT);
     assert_int_equal(ends(does_not_wait, closed), WAIT_TIMEOUT);
     assert_int_equal(ends(waits_a_little, closed), WAIT_TIMEOUT);
-    assert_int_equal(ends(is_readable, kept), 0);
+    assert_int_equal(ends(polls_descriptor, kept), 0);
     r.port = closed;
-    assert_int_equal(ends(registers, &r), ERROR_SUCCESS);
-    other = watch(c, CLUSTER_CHANGE_GROUP_ADDED, 3); /* a new port of a session that is there */
+    assert_ok(ends(registers, &r));
+    other = watch(CLUSTER_CHANGE_GROUP_ADDED, 3); /* a new port of a session that is there */
     assert_int_equal(ends(does_not_wait, other), WAIT_TIMEOUT);
-    assert_int_equal(ends(closes_port, other), ERROR_SUCCESS);
+    assert_ok(ends(closes_port, other));
 
-    HANDLE thread = CreateThread(NULL, 0, run_act, &waiter, 0, NULL);
-    assert_non_null(thread);
+    HANDLE thread = start_thread(waits, closed);
     assert_int_equal(WaitForSingleObject(thread, 50), WAIT_TIMEOUT);
-    assert_int_equal(ends(closes_port, closed), ERROR_SUCCESS);
-    assert_int_equal(WaitForSingleObject(thread, EVENT_WAIT_MS), WAIT_OBJECT_0);
-    assert_int_equal(waiter.result, ERROR_INVALID_HANDLE);
-    assert_true(CloseHandle(thread));
+    assert_ok(ends(closes_port, closed));
+    assert_int_equal(join_thread(thread), ERROR_INVALID_HANDLE);
     expect_stale(closed);
 
     /* The requested events come, and the descriptor becomes readable. */
-    go_on(c);
-    assert_int_equal(ClusportGetFd(kept, &fd), ERROR_SUCCESS);
+    go_on();
+    assert_ok(ClusportGetFd(kept, &fd));
     struct pollfd p = {.fd = fd, .events = POLLIN};
     assert_int_equal(poll(&p, 1, EVENT_WAIT_MS), 1);
     for (int i = 0; i < CHANGES; i++)
@@ -203,13 +158,6 @@ static void test_stopped(void **state)
     assert_true(CloseClusterNotifyPort(kept));
     assert_true(CloseClusterGroup(second));
     remove_group(r.group);
-}
-
-static int64_t now_ms(void)
-{
-    struct timespec t;
-    assert_int_equal(clock_gettime(CLOCK_MONOTONIC, &t), 0);
-    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
 static long switches_of_threads(void)
@@ -221,23 +169,22 @@ static long switches_of_threads(void)
 
 static DWORD waits_for_a_while(void *port)
 {
-    return take(port, 1200);
+    return take_event(port, 1200);
 }
 
 /* A port that needs the journal of a service that is gone asks for it once a second, and waits for as long as it is to. */
 static void test_gone(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = watch(c, FLAGS, 1);
-    change_values(c);
-    service_kill(c->service);
-    const int64_t began = now_ms();
+    HCHANGE port = watch(FLAGS, 1);
+    change_values();
+    service_kill(service);
+    const int64_t began = clock_now_ms(CLOCK_MONOTONIC);
     const long before = switches_of_threads();
     assert_int_equal(ends(waits_for_a_while, port), WAIT_TIMEOUT);
-    const int64_t took = now_ms() - began;
+    const int64_t took = clock_now_ms(CLOCK_MONOTONIC) - began;
     assert_true(took >= 1200);
     assert_in_range(switches_of_threads() - before, 0, 200 + (uint64_t)took / 5);
-    service_again(c->service);
+    service_again(service);
     /* Not all of them: each looks the same, and the checker of histories would compare any with any. */
     expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
     assert_true(CloseClusterNotifyPort(port));
@@ -246,52 +193,53 @@ static void test_gone(void **state)
 /* A session whose journal is being read ends without its service. */
 static void test_session_ends(void **state)
 {
-    struct test_cluster *c = *state;
-    HCLUSTER cluster = OpenCluster(NULL);
-    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, FLAGS, 1);
+    HCLUSTER own_cluster = OpenCluster(NULL);
+    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster, FLAGS, 1);
 
     assert_non_null(port);
-    change_values(c);
-    assert_true(CloseCluster(cluster)); /* the session is the port's alone */
-    stop(c);
+    change_values();
+    assert_true(CloseCluster(own_cluster)); /* the session is the port's alone */
+    stop();
     assert_int_equal(ends(does_not_wait, port), WAIT_TIMEOUT);
-    assert_int_equal(ends(closes_port, port), ERROR_SUCCESS);
-    go_on(c);
+    assert_ok(ends(closes_port, port));
+    go_on();
 }
 
 /* Calls of a session with a shorter time-out; answers that come late do no harm. */
 static void test_calls_end(void **state)
 {
-    struct test_cluster *c = *state;
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
 
     assert_int_equal(setenv("CLUSPORT_CALL_TIMEOUT", "5", 1), 0);
-    HCLUSTER cluster = OpenCluster(NULL);
-    HGROUP own = OpenClusterGroup(cluster, L"Group");
+    HCLUSTER own_cluster = OpenCluster(NULL);
+    HGROUP own = OpenClusterGroup(own_cluster, L"Group");
     assert_non_null(own);
-    struct act acts[] = {{asks_state, own, 0}, {asks_state, own, 0}, {opens, NULL, 0}};
-    HANDLE threads[3];
-    stop(c);
+    stop();
+    HANDLE threads[] = {start_thread(asks_state, own), start_thread(asks_state, own),
+                        start_thread(opens, NULL)};
     for (int i = 0; i < 3; i++)
-        threads[i] = CreateThread(NULL, 0, run_act, &acts[i], 0, NULL);
-    for (int i = 0; i < 3; i++) {
-        assert_int_equal(WaitForSingleObject(threads[i], 2 * EVENT_WAIT_MS), WAIT_OBJECT_0);
-        assert_true(CloseHandle(threads[i]));
-        assert_int_equal(acts[i].result, ERROR_TIMEOUT);
-    }
-    go_on(c);
+        assert_int_equal(join_thread(threads[i]), ERROR_TIMEOUT);
+    go_on();
     assert_int_equal(unsetenv("CLUSPORT_CALL_TIMEOUT"), 0);
-    assert_int_equal(asks_state(group), ERROR_SUCCESS);
-    assert_int_equal(asks_state(own), ERROR_SUCCESS);
+    assert_ok(asks_state(group));
+    assert_ok(asks_state(own));
     assert_true(CloseClusterGroup(own));
-    assert_true(CloseCluster(cluster));
+    assert_true(CloseCluster(own_cluster));
     remove_group(group);
 }
 
-static void open_many(HCLUSTER cluster, struct many *m)
+static HCLUSTER open_with_timeout(const char *seconds)
+{
+    assert_int_equal(setenv("CLUSPORT_CALL_TIMEOUT", seconds, 1), 0);
+    HCLUSTER handle = OpenCluster(NULL);
+    assert_int_equal(unsetenv("CLUSPORT_CALL_TIMEOUT"), 0);
+    return handle;
+}
+
+static void open_many(HCLUSTER own_cluster, struct many *m)
 {
     for (int i = 0; i < HANDLES; i++) {
-        m->groups[i] = OpenClusterGroup(cluster, L"Group");
+        m->groups[i] = OpenClusterGroup(own_cluster, L"Group");
         assert_non_null(m->groups[i]);
     }
 }
@@ -299,22 +247,19 @@ static void open_many(HCLUSTER cluster, struct many *m)
 /* Closing many handles waits for one call's time-out, not once for each. */
 static void test_many_handles(void **state)
 {
-    struct test_cluster *c = *state;
     struct many many;
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
 
-    assert_int_equal(setenv("CLUSPORT_CALL_TIMEOUT", "5", 1), 0);
-    HCLUSTER cluster = OpenCluster(NULL);
-    assert_int_equal(unsetenv("CLUSPORT_CALL_TIMEOUT"), 0);
-    open_many(cluster, &many);
-    stop(c);
-    assert_int_equal(ends(closes_many, &many), ERROR_SUCCESS);
-    go_on(c);
+    HCLUSTER own_cluster = open_with_timeout("5");
+    open_many(own_cluster, &many);
+    stop();
+    assert_ok(ends(closes_many, &many));
+    go_on();
     /* It is as good as before. */
-    HGROUP again = OpenClusterGroup(cluster, L"Group");
-    assert_int_equal(asks_state(again), ERROR_SUCCESS);
+    HGROUP again = OpenClusterGroup(own_cluster, L"Group");
+    assert_ok(asks_state(again));
     assert_true(CloseClusterGroup(again));
-    assert_true(CloseCluster(cluster));
+    assert_true(CloseCluster(own_cluster));
     remove_group(group);
 }
 
@@ -353,12 +298,10 @@ static void *let_trickle(void *listener)
 
 static void test_silent_peer(void **state)
 {
-    struct test_cluster *c = *state;
     char path[108], real[108];
-    pthread_t trickler;
 
-    snprintf(path, sizeof(path), "%s/silent.sock", service_folder(c->service));
-    snprintf(real, sizeof(real), "%s", service_socket(c->service));
+    snprintf(path, sizeof(path), "%s/silent.sock", service_folder(service));
+    snprintf(real, sizeof(real), "%s", service_socket(service));
     assert_int_equal(setenv("CLUSPORT_SOCKET", path, 1), 0);
     assert_int_equal(setenv("CLUSPORT_CALL_TIMEOUT", "1", 1), 0);
 
@@ -367,9 +310,9 @@ static void test_silent_peer(void **state)
     close(fd);
 
     fd = listen_on(path, 8);
-    assert_int_equal(pthread_create(&trickler, NULL, let_trickle, &fd), 0);
+    pthread_t trickler = start_pthread(let_trickle, &fd);
     assert_int_equal(ends(opens, NULL), ERROR_TIMEOUT);
-    pthread_join(trickler, NULL);
+    join_pthread(trickler);
     close(fd);
 
     /* Not even taken: the queue has room for one. */
@@ -390,112 +333,99 @@ static void test_silent_peer(void **state)
 /* The session's watch is at it when the session ends. */
 static void test_silent_successor(void **state)
 {
-    struct test_cluster *c = *state;
-    HCLUSTER cluster = OpenCluster(NULL);
+    HCLUSTER own_cluster = OpenCluster(NULL);
     HCHANGE port =
-        CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_ADDED, 1);
+        CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster, CLUSTER_CHANGE_GROUP_ADDED, 1);
     char byte;
 
     assert_non_null(port);
-    service_kill(c->service);
-    int fd = listen_on(service_socket(c->service), 64);
+    service_kill(service);
+    int fd = listen_on(service_socket(service), 64);
     int taken = accept(fd, NULL, NULL);
     assert_int_equal(recv(taken, &byte, 1, 0), 1); /* it asked to be served */
     assert_int_equal(ends(does_not_wait, port), WAIT_TIMEOUT);
-    assert_int_equal(ends(closes_port, port), ERROR_SUCCESS);
-    assert_int_equal(ends(closes_cluster, cluster), ERROR_SUCCESS);
+    assert_ok(ends(closes_port, port));
+    assert_ok(ends(closes_cluster, own_cluster));
     close(taken);
     close(fd);
-    unlink(service_socket(c->service));
-    service_again(c->service);
+    unlink(service_socket(service));
+    service_again(service);
 }
 
 /* Threads do not wait one after the other for a service that does not answer: the outcome of one is that of all. */
 static void test_many_threads_and_a_silent_successor(void **state)
 {
-    struct test_cluster *c = *state;
-    HGROUP group = make_group(c, L"Group");
-    struct act acts[8];
+    HGROUP group = make_group(L"Group");
     HANDLE threads[8];
     int connections = 0;
 
-    assert_int_equal(setenv("CLUSPORT_CALL_TIMEOUT", "2", 1), 0);
-    HCLUSTER cluster = OpenCluster(NULL);
-    assert_int_equal(unsetenv("CLUSPORT_CALL_TIMEOUT"), 0);
-    HGROUP own = OpenClusterGroup(cluster, L"Group");
+    HCLUSTER own_cluster = open_with_timeout("2");
+    HGROUP own = OpenClusterGroup(own_cluster, L"Group");
     assert_non_null(own);
-    service_kill(c->service);
-    int fd = listen_on(service_socket(c->service), 64);
-    for (int i = 0; i < 8; i++) {
-        acts[i] = (struct act){asks_state, own, 0};
-        threads[i] = CreateThread(NULL, 0, run_act, &acts[i], 0, NULL);
-    }
-    for (int i = 0; i < 8; i++) {
-        assert_int_equal(WaitForSingleObject(threads[i], 2 * EVENT_WAIT_MS), WAIT_OBJECT_0);
-        assert_true(CloseHandle(threads[i]));
-        assert_int_equal(acts[i].result, ERROR_TIMEOUT);
-    }
+    service_kill(service);
+    int fd = listen_on(service_socket(service), 64);
+    for (int i = 0; i < 8; i++)
+        threads[i] = start_thread(asks_state, own);
+    for (int i = 0; i < 8; i++)
+        assert_int_equal(join_thread(threads[i]), ERROR_TIMEOUT);
     for (struct pollfd p = {.fd = fd, .events = POLLIN}; poll(&p, 1, 0) == 1; connections++)
         close(accept(fd, NULL, NULL));
     assert_in_range(connections, 1, 7);
     close(fd);
-    unlink(service_socket(c->service));
-    service_again(c->service);
-    assert_int_equal(asks_state(own), ERROR_SUCCESS);
+    unlink(service_socket(service));
+    service_again(service);
+    assert_ok(asks_state(own));
     assert_true(CloseClusterGroup(own));
-    assert_true(CloseCluster(cluster));
+    assert_true(CloseCluster(own_cluster));
     remove_group(group);
 }
 
 /* The ports would need the service to know where the registrations end. */
 static void test_many_handles_and_a_silent_successor(void **state)
 {
-    struct test_cluster *c = *state;
     struct many many;
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
 
-    assert_int_equal(setenv("CLUSPORT_CALL_TIMEOUT", "5", 1), 0);
-    HCLUSTER cluster = OpenCluster(NULL);
-    assert_int_equal(unsetenv("CLUSPORT_CALL_TIMEOUT"), 0);
-    open_many(cluster, &many);
-    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, 0, 0);
+    HCLUSTER own_cluster = open_with_timeout("5");
+    open_many(own_cluster, &many);
+    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster, 0, 0);
     assert_non_null(port);
     for (DWORD_PTR i = 0; i < HANDLES; i++)
         watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, many.groups[i],
                   i);
-    service_kill(c->service);
-    int fd = listen_on(service_socket(c->service), 64);
-    assert_int_equal(ends(closes_many, &many), ERROR_SUCCESS);
+    service_kill(service);
+    int fd = listen_on(service_socket(service), 64);
+    assert_ok(ends(closes_many, &many));
     assert_int_equal(ends(does_not_wait, port), WAIT_TIMEOUT);
     close(fd);
-    unlink(service_socket(c->service));
-    service_again(c->service);
+    unlink(service_socket(service));
+    service_again(service);
     for (DWORD_PTR i = 0; i < HANDLES; i++)
         expect_event(port, CLUSTER_CHANGE_HANDLE_CLOSE, i, L"Group");
     expect_nothing(port);
     assert_true(CloseClusterNotifyPort(port));
-    assert_true(CloseCluster(cluster));
+    assert_true(CloseCluster(own_cluster));
     remove_group(group);
 }
 
 static int small_memory(void **state)
 {
-    *state = cluster_start((const char *[]){"--feed-size", "64K", NULL});
+    cluster_start((const char *[]){"--feed-size", "64K", NULL});
     return 0;
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_stopped),
-        cmocka_unit_test(test_gone),
-        cmocka_unit_test(test_session_ends),
-        cmocka_unit_test(test_calls_end),
-        cmocka_unit_test(test_silent_peer),
-        cmocka_unit_test(test_silent_successor),
-        cmocka_unit_test(test_many_threads_and_a_silent_successor),
-        cmocka_unit_test(test_many_handles),
-        cmocka_unit_test(test_many_handles_and_a_silent_successor),
+        CLUSTER_TEST(test_stopped),
+        CLUSTER_TEST(test_gone),
+        CLUSTER_TEST(test_session_ends),
+        CLUSTER_TEST(test_calls_end),
+        CLUSTER_TEST(test_silent_peer),
+        CLUSTER_TEST(test_silent_successor),
+        CLUSTER_TEST(test_many_threads_and_a_silent_successor),
+        CLUSTER_TEST(test_many_handles),
+        CLUSTER_TEST(test_many_handles_and_a_silent_successor),
     };
     return cmocka_run_group_tests(tests, small_memory, cluster_teardown);
 }

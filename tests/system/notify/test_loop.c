@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include "loop.h"
+#include "support/events.h"
 
 #include <semaphore.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <wchar.h>
 
 /* The documented loop: one thread waits in GetClusterNotify, while another works with the cluster;
@@ -21,7 +17,6 @@ struct event {
 };
 
 struct watcher {
-    struct test_cluster *c;
     HCHANGE port;
     struct event delivered[MAX_EVENTS];
     size_t count;
@@ -29,7 +24,7 @@ struct watcher {
     sem_t one_delivered;
 };
 
-static bool is_dummy(HCLUSTER cluster, LPCWSTR name)
+static bool is_dummy(LPCWSTR name)
 {
     WCHAR type[NAME_ROOM];
     DWORD size = 0;
@@ -37,8 +32,8 @@ static bool is_dummy(HCLUSTER cluster, LPCWSTR name)
 
     if (!resource)
         return false;
-    DWORD error = ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE, NULL,
-                                         0, type, sizeof type, &size);
+    DWORD error =
+        control(resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE, NULL, 0, type, sizeof type, &size);
     CloseClusterResource(resource);
     return error == ERROR_SUCCESS && size == sizeof L"Dummy" && lstrcmpi(type, L"DUMMY") == 0;
 }
@@ -58,19 +53,18 @@ static DWORD WINAPI wait_for_events(LPVOID parameter)
         t->flag = flag;
         me->count++;
         if (flag == CLUSTER_CHANGE_RESOURCE_ADDED)
-            me->dummy_was_there = is_dummy(me->c->cluster, t->name);
+            me->dummy_was_there = is_dummy(t->name);
         sem_post(&me->one_delivered);
     }
     return 4711;
 }
 
-static HANDLE start_watcher(struct watcher *me, struct test_cluster *c, DWORD filter)
+static HANDLE start_watcher(struct watcher *me, DWORD filter)
 {
-    *me = (struct watcher){.c = c};
+    *me = (struct watcher){0};
     sem_init(&me->one_delivered, 0, 0);
-    me->port = watch(c, filter, KEY);
-    HANDLE thread = CreateThread(NULL, 0, wait_for_events, me, 0, NULL);
-    assert_non_null(thread);
+    me->port = watch(filter, KEY);
+    HANDLE thread = start_thread(wait_for_events, me);
     return thread;
 }
 
@@ -91,8 +85,8 @@ static void assert_told(const struct watcher *me, const struct step *steps, size
     for (size_t i = 0; i < count && i < me->count; i++) {
         const struct event *t = &me->delivered[i];
         if (t->flag != steps[i].flag || wcscmp(t->name, steps[i].name) != 0)
-            fail_msg("event %zu: wanted %s \"%ls\", got %s \"%ls\"", i, flag_name(steps[i].flag),
-                     steps[i].name, flag_name(t->flag), t->name);
+            fail_msg("event %zu: wanted %#x \"%ls\", got %#x \"%ls\"", i, steps[i].flag,
+                     steps[i].name, t->flag, t->name);
         assert_true(t->key == KEY);
     }
     assert_int_equal(me->count, count);
@@ -100,12 +94,7 @@ static void assert_told(const struct watcher *me, const struct step *steps, size
 
 static void end_watcher(struct watcher *me, HANDLE thread)
 {
-    DWORD code = 0;
-
-    assert_int_equal(WaitForSingleObject(thread, EVENT_WAIT_MS), WAIT_OBJECT_0);
-    assert_true(GetExitCodeThread(thread, &code));
-    assert_int_equal(code, 4711);
-    assert_true(CloseHandle(thread));
+    assert_int_equal(join_thread(thread), 4711);
     /* The cluster's handle is closed already; the port is not. */
     expect_nothing(me->port);
     assert_true(CloseClusterNotifyPort(me->port));
@@ -118,9 +107,9 @@ static void end_watcher(struct watcher *me, HANDLE thread)
      CLUSTER_CHANGE_RESOURCE_ADDED | CLUSTER_CHANGE_RESOURCE_DELETED |                             \
      CLUSTER_CHANGE_RESOURCE_STATE | CLUSTER_CHANGE_HANDLE_CLOSE)
 
-static void work(struct watcher *me, struct test_cluster *c)
+static void work(struct watcher *me)
 {
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
     HRESOURCE resource = make_resource(group, L"Resource", L"Dummy");
     await(me, 2); /* the program looks at the resource before its start continues */
 
@@ -130,12 +119,12 @@ static void work(struct watcher *me, struct test_cluster *c)
     assert_int_equal(OfflineClusterGroup(group), ERROR_IO_PENDING);
     await(me, 4);
     assert_int_equal(GetClusterGroupState(group, NULL, NULL), ClusterGroupOffline);
-    assert_int_equal(DeleteClusterResource(resource), ERROR_SUCCESS);
+    assert_ok(DeleteClusterResource(resource));
     assert_true(CloseClusterResource(resource));
     remove_group(group);
     /* Not waited for: what happened before the close is delivered before it. */
-    assert_true(CloseCluster(c->cluster));
-    c->cluster = NULL;
+    assert_true(CloseCluster(cluster));
+    cluster = NULL;
 }
 
 static void test_the_documented_loop(void **state)
@@ -156,14 +145,14 @@ static void test_the_documented_loop(void **state)
         {CLUSTER_CHANGE_HANDLE_CLOSE, L"testcluster"},
     };
     struct watcher me;
-    HANDLE thread = start_watcher(&me, *state, SAMPLE_FILTER);
+    HANDLE thread = start_watcher(&me, SAMPLE_FILTER);
     DWORD code = 0;
 
     assert_true(GetExitCodeThread(thread, &code));
     assert_int_equal(code, STILL_ACTIVE);
-    work(&me, *state);
+    work(&me);
     end_watcher(&me, thread);
-    assert_told(&me, steps, sizeof steps / sizeof steps[0]);
+    assert_told(&me, steps, ARRAY_SIZE(steps));
     assert_true(me.dummy_was_there);
 }
 
@@ -179,19 +168,18 @@ static void test_with_all_flags(void **state)
         {CLUSTER_CHANGE_GROUP_DELETED, L"Group"},
         {CLUSTER_CHANGE_HANDLE_CLOSE, L"testcluster"},
     };
-    struct test_cluster *c = *state;
     struct watcher me;
-    HANDLE thread = start_watcher(&me, c, CLUSTER_CHANGE_ALL);
+    HANDLE thread = start_watcher(&me, CLUSTER_CHANGE_ALL);
 
-    HGROUP group = make_group(c, L"Group");
+    HGROUP group = make_group(L"Group");
     HRESOURCE resource = make_resource(group, L"Resource", L"Dummy");
-    assert_int_equal(DeleteClusterResource(resource), ERROR_SUCCESS);
+    assert_ok(DeleteClusterResource(resource));
     assert_true(CloseClusterResource(resource));
     remove_group(group);
-    assert_true(CloseCluster(c->cluster));
-    c->cluster = NULL;
+    assert_true(CloseCluster(cluster));
+    cluster = NULL;
     end_watcher(&me, thread);
-    assert_told(&me, steps, sizeof steps / sizeof steps[0]);
+    assert_told(&me, steps, ARRAY_SIZE(steps));
 }
 
 /* ---- examples/sample.cpp, as it is built ---- */
@@ -208,7 +196,6 @@ static const char *const sample_lines[] = {
  * close comes last and ends the thread. */
 static void test_the_sample_program(void **state)
 {
-    (void)state;
     const char *argv[] = {built_path("examples/sample"), NULL};
     char *out = NULL, *err = NULL;
 
@@ -223,7 +210,7 @@ static void test_the_sample_program(void **state)
         assert_non_null(close);
         assert_string_equal(close, "cluster handle close: testcluster\n");
     }
-    for (size_t i = 0; i < sizeof sample_lines / sizeof sample_lines[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(sample_lines); i++) {
         const char *found = strstr(rest, sample_lines[i]);
         if (!found)
             continue;
@@ -238,9 +225,9 @@ static void test_the_sample_program(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_the_documented_loop, cluster_setup, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_with_all_flags, cluster_setup, cluster_teardown),
-        cmocka_unit_test_setup_teardown(test_the_sample_program, cluster_setup, cluster_teardown),
+        OWN_CLUSTER_TEST(test_the_documented_loop, cluster_setup),
+        OWN_CLUSTER_TEST(test_with_all_flags, cluster_setup),
+        OWN_CLUSTER_TEST(test_the_sample_program, cluster_setup),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include "v2.h"
+#include "support/events.h"
 
-#include <errno.h>
 #include <sched.h>
-#include <stdio.h>
-#include <string.h>
-#include <wchar.h>
 
 /* NETWORK_* and NETINTERFACE_*, from links of a network namespace of the test's own: of a pair
  * "clus0" and "far0" the cluster looks at the first. */
@@ -37,15 +33,15 @@ static void expect_end(void)
     expect_nothing(one);
 }
 
-static void comes(struct test_cluster *c)
+static void comes(void)
 {
-    all = watch(c, NETWORK_FLAGS | INTERFACE_FLAGS, 1);
-    one = watch(c, 0, 0);
+    all = watch(NETWORK_FLAGS | INTERFACE_FLAGS, 1);
+    one = watch(0, 0);
     shell("ip link add clus0 type veth peer name far0");
     expect_event(all, CLUSTER_CHANGE_NETWORK_ADDED, 1, NETWORK);
     expect_event(all, CLUSTER_CHANGE_NETINTERFACE_ADDED, 1, INTERFACE);
-    network = OpenClusterNetwork(c->cluster, NETWORK);
-    interface = OpenClusterNetInterface(c->cluster, INTERFACE);
+    network = OpenClusterNetwork(cluster, NETWORK);
+    interface = OpenClusterNetInterface(cluster, INTERFACE);
     assert_non_null(network);
     assert_non_null(interface);
     assert_int_equal(GetClusterNetworkState(network), ClusterNetworkDown);
@@ -73,17 +69,12 @@ static void gets_properties(void)
     shell("ip addr add 192.0.2.1/24 dev clus0");
     expect_both(CLUSTER_CHANGE_NETWORK_PROPERTY, 2, NETWORK); /* its subnet */
     expect_both(CLUSTER_CHANGE_NETINTERFACE_PROPERTY, 3, INTERFACE);
-    struct property p = text(L"Description", L"the blue cable");
-    assert_int_equal(ClusterNetInterfaceControl(interface, NULL,
-                                                CLUSCTL_NETINTERFACE_SET_COMMON_PROPERTIES, p.data,
-                                                p.size, NULL, 0, NULL),
-                     ERROR_SUCCESS);
+    struct property p = text_property(L"Description", L"the blue cable");
+    assert_ok(control_set(interface, CLUSCTL_NETINTERFACE_SET_COMMON_PROPERTIES, p));
     expect_both(CLUSTER_CHANGE_NETINTERFACE_PROPERTY, 3, INTERFACE);
-    assert_int_equal(ClusterNetworkControl(network, NULL, CLUSCTL_NETWORK_SET_COMMON_PROPERTIES,
-                                           p.data, p.size, NULL, 0, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(control_set(network, CLUSCTL_NETWORK_SET_COMMON_PROPERTIES, p));
     expect_both(CLUSTER_CHANGE_NETWORK_PROPERTY, 2, NETWORK);
-    assert_int_equal(SetClusterNetworkName(network, L"Blue"), ERROR_SUCCESS);
+    assert_ok(SetClusterNetworkName(network, L"Blue"));
     expect_both(CLUSTER_CHANGE_NETWORK_PROPERTY, 2, L"Blue");
     expect_end();
 }
@@ -108,7 +99,7 @@ static void goes(void)
 
 static void test_a_link_comes_and_goes(void **state)
 {
-    comes(*state);
+    comes();
     goes_up_and_down();
     gets_properties();
     goes();
@@ -116,24 +107,21 @@ static void test_a_link_comes_and_goes(void **state)
 
 static void test_version_2(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE of_cluster = watch_v2(c, ALL(CLUSTER)), of_node = watch_v2(c, ALL(NODE));
-    HCHANGE of_networks = watch_v2(c, ALL(NETWORK));
+    HCHANGE of_cluster = watch_v2(ALL(CLUSTER)), of_node = watch_v2(ALL(NODE));
+    HCHANGE of_networks = watch_v2(ALL(NETWORK));
     HCHANGE of_interfaces =
-        watch_v2(c, CLUSTER_OBJECT_TYPE_NETWORK_INTERFACE, CLUSTER_CHANGE_NETINTERFACE_ALL_V2);
+        watch_v2(CLUSTER_OBJECT_TYPE_NETWORK_INTERFACE, CLUSTER_CHANGE_NETINTERFACE_ALL_V2);
     HCHANGE ports[] = {of_cluster, of_node, of_networks, of_interfaces};
     WCHAR id[64], interface_id[64];
     DWORD length = 64;
 
-    HCHANGE added = watch(c, CLUSTER_CHANGE_NETINTERFACE_ADDED, 0);
+    HCHANGE added = watch(CLUSTER_CHANGE_NETINTERFACE_ADDED, 0);
     shell("ip link add clus0 type veth peer name far0");
     expect_event(added, CLUSTER_CHANGE_NETINTERFACE_ADDED, 0, INTERFACE);
-    network = OpenClusterNetwork(c->cluster, NETWORK);
-    interface = OpenClusterNetInterface(c->cluster, INTERFACE);
-    assert_int_equal(GetClusterNetworkId(network, id, &length), ERROR_SUCCESS);
-    assert_int_equal(ClusterNetInterfaceControl(interface, NULL, CLUSCTL_NETINTERFACE_GET_ID, NULL,
-                                                0, interface_id, sizeof interface_id, NULL),
-                     ERROR_SUCCESS);
+    network = OpenClusterNetwork(cluster, NETWORK);
+    interface = OpenClusterNetInterface(cluster, INTERFACE);
+    assert_ok(GetClusterNetworkId(network, id, &length));
+    control_get(interface, CLUSCTL_NETINTERFACE_GET_ID, interface_id, sizeof interface_id);
     has_nothing(expect_v2(of_cluster, CLUSTER, CLUSTER_NETWORK_ADDED, id, NULL, NETWORK, NULL));
     has_text(expect_v2(of_node, NODE, NODE_NETINTERFACE_ADDED, interface_id, NULL, INTERFACE, NULL),
              L"1");
@@ -145,21 +133,19 @@ static void test_version_2(void **state)
                ClusterNetInterfaceUp);
     shell("ip addr add 192.0.2.1/24 dev clus0");
     has_list(expect_v2(of_networks, NETWORK, NETWORK_COMMON_PROPERTY, id, NULL, NETWORK, NULL),
-             text(L"Address", L"192.0.2.0"));
+             text_property(L"Address", L"192.0.2.0"));
     has_list(expect_v2(of_interfaces, NETWORK_INTERFACE, NETINTERFACE_COMMON_PROPERTY, interface_id,
                        L"1", INTERFACE, NULL),
-             text(L"Address", L"192.0.2.1"));
-    struct property p = number(L"Role", ClusterNetworkRoleNone);
-    assert_int_equal(ClusterNetworkControl(network, NULL, CLUSCTL_NETWORK_SET_COMMON_PROPERTIES,
-                                           p.data, p.size, NULL, 0, NULL),
-                     ERROR_SUCCESS);
+             text_property(L"Address", L"192.0.2.1"));
+    struct property p = dword_property(L"Role", ClusterNetworkRoleNone);
+    assert_ok(control_set(network, CLUSCTL_NETWORK_SET_COMMON_PROPERTIES, p));
     has_list(expect_v2(of_networks, NETWORK, NETWORK_COMMON_PROPERTY, id, NULL, NETWORK, NULL), p);
     shell("ip addr del 192.0.2.1/24 dev clus0");
     has_list(expect_v2(of_networks, NETWORK, NETWORK_COMMON_PROPERTY, id, NULL, NETWORK, NULL),
-             text(L"Address", L""));
+             text_property(L"Address", L""));
     has_list(expect_v2(of_interfaces, NETWORK_INTERFACE, NETINTERFACE_COMMON_PROPERTY, interface_id,
                        L"1", INTERFACE, NULL),
-             text(L"Address", L""));
+             text_property(L"Address", L""));
     shell("ip link set clus0 down");
     has_number(expect_v2(of_networks, NETWORK, NETWORK_STATE, id, NULL, NETWORK, NULL),
                ClusterNetworkDown);
@@ -172,41 +158,37 @@ static void test_version_2(void **state)
     has_nothing(expect_v2(of_networks, NETWORK, NETWORK_DELETED, id, NULL, NETWORK, NULL));
     assert_true(CloseClusterNetInterface(interface));
     assert_true(CloseClusterNetwork(network));
-    for (size_t i = 0; i < sizeof ports / sizeof ports[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(ports); i++) {
         expect_no_v2(ports[i]);
         assert_true(CloseClusterNotifyPort(ports[i]));
     }
-    assert_true(CloseClusterNotifyPort(added));
 }
 
 static void test_names_are_unique(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE added = watch(c, CLUSTER_CHANGE_NETWORK_ADDED, 0);
+    HCHANGE added = watch(CLUSTER_CHANGE_NETWORK_ADDED, 0);
     shell("ip link add clus0 type veth peer name clus1");
     expect_event(added, CLUSTER_CHANGE_NETWORK_ADDED, 0, L"Cluster Network 1");
     expect_event(added, CLUSTER_CHANGE_NETWORK_ADDED, 0, L"Cluster Network 2");
-    HNETWORK second = OpenClusterNetwork(c->cluster, L"Cluster Network 2");
+    HNETWORK second = OpenClusterNetwork(cluster, L"Cluster Network 2");
     assert_non_null(second);
     assert_int_equal(SetClusterNetworkName(second, L"cluster network 1"), ERROR_ALREADY_EXISTS);
-    assert_true(CloseClusterNetwork(second));
-    assert_true(CloseClusterNotifyPort(added));
 }
 
 static int fixture_setup(void **state)
 {
     /* Or each link would have an address of its own making. */
     shell("echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6");
-    *state = cluster_start((const char *[]){"--networks", "clus*", NULL});
+    cluster_start((const char *[]){"--networks", "clus*", NULL});
     return 0;
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_a_link_comes_and_goes),
-        cmocka_unit_test(test_version_2),
-        cmocka_unit_test(test_names_are_unique),
+        CLUSTER_TEST(test_a_link_comes_and_goes),
+        CLUSTER_TEST(test_version_2),
+        CLUSTER_TEST(test_names_are_unique),
     };
     if (unshare(CLONE_NEWNET) < 0) {
         printf("skipped: no network namespace of its own: %s\n", strerror(errno));

@@ -1,13 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <sqlite3.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mount.h>
-#include <unistd.h>
 
 #include "base/disk.h"
 #include "states.h"
@@ -37,40 +32,27 @@ static DWORD write_value(HKEY key, DWORD number)
     return ClusterRegSetValue(key, name, REG_BINARY, data, sizeof data);
 }
 
-static void goes_failed_and_back(HCHANGE port)
-{
-    resource_goes(port, L"app", FAILED);
-    group_goes(port, L"g", ClusterGroupFailed);
-    resource_goes(port, L"app", ONLINE_PENDING);
-    group_goes(port, L"g", ClusterGroupPending);
-    resource_goes(port, L"app", ONLINE);
-    group_goes(port, L"g", ClusterGroupOnline);
-}
-
 static void no_room_stops_programs_only(void (*take_room)(void), void (*give_room)(void))
 {
-    struct test_cluster *c = cluster_start((const char *[]){"--state", state_dir, NULL});
-    char pid_file[128];
+    cluster_start((const char *[]){"--state", state_dir, NULL});
     DWORD error = ERROR_SUCCESS, written = 0;
-    snprintf(pid_file, sizeof pid_file, "%s/app.pid", service_folder(c->service));
-    HGROUP group = make_group(c, L"g");
-    HRESOURCE app = make_application(group, L"app", pid_file);
-    set_common(app, number(L"RestartThreshold", 100));
-    online_and_wait(c, app);
-    HKEY key = GetClusterKey(c->cluster, KEY_ALL_ACCESS);
-    assert_non_null(key);
+    HGROUP group = make_group(L"g");
+    HRESOURCE app = make_application(group, L"app");
+    set_common(app, dword_property(L"RestartThreshold", 100));
+    online_and_wait(app);
+    HKEY key = open_root_key();
 
     take_room();
     while (written < 1500 && (error = write_value(key, written)) == ERROR_SUCCESS)
         written++;
     assert_int_equal(error, ERROR_DISK_FULL);
-    wait_resource_state(c, app, ClusterResourceOnline);
-    HCHANGE port = watch_states(c);
+    wait_for_state(app, ClusterResourceOnline);
+    HCHANGE port = watch_states();
     pid_t pid = 0;
     for (int i = 0; i < 3; i++) {
-        pid = wait_pid(pid_file, pid);
+        pid = wait_pid(pid);
         assert_int_equal(kill(pid, SIGKILL), 0);
-        goes_failed_and_back(port);
+        expect_restart(port, L"app");
         assert_int_equal(write_value(key, written), ERROR_DISK_FULL);
     }
 
@@ -79,9 +61,9 @@ static void no_room_stops_programs_only(void (*take_room)(void), void (*give_roo
         assert_int_equal(error, ERROR_DISK_FULL);
     ClusterRegCloseKey(key);
     CloseClusterNotifyPort(port);
-    remove_resource(c, app);
+    remove_resource(app);
     remove_group(group);
-    cluster_stop(c);
+    cluster_stop();
 }
 
 static void remove_filler(void)
@@ -91,7 +73,6 @@ static void remove_filler(void)
 
 static void test_full_disk(void **state)
 {
-    (void)state;
     if (mount("none", disk, "tmpfs", 0, "size=16m") < 0) {
         print_message("skipped: a small disk cannot be mounted here: %s\n", strerror(errno));
         skip();
@@ -119,7 +100,6 @@ static void end_reading(void)
 
 static void test_long_read_transaction(void **state)
 {
-    (void)state;
     if (!disk_writes_in_place(disk)) {
         print_message("skipped: where /tmp is, only clusportd itself reads the journal of a "
                       "running service\n");
@@ -130,7 +110,6 @@ static void test_long_read_transaction(void **state)
 
 static int make_disk(void **state)
 {
-    (void)state;
     if (!mkdtemp(disk))
         return -1;
     snprintf(state_dir, sizeof state_dir, "%s/state", disk);
@@ -141,7 +120,6 @@ static int make_disk(void **state)
 static int remove_disk(void **state)
 {
     char command[128];
-    (void)state;
     umount2(disk, MNT_DETACH); /* still mounted if the test failed */
     snprintf(command, sizeof command, "rm -r %s", disk);
     return system(command);

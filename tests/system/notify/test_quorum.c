@@ -1,16 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <clusport.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <pthread.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "loop.h"
-#include "v2.h"
+#include "support/events.h"
 
 /* A node of a Pacemaker cluster loses and regains quorum: its programs learn it at once, though nothing
  * is written to the history. */
@@ -29,22 +21,6 @@ static void report(const char *line)
     "{\"report\": \"state\", \"groups\": [{\"id\": \"" name "\", \"name\": \"" name                \
     "\", \"state\": \"Offline\"}]}\n"
 
-static HCHANGE own_port(struct test_cluster *c, const char *kinds)
-{
-    const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = kinds};
-    HCHANGE port = NULL;
-    assert_int_equal(ClusportCreatePort(c->cluster, &filter, 1, NULL, &port), ERROR_SUCCESS);
-    return port;
-}
-
-static void expect_own(HCHANGE port, const char *kind)
-{
-    CLUSPORT_NOTIFICATION *n;
-    assert_int_equal(ClusportGetNotification(port, EVENT_WAIT_MS, &n), ERROR_SUCCESS);
-    assert_string_equal(n->pszKind, kind);
-    ClusportFreeNotification(n);
-}
-
 /* Expects an event and polls for it: a wake-up would give the service time to do more first. */
 static void poll_own(HCHANGE port, const char *kind)
 {
@@ -52,107 +28,95 @@ static void poll_own(HCHANGE port, const char *kind)
     DWORD r;
     while ((r = ClusportGetNotification(port, 0, &n)) == WAIT_TIMEOUT)
         ;
-    assert_int_equal(r, ERROR_SUCCESS);
+    assert_ok(r);
     assert_string_equal(n->pszKind, kind);
     ClusportFreeNotification(n);
 }
 
-static bool has_quorum(struct test_cluster *c)
+static bool has_quorum(void)
 {
     BOOL quorate = -1;
-    assert_int_equal(ClusportGetQuorum(c->cluster, &quorate), ERROR_SUCCESS);
+    assert_ok(ClusportGetQuorum(cluster, &quorate));
     assert_true(quorate == TRUE || quorate == FALSE);
     return quorate;
 }
 
 static void every_port_learns_it(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE v1 = watch(c, CLUSTER_CHANGE_QUORUM_STATE, 7);
-    HCHANGE v2 = watch_v2(c, ALL(QUORUM));
-    HCHANGE own = own_port(c, NULL), other = own_port(c, "group.*");
-    assert_true(has_quorum(c));
+    HCHANGE v1 = watch(CLUSTER_CHANGE_QUORUM_STATE, 7);
+    HCHANGE v2 = watch_v2(ALL(QUORUM));
+    HCHANGE own = watch_kinds(NULL, NULL, NULL), other = watch_kinds("group.*", NULL, NULL);
+    assert_true(has_quorum());
     report(LOST);
     expect_event(v1, CLUSTER_CHANGE_QUORUM_STATE, 7, L"prod");
     expect_v2(v2, QUORUM, QUORUM_STATE, L"", NULL, L"prod", NULL);
-    expect_own(own, "port.quorum-lost");
-    assert_false(has_quorum(c));
+    expect_kind(own, "port.quorum-lost", NULL);
+    assert_false(has_quorum());
 
-    HCHANGE late = watch(c, CLUSTER_CHANGE_QUORUM_STATE | CLUSTER_CHANGE_GROUP_ADDED, 8);
+    HCHANGE late = watch(CLUSTER_CHANGE_QUORUM_STATE | CLUSTER_CHANGE_GROUP_ADDED, 8);
     expect_event(late, CLUSTER_CHANGE_QUORUM_STATE, 8, L"prod");
     report(REGAINED);
     expect_event(late, CLUSTER_CHANGE_QUORUM_STATE, 8, L"prod");
-    expect_own(own, "port.quorum-regained");
-    assert_true(has_quorum(c));
+    expect_kind(own, "port.quorum-regained", NULL);
+    assert_true(has_quorum());
     expect_event(v1, CLUSTER_CHANGE_QUORUM_STATE, 7, L"prod");
     expect_nothing(v1);
 
     report(GROUP("marker"));
-    expect_own(other, "group.added");
-    const HCHANGE ports[] = {v1, v2, own, other, late};
-    for (size_t i = 0; i < sizeof(ports) / sizeof(*ports); i++)
-        assert_true(CloseClusterNotifyPort(ports[i]));
+    expect_kind(other, "group.added", NULL);
 }
 
 /* A loss of quorum that has ended before the program looked contradicts nothing that it sees. */
 static void what_is_over_is_not_delivered(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = own_port(c, "quorum.state,group.added"), other = own_port(c, "group.added");
+    HCHANGE port = watch_kinds("quorum.state,group.added", NULL, NULL),
+            other = watch_kinds("group.added", NULL, NULL);
     for (int i = 0; i < 20; i++) {
         char lines[512];
         snprintf(lines, sizeof(lines), LOST REGAINED GROUP("after%d"), i, i);
         report(lines);
         poll_own(other, "group.added");
-        expect_own(port, "group.added");
+        expect_kind(port, "group.added", NULL);
     }
     report(LOST REGAINED LOST GROUP("again"));
-    expect_own(other, "group.added");
-    expect_own(port, "port.quorum-lost");
-    expect_own(port, "group.added");
+    expect_kind(other, "group.added", NULL);
+    expect_kind(port, "port.quorum-lost", NULL);
+    expect_kind(port, "group.added", NULL);
     report(REGAINED);
-    expect_own(port, "port.quorum-regained");
-    assert_true(CloseClusterNotifyPort(port));
-    assert_true(CloseClusterNotifyPort(other));
+    expect_kind(port, "port.quorum-regained", NULL);
 }
 
 #define NODE(id, state) "{\"id\": \"" id "\", \"name\": \"node" id "\", \"state\": \"" state "\"}"
 
-static void expect_vote(struct test_cluster *c, DWORD code, LPCWSTR node, DWORD wanted)
+static void expect_vote(DWORD code, LPCWSTR node, DWORD wanted)
 {
     DWORD lost = 7;
-    assert_int_equal(ClusterControl(c->cluster, NULL, code, (void *)node,
-                                    (lstrlenW(node) + 1) * sizeof(WCHAR), &lost, sizeof(lost),
-                                    NULL),
-                     ERROR_SUCCESS);
+    assert_ok(
+        control(cluster, code, (void *)node, size_of_string(node), &lost, sizeof(lost), NULL));
     assert_int_equal(lost, wanted);
 }
 
 /* Three of four nodes are up. Two of four are too few, and two of the three that are left after an eviction are enough. */
 static void the_loss_of_a_voter_is_foretold(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = own_port(c, "node.added");
+    HCHANGE port = watch_kinds("node.added", NULL, NULL);
     report("{\"report\": \"state\", \"nodes\": [" NODE("2", "Up") ", " NODE("3", "Up") ", " NODE(
         "4", "Down") "]}\n");
     for (int i = 0; i < 3; i++)
-        expect_own(port, "node.added");
-    expect_vote(c, CLUSCTL_CLUSTER_CHECK_VOTER_DOWN, L"2", CLUSTER_QUORUM_LOST);
-    expect_vote(c, CLUSCTL_CLUSTER_CHECK_VOTER_EVICT, L"2", CLUSTER_QUORUM_MAINTAINED);
-    expect_vote(c, CLUSCTL_CLUSTER_CHECK_VOTER_DOWN, L"4", CLUSTER_QUORUM_MAINTAINED);
-    assert_true(CloseClusterNotifyPort(port));
+        expect_kind(port, "node.added", NULL);
+    expect_vote(CLUSCTL_CLUSTER_CHECK_VOTER_DOWN, L"2", CLUSTER_QUORUM_LOST);
+    expect_vote(CLUSCTL_CLUSTER_CHECK_VOTER_EVICT, L"2", CLUSTER_QUORUM_MAINTAINED);
+    expect_vote(CLUSCTL_CLUSTER_CHECK_VOTER_DOWN, L"4", CLUSTER_QUORUM_MAINTAINED);
 }
 
 /* A service that was started again has the word of Corosync again. */
 static void a_restart_keeps_nothing_wrong(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = own_port(c, "quorum.state");
+    HCHANGE port = watch_kinds("quorum.state", NULL, NULL);
     report(LOST);
-    expect_own(port, "port.quorum-lost");
-    service_restart(c->service);
-    expect_own(port, "port.quorum-regained");
-    assert_true(CloseClusterNotifyPort(port));
+    expect_kind(port, "port.quorum-lost", NULL);
+    service_restart(service);
+    expect_kind(port, "port.quorum-regained", NULL);
 }
 
 static int setup(void **state)
@@ -171,15 +135,15 @@ static int setup(void **state)
     if (reports < 0)
         return -1;
     service_environment(variables);
-    *state = cluster_start((const char *[]){
-        "--engine", "pacemaker", "--adapter", source_path("tests/support/single_node_adapter"),
-        "--corosync", built_path("tests/support/lone-group.so"), NULL});
+    cluster_start((const char *[]){"--engine", "pacemaker", "--adapter",
+                                   source_path("tests/support/single_node_adapter"), "--corosync",
+                                   built_path("tests/support/lone-group.so"), NULL});
     return 0;
 }
 
 static int teardown(void **state)
 {
-    cluster_stop(*state);
+    cluster_stop();
     close(reports);
     unlink(pipe_path);
     unlink(requests_path);
@@ -204,14 +168,13 @@ static void expect_cluster_state(LPCWSTR node, DWORD expected)
 {
     DWORD state = 99;
 
-    assert_int_equal(GetNodeClusterState(node, &state), ERROR_SUCCESS);
+    assert_ok(GetNodeClusterState(node, &state));
     assert_int_equal(state, expected);
 }
 
 static void test_calls_about_other_nodes(void **state)
 {
-    struct test_cluster *c = *state;
-    HCHANGE port = own_port(c, "group.added");
+    HCHANGE port = watch_kinds("group.added", NULL, NULL);
     HRESULT cleanup = -1;
 
     report(
@@ -220,21 +183,21 @@ static void test_calls_about_other_nodes(void **state)
         "\"down\", \"state\": \"Down\"}],"
         "\"groups\": [{\"id\": \"web\", \"name\": \"web\", \"state\": \"Offline\", \"owner\": "
         "\"1\", \"kind\": \"clusport\"}]}\n");
-    expect_own(port, "group.added");
+    expect_kind(port, "group.added", NULL);
     assert_true(CloseClusterNotifyPort(port));
     expect_cluster_state(L"up", ClusterStateRunning);
     expect_cluster_state(L"paused", ClusterStateRunning);
     expect_cluster_state(L"down", ClusterStateNotRunning);
 
-    HNODE own = OpenClusterNode(c->cluster, L"node1"), up = OpenClusterNodeById(c->cluster, 21),
-          down = OpenClusterNode(c->cluster, L"down");
-    HGROUP group = OpenClusterGroup(c->cluster, L"web");
+    HNODE own = OpenClusterNode(cluster, L"node1"), up = OpenClusterNodeById(cluster, 21),
+          down = OpenClusterNode(cluster, L"down");
+    HGROUP group = OpenClusterGroup(cluster, L"web");
     OnlineClusterGroup(group, own);
     expect_request("\"move\"", false);
     OnlineClusterGroup(group, up);
     expect_request("\"group\":\"web\",\"node\":\"21\"", true);
 
-    assert_int_equal(PauseClusterNodeEx(up, FALSE, 0, NULL), ERROR_SUCCESS);
+    assert_ok(PauseClusterNodeEx(up, FALSE, 0, NULL));
     expect_request("\"drain\":true", false);
     PauseClusterNodeEx(up, TRUE, 0, NULL);
     expect_request("\"drain\":true", true);
@@ -246,17 +209,17 @@ static void test_calls_about_other_nodes(void **state)
     const DWORD error = EvictClusterNodeEx(down, 0, &cleanup);
     assert_int_equal((DWORD)cleanup, error ? 0x80070000 | ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP : 0);
     expect_request("\"evict\"", true);
-    assert_int_equal(EvictClusterNode(down), ERROR_SUCCESS);
+    assert_ok(EvictClusterNode(down));
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_port_learns_it),
-        cmocka_unit_test(what_is_over_is_not_delivered),
-        cmocka_unit_test(the_loss_of_a_voter_is_foretold),
-        cmocka_unit_test(a_restart_keeps_nothing_wrong),
-        cmocka_unit_test(test_calls_about_other_nodes),
+        CLUSTER_TEST(every_port_learns_it),
+        CLUSTER_TEST(what_is_over_is_not_delivered),
+        CLUSTER_TEST(the_loss_of_a_voter_is_foretold),
+        CLUSTER_TEST(a_restart_keeps_nothing_wrong),
+        CLUSTER_TEST(test_calls_about_other_nodes),
     };
     return cmocka_run_group_tests_name("quorum", tests, setup, teardown);
 }

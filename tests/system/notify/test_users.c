@@ -1,22 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-#include <clusport.h>
 #include <fcntl.h>
 #include <grp.h>
 #include <limits.h>
 #include <linux/futex.h>
 #include <pthread.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "loop.h"
+#include "support/events.h"
 
 /* Programs of other users that mean harm. */
 
@@ -58,8 +53,9 @@ static _Noreturn void attack(int go, int result)
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (setgroups(0, NULL) == 0 && setgid(NOBODY) == 0 && setuid(NOBODY) == 0 &&
         read(go, &byte, 1) == 1) {
-        HCLUSTER cluster = OpenCluster(NULL);
-        if (CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_STATE, 1))
+        HCLUSTER own_cluster = OpenCluster(NULL);
+        if (CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster, CLUSTER_CHANGE_GROUP_STATE,
+                                    1))
             moved = move_waiting_threads();
     }
     _exit(write(result, &moved, sizeof(moved)) == sizeof(moved) ? 0 : 1);
@@ -129,29 +125,20 @@ static void await_waiting(const struct waiter *w)
 
 static void readers_cannot_silence_others(void **state)
 {
-    (void)state;
-    if (geteuid() != 0) {
-        puts("skipped: needs root to become another user");
-        skip();
-    }
-    struct test_service *service =
-        service_start((const char *const[]){"--read-group", "nogroup", NULL});
+    skip_unless_root();
+    service = service_start((const char *const[]){"--read-group", "nogroup", NULL});
     assert_int_equal(chmod(service_folder(service), 0755), 0);
     struct attacker attacker = attacker_start();
-    struct test_cluster c = {.service = service, .cluster = OpenCluster(NULL)};
-    struct waiter w = {.port = watch(&c, CLUSTER_CHANGE_GROUP_ADDED, 1)};
-    pthread_t thread;
-    assert_int_equal(pthread_create(&thread, NULL, wait_for_event, &w), 0);
+    cluster = OpenCluster(NULL);
+    struct waiter w = {.port = watch(CLUSTER_CHANGE_GROUP_ADDED, 1)};
+    pthread_t thread = start_pthread(wait_for_event, &w);
     await_waiting(&w);
     assert_int_equal(attacker_run(&attacker), 0);
-    HGROUP group = make_group(&c, L"noticed");
-    assert_int_equal(pthread_join(thread, NULL), 0);
-    assert_int_equal(w.error, ERROR_SUCCESS);
+    make_group(L"noticed");
+    join_pthread(thread);
+    assert_ok(w.error);
     assert_int_equal(w.flag, CLUSTER_CHANGE_GROUP_ADDED);
-    remove_group(group);
-    assert_true(CloseClusterNotifyPort(w.port));
-    assert_true(CloseCluster(c.cluster));
-    service_stop(service);
+    cluster_stop();
 }
 
 /* Listens where a service may have been, as another user. Ends with its input. */
@@ -170,13 +157,9 @@ static _Noreturn void impersonate(const char *path, int ready, int end)
 
 static void a_service_of_another_user_is_not_trusted(void **state)
 {
-    (void)state;
     char folder[] = "/tmp/clusport-users-XXXXXX", path[64], byte;
     int ready[2], end[2], status;
-    if (geteuid() != 0) {
-        puts("skipped: needs root to become another user");
-        skip();
-    }
+    skip_unless_root();
     assert_non_null(mkdtemp(folder));
     assert_int_equal(chmod(folder, 0777), 0);
     snprintf(path, sizeof(path), "%s/socket", folder);
@@ -192,8 +175,7 @@ static void a_service_of_another_user_is_not_trusted(void **state)
     assert_int_equal(read(ready[0], &byte, 1), 1);
     setenv("CLUSPORT_SOCKET", path, 1);
     setenv("CLUSPORT_CALL_TIMEOUT", "1", 1); /* it never answers */
-    assert_null(OpenCluster(NULL));
-    assert_int_equal(GetLastError(), ERROR_ACCESS_DENIED);
+    assert_fails(OpenCluster(NULL), ERROR_ACCESS_DENIED);
     assert_non_null(strstr(ClusportGetReason(), path));
     assert_non_null(strstr(ClusportGetReason(), "is run by uid 65534"));
     unsetenv("CLUSPORT_CALL_TIMEOUT");
@@ -218,14 +200,9 @@ static DWORD open_as_member_of(gid_t group)
 /* A new handle has the rights of now, also if the program has another one from before. */
 static void a_process_that_leaves_a_group_loses_its_rights(void **state)
 {
-    (void)state;
     int status;
-    if (geteuid() != 0) {
-        puts("skipped: needs root to become another user");
-        skip();
-    }
-    struct test_service *service =
-        service_start((const char *const[]){"--read-group", "nogroup", NULL});
+    skip_unless_root();
+    service = service_start((const char *const[]){"--read-group", "nogroup", NULL});
     assert_int_equal(chmod(service_folder(service), 0755), 0);
     fflush(NULL);
     pid_t child = fork();

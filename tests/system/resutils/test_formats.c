@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* Property lists and property tables with each format, at both sides of their limits. */
-#include "system/lib/support.h"
-
-#include <string.h>
+#include "support/cluster.h"
 
 #include <windows.h>
 
 #include <resapi.h>
-
-#include "base/macro.h"
 
 struct list {
     DWORD size;
@@ -27,7 +23,7 @@ static void put_name(struct list *l, LPCWSTR name)
 {
     l->size = MAX(l->size, 4);
     l->bytes[0]++;
-    put_entry(l, CLUSPROP_SYNTAX_NAME, name, (DWORD)(lstrlenW(name) + 1) * sizeof(WCHAR));
+    put_entry(l, CLUSPROP_SYNTAX_NAME, name, size_of_string(name));
 }
 
 static void put_property(struct list *l, LPCWSTR name, DWORD format, const void *data, DWORD size)
@@ -47,7 +43,6 @@ static void test_each_format_is_found(void **state)
     ULONGLONG large = 0;
     FILETIME time = {0};
 
-    (void)state;
     put_property(&l, L"bytes", CLUSPROP_FORMAT_BINARY, "abc", 3);
     put_property(&l, L"texts", CLUSPROP_FORMAT_MULTI_SZ, L"a\0b\0", sizeof(L"a0b0"));
     put_property(&l, L"long", CLUSPROP_FORMAT_LONG, &(LONG){-2}, 4);
@@ -60,26 +55,26 @@ static void test_each_format_is_found(void **state)
     put_entry(&l, CLUSPROP_SYNTAX_LIST_VALUE_SZ, L"other", sizeof(L"other"));
     l.size += 4;
 
-    assert_int_equal(ResUtilFindBinaryProperty(l.bytes, l.size, L"bytes", &data, &size), 0);
+    assert_ok(ResUtilFindBinaryProperty(l.bytes, l.size, L"bytes", &data, &size));
     assert_int_equal(size, 3);
     assert_memory_equal(data, "abc", 3);
     LocalFree(data);
-    assert_int_equal(ResUtilFindMultiSzProperty(l.bytes, l.size, L"texts", &text, &size), 0);
+    assert_ok(ResUtilFindMultiSzProperty(l.bytes, l.size, L"texts", &text, &size));
     assert_int_equal(size, sizeof(L"a0b0"));
     assert_memory_equal(text, L"a\0b\0", size);
     LocalFree(text);
-    assert_int_equal(ResUtilFindExpandSzProperty(l.bytes, l.size, L"path", &text), 0);
+    assert_ok(ResUtilFindExpandSzProperty(l.bytes, l.size, L"path", &text));
     assert_wide_equal(text, L"%A%");
     LocalFree(text);
-    assert_int_equal(ResUtilFindExpandedSzProperty(l.bytes, l.size, L"path", &text), 0);
+    assert_ok(ResUtilFindExpandedSzProperty(l.bytes, l.size, L"path", &text));
     assert_wide_equal(text, L"/a");
     LocalFree(text);
-    assert_int_equal(ResUtilFindLongProperty(l.bytes, l.size, L"long", NULL), 0);
-    assert_int_equal(ResUtilFindLongProperty(l.bytes, l.size, L"long", &negative), 0);
+    assert_ok(ResUtilFindLongProperty(l.bytes, l.size, L"long", NULL));
+    assert_ok(ResUtilFindLongProperty(l.bytes, l.size, L"long", &negative));
     assert_true(negative == -2);
-    assert_int_equal(ResUtilFindULargeIntegerProperty(l.bytes, l.size, L"large", &large), 0);
+    assert_ok(ResUtilFindULargeIntegerProperty(l.bytes, l.size, L"large", &large));
     assert_true(large == 3ULL << 40);
-    assert_int_equal(ResUtilFindFileTimeProperty(l.bytes, l.size, L"time", &time), 0);
+    assert_ok(ResUtilFindFileTimeProperty(l.bytes, l.size, L"time", &time));
     assert_memory_equal(&time, (&(FILETIME){4, 5}), sizeof(time));
 
     assert_int_equal(ResUtilFindDwordProperty(l.bytes, l.size, L"long", &size), ERROR_INVALID_DATA);
@@ -106,8 +101,7 @@ static void test_a_property_has_a_name_and_a_value(void **state)
         {CLUSPROP_SYNTAX_NAME, 0, 1, ERROR_INVALID_DATA},
     };
 
-    (void)state;
-    assert_int_equal(ResUtilVerifyPrivatePropertyList(&(DWORD){0}, 4), ERROR_SUCCESS);
+    assert_ok(ResUtilVerifyPrivatePropertyList(&(DWORD){0}, 4));
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct list l = {.size = 4, .bytes = {1}};
         put_entry(&l, cases[i].syntax, L"a\0", cases[i].size);
@@ -173,7 +167,6 @@ static void test_limits_include_their_ends(void **state)
                  {5, 8, 5, 1ULL << 63},
                  {6, 8, -9ULL, 9}};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const RESUTIL_PROPERTY_ITEM *item = &table[cases[i].item];
         const ULONGLONG numbers[] = {cases[i].least, cases[i].most, cases[i].least - 1,
@@ -189,52 +182,41 @@ static void test_limits_include_their_ends(void **state)
     assert_int_equal(verify_number(&table[0], CLUSPROP_FORMAT_DWORD, 3, 8), ERROR_INVALID_DATA);
 }
 
-static HKEY create_key(LPCWSTR name)
-{
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key = NULL;
-    assert_int_equal(ClusterRegCreateKey(root, name, 0, KEY_ALL_ACCESS, NULL, &key, NULL), 0);
-    ClusterRegCloseKey(root);
-    return key;
-}
-
 static void expect_stored(HKEY key, LPCWSTR name, DWORD type, DWORD size)
 {
     DWORD found_type = 0, found_size = 0;
-    assert_int_equal(ClusterRegQueryValue(key, name, &found_type, NULL, &found_size), 0);
+    assert_ok(ClusterRegQueryValue(key, name, &found_type, NULL, &found_size));
     assert_int_equal(found_type, type);
     assert_int_equal(found_size, size);
 }
 
 static void test_an_empty_key_has_the_defaults(void **state)
 {
-    HKEY key = create_key(L"defaults"), below;
+    HKEY key = make_key(open_root_key(), L"defaults"), below;
     struct block b = {.any = 1, .fixed = 1};
     LPWSTR wrong = NULL;
 
-    (void)state;
-    assert_int_equal(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, TRUE, NULL), 0);
+    assert_ok(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, TRUE, NULL));
     assert_true(b.count == 3 && !b.path && b.fixed == 0 && b.large == 7 && b.balance == -1 &&
                 b.any == 0);
     assert_int_equal(b.key_size, 3);
     assert_memory_equal(b.key, "abc", 3);
     assert_int_equal(ClusterRegOpenKey(key, L"below", KEY_READ, &below), ERROR_FILE_NOT_FOUND);
 
-    assert_int_equal(ClusterRegSetValue(key, L"delta", REG_BINARY, (const BYTE *)"abcd", 4), 0);
+    assert_ok(ClusterRegSetValue(key, L"delta", REG_BINARY, (const BYTE *)"abcd", 4));
     assert_int_equal(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, TRUE, &wrong),
                      ERROR_INVALID_DATA);
     assert_wide_equal(wrong, L"delta");
     assert_int_equal(ResUtilGetProperties(key, table, NULL, 0, NULL, NULL), ERROR_INVALID_DATA);
     ResUtilFreeParameterBlock((LPBYTE)&b, NULL, table);
-    ClusterRegCloseKey(key);
 }
 
 static void test_a_list_goes_to_the_registry_and_the_block(void **state)
 {
-    HKEY key = create_key(L"stored");
+    HKEY key = make_key(open_root_key(), L"stored");
     struct block b = {.fixed = 6}, copy;
     struct list l = {0};
 
-    (void)state;
     put_property(&l, L"unknown", CLUSPROP_FORMAT_DWORD, &(DWORD){1}, 4);
     put_property(&l, L"offset", CLUSPROP_FORMAT_LONG, &(LONG){-3}, 4);
     put_property(&l, L"path", CLUSPROP_FORMAT_EXPAND_SZ, L"%A%", sizeof(L"%A%"));
@@ -242,8 +224,7 @@ static void test_a_list_goes_to_the_registry_and_the_block(void **state)
     put_property(&l, L"key", CLUSPROP_FORMAT_BINARY, "12345", 5);
     assert_int_equal(ResUtilSetPropertyTable(NULL, table, NULL, TRUE, l.bytes, l.size, NULL),
                      ERROR_INVALID_HANDLE);
-    assert_int_equal(ResUtilSetPropertyTable(key, table, NULL, TRUE, l.bytes, l.size, (LPBYTE)&b),
-                     0);
+    assert_ok(ResUtilSetPropertyTable(key, table, NULL, TRUE, l.bytes, l.size, (LPBYTE)&b));
     assert_true(b.offset == -3 && b.fixed == 6 && b.large == 8 && b.key_size == 5);
     expect_stored(key, L"offset", REG_DWORD, 4);
     expect_stored(key, L"path", REG_EXPAND_SZ, sizeof(L"%A%"));
@@ -251,7 +232,7 @@ static void test_a_list_goes_to_the_registry_and_the_block(void **state)
     expect_stored(key, L"key", REG_BINARY, 5);
 
     memset(&copy, 0xff, sizeof(copy));
-    assert_int_equal(ResUtilDupParameterBlock((LPBYTE)&copy, (LPBYTE)&b, table), 0);
+    assert_ok(ResUtilDupParameterBlock((LPBYTE)&copy, (LPBYTE)&b, table));
     assert_true(copy.count == 0 && copy.offset == -3 && copy.fixed == 6 && copy.key_size == 5);
     assert_wide_equal(copy.path, L"%A%");
     assert_memory_equal(copy.key, "12345", 5);
@@ -261,9 +242,8 @@ static void test_a_list_goes_to_the_registry_and_the_block(void **state)
     assert_true(!copy.path && !copy.key && copy.offset == -3);
     assert_wide_equal(b.path, L"%A%");
     ResUtilFreeParameterBlock((LPBYTE)&b, NULL, table);
-    assert_int_equal(ResUtilDupParameterBlock((LPBYTE)&copy, (LPBYTE)&b, table), 0);
+    assert_ok(ResUtilDupParameterBlock((LPBYTE)&copy, (LPBYTE)&b, table));
     assert_true(!copy.path && !copy.key);
-    ClusterRegCloseKey(key);
 }
 
 static void test_a_list_is_written_only_into_its_buffer(void **state)
@@ -274,7 +254,6 @@ static void test_a_list_is_written_only_into_its_buffer(void **state)
     BYTE out[sizeof(expected.bytes)];
     DWORD written, needed = 0;
 
-    (void)state;
     put_property(&expected, L"key", CLUSPROP_FORMAT_BINARY, "12345", 5);
     put_property(&expected, L"path", CLUSPROP_FORMAT_EXPAND_SZ, L"", sizeof(L""));
     for (DWORD size = 0; size <= expected.size; size++) {
@@ -295,13 +274,12 @@ static void test_a_list_is_written_only_into_its_buffer(void **state)
 
 static void test_a_copy_changes_only_with_the_registry(void **state)
 {
-    HKEY key = create_key(L"copies");
+    HKEY key = make_key(open_root_key(), L"copies");
     LPWSTR text = ResUtilDupString(L"old");
     DWORD number = 1, size = 1;
     ULONGLONG large = 1;
     LPBYTE data = NULL;
 
-    (void)state;
     assert_int_equal(ResUtilSetSzValue(NULL, L"text", L"new", &text), ERROR_INVALID_HANDLE);
     assert_int_equal(ResUtilSetDwordValue(NULL, L"number", 2, &number), ERROR_INVALID_HANDLE);
     assert_int_equal(ResUtilSetQwordValue(NULL, L"large", 2, &large), ERROR_INVALID_HANDLE);
@@ -312,25 +290,23 @@ static void test_a_copy_changes_only_with_the_registry(void **state)
     assert_wide_equal(text, L"old");
     assert_true(number == 1 && large == 1 && size == 1 && !data);
 
-    assert_int_equal(ResUtilSetSzValue(key, L"text", L"new", NULL), 0);
+    assert_ok(ResUtilSetSzValue(key, L"text", L"new", NULL));
     expect_stored(key, L"text", REG_SZ, sizeof(L"new"));
-    assert_int_equal(ResUtilSetDwordValue(key, L"number", 3, NULL), 0);
-    assert_int_equal(ResUtilSetDwordValue(key, L"number", 2, &number), 0);
-    assert_int_equal(ResUtilSetQwordValue(key, L"large", 2, &large), 0);
-    assert_int_equal(ResUtilSetBinaryValue(key, L"data", NULL, 0, NULL, &size), 0);
+    assert_ok(ResUtilSetDwordValue(key, L"number", 3, NULL));
+    assert_ok(ResUtilSetDwordValue(key, L"number", 2, &number));
+    assert_ok(ResUtilSetQwordValue(key, L"large", 2, &large));
+    assert_ok(ResUtilSetBinaryValue(key, L"data", NULL, 0, NULL, &size));
     assert_true(number == 2 && large == 2 && size == 0);
-    assert_int_equal(ResUtilSetMultiSzValue(key, L"texts", L"a\0b\0", sizeof(L"a0b0"), NULL, NULL),
-                     0);
+    assert_ok(ResUtilSetMultiSzValue(key, L"texts", L"a\0b\0", sizeof(L"a0b0"), NULL, NULL));
     LocalFree(text);
     text = ResUtilGetSzValue(key, L"texts");
     assert_memory_equal(text, L"a\0b\0", sizeof(L"a0b0"));
     LocalFree(text);
-    ClusterRegCloseKey(key);
 }
 
 static void test_missing_arguments_are_refused(void **state)
 {
-    HKEY key = create_key(L"missing");
+    HKEY key = make_key(open_root_key(), L"missing");
     BYTE block[sizeof(struct block)] = {0};
     DWORD size = 0;
     const DWORD results[] = {
@@ -350,7 +326,6 @@ static void test_missing_arguments_are_refused(void **state)
         ResUtilSetBinaryValue(key, L"a", NULL, 1, NULL, NULL),
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(results); i++)
         if (results[i] != ERROR_INVALID_PARAMETER)
             fail_msg("call %zu returns %u", i, results[i]);
@@ -359,14 +334,12 @@ static void test_missing_arguments_are_refused(void **state)
     assert_fails(ResUtilDupString(NULL), ERROR_INVALID_PARAMETER);
     ResUtilFreeParameterBlock(NULL, NULL, table);
     ResUtilFreeParameterBlock(block, NULL, NULL);
-    ClusterRegCloseKey(key);
 }
 
 static void test_paths_are_absolute_and_short(void **state)
 {
     static WCHAR path[4097];
 
-    (void)state;
     assert_false(ResUtilIsPathValid(NULL));
     assert_false(ResUtilIsPathValid(L"srv/data"));
     for (size_t i = 0; i < 4095; i++)
@@ -387,31 +360,29 @@ static void test_each_format_has_its_type_in_the_registry(void **state)
         {CLUSPROP_FORMAT_FILETIME, 8, REG_QWORD},
     };
     static const WCHAR data[4] = L"a";
-    HKEY key = create_key(L"types");
+    HKEY key = make_key(open_root_key(), L"types");
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const RESUTIL_PROPERTY_ITEM one[] = {{.Name = (LPWSTR)L"v", .Format = cases[i].format},
                                              {0}};
         struct list l = {0}, back = {0};
         put_property(&l, L"v", cases[i].format, data, cases[i].size);
-        assert_int_equal(ResUtilSetPropertyTable(key, one, NULL, FALSE, l.bytes, l.size, NULL), 0);
+        assert_ok(ResUtilSetPropertyTable(key, one, NULL, FALSE, l.bytes, l.size, NULL));
         expect_stored(key, L"v", cases[i].type, cases[i].size);
-        assert_int_equal(ResUtilGetProperties(key, one, back.bytes, l.size, &back.size, NULL), 0);
+        assert_ok(ResUtilGetProperties(key, one, back.bytes, l.size, &back.size, NULL));
         assert_memory_equal(&back, &l, sizeof(l));
     }
-    assert_int_equal(ResUtilSetExpandSzValue(key, L"v", L"a", NULL), 0);
+    assert_ok(ResUtilSetExpandSzValue(key, L"v", L"a", NULL));
     expect_stored(key, L"v", REG_EXPAND_SZ, sizeof(L"a"));
-    assert_int_equal(ResUtilSetMultiSzValue(key, L"v", data, sizeof(L"a0"), NULL, NULL), 0);
+    assert_ok(ResUtilSetMultiSzValue(key, L"v", data, sizeof(L"a0"), NULL, NULL));
     expect_stored(key, L"v", REG_MULTI_SZ, sizeof(L"a0"));
-    assert_int_equal(ResUtilSetBinaryValue(key, L"v", (LPBYTE) "abc", 3, NULL, NULL), 0);
+    assert_ok(ResUtilSetBinaryValue(key, L"v", (LPBYTE) "abc", 3, NULL, NULL));
     expect_stored(key, L"v", REG_BINARY, 3);
 
     const RESUTIL_PROPERTY_ITEM required[] = {
         ITEM(count, DWORD, .Flags = RESUTIL_PROPITEM_REQUIRED), {0}};
     assert_int_equal(ResUtilGetProperties(key, required, NULL, 0, NULL, NULL),
                      ERROR_FILE_NOT_FOUND);
-    ClusterRegCloseKey(key);
 }
 
 int main(void)
@@ -428,5 +399,5 @@ int main(void)
         cmocka_unit_test(test_missing_arguments_are_refused),
         cmocka_unit_test(test_paths_are_absolute_and_short),
     };
-    return cmocka_run_group_tests(tests, start_service, stop_service);
+    return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include "system/lib/support.h"
+#include "support/cluster.h"
 
 #include <malloc.h>
 #include <sched.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include <windows.h>
 
@@ -16,14 +14,14 @@ static HRESOURCE database, address, disk;
 
 static int make_resources(void **state)
 {
-    start_service(state);
-    group = CreateClusterGroup(cluster, L"stage");
-    database = CreateClusterResource(group, L"database", DUMMY, 0);
-    address = CreateClusterResource(group, L"address", L"IP Address", 0);
-    disk = CreateClusterResource(group, L"disk", DUMMY, 0);
+    cluster_setup_with_network(state);
+    group = make_group(L"stage");
+    database = make_resource(group, L"database", DUMMY);
+    address = make_resource(group, L"address", L"IP Address");
+    disk = make_resource(group, L"disk", DUMMY);
     assert_true(database && address && disk);
-    assert_int_equal(AddClusterResourceDependency(database, address), ERROR_SUCCESS);
-    assert_int_equal(AddClusterResourceDependency(address, disk), ERROR_SUCCESS);
+    assert_ok(AddClusterResourceDependency(database, address));
+    assert_ok(AddClusterResourceDependency(address, disk));
     return 0;
 }
 
@@ -32,7 +30,7 @@ static WCHAR name_buffer[64];
 static LPCWSTR name_of(HRESOURCE resource)
 {
     DWORD cch = 64;
-    assert_int_equal(ResUtilGetResourceName(resource, name_buffer, &cch), ERROR_SUCCESS);
+    assert_ok(ResUtilGetResourceName(resource, name_buffer, &cch));
     return name_buffer;
 }
 
@@ -43,7 +41,6 @@ static void test_comparing(void **state)
     WCHAR small[4];
     DWORD cch = 4;
 
-    (void)state;
     storage.rc = CLUS_RESCLASS_STORAGE;
     assert_true(ResUtilResourcesEqual(database, again));
     assert_false(ResUtilResourcesEqual(database, disk));
@@ -55,7 +52,6 @@ static void test_comparing(void **state)
     assert_fails(ResUtilIsResourceClassEqual(&storage, address), ERROR_SUCCESS);
     assert_int_equal(ResUtilGetResourceName(address, small, &cch), ERROR_MORE_DATA);
     assert_int_equal(cch, 7);
-    CloseClusterResource(again);
 }
 
 struct seen {
@@ -83,13 +79,12 @@ static void test_enumeration(void **state)
     struct seen all = {0}, disks = {0}, one = {.stop_after = 1, .error = ERROR_NO_MORE_ITEMS},
                 failed = {.stop_after = 1, .error = ERROR_INVALID_DATA};
 
-    (void)state;
-    assert_int_equal(ResUtilEnumResources(database, NULL, note_resource, &all), ERROR_SUCCESS);
+    assert_ok(ResUtilEnumResources(database, NULL, note_resource, &all));
     assert_int_equal(all.count, 2);
-    assert_int_equal(ResUtilEnumResources(database, DUMMY, note_resource, &disks), ERROR_SUCCESS);
+    assert_ok(ResUtilEnumResources(database, DUMMY, note_resource, &disks));
     assert_int_equal(disks.count, 1);
     assert_wide_equal(disks.names[0], L"disk");
-    assert_int_equal(ResUtilEnumResources(database, NULL, note_resource, &one), ERROR_SUCCESS);
+    assert_ok(ResUtilEnumResources(database, NULL, note_resource, &one));
     assert_int_equal(one.count, 1);
     assert_int_equal(ResUtilEnumResources(database, NULL, note_resource, &failed),
                      ERROR_INVALID_DATA);
@@ -113,7 +108,6 @@ static void test_dependencies(void **state)
     CLUS_RESOURCE_CLASS_INFO class_info;
     HRESOURCE found = ResUtilGetResourceDependency(database, L"IP Address");
 
-    (void)state;
     assert_wide_equal(name_of(found), L"address");
     CloseClusterResource(found);
     assert_fails(ResUtilGetResourceDependency(database, DUMMY), ERROR_RESOURCE_NOT_FOUND);
@@ -146,29 +140,23 @@ static void test_dependencies(void **state)
 static void test_many_ways(void **state)
 {
     HRESOURCE level[2] = {NULL, NULL}, all[LEVELS][2];
-    HGROUP own = CreateClusterGroup(cluster, L"ways");
+    HGROUP own = make_group(L"ways");
 
-    (void)state;
     for (int i = 0; i < LEVELS; i++)
         for (int k = 0; k < 2; k++) {
             const WCHAR name[] = {(WCHAR)('a' + i), (WCHAR)('0' + k), 0};
-            all[i][k] = CreateClusterResource(own, name, DUMMY, 0);
-            assert_non_null(all[i][k]);
+            all[i][k] = make_resource(own, name, DUMMY);
             for (int before = 0; i > 0 && before < 2; before++)
-                assert_int_equal(AddClusterResourceDependency(all[i][k], level[before]),
-                                 ERROR_SUCCESS);
+                assert_ok(AddClusterResourceDependency(all[i][k], level[before]));
             if (k == 1)
                 memcpy(level, all[i], sizeof(level));
         }
     assert_fails(ResUtilGetResourceDependencyByName(cluster, level[0], L"IP Address", TRUE),
                  ERROR_RESOURCE_NOT_FOUND);
     for (int i = LEVELS - 1; i >= 0; i--)
-        for (int k = 0; k < 2; k++) {
-            assert_int_equal(DeleteClusterResource(all[i][k]), ERROR_SUCCESS);
-            CloseClusterResource(all[i][k]);
-        }
-    assert_int_equal(DeleteClusterGroup(own), ERROR_SUCCESS);
-    CloseClusterGroup(own);
+        for (int k = 0; k < 2; k++)
+            remove_resource(all[i][k]);
+    remove_group(own);
 }
 
 /* ---- property lists ---- */
@@ -176,24 +164,20 @@ static void test_many_ways(void **state)
 static void test_lists(void **state)
 {
     BYTE list[4096];
-    DWORD size, number = 0, value;
+    DWORD number = 0, value;
     LPWSTR text = NULL;
 
-    (void)state;
-    assert_int_equal(ClusterResourceControl(database, NULL, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES,
-                                            NULL, 0, list, sizeof list, &size),
-                     ERROR_SUCCESS);
-    assert_int_equal(ResUtilFindSzProperty(list, size, L"TYPE", &text), ERROR_SUCCESS);
+    DWORD size = control_get(database, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES, list, sizeof list);
+    assert_ok(ResUtilFindSzProperty(list, size, L"TYPE", &text));
     assert_wide_equal(text, DUMMY);
     LocalFree(text);
-    assert_int_equal(ResUtilFindSzProperty(list, size, L"Type", NULL), ERROR_SUCCESS);
+    assert_ok(ResUtilFindSzProperty(list, size, L"Type", NULL));
     assert_int_equal(ResUtilFindDwordProperty(list, size, L"Type", &number), ERROR_INVALID_DATA);
     assert_int_equal(ResUtilFindDwordProperty(list, size, L"Nothing", &number),
                      ERROR_FILE_NOT_FOUND);
-    assert_int_equal(ResUtilFindDwordProperty(list, size, L"RestartAction", &number),
-                     ERROR_SUCCESS);
+    assert_ok(ResUtilFindDwordProperty(list, size, L"RestartAction", &number));
     assert_int_equal(number, 2);
-    assert_int_equal(ResUtilVerifyPrivatePropertyList(list, size), ERROR_SUCCESS);
+    assert_ok(ResUtilVerifyPrivatePropertyList(list, size));
     for (DWORD cut = 0; cut < size - sizeof(DWORD);
          cut++) {                     /* behind the last is one more end mark */
         BYTE *part = malloc(cut + 1); /* so that a checker sees what is read behind it */
@@ -247,16 +231,6 @@ static const RESUTIL_PROPERTY_ITEM table[] = {
     {0},
 };
 
-static HKEY own_key(LPCWSTR name)
-{
-    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key = NULL;
-
-    assert_int_equal(ClusterRegCreateKey(root, name, 0, KEY_ALL_ACCESS, NULL, &key, NULL),
-                     ERROR_SUCCESS);
-    ClusterRegCloseKey(root);
-    return key;
-}
-
 static size_t bytes_in_use(void)
 {
     struct mallinfo2 m = mallinfo2();
@@ -266,83 +240,72 @@ static size_t bytes_in_use(void)
 /* The program's copy is replaced: the old one is given back. */
 static void test_copies_do_not_pile_up(void **state)
 {
-    HKEY key = own_key(L"copies");
+    HKEY key = make_key(open_root_key(), L"copies");
     LPBYTE copy = NULL;
     static BYTE data[100000];
     size_t before = 0;
 
-    (void)state;
     for (int i = 0; i < 50; i++) {
-        assert_int_equal(ResUtilSetBinaryValue(key, L"data", data, sizeof(data), &copy, NULL),
-                         ERROR_SUCCESS);
+        assert_ok(ResUtilSetBinaryValue(key, L"data", data, sizeof(data), &copy, NULL));
         if (i == 0)
             before = bytes_in_use();
     }
     assert_true(bytes_in_use() < before + 10 * sizeof(data));
     LocalFree(copy);
-    ClusterRegCloseKey(key);
 }
 
 static void test_values(void **state)
 {
-    HKEY key = own_key(L"values");
+    HKEY key = make_key(open_root_key(), L"values");
     LPWSTR text = ResUtilDupString(L"old");
     DWORD number = 0, size = 0;
     ULONGLONG large = 0;
     LPBYTE data = NULL;
 
-    (void)state;
-    assert_int_equal(ResUtilSetSzValue(key, L"text", L"new", &text), ERROR_SUCCESS);
+    assert_ok(ResUtilSetSzValue(key, L"text", L"new", &text));
     assert_wide_equal(text, L"new");
     LocalFree(text);
     text = ResUtilGetSzValue(key, L"text");
     assert_wide_equal(text, L"new");
     LocalFree(text);
     assert_fails(ResUtilGetSzValue(key, L"nothing"), ERROR_FILE_NOT_FOUND);
-    assert_int_equal(ResUtilGetDwordValue(key, L"number", &number, 8), ERROR_SUCCESS);
+    assert_ok(ResUtilGetDwordValue(key, L"number", &number, 8));
     assert_int_equal(number, 8);
-    assert_int_equal(ResUtilSetDwordValue(key, L"number", 9, &number), ERROR_SUCCESS);
-    assert_int_equal(ResUtilGetDwordValue(key, L"number", &number, 8), ERROR_SUCCESS);
+    assert_ok(ResUtilSetDwordValue(key, L"number", 9, &number));
+    assert_ok(ResUtilGetDwordValue(key, L"number", &number, 8));
     assert_int_equal(number, 9);
     assert_int_equal(ResUtilGetDwordValue(key, L"text", &number, 8), ERROR_INVALID_PARAMETER);
-    assert_int_equal(
-        ClusterRegSetValue(key, L"four", REG_BINARY, (const BYTE *)&number, sizeof(number)),
-        ERROR_SUCCESS);
+    assert_ok(ClusterRegSetValue(key, L"four", REG_BINARY, (const BYTE *)&number, sizeof(number)));
     assert_int_equal(ResUtilGetDwordValue(key, L"four", &number, 8), ERROR_INVALID_PARAMETER);
     assert_fails(ResUtilGetSzValue(key, L"number"), ERROR_INVALID_PARAMETER);
-    assert_int_equal(ResUtilGetQwordValue(key, L"large", &large, 1ULL << 40), ERROR_SUCCESS);
+    assert_ok(ResUtilGetQwordValue(key, L"large", &large, 1ULL << 40));
     assert_true(large == 1ULL << 40);
-    assert_int_equal(ResUtilSetQwordValue(key, L"large", 3ULL << 40, NULL), ERROR_SUCCESS);
-    assert_int_equal(ResUtilGetQwordValue(key, L"large", &large, 0), ERROR_SUCCESS);
+    assert_ok(ResUtilSetQwordValue(key, L"large", 3ULL << 40, NULL));
+    assert_ok(ResUtilGetQwordValue(key, L"large", &large, 0));
     assert_true(large == 3ULL << 40);
-    assert_int_equal(ResUtilSetMultiSzValue(key, L"hosts", L"a\0b\0", sizeof(L"a0b0"), NULL, &size),
-                     ERROR_SUCCESS);
+    assert_ok(ResUtilSetMultiSzValue(key, L"hosts", L"a\0b\0", sizeof(L"a0b0"), NULL, &size));
     assert_int_equal(size, sizeof(L"a0b0"));
-    assert_int_equal(ResUtilSetExpandSzValue(key, L"path", L"%HOME%", NULL), ERROR_SUCCESS);
+    assert_ok(ResUtilSetExpandSzValue(key, L"path", L"%HOME%", NULL));
     text = ResUtilGetSzValue(key, L"path");
     assert_wide_equal(text, L"%HOME%");
     LocalFree(text);
-    assert_int_equal(ResUtilSetBinaryValue(key, L"data", (BYTE[1000]){1, 2}, 1000, NULL, NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(ResUtilGetBinaryValue(key, L"data", &data, &size), ERROR_SUCCESS);
+    assert_ok(ResUtilSetBinaryValue(key, L"data", (BYTE[1000]){1, 2}, 1000, NULL, NULL));
+    assert_ok(ResUtilGetBinaryValue(key, L"data", &data, &size));
     assert_int_equal(size, 1000);
     assert_int_equal(data[1], 2);
     LocalFree(data);
-    ClusterRegCloseKey(key);
 }
 
 static void test_tables(void **state)
 {
-    HKEY key = own_key(L"tables"), other = own_key(L"other");
+    HKEY key = make_key(open_root_key(), L"tables"), other = make_key(open_root_key(), L"other");
     struct block b = {0}, copy = {0}, back = {0};
     WCHAR names[64];
     BYTE list[1024];
     DWORD size = sizeof list, used = 0, needed = 0;
     LPWSTR wrong = NULL;
 
-    (void)state;
-    assert_int_equal(ResUtilEnumProperties(table, names, sizeof names, &used, &needed),
-                     ERROR_SUCCESS);
+    assert_ok(ResUtilEnumProperties(table, names, sizeof names, &used, &needed));
     assert_wide_equal(names, L"Path");
     assert_int_equal(used, sizeof(L"Path0Port0Key0Hosts0Limit0"));
     assert_int_equal(ResUtilEnumProperties(table, names, 8, &used, &needed), ERROR_MORE_DATA);
@@ -352,8 +315,7 @@ static void test_tables(void **state)
     assert_int_equal(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, TRUE, &wrong),
                      ERROR_FILE_NOT_FOUND);
     assert_wide_equal(wrong, L"Path");
-    assert_int_equal(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, FALSE, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, FALSE, NULL));
     assert_wide_equal(b.path, L"/srv");
     assert_int_equal(b.port, 5432);
     assert_true(b.limit == 7);
@@ -363,37 +325,32 @@ static void test_tables(void **state)
     b.port = 8080;
     b.hosts = LocalAlloc(LPTR, b.hosts_size = sizeof(L"a0b0"));
     memcpy(b.hosts, L"a\0b\0", b.hosts_size);
-    assert_int_equal(ResUtilDupParameterBlock((LPBYTE)&copy, (LPBYTE)&b, table), ERROR_SUCCESS);
+    assert_ok(ResUtilDupParameterBlock((LPBYTE)&copy, (LPBYTE)&b, table));
     assert_ptr_not_equal(copy.path, b.path);
-    assert_int_equal(
-        ResUtilPropertyListFromParameterBlock(table, list, &size, (LPBYTE)&copy, &used, &needed),
-        ERROR_SUCCESS);
-    assert_int_equal(ResUtilVerifyPrivatePropertyList(list, used), ERROR_SUCCESS);
-    assert_int_equal(ResUtilSetPropertyTable(key, table, NULL, FALSE, list, used, NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&back, TRUE, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(
+        ResUtilPropertyListFromParameterBlock(table, list, &size, (LPBYTE)&copy, &used, &needed));
+    assert_ok(ResUtilVerifyPrivatePropertyList(list, used));
+    assert_ok(ResUtilSetPropertyTable(key, table, NULL, FALSE, list, used, NULL));
+    assert_ok(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&back, TRUE, NULL));
     assert_int_equal(back.port, 8080);
     assert_int_equal(back.hosts_size, b.hosts_size);
     assert_memory_equal(back.hosts, b.hosts, b.hosts_size);
     assert_int_equal(ResUtilGetProperties(key, table, list, 8, &used, &needed), ERROR_MORE_DATA);
-    assert_int_equal(ResUtilGetProperties(key, table, list, needed, &used, NULL), ERROR_SUCCESS);
+    assert_ok(ResUtilGetProperties(key, table, list, needed, &used, NULL));
     assert_int_equal(used, needed);
 
     /* A value outside its limits changes nothing, not even the property before it. */
     copy.port = 80;
     size = sizeof list;
-    assert_int_equal(
-        ResUtilPropertyListFromParameterBlock(table, list, &size, (LPBYTE)&copy, &used, NULL),
-        ERROR_SUCCESS);
+    assert_ok(
+        ResUtilPropertyListFromParameterBlock(table, list, &size, (LPBYTE)&copy, &used, NULL));
     assert_int_equal(ResUtilSetPropertyTable(other, table, NULL, FALSE, list, used, (LPBYTE)&back),
                      ERROR_INVALID_PARAMETER);
     assert_int_equal(back.port, 8080);
     assert_fails(ResUtilGetSzValue(other, L"Path"), ERROR_FILE_NOT_FOUND);
     assert_int_equal(ResUtilVerifyPropertyTable(table + 2, NULL, FALSE, list, used, NULL),
                      ERROR_INVALID_PARAMETER);
-    assert_int_equal(ResUtilVerifyPropertyTable(table + 2, NULL, TRUE, list, used, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(ResUtilVerifyPropertyTable(table + 2, NULL, TRUE, list, used, NULL));
     for (DWORD cut = 0; cut < used; cut++) /* the size says less than the list has */
         assert_int_equal(ResUtilVerifyPropertyTable(table + 2, NULL, TRUE, list, cut, NULL),
                          ERROR_INSUFFICIENT_BUFFER);
@@ -406,8 +363,6 @@ static void test_tables(void **state)
     ResUtilFreeParameterBlock((LPBYTE)&b, NULL, table);
     ResUtilFreeParameterBlock((LPBYTE)&copy, NULL, table);
     ResUtilFreeParameterBlock((LPBYTE)&back, NULL, table);
-    ClusterRegCloseKey(key);
-    ClusterRegCloseKey(other);
 }
 
 /* ---- worker threads ---- */
@@ -425,8 +380,7 @@ static void test_worker(void **state)
     HANDLE started = CreateEvent(NULL, TRUE, FALSE, NULL);
     CLUS_WORKER worker;
 
-    (void)state;
-    assert_int_equal(ClusWorkerCreate(&worker, work, started), ERROR_SUCCESS);
+    assert_ok(ClusWorkerCreate(&worker, work, started));
     assert_int_equal(WaitForSingleObject(started, INFINITE), WAIT_OBJECT_0);
     assert_false(ClusWorkerCheckTerminate(&worker));
     ClusWorkerTerminate(&worker);
@@ -448,7 +402,6 @@ static void test_long_list(void **state)
     DWORD *list = calloc(1, sizeof(*list) + COUNT * sizeof(*items));
     const DWORD size = (DWORD)(sizeof(*list) + COUNT * sizeof(*items));
 
-    (void)state;
     assert_non_null(list);
     *list = COUNT;
     items = (void *)(list + 1);
@@ -460,19 +413,11 @@ static void test_long_list(void **state)
         memcpy(items[i].name, name, sizeof(name));
         memcpy(items[i].value, value, sizeof(value));
     }
-    assert_int_equal(ResUtilVerifyPrivatePropertyList(list, size), ERROR_SUCCESS);
+    assert_ok(ResUtilVerifyPrivatePropertyList(list, size));
     memcpy(items[COUNT - 1].name, items[0].name, sizeof(items[0].name));
     items[0].name[2] = 'X';
     assert_int_equal(ResUtilVerifyPrivatePropertyList(list, size), ERROR_INVALID_DATA);
     free(list);
-}
-
-static void set_private_text(HRESOURCE resource, LPCWSTR name, LPCWSTR value)
-{
-    BYTE list[2048];
-    assert_int_equal(ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES,
-                                            list, text_property(list, name, value), NULL, 0, NULL),
-                     ERROR_SUCCESS);
 }
 
 static void test_the_address_of_a_provider(void **state)
@@ -480,10 +425,9 @@ static void test_the_address_of_a_provider(void **state)
     static const LPCWSTR values[] = {L"192.0.2.7", L"24", L"front"};
     WCHAR texts[3][16];
 
-    (void)state;
-    set_private_text(address, L"Address", values[0]);
-    set_private_text(address, L"SubnetMask", values[1]);
-    set_private_text(address, L"Network", values[2]);
+    set_private(address, text_property(L"Address", values[0]));
+    set_private(address, text_property(L"SubnetMask", values[1]));
+    set_private(address, text_property(L"Network", values[2]));
     for (int small = 0; small <= 3; small++) { /* in the last round all buffers are large enough */
         DWORD sizes[3];
         for (int i = 0; i < 3; i++)
@@ -513,47 +457,42 @@ static void test_the_first_provider_that_matches_is_found(void **state)
     WCHAR name[201] = {0}, found_name[201] = {0};
     DWORD length = 200;
 
-    (void)state;
     for (int i = 0; i < 200; i++)
         name[i] = 'n';
-    HRESOURCE top = CreateClusterResource(group, L"top", DUMMY, 0),
-              first = CreateClusterResource(group, name, DUMMY, 0);
-    assert_int_equal(AddClusterResourceDependency(top, first), ERROR_SUCCESS);
-    assert_int_equal(AddClusterResourceDependency(top, disk), ERROR_SUCCESS);
+    HRESOURCE top = make_resource(group, L"top", DUMMY), first = make_resource(group, name, DUMMY);
+    assert_ok(AddClusterResourceDependency(top, first));
+    assert_ok(AddClusterResourceDependency(top, disk));
     HRESOURCE found = ResUtilGetResourceDependency(top, DUMMY);
     assert_int_equal(ResUtilGetResourceName(found, found_name, &length), ERROR_MORE_DATA);
     assert_wide_equal(found_name, L"");
     length++;
-    assert_int_equal(ResUtilGetResourceName(found, found_name, &length), ERROR_SUCCESS);
+    assert_ok(ResUtilGetResourceName(found, found_name, &length));
     assert_wide_equal(found_name, name);
     CloseClusterResource(found);
 
     /* The search meets `disk` a second time before it comes to `address`. */
-    assert_int_equal(AddClusterResourceDependency(first, disk), ERROR_SUCCESS);
-    assert_int_equal(AddClusterResourceDependency(top, address), ERROR_SUCCESS);
+    assert_ok(AddClusterResourceDependency(first, disk));
+    assert_ok(AddClusterResourceDependency(top, address));
     assert_can_only_be_read(
         ResUtilGetResourceDependencyByNameEx(cluster, top, L"IP Address", TRUE, GENERIC_READ),
         L"address");
-    assert_int_equal(DeleteClusterResource(top), ERROR_SUCCESS);
-    assert_int_equal(DeleteClusterResource(first), ERROR_SUCCESS);
-    CloseClusterResource(top);
-    CloseClusterResource(first);
+    assert_ok(DeleteClusterResource(top));
+    assert_ok(DeleteClusterResource(first));
 }
 
 static void test_classes_and_wrong_arguments(void **state)
 {
     CLUS_RESOURCE_CLASS_INFO network = {0};
 
-    (void)state;
     network.rc = CLUS_RESCLASS_NETWORK;
     assert_true(ResUtilIsResourceClassEqual(&network, address));
     network.SubClass = 1;
     SetLastError(ERROR_INVALID_DATA);
     assert_false(ResUtilIsResourceClassEqual(&network, address));
-    assert_int_equal(GetLastError(), ERROR_SUCCESS);
+    assert_ok(GetLastError());
     SetLastError(ERROR_INVALID_DATA);
     assert_false(ResUtilResourceTypesEqual(DUMMY, address));
-    assert_int_equal(GetLastError(), ERROR_SUCCESS);
+    assert_ok(GetLastError());
     assert_fails(ResUtilIsResourceClassEqual(&network, NULL), ERROR_INVALID_HANDLE);
     assert_fails(ResUtilIsResourceClassEqual(NULL, address), ERROR_INVALID_PARAMETER);
     assert_fails(ResUtilResourcesEqual((HRESOURCE)group, address), ERROR_INVALID_HANDLE);
@@ -580,11 +519,9 @@ static DWORD delete_later_resource(HRESOURCE self, HRESOURCE resource, PVOID lat
 
 static void test_a_resource_that_is_deleted_meanwhile_is_skipped(void **state)
 {
-    HRESOURCE later = CreateClusterResource(group, L"later", DUMMY, 0);
+    HRESOURCE later = make_resource(group, L"later", DUMMY);
 
-    (void)state;
-    assert_int_equal(ResUtilEnumResources(NULL, NULL, delete_later_resource, later), ERROR_SUCCESS);
-    CloseClusterResource(later);
+    assert_ok(ResUtilEnumResources(NULL, NULL, delete_later_resource, later));
 }
 
 static DWORD WINAPI note_end(PCLUS_WORKER worker, LPVOID has_ended)
@@ -599,7 +536,7 @@ static void use_helpers_with_handles(HKEY key)
 {
     struct seen seen = {0};
     struct block b = {0};
-    BYTE list[128];
+    const struct property port = dword_property(L"Port", 2000);
     WCHAR text[32];
     CLUS_RESOURCE_CLASS_INFO network = {0};
     CLUS_WORKER worker;
@@ -607,22 +544,18 @@ static void use_helpers_with_handles(HKEY key)
 
     network.rc = CLUS_RESCLASS_NETWORK;
     network.SubClass = CLUS_RESSUBCLASS_NETWORK_INTERNET_PROTOCOL;
-    assert_int_equal(ResUtilEnumResources(database, NULL, note_resource, &seen), ERROR_SUCCESS);
+    assert_ok(ResUtilEnumResources(database, NULL, note_resource, &seen));
     assert_true(
         CloseClusterResource(ResUtilGetResourceDependencyByName(cluster, database, DUMMY, TRUE)));
     assert_true(CloseClusterResource(ResUtilGetResourceNameDependency(L"address", DUMMY)));
     assert_true(CloseClusterResource(
         ResUtilGetResourceDependencyByClass(cluster, database, &network, FALSE)));
-    assert_int_equal(ResUtilGetResourceDependentIPAddressProps(database, text, &(DWORD){32}, text,
-                                                               &(DWORD){32}, text, &(DWORD){32}),
-                     ERROR_SUCCESS);
-    assert_int_equal(ResUtilSetPropertyTable(key, table, NULL, FALSE, list,
-                                             dword_property(list, L"Port", 2000), NULL),
-                     ERROR_SUCCESS);
-    assert_int_equal(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, FALSE, NULL),
-                     ERROR_SUCCESS);
+    assert_ok(ResUtilGetResourceDependentIPAddressProps(database, text, &(DWORD){32}, text,
+                                                        &(DWORD){32}, text, &(DWORD){32}));
+    assert_ok(ResUtilSetPropertyTable(key, table, NULL, FALSE, port.data, port.size, NULL));
+    assert_ok(ResUtilGetPropertiesToParameterBlock(key, table, (LPBYTE)&b, FALSE, NULL));
     ResUtilFreeParameterBlock((LPBYTE)&b, NULL, table);
-    assert_int_equal(ClusWorkerCreate(&worker, note_end, &has_ended), ERROR_SUCCESS);
+    assert_ok(ClusWorkerCreate(&worker, note_end, &has_ended));
     const HANDLE thread = worker.hThread;
     ClusWorkerTerminate(&worker);
     assert_true(has_ended);
@@ -634,26 +567,23 @@ static void use_helpers_with_handles(HKEY key)
 static void test_no_handle_stays_open(void **state)
 {
     enum { ROUNDS = 100, SMALLEST_OBJECT = 64 };
-    HKEY key = own_key(L"handles");
+    HKEY key = make_key(open_root_key(), L"handles");
     size_t before = 0;
 
-    (void)state;
     for (int i = -10; i < ROUNDS; i++) {
         before = i == 0 ? bytes_in_use() : before;
         use_helpers_with_handles(key);
     }
     assert_in_range(bytes_in_use(), 0, before + ROUNDS * SMALLEST_OBJECT);
-    ClusterRegCloseKey(key);
 }
 
 static void test_a_search_by_class_goes_deeper_only_on_request(void **state)
 {
     CLUS_RESOURCE_CLASS_INFO network = {0};
-    HRESOURCE top = CreateClusterResource(group, L"above", DUMMY, 0);
+    HRESOURCE top = make_resource(group, L"above", DUMMY);
 
-    (void)state;
     network.rc = CLUS_RESCLASS_NETWORK;
-    assert_int_equal(AddClusterResourceDependency(top, database), ERROR_SUCCESS);
+    assert_ok(AddClusterResourceDependency(top, database));
     assert_fails(ResUtilGetResourceDependencyByClass(cluster, top, &network, FALSE),
                  ERROR_RESOURCE_NOT_FOUND);
     assert_fails(ResUtilGetResourceDependencyByName(cluster, top, L"IP Address", FALSE),
@@ -665,14 +595,12 @@ static void test_a_search_by_class_goes_deeper_only_on_request(void **state)
         ResUtilGetResourceDependencyByName(cluster, top, L"IP Address", TRUE),
         ResUtilGetResourceDependency(database, L"IP Address"),
         ResUtilGetResourceNameDependency(L"database", L"IP Address")};
-    for (size_t i = 0; i < sizeof(found) / sizeof(*found); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(found); i++) {
         assert_wide_equal(name_of(found[i]), L"address");
-        assert_int_equal(SetClusterResourceName(found[i], L"address"),
-                         ERROR_SUCCESS); /* the handle may change it */
+        assert_ok(SetClusterResourceName(found[i], L"address")); /* the handle may change it */
         assert_true(CloseClusterResource(found[i]));
     }
-    assert_int_equal(DeleteClusterResource(top), ERROR_SUCCESS);
-    CloseClusterResource(top);
+    remove_resource(top);
 }
 
 static DWORD keep_handle(HCLUSTER from, HRESOURCE self, HRESOURCE resource, PVOID kept)
@@ -689,9 +617,7 @@ static void test_an_enumerated_handle_ends_with_its_callback(void **state)
 {
     HRESOURCE kept = NULL;
 
-    (void)state;
-    assert_int_equal(ResUtilEnumResourcesEx(cluster, NULL, NULL, keep_handle, &kept),
-                     ERROR_SUCCESS);
+    assert_ok(ResUtilEnumResourcesEx(cluster, NULL, NULL, keep_handle, &kept));
     assert_non_null(kept);
     assert_fails(CloseClusterResource(kept), ERROR_INVALID_HANDLE);
 }
@@ -718,5 +644,5 @@ int main(void)
         cmocka_unit_test(test_a_search_by_class_goes_deeper_only_on_request),
     };
     /* The library keeps a cluster handle of its own. */
-    return cmocka_run_group_tests(tests, make_resources, stop_service_in_use);
+    return cmocka_run_group_tests(tests, make_resources, cluster_teardown_in_use);
 }
