@@ -1,4 +1,4 @@
-support_lib = static_library('support', 'service.c', 'rounds.c', 'threads.c',
+support_lib = static_library('support', 'service.c', 'rounds.c', 'threads.c', 'local_files.c',
   c_args: ['-DBUILD_ROOT="@0@"'.format(meson.project_build_root()),
            '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root())],
   include_directories: [include_dir, tests_include])
@@ -37,10 +37,10 @@ frozen_clock_dep = declare_dependency(sources: files('frozen_timers.c'),
     + '--wrap=sd_event_add_time_relative,--wrap=sd_event_source_set_time,--wrap=sd_event_source_set_time_relative')
 log_record_dep = declare_dependency(sources: files('log_record.c'), link_args: '-Wl,--wrap=log_write')
 
-service_client_lib = static_library('service-client', 'service_client.c',
+service_client_lib = static_library('service-client', 'service_client.c', 'wire_peer.c', 'wire_stub.c',
   dependencies: [rpc_dep, change_dep, support_dep, cmocka_dep])
-service_client_dep = declare_dependency(link_with: service_client_lib,
-  dependencies: [rpc_dep, feed_dep, port_dep, change_dep, base_dep, support_dep, cmocka_dep])
+service_client_dep = declare_dependency(link_with: service_client_lib, compile_args: '-Wno-unused-parameter',
+  dependencies: [rpc_dep, feed_dep, port_dep, change_dep, base_dep, support_dep, threads_dep])
 
 # This plays scenarios. A test names their files after these arguments, and depends on their stage.
 play = files('play')

@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/wire_peer.h"
 
-#include <dirent.h>
-#include <errno.h>
 #include <poll.h>
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
 
-#include "base/macro.h"
+#include "support/count.h"
 
 #define PATIENCE_MS 30000
 
@@ -113,11 +108,17 @@ struct answer peer_hear(struct peer *p)
     return a;
 }
 
-void peer_call(struct peer *p, const struct rpc_interface *i, const struct rpc_op *op, void *args)
+uint32_t peer_begin(struct peer *p, const struct rpc_interface *i, const struct rpc_op *op,
+                    const void *args)
 {
     _cleanup_(buffer_fini) struct buffer stub = {0};
     assert_int_equal(ndr_encode(op, RPC_IN, args, &stub), 0);
-    uint32_t call = peer_request(p, i, op->opnum, stub.data, stub.size);
+    return peer_request(p, i, op->opnum, stub.data, stub.size);
+}
+
+void peer_call(struct peer *p, const struct rpc_interface *i, const struct rpc_op *op, void *args)
+{
+    uint32_t call = peer_begin(p, i, op, args);
     struct answer a = peer_hear(p);
     assert_int_equal(a.type, PDU_RESPONSE);
     assert_int_equal(a.call, call);
@@ -130,23 +131,11 @@ unsigned descriptors_of(struct client *client)
     char path[32];
     struct private_ServiceInfo info = {0};
     CALL_PRIVATE(client, ServiceInfo, &info); /* opens the journal for reading */
-    snprintf(path, sizeof(path), "/proc/%d/fd", (int)service_pid(client->service));
-    DIR *dir = opendir(path);
-    assert_non_null(dir);
-    unsigned count = 0;
-    while (readdir(dir))
-        count++;
-    closedir(dir);
-    return count;
+    snprintf(path, sizeof(path), "/proc/%d/fd/*", (int)service_pid(client->service));
+    return (unsigned)count_paths(path);
 }
 
 void wait_for_descriptors(struct client *client, unsigned wanted)
 {
-    struct timespec start, now;
-    clock_gettime(CLOCK_MONOTONIC, &start);
-    while (descriptors_of(client) > wanted) {
-        clock_gettime(CLOCK_MONOTONIC, &now);
-        assert_true(now.tv_sec - start.tv_sec < PATIENCE_MS / 1000);
-        rpc_arena_fini(&client->arena);
-    }
+    WAIT_WHILE(descriptors_of(client) > wanted);
 }

@@ -29,6 +29,9 @@ void peer_say(struct peer *p, const void *data, size_t size);
 /* The number of the call. */
 uint32_t peer_request(struct peer *p, const struct rpc_interface *i, uint16_t opnum,
                       const void *stub, size_t size);
+/* Sends a call without waiting for its answer, and returns its number. */
+uint32_t peer_begin(struct peer *p, const struct rpc_interface *i, const struct rpc_op *op,
+                    const void *args);
 struct answer peer_hear(struct peer *p); /* all fragments of it */
 /* A call as it should be; its own code is in args. */
 void peer_call(struct peer *p, const struct rpc_interface *i, const struct rpc_op *op, void *args);

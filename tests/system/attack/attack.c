@@ -1,16 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "attack.h"
 
-#include <errno.h>
 #include <signal.h>
-#include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
-
-#include "base/macro.h"
-#include "base/text.h"
 
 #define MAX_ARGS 24
 
@@ -20,10 +14,7 @@ const struct person reader = {"a reader", "65532", "65534"};
 struct client attack_start(const char *const extra_args[])
 {
     const char *args[MAX_ARGS] = {"--read-group", "nogroup"};
-    if (geteuid() != 0) {
-        print_message("skipped: becoming another user takes root\n");
-        skip();
-    }
+    skip_unless_root();
     for (size_t i = 0; extra_args && extra_args[i]; i++) {
         assert_true(i + 3 < MAX_ARGS);
         args[i + 2] = extra_args[i];

@@ -2,7 +2,6 @@
 attacker = executable('attacker', 'attacker.c', dependencies: [service_client_dep, port_dep])
 foreach name, suites : {'secrets': ['system'], 'fairness': ['system', 'long'], 'files': ['system', 'long']}
   test('attack-' + name,
-    executable('test_attack_' + name, 'test_@0@.c'.format(name), 'attack.c',
-      include_directories: tests_include, dependencies: service_client_dep),
+    executable('test_attack_' + name, 'test_@0@.c'.format(name), 'attack.c', dependencies: service_client_dep),
     depends: [attacker, clusportd], suite: suites, timeout: 120)
 endforeach

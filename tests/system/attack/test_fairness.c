@@ -1,17 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "attack.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <stdatomic.h>
-#include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "base/macro.h"
-#include "base/text.h"
 #include "support/rounds.h"
 
 /* A reader with many connections and long requests: root waits for a few of those, never for all. */
@@ -32,7 +27,6 @@ static _Atomic uint32_t *make_counter(const struct client *client, char **ret_pa
 
 static void root_comes_first(void **state)
 {
-    (void)state;
     struct client client = attack_start(NULL);
     _cleanup_free_ char *attacker = attack_program(&client, "attacker"), *path;
     _Atomic uint32_t *lists = make_counter(&client, &path);

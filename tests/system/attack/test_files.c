@@ -1,43 +1,23 @@
 /* SPDX-License-Identifier: MIT */
 #include "attack.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "base/macro.h"
-#include "base/text.h"
 #include "support/rounds.h"
+#include "support/wire_peer.h"
 
 /* Other users try to misuse the service's files, and to put files of their own in its way. */
 
-#define ONLINE 2
-#define FAILED 4
-
 static const struct person *const others[] = {&stranger, &reader};
-
-static struct rpc_context start_resource(struct client *client, const char *name, const char *type,
-                                         uint32_t state)
-{
-    struct rpc_context group = create_group(client, name);
-    struct rpc_context resource = create_resource(client, group, name, type);
-    struct rpc_context port = create_port(client, 0x100, 1); /* RESOURCE_STATE */
-    struct cmrp_OnlineResource a = {.resource = resource};
-    CALL(client, OnlineResource, &a);
-    wait_resource_state(client, port, resource, state);
-    return resource;
-}
 
 /* A user who can open the database could lock it, or hold an old state of it forever. */
 static void others_open_no_file(void **state)
 {
-    (void)state;
     struct client client = attack_start(NULL);
-    start_resource(&client, "running", "ocf:heartbeat:Dummy", ONLINE);
+    start_and_wait(&client,
+                   create_resource(&client, create_group(&client, "running"), "running", DUMMY),
+                   RESOURCE_ONLINE);
     _cleanup_free_ char *folder = text_format("%s/state", service_folder(client.service));
     _cleanup_free_ char *agents = text_format("%s.agents", folder);
     const char *const all[] = {"find", folder, agents, "-type", "f", NULL};
@@ -57,31 +37,20 @@ static void others_open_no_file(void **state)
     client_stop(&client);
 }
 
-static void write_file(const char *path, const char *folder, const char *text)
-{
-    mkdir(folder, 0755);
-    int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0755);
-    assert_int_equal(write(fd, text, strlen(text)), strlen(text));
-    close(fd);
-}
-
 /* The service does not use an agent or a definition that another user can change, and tells root why. */
 static void planted_programs_are_not_run(void **state)
 {
-    (void)state;
-    if (geteuid() != 0) {
-        print_message("skipped: giving a file to another user takes root\n");
-        skip();
-    }
+    skip_unless_root();
     char folder[] = "/tmp/planted-XXXXXX";
     assert_non_null(mkdtemp(folder));
     _cleanup_free_ char *provider = text_format("%s/evil", folder);
-    _cleanup_free_ char *agent = text_format("%s/agent", provider);
     _cleanup_free_ char *type = text_format("%s/Evil.json", folder);
     _cleanup_free_ char *ran = text_format("%s/ran", folder);
     _cleanup_free_ char *program = text_format("#!/bin/sh\ntouch %s\n", ran);
-    write_file(agent, provider, program);
-    write_file(type, folder, "{\"name\": \"Evil\", \"agent\": \"ocf:heartbeat:Dummy\"}");
+    assert_return_code(mkdir(provider, 0755), errno);
+    write_text_file(provider, "agent", program);
+    write_text_file(folder, "Evil.json",
+                    "{\"name\": \"Evil\", \"agent\": \"ocf:heartbeat:Dummy\"}");
     assert_return_code(chown(provider, 65532, 0), errno);
     assert_return_code(chown(type, 65532, 0), errno);
     const char *const args[] = {"--ocf-path", folder, "--types", folder, NULL};
@@ -91,10 +60,10 @@ static void planted_programs_are_not_run(void **state)
         const char *type, *reason;
     } planted[] = {{"ocf:evil:agent", "/evil belongs to uid 65532"}, {"Evil", ""}};
     for (size_t i = 0; i < ARRAY_SIZE(planted); i++) {
-        struct cmrp_CreateResource a = {
-            .group = group, .name = "r", .type_name = (char *)planted[i].type};
-        CALL(&client, CreateResource, &a);
-        assert_int_equal(a.status, ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
+        assert_int_equal(REPLY_OF(&client, CreateResource, .group = group, .name = "r",
+                                  .type_name = (char *)planted[i].type)
+                             .status,
+                         ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
         const char *reason = client.arena.reason ? client.arena.reason : "";
         if (!strstr(reason, planted[i].reason))
             fail_msg("%s: %s", planted[i].type, reason);
@@ -108,7 +77,6 @@ static void planted_programs_are_not_run(void **state)
 /* Closing a descriptor that a client has sent may take forever (rpc-descriptors). */
 static void others_send_no_descriptor(void **state)
 {
-    (void)state;
     struct client client = attack_start(NULL);
     _cleanup_free_ char *attacker = attack_program(&client, "attacker");
     const char *const argv[] = {attacker, "descriptor", service_socket(client.service), NULL};
@@ -117,40 +85,25 @@ static void others_send_no_descriptor(void **state)
     client_stop(&client);
 }
 
-static size_t descriptors_of(const struct client *client)
-{
-    _cleanup_free_ char *path = text_format("/proc/%d/fd", (int)service_pid(client->service));
-    const char *const argv[] = {"ls", path, NULL};
-    char *list;
-    size_t lines = 0;
-    assert_int_equal(run_program(argv, &list, NULL), 0);
-    for (const char *at = list; (at = strchr(at, '\n')); at++)
-        lines++;
-    free(list);
-    return lines;
-}
-
 /* The service keeps what goes with an answer until the answer is read. */
 static void nobody_takes_all_descriptors(void **state)
 {
-    (void)state;
     struct client client = attack_start(NULL);
     _cleanup_free_ char *attacker = attack_program(&client, "attacker");
     const char *const argv[] = {attacker, "descriptors", service_socket(client.service), NULL};
     root_key(&client); /* its connection for calls is there */
-    size_t before = descriptors_of(&client), most = 0;
+    unsigned before = descriptors_of(&client), most = 0;
     pid_t pid = begin_as(&reader, argv);
     /* Sends until the service has accepted nothing for a while, because its answers stay unread. */
     for (int still = 0; still < 20; still++) {
-        size_t now = descriptors_of(&client);
+        unsigned now = descriptors_of(&client);
         still = now > most ? 0 : still;
         most = MAX(most, now);
         root_key(&client);
     }
     assert_in_range(most, before + 2, before + 600);
     end(pid);
-    while (descriptors_of(&client) > before) /* the test's time limit ends it */
-        ;
+    wait_for_descriptors(&client, before);
     client_stop(&client);
 }
 

@@ -2,54 +2,8 @@
 #include "attack.h"
 
 #include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/macro.h"
-#include "base/text.h"
 
 /* No reader learns a secret. It is only in the row of its object, for agents and administrators. */
-
-#define SET_PRIVATE 0x01400086
-#define GET_PRIVATE 0x01000081
-
-static void set(struct client *client, struct rpc_context resource, const char *name,
-                const char *value)
-{
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    struct rpc_bytes out;
-    assert_int_equal(property_set_text(&t, name, value), 0);
-    assert_int_equal(property_list_encode(&t, &list), 0);
-    assert_int_equal(resource_control(client, resource, SET_PRIVATE, list.data, list.size, &out),
-                     0);
-}
-
-static void assert_shown(struct client *client, struct rpc_context resource, const char *name,
-                         const char *value)
-{
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    struct rpc_bytes out;
-    assert_int_equal(resource_control(client, resource, GET_PRIVATE, NULL, 0, &out), 0);
-    assert_int_equal(property_list_decode(out.data, out.size, &t), 0);
-    const struct property *p = property_find(&t, name);
-    assert_non_null(p);
-    assert_string_equal(p->data, value);
-}
-
-static void set_registry(struct client *client, const char *name, const char *text)
-{
-    struct cmrp_CreateKey key = {.parent = root_key(client), .subkey = "Application"};
-    CALL(client, CreateKey, &key);
-    assert_int_equal(key.status, 0);
-    struct cmrp_SetValue value = {.key = key.key,
-                                  .value_name = (char *)name,
-                                  .type = 3,
-                                  .data = {.data = (void *)text, .size = (uint32_t)strlen(text)}};
-    CALL(client, SetValue, &value);
-    assert_int_equal(value.result, 0);
-}
 
 static int look_for(const struct client *client, const struct person *who, const char *resource,
                     const char *text)
@@ -65,17 +19,8 @@ static int look_for(const struct client *client, const struct person *who, const
     return code;
 }
 
-static void start_and_fail(struct client *client, struct rpc_context resource)
-{
-    struct rpc_context port = create_port(client, 0x100, 1); /* RESOURCE_STATE */
-    struct cmrp_OnlineResource a = {.resource = resource};
-    CALL(client, OnlineResource, &a);
-    wait_resource_state(client, port, resource, 4);
-}
-
 static void secrets_stay_with_agents_and_admins(void **state)
 {
-    (void)state;
     /* A secret is marked by its name, by the type's definition, or by the agent's metadata, with or without a
      * definition file. */
     static const struct {
@@ -93,14 +38,16 @@ static void secrets_stay_with_agents_and_admins(void **state)
         create_resource(&client, group, "ocf:test:vault", "ocf:test:vault")};
     for (size_t i = 0; i < ARRAY_SIZE(secrets); i++) {
         struct rpc_context r = resources[strcmp(secrets[i].type, "Safe") != 0];
-        set(&client, r, secrets[i].property, "first-value-of-it");
-        set(&client, r, secrets[i].property, secrets[i].value);
-        assert_shown(&client, r, secrets[i].property, secrets[i].value);
+        assert_int_equal(set_private(&client, r, secrets[i].property, "first-value-of-it", 0), 0);
+        assert_int_equal(set_private(&client, r, secrets[i].property, secrets[i].value, 0), 0);
+        assert_private(&client, r, secrets[i].property, secrets[i].value);
     }
-    set_registry(&client, "ApiKey", "open-sesame");
+    assert_int_equal(set_binary(&client, create_key(&client, "Application"), "ApiKey",
+                                "open-sesame", strlen("open-sesame")),
+                     0);
     for (size_t i = 0; i < ARRAY_SIZE(resources); i++) {
-        set(&client, resources[i], "place", "behind-the-picture");
-        start_and_fail(&client, resources[i]);
+        assert_int_equal(set_private(&client, resources[i], "place", "behind-the-picture", 0), 0);
+        start_and_wait(&client, resources[i], RESOURCE_FAILED);
     }
 
     _cleanup_free_ char *log = log_of(&client);
@@ -114,11 +61,9 @@ static void secrets_stay_with_agents_and_admins(void **state)
     }
     assert_int_equal(look_for(&client, &reader, "Safe", "open-sesame"), 0);
 
-    service_restart(client.service);
-    client_connect(&client);
-    struct cmrp_OpenResource again = {.name = "Safe"};
-    CALL(&client, OpenResource, &again);
-    assert_shown(&client, again.resource, "Code", "correct-horse");
+    client_restart(&client);
+    assert_private(&client, REPLY_OF(&client, OpenResource, .name = "Safe").resource, "Code",
+                   "correct-horse");
     assert_int_equal(look_for(&client, &reader, "Safe", "correct-horse"), 0);
     client_stop(&client);
 }

@@ -12,7 +12,6 @@ endforeach
 # The same on the wire, where a client can say whatever it likes.
 foreach name, suites : {'calls': ['system'], 'access': ['system'], 'limits': ['plain', 'long']}
   test('badinput-wire-' + name,
-    executable('test_badinput_wire_' + name, 'test_wire_@0@.c'.format(name), '../../support/wire_peer.c', '../../support/wire_stub.c',
-      include_directories: tests_include, dependencies: service_client_dep),
+    executable('test_badinput_wire_' + name, 'test_wire_@0@.c'.format(name), dependencies: service_client_dep),
     suite: suites, timeout: 240)
 endforeach

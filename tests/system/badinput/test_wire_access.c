@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/wire_stub.h"
 
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-
-#include "base/macro.h"
 
 /* A client that may only read is denied every command. */
 
@@ -132,17 +128,14 @@ static void as_another_user(struct client *client)
 
 static int64_t last_revision(struct client *client)
 {
-    struct private_ServiceInfo a = {0};
-    CALL_PRIVATE(client, ServiceInfo, &a);
+    struct private_ServiceInfo a = PRIVATE_REPLY_OF(client, ServiceInfo);
     assert_int_equal(a.result, 0);
     return a.last_revision;
 }
 
 static void who_may_look_may_not_change(void **state)
 {
-    (void)state;
-    if (geteuid() != 0)
-        skip(); /* needs root to become another user */
+    skip_unless_root();
     struct client client = client_of(
         service_start((const char *const[]){"--networks", "lo", "--read-group", "nogroup", NULL}));
     struct peer p;

@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/wire_stub.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/macro.h"
-
 /* Every operation of both interfaces with whatever can be wrong in a request. Each is answered, by
  * a fault or by the operation's own code; the service goes on, for an observer too. */
 
@@ -28,9 +23,7 @@ static void end_waiting_calls(struct batch *b)
 {
     struct cmrp_UnblockGetNotifyCall a = {
         .notify = op_is_about_v2(b->op) ? b->h->port_v2 : b->h->of[RPC_CONTEXT_NOTIFY]};
-    _cleanup_(buffer_fini) struct buffer stub = {0};
-    assert_int_equal(ndr_encode(&cmrp_op_UnblockGetNotifyCall, RPC_IN, &a, &stub), 0);
-    peer_request(b->p, &rpc_cmrp, CMRP_OPNUM_UnblockGetNotifyCall, stub.data, stub.size);
+    peer_begin(b->p, &rpc_cmrp, &cmrp_op_UnblockGetNotifyCall, &a);
     b->waiting++;
 }
 
@@ -133,20 +126,7 @@ static void ask_with_bad_handles(struct batch *b, const struct buffer *stub,
     }
 }
 
-/* ---- the observer ---- */
-
-static void expect_event(struct client *client, struct rpc_context port, unsigned number)
-{
-    char name[32];
-    snprintf(name, sizeof(name), "observer %u", number);
-    create_group(client, name);
-    struct cmrp_GetNotify event;
-    do
-        event = next_event(client, port);
-    while (event.result == 0 && strcmp(event.name, name) != 0);
-    assert_int_equal(event.result, 0);
-    rpc_arena_fini(&client->arena);
-}
+/* ---- the tests ---- */
 
 static void try_everything(struct client *client, const struct rpc_interface *interface,
                            const struct rpc_op *op, const struct rpc_context *foreign)
@@ -172,29 +152,17 @@ static void try_everything(struct client *client, const struct rpc_interface *in
     peer_close(&p);
 }
 
-/* So that the service has its timers, too, when its descriptors are counted. */
-static void bring_something_online(struct client *client)
-{
-    struct rpc_context states = create_port(client, 0x100, 1); /* of resources */
-    struct cmrp_OnlineResource a = {.resource =
-                                        create_resource(client, create_group(client, "running"),
-                                                        "running", "ocf:heartbeat:Dummy")};
-    CALL(client, OnlineResource, &a);
-    wait_resource_state(client, states, a.resource, 2);
-    struct cmrp_CloseNotify closing = {.notify = states};
-    CALL(client, CloseNotify, &closing);
-}
-
 static void every_operation_with_every_bad_request(void **state)
 {
-    (void)state;
-    struct client client;
     const char *const args[] = {"--networks", "lo", NULL};
-    client = client_of(service_start(args));
+    struct client client = client_of(service_start(args));
     struct rpc_context port = create_port(&client, 0x4000, 1); /* groups are added */
     struct rpc_context foreign = create_group(&client, "foreign");
-    expect_event(&client, port, 0);
-    bring_something_online(&client);
+    expect_new_group_reported(&client, port);
+    /* The service is to have its timers too when its descriptors are counted. */
+    start_and_wait(&client,
+                   create_resource(&client, create_group(&client, "running"), "running", DUMMY),
+                   RESOURCE_ONLINE);
     struct private_SpeakFor lookup = {.user = "nobody@TEST", .local_name = "no such account"};
     CALL_PRIVATE(&client, SpeakFor, &lookup); /* the threads of lookups have a descriptor */
     unsigned before = descriptors_of(&client), operations = 0;
@@ -206,36 +174,31 @@ static void every_operation_with_every_bad_request(void **state)
             try_everything(&client, interfaces[i], op, &foreign);
             operations++;
             if (operations % 16 == 0)
-                expect_event(&client, port, operations);
+                expect_new_group_reported(&client, port);
             assert_int_equal(group_code(&client, "foreign"), 0);
         }
     }
     assert_true(operations > 100);
-    expect_event(&client, port, operations + 1);
+    expect_new_group_reported(&client, port);
     wait_for_descriptors(&client, before);
     client_stop(&client);
 }
 
-static struct cmrp_GroupControl priority_control(struct rpc_context group, struct buffer *list,
+static struct cmrp_GroupControl priority_control(struct client *client, struct rpc_context group,
                                                  uint32_t priority)
 {
-    _cleanup_(property_table_fini) struct property_table table = {0};
-    list->size = 0;
-    assert_int_equal(property_set_dword(&table, "Priority", priority), 0);
-    assert_int_equal(property_list_encode(&table, list), 0);
-    return (struct cmrp_GroupControl){
-        .group = group, .code = 0x0340005e, .input = {list->data, (uint32_t)list->size}};
+    return (struct cmrp_GroupControl){.group = group,
+                                      .code = 0x0340005e,
+                                      .input = one_property(client, "Priority", NULL, priority)};
 }
 
 /* The first releases accepted more values than Microsoft documents. Their programs may still set them, and what is set then
  * stays usable for all. */
 static void programs_of_the_first_releases_set_what_they_did(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start((const char *[]){NULL}));
     struct peer old;
     _cleanup_(buffer_fini) struct buffer pdu = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
     struct pdu_bind bind = peer_bind(0);
     bind.contexts[1].minor = 0;
     pdu_bind_encode(&pdu, 0, &bind);
@@ -247,12 +210,11 @@ static void programs_of_the_first_releases_set_what_they_did(void **state)
 
     struct cmrp_CreateGroup group = {.name = "old"};
     PEER_CALL(&old, CreateGroup, &group);
-    struct cmrp_GroupControl set = priority_control(group.group, &list, 4000);
+    struct cmrp_GroupControl set = priority_control(&client, group.group, 4000);
     PEER_CALL(&old, GroupControl, &set);
     assert_int_equal(set.result, 0);
-    struct cmrp_OpenGroup open = {.name = "old"};
-    CALL(&client, OpenGroup, &open);
-    set = priority_control(open.group, &list, 4001);
+    struct cmrp_OpenGroup open = REPLY_OF(&client, OpenGroup, .name = "old");
+    set = priority_control(&client, open.group, 4001);
     CALL(&client, GroupControl, &set);
     assert_int_equal(set.result, 0);
     peer_close(&old);

@@ -1,20 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/wire_stub.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "base/macro.h"
-#include "base/text.h"
 #include "support/rounds.h"
 
 /* These clients take or keep as many resources as they can. An observer must still be served, and in the end the
@@ -27,21 +21,8 @@
 struct fixture {
     struct client client;
     struct rpc_context port;
-    unsigned descriptors, events;
+    unsigned descriptors;
 };
-
-static void observer(struct fixture *w)
-{
-    char name[32];
-    struct cmrp_GetNotify event;
-    snprintf(name, sizeof(name), "observer %u", w->events++);
-    create_group(&w->client, name);
-    do
-        event = next_event(&w->client, w->port);
-    while (event.result == 0 && strcmp(event.name, name) != 0);
-    assert_int_equal(event.result, 0);
-    rpc_arena_fini(&w->client.arena);
-}
 
 static int set_up(void **state)
 {
@@ -52,7 +33,7 @@ static int set_up(void **state)
     setrlimit(RLIMIT_NOFILE, &files);
     w->client = client_of(service_start((const char *const[]){"--read-group", "nogroup", NULL}));
     w->port = create_port(&w->client, 0x4000, 1);
-    observer(w);
+    expect_new_group_reported(&w->client, w->port);
     w->descriptors = descriptors_of(&w->client);
     *state = w;
     return 0;
@@ -61,7 +42,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct fixture *w = *state;
-    observer(w);
+    expect_new_group_reported(&w->client, w->port);
     wait_for_descriptors(&w->client, w->descriptors);
     client_stop(&w->client);
     free(w);
@@ -111,7 +92,7 @@ static void beside_the_observer(struct fixture *w, void (*misuse)(struct fixture
     close(done[1]);
     close(over[0]);
     assert_int_equal(read(done[0], &byte, 1), 1);
-    observer(w);
+    expect_new_group_reported(&w->client, w->port);
     assert_in_range(memory_in_use(w), 1, before + MAX_KIB);
     close(over[1]);
     close(done[0]);
@@ -284,7 +265,7 @@ static void who_comes_and_goes_leaves_nothing(void **state)
         peer_request(&p, &rpc_cmrp, CMRP_OPNUM_OpenCluster, NULL, 0);
         peer_close(&p);
         if (i % 500 == 0)
-            observer(w);
+            expect_new_group_reported(&w->client, w->port);
     }
 }
 
@@ -346,20 +327,18 @@ static void many_ways_from_one_resource_to_another(void **state)
         for (unsigned k = 0; k < 2; k++) {
             char name[16];
             snprintf(name, sizeof(name), "r%u-%u", i, k);
-            r[i][k] = create_resource(&w->client, group, name, "ocf:heartbeat:Dummy");
+            r[i][k] = create_resource(&w->client, group, name, DUMMY);
         }
     }
     for (unsigned i = 1; i < LAYERS; i++) {
         for (unsigned k = 0; k < 4; k++) {
-            struct cmrp_AddResourceDependency a = {.resource = r[i][k / 2],
-                                                   .depends_on = r[i - 1][k % 2]};
-            CALL(&w->client, AddResourceDependency, &a);
-            assert_int_equal(a.result, 0);
+            EXPECT_OK(&w->client, AddResourceDependency, .resource = r[i][k / 2],
+                      .depends_on = r[i - 1][k % 2]);
         }
     }
-    struct cmrp_CanResourceBeDependent a = {
-        .resource = create_resource(&w->client, group, "apart", "ocf:heartbeat:Dummy"),
-        .dependent = r[LAYERS - 1][0]};
+    struct cmrp_CanResourceBeDependent a = {.resource =
+                                                create_resource(&w->client, group, "apart", DUMMY),
+                                            .dependent = r[LAYERS - 1][0]};
     CALL(&w->client, CanResourceBeDependent, &a);
     assert_int_equal(a.result, 0);
     a.resource = r[0][0];

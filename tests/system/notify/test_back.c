@@ -2,10 +2,10 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
 #include "support/events.h"
 #include "support/interpose.h"
+#include "support/local_files.h"
 
 /* The connection is lost and comes back at the moments where a port could miss that it did, and
  * sleep for ever. The library's calls of libc go through here, so that the moment is not luck. */
@@ -228,18 +228,6 @@ static void *close_group(void *group)
     return NULL;
 }
 
-static int listen_instead(const char *path)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-
-    strncpy(address.sun_path, path, sizeof address.sun_path - 1);
-    unlink(path);
-    assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof address), 0);
-    assert_int_equal(listen(fd, 1), 0);
-    return fd;
-}
-
 /* An attempt to connect that began before the service was back fails after a handle was closed: the
  * service is there all the same, and what it does next is from after the close. */
 static void test_closed_during_old_attempt(void **state)
@@ -252,7 +240,7 @@ static void test_closed_during_old_attempt(void **state)
     watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, group, 1);
     watch_too(port, CLUSTER_CHANGE_GROUP_DELETED, other, 2);
     service_kill(service);
-    int listener = listen_instead(service_socket(service));
+    int listener = listen_at(service_socket(service), 1);
     assert_int_equal(BEHIND(pthread_create)(&closer, NULL, close_group, other), 0);
     unanswered = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
     assert_true(unanswered >= 0);

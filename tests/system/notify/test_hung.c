@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 
 #include "support/events.h"
+#include "support/local_files.h"
 
 /* A service that is there and does not answer: stopped, or another program on its socket. It holds
  * up no call that does not need it, and none that does for ever. */
@@ -265,19 +266,6 @@ static void test_many_handles(void **state)
 
 /* ---- a peer that takes connections and no more ---- */
 
-static int listen_on(const char *path, int backlog)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-
-    assert_true(fd >= 0 && strlen(path) < sizeof(address.sun_path));
-    strcpy(address.sun_path, path);
-    unlink(path);
-    assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof(address)), 0);
-    assert_int_equal(listen(fd, backlog), 0);
-    return fd;
-}
-
 /* A header's first bytes, one at a time, and slower than a call has time. */
 static void *let_trickle(void *listener)
 {
@@ -305,18 +293,18 @@ static void test_silent_peer(void **state)
     assert_int_equal(setenv("CLUSPORT_SOCKET", path, 1), 0);
     assert_int_equal(setenv("CLUSPORT_CALL_TIMEOUT", "1", 1), 0);
 
-    int fd = listen_on(path, 8);
+    int fd = listen_at(path, 8);
     assert_int_equal(ends(opens, NULL), ERROR_TIMEOUT);
     close(fd);
 
-    fd = listen_on(path, 8);
+    fd = listen_at(path, 8);
     pthread_t trickler = start_pthread(let_trickle, &fd);
     assert_int_equal(ends(opens, NULL), ERROR_TIMEOUT);
     join_pthread(trickler);
     close(fd);
 
     /* Not even taken: the queue has room for one. */
-    fd = listen_on(path, 0);
+    fd = listen_at(path, 0);
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     int first = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     strcpy(address.sun_path, path);
@@ -340,7 +328,7 @@ static void test_silent_successor(void **state)
 
     assert_non_null(port);
     service_kill(service);
-    int fd = listen_on(service_socket(service), 64);
+    int fd = listen_at(service_socket(service), 64);
     int taken = accept(fd, NULL, NULL);
     assert_int_equal(recv(taken, &byte, 1, 0), 1); /* it asked to be served */
     assert_int_equal(ends(does_not_wait, port), WAIT_TIMEOUT);
@@ -363,7 +351,7 @@ static void test_many_threads_and_a_silent_successor(void **state)
     HGROUP own = OpenClusterGroup(own_cluster, L"Group");
     assert_non_null(own);
     service_kill(service);
-    int fd = listen_on(service_socket(service), 64);
+    int fd = listen_at(service_socket(service), 64);
     for (int i = 0; i < 8; i++)
         threads[i] = start_thread(asks_state, own);
     for (int i = 0; i < 8; i++)
@@ -394,7 +382,7 @@ static void test_many_handles_and_a_silent_successor(void **state)
         watch_too(port, CLUSTER_CHANGE_GROUP_PROPERTY | CLUSTER_CHANGE_HANDLE_CLOSE, many.groups[i],
                   i);
     service_kill(service);
-    int fd = listen_on(service_socket(service), 64);
+    int fd = listen_at(service_socket(service), 64);
     assert_ok(ends(closes_many, &many));
     assert_int_equal(ends(does_not_wait, port), WAIT_TIMEOUT);
     close(fd);

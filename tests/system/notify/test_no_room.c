@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include <fcntl.h>
 #include <signal.h>
 #include <sqlite3.h>
 #include <sys/mount.h>
 
 #include "base/disk.h"
 #include "states.h"
+#include "support/local_files.h"
 
 /* While programs' changes are refused for lack of room, applications are monitored and restarted. */
 
@@ -13,14 +13,7 @@ static char disk[] = "/tmp/clusport-disk-XXXXXX", state_dir[64], filler[64];
 
 static void fill_disk(void)
 {
-    static const char zeroes[4096];
-    int fd = open(filler, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    assert_true(fd >= 0);
-    for (size_t size = sizeof zeroes; size > 0; size /= 2)
-        while (write(fd, zeroes, size) > 0)
-            ;
-    assert_int_equal(errno, ENOSPC);
-    close(fd);
+    fill_disk_with(filler);
 }
 
 static DWORD write_value(HKEY key, DWORD number)
@@ -119,10 +112,9 @@ static int make_disk(void **state)
 
 static int remove_disk(void **state)
 {
-    char command[128];
     umount2(disk, MNT_DETACH); /* still mounted if the test failed */
-    snprintf(command, sizeof command, "rm -r %s", disk);
-    return system(command);
+    remove_folder(disk);
+    return 0;
 }
 
 int main(void)

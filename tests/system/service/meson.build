@@ -1,13 +1,7 @@
-foreach name : ['disk_full', 'disks', 'group_sets', 'life', 'objects', 'registry', 'state_folder']
+foreach name : ['answers', 'disk_full', 'disks', 'follow', 'group_sets', 'life', 'notify', 'objects', 'registry',
+    'remote_users', 'state_folder']
   test('service-' + name,
-    executable('test_service_' + name, 'test_' + name + '.c', dependencies: [service_client_dep, sqlite_dep]),
-    suite: 'system', timeout: 120)
-endforeach
-
-foreach name : ['answers', 'follow', 'notify', 'remote_users']
-  test('service-' + name,
-    executable('test_service_' + name, 'test_' + name + '.c', '../../support/wire_peer.c', '../../support/wire_stub.c',
-      include_directories: tests_include, dependencies: service_client_dep),
+    executable('test_service_' + name, 'test_' + name + '.c', dependencies: service_client_dep),
     suite: 'system', timeout: 120)
 endforeach
 

@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <string.h>
 #include <time.h>
 
-#include "base/macro.h"
-#include "base/text.h"
 #include "support/wire_stub.h"
 
 /* The content of answers: of control codes, of refusals, and for handles whose objects were deleted. */
-
-#define DUMMY "ocf:heartbeat:Dummy"
 
 /* Sends a control code, and returns its output. */
 #define OUTPUT_OF(op, ...)                                                                         \
@@ -21,16 +16,7 @@
 
 static int setup(void **state)
 {
-    static struct client client;
-    client = client_of(service_start((const char *const[]){"--networks", "lo", NULL}));
-    *state = &client;
-    return 0;
-}
-
-static int teardown(void **state)
-{
-    client_stop(*state);
-    return 0;
+    return client_setup_with(state, (const char *const[]){"--networks", "lo", NULL});
 }
 
 static void assert_text(struct rpc_bytes output, const char *expected)
@@ -49,46 +35,29 @@ static void assert_numbers(struct rpc_bytes output, const uint32_t *expected, si
         assert_int_equal(reader_u32(&r), expected[i]);
 }
 
-/* Returns a list of one property in the client's arena: a text, or a number if `text` is NULL. */
-static struct rpc_bytes property(struct client *client, const char *name, const char *text,
-                                 uint32_t number)
-{
-    _cleanup_(property_table_fini) struct property_table table = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    assert_int_equal(
-        text ? property_set_text(&table, name, text) : property_set_dword(&table, name, number), 0);
-    assert_int_equal(property_list_encode(&table, &list), 0);
-    void *copy = rpc_arena_alloc(&client->arena, list.size);
-    return (struct rpc_bytes){.data = memcpy(copy, list.data, list.size),
-                              .size = (uint32_t)list.size};
-}
-
 /* ---- control codes ---- */
 
 static void a_group_tells_its_failovers_and_times(void **state)
 {
     const time_t before = time(NULL);
-    const struct rpc_context port = create_port(*state, 0x100, 1),
-                             group = create_group(*state, "counted"),
+    const struct rpc_context group = create_group(*state, "counted"),
                              resource = create_resource(*state, group, "counted", DUMMY);
     OUTPUT_OF(GroupControl, .group = group, .code = 0x0340005e,
-              .input = property(*state, "FailoverThreshold", NULL, 5));
+              .input = one_property(*state, "FailoverThreshold", NULL, 5));
     OUTPUT_OF(GroupControl, .group = group, .code = 0x0340005e,
-              .input = property(*state, "FailoverPeriod", NULL, 3));
+              .input = one_property(*state, "FailoverPeriod", NULL, 3));
     assert_numbers(OUTPUT_OF(GroupControl, .group = group, .code = 0x03000019),
                    (uint32_t[]){1, 5, 3}, 3);
     assert_numbers(OUTPUT_OF(ResourceControl, .resource = resource, .code = 0x01000011),
                    (uint32_t[]){0}, 1);
     assert_int_equal(RESULT_OF(*state, ResourceControl, .resource = resource, .code = 0x010001e1),
                      ERR_INVALID_STATE);
-    RESULT_OF(*state, OnlineResource, .resource = resource);
-    wait_resource_state(*state, port, resource, 2);
+    start_and_wait(*state, resource, RESOURCE_ONLINE);
     const struct rpc_bytes changed =
         OUTPUT_OF(ResourceControl, .resource = resource, .code = 0x01002d5d);
     struct reader r = reader_over(changed.data, changed.size);
     assert_in_range(reader_u64(&r) / 10000000 - 11644473600, before, time(NULL) + 1);
-    RESULT_OF(*state, OfflineResource, .resource = resource);
-    wait_resource_state(*state, port, resource, 3);
+    stop_and_wait(*state, resource);
 }
 
 static void only_a_network_name_has_a_network_name(void **state)
@@ -97,14 +66,13 @@ static void only_a_network_name_has_a_network_name(void **state)
                              name = create_resource(*state, group, "name", "Network Name"),
                              other = create_resource(*state, group, "nameless", DUMMY);
     OUTPUT_OF(ResourceControl, .resource = name, .code = 0x01400086,
-              .input = property(*state, "Name", "shop", 0));
+              .input = one_property(*state, "Name", "shop", 0));
     assert_text(OUTPUT_OF(ResourceControl, .resource = name, .code = 0x01000169), "shop");
     assert_int_equal(RESULT_OF(*state, ResourceControl, .resource = other, .code = 0x01000169),
                      ERR_INVALID_FUNCTION);
     assert_int_equal(RESULT_OF(*state, ResourceControl, .resource = other, .code = 0x01000191),
                      ERR_INVALID_FUNCTION);
-    assert_int_equal(
-        RESULT_OF(*state, CanResourceBeDependent, .resource = other, .dependent = name), 0);
+    EXPECT_OK(*state, CanResourceBeDependent, .resource = other, .dependent = name);
     struct cmrp_CreateResTypeEnum of_type = {.type_name = "Network Name", .type = 2};
     CALL(*state, CreateResTypeEnum, &of_type);
     assert_int_equal(of_type.list.count, 1);
@@ -118,8 +86,7 @@ static void only_a_network_name_has_a_network_name(void **state)
 static void the_cluster_and_its_parts_answer(void **state)
 {
     const struct rpc_context cluster = open_cluster(*state);
-    struct cmrp_CreateEnum all = {.type = 0x30};
-    CALL(*state, CreateEnum, &all);
+    struct cmrp_CreateEnum all = REPLY_OF(*state, CreateEnum, .type = 0x30);
     assert_int_equal(all.list.count, 2);
     struct cmrp_OpenNetInterface open = {.name = all.list.entries[1].name};
     CALL(*state, OpenNetInterface, &open);
@@ -145,24 +112,21 @@ static void the_cluster_and_its_parts_answer(void **state)
 /* A node works on at most 256 questions at a time. */
 static void answered_questions_make_room_for_others(void **state)
 {
-    struct cmrp_OpenNode open = {.name = "node1"};
-    CALL(*state, OpenNode, &open);
+    const struct rpc_context node = open_node(*state);
     for (unsigned i = 0; i < 300; i++)
-        assert_true(OUTPUT_OF(NodeControl, .node = open.node, .code = 0x04000041).size > 2);
+        assert_true(OUTPUT_OF(NodeControl, .node = node, .code = 0x04000041).size > 2);
 }
 
 static void a_set_of_groups_has_properties(void **state)
 {
     _cleanup_(property_table_fini) struct property_table common = {0}, read_only = {0};
-    struct cmrp_CreateGroupSet create = {.name = "stage"};
-    CALL(*state, CreateGroupSet, &create);
-    struct private_FindGroupSet find = {.name = "stage"};
-    CALL_PRIVATE(*state, FindGroupSet, &find);
+    struct cmrp_CreateGroupSet create = REPLY_OF(*state, CreateGroupSet, .name = "stage");
+    struct private_FindGroupSet find = PRIVATE_REPLY_OF(*state, FindGroupSet, .name = "stage");
     assert_text(OUTPUT_OF(GroupSetControl, .set = create.set, .code = 0x08000029), "stage");
     assert_text(OUTPUT_OF(GroupSetControl, .set = create.set, .code = 0x08000039), find.id);
     assert_text(OUTPUT_OF(GroupSetControl, .set = create.set, .code = 0x08002d75), "");
     OUTPUT_OF(GroupSetControl, .set = create.set, .code = 0x0840005e,
-              .input = property(*state, "StartupDelay", NULL, 7));
+              .input = one_property(*state, "StartupDelay", NULL, 7));
     struct rpc_bytes list = OUTPUT_OF(GroupSetControl, .set = create.set, .code = 0x08000059);
     assert_int_equal(property_list_decode(list.data, list.size, &common), 0);
     assert_int_equal(property_find(&common, "StartupDelay")->number, 7);
@@ -197,18 +161,17 @@ static void refusals_say_what_to_do(void **state)
                    "clusport resource move 'one' --group 'right'");
     assert_refused(*state,
                    RESULT_OF(*state, GroupControl, .group = left, .code = 0x0340005e,
-                             .input = property(*state, "Priority", "high", 0)),
+                             .input = one_property(*state, "Priority", "high", 0)),
                    "'Priority' does not take this value");
     assert_refused(*state, RESULT_OF(*state, MoveGroup, .group = left), "only one node");
     for (char name[] = "a"; *name < 'i'; (*name)++)
         create_resource(*state, left, name, DUMMY);
     assert_refused(*state, RESULT_OF(*state, DeleteGroup, .group = left),
                    "still has: one, a, b, c, d, e, f, g, ...; ");
-    struct cmrp_OpenNode node = {.name = "node1"};
-    CALL(*state, OpenNode, &node);
-    assert_int_equal(RESULT_OF(*state, PauseNode, .node = node.node), 0);
+    const struct rpc_context node = open_node(*state);
+    EXPECT_OK(*state, PauseNode, .node = node);
     assert_refused(*state, RESULT_OF(*state, OnlineGroup, .group = right), "paused: node1; ");
-    assert_int_equal(RESULT_OF(*state, ResumeNode, .node = node.node), 0);
+    EXPECT_OK(*state, ResumeNode, .node = node);
 }
 
 /* ---- deleted objects ---- */
@@ -278,5 +241,5 @@ int main(void)
         cmocka_unit_test(refusals_say_what_to_do),
         cmocka_unit_test(handles_of_deleted_objects_are_refused),
     };
-    return cmocka_run_group_tests(tests, setup, teardown);
+    return cmocka_run_group_tests(tests, setup, client_teardown);
 }

@@ -1,55 +1,29 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/service_client.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/macro.h"
-#include "base/text.h"
 #include "service/retry.h"
 
 #define FILLER "/filler"
 
 static char folder[32]; /* mount point of the small disk */
 
-static void fill(const char *path)
-{
-    static const char zeroes[4096];
-    int fd = open(path, O_WRONLY | O_CREAT | O_APPEND, 0644);
-    assert_true(fd >= 0);
-    for (size_t size = sizeof(zeroes); size > 0; size /= 2)
-        while (write(fd, zeroes, size) > 0)
-            ;
-    assert_int_equal(errno, ENOSPC);
-    close(fd);
-}
-
 static uint32_t set_big_value(struct client *client, struct rpc_context key, const char *name)
 {
     static uint8_t data[60000];
     static unsigned count; /* each value is new: an existing one needs no room */
     memcpy(data, &(unsigned){++count}, sizeof(count));
-    struct cmrp_SetValue a = {.key = key,
-                              .value_name = (char *)name,
-                              .type = 3,
-                              .data = {.data = data, .size = sizeof(data)}};
-    CALL(client, SetValue, &a);
-    return a.result;
+    return set_binary(client, key, name, data, sizeof(data));
 }
 
 static uint32_t value_code(struct client *client, struct rpc_context key, const char *name)
 {
-    struct cmrp_QueryValue a = {
-        .key = key, .value_name = (char *)name, .data = {.capacity = 60000}};
-    CALL(client, QueryValue, &a);
-    return a.result;
+    return RESULT_OF(client, QueryValue, .key = key, .value_name = (char *)name,
+                     .data = {.capacity = 60000});
 }
 
 static void nothing_is_acknowledged_that_is_not_kept(void **state)
@@ -64,7 +38,7 @@ static void nothing_is_acknowledged_that_is_not_kept(void **state)
     struct client client = client_of(service_start(args));
     struct rpc_context key = root_key(&client);
     assert_int_equal(set_big_value(&client, key, "kept"), 0);
-    fill(filler);
+    fill_disk_with(filler);
     uint32_t code;
     char name[32];
     unsigned kept = 0; /* number of values that fitted into the existing files */
@@ -77,18 +51,14 @@ static void nothing_is_acknowledged_that_is_not_kept(void **state)
     assert_int_equal(code, ERR_DISK_FULL);
     assert_int_equal(value_code(&client, key, name), ERR_FILE_NOT_FOUND);
     assert_int_equal(value_code(&client, key, "kept"), 0);
-    service_kill(client.service);
-    service_again(client.service); /* a full disk does not keep programs from reading */
-    client_connect(&client);
+    client_restart(&client); /* a full disk does not keep programs from reading */
     key = root_key(&client);
     assert_int_equal(value_code(&client, key, "kept"), 0);
     assert_int_equal(set_big_value(&client, key, name), ERR_DISK_FULL);
     assert_int_equal(unlink(filler), 0);
     while ((code = set_big_value(&client, key, "after")) != 0)
         assert_int_equal(code, ERR_DISK_FULL);
-    service_kill(client.service);
-    service_again(client.service);
-    client_connect(&client);
+    client_restart(&client);
     key = root_key(&client);
     assert_int_equal(value_code(&client, key, "kept"), 0);
     assert_int_equal(value_code(&client, key, "after"), 0);
@@ -100,18 +70,10 @@ static void nothing_is_acknowledged_that_is_not_kept(void **state)
     client_stop(&client);
 }
 
-static int64_t now_ms(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return t.tv_sec * 1000ll + t.tv_nsec / 1000000;
-}
-
 /* The service looks for room less and less often, and begins again with the next full disk. If it did not, the last of these
  * would take 16 seconds instead of a quarter. */
 static void each_refusal_is_as_short_as_the_first(void **state)
 {
-    (void)state;
     enum { FULL_DISKS = 7, LONGEST_MS = 8000 };
     _cleanup_free_ char *state_dir = text_format("%s/state", folder);
     _cleanup_free_ char *filler = text_format("%s" FILLER, folder);
@@ -120,15 +82,15 @@ static void each_refusal_is_as_short_as_the_first(void **state)
     struct rpc_context key = root_key(&client);
     int64_t freed_ms = 0;
     for (unsigned i = 0; i < FULL_DISKS; i++) {
-        fill(filler);
+        fill_disk_with(filler);
         while (set_big_value(&client, key, "refused") == 0)
             ;
         assert_int_equal(unlink(filler), 0);
-        freed_ms = now_ms();
+        freed_ms = clock_now_ms(CLOCK_MONOTONIC);
         while (set_big_value(&client, key, "accepted") != 0)
             ;
     }
-    assert_true(now_ms() - freed_ms < LONGEST_MS);
+    assert_true(clock_now_ms(CLOCK_MONOTONIC) - freed_ms < LONGEST_MS);
     client_stop(&client);
 }
 
@@ -137,7 +99,6 @@ static void the_service_looks_for_room_in_time(void **state)
 {
     static const uint64_t delays_ms[] = {250, 500, 1000, 2000, 4000, 8000, 16000, 16000, 16000};
     uint64_t delay = 0;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(delays_ms); i++) {
         delay = retry_delay_after(delay);
         assert_int_equal(delay, delays_ms[i] * 1000);
@@ -165,7 +126,6 @@ static int mount_btrfs(void **state)
 
 static int unmount_disk(void **state)
 {
-    (void)state;
     while (umount2(folder, MNT_DETACH) == 0)
         ;
     return rmdir(folder);

@@ -1,44 +1,21 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/service_client.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <linux/blkpg.h>
 #include <sched.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <unistd.h>
-
-#include "base/macro.h"
-#include "base/text.h"
 
 /* Disks with each kind of id, on loop devices. Their ids contain the process id, because other tests have disks too. */
 
-#define SET_PRIVATE 0x01400086u
-#define GET_PRIVATE 0x01000081u
 #define GET_DISK_INFO 0x01000191u
 #define GET_DISK_NUMBER 0x010001a1u
 #define GET_DISK_ID 0x01000205u
 #define GET_MOUNT_POINTS 0x01000211u
 #define IS_PATH_VALID 0x01000199u
 #define GET_AVAILABLE_DISKS 0x02000195u
-
-static int setup(void **state)
-{
-    static struct client client;
-    client = client_of(service_start(NULL));
-    *state = &client;
-    return 0;
-}
-
-static int teardown(void **state)
-{
-    client_stop(*state);
-    return 0;
-}
 
 /* Runs a script in the service's folder, and returns the first line that it prints, or NULL if it fails. */
 static char *run_script(const struct client *client, const char *script)
@@ -68,28 +45,6 @@ static int attach_image(const struct client *client, const char *script, char **
     assert_true(fd >= 0);
     free(run_script(client, detach));
     return fd;
-}
-
-static uint32_t set_private(struct client *client, struct rpc_context disk, const char *name,
-                            const char *text, uint32_t number)
-{
-    _cleanup_(property_table_fini) struct property_table table = {0};
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    struct rpc_bytes out;
-    assert_int_equal(
-        text ? property_set_text(&table, name, text) : property_set_dword(&table, name, number), 0);
-    assert_int_equal(property_list_encode(&table, &list), 0);
-    return resource_control(client, disk, SET_PRIVATE, list.data, list.size, &out);
-}
-
-static void assert_private(struct client *client, struct rpc_context disk, const char *name,
-                           const char *expected)
-{
-    _cleanup_(property_table_fini) struct property_table table = {0};
-    struct rpc_bytes out;
-    assert_int_equal(resource_control(client, disk, GET_PRIVATE, NULL, 0, &out), 0);
-    assert_int_equal(property_list_decode(out.data, out.size, &table), 0);
-    assert_string_equal(property_find(&table, name)->data, expected);
 }
 
 static bool is_available(struct client *client, const char *device)
@@ -133,7 +88,7 @@ static void a_disk_is_found_by_its_guid(void **state)
     /* A resource that has a device keeps it. */
     assert_int_equal(set_private(*state, disk, "DiskSignature", NULL, 1), 0);
     assert_private(*state, disk, "Device", device);
-    assert_int_equal(RESULT_OF(*state, DeleteResource, .resource = disk), 0);
+    EXPECT_OK(*state, DeleteResource, .resource = disk);
 }
 
 static void a_disk_with_a_partition_is_mounted_by_that(void **state)
@@ -183,14 +138,12 @@ static void a_mount_without_a_device_has_no_number_and_no_id(void **state)
         text_format("%s/a mount", service_folder(((struct client *)*state)->service));
     _cleanup_free_ char *with_slash = text_format("%s/", folder);
     _cleanup_(buffer_fini) struct buffer path = {0};
-    const struct rpc_context port = create_port(*state, 0x100, 1),
-                             disk = create_resource(*state, create_group(*state, "memory"),
-                                                    "memory", "ocf:heartbeat:Dummy");
+    const struct rpc_context disk =
+        create_resource(*state, create_group(*state, "memory"), "memory", DUMMY);
     struct rpc_bytes out;
     assert_int_equal(set_private(*state, disk, "Device", "none", 0), 0);
     assert_int_equal(set_private(*state, disk, "Directory", with_slash, 0), 0);
-    RESULT_OF(*state, OnlineResource, .resource = disk);
-    wait_resource_state(*state, port, disk, 2);
+    start_and_wait(*state, disk, RESOURCE_ONLINE);
     assert_int_equal(resource_control(*state, disk, GET_DISK_INFO, NULL, 0, &out),
                      ERR_RESOURCE_NOT_ONLINE);
     assert_int_equal(mkdir(folder, 0700), 0);
@@ -211,8 +164,7 @@ static void a_mount_without_a_device_has_no_number_and_no_id(void **state)
     assert_int_equal(out.size, path.size + 2);
     assert_memory_equal(out.data, path.data, path.size);
     assert_int_equal(umount(folder), 0);
-    RESULT_OF(*state, OfflineResource, .resource = disk);
-    wait_resource_state(*state, port, disk, 3);
+    stop_and_wait(*state, disk);
 }
 
 int main(void)
@@ -227,5 +179,5 @@ int main(void)
         print_message("skipped: disks and mounts need root\n");
         return 77;
     }
-    return cmocka_run_group_tests(tests, setup, teardown);
+    return cmocka_run_group_tests(tests, client_setup, client_teardown);
 }

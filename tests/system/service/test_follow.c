@@ -1,30 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 #include <sched.h>
-#include <string.h>
 
-#include "base/macro.h"
 #include "support/wire_peer.h"
 
 /* The operations with which a program on another machine keeps its copy of the feed. */
 
 static int setup(void **state)
 {
-    static struct client client;
-    client = client_of(service_start((const char *const[]){"--feed-size", "64K", NULL}));
-    *state = &client;
-    return 0;
-}
-
-static int teardown(void **state)
-{
-    client_stop(*state);
-    return 0;
+    return client_setup_with(state, (const char *const[]){"--feed-size", "64K", NULL});
 }
 
 static int64_t feed_head(struct client *client)
 {
-    struct private_FeedHead a = {0};
-    CALL_PRIVATE(client, FeedHead, &a);
+    struct private_FeedHead a = PRIVATE_REPLY_OF(client, FeedHead);
     assert_int_equal(a.result, 0);
     assert_int_equal(a.quorate, 1);
     return a.revision;
@@ -34,10 +22,7 @@ static void store_value(struct client *client, struct rpc_context key, size_t si
 {
     static uint8_t data[40000];
     data[0]++;
-    struct cmrp_SetValue a = {
-        .key = key, .value_name = "v", .type = 3, .data = {.data = data, .size = (uint32_t)size}};
-    CALL(client, SetValue, &a);
-    assert_int_equal(a.result, 0);
+    assert_int_equal(set_binary(client, key, "v", data, size), 0);
 }
 
 /* Checks that the changes begin at `from` without a gap, and returns the revision after them. */
@@ -70,12 +55,9 @@ static void changes_come_from_feed_and_journal_without_a_gap(void **state)
 
 static uint32_t begin_to_follow(struct peer *p, int64_t from, uint32_t max_bytes)
 {
-    _cleanup_(buffer_fini) struct buffer stub = {0};
     struct private_FollowJournal a = {
         .from = from, .max_bytes = max_bytes, .max_wait = 600000, .quorate = 1};
-    assert_int_equal(ndr_encode(&private_op_FollowJournal, RPC_IN, &a, &stub), 0);
-    uint32_t call =
-        peer_request(p, &rpc_private, PRIVATE_OPNUM_FollowJournal, stub.data, stub.size);
+    uint32_t call = peer_begin(p, &rpc_private, &private_op_FollowJournal, &a);
     /* The reply to a later call shows that the first one waits. */
     peer_call(p, &rpc_private, &private_op_FeedHead, &(struct private_FeedHead){0});
     return call;
@@ -111,7 +93,7 @@ static void each_follower_gets_what_it_asked_for(void **state)
         calls[i] = begin_to_follow(&peers[i], next + cases[i].skipped, cases[i].max_bytes);
     }
     peer_close(&peers[5]); /* a follower may end while it waits */
-    create_resource(*state, group, "followed", "ocf:heartbeat:Dummy");
+    create_resource(*state, group, "followed", DUMMY);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         if (i == 5)
             continue;
@@ -136,7 +118,6 @@ static void a_follower_waits_only_for_its_time_or_another_quorum(void **state)
 /* The network of this process is its own from here on. */
 static void a_node_lists_the_addresses_that_others_can_reach(void **state)
 {
-    (void)state;
     if (unshare(CLONE_NEWNET) < 0) {
         print_message("skipped: a network of its own needs root\n");
         skip();
@@ -152,8 +133,7 @@ static void a_node_lists_the_addresses_that_others_can_reach(void **state)
         run_program((const char *const[]){"/bin/sh", "-c", script, NULL}, &out, &error), 0);
     struct client client =
         client_of(service_start((const char *const[]){"--networks", "lo link*", NULL}));
-    struct private_ListNodeAddresses a = {0};
-    CALL_PRIVATE(&client, ListNodeAddresses, &a);
+    struct private_ListNodeAddresses a = PRIVATE_REPLY_OF(&client, ListNodeAddresses);
     assert_int_equal(a.result, 0);
     assert_string_equal(a.nodes, "node1 10.1.0.1 169.253.1.1 fd00::1\n");
     client_stop(&client);
@@ -167,5 +147,5 @@ int main(void)
         cmocka_unit_test(a_follower_waits_only_for_its_time_or_another_quorum),
         cmocka_unit_test(a_node_lists_the_addresses_that_others_can_reach),
     };
-    return cmocka_run_group_tests(tests, setup, teardown);
+    return cmocka_run_group_tests(tests, setup, client_teardown);
 }

@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/service_client.h"
 
-#include <string.h>
-
-#include "base/macro.h"
-#include "base/text.h"
-
 /* Sets of groups by the operations of MS-CMRP, which clients of other vendors use. */
 
 #define SET_GET_GROUPS 0x08002d71u
@@ -25,24 +20,9 @@
         assert_string_equal(first, name);                                                          \
     } while (0)
 
-static int setup(void **state)
-{
-    static struct client client;
-    client = client_of(service_start(NULL));
-    *state = &client;
-    return 0;
-}
-
-static int teardown(void **state)
-{
-    client_stop(*state);
-    return 0;
-}
-
 static struct rpc_context create_set(struct client *client, char *name)
 {
-    struct cmrp_CreateGroupSet a = {.name = name};
-    CALL(client, CreateGroupSet, &a);
+    struct cmrp_CreateGroupSet a = REPLY_OF(client, CreateGroupSet, .name = name);
     assert_int_equal(a.status, 0);
     return a.set;
 }
@@ -50,17 +30,15 @@ static struct rpc_context create_set(struct client *client, char *name)
 static void sets_are_created_listed_and_deleted(void **state)
 {
     const struct rpc_context set = create_set(*state, "stage");
-    struct cmrp_CreateGroupSet again = {.name = "STAGE"};
-    CALL(*state, CreateGroupSet, &again);
-    assert_int_equal(again.status, ERR_OBJECT_ALREADY_EXISTS);
+    assert_int_equal(REPLY_OF(*state, CreateGroupSet, .name = "STAGE").status,
+                     ERR_OBJECT_ALREADY_EXISTS);
     struct cmrp_CreateGroupSetEnum all = {.cluster = open_cluster(*state)};
     CALL(*state, CreateGroupSetEnum, &all);
     assert_int_equal(all.list.count, 1);
     assert_string_equal(all.list.entries[0].name, "stage");
-    struct cmrp_OpenGroupSet open = {.name = "stage"};
-    CALL(*state, OpenGroupSet, &open);
-    assert_int_equal(RESULT_OF(*state, DeleteGroupSet, .set = open.set), 0);
-    assert_int_equal(RESULT_OF(*state, CloseGroupSet, .set = open.set), 0);
+    struct cmrp_OpenGroupSet open = REPLY_OF(*state, OpenGroupSet, .name = "stage");
+    EXPECT_OK(*state, DeleteGroupSet, .set = open.set);
+    EXPECT_OK(*state, CloseGroupSet, .set = open.set);
     CALL(*state, OpenGroupSet, &open);
     assert_int_equal(open.status, ERR_GROUPSET_NOT_FOUND);
     create_set(*state, "stage"); /* the old handle is not this set's */
@@ -73,27 +51,25 @@ static void a_group_is_in_one_set(void **state)
 {
     const struct rpc_context one = create_set(*state, "one"), two = create_set(*state, "two"),
                              gone = create_set(*state, "gone"), web = create_group(*state, "web");
-    struct cmrp_OpenNode node = {.name = "node1"};
-    CALL(*state, OpenNode, &node);
-    assert_int_equal(RESULT_OF(*state, MoveGroupToGroupSet, .set = one, .group = web), 0);
+    const struct rpc_context node = open_node(*state);
+    EXPECT_OK(*state, MoveGroupToGroupSet, .set = one, .group = web);
     EXPECT_NAME("web", GroupSetControl, .set = one, .code = SET_GET_GROUPS);
     assert_int_equal(RESULT_OF(*state, AddGroupToGroupSet, .set = two, .group = web),
                      ERR_ALREADY_EXISTS);
-    assert_int_equal(RESULT_OF(*state, MoveGroupToGroupSet, .set = two, .group = web), 0);
+    EXPECT_OK(*state, MoveGroupToGroupSet, .set = two, .group = web);
     EXPECT_NAME("", GroupSetControl, .set = one, .code = SET_GET_GROUPS);
-    assert_int_equal(RESULT_OF(*state, DeleteGroupSet, .set = gone), 0);
+    EXPECT_OK(*state, DeleteGroupSet, .set = gone);
     assert_int_equal(RESULT_OF(*state, MoveGroupToGroupSet, .set = gone, .group = web),
                      ERR_GROUPSET_NOT_FOUND);
-    EXPECT_NAME("web", NodeGroupSetControl, .set = two, .host_node = node.node,
-                .code = SET_GET_GROUPS);
-    assert_int_equal(RESULT_OF(*state, RemoveGroupFromGroupSet, .group = web), 0);
+    EXPECT_NAME("web", NodeGroupSetControl, .set = two, .host_node = node, .code = SET_GET_GROUPS);
+    EXPECT_OK(*state, RemoveGroupFromGroupSet, .group = web);
     assert_int_equal(
         RESULT_OF(*state, AddGroupToGroupSetEx, .set = one, .group = web, .use_domains = 1),
         ERR_NOT_SUPPORTED);
     assert_non_null(strstr(((struct client *)*state)->arena.reason, "no fault domains"));
-    assert_int_equal(RESULT_OF(*state, AddGroupToGroupSetEx, .set = one, .group = web), 0);
+    EXPECT_OK(*state, AddGroupToGroupSetEx, .set = one, .group = web);
     EXPECT_NAME("web", GroupSetControl, .set = one, .code = SET_GET_GROUPS);
-    assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = web), 0);
+    EXPECT_OK(*state, DeleteGroup, .group = web);
     assert_int_equal(RESULT_OF(*state, MoveGroupToGroupSet, .set = one, .group = web),
                      ERR_GROUP_NOT_AVAILABLE);
 }
@@ -101,15 +77,11 @@ static void a_group_is_in_one_set(void **state)
 static void sets_start_after_sets(void **state)
 {
     const struct rpc_context early = create_set(*state, "early"), late = create_set(*state, "late");
-    assert_int_equal(RESULT_OF(*state, AddGroupSetDependency, .dependent = late, .provider = early),
-                     0);
+    EXPECT_OK(*state, AddGroupSetDependency, .dependent = late, .provider = early);
     EXPECT_NAME("early", GroupSetControl, .set = late, .code = SET_GET_PROVIDER_SETS);
-    assert_int_equal(
-        RESULT_OF(*state, RemoveGroupSetDependency, .dependent = late, .provider = early), 0);
+    EXPECT_OK(*state, RemoveGroupSetDependency, .dependent = late, .provider = early);
     EXPECT_NAME("", GroupSetControl, .set = late, .code = SET_GET_PROVIDER_SETS);
-    assert_int_equal(RESULT_OF(*state, SetGroupSetDependencyExpression, .dependent = early,
-                               .expression = "[late]"),
-                     0);
+    EXPECT_OK(*state, SetGroupSetDependencyExpression, .dependent = early, .expression = "[late]");
     EXPECT_NAME("late", GroupSetControl, .set = early, .code = SET_GET_PROVIDER_SETS);
     static const struct {
         char *expression;
@@ -132,21 +104,15 @@ static void groups_start_after_groups_and_sets(void **state)
 {
     const struct rpc_context base = create_set(*state, "base"), db = create_group(*state, "db"),
                              shop = create_group(*state, "shop");
-    assert_int_equal(
-        RESULT_OF(*state, SetGroupDependencyExpression, .dependent = shop, .expression = "[db]"),
-        0);
-    assert_int_equal(
-        RESULT_OF(*state, AddGroupToGroupSetDependency, .dependent = shop, .provider = base), 0);
+    EXPECT_OK(*state, SetGroupDependencyExpression, .dependent = shop, .expression = "[db]");
+    EXPECT_OK(*state, AddGroupToGroupSetDependency, .dependent = shop, .provider = base);
     EXPECT_NAME("db", GroupControl, .group = shop, .code = GROUP_GET_PROVIDER_GROUPS);
     EXPECT_NAME("base", GroupControl, .group = shop, .code = GROUP_GET_PROVIDER_SETS);
-    assert_int_equal(
-        RESULT_OF(*state, RemoveClusterGroupDependency, .dependent = shop, .provider = db), 0);
-    assert_int_equal(RESULT_OF(*state, RemoveClusterGroupToGroupSetDependency, .dependent = shop,
-                               .provider = base),
-                     0);
+    EXPECT_OK(*state, RemoveClusterGroupDependency, .dependent = shop, .provider = db);
+    EXPECT_OK(*state, RemoveClusterGroupToGroupSetDependency, .dependent = shop, .provider = base);
     EXPECT_NAME("", GroupControl, .group = shop, .code = GROUP_GET_PROVIDER_GROUPS);
     EXPECT_NAME("", GroupControl, .group = shop, .code = GROUP_GET_PROVIDER_SETS);
-    assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = db), 0);
+    EXPECT_OK(*state, DeleteGroup, .group = db);
     assert_int_equal(
         RESULT_OF(*state, RemoveClusterGroupDependency, .dependent = shop, .provider = db),
         ERR_GROUP_NOT_AVAILABLE);
@@ -166,5 +132,5 @@ int main(void)
         cmocka_unit_test(sets_start_after_sets),
         cmocka_unit_test(groups_start_after_groups_and_sets),
     };
-    return cmocka_run_group_tests(tests, setup, teardown);
+    return cmocka_run_group_tests(tests, client_setup, client_teardown);
 }

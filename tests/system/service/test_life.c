@@ -1,45 +1,23 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/service_client.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
 #include <pthread.h>
 #include <pwd.h>
-#include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "base/macro.h"
-#include "base/text.h"
 #include "feed/feed.h"
 #include "service/ops/codes.h"
 #include "support/connect.h"
 
 #define MAXIMUM_ALLOWED 0x02000000u
-#define DUMMY "ocf:heartbeat:Dummy"
-#define RESOURCE_STATE_FLAG 0x100u
-#define ONLINE 2u
-
-static void run_service(struct client *client, const char *const extra[], int *ret_code,
-                        char **ret_error)
-{
-    const char *argv[16] = {built_path("src/service/clusportd"), "--networks", "", "--types",
-                            source_path("agents/types")};
-    size_t n = 5;
-    for (size_t i = 0; extra[i]; i++)
-        argv[n++] = extra[i];
-    (void)client;
-    *ret_code = run_program(argv, NULL, ret_error);
-}
 
 /* ---- killed ---- */
 
@@ -86,18 +64,15 @@ static void *look_for_groups(void *context)
 /* Neither the client that made a change nor one that only read it sees anything that a kill could undo. */
 static void what_was_acknowledged_outlives_a_kill(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     struct worker w = {.client = client.rpc}, reader = {0};
     assert_int_equal(connect_unix(service_socket(client.service), &reader.client), 0);
-    pthread_t thread, reader_thread;
-    assert_int_equal(pthread_create(&thread, NULL, create_groups, &w), 0);
-    assert_int_equal(pthread_create(&reader_thread, NULL, look_for_groups, &reader), 0);
-    while (atomic_load(&w.acknowledged) < 50 || atomic_load(&reader.acknowledged) < 50)
-        sched_yield();
+    pthread_t thread = start_pthread(create_groups, &w);
+    pthread_t reader_thread = start_pthread(look_for_groups, &reader);
+    WAIT_WHILE(atomic_load(&w.acknowledged) < 50 || atomic_load(&reader.acknowledged) < 50);
     service_kill(client.service);
-    pthread_join(thread, NULL);
-    pthread_join(reader_thread, NULL);
+    join_pthread(thread);
+    join_pthread(reader_thread);
     rpc_client_close(reader.client);
     rpc_client_unref(reader.client);
     unsigned seen = atomic_load(&reader.acknowledged);
@@ -114,47 +89,35 @@ static void what_was_acknowledged_outlives_a_kill(void **state)
 
 static void running_resource_is_found_again(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
-    struct rpc_context port = create_port(&client, RESOURCE_STATE_FLAG, 1);
     struct rpc_context dummy =
         create_resource(&client, create_group(&client, "Kept"), "kept", DUMMY);
-    struct cmrp_OnlineResource online = {.resource = dummy};
-    CALL(&client, OnlineResource, &online);
-    wait_resource_state(&client, port, dummy, ONLINE);
+    start_and_wait(&client, dummy, RESOURCE_ONLINE);
     void (*const ends[])(struct test_service * s) = {service_kill, service_halt};
     for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
         ends[i](client.service);
         service_again(client.service);
         client_connect(&client);
-        port = create_port(&client, RESOURCE_STATE_FLAG, 1);
-        struct cmrp_OpenResource open = {.name = "kept"};
-        CALL(&client, OpenResource, &open);
+        struct cmrp_OpenResource open = REPLY_OF(&client, OpenResource, .name = "kept");
         assert_int_equal(open.status, 0);
-        wait_resource_state(&client, port, open.resource, ONLINE);
+        wait_resource_state(&client, open.resource, RESOURCE_ONLINE);
         dummy = open.resource;
     }
-    struct cmrp_OfflineResource offline = {.resource = dummy};
-    CALL(&client, OfflineResource, &offline);
-    wait_resource_state(&client, port, dummy, 3);
+    stop_and_wait(&client, dummy);
     client_stop(&client);
 }
 
 /* The service reads the journal in chunks of 256 KiB, so the last of these changes is alone in its chunk. */
 static void feed_of_a_new_service_begins_with_the_past(void **state)
 {
-    (void)state;
     static uint8_t data[150 << 10];
     struct client client = client_of(service_start(NULL));
     const struct rpc_context key = root_key(&client);
     for (char name[] = "a"; *name <= 'c'; (*name)++)
-        assert_int_equal(RESULT_OF(&client, SetValue, .key = key, .value_name = name, .type = 3,
-                                   .data = {data, sizeof(data)}),
-                         0);
+        assert_int_equal(set_binary(&client, key, name, data, sizeof(data)), 0);
     struct private_OpenFeed before = {0}, after = {0};
     CALL_PRIVATE(&client, OpenFeed, &before);
-    service_restart(client.service);
-    client_connect(&client);
+    client_restart(&client);
     _cleanup_close_ int fd = -1;
     assert_int_equal(rpc_client_call_fd(client.rpc, &rpc_private, &private_op_OpenFeed, &after,
                                         &client.arena, &fd),
@@ -174,31 +137,21 @@ static void feed_of_a_new_service_begins_with_the_past(void **state)
 
 static void second_service_is_refused(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     _cleanup_free_ char *state_dir = text_format("%s/state", service_folder(client.service));
     _cleanup_free_ char *socket = text_format("%s/other.sock", service_folder(client.service));
     const char *const same_state[] = {"--state", state_dir, "--socket", socket, NULL};
-    int code;
-    char *error;
-    run_service(&client, same_state, &code, &error);
-    assert_int_equal(code, 1);
-    assert_non_null(strstr(error, "start_failed"));
-    free(error);
+    expect_refused_start(same_state, 1, "start_failed");
     _cleanup_free_ char *other = text_format("%s/other", service_folder(client.service));
     const char *const same_socket[] = {"--state", other, "--socket", service_socket(client.service),
                                        NULL};
-    run_service(&client, same_socket, &code, &error);
-    assert_int_equal(code, 1);
-    assert_non_null(strstr(error, "answers on"));
-    free(error);
+    expect_refused_start(same_socket, 1, "answers on");
     create_group(&client, "still served");
     client_stop(&client);
 }
 
 static void wrong_options_are_explained(void **state)
 {
-    (void)state;
     const char *const wrong[][4] = {
         {"--feed-size", "1000", NULL},
         {"--log-level", "loud", NULL},
@@ -218,26 +171,14 @@ static void wrong_options_are_explained(void **state)
         {"--state", "", NULL},
         {"--socket", "", NULL},
     };
-    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
-        int code;
-        char *error;
-        run_service(NULL, wrong[i], &code, &error);
-        assert_int_equal(code, 2);
-        assert_non_null(strstr(error, "--help"));
-        free(error);
-    }
+    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++)
+        expect_refused_start(wrong[i], 2, "--help");
     const char *const no_group[] = {"--admin-group", "no-such-group-here", NULL};
-    int code;
-    char *error;
-    run_service(NULL, no_group, &code, &error);
-    assert_int_equal(code, 1);
-    assert_non_null(strstr(error, "no-such-group-here"));
-    free(error);
+    expect_refused_start(no_group, 1, "no-such-group-here");
 }
 
 static void socket_that_nobody_answers_on_is_replaced(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     service_kill(client.service);
     struct stat st;
@@ -253,12 +194,7 @@ static void socket_that_nobody_answers_on_is_replaced(void **state)
     _cleanup_free_ char *state_dir = text_format("%s/state", service_folder(client.service));
     const char *const args[] = {"--state", state_dir, "--socket", service_socket(client.service),
                                 NULL};
-    int code;
-    char *error;
-    run_service(&client, args, &code, &error);
-    assert_int_equal(code, 1);
-    assert_non_null(strstr(error, "is not a socket"));
-    free(error);
+    expect_refused_start(args, 1, "is not a socket");
     assert_int_equal(unlink(service_socket(client.service)), 0);
     service_again(client.service);
     client_stop(&client);
@@ -266,19 +202,14 @@ static void socket_that_nobody_answers_on_is_replaced(void **state)
 
 static void expect_socket_refused(const char *folder, const char *socket, const char *reason)
 {
-    _cleanup_free_ char *state_dir = text_format("%s/other", folder), *error = NULL;
+    _cleanup_free_ char *state_dir = text_format("%s/other", folder);
     _cleanup_free_ char *path = text_format("%s/%s", folder, socket);
-    int code;
-    run_service(NULL, (const char *const[]){"--state", state_dir, "--socket", path, NULL}, &code,
-                &error);
-    assert_int_equal(code, 1);
-    if (!strstr(error, reason))
-        fail_msg("%s", error);
+    expect_refused_start((const char *const[]){"--state", state_dir, "--socket", path, NULL}, 1,
+                         reason);
 }
 
 static void unusable_paths_of_the_socket_are_explained(void **state)
 {
-    (void)state;
     struct test_service *service = service_start(NULL);
     const char *folder = service_folder(service);
     _cleanup_free_ char *shared = text_format("%s/shared", folder),
@@ -296,25 +227,13 @@ static void unusable_paths_of_the_socket_are_explained(void **state)
     service_stop(service);
 }
 
-static int listen_at(const char *path)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
-    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    assert_true(fd >= 0);
-    assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof(address)), 0);
-    assert_int_equal(listen(fd, 16), 0);
-    return fd;
-}
-
 /* The next service may listen before the last one has stopped. */
 static void a_socket_of_the_successor_stays(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     struct stat st;
     assert_int_equal(unlink(service_socket(client.service)), 0);
-    int fd = listen_at(service_socket(client.service));
+    int fd = listen_at(service_socket(client.service), 16);
     service_halt(client.service);
     close(fd);
     assert_int_equal(stat(service_socket(client.service), &st), 0);
@@ -326,7 +245,6 @@ static void a_socket_of_the_successor_stays(void **state)
 /* When a service is killed while it starts an agent, that child has the socket for a moment. */
 static void a_child_of_a_killed_service_is_no_service(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     service_kill(client.service);
     assert_int_equal(unlink(service_socket(client.service)), 0);
@@ -336,7 +254,7 @@ static void a_child_of_a_killed_service_is_no_service(void **state)
     pid_t killed = fork();
     if (killed == 0) {
         char byte;
-        listen_at(service_socket(client.service));
+        listen_at(service_socket(client.service), 16);
         if (fork() == 0) {
             close(hold[1]);
             _exit((int)read(hold[0], &byte, 1)); /* until the test ends */
@@ -377,12 +295,11 @@ static pid_t start_with_socket(const char *state_dir, int fd, const char *path)
 /* A client that connects before the service is ready is served when it is. */
 static void socket_may_be_handed_over(void **state)
 {
-    (void)state;
     char folder[] = "/tmp/clusport-test-XXXXXX";
     assert_non_null(mkdtemp(folder));
     _cleanup_free_ char *state_dir = text_format("%s/state", folder);
     _cleanup_free_ char *path = text_format("%s/s", folder);
-    int fd = listen_at(path);
+    int fd = listen_at(path, 16);
     int status;
     pid_t pid = start_with_socket(state_dir, fd, "/run/another");
     assert_int_equal(waitpid(pid, &status, 0), pid);
@@ -391,32 +308,24 @@ static void socket_may_be_handed_over(void **state)
     close(fd);
     struct client client = {0};
     assert_int_equal(connect_unix(path, &client.rpc), 0);
-    struct cmrp_GetClusterName a = {0};
-    CALL(&client, GetClusterName, &a);
-    assert_string_equal(a.cluster_name, "cluster");
-    rpc_client_close(client.rpc);
-    rpc_client_unref(client.rpc);
-    rpc_arena_fini(&client.arena);
+    assert_string_equal(REPLY_OF(&client, GetClusterName).cluster_name, "cluster");
+    client_close(&client);
     assert_int_equal(kill(pid, SIGTERM), 0);
     assert_int_equal(waitpid(pid, &status, 0), pid);
     assert_int_equal(status, 0);
     assert_int_equal(access(path, F_OK), 0);
-    const char *const remove[] = {"rm", "-r", folder, NULL};
-    assert_int_equal(run_program(remove, NULL, NULL), 0);
+    remove_folder(folder);
 }
 
 static void write_type(const char *folder, const char *name, const char *agent)
 {
-    _cleanup_free_ char *path = text_format("%s/%s.json", folder, name);
-    FILE *f = fopen(path, "w");
-    assert_non_null(f);
-    fprintf(f, "{\"name\": \"%s\", \"agent\": \"%s\"}", name, agent);
-    fclose(f);
+    _cleanup_free_ char *file = text_format("%s.json", name);
+    _cleanup_free_ char *text = text_format("{\"name\": \"%s\", \"agent\": \"%s\"}", name, agent);
+    write_text_file(folder, file, text);
 }
 
 static void hangup_reads_the_types_again(void **state)
 {
-    (void)state;
     char folder[] = "/tmp/clusport-types-XXXXXX";
     assert_non_null(mkdtemp(folder));
     write_type(folder, "first", DUMMY);
@@ -430,8 +339,7 @@ static void hangup_reads_the_types_again(void **state)
     assert_int_equal(kill(service_pid(client.service), SIGHUP), 0);
     assert_string_equal(next_event(&client, port).name, "second");
     client_stop(&client);
-    const char *const remove[] = {"rm", "-r", folder, NULL};
-    assert_int_equal(run_program(remove, NULL, NULL), 0);
+    remove_folder(folder);
 }
 
 /* ---- access ---- */
@@ -503,12 +411,10 @@ static void try_all(struct client *client, struct trial *t)
 static struct trial as_user(uid_t uid, gid_t gid, size_t group_count, const gid_t groups[],
                             const char *const args[])
 {
-    struct client client;
     struct trial t = {0};
     int results[2], status;
-    if (geteuid() != 0)
-        skip(); /* needs root to become another user */
-    client = client_of(service_start(args));
+    skip_unless_root();
+    struct client client = client_of(service_start(args));
     assert_int_equal(chmod(service_folder(client.service), 0755), 0);
     assert_int_equal(pipe(results), 0);
     fflush(NULL);
@@ -537,7 +443,6 @@ static struct trial as_another_user(const char *const args[])
 
 static void without_groups_others_may_not_connect(void **state)
 {
-    (void)state;
     struct trial t = as_another_user(NULL);
     assert_int_equal(t.connect, ERR_ACCESS_DENIED);
     assert_non_null(strstr(t.refusal, "only root may use this cluster"));
@@ -546,7 +451,6 @@ static void without_groups_others_may_not_connect(void **state)
 
 static void who_is_in_no_group_may_not_connect(void **state)
 {
-    (void)state;
     struct trial t = as_another_user(
         (const char *const[]){"--admin-group", "adm", "--read-group", "daemon", NULL});
     assert_int_equal(t.connect, ERR_ACCESS_DENIED);
@@ -557,7 +461,6 @@ static void who_is_in_no_group_may_not_connect(void **state)
 
 static void read_group_may_read_but_not_change(void **state)
 {
-    (void)state;
     struct trial t = as_another_user(
         (const char *const[]){"--admin-group", "adm", "--read-group", "nogroup", NULL});
     assert_int_equal(t.connect, 0);
@@ -571,7 +474,6 @@ static void read_group_may_read_but_not_change(void **state)
 
 static void admin_group_may_change(void **state)
 {
-    (void)state;
     struct trial t = as_another_user((const char *const[]){"--admin-group", "nogroup", NULL});
     assert_int_equal(t.connect, 0);
     assert_int_equal(t.read, 0);
@@ -583,12 +485,13 @@ static void admin_group_may_change(void **state)
 /* The groups are those of the process, whatever the user's are: "sync" is in "nogroup". */
 static void groups_are_those_of_the_process(void **state)
 {
-    (void)state;
     const char *const args[] = {"--admin-group", "nogroup", NULL};
     const gid_t nogroup = 65534, others[] = {1, 2, nogroup};
     const struct passwd *user = getpwnam("sync");
-    if (!user || user->pw_gid != nogroup)
-        skip(); /* no such user here */
+    if (!user || user->pw_gid != nogroup) {
+        print_message("skipped: no user \"sync\" is in \"nogroup\" here\n");
+        skip();
+    }
     assert_int_equal(as_user(user->pw_uid, 1, 0, NULL, args).connect, ERR_ACCESS_DENIED);
     assert_int_equal(as_user(user->pw_uid, 1, ARRAY_SIZE(others), others, args).change, 0);
 }
@@ -597,7 +500,6 @@ static void groups_are_those_of_the_process(void **state)
 
 static void database_tells_the_status(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     create_resource(&client, create_group(&client, "Written \"down\""), "idle", DUMMY);
     _cleanup_free_ char *state_dir = text_format("%s/state", service_folder(client.service));

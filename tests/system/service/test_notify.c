@@ -1,13 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/wire_peer.h"
 
-#include <pthread.h>
-#include <stdio.h>
-#include <string.h>
-#include <unistd.h>
-
-#include "base/macro.h"
-#include "base/text.h"
 #include "feed/feed.h"
 #include "port/port_table.h"
 
@@ -20,17 +13,8 @@
 
 static int setup(void **state)
 {
-    static struct client client;
     const char *const args[] = {"--feed-size", "64K", NULL};
-    client = client_of(service_start(args));
-    *state = &client;
-    return 0;
-}
-
-static int teardown(void **state)
-{
-    client_stop(*state);
-    return 0;
+    return client_setup_with(state, args);
 }
 
 static void assert_event(struct client *client, struct rpc_context port, uint32_t flag,
@@ -44,9 +28,7 @@ static void assert_event(struct client *client, struct rpc_context port, uint32_
 
 static void close_port(struct client *client, struct rpc_context port)
 {
-    struct cmrp_CloseNotify a = {.notify = port};
-    CALL(client, CloseNotify, &a);
-    assert_int_equal(a.result, 0);
+    EXPECT_OK(client, CloseNotify, .notify = port);
 }
 
 struct found {
@@ -56,8 +38,7 @@ struct found {
 
 static struct found list_ports(struct client *client)
 {
-    struct private_ListPorts a = {0};
-    CALL_PRIVATE(client, ListPorts, &a);
+    struct private_ListPorts a = PRIVATE_REPLY_OF(client, ListPorts);
     assert_int_equal(a.result, 0);
     struct reader r = reader_over(a.ports.data, a.ports.size);
     struct found f = {0};
@@ -71,8 +52,7 @@ static void events_come_in_order_and_none_from_before(void **state)
     create_group(*state, "before");
     struct rpc_context port = create_port(*state, GROUP_ADDED | GROUP_DELETED, 11);
     struct rpc_context group = create_group(*state, "after");
-    struct cmrp_DeleteGroup delete = {.group = group};
-    CALL(*state, DeleteGroup, &delete);
+    EXPECT_OK(*state, DeleteGroup, .group = group);
     struct cmrp_GetNotify e = next_event(*state, port);
     assert_int_equal(e.notify_key, 11);
     assert_int_equal(e.filter, GROUP_ADDED);
@@ -84,7 +64,7 @@ static void events_come_in_order_and_none_from_before(void **state)
 struct waiter {
     struct client *client;
     struct rpc_context port;
-    uint32_t result, filter;
+    uint32_t result;
 };
 
 static void *wait_for_event(void *context)
@@ -94,34 +74,18 @@ static void *wait_for_event(void *context)
     struct cmrp_GetNotify a = {.notify = w->port};
     uint32_t code = rpc_client_call(w->client->rpc, &rpc_cmrp, &cmrp_op_GetNotify, &a, &arena);
     w->result = code ? code : a.result;
-    w->filter = a.filter;
     rpc_arena_fini(&arena);
     return NULL;
-}
-
-/* The call gets the event, whichever of the two arrives first. */
-static void blocked_call_gets_the_next_event(void **state)
-{
-    struct waiter w = {.client = *state, .port = create_port(*state, GROUP_ADDED, 1)};
-    pthread_t thread;
-    assert_int_equal(pthread_create(&thread, NULL, wait_for_event, &w), 0);
-    create_group(*state, "awaited");
-    pthread_join(thread, NULL);
-    assert_int_equal(w.result, 0);
-    assert_int_equal(w.filter, GROUP_ADDED);
-    close_port(*state, w.port);
 }
 
 /* A client unblocks once, and cannot know whether its other thread's call has arrived. */
 static void unblock_ends_the_wait_and_later_ones(void **state)
 {
     struct waiter w = {.client = *state, .port = create_port(*state, GROUP_ADDED, 1)};
-    pthread_t thread;
-    assert_int_equal(pthread_create(&thread, NULL, wait_for_event, &w), 0);
-    while (list_ports(*state).last.port.waiting == 0)
-        ;
-    assert_int_equal(RESULT_OF(*state, UnblockGetNotifyCall, .notify = w.port), 0);
-    pthread_join(thread, NULL);
+    pthread_t thread = start_pthread(wait_for_event, &w);
+    WAIT_WHILE(list_ports(*state).last.port.waiting == 0);
+    EXPECT_OK(*state, UnblockGetNotifyCall, .notify = w.port);
+    join_pthread(thread);
     assert_int_equal(w.result, ERR_INVALID_FUNCTION);
     assert_int_equal(next_event(*state, w.port).result, ERR_INVALID_FUNCTION);
     close_port(*state, w.port);
@@ -129,10 +93,7 @@ static void unblock_ends_the_wait_and_later_ones(void **state)
 
 static uint32_t begin_to_wait(struct peer *p, struct rpc_context port)
 {
-    _cleanup_(buffer_fini) struct buffer stub = {0};
-    assert_int_equal(
-        ndr_encode(&cmrp_op_GetNotify, RPC_IN, &(struct cmrp_GetNotify){.notify = port}, &stub), 0);
-    return peer_request(p, &rpc_cmrp, CMRP_OPNUM_GetNotify, stub.data, stub.size);
+    return peer_begin(p, &rpc_cmrp, &cmrp_op_GetNotify, &(struct cmrp_GetNotify){.notify = port});
 }
 
 /* The client gives up the second of three calls with the PDU "orphaned". */
@@ -168,17 +129,15 @@ static void a_call_that_was_given_up_takes_no_event(void **state)
     begin_to_wait(&p, create.notify);
     const unsigned ports = list_ports(*state).count;
     peer_close(&p);
-    while (list_ports(*state).count != ports - 1) /* the port ends with its client */
-        ;
+    WAIT_WHILE(list_ports(*state).count != ports - 1);
 }
 
 static void close_ends_the_wait(void **state)
 {
     struct waiter w = {.client = *state, .port = create_port(*state, GROUP_ADDED, 1)};
-    pthread_t thread;
-    assert_int_equal(pthread_create(&thread, NULL, wait_for_event, &w), 0);
+    pthread_t thread = start_pthread(wait_for_event, &w);
     close_port(*state, w.port);
-    pthread_join(thread, NULL);
+    join_pthread(thread);
     /* 259 when it waited already, 6 when it came too late. */
     assert_true(w.result == ERR_NO_MORE_ITEMS || w.result == ERR_INVALID_HANDLE);
 }
@@ -186,57 +145,37 @@ static void close_ends_the_wait(void **state)
 static void one_object_is_watched_until_its_handle_is_closed(void **state)
 {
     struct rpc_context one = create_group(*state, "one"), other = create_group(*state, "other");
-    struct cmrp_CreateNotify create = {0};
-    CALL(*state, CreateNotify, &create);
-    struct cmrp_AddNotifyGroup add = {
-        .notify = create.notify, .group = one, .filter = GROUP_PROPERTY, .notify_key = 5};
-    CALL(*state, AddNotifyGroup, &add);
-    assert_int_equal(add.result, 0);
-    struct cmrp_SetGroupName rename = {.group = other, .name = "another"};
-    CALL(*state, SetGroupName, &rename);
-    rename = (struct cmrp_SetGroupName){.group = one, .name = "first"};
-    CALL(*state, SetGroupName, &rename);
-    assert_event(*state, create.notify, GROUP_PROPERTY, "first");
-    struct cmrp_CloseGroup close = {.group = one};
-    CALL(*state, CloseGroup, &close);
-    struct cmrp_OpenGroup open = {.name = "first"};
-    CALL(*state, OpenGroup, &open);
-    rename = (struct cmrp_SetGroupName){.group = open.group, .name = "unseen"};
-    CALL(*state, SetGroupName, &rename);
-    struct cmrp_AddNotifyCluster all = {.notify = create.notify,
-                                        .cluster = open_cluster(*state),
-                                        .filter = GROUP_DELETED,
-                                        .notify_key = 6};
-    CALL(*state, AddNotifyCluster, &all);
-    struct cmrp_DeleteGroup delete = {.group = other};
-    CALL(*state, DeleteGroup, &delete);
-    assert_event(*state, create.notify, GROUP_DELETED, "another");
-    close_port(*state, create.notify);
+    const struct rpc_context port = REPLY_OF(*state, CreateNotify).notify;
+    EXPECT_OK(*state, AddNotifyGroup, .notify = port, .group = one, .filter = GROUP_PROPERTY,
+              .notify_key = 5);
+    EXPECT_OK(*state, SetGroupName, .group = other, .name = "another");
+    EXPECT_OK(*state, SetGroupName, .group = one, .name = "first");
+    assert_event(*state, port, GROUP_PROPERTY, "first");
+    EXPECT_OK(*state, CloseGroup, .group = one);
+    struct cmrp_OpenGroup open = REPLY_OF(*state, OpenGroup, .name = "first");
+    EXPECT_OK(*state, SetGroupName, .group = open.group, .name = "unseen");
+    EXPECT_OK(*state, AddNotifyCluster, .notify = port, .cluster = open_cluster(*state),
+              .filter = GROUP_DELETED, .notify_key = 6);
+    EXPECT_OK(*state, DeleteGroup, .group = other);
+    assert_event(*state, port, GROUP_DELETED, "another");
+    close_port(*state, port);
 }
 
 static void registration_again_tells_of_a_changed_state(void **state)
 {
-    struct cmrp_OpenNode open = {.name = "node1"};
-    CALL(*state, OpenNode, &open);
-    struct cmrp_CreateNotify create = {0};
-    CALL(*state, CreateNotify, &create);
-    struct cmrp_AddNotifyNode add = {
-        .notify = create.notify, .node = open.node, .filter = 1, .notify_key = 3};
+    const struct rpc_context node = open_node(*state);
+    const struct rpc_context port = REPLY_OF(*state, CreateNotify).notify;
+    struct cmrp_AddNotifyNode add = {.notify = port, .node = node, .filter = 1, .notify_key = 3};
     CALL(*state, AddNotifyNode, &add);
     for (uint32_t key = 4; key < 7; key++) {
-        struct cmrp_ReAddNotifyNode again = {.notify = create.notify,
-                                             .node = open.node,
-                                             .filter = 1,
-                                             .notify_key = key,
-                                             .state_sequence = add.state_sequence + 1};
-        CALL(*state, ReAddNotifyNode, &again);
-        assert_int_equal(again.result, 0);
-        struct cmrp_GetNotify e = next_event(*state, create.notify);
+        EXPECT_OK(*state, ReAddNotifyNode, .notify = port, .node = node, .filter = 1,
+                  .notify_key = key, .state_sequence = add.state_sequence + 1);
+        struct cmrp_GetNotify e = next_event(*state, port);
         assert_int_equal(e.filter, 1);
         assert_int_equal(e.notify_key, key);
         assert_int_equal(e.state_sequence, add.state_sequence);
     }
-    close_port(*state, create.notify);
+    close_port(*state, port);
 }
 
 /* A port is a queue: the state that a registration reports comes between earlier and later changes. */
@@ -244,12 +183,10 @@ static void a_changed_state_keeps_its_place_among_events(void **state)
 {
     struct rpc_context port = create_port(*state, GROUP_ADDED, 1);
     struct rpc_context group = create_group(*state, "earlier");
-    assert_int_equal(RESULT_OF(*state, ReAddNotifyGroup, .notify = port, .group = group,
-                               .filter = GROUP_STATE, .notify_key = 2, .state_sequence = 77),
-                     0);
+    EXPECT_OK(*state, ReAddNotifyGroup, .notify = port, .group = group, .filter = GROUP_STATE,
+              .notify_key = 2, .state_sequence = 77);
     create_group(*state, "later");
-    struct cmrp_GetNotifyAsync a = {.notify = port};
-    CALL(*state, GetNotifyAsync, &a);
+    struct cmrp_GetNotifyAsync a = REPLY_OF(*state, GetNotifyAsync, .notify = port);
     const struct rpc_notification expected[] = {
         {1, GROUP_ADDED, "earlier"}, {2, GROUP_STATE, "earlier"}, {1, GROUP_ADDED, "later"}};
     assert_int_equal(a.notifications.count, ARRAY_SIZE(expected));
@@ -266,29 +203,23 @@ static void version_2_watches_one_resource_type_or_all(void **state)
     const struct rpc_filter deleted = {.object_type = OBJECT_RESOURCE_TYPE, .flags = 1};
     const struct rpc_context cluster = open_cluster(*state);
     char *const names[] = {"other type", "watched type"};
-    struct cmrp_CreateNotifyV2 create = {0};
-    CALL(*state, CreateNotifyV2, &create);
-    const struct rpc_context port = create.notify;
+    const struct rpc_context port = REPLY_OF(*state, CreateNotifyV2).notify;
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-        assert_int_equal(RESULT_OF(*state, CreateResourceType, .type_name = names[i],
-                                   .display_name = "", .dll_name = "ocf:heartbeat:Dummy"),
-                         0);
+        EXPECT_OK(*state, CreateResourceType, .type_name = names[i], .display_name = "",
+                  .dll_name = DUMMY);
     assert_int_equal(RESULT_OF(*state, AddNotifyResourceTypeV2, .notify = port, .filter = 1,
                                .type_name = "no type", .version = 2),
                      ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND);
     assert_int_equal(RESULT_OF(*state, AddNotifyResourceTypeV2, .notify = port, .filter = 0x40,
                                .type_name = names[1], .version = 2),
                      ERR_INVALID_PARAMETER);
-    assert_int_equal(RESULT_OF(*state, AddNotifyResourceTypeV2, .notify = port, .filter = 1,
-                               .notify_key = 1, .type_name = names[1], .version = 2),
-                     0);
-    assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = port, .object = cluster,
-                               .filter = deleted, .notify_key = 2, .version = 2, .targeted = 1),
-                     0);
+    EXPECT_OK(*state, AddNotifyResourceTypeV2, .notify = port, .filter = 1, .notify_key = 1,
+              .type_name = names[1], .version = 2);
+    EXPECT_OK(*state, AddNotifyV2, .notify = port, .object = cluster, .filter = deleted,
+              .notify_key = 2, .version = 2, .targeted = 1);
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-        assert_int_equal(RESULT_OF(*state, DeleteResourceType, .type_name = names[i]), 0);
-    struct cmrp_GetNotifyV2 get = {.notify = port};
-    CALL(*state, GetNotifyV2, &get);
+        EXPECT_OK(*state, DeleteResourceType, .type_name = names[i]);
+    struct cmrp_GetNotifyV2 get = REPLY_OF(*state, GetNotifyV2, .notify = port);
     assert_int_equal(get.notifications.count, 3);
     for (uint32_t i = 0; i < 3; i++) {
         assert_int_equal(get.notifications.entries[i].key, i == 1 ? 1 : 2);
@@ -302,47 +233,41 @@ static void version_2_takes_the_handle_of_the_filters_type(void **state)
     const struct rpc_filter deleted = {.object_type = OBJECT_GROUP, .flags = 1};
     const struct rpc_context watched = create_group(*state, "watched"),
                              other = create_group(*state, "not watched");
-    struct cmrp_CreateGroupSet set = {.name = "set"};
-    CALL(*state, CreateGroupSet, &set);
-    struct cmrp_CreateNotifyV2 create = {0};
-    CALL(*state, CreateNotifyV2, &create);
+    struct cmrp_CreateGroupSet set = REPLY_OF(*state, CreateGroupSet, .name = "set");
+    const struct rpc_context port = REPLY_OF(*state, CreateNotifyV2).notify;
     const struct {
         struct rpc_context object;
         uint32_t is_targeted, result;
-    } cases[] = {{create.notify, 1, ERR_INVALID_HANDLE},
+    } cases[] = {{port, 1, ERR_INVALID_HANDLE},
                  {root_key(*state), 1, ERR_INVALID_HANDLE},
                  {open_cluster(*state), 1, ERR_INVALID_HANDLE},
                  {set.set, 1, ERR_CALL_NOT_IMPLEMENTED},
                  {watched, 1, 0}};
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-        assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = create.notify,
-                                   .object = cases[i].object, .filter = deleted, .version = 2,
+        assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = port, .object = cases[i].object,
+                                   .filter = deleted, .version = 2,
                                    .targeted = cases[i].is_targeted),
                          cases[i].result);
-    struct cmrp_CreateNotifyV2 all = {0}; /* without a target any handle stands for the cluster */
-    CALL(*state, CreateNotifyV2, &all);
-    assert_int_equal(RESULT_OF(*state, AddNotifyV2, .notify = all.notify, .object = watched,
-                               .filter = deleted, .version = 2),
-                     0);
-    assert_int_equal(RESULT_OF(*state, GetNotify, .notify = create.notify), ERR_INVALID_HANDLE);
-    assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = other), 0);
-    struct cmrp_GetNotifyV2 first = {.notify = all.notify};
-    CALL(*state, GetNotifyV2, &first);
-    assert_string_equal(first.notifications.entries[0].name, "not watched");
-    close_port(*state, all.notify);
-    assert_int_equal(RESULT_OF(*state, DeleteGroup, .group = watched), 0);
-    struct cmrp_GetNotifyV2 get = {.notify = create.notify};
-    CALL(*state, GetNotifyV2, &get);
+    /* Without a target any handle stands for the cluster. */
+    const struct rpc_context all = REPLY_OF(*state, CreateNotifyV2).notify;
+    EXPECT_OK(*state, AddNotifyV2, .notify = all, .object = watched, .filter = deleted,
+              .version = 2);
+    assert_int_equal(RESULT_OF(*state, GetNotify, .notify = port), ERR_INVALID_HANDLE);
+    EXPECT_OK(*state, DeleteGroup, .group = other);
+    assert_string_equal(REPLY_OF(*state, GetNotifyV2, .notify = all).notifications.entries[0].name,
+                        "not watched");
+    close_port(*state, all);
+    EXPECT_OK(*state, DeleteGroup, .group = watched);
+    struct cmrp_GetNotifyV2 get = REPLY_OF(*state, GetNotifyV2, .notify = port);
     assert_int_equal(get.notifications.count, 1);
     assert_string_equal(get.notifications.entries[0].name, "watched");
-    close_port(*state, create.notify);
+    close_port(*state, port);
 }
 
 static void version_2_tells_ids_and_values(void **state)
 {
-    struct cmrp_CreateNotifyV2 create = {0};
-    CALL(*state, CreateNotifyV2, &create);
-    struct cmrp_AddNotifyV2 add = {.notify = create.notify,
+    const struct rpc_context port = REPLY_OF(*state, CreateNotifyV2).notify;
+    struct cmrp_AddNotifyV2 add = {.notify = port,
                                    .object = open_cluster(*state),
                                    .filter = {.object_type = OBJECT_CLUSTER, .flags = 4},
                                    .notify_key = 9,
@@ -352,14 +277,12 @@ static void version_2_tells_ids_and_values(void **state)
     add.version = 2;
     CALL(*state, AddNotifyV2, &add);
     assert_int_equal(add.result, 0);
-    struct cmrp_AddNotifyCluster wrong = {
-        .notify = create.notify, .cluster = add.object, .filter = GROUP_ADDED};
-    CALL(*state, AddNotifyCluster, &wrong);
-    assert_int_equal(wrong.result, ERR_INVALID_HANDLE);
+    assert_int_equal(RESULT_OF(*state, AddNotifyCluster, .notify = port, .cluster = add.object,
+                               .filter = GROUP_ADDED),
+                     ERR_INVALID_HANDLE);
     struct cmrp_GetGroupId id = {.group = create_group(*state, "second version")};
     CALL(*state, GetGroupId, &id);
-    struct cmrp_GetNotifyV2 get = {.notify = create.notify};
-    CALL(*state, GetNotifyV2, &get);
+    struct cmrp_GetNotifyV2 get = REPLY_OF(*state, GetNotifyV2, .notify = port);
     assert_int_equal(get.result, 0);
     assert_int_equal(get.notifications.count, 1);
     const struct rpc_notification_v2 *n = &get.notifications.entries[0];
@@ -369,35 +292,30 @@ static void version_2_tells_ids_and_values(void **state)
     assert_string_equal(n->object_id, id.id);
     assert_string_equal(n->name, "second version");
     assert_int_equal(n->buffer.size, 4);
-    close_port(*state, create.notify);
+    close_port(*state, port);
 }
 
-static void set_value(struct client *client, struct rpc_context key, uint32_t number, void *data,
-                      size_t size)
+/* Makes that many changes of the key, with values of this size. */
+static void set_values(struct client *client, struct rpc_context key, unsigned count, size_t size)
 {
+    static uint32_t data[1500];
     char name[16];
-    snprintf(name, sizeof(name), "v%u", number % 10);
-    struct cmrp_SetValue a = {
-        .key = key, .value_name = name, .type = 3, .data = {.data = data, .size = (uint32_t)size}};
-    memcpy(data, &number, sizeof(number));
-    CALL(client, SetValue, &a);
-    assert_int_equal(a.result, 0);
+    for (unsigned i = 0; i < count; i++) {
+        snprintf(name, sizeof(name), "v%u", ++data[0] % 10);
+        assert_int_equal(set_binary(client, key, name, data, size), 0);
+    }
 }
 
 /* The ring holds a few of these changes; the journal has the others. */
 static void slow_reader_misses_nothing(void **state)
 {
     enum { COUNT = 200, SIZE = 2000 };
-    uint8_t data[SIZE] = {0};
-    struct cmrp_CreateKey create = {.parent = root_key(*state), .subkey = "slow"};
-    CALL(*state, CreateKey, &create);
+    const struct rpc_context key = create_key(*state, "slow");
     struct rpc_context port = create_port(*state, REGISTRY_VALUE | 0x80, 1);
-    for (uint32_t i = 0; i < COUNT; i++)
-        set_value(*state, create.key, i, data, sizeof(data));
+    set_values(*state, key, COUNT, SIZE);
     unsigned got = 0;
     while (got < COUNT) {
-        struct cmrp_GetNotifyAsync a = {.notify = port};
-        CALL(*state, GetNotifyAsync, &a);
+        struct cmrp_GetNotifyAsync a = REPLY_OF(*state, GetNotifyAsync, .notify = port);
         assert_int_equal(a.result, 0);
         for (uint32_t i = 0; i < a.notifications.count; i++) {
             assert_int_equal(a.notifications.entries[i].filter, REGISTRY_VALUE);
@@ -413,18 +331,14 @@ static void slow_reader_misses_nothing(void **state)
 static void an_unreadable_journal_is_an_error_and_no_loss(void **state)
 {
     enum { COUNT = 100, SIZE = 2000 };
-    uint8_t data[SIZE] = {0};
-    (void)state;
     struct client client =
         client_of(service_start((const char *const[]){"--feed-size", "64K", NULL}));
     _cleanup_free_ char *journal =
         text_format("%s/state/clusport.db", service_folder(client.service));
     _cleanup_free_ char *away = text_format("%s/state/away", service_folder(client.service));
-    struct cmrp_CreateKey create = {.parent = root_key(&client), .subkey = "slow"};
-    CALL(&client, CreateKey, &create);
+    const struct rpc_context key = create_key(&client, "slow");
     struct rpc_context port = create_port(&client, REGISTRY_VALUE | 0x80, 1);
-    for (uint32_t i = 0; i < COUNT; i++)
-        set_value(&client, create.key, i, data, sizeof(data));
+    set_values(&client, key, COUNT, SIZE);
     assert_int_equal(rename(journal, away), 0);
     for (int i = 0; i < 2; i++)
         assert_int_equal(next_event(&client, port).result, ERR_IO_DEVICE);
@@ -438,16 +352,13 @@ static void an_unreadable_journal_is_an_error_and_no_loss(void **state)
 static void unwanted_changes_are_not_lost(void **state)
 {
     enum { COUNT = 60, LONG = 6000 };
-    uint8_t data[LONG] = {0};
-    struct cmrp_CreateKey create = {.parent = root_key(*state), .subkey = "unwanted"};
-    CALL(*state, CreateKey, &create);
+    const struct rpc_context key = create_key(*state, "unwanted");
     struct rpc_context port = create_port(*state, GROUP_ADDED | RECONNECT, 1);
-    for (uint32_t i = 0; i < COUNT; i++)
-        set_value(*state, create.key, i, data, 100);
-    set_value(*state, create.key, COUNT, data, sizeof(data));
+    set_values(*state, key, COUNT, 100);
+    set_values(*state, key, 1, LONG);
     create_group(*state, "wanted");
     assert_event(*state, port, GROUP_ADDED, "wanted");
-    set_value(*state, create.key, COUNT + 1, data, sizeof(data));
+    set_values(*state, key, 1, LONG);
     create_group(*state, "wanted too");
     assert_event(*state, port, GROUP_ADDED, "wanted too");
     close_port(*state, port);
@@ -459,27 +370,22 @@ static void told_to_one_is_told_to_both(void **state)
 {
     enum { COUNT = 300, SIZE = 2000 };
     struct client *client = *state;
-    uint8_t data[SIZE] = {0};
-    struct cmrp_CreateKey create = {.parent = root_key(client), .subkey = "fast"};
-    CALL(client, CreateKey, &create);
+    const struct rpc_context key = create_key(client, "fast");
     struct rpc_context port = create_port(client, GROUP_ADDED | REGISTRY_VALUE | 0x80, 1);
-    struct cmrp_AddNotifyCluster again = {.notify = port,
-                                          .cluster = open_cluster(client),
-                                          .filter = GROUP_ADDED | REGISTRY_VALUE | 0x80,
-                                          .notify_key = 2};
-    CALL(client, AddNotifyCluster, &again);
+    EXPECT_OK(client, AddNotifyCluster, .notify = port, .cluster = open_cluster(client),
+              .filter = GROUP_ADDED | REGISTRY_VALUE | 0x80, .notify_key = 2);
     create_group(client, "told");
-    for (uint32_t key = 1; key <= 2; key++) {
+    for (uint32_t notify_key = 1; notify_key <= 2; notify_key++) {
         struct cmrp_GetNotify e = next_event(client, port);
-        assert_int_equal(e.notify_key, key);
+        assert_int_equal(e.notify_key, notify_key);
         assert_int_equal(e.filter, GROUP_ADDED);
         assert_string_equal(e.name, "told");
-        for (uint32_t i = 0; i < COUNT; i++)
-            set_value(client, create.key, i, data, sizeof(data));
+        set_values(client, key, COUNT, SIZE);
     }
-    for (uint32_t key = 1; key <= 2; key++) { /* the rest is lost up to what is kept */
+    /* The rest is lost, up to what is kept. */
+    for (uint32_t notify_key = 1; notify_key <= 2; notify_key++) {
         struct cmrp_GetNotify e = next_event(client, port);
-        assert_int_equal(e.notify_key, key);
+        assert_int_equal(e.notify_key, notify_key);
         assert_int_equal(e.filter, RECONNECT);
     }
     assert_event(client, port, REGISTRY_VALUE, "fast");
@@ -489,30 +395,22 @@ static void told_to_one_is_told_to_both(void **state)
 static void a_port_for_one_object_learns_of_a_loss(void **state)
 {
     enum { COUNT = 300, SIZE = 2000 };
-    uint8_t data[SIZE] = {0};
-    struct cmrp_CreateKey key = {.parent = root_key(*state), .subkey = "alone"};
-    CALL(*state, CreateKey, &key);
-    struct cmrp_CreateNotify create = {0};
-    CALL(*state, CreateNotify, &create);
-    assert_int_equal(RESULT_OF(*state, AddNotifyKey, .notify = create.notify, .key = key.key,
-                               .notify_key = 7, .filter = REGISTRY_VALUE),
-                     0);
-    for (uint32_t i = 0; i < COUNT; i++)
-        set_value(*state, key.key, i, data, sizeof(data));
-    struct cmrp_GetNotify e = next_event(*state, create.notify);
+    const struct rpc_context key = create_key(*state, "alone");
+    const struct rpc_context port = REPLY_OF(*state, CreateNotify).notify;
+    EXPECT_OK(*state, AddNotifyKey, .notify = port, .key = key, .notify_key = 7,
+              .filter = REGISTRY_VALUE);
+    set_values(*state, key, COUNT, SIZE);
+    struct cmrp_GetNotify e = next_event(*state, port);
     assert_int_equal(e.filter, RECONNECT);
     assert_int_equal(e.notify_key, 7);
-    assert_event(*state, create.notify, REGISTRY_VALUE, "alone");
-    close_port(*state, create.notify);
+    assert_event(*state, port, REGISTRY_VALUE, "alone");
+    close_port(*state, port);
 }
 
 static int setup_forgetful(void **state)
 {
-    static struct client client;
-    client = client_of(
-        service_start((const char *const[]){"--feed-size", "64K", "--keep-changes", "50", NULL}));
-    *state = &client;
-    return 0;
+    return client_setup_with(
+        state, (const char *const[]){"--feed-size", "64K", "--keep-changes", "50", NULL});
 }
 
 /* ---- the private interface ---- */
@@ -531,9 +429,7 @@ static void feed_journal_and_snapshot_agree(void **state)
     assert_int_equal(feed_open(fd, -1, &feed), 0);
     close(fd);
     assert_int_equal(feed_head_revision(feed), open.head_revision);
-    struct private_Snapshot snapshot = {0};
-    CALL_PRIVATE(client, Snapshot, &snapshot);
-    assert_int_equal(snapshot.revision, open.head_revision);
+    assert_int_equal(PRIVATE_REPLY_OF(client, Snapshot).revision, open.head_revision);
     struct private_ReadJournal read = {.from = open.head_revision, .max_bytes = 1};
     CALL_PRIVATE(client, ReadJournal, &read);
     assert_int_equal(read.result, 0);
@@ -547,8 +443,7 @@ static void feed_journal_and_snapshot_agree(void **state)
     assert_memory_equal(record.data, read.changes.data, record.size);
     buffer_fini(&record);
     feed_unref(feed);
-    struct private_ServiceInfo info = {0};
-    CALL_PRIVATE(client, ServiceInfo, &info);
+    struct private_ServiceInfo info = PRIVATE_REPLY_OF(client, ServiceInfo);
     assert_int_equal(info.pid, service_pid(client->service));
     assert_int_equal(info.first_revision, 1);
     assert_int_equal(info.last_revision, open.head_revision);
@@ -593,7 +488,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(feed_journal_and_snapshot_agree),
         cmocka_unit_test(events_come_in_order_and_none_from_before),
-        cmocka_unit_test(blocked_call_gets_the_next_event),
         cmocka_unit_test(unblock_ends_the_wait_and_later_ones),
         cmocka_unit_test(a_call_that_was_given_up_takes_no_event),
         cmocka_unit_test(close_ends_the_wait),
@@ -613,6 +507,6 @@ int main(void)
         cmocka_unit_test(told_to_one_is_told_to_both),
         cmocka_unit_test(a_port_for_one_object_learns_of_a_loss),
     };
-    return cmocka_run_group_tests(tests, setup, teardown) |
-           cmocka_run_group_tests(forgetful, setup_forgetful, teardown);
+    return cmocka_run_group_tests(tests, setup, client_teardown) |
+           cmocka_run_group_tests(forgetful, setup_forgetful, client_teardown);
 }

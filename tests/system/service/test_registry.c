@@ -1,34 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/service_client.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/macro.h"
 #include "change/registry_batch.h"
 
 #define REG_SZ 1u
 #define REG_BINARY 3u
 
-static int setup(void **state)
+static struct rpc_context make_key(struct client *client, struct rpc_context parent, char *subkey,
+                                   uint32_t disposition)
 {
-    static struct client client;
-    client = client_of(service_start(NULL));
-    *state = &client;
-    return 0;
-}
-
-static int teardown(void **state)
-{
-    client_stop(*state);
-    return 0;
-}
-
-static struct rpc_context create_key(struct client *client, struct rpc_context parent, char *subkey,
-                                     uint32_t disposition)
-{
-    struct cmrp_CreateKey a = {.parent = parent, .subkey = subkey};
-    CALL(client, CreateKey, &a);
+    struct cmrp_CreateKey a = REPLY_OF(client, CreateKey, .parent = parent, .subkey = subkey);
     assert_int_equal(a.status, 0);
     assert_int_equal(a.disposition, disposition);
     return a.key;
@@ -46,7 +27,7 @@ static void root_has_the_instance_id(void **state)
 
 static void security_is_kept_by_its_parts(void **state)
 {
-    struct rpc_context key = create_key(*state, root_key(*state), "Safe", 1);
+    struct rpc_context key = make_key(*state, root_key(*state), "Safe", 1);
     struct cmrp_GetKeySecurity get = {.key = key, .security_information = 7};
     CALL(*state, GetKeySecurity, &get);
     assert_int_equal(get.result, ERR_INSUFFICIENT_BUFFER);
@@ -91,7 +72,7 @@ static void malformed_descriptors_are_refused(void **state)
         uint8_t at, value, size;
     } cases[] = {{0, 2, 40},  {3, 0, 40},  {4, 19, 40}, {4, 40, 40}, {4, 36, 40}, {20, 2, 40},
                  {21, 4, 40}, {34, 7, 40}, {34, 9, 40}, {35, 1, 40}, {0, 1, 39},  {0, 1, 19}};
-    const struct rpc_context key = create_key(*state, root_key(*state), "Malformed", 1);
+    const struct rpc_context key = make_key(*state, root_key(*state), "Malformed", 1);
     uint8_t bytes[sizeof(valid)];
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         memcpy(bytes, valid, sizeof(valid));
@@ -100,9 +81,8 @@ static void malformed_descriptors_are_refused(void **state)
                                    .descriptor = {bytes, cases[i].size, 40}),
                          ERR_INVALID_PARAMETER);
     }
-    assert_int_equal(RESULT_OF(*state, SetKeySecurity, .key = key, .security_information = 5,
-                               .descriptor = {(void *)valid, 40, 40}),
-                     0);
+    EXPECT_OK(*state, SetKeySecurity, .key = key, .security_information = 5,
+              .descriptor = {(void *)valid, 40, 40});
     struct cmrp_GetKeySecurity get = {
         .key = key, .security_information = 5, .descriptor.capacity = 40};
     CALL(*state, GetKeySecurity, &get);
@@ -119,18 +99,15 @@ static void keys_of_objects_keep_what_programs_store(void **state)
     char path[64];
     snprintf(path, sizeof(path), "Groups\\%s", id.id);
     const struct rpc_context keys[] = {root_key(*state),
-                                       create_key(*state, root_key(*state), path, 2)};
+                                       make_key(*state, root_key(*state), path, 2)};
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         struct cmrp_QueryInfoKey before = {.key = keys[i]}, after = before;
         CALL(*state, QueryInfoKey, &before);
-        assert_int_equal(RESULT_OF(*state, SetKeySecurity, .key = keys[i],
-                                   .security_information = 1,
-                                   .descriptor = {(void *)everyone_owns, 32, 32}),
-                         0);
-        create_key(*state, keys[i], "The longest name of a subkey here", 1);
-        assert_int_equal(RESULT_OF(*state, SetValue, .key = keys[i], .value_name = "Mine",
-                                   .type = REG_BINARY, .data = {(uint8_t[5000]){0}, 5000}),
-                         0);
+        EXPECT_OK(*state, SetKeySecurity, .key = keys[i], .security_information = 1,
+                  .descriptor = {(void *)everyone_owns, 32, 32});
+        make_key(*state, keys[i], "The longest name of a subkey here", 1);
+        EXPECT_OK(*state, SetValue, .key = keys[i], .value_name = "Mine", .type = REG_BINARY,
+                  .data = {(uint8_t[5000]){0}, 5000});
         struct cmrp_GetKeySecurity get = {
             .key = keys[i], .security_information = 1, .descriptor.capacity = 32};
         CALL(*state, GetKeySecurity, &get);
@@ -145,7 +122,7 @@ static void keys_of_objects_keep_what_programs_store(void **state)
         assert_true(after.last_write > before.last_write);
     }
     /* The folder exists in the registry since the group's key has values. */
-    struct cmrp_QueryInfoKey folder = {.key = create_key(*state, keys[0], "Groups", 2)};
+    struct cmrp_QueryInfoKey folder = {.key = make_key(*state, keys[0], "Groups", 2)};
     CALL(*state, QueryInfoKey, &folder);
     assert_int_equal(folder.subkeys, 2);
     assert_true(folder.last_write > 116444736000000000u); /* 1970 */
@@ -154,10 +131,9 @@ static void keys_of_objects_keep_what_programs_store(void **state)
 static void a_read_batch_only_reads_and_has_a_limit(void **state)
 {
     static uint8_t large[512 << 10];
-    const struct rpc_context key = create_key(*state, root_key(*state), "Large", 1);
-    assert_int_equal(RESULT_OF(*state, SetValue, .key = key, .value_name = "v", .type = REG_BINARY,
-                               .data = {large, sizeof(large)}),
-                     0);
+    const struct rpc_context key = make_key(*state, root_key(*state), "Large", 1);
+    EXPECT_OK(*state, SetValue, .key = key, .value_name = "v", .type = REG_BINARY,
+              .data = {large, sizeof(large)});
     _cleanup_(buffer_fini) struct buffer list = {0};
     for (unsigned count = 1; count <= 32; count++) {
         registry_batch_append(&list,
@@ -185,5 +161,5 @@ int main(void)
         cmocka_unit_test(keys_of_objects_keep_what_programs_store),
         cmocka_unit_test(a_read_batch_only_reads_and_has_a_limit),
     };
-    return cmocka_run_group_tests(tests, setup, teardown);
+    return cmocka_run_group_tests(tests, client_setup, client_teardown);
 }

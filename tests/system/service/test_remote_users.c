@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <grp.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "support/rounds.h"
 #include "support/wire_stub.h"
@@ -26,14 +23,6 @@ static struct client start(const char *level)
         "nobody", level ? "--remote-access" : NULL, level, NULL}));
     assert_int_equal(chmod(service_folder(client.service), 0755), 0);
     return client;
-}
-
-static int needs_root(void **state)
-{
-    (void)state;
-    if (geteuid() != 0)
-        print_message("skipped: only root can become another user\n");
-    return geteuid() != 0;
 }
 
 /* The kernel notes who connects, not who uses the connection. */
@@ -91,7 +80,6 @@ static uint32_t look(struct peer *p)
 
 static void forwarder_has_no_rights_of_its_own(void **state)
 {
-    (void)state;
     struct client client = start("all");
     struct peer p;
     connect_as(&p, &client, FORWARDER, FORWARDER);
@@ -112,7 +100,6 @@ static void forwarder_has_no_rights_of_its_own(void **state)
 
 static void others_speak_for_nobody(void **state)
 {
-    (void)state;
     struct client client = start("all");
     struct peer p;
     connect_as(&p, &client, 12345, getgrnam(READER)->gr_gid);
@@ -127,7 +114,6 @@ static void others_speak_for_nobody(void **state)
 
 static void level_limits_what_groups_give(void **state)
 {
-    (void)state;
     static const struct {
         const char *level;
         uint32_t offline, rename;
@@ -178,7 +164,6 @@ static void expect_operator_access(struct peer *p, const struct handles *h,
 
 static void an_operator_gives_only_its_own_commands(void **state)
 {
-    (void)state;
     const struct rpc_interface *const interfaces[] = {&rpc_cmrp, &rpc_private};
     struct client client = start("operate");
     struct peer p;
@@ -214,7 +199,6 @@ static void an_operator_gives_only_its_own_commands(void **state)
 /* A monitoring system has one account for all its machines. Each of them waits for the next change. */
 static void one_user_has_ten_thousand_connections(void **state)
 {
-    (void)state;
     const uint32_t count = (uint32_t)test_rounds(10000, 10000);
     struct rlimit files;
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &files), 0);
@@ -227,16 +211,13 @@ static void one_user_has_ten_thousand_connections(void **state)
     struct client client = start("read");
     files.rlim_cur = files.rlim_max;
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &files), 0);
-    struct private_FeedHead head = {0};
-    CALL_PRIVATE(&client, FeedHead, &head);
+    struct private_FeedHead head = PRIVATE_REPLY_OF(&client, FeedHead);
     const struct private_FollowJournal follow = {
         .from = head.revision + 1, .max_bytes = 256u << 10, .max_wait = 600000, .quorate = 1};
-    _cleanup_(buffer_fini) struct buffer stub = {0};
-    assert_int_equal(ndr_encode(&private_op_FollowJournal, RPC_IN, &follow, &stub), 0);
     _cleanup_free_ struct peer *peers = calloc(count, sizeof(*peers));
     for (uint32_t i = 0; i < count; i++) {
         peers[i] = remote_user(&client, "monitor@TEST", READER, i);
-        peer_request(&peers[i], &rpc_private, PRIVATE_OPNUM_FollowJournal, stub.data, stub.size);
+        peer_begin(&peers[i], &rpc_private, &private_op_FollowJournal, &follow);
     }
     create_group(&client, "news");
     for (uint32_t i = 0; i < count; i++) {
@@ -258,7 +239,6 @@ static void assert_explanation(struct peer *p, const char *expected)
 
 static void refusals_name_the_level_or_the_group(void **state)
 {
-    (void)state;
     static const struct {
         const char *level, *for_admin, *for_reader;
     } cases[] = {
@@ -283,7 +263,6 @@ static void refusals_name_the_level_or_the_group(void **state)
 /* The service could not send them, and would keep one for each client. */
 static void remote_users_cost_no_further_descriptors(void **state)
 {
-    (void)state;
     struct client client = start("all");
     struct peer p = remote_user(&client, "admin@TEST", ADMIN, 1);
     const unsigned before = descriptors_of(&client);
@@ -300,16 +279,13 @@ static void remote_users_cost_no_further_descriptors(void **state)
 /* A connection may end while its lookups run or wait. */
 static void abandoned_logins_do_no_harm(void **state)
 {
-    (void)state;
     struct client client = start("all");
     const struct private_SpeakFor a = {.user = "admin@TEST", .local_name = ADMIN};
-    _cleanup_(buffer_fini) struct buffer stub = {0};
-    assert_int_equal(ndr_encode(&private_op_SpeakFor, RPC_IN, &a, &stub), 0);
     for (unsigned i = 0; i < 20; i++) {
         struct peer p;
         connect_as(&p, &client, FORWARDER, FORWARDER);
         for (unsigned k = 0; k < 20; k++)
-            peer_request(&p, &rpc_private, PRIVATE_OPNUM_SpeakFor, stub.data, stub.size);
+            peer_begin(&p, &rpc_private, &private_op_SpeakFor, &a);
         peer_close(&p);
     }
     struct peer p = remote_user(&client, "admin@TEST", ADMIN, 1);
@@ -321,28 +297,24 @@ static void abandoned_logins_do_no_harm(void **state)
 /* A type's definition may have passwords as defaults and as fixed parameters. */
 static void operators_see_no_secrets_of_types(void **state)
 {
-    (void)state;
-    char folder[] = "/tmp/clusport-types-XXXXXX", path[64];
+    char folder[] = "/tmp/clusport-types-XXXXXX";
     assert_non_null(mkdtemp(folder));
-    snprintf(path, sizeof(path), "%s/locked.json", folder);
-    FILE *f = fopen(path, "we");
-    assert_non_null(f);
-    fputs("{\"name\": \"Locked\", \"agent\": \"ocf:heartbeat:Dummy\","
-          " \"parameters\": {\"password\": \"hidden1\", \"place\": \"shown1\"}, \"properties\": ["
-          "{\"name\": \"Code\", \"format\": \"sz\", \"secret\": true, \"default\": \"hidden2\"},"
-          "{\"name\": \"Word\", \"format\": \"sz\", \"parameter\": \"db_password\", \"default\": "
-          "\"hidden3\"},"
-          "{\"name\": \"Password\", \"format\": \"sz\", \"default\": \"hidden4\"},"
-          "{\"name\": \"Room\", \"format\": \"sz\", \"parameter\": \"room\", \"default\": "
-          "\"shown2\"}]}",
-          f);
-    assert_int_equal(fclose(f), 0);
+    write_text_file(
+        folder, "locked.json",
+        "{\"name\": \"Locked\", \"agent\": \"ocf:heartbeat:Dummy\","
+        " \"parameters\": {\"password\": \"hidden1\", \"place\": \"shown1\"}, \"properties\": ["
+        "{\"name\": \"Code\", \"format\": \"sz\", \"secret\": true, \"default\": \"hidden2\"},"
+        "{\"name\": \"Word\", \"format\": \"sz\", \"parameter\": \"db_password\", \"default\": "
+        "\"hidden3\"},"
+        "{\"name\": \"Password\", \"format\": \"sz\", \"default\": \"hidden4\"},"
+        "{\"name\": \"Room\", \"format\": \"sz\", \"parameter\": \"room\", \"default\": "
+        "\"shown2\"}]}");
     struct client client = client_of(service_start(
         (const char *const[]){"--types", folder, "--admin-group", ADMIN, "--remote-user", "nobody",
                               "--remote-access", "operate", NULL}));
-    assert_int_equal(unlink(path) | rmdir(folder) | chmod(service_folder(client.service), 0755), 0);
-    struct private_DescribeType a = {.type_name = "Locked"};
-    CALL_PRIVATE(&client, DescribeType, &a);
+    remove_folder(folder);
+    assert_int_equal(chmod(service_folder(client.service), 0755), 0);
+    struct private_DescribeType a = PRIVATE_REPLY_OF(&client, DescribeType, .type_name = "Locked");
     for (char text[] = "hidden1"; text[6] <= '4'; text[6]++)
         assert_non_null(strstr(a.definition, text));
     struct peer p = remote_user(&client, "admin@TEST", ADMIN, 1);
@@ -356,10 +328,8 @@ static void operators_see_no_secrets_of_types(void **state)
 
 static void events_name_the_user(void **state)
 {
-    (void)state;
     struct client client = start("all");
-    struct private_ServiceInfo before = {0};
-    CALL_PRIVATE(&client, ServiceInfo, &before);
+    struct private_ServiceInfo before = PRIVATE_REPLY_OF(&client, ServiceInfo);
     struct peer admin = remote_user(&client, "admin@TEST", ADMIN, 1);
     assert_int_equal(rename_cluster(&admin), ERR_RESOURCE_PROPERTIES_STORED);
     struct private_ReadJournal a = {.from = before.last_revision + 1, .max_bytes = 4096};
@@ -373,7 +343,6 @@ static void events_name_the_user(void **state)
 /* Handles belong to the association, and an association to one user of one client. */
 static void connections_of_a_client_share_handles(void **state)
 {
-    (void)state;
     struct client client = start("all");
     struct peer first = remote_user(&client, "admin@TEST", ADMIN, 7);
     struct peer second = remote_user(&client, "admin@TEST", ADMIN, 7);
@@ -385,9 +354,7 @@ static void connections_of_a_client_share_handles(void **state)
     PEER_CALL(&second, GetGroupId, &id);
     assert_int_equal(id.result, 0);
 
-    _cleanup_(buffer_fini) struct buffer stub = {0};
-    assert_int_equal(ndr_encode(&cmrp_op_GetGroupId, RPC_IN, &id, &stub), 0);
-    peer_request(&other, &rpc_cmrp, CMRP_OPNUM_GetGroupId, stub.data, stub.size);
+    peer_begin(&other, &rpc_cmrp, &cmrp_op_GetGroupId, &id);
     struct answer a = peer_hear(&other);
     assert_int_equal(a.type, PDU_FAULT);
     assert_int_equal(a.fault, NCA_CONTEXT_MISMATCH);
@@ -420,5 +387,9 @@ int main(void)
         cmocka_unit_test(events_name_the_user),
         cmocka_unit_test(connections_of_a_client_share_handles),
     };
-    return needs_root(NULL) ? 77 : cmocka_run_group_tests(tests, NULL, NULL);
+    if (geteuid() != 0) {
+        print_message("skipped: only root can become another user\n");
+        return 77;
+    }
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,17 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/service_client.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <unistd.h>
-
-#include "base/macro.h"
-#include "base/text.h"
 
 /* Whatever happens to the state folder, the service confirms only changes that it has stored, and loses none of them. */
 
@@ -30,7 +22,6 @@ static void wait_accepted(struct client *client, const char *name)
 
 static void folder_may_go_and_come_back(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     _cleanup_free_ char *folder = state_folder(&client);
     _cleanup_free_ char *elsewhere = text_format("%s-elsewhere", folder);
@@ -41,8 +32,7 @@ static void folder_may_go_and_come_back(void **state)
     assert_int_equal(group_code(&client, "kept"), 0);
     assert_int_equal(rename(elsewhere, folder), 0);
     wait_accepted(&client, "after");
-    service_restart(client.service);
-    client_connect(&client);
+    client_restart(&client);
     assert_int_equal(group_code(&client, "kept"), 0);
     assert_int_equal(group_code(&client, "after"), 0);
     assert_int_equal(group_code(&client, "refused"), ERR_GROUP_NOT_FOUND);
@@ -51,12 +41,10 @@ static void folder_may_go_and_come_back(void **state)
 
 static void removed_folder_takes_no_change(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     _cleanup_free_ char *folder = state_folder(&client);
     create_group(&client, "kept");
-    const char *const removal[] = {"rm", "-r", folder, NULL};
-    assert_int_equal(run_program(removal, NULL, NULL), 0);
+    remove_folder(folder);
     assert_int_equal(create_group_code(&client, "refused"), ERR_IO_DEVICE);
     assert_int_equal(group_code(&client, "kept"), 0);
     assert_int_equal(group_code(&client, "refused"), ERR_GROUP_NOT_FOUND);
@@ -72,7 +60,6 @@ static mode_t mode_of(const char *path)
 
 static void folder_is_closed_to_others(void **state)
 {
-    (void)state;
     struct client client =
         client_of(service_start((const char *const[]){"--read-group", "daemon", NULL}));
     _cleanup_free_ char *folder = state_folder(&client);
@@ -85,19 +72,14 @@ static void folder_is_closed_to_others(void **state)
 
 static void folder_with_other_things_is_left_alone(void **state)
 {
-    (void)state;
     char folder[] = "/tmp/clusport-state-XXXXXX", file[64], socket[64];
     assert_non_null(mkdtemp(folder));
     snprintf(file, sizeof(file), "%s/thesis.txt", folder);
     snprintf(socket, sizeof(socket), "%s.sock", folder);
     close(open(file, O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
     assert_return_code(chmod(folder, 01777), errno);
-    const char *argv[] = {
-        built_path("src/service/clusportd"), "--state", folder, "--socket", socket, NULL};
-    char *error;
-    assert_int_equal(run_program(argv, NULL, &error), 1);
-    assert_non_null(strstr(error, "holds other things"));
-    free(error);
+    const char *const args[] = {"--state", folder, "--socket", socket, NULL};
+    expect_refused_start(args, 1, "holds other things");
     assert_int_equal(mode_of(folder), 01777);
     unlink(file);
     assert_return_code(rmdir(folder), errno);
@@ -106,24 +88,16 @@ static void folder_with_other_things_is_left_alone(void **state)
 /* A folder that another user prepared would have its commands run as the service's user. */
 static void folder_of_another_user_is_refused(void **state)
 {
-    (void)state;
-    if (geteuid() != 0) {
-        print_message("skipped: giving a folder away takes root\n");
-        skip();
-    }
+    skip_unless_root();
     struct client client = client_of(service_start(NULL));
     _cleanup_free_ char *folder = state_folder(&client);
     _cleanup_free_ char *socket = text_format("%s/other.sock", service_folder(client.service));
-    const char *argv[] = {
-        built_path("src/service/clusportd"), "--state", folder, "--socket", socket, NULL};
+    const char *const args[] = {"--state", folder, "--socket", socket, NULL};
     service_halt(client.service);
     for (int i = 0; i < 2; i++) {
-        char *error;
         assert_return_code(chown(folder, i == 0 ? 65534 : 0, 0), errno);
         assert_return_code(chmod(folder, i == 0 ? 0700 : 0777), errno);
-        assert_int_equal(run_program(argv, NULL, &error), 1);
-        assert_non_null(strstr(error, "belongs to another user, or others can write to it"));
-        free(error);
+        expect_refused_start(args, 1, "belongs to another user, or others can write to it");
     }
     assert_return_code(chmod(folder, 0700), errno);
     service_again(client.service);
@@ -134,25 +108,14 @@ static void folder_of_another_user_is_refused(void **state)
 static void assert_refused(const char *folder, const char *option, const char *damaged)
 {
     _cleanup_free_ char *socket = text_format("%s.sock", folder);
-    const char *const argv[] = {built_path("src/service/clusportd"),
-                                "--state",
-                                folder,
-                                "--socket",
-                                socket,
-                                "--networks",
-                                "",
-                                option,
-                                NULL};
-    char *error;
-    assert_int_equal(run_program(argv, NULL, &error), 1);
-    if ((!option && !strstr(error, "clusportd --recover")) || !strstr(error, damaged))
-        fail_msg("\"%s\" does not say what to do", error);
-    free(error);
+    const char *const args[] = {"--state", folder, "--socket", socket, option, NULL};
+    expect_refused_start(args, 1, damaged);
+    if (!option)
+        expect_refused_start(args, 1, "clusportd --recover");
 }
 
 static void emptied_database_makes_no_new_cluster(void **state)
 {
-    (void)state;
     struct client client = client_of(service_start(NULL));
     _cleanup_free_ char *folder = state_folder(&client);
     _cleanup_free_ char *database = text_format("%s/clusport.db", folder);
@@ -174,7 +137,6 @@ static void emptied_database_makes_no_new_cluster(void **state)
 
 static void disk_may_become_read_only(void **state)
 {
-    (void)state;
     char mount_point[] = "/tmp/clusport-disk-XXXXXX";
     assert_non_null(mkdtemp(mount_point));
     if (mount("none", mount_point, "tmpfs", 0, "size=16m") < 0) {
@@ -182,10 +144,9 @@ static void disk_may_become_read_only(void **state)
         rmdir(mount_point);
         skip();
     }
-    struct client client;
     _cleanup_free_ char *folder = text_format("%s/state", mount_point);
     const char *const args[] = {"--state", folder, NULL};
-    client = client_of(service_start(args));
+    struct client client = client_of(service_start(args));
     create_group(&client, "kept");
     service_kill(client.service);
     assert_int_equal(mount("none", mount_point, NULL, MS_REMOUNT | MS_RDONLY, NULL), 0);
