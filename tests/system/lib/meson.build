@@ -14,7 +14,6 @@ foreach suffix, api : api_test_deps
     'restart': ['system'],
     'sessions': ['system'],
     'threads': ['plain', 'long'],
-    'win32': ['unit'],
   }
     program = executable('test_' + name + suffix, 'test_' + name + '.c', dependencies: api)
     library_tests += {'lib-' + name + suffix: program}

@@ -11,3 +11,9 @@ foreach width : [['32', []], ['16', ['-fshort-wchar']]]
     env: ['ASAN_OPTIONS=allocator_may_return_null=1', 'TSAN_OPTIONS=allocator_may_return_null=1'],
     suite: 'unit', timeout: 30)
 endforeach
+
+# The same calls at their limits, through the library.
+foreach suffix, api : api_test_deps
+  test('lib-win32' + suffix, executable('test_win32' + suffix, 'test_win32.c', dependencies: api),
+    suite: suffix == '' ? 'unit' : 'w16', timeout: 120)
+endforeach
