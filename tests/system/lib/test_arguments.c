@@ -117,64 +117,6 @@ static void test_versions_of_the_cluster_and_the_release(void **state)
                 of_service.szOldest[0]);
 }
 
-static void expect_one_property(const void *list, DWORD size, LPCWSTR name, DWORD value)
-{
-    const struct property expected = dword_property(name, value);
-    const DWORD least = expected.size - sizeof(DWORD); /* the second end mark may be missing */
-    assert_int_equal((uintptr_t)list % sizeof(void *), 0);
-    assert_in_range(size, least, expected.size);
-    assert_memory_equal(list, expected.data, least);
-}
-
-static void test_items_have_all_their_parts(void **state)
-{
-    union {
-        CLUSTER_GROUP_ENUM_ITEM group;
-        CLUSTER_RESOURCE_ENUM_ITEM resource;
-        BYTE bytes[2048];
-    } item;
-    HGROUP group;
-    HRESOURCE resource = make_with_group(L"odd", DUMMY, &group);
-    HGROUPENUMEX groups = ClusterGroupOpenEnumEx(cluster, L"Priority\0", sizeof(L"Priority0"),
-                                                 L"GroupType\0", sizeof(L"GroupType0"), 0);
-    HRESENUMEX resources = ClusterResourceOpenEnumEx(
-        cluster, L"RestartDelay\0", sizeof(L"RestartDelay0"), L"Flags\0", sizeof(L"Flags0"), 0);
-    DWORD size = control_get(group, CLUSCTL_GROUP_GET_ID, text, sizeof(text));
-    assert_ok(ClusterGroupEnumEx(groups, 1, &item.group, &(DWORD){sizeof(item)}));
-    assert_wide_equal(item.group.lpszId, text);
-    assert_int_equal(item.group.cbId, size);
-    expect_one_property(item.group.pProperties, item.group.cbProperties, L"Priority", 2000);
-    expect_one_property(item.group.pRoProperties, item.group.cbRoProperties, L"GroupType",
-                        ClusGroupTypeUnknown);
-    assert_ok(ClusterResourceEnumEx(resources, 0, &item.resource, &(DWORD){sizeof(item)}));
-    expect_one_property(item.resource.pProperties, item.resource.cbProperties, L"RestartDelay",
-                        500);
-    expect_one_property(item.resource.pRoProperties, item.resource.cbRoProperties, L"Flags", 0);
-    assert_ok(ClusterGroupCloseEnumEx(groups) | ClusterResourceCloseEnumEx(resources));
-    assert_ok(ClusportForceDeleteResource(resource));
-    assert_ok(DeleteClusterGroup(group));
-    assert_true(CloseClusterResource(resource) && CloseClusterGroup(group));
-}
-
-static void test_arguments_of_groups_reach_the_service(void **state)
-{
-    CLUSTER_CREATE_GROUP_INFO info = {.dwVersion = CLUSTER_CREATE_GROUP_INFO_VERSION,
-                                      .groupType = ClusGroupTypeFileServer};
-    HGROUP group = CreateClusterGroupEx(cluster, L"typed", &info);
-    HNODE node = OpenClusterNode(cluster, L"node1");
-    BYTE list[2048];
-    DWORD size = 0;
-    assert_ok(ClusterGroupControl(group, node, CLUSCTL_GROUP_GET_RO_COMMON_PROPERTIES, NULL, 0,
-                                  list, sizeof(list), &size));
-    assert_memory_equal(find_value(list, size, L"GroupType"), &(DWORD){ClusGroupTypeFileServer}, 4);
-    assert_int_equal(OnlineClusterGroupEx(group, node, 0, list, 4),
-                     OnlineClusterGroupEx(group, NULL, 0, NULL, 0));
-    assert_int_equal(MoveClusterGroupEx(group, node, 0, list, 4),
-                     MoveClusterGroupEx(group, node, 0, NULL, 0));
-    assert_ok(DeleteClusterGroup(group));
-    assert_true(CloseClusterGroup(group) && CloseClusterNode(node));
-}
-
 /* A self-relative descriptor with an owner, a group and two empty lists. */
 static const BYTE descriptor[] = {
     1, 0, 0x14, 0x80, 20, 0, 0, 0, 32, 0, 0, 0, 44, 0, 0, 0, 52, 0, 0, 0, /* head */
@@ -489,8 +431,6 @@ int main(void)
         CLUSTER_TEST(test_missing_and_wrong_arguments),
         CLUSTER_TEST(test_optional_results_may_be_left_out),
         CLUSTER_TEST(test_versions_of_the_cluster_and_the_release),
-        CLUSTER_TEST(test_items_have_all_their_parts),
-        CLUSTER_TEST(test_arguments_of_groups_reach_the_service),
         CLUSTER_TEST(test_each_part_of_a_descriptor_is_measured),
         CLUSTER_TEST(test_a_short_name_buffer_still_gets_the_size_of_the_data),
         CLUSTER_TEST(test_each_name_of_the_machine_opens_its_cluster),

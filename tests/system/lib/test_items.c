@@ -176,21 +176,18 @@ static void node_objects(void **state)
     remove_group(group);
 }
 
-/* A property list has exactly this property, a number; 0: it is empty. */
-static void expect_number(const void *list, DWORD size, LPCWSTR name, DWORD number)
+static void expect_one_property(const void *list, DWORD size, LPCWSTR name, DWORD value)
 {
-    DWORD count, value;
-    memcpy(&count, list, sizeof(count));
-    assert_int_equal(count, name != NULL);
-    if (!name)
-        return;
-    const BYTE *at =
-        (const BYTE *)list + 3 * sizeof(DWORD); /* the count, the name's syntax and size */
-    assert_wide_equal((LPCWSTR)(const void *)at, name);
-    at += (size_of_string(name) + 3) / 4 * 4 + 2 * sizeof(DWORD);
-    memcpy(&value, at, sizeof(value));
-    assert_int_equal(value, number);
-    assert_true(at + sizeof(value) < (const BYTE *)list + size);
+    const struct property expected = dword_property(name, value);
+    const DWORD least = expected.size - sizeof(DWORD); /* the second end mark may be missing */
+    assert_int_equal((uintptr_t)list % sizeof(void *), 0);
+    assert_in_range(size, least, expected.size);
+    assert_memory_equal(list, expected.data, least);
+}
+
+static void expect_empty_list(const void *list)
+{
+    assert_memory_equal(list, &(DWORD){0}, sizeof(DWORD));
 }
 
 static CLUSTER_GROUP_ENUM_ITEM *find_group(HGROUPENUMEX items, LPCWSTR name, DWORD *size)
@@ -214,6 +211,7 @@ static void all_groups(void **state)
         ClusterGroupOpenEnumEx(own, names, sizeof(names), ro_names, sizeof(ro_names), 0);
     HGROUPENUMEX bare = ClusterGroupOpenEnumEx(own, NULL, 0, NULL, 0, 0);
     DWORD size;
+    LPCWSTR id = id_of_group(group);
     CloseCluster(own);
     assert_ok(DeleteClusterGroup(group)); /* the items stay as they were */
     CloseClusterGroup(group);
@@ -221,19 +219,20 @@ static void all_groups(void **state)
     assert_int_equal(item->dwVersion, CLUSTER_GROUP_ENUM_ITEM_VERSION_1);
     assert_int_equal(item->state, ClusterGroupOffline);
     expect_text(item, size, item->lpszName, item->cbName, L"listed");
+    expect_text(item, size, item->lpszId, item->cbId, id);
     expect_text(item, size, item->lpszOwnerNode, item->cbOwnerNode, L"node1");
-    expect_number(item->pProperties, item->cbProperties, L"Priority", 2000);
-    expect_number(item->pRoProperties, item->cbRoProperties, L"GroupType", 9999);
+    expect_one_property(item->pProperties, item->cbProperties, L"Priority", 2000);
+    expect_one_property(item->pRoProperties, item->cbRoProperties, L"GroupType", 9999);
     assert_int_equal(item->dwFlags, 0);
     free(item);
     item = find_group(items, L"Cluster Group", &size);
-    expect_number(item->pRoProperties, item->cbRoProperties, L"GroupType",
-                  ClusGroupTypeCoreCluster);
+    expect_one_property(item->pRoProperties, item->cbRoProperties, L"GroupType",
+                        ClusGroupTypeCoreCluster);
     assert_int_equal(item->dwFlags, CLUS_FLAG_CORE);
     free(item);
     item = find_group(bare, L"listed", &size);
-    expect_number(item->pProperties, item->cbProperties, NULL, 0);
-    expect_number(item->pRoProperties, item->cbRoProperties, NULL, 0);
+    expect_empty_list(item->pProperties);
+    expect_empty_list(item->pRoProperties);
     free(item);
     assert_ok(ClusterGroupCloseEnumEx(items));
     assert_ok(ClusterGroupCloseEnumEx(bare));
@@ -244,25 +243,28 @@ static void all_groups(void **state)
 
 static void all_resources(void **state)
 {
-    static const WCHAR names[] = L"RestartPeriod\0";
+    static const WCHAR names[] = L"RestartPeriod\0", ro_names[] = L"Flags\0";
     HGROUP group = NULL;
     HRESOURCE resource = make_with_group(L"item", DUMMY, &group);
     assert_ok(SetClusterGroupName(group, L"of a group"));
-    HRESENUMEX items = ClusterResourceOpenEnumEx(cluster, names, sizeof(names), NULL, 0, 0);
+    HRESENUMEX items =
+        ClusterResourceOpenEnumEx(cluster, names, sizeof(names), ro_names, sizeof(ro_names), 0);
     DWORD size;
     assert_int_equal(ClusterResourceGetEnumCountEx(items), 1);
     CLUSTER_RESOURCE_ENUM_ITEM *item = get_item(ClusterResourceEnumEx, items, 0, &size);
     assert_int_equal(item->dwVersion, CLUSTER_RESOURCE_ENUM_ITEM_VERSION_1);
     expect_text(item, size, item->lpszName, item->cbName, L"item");
     expect_text(item, size, item->lpszOwnerGroupName, item->cbOwnerGroupName, L"of a group");
-    expect_number(item->pProperties, item->cbProperties, L"RestartPeriod", 900000);
+    expect_one_property(item->pProperties, item->cbProperties, L"RestartPeriod", 900000);
+    expect_one_property(item->pRoProperties, item->cbRoProperties, L"Flags", 0);
     HRESOURCE by_id = OpenClusterResource(cluster, item->lpszId);
     HGROUP owner = OpenClusterGroup(cluster, item->lpszOwnerGroupId);
     assert_true(CloseClusterResource(by_id));
     assert_true(CloseClusterGroup(owner));
     free(item);
     assert_ok(ClusterResourceCloseEnumEx(items));
-    remove_with_group(resource, group);
+    assert_ok(ClusportForceDeleteResource(resource));
+    remove_group(group);
 }
 
 int main(void)

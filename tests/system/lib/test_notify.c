@@ -217,32 +217,8 @@ static void a_reader_that_was_lapped_reads_the_journal(void **state)
 
 /* ---- clusport.h ---- */
 
-static void the_list_shows_ports(void **state)
+static void service_info_has_wide_names(void **state)
 {
-    skip_if_remote("the service lists only the ports of its own machine");
-    HCHANGE port = watch(GROUPS, 0);
-    make_group(L"listed");
-    remove_group_by_name(L"listed");
-    expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 0, L"listed");
-    CLUSPORT_PORT *ports = NULL;
-    DWORD count = 0, found = 0;
-    assert_ok(ClusportListPorts(cluster, &ports, &count));
-    for (DWORD i = 0; i < count; i++) {
-        if (ports[i].ullId != (ULONGLONG)(uintptr_t)port)
-            continue;
-        found++;
-        assert_int_equal(ports[i].dwPid, getpid());
-        assert_int_equal(ports[i].dwVersion, 1);
-        assert_int_equal(ports[i].dwRegistrations, 1);
-        assert_int_equal(ports[i].ullDelivered, 1);
-        assert_int_equal(ports[i].ullLost, 0);
-        assert_true(ports[i].ullLag > 0);
-        assert_string_equal(ports[i].pszKinds, "group.added,group.deleted,group.state");
-    }
-    assert_int_equal(found, 1);
-    ClusportFreePorts(ports);
-    assert_true(CloseClusterNotifyPort(port));
-
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
     assert_ok(ClusportGetServiceInfo(cluster, &info));
     assert_wide_equal(info.szClusterName, L"testcluster");
@@ -272,7 +248,7 @@ int main(void)
         CLUSTER_TEST(version_2_tells_more),
         CLUSTER_TEST(a_port_outlives_its_service),
         CLUSTER_TEST(a_reader_that_was_lapped_reads_the_journal),
-        CLUSTER_TEST(the_list_shows_ports),
+        CLUSTER_TEST(service_info_has_wide_names),
         CLUSTER_TEST(minus_one_of_32_bits),
     };
     return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "support/cluster.h"
+#include "support/events.h"
 
 static DWORD group_owner(void *context, LPWSTR buffer, LPDWORD cch)
 {
@@ -256,24 +256,13 @@ static void expect_preferred_owner(HGROUP group, LPCWSTR expected)
     assert_ok(ClusterGroupCloseEnum(entries));
 }
 
-static void expect_group_event(HCHANGE port, DWORDLONG flag, BYTE *buffer, DWORD size)
-{
-    NOTIFY_FILTER_AND_TYPE event = {0};
-    DWORD_PTR key = 0;
-    assert_ok(GetClusterNotifyV2(port, &key, &event, buffer, &size, NULL, NULL, NULL, NULL, NULL,
-                                 NULL, NULL, NULL, INFINITE));
-    assert_int_equal(event.FilterFlags, flag);
-}
-
 static void preferred_owners(void **state)
 {
     HGROUP group = make_group(L"preferring");
     HNODE node = OpenClusterNode(cluster, NULL);
-    NOTIFY_FILTER_AND_TYPE filter = {CLUSTER_OBJECT_TYPE_GROUP,
-                                     CLUSTER_CHANGE_GROUP_PREFERRED_OWNERS_V2 |
-                                         CLUSTER_CHANGE_GROUP_COMMON_PROPERTY_V2};
-    HCHANGE port = CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, cluster, &filter, 1, 1);
-    assert_non_null(port);
+    HCHANGE port = watch_v2(CLUSTER_OBJECT_TYPE_GROUP, CLUSTER_CHANGE_GROUP_PREFERRED_OWNERS_V2 |
+                                                           CLUSTER_CHANGE_GROUP_COMMON_PROPERTY_V2);
+    LPCWSTR id = id_of_group(group);
     expect_preferred_owner(group, L"node1");
 
     HNODE list[] = {node, node, (HNODE)group};
@@ -281,22 +270,16 @@ static void preferred_owners(void **state)
     assert_int_equal(SetClusterGroupNodeList(group, 1, NULL), ERROR_INVALID_PARAMETER);
     assert_int_equal(SetClusterGroupNodeList(group, UINT32_MAX, list), ERROR_INVALID_PARAMETER);
     assert_ok(SetClusterGroupNodeList(group, 2, list));
-    WCHAR ids[256] = {0}, id[64];
-    DWORD size = 64;
-    expect_group_event(port, CLUSTER_CHANGE_GROUP_PREFERRED_OWNERS_V2, (BYTE *)ids, sizeof(ids));
-    assert_ok(GetClusterNodeId(node, id, &size));
-    assert_wide_equal(ids, id);
-    assert_int_equal(ids[size + 1], 0);
+    has_texts(expect_v2(port, GROUP, GROUP_PREFERRED_OWNERS, id, L"1", L"preferring", NULL), L"1");
     expect_preferred_owner(group, L"node1");
 
     /* It is still there after a restart: the same list again is no change, and the next event is another's. */
     service_restart(service);
     assert_ok(SetClusterGroupNodeList(group, 0, NULL));
     assert_ok(SetClusterGroupName(group, L"preferred"));
-    expect_group_event(port, CLUSTER_CHANGE_GROUP_COMMON_PROPERTY_V2, (BYTE *)ids, sizeof(ids));
+    expect_v2(port, GROUP, GROUP_COMMON_PROPERTY, id, L"1", L"preferred", NULL);
     expect_preferred_owner(group, L"node1");
 
-    assert_true(CloseClusterNotifyPort(port));
     assert_ok(DeleteClusterGroup(group));
     assert_int_equal(SetClusterGroupNodeList(group, 1, list), ERROR_GROUP_NOT_AVAILABLE);
 }
@@ -358,6 +341,9 @@ static void requests_with_flags(void **state)
                      ERROR_IO_PENDING);
     wait_for_state(resource, ClusterResourceOnline);
     assert_ok(MoveClusterGroupEx(group, node, CLUSAPI_GROUP_MOVE_FAILBACK, NULL, 0));
+    assert_ok(MoveClusterGroupEx(group, node, 0, got, 4)); /* the input is ignored */
+    assert_ok(OnlineClusterGroupEx(group, node, 0, got, 4));
+    assert_ok(OnlineClusterGroupEx(group, NULL, 0, NULL, 0));
     assert_int_equal(MoveClusterGroupEx(group, NULL, 0, NULL, 0), ERROR_HOST_NODE_NOT_AVAILABLE);
     assert_int_equal(CancelClusterGroupOperation(group, 0), ERROR_INVALID_STATE);
     assert_int_equal(CancelClusterGroupOperation(group, 1), ERROR_INVALID_PARAMETER);
@@ -411,17 +397,12 @@ TYPES_OF(ClusterNetwork, HNETWORK, HNETWORKENUM)
 
 static void lists_have_what_was_asked_for(void **state)
 {
-    WCHAR name[256];
-    DWORD cch = 256, type;
     HGROUP group;
     HRESOURCE lower = make_with_group(L"lower", DUMMY, &group);
     HRESOURCE middle = make_resource(group, L"middle", DUMMY);
     HRESOURCE upper = make_resource(group, L"upper", DUMMY);
     HNODE node = OpenClusterNode(cluster, L"node1");
-    HCLUSENUM all = ClusterOpenEnum(cluster, CLUSTER_ENUM_NETWORK);
-    assert_ok(ClusterEnum(all, 0, &type, name, &cch));
-    HNETWORK network = OpenClusterNetwork(cluster, name);
-    assert_ok(ClusterCloseEnum(all));
+    HNETWORK network = OpenClusterNetwork(cluster, L"Cluster Network 1");
     assert_ok(AddClusterResourceDependency(middle, lower));
     assert_ok(AddClusterResourceDependency(upper, middle));
     const struct {
@@ -447,15 +428,15 @@ static void lists_have_what_was_asked_for(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(groups),
-        cmocka_unit_test(a_resource_lives),
-        cmocka_unit_test(dependencies),
-        cmocka_unit_test(one_variable_for_two_sizes),
-        cmocka_unit_test(preferred_owners),
-        cmocka_unit_test(possible_owners),
-        cmocka_unit_test(the_name_that_a_resource_depends_on),
-        cmocka_unit_test(requests_with_flags),
-        cmocka_unit_test(lists_have_what_was_asked_for),
+        CLUSTER_TEST(groups),
+        CLUSTER_TEST(a_resource_lives),
+        CLUSTER_TEST(dependencies),
+        CLUSTER_TEST(one_variable_for_two_sizes),
+        CLUSTER_TEST(preferred_owners),
+        CLUSTER_TEST(possible_owners),
+        CLUSTER_TEST(the_name_that_a_resource_depends_on),
+        CLUSTER_TEST(requests_with_flags),
+        CLUSTER_TEST(lists_have_what_was_asked_for),
     };
     return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
 }

@@ -39,10 +39,9 @@ struct round {
 /* Waits until the port is closed. Every other result must be an event. */
 static void wait_for_the_end(struct round *r)
 {
-    DWORD_PTR key;
-    DWORD flag, error;
+    DWORD error;
 
-    while ((error = GetClusterNotify(r->port, &key, &flag, NULL, NULL, INFINITE)) == ERROR_SUCCESS)
+    while ((error = take_event(r->port, INFINITE)) == ERROR_SUCCESS)
         r->delivered++;
     if (error != ERROR_INVALID_HANDLE)
         r->wrong++;

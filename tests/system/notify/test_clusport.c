@@ -73,8 +73,7 @@ static void test_notification(void **state)
     assert_int_equal(n->OldValue.cbData, p.size);
     assert_memory_equal(n->OldValue.pData, p.data, p.size);
     assert_int_equal(n->dwOldState, (DWORD)-1);
-    remove_resource(r);
-    remove_group(group);
+    remove_with_group(r, group);
 }
 
 static void test_states(void **state)
@@ -99,8 +98,7 @@ static void test_states(void **state)
     }
     assert_int_equal(FailClusterResource(r), ERROR_INVALID_STATE);
     expect_no_notification(port);
-    remove_resource(r);
-    remove_group(group);
+    remove_with_group(r, group);
 }
 
 static void test_registry_values(void **state)
@@ -130,8 +128,6 @@ static void test_registry_values(void **state)
 static void test_on_a_version_1_port(void **state)
 {
     HCHANGE port = watch(CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_GROUP_DELETED, 9);
-    DWORD_PTR key;
-    DWORD flag;
 
     remove_group(make_group(L"g"));
     const CLUSPORT_NOTIFICATION *n = expect_kind(port, "group.added", L"g");
@@ -141,7 +137,7 @@ static void test_on_a_version_1_port(void **state)
     assert_true(CloseClusterNotifyPort(port));
 
     port = watch_kinds("*", NULL, NULL);
-    assert_int_equal(GetClusterNotify(port, &key, &flag, NULL, NULL, 0), ERROR_INVALID_HANDLE);
+    assert_int_equal(take_event(port, 0), ERROR_INVALID_HANDLE);
     assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_CLUSTER_PROPERTY, cluster, 1),
                      ERROR_INVALID_HANDLE);
 }
@@ -337,8 +333,7 @@ static void test_snapshot(void **state)
     assert_int_equal(OfflineClusterResource(r), ERROR_IO_PENDING);
     const CLUSPORT_NOTIFICATION *n = expect_kind(port, "resource.state", L"r");
     assert_false(n->fInitial);
-    remove_resource(r);
-    remove_group(group);
+    remove_with_group(r, group);
 }
 
 /* ---- lists ---- */
@@ -348,7 +343,7 @@ static void test_ports(void **state)
     skip_if_remote("the service lists only the ports of its own machine");
     CLUSPORT_PORT *ports = NULL;
     DWORD count = 0, ours = 0;
-    HCHANGE v1 = watch(CLUSTER_CHANGE_GROUP_ADDED, 1);
+    HCHANGE v1 = watch(CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_GROUP_STATE, 1);
     HCHANGE own = watch_kinds("group.added", NULL, NULL);
 
     watch_too(v1, CLUSTER_CHANGE_CLUSTER_PROPERTY, cluster, 2);
@@ -370,7 +365,8 @@ static void test_ports(void **state)
         if (p->dwVersion == 1) {
             assert_int_equal(p->dwRegistrations, 2);
             assert_true(p->ullDelivered == 1);
-            assert_non_null(strstr(p->pszKinds, "group.added"));
+            assert_non_null(strstr(p->pszKinds, "group.added,group.state"));
+            assert_int_equal(p->ullId, (uintptr_t)v1);
         } else {
             assert_int_equal(p->dwVersion, 3);
             assert_int_equal(p->dwRegistrations, 1);

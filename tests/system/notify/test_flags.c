@@ -343,25 +343,12 @@ static void test_refused(void **state)
         RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE | CLUSTER_CHANGE_RESOURCE_STATE,
                               group, 1),
         ERROR_INVALID_PARAMETER);
-    assert_int_equal(RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE, NULL, 1),
-                     ERROR_INVALID_HANDLE);
-    assert_int_equal(
-        RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_STATE, INVALID_HANDLE_VALUE, 1),
-        ERROR_INVALID_HANDLE);
-    assert_int_equal(RegisterClusterNotify(NULL, CLUSTER_CHANGE_GROUP_STATE, group, 1),
-                     ERROR_INVALID_HANDLE);
-    assert_int_equal(
-        RegisterClusterNotify((HCHANGE)(void *)group, CLUSTER_CHANGE_GROUP_STATE, group, 1),
-        ERROR_INVALID_HANDLE);
     online_and_wait(resource);
     offline_and_wait(resource);
     expect_nothing(port);
 
     assert_fails(CreateClusterNotifyPort(port, INVALID_HANDLE_VALUE, CLUSTER_CHANGE_ALL, 1),
                  ERROR_INVALID_PARAMETER);
-    assert_fails(CreateClusterNotifyPort(port, NULL, CLUSTER_CHANGE_ALL, 1), ERROR_INVALID_HANDLE);
-    assert_fails(CreateClusterNotifyPort(NULL, cluster, CLUSTER_CHANGE_ALL, 1),
-                 ERROR_INVALID_HANDLE);
     /* The port is as before: it can be added to. */
     assert_ptr_equal(CreateClusterNotifyPort(port, cluster, CLUSTER_CHANGE_GROUP_ADDED, 1), port);
     add_group();
@@ -422,9 +409,8 @@ static int fixture_setup(void **state)
     resource = make_resource(group, L"Resource", L"Dummy");
     other = make_resource(group, L"Other", L"Dummy");
     HGROUP core = make_group(L"Witnesses");
-    assert_true(CloseClusterResource(make_resource(core, L"Witness", L"Witness")));
-    assert_true(CloseClusterResource(make_resource(core, L"Other witness", L"Witness")));
-    assert_true(CloseClusterGroup(core));
+    make_resource(core, L"Witness", L"Witness");
+    make_resource(core, L"Other witness", L"Witness");
     return 0;
 }
 

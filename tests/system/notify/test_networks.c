@@ -93,8 +93,6 @@ static void goes(void)
     assert_true(CloseClusterNetwork(network));
     expect_event(one, CLUSTER_CHANGE_HANDLE_CLOSE, 2, NETWORK);
     expect_end();
-    assert_true(CloseClusterNotifyPort(all));
-    assert_true(CloseClusterNotifyPort(one));
 }
 
 static void test_a_link_comes_and_goes(void **state)
@@ -158,10 +156,8 @@ static void test_version_2(void **state)
     has_nothing(expect_v2(of_networks, NETWORK, NETWORK_DELETED, id, NULL, NETWORK, NULL));
     assert_true(CloseClusterNetInterface(interface));
     assert_true(CloseClusterNetwork(network));
-    for (size_t i = 0; i < ARRAY_SIZE(ports); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(ports); i++)
         expect_no_v2(ports[i]);
-        assert_true(CloseClusterNotifyPort(ports[i]));
-    }
 }
 
 static void test_names_are_unique(void **state)

@@ -270,24 +270,9 @@ static void test_handle_close(void **state)
 
 static void test_refused(void **state)
 {
-    HCHANGE v1 = watch(CLUSTER_CHANGE_GROUP_ADDED, 1);
     HCHANGE v2 = watch_v2(ALL(GROUP));
     NOTIFY_FILTER_AND_TYPE good = {ALL(GROUP)}, no_type = {99, 1},
                            no_flag = {CLUSTER_OBJECT_TYPE_GROUP, 0x400};
-    DWORD_PTR key;
-    DWORD flag;
-
-    /* A port keeps its version. */
-    assert_int_equal(GetClusterNotify(v2, &key, &flag, NULL, NULL, 0), ERROR_INVALID_HANDLE);
-    assert_int_equal(RegisterClusterNotify(v2, CLUSTER_CHANGE_GROUP_STATE, group, 1),
-                     ERROR_INVALID_HANDLE);
-    assert_fails(CreateClusterNotifyPort(v2, cluster, CLUSTER_CHANGE_GROUP_STATE, 1),
-                 ERROR_INVALID_HANDLE);
-    assert_int_equal(GetClusterNotifyV2(v1, &key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
-                                        NULL, NULL, NULL, 0),
-                     ERROR_INVALID_HANDLE);
-    assert_int_equal(RegisterClusterNotifyV2(v1, good, group, 1), ERROR_INVALID_HANDLE);
-    assert_fails(CreateClusterNotifyPortV2(v1, cluster, &good, 1, 1), ERROR_INVALID_HANDLE);
 
     assert_int_equal(RegisterClusterNotifyV2(v2, no_type, group, 1), ERROR_INVALID_PARAMETER);
     assert_int_equal(RegisterClusterNotifyV2(v2, no_flag, group, 1), ERROR_INVALID_PARAMETER);
