@@ -9,23 +9,17 @@ faults_driver_lib = static_library('faults-driver', 'driver.c', c_args: fault_ar
   dependencies: support_dep)
 
 test('faults-client',
-  executable('test_faults_client', 'test_client.c',
+  executable('test_faults_client', 'test_client.c', 'truth.c',
     link_with: faults_driver_lib, dependencies: [clusapi_dep, support_dep, threads_dep]),
   depends: faults_injector, suite: ['plain', 'long'], timeout: 180)
 test('faults-service',
-  executable('test_faults_service', 'test_service.c',
+  executable('test_faults_service', 'test_service.c', 'truth.c',
     link_with: faults_driver_lib, dependencies: [clusapi_dep, rpc_dep, support_dep, threads_dep]),
   depends: [faults_injector, clusportd], suite: ['plain', 'long'], timeout: 300)
-test('faults-parse',
-  executable('test_faults_parse', 'test_parse.c',
-    link_with: faults_driver_lib, dependencies: [model_dep, support_dep, threads_dep]),
-  depends: faults_injector, suite: 'plain', timeout: 60)
-test('faults-cib',
-  executable('test_faults_cib', 'test_cib.c',
-    link_with: faults_driver_lib, dependencies: [cib_state_dep, support_dep, threads_dep],
-    c_args: '-DCIB_FILE="' + meson.project_source_root() / 'tests/fuzz/seeds/cib/bundle.xml' + '"'),
-  depends: faults_injector, suite: 'plain', timeout: 60)
-test('faults-follow',
-  executable('test_faults_follow', 'test_follow.c',
-    link_with: faults_driver_lib, dependencies: [model_dep, support_dep, threads_dep]),
-  depends: faults_injector, suite: 'plain', timeout: 60)
+foreach name, module : {'parse': model_dep, 'cib': cib_state_dep, 'follow': model_dep}
+  test('faults-' + name,
+    executable('test_faults_' + name, 'test_' + name + '.c',
+      link_with: faults_driver_lib, dependencies: [module, support_dep, threads_dep],
+      c_args: '-DCIB_FILE="' + meson.project_source_root() / 'tests/fuzz/seeds/cib/bundle.xml' + '"'),
+    depends: faults_injector, suite: 'plain', timeout: 60)
+endforeach

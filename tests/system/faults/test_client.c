@@ -4,16 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "clusport.h"
-#include "driver.h"
 #include "support/service.h"
+#include "truth.h"
 
 /* The client library, each call of its own made to fail. Another cluster handle, whose calls never
  * fail, makes the changes that are to be reported and looks at what is true. */
 
 #define NO_PORT ((HCHANGE)INVALID_HANDLE_VALUE)
-#define LONG_MS 20000
-#define COUNT(a) (sizeof(a) / sizeof((a)[0]))
 #define GROUPS (CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_GROUP_DELETED)
 
 static struct test_service *service;
@@ -26,84 +23,16 @@ static HRESOURCE resource;
 static HKEY key;
 static HCHANGE port;
 
-/* ---- what is true ---- */
-
-/* The meaning of an error for the requested change. */
-enum truth { TRUTH_DONE, TRUTH_NOT_DONE, TRUTH_MAY_BE_DONE };
-
-static enum truth truth_of(DWORD error)
-{
-    switch (error) {
-    case ERROR_SUCCESS:
-    case ERROR_RESOURCE_PROPERTIES_STORED:
-        return TRUTH_DONE;
-    case RPC_S_CALL_FAILED:
-    case ERROR_TIMEOUT:
-        return TRUTH_MAY_BE_DONE;
-    case ERROR_NOT_ENOUGH_MEMORY:
-    case ERROR_TOO_MANY_OPEN_FILES:
-    case RPC_S_SERVER_UNAVAILABLE:
-        return TRUTH_NOT_DONE;
-    default:
-        EXPECT(false, "error %u is not one of a call that failed below", error);
-        return TRUTH_NOT_DONE;
-    }
-}
-
-static void expect_truth(DWORD error, bool is_done, const char *what)
-{
-    enum truth reported = truth_of(error);
-    EXPECT(reported != TRUTH_DONE || is_done, "%s: reported as done, and it is not", what);
-    EXPECT(reported != TRUTH_NOT_DONE || !is_done,
-           "%s: error %u says that it is not done, but it is", what, error);
-}
-
-/* Nothing was to be changed: any of the errors, and only when something failed. */
-static void expect_read(DWORD error, const char *what)
-{
-    truth_of(error);
-    EXPECT(error == ERROR_SUCCESS || faults_hit() > 0, "%s: error %u for nothing", what, error);
-}
-
-static DWORD error_of(bool success)
-{
-    return success ? ERROR_SUCCESS : GetLastError();
-}
+const DWORD refusals[] = {ERROR_NOT_ENOUGH_MEMORY, ERROR_TOO_MANY_OPEN_FILES,
+                          RPC_S_SERVER_UNAVAILABLE, 0};
 
 /* ---- the steady side ---- */
-
-static bool group_is_there(LPCWSTR name)
-{
-    HGROUP found = OpenClusterGroup(steady, name);
-    EXPECT(found || GetLastError() == ERROR_GROUP_NOT_FOUND, "error %u", GetLastError());
-    if (found)
-        CloseClusterGroup(found);
-    return found != NULL;
-}
 
 static void make_group(LPCWSTR name)
 {
     HGROUP made = CreateClusterGroup(steady, name);
     EXPECT(made, "error %u", GetLastError());
     CloseClusterGroup(made);
-}
-
-static void drop_group(LPCWSTR name)
-{
-    HGROUP found = OpenClusterGroup(steady, name);
-    if (!found)
-        return;
-    EXPECT_CODE(DeleteClusterGroup(found), ERROR_SUCCESS);
-    CloseClusterGroup(found);
-}
-
-static void drop_resource(LPCWSTR name)
-{
-    HRESOURCE found = OpenClusterResource(steady, name);
-    if (!found)
-        return;
-    EXPECT_CODE(DeleteClusterResource(found), ERROR_SUCCESS);
-    CloseClusterResource(found);
 }
 
 static HKEY steady_root(void)
@@ -172,40 +101,32 @@ static void body_objects(void)
     resource = CreateClusterResource(group, L"disk", L"ocf:heartbeat:Dummy", 0);
     made_resource = error_of(resource);
     WCHAR name[64];
-    DWORD size = COUNT(name);
+    DWORD size = ARRAY_SIZE(name);
     if (GetClusterGroupState(group, name, &size) == ClusterGroupStateUnknown)
         expect_read(GetLastError(), "GetClusterGroupState");
     if (!resource)
         return;
-    size = COUNT(name);
+    size = ARRAY_SIZE(name);
     if (GetClusterResourceState(resource, name, &size, NULL, NULL) == ClusterResourceStateUnknown)
         expect_read(GetLastError(), "GetClusterResourceState");
     deleted_resource = DeleteClusterResource(resource);
 }
 
-static bool resource_is_there(LPCWSTR name)
-{
-    HRESOURCE found = OpenClusterResource(steady, name);
-    if (found)
-        CloseClusterResource(found);
-    return found != NULL;
-}
-
 static void after_objects(void)
 {
-    bool there = group_is_there(L"made"), by_new_name = group_is_there(L"renamed");
+    bool there = group_is_there(steady, L"made"), by_new_name = group_is_there(steady, L"renamed");
     expect_truth(created, there || by_new_name, "CreateClusterGroup");
     if (group)
         expect_truth(renamed, by_new_name, "SetClusterGroupName");
-    bool disk = resource_is_there(L"disk");
+    bool disk = resource_is_there(steady, L"disk");
     if (resource)
         expect_truth(deleted_resource, !disk, "DeleteClusterResource");
     else if (group)
         expect_truth(made_resource, disk, "CreateClusterResource");
     close_all();
-    drop_resource(L"disk");
-    drop_group(L"made");
-    drop_group(L"renamed");
+    drop_resource(steady, L"disk");
+    drop_group(steady, L"made");
+    drop_group(steady, L"renamed");
 }
 
 /* ---- the registry ---- */
@@ -236,7 +157,7 @@ static void body_registry(void)
         expect_read(error, "ClusterRegQueryValue");
         EXPECT(error || (size == 5 && memcmp(data, "12345", 5) == 0), "another value");
     }
-    size = COUNT(name);
+    size = ARRAY_SIZE(name);
     DWORD bytes = sizeof(data);
     error = (DWORD)ClusterRegEnumValue(key, 0, name, &size, NULL, data, &bytes);
     if (error != ERROR_NO_MORE_ITEMS)
@@ -344,7 +265,7 @@ static void body_lists(void)
     expect_read(error_of(list), "ClusterOpenEnum");
     if (list) {
         EXPECT(ClusterGetEnumCount(list) >= 2, "a list that is not whole");
-        size = COUNT(name);
+        size = ARRAY_SIZE(name);
         expect_read(ClusterEnum(list, 0, &type, name, &size), "ClusterEnum");
         EXPECT_CODE(ClusterCloseEnum(list), ERROR_SUCCESS);
     }
@@ -391,7 +312,7 @@ static unsigned reported; /* of the events, in the body */
 static void body_port(void)
 {
     WCHAR text[64], small[3];
-    DWORD flag, size = COUNT(small), error;
+    DWORD flag, size = ARRAY_SIZE(small), error;
     DWORD_PTR k;
     reported = 0;
     port = CreateClusterNotifyPort(NO_PORT, cluster, GROUPS, 7);
@@ -405,7 +326,7 @@ static void body_port(void)
     }
     faults_spare_this_thread(true);
     make_group(L"event");
-    drop_group(L"event");
+    drop_group(steady, L"event");
     faults_spare_this_thread(false);
     error = GetClusterNotify(port, &k, &flag, small, &size, LONG_MS);
     if (error != ERROR_MORE_DATA)
@@ -446,7 +367,7 @@ static void body_port_v2(void)
         return;
     faults_spare_this_thread(true);
     make_group(L"event");
-    drop_group(L"event");
+    drop_group(steady, L"event");
     faults_spare_this_thread(false);
     DWORD error = GetClusterNotifyV2(port, &k, &got, buffer, &n[4], id, &n[0], parent, &n[1], name,
                                      &n[2], type, &n[3], LONG_MS);
@@ -515,7 +436,7 @@ static void after_own(void)
     while (port && seen != 3)
         EXPECT_CODE(take_own(), ERROR_SUCCESS);
     close_all();
-    drop_group(L"event");
+    drop_group(steady, L"event");
 }
 
 /* The descriptor becomes readable for an event that comes after all the faults. */
@@ -526,7 +447,7 @@ static void after_descriptor(void)
         EXPECT_CODE(take_own(), ERROR_SUCCESS);
     if (port) {
         EXPECT_CODE(ClusportGetFd(port, &fd), ERROR_SUCCESS);
-        drop_group(L"event");
+        drop_group(steady, L"event");
         make_group(L"event");
         struct pollfd p = {.fd = fd, .events = POLLIN};
         EXPECT(poll(&p, 1, LONG_MS) == 1, "the descriptor is not readable");
@@ -535,7 +456,7 @@ static void after_descriptor(void)
         EXPECT(seen == 3, "another event");
     }
     close_all();
-    drop_group(L"event");
+    drop_group(steady, L"event");
 }
 
 /* ---- an event handle first, then the registration ---- */
@@ -572,7 +493,7 @@ static void after_event(void)
         if (truth_of(registered) != TRUTH_DONE)
             EXPECT_CODE(RegisterClusterNotify(port, CLUSTER_CHANGE_GROUP_DELETED, (HANDLE)group, 5),
                         ERROR_SUCCESS);
-        drop_group(L"event");
+        drop_group(steady, L"event");
         EXPECT(WaitForSingleObject(event, LONG_MS) == WAIT_OBJECT_0, "the event is not set");
         expect_told(CLUSTER_CHANGE_GROUP_DELETED, L"event");
         DWORD flag, size = 0;
@@ -580,7 +501,7 @@ static void after_event(void)
         EXPECT_CODE(GetClusterNotify(port, &k, &flag, NULL, &size, 0), WAIT_TIMEOUT);
     }
     close_all();
-    drop_group(L"event");
+    drop_group(steady, L"event");
 }
 
 /* ---- a service that goes and comes back ---- */
@@ -597,7 +518,7 @@ static void body_restart(void)
 {
     faults_spare_this_thread(true);
     service_restart(service);
-    drop_group(L"event");
+    drop_group(steady, L"event");
     faults_spare_this_thread(false);
 }
 
@@ -607,7 +528,7 @@ static void after_restart(void)
     expect_told(CLUSTER_CHANGE_GROUP_DELETED, L"event");
     make_group(L"later");
     expect_told(CLUSTER_CHANGE_GROUP_ADDED, L"later");
-    drop_group(L"later");
+    drop_group(steady, L"later");
     close_all();
 }
 
@@ -729,7 +650,7 @@ static void run_answers(void)
                    READER(node_id),          READER(key_name),   READER(text_value),
                    READER(key_security),     READER(port_count)};
 
-    for (size_t i = 0; i < COUNT(readers); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(readers); i++) {
         read_answer = readers[i].read;
         memset(answer, 0, sizeof(answer));
         open_all();
@@ -769,7 +690,7 @@ int main(int argc, char *argv[])
     unsetenv("CLUSPORT_CALL_TIMEOUT");
     EXPECT(steady, "error %u", GetLastError());
     make_group(L"steady");
-    for (size_t i = 0; i < COUNT(tasks); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(tasks); i++)
         faults_run(faults_own_page(), &tasks[i]);
     run_answers();
     CloseCluster(steady);

@@ -10,18 +10,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/macro.h"
-#include "clusport.h"
-#include "driver.h"
 #include "rpc/rpc_interface.h"
 #include "support/rounds.h"
 #include "support/service.h"
+#include "truth.h"
 
 /* The service, each call of its own made to fail. This program is its client, and never fails. */
 
-#define LONG_MS 20000
 #define SHORT_MS 100
-#define COUNT(a) (sizeof(a) / sizeof((a)[0]))
 #define DEEPER_EVERY 16 /* runs after which all is looked at once more after a kill */
 
 static struct test_service *service;
@@ -29,43 +25,8 @@ static struct fault_page *page;
 static HCLUSTER cluster;
 static unsigned runs;
 
-/* ---- what is true ---- */
-
-enum truth { TRUTH_DONE, TRUTH_NOT_DONE, TRUTH_MAY_BE_DONE };
-
-static enum truth truth_of(DWORD error)
-{
-    switch (error) {
-    case ERROR_SUCCESS:
-    case ERROR_RESOURCE_PROPERTIES_STORED:
-        return TRUTH_DONE;
-    case RPC_S_CALL_FAILED:
-    case ERROR_TIMEOUT:
-        return TRUTH_MAY_BE_DONE;
-    case ERROR_NOT_ENOUGH_MEMORY:
-    case ERROR_DISK_FULL:
-    case ERROR_IO_DEVICE:
-    case ERROR_GEN_FAILURE:
-    case RPC_S_SERVER_UNAVAILABLE:
-        return TRUTH_NOT_DONE;
-    default:
-        EXPECT(false, "error %u is not one of a service in trouble", error);
-        return TRUTH_NOT_DONE;
-    }
-}
-
-static void expect_truth(DWORD error, bool is_done, const char *what)
-{
-    enum truth reported = truth_of(error);
-    EXPECT(reported != TRUTH_DONE || is_done, "%s: reported as done, and it is not", what);
-    EXPECT(reported != TRUTH_NOT_DONE || !is_done,
-           "%s: error %u says that it is not done, but it is", what, error);
-}
-
-static DWORD error_of(bool success)
-{
-    return success ? ERROR_SUCCESS : GetLastError();
-}
+const DWORD refusals[] = {ERROR_NOT_ENOUGH_MEMORY, ERROR_DISK_FULL,          ERROR_IO_DEVICE,
+                          ERROR_GEN_FAILURE,       RPC_S_SERVER_UNAVAILABLE, 0};
 
 /* ---- the service's incarnations ---- */
 
@@ -164,24 +125,6 @@ static DWORD created, renamed, stored, made_key, made_resource;
 static HCHANGE port;
 static HGROUP group;
 
-static bool group_is_there(LPCWSTR name)
-{
-    HGROUP found = OpenClusterGroup(cluster, name);
-    EXPECT(found || GetLastError() == ERROR_GROUP_NOT_FOUND, "error %u", GetLastError());
-    if (found)
-        CloseClusterGroup(found);
-    return found != NULL;
-}
-
-static bool resource_is_there(LPCWSTR name)
-{
-    HRESOURCE found = OpenClusterResource(cluster, name);
-    EXPECT(found || GetLastError() == ERROR_RESOURCE_NOT_FOUND, "error %u", GetLastError());
-    if (found)
-        CloseClusterResource(found);
-    return found != NULL;
-}
-
 static bool value_is_there(void)
 {
     HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), key = NULL;
@@ -238,11 +181,12 @@ static void body_requests(void)
 
 static void check_requests(void)
 {
-    bool there = group_is_there(L"made"), by_new_name = group_is_there(L"renamed");
+    bool there = group_is_there(cluster, L"made"),
+         by_new_name = group_is_there(cluster, L"renamed");
     expect_truth(created, there || by_new_name, "CreateClusterGroup");
     if (group) {
         expect_truth(renamed, by_new_name, "SetClusterGroupName");
-        expect_truth(made_resource, resource_is_there(L"disk"), "CreateClusterResource");
+        expect_truth(made_resource, resource_is_there(cluster, L"disk"), "CreateClusterResource");
     }
     if (made_key == ERROR_SUCCESS)
         expect_truth(stored, value_is_there(), "ClusterRegSetValue");
@@ -271,18 +215,9 @@ static void check_told(bool was_made)
 
 static void remove_all(void)
 {
-    HRESOURCE resource = OpenClusterResource(cluster, L"disk");
-    if (resource) {
-        EXPECT_CODE(DeleteClusterResource(resource), ERROR_SUCCESS);
-        CloseClusterResource(resource);
-    }
-    for (unsigned i = 0; i < 2; i++) {
-        HGROUP found = OpenClusterGroup(cluster, i ? L"renamed" : L"made");
-        if (!found)
-            continue;
-        EXPECT_CODE(DeleteClusterGroup(found), ERROR_SUCCESS);
-        CloseClusterGroup(found);
-    }
+    drop_resource(cluster, L"disk");
+    drop_group(cluster, L"made");
+    drop_group(cluster, L"renamed");
     HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS);
     LONG error = ClusterRegDeleteKey(root, L"Faults");
     EXPECT(error == ERROR_SUCCESS || error == ERROR_FILE_NOT_FOUND, "error %d", error);
@@ -298,7 +233,7 @@ static void after_requests(void)
         settle();
         check_requests();
     }
-    check_told(group_is_there(L"made") || group_is_there(L"renamed"));
+    check_told(group_is_there(cluster, L"made") || group_is_there(cluster, L"renamed"));
     if (group)
         CloseClusterGroup(group);
     EXPECT(CloseClusterNotifyPort(port), "error %u", GetLastError());
@@ -306,12 +241,6 @@ static void after_requests(void)
 }
 
 /* ---- reads, and ports of other programs ---- */
-
-static void read_code(DWORD error)
-{
-    truth_of(error);
-    EXPECT(error == ERROR_SUCCESS || faults_hit() > 0, "error %u for nothing", error);
-}
 
 static void read_all(void)
 {
@@ -323,38 +252,39 @@ static void read_all(void)
     DWORD count, size = 0, type;
     WCHAR name[64];
     HCLUSTER own = OpenCluster(NULL);
-    read_code(error_of(own));
+    expect_read(error_of(own), "a read");
     if (!own)
         return;
     HCLUSENUM list = ClusterOpenEnum(own, CLUSTER_ENUM_GROUP | CLUSTER_ENUM_RESTYPE);
-    read_code(error_of(list));
+    expect_read(error_of(list), "a read");
     if (list) {
-        size = COUNT(name);
-        read_code(ClusterEnum(list, 0, &type, name, &size));
+        size = ARRAY_SIZE(name);
+        expect_read(ClusterEnum(list, 0, &type, name, &size), "a read");
         ClusterCloseEnum(list);
     }
     HGROUP kept = OpenClusterGroup(own, L"kept");
-    read_code(error_of(kept));
+    expect_read(error_of(kept), "a read");
     BYTE properties[4096];
     if (kept)
-        read_code(ClusterGroupControl(kept, NULL, CLUSCTL_GROUP_GET_COMMON_PROPERTIES, NULL, 0,
-                                      properties, sizeof(properties), &size));
+        expect_read(ClusterGroupControl(kept, NULL, CLUSCTL_GROUP_GET_COMMON_PROPERTIES, NULL, 0,
+                                        properties, sizeof(properties), &size),
+                    "a read");
     for (unsigned i = 0; i < 2; i++) {
         HCHANGE p = NULL;
         DWORD error = ClusportCreatePort(own, &filter, 1, i ? &snapshot : &since, &p);
-        read_code(error);
+        expect_read(error, "a read");
         if (error != ERROR_SUCCESS)
             continue;
         /* The ring is small: from the journal. A service that can never again answer is one that
          * is away, and a port waits for it. */
         error = ClusportGetNotification(p, page->persistent ? SHORT_MS : LONG_MS, &n);
         if (error != WAIT_TIMEOUT || !page->persistent)
-            read_code(error);
+            expect_read(error, "a read");
         ClusportFreeNotification(error == ERROR_SUCCESS ? n : NULL);
         CloseClusterNotifyPort(p);
     }
     DWORD error = ClusportListPorts(own, &ports, &count);
-    read_code(error);
+    expect_read(error, "a read");
     if (error == ERROR_SUCCESS)
         ClusportFreePorts(ports);
     EXPECT(CloseCluster(own), "error %u", GetLastError());
@@ -368,7 +298,7 @@ static void body_reads(void)
 static void after_reads(void)
 {
     settle();
-    EXPECT(group_is_there(L"kept"), "what was there before is gone");
+    EXPECT(group_is_there(cluster, L"kept"), "what was there before is gone");
 }
 
 /* ---- a port over RPC: a waiting call is answered, and no event is lost ---- */
@@ -532,7 +462,7 @@ static void after_life(void)
         return;
     service_again(service);
     settle();
-    EXPECT(group_is_there(L"kept"), "what was there before is gone");
+    EXPECT(group_is_there(cluster, L"kept"), "what was there before is gone");
 }
 
 static void before_first_life(void)
@@ -551,7 +481,7 @@ static void after_first_life(void)
     cluster = OpenCluster(NULL);
     EXPECT(cluster, "error %u", GetLastError());
     settle();
-    EXPECT(!group_is_there(L"kept"), "a group of another life");
+    EXPECT(!group_is_there(cluster, L"kept"), "a group of another life");
 }
 
 #define IO (1u << FAULT_IO)
@@ -589,7 +519,7 @@ int main(int argc, char *argv[])
     HGROUP kept = CreateClusterGroup(cluster, L"kept");
     EXPECT(kept, "error %u", GetLastError());
     CloseClusterGroup(kept);
-    for (size_t i = 0; i < COUNT(tasks); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(tasks); i++)
         faults_run(page, &tasks[i]);
     if (is_long_run())
         faults_run(page, &requests_io);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include "objects.h"
 #include "pause.h"
 
 /* A program that reads: some ports of each version, a thread or two on each. */
@@ -20,13 +21,6 @@
 #define ROOM 128
 
 /* ---- a port ---- */
-
-struct handle {
-    HANDLE object;
-    DWORD v1_flags, v2_type;
-    LONGLONG v2_flags;
-    void (*close)(HANDLE object);
-};
 
 struct reader_port {
     HCLUSTER cluster;
@@ -43,60 +37,6 @@ struct reader_port {
     ULONGLONG revision; /* the last that was delivered */
     DWORD_PTR revision_key;
 };
-
-static void close_group(HANDLE h)
-{
-    CloseClusterGroup(h);
-}
-
-static void close_resource(HANDLE h)
-{
-    CloseClusterResource(h);
-}
-
-static void close_node(HANDLE h)
-{
-    CloseClusterNode(h);
-}
-
-static void close_key(HANDLE h)
-{
-    ClusterRegCloseKey(h);
-}
-
-/* One of what the changer makes; .object NULL: it is not there now. */
-static struct handle open_any(struct reader_port *p)
-{
-    WCHAR name[ROOM];
-    HKEY root, key = NULL;
-
-    switch (random_below(&p->random, 4)) {
-    case 0:
-        swprintf(name, ROOM, L"g%u", random_below(&p->random, 4));
-        return (struct handle){OpenClusterGroup(p->cluster, name), 0xf000,
-                               CLUSTER_OBJECT_TYPE_GROUP, 0x1ff, close_group};
-    case 1:
-        swprintf(name, ROOM, L"r%u", random_below(&p->random, 4));
-        return (struct handle){OpenClusterResource(p->cluster, name), 0xf00,
-                               CLUSTER_OBJECT_TYPE_RESOURCE, 0x1ff, close_resource};
-    case 2:
-        return (struct handle){OpenClusterNode(p->cluster, L"node1"), 0xf, CLUSTER_OBJECT_TYPE_NODE,
-                               0x7f, close_node};
-    default:
-        root = GetClusterKey(p->cluster, KEY_READ);
-        swprintf(name, ROOM, L"k%u", random_below(&p->random, 3));
-        if (ClusterRegOpenKey(root, name, KEY_READ, &key) != ERROR_SUCCESS)
-            key = NULL;
-        ClusterRegCloseKey(root);
-        return (struct handle){key, 0xf0, CLUSTER_OBJECT_TYPE_REGISTRY, 0xf, close_key};
-    }
-}
-
-static LONGLONG some_of(struct test_random *r, LONGLONG flags)
-{
-    LONGLONG some = flags & (LONGLONG)random_next(r);
-    return some ? some : flags;
-}
 
 static void register_wide(struct reader_port *p)
 {
@@ -124,7 +64,7 @@ static void register_wide(struct reader_port *p)
 
 static void register_one(struct reader_port *p)
 {
-    struct handle h = open_any(p);
+    struct handle h = open_any(p->cluster, &p->random);
     DWORD_PTR key = ++p->last_key;
     bool tell_close = random_one_in(&p->random, 2);
 
@@ -135,8 +75,9 @@ static void register_one(struct reader_port *p)
         flags |= tell_close ? CLUSTER_CHANGE_HANDLE_CLOSE : 0;
         CHECK(RegisterClusterNotify(p->port, flags, h.object, key) == ERROR_SUCCESS);
     } else {
-        NOTIFY_FILTER_AND_TYPE filter = {h.v2_type, some_of(&p->random, h.v2_flags)};
-        filter.FilterFlags |= tell_close ? h.v2_flags + 1 : 0; /* HANDLE_CLOSE is the next bit */
+        NOTIFY_FILTER_AND_TYPE filter = {h.v2.dwObjectType, some_of(&p->random, h.v2.FilterFlags)};
+        filter.FilterFlags |=
+            tell_close ? h.v2.FilterFlags + 1 : 0; /* HANDLE_CLOSE is the next bit */
         CHECK(RegisterClusterNotifyV2(p->port, filter, h.object, key) == ERROR_SUCCESS);
     }
     p->handles[p->handle_count++] = h;
@@ -301,7 +242,7 @@ static void close_one(struct reader_port *p, struct test_random *r)
     if (p->handle_count == 0 || p->shared)
         return;
     struct handle *h = &p->handles[random_below(r, (uint32_t)p->handle_count)];
-    h->close(h->object);
+    close_object(h);
     *h = p->handles[--p->handle_count];
 }
 

@@ -6,6 +6,7 @@
 #include <wchar.h>
 
 #include "base/macro.h"
+#include "objects.h"
 #include "pause.h"
 #include "stress.h"
 #include "wire_library.h"
@@ -24,13 +25,6 @@
     (CLUSTER_CHANGE_CLUSTER_ALL_V2 &                                                               \
      ~(CLUSTER_CHANGE_CLUSTER_STATE_V2 | CLUSTER_CHANGE_CLUSTER_RECONNECT_V2 |                     \
        CLUSTER_CHANGE_CLUSTER_HANDLE_CLOSE_V2))
-
-struct handle {
-    HANDLE object;
-    DWORD v1_flags;
-    NOTIFY_FILTER_AND_TYPE v2;
-    void (*close)(HANDLE object);
-};
 
 struct wire_port {
     struct test_random random;
@@ -76,78 +70,11 @@ static void set_there(struct wire_port *p, bool there)
 
 /* ---- a port ---- */
 
-static void close_group(HANDLE h)
-{
-    CloseClusterGroup(h);
-}
-
-static void close_resource(HANDLE h)
-{
-    CloseClusterResource(h);
-}
-
-static void close_node(HANDLE h)
-{
-    CloseClusterNode(h);
-}
-
-static void close_key(HANDLE h)
-{
-    ClusterRegCloseKey(h);
-}
-
-static HKEY open_key(struct wire_port *p)
-{
-    WCHAR name[ROOM];
-    HKEY root = GetClusterKey(p->cluster, KEY_READ), key = NULL;
-
-    swprintf(name, ROOM, L"k%u", random_below(&p->random, 3));
-    if (!root || ClusterRegOpenKey(root, name, KEY_READ, &key) != ERROR_SUCCESS)
-        key = NULL;
-    if (root)
-        ClusterRegCloseKey(root);
-    return key;
-}
-
-/* One of what the changer makes; .object NULL: it is not there now. */
-static struct handle open_any(struct wire_port *p)
-{
-    WCHAR name[ROOM];
-
-    switch (random_below(&p->random, 4)) {
-    case 0:
-        swprintf(name, ROOM, L"g%u", random_below(&p->random, 4));
-        return (struct handle){OpenClusterGroup(p->cluster, name),
-                               0xf000,
-                               {CLUSTER_OBJECT_TYPE_GROUP, 0x1ff},
-                               close_group};
-    case 1:
-        swprintf(name, ROOM, L"r%u", random_below(&p->random, 4));
-        return (struct handle){OpenClusterResource(p->cluster, name),
-                               0xf00,
-                               {CLUSTER_OBJECT_TYPE_RESOURCE, 0x1ff},
-                               close_resource};
-    case 2:
-        return (struct handle){OpenClusterNode(p->cluster, L"node1"),
-                               0xf,
-                               {CLUSTER_OBJECT_TYPE_NODE, 0x7f},
-                               close_node};
-    default:
-        return (struct handle){open_key(p), 0xf0, {CLUSTER_OBJECT_TYPE_REGISTRY, 0xf}, close_key};
-    }
-}
-
-static LONGLONG some_of(struct test_random *r, LONGLONG flags)
-{
-    LONGLONG some = flags & (LONGLONG)random_next(r);
-    return some ? some : flags;
-}
-
 /* These are false when the service is gone. */
 
 static bool register_one(struct wire_port *p)
 {
-    struct handle h = open_any(p);
+    struct handle h = open_any(p->cluster, &p->random);
     DWORD_PTR key = ++p->last_key;
 
     if (!h.object)
@@ -222,7 +149,7 @@ static void close_one(struct wire_port *p)
     if (p->handle_count == 0)
         return;
     struct handle *h = &p->handles[random_below(&p->random, (uint32_t)p->handle_count)];
-    h->close(h->object);
+    close_object(h);
     *h = p->handles[--p->handle_count];
 }
 
