@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 
 #include "support/rounds.h"
-#include "support/wire_peer.h"
 
 /* Other users try to misuse the service's files, and to put files of their own in its way. */
 
@@ -85,6 +84,20 @@ static void others_send_no_descriptor(void **state)
     client_stop(&client);
 }
 
+/* Runs a program, which also gives the attacker time between two counts. */
+static size_t descriptors_of(const struct client *client)
+{
+    _cleanup_free_ char *path = text_format("/proc/%d/fd", (int)service_pid(client->service));
+    const char *const argv[] = {"ls", path, NULL};
+    char *list;
+    size_t lines = 0;
+    assert_int_equal(run_program(argv, &list, NULL), 0);
+    for (const char *at = list; (at = strchr(at, '\n')); at++)
+        lines++;
+    free(list);
+    return lines;
+}
+
 /* The service keeps what goes with an answer until the answer is read. */
 static void nobody_takes_all_descriptors(void **state)
 {
@@ -92,18 +105,19 @@ static void nobody_takes_all_descriptors(void **state)
     _cleanup_free_ char *attacker = attack_program(&client, "attacker");
     const char *const argv[] = {attacker, "descriptors", service_socket(client.service), NULL};
     root_key(&client); /* its connection for calls is there */
-    unsigned before = descriptors_of(&client), most = 0;
+    size_t before = descriptors_of(&client), most = 0;
     pid_t pid = begin_as(&reader, argv);
+    WAIT_WHILE(descriptors_of(&client) < before + 2);
     /* Sends until the service has accepted nothing for a while, because its answers stay unread. */
     for (int still = 0; still < 20; still++) {
-        unsigned now = descriptors_of(&client);
+        size_t now = descriptors_of(&client);
         still = now > most ? 0 : still;
         most = MAX(most, now);
         root_key(&client);
     }
     assert_in_range(most, before + 2, before + 600);
     end(pid);
-    wait_for_descriptors(&client, before);
+    WAIT_WHILE(descriptors_of(&client) > before);
     client_stop(&client);
 }
 
