@@ -155,7 +155,6 @@ static void open_enumerations(struct fixture *s)
 
 static DWORD WINAPI nothing(LPVOID unused)
 {
-    (void)unused;
     return 0;
 }
 

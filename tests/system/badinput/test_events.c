@@ -167,6 +167,7 @@ static void test_filters(void **state)
         assert_int_equal(RegisterClusterNotifyV2(port, wrong[i], s->group, 0),
                          ERROR_INVALID_PARAMETER);
     }
+    assert_fails(CreateClusterNotifyPortV2(port, cluster, NULL, 1, 0), ERROR_INVALID_PARAMETER);
     /* Several types in one registration of version 1. */
     HCHANGE v1 = good_handle(s, KIND_PORT_V1);
     assert_int_equal(RegisterClusterNotify(
@@ -197,7 +198,8 @@ static void test_own_filters(void **state)
     const struct fixture *s = *state;
     static const char *const kinds[] = {"",   ",",         "nothing",         "resource.state,",
                                         " *", "re*source", "resource.statex", "RESOURCE.STATE",
-                                        "**", "group.*,,", "\xff\xfe"};
+                                        "**", "group.*,,", "group",           "group.add",
+                                        "x*", "\xff\xfe"};
     for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
         CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = kinds[i]};
         if (own(&filter, NULL) != ERROR_INVALID_PARAMETER)
@@ -238,7 +240,7 @@ static void test_own_options(void **state)
     assert_int_equal(own(NULL, &both), ERROR_INVALID_PARAMETER);
     CLUSPORT_OPTIONS old = {.cbSize = sizeof(old), .fSince = TRUE, .ullSince = 0};
     assert_ok(own(NULL, &old));
-    for (DWORD size = 0; size < sizeof(old); size += 4) {
+    for (DWORD size = 0; size < sizeof(old); size++) {
         CLUSPORT_OPTIONS o = {.cbSize = size};
         const bool is_first_version = size == offsetof(CLUSPORT_OPTIONS, pszHistory);
         assert_int_equal(own(NULL, &o), is_first_version ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);

@@ -45,7 +45,6 @@ struct function {
 
 static DWORD WINAPI thread_main(LPVOID unused)
 {
-    (void)unused;
     return 0;
 }
 

@@ -11,6 +11,7 @@
 #include <wchar.h>
 
 #include "support/test.h"
+#include "support/threads.h"
 
 #include <clusport.h>
 
@@ -152,8 +153,7 @@ static void run_writers(struct load *l, unsigned process)
         open_all(&writers[i]);
     }
     for (unsigned i = 0; i < LOAD_THREADS; i++)
-        if (pthread_create(&threads[i], NULL, write_all, &writers[i]) != 0)
-            give_up("no thread", 0);
+        threads[i] = start_pthread(write_all, &writers[i]);
     for (unsigned i = 0; i < LOAD_THREADS; i++) {
         pthread_join(threads[i], NULL);
         close_all(&writers[i]);
@@ -247,8 +247,7 @@ static void run_readers(struct load *l)
         DWORD error = ClusportCreatePort(readers[i].cluster, NULL, 0, &options, &readers[i].port);
         if (error)
             give_up("ClusportCreatePort", error);
-        if (pthread_create(&threads[i], NULL, read_all, &readers[i]) != 0)
-            give_up("no thread", 0);
+        threads[i] = start_pthread(read_all, &readers[i]);
         sem_post(&l->one_ready);
     }
     while (sem_wait(&l->end) < 0)
@@ -303,9 +302,8 @@ static pid_t start_process(int fd, unsigned process)
 
 static void await(sem_t *sem)
 {
-    struct timespec until;
-    clock_gettime(CLOCK_REALTIME, &until);
-    until.tv_sec += LONGEST_WAIT_S;
+    const struct timespec until =
+        timespec_from_ns(clock_now_ns(CLOCK_REALTIME) + LONGEST_WAIT_S * NS_PER_S);
     int r;
     do
         r = sem_timedwait(sem, &until);

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "disk.h"
 #include "load.h"
+#include "support/local_files.h"
 #include "support/service.h"
 #include "support/test.h"
 
@@ -62,8 +63,7 @@ static char *cut(struct fixture *fixture, enum disk_luck luck)
     char *wrong = audit_run(fixture->audit, fixture->copy_state, fixture->load);
     if (!wrong)
         assert_status_is_stale(fixture->copy_state, audit_last_revision(fixture->audit));
-    const char *removal[] = {"rm", "-r", fixture->copy, NULL};
-    assert_int_equal(run_program(removal, NULL, NULL), 0);
+    remove_folder(fixture->copy);
     return wrong;
 }
 

@@ -183,7 +183,6 @@ static void threads_share_a_batch_port(void **state)
 
 static void *own_error(void *context)
 {
-    (void)context;
     if (GetLastError() != ERROR_SUCCESS)
         abort();
     CloseClusterNode(NULL);
@@ -224,7 +223,6 @@ static void errno_is_the_last_error(void **state)
 
 static DWORD WINAPI nothing(LPVOID unused)
 {
-    (void)unused;
     return 0;
 }
 
@@ -298,7 +296,6 @@ static void a_cluster_handle_for_each_event(void **state)
 
 static void *open_and_close(void *context)
 {
-    (void)context;
     for (int i = 0; i < 50; i++) {
         HCLUSTER c = OpenCluster(NULL);
         HNODE node = OpenClusterNode(c, NULL);

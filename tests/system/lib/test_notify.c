@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/events.h"
 
-#include <pthread.h>
-
 #define GROUPS                                                                                     \
     (CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_GROUP_DELETED | CLUSTER_CHANGE_GROUP_STATE)
 

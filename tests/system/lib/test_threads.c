@@ -43,7 +43,6 @@ static struct {
 /* Keeps every lock of the library busy. */
 static void *use_everything(void *unused)
 {
-    (void)unused;
     while (!shared.over) {
         HCLUSTER own = OpenCluster(NULL);
         HGROUP group = OpenClusterGroup(own, L"Busy");
@@ -226,7 +225,6 @@ static void a_program_may_close_all_descriptors(void **state)
 
 static void *open_and_close(void *unused)
 {
-    (void)unused;
     for (;;) {
         CloseCluster(OpenCluster(NULL));
         CloseClusterNode(OpenClusterNode(cluster, NULL));

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 #include <malloc.h>
-#include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
 #include <windows.h>
@@ -90,7 +89,6 @@ static void *waiter(void *argument)
 /* With handles of its own, which it closes under the ports. */
 static void *registrar(void *unused)
 {
-    (void)unused;
     while (!race.over) {
         HCLUSTER own_cluster = OpenCluster(NULL);
         HGROUP group = OpenClusterGroup(cluster, L"Always");
@@ -110,7 +108,6 @@ static void *registrar(void *unused)
 
 static void *descriptor_taker(void *unused)
 {
-    (void)unused;
     for (unsigned i = 0; !race.over; i++) {
         HANDLE event;
         int fd;
@@ -123,7 +120,6 @@ static void *descriptor_taker(void *unused)
 
 static void *changer(void *unused)
 {
-    (void)unused;
     for (unsigned i = 0; !race.over; i++)
         if (SetClusterGroupName(race.group, i % 2 ? L"One" : L"Other") != ERROR_SUCCESS)
             race.wrong++;

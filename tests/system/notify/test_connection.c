@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-
 #include "support/events.h"
 
 /* CLUSTER_RECONNECT and CLUSTER_STATE: what the way to the cluster's service does. */

@@ -6,8 +6,6 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <linux/futex.h>
-#include <poll.h>
-#include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <sys/syscall.h>
@@ -290,8 +288,6 @@ static int short_history(void **state)
 
 static void test_patterns_and_several_filters(void **state)
 {
-    static const char *const wrong[] = {"",  "group", "group.add", "group.added,", "group.addedx",
-                                        "x*"};
     CLUSPORT_FILTER filters[] = {
         {sizeof(*filters), .pszKinds = "node.*,group.add*", .dwKey = 1},
         {sizeof(*filters), .pszKinds = "group.deleted,group.added", .dwKey = 2}};
@@ -307,17 +303,6 @@ static void test_patterns_and_several_filters(void **state)
     assert_int_equal(expect_kind(port, "group.added", NULL)->dwKey, 2);
     assert_int_equal(expect_kind(port, "group.deleted", NULL)->dwKey, 2);
     assert_true(CloseClusterNotifyPort(port));
-    old.ullSince = UINT64_MAX;
-    assert_int_equal(ClusportCreatePort(cluster, filters, 2, &old, &port), ERROR_INVALID_PARAMETER);
-    old.ullSince = info_of().ullLastRevision + 1;
-    assert_int_equal(ClusportCreatePort(cluster, filters, 2, &old, &port), ERROR_INVALID_PARAMETER);
-    old = (CLUSPORT_OPTIONS){.cbSize = sizeof(old) - 1};
-    assert_int_equal(ClusportCreatePort(cluster, filters, 2, &old, &port), ERROR_INVALID_PARAMETER);
-    for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
-        filters[0].pszKinds = wrong[i];
-        assert_int_equal(ClusportCreatePort(cluster, filters, 2, NULL, &port),
-                         ERROR_INVALID_PARAMETER);
-    }
 
     HGROUP deleted = make_group(L"deleted"), other = make_group(L"other");
     port = watch(0, 0);

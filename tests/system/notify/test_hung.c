@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 #include <poll.h>
-#include <pthread.h>
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -90,7 +89,6 @@ static DWORD asks_state(void *group)
 
 static DWORD opens(void *unused)
 {
-    (void)unused;
     HCLUSTER own_cluster = OpenCluster(NULL);
     DWORD error = own_cluster ? ERROR_SUCCESS : GetLastError();
     CloseCluster(own_cluster);
