@@ -13,8 +13,11 @@ void *join_pthread(pthread_t thread); /* returns the thread's result */
 
 /* Waits for another thread or process that announces nothing. Only a failure waits for the whole minute. */
 #define WAIT_WHILE(condition)                                                                      \
-    for (const int64_t began_ms_ = clock_now_ms(CLOCK_MONOTONIC); (condition);)                    \
-    yield_or_abort(began_ms_, __FILE__, __LINE__)
+    do {                                                                                           \
+        const int64_t began_ms_ = clock_now_ms(CLOCK_MONOTONIC);                                   \
+        while (condition)                                                                          \
+            yield_or_abort(began_ms_, __FILE__, __LINE__);                                         \
+    } while (0)
 void yield_or_abort(int64_t began_ms, const char *file, int line);
 
 /* Returns when all other threads of the process sleep. It is not enough that one does: it might be waiting for a lock. */
