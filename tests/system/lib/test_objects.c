@@ -428,11 +428,12 @@ static void lists_have_what_was_asked_for(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        /* It comes first, because the service that it kills writes no coverage. */
+        CLUSTER_TEST(preferred_owners),
         CLUSTER_TEST(groups),
         CLUSTER_TEST(a_resource_lives),
         CLUSTER_TEST(dependencies),
         CLUSTER_TEST(one_variable_for_two_sizes),
-        CLUSTER_TEST(preferred_owners),
         CLUSTER_TEST(possible_owners),
         CLUSTER_TEST(the_name_that_a_resource_depends_on),
         CLUSTER_TEST(requests_with_flags),

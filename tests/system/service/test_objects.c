@@ -140,6 +140,11 @@ static void control_codes_answer_as_documented(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(of_properties); i++)
         assert_int_equal(resource_control(*state, r, of_properties[i], NULL, 0, &out), 0);
 
+    /* The library refuses such a list itself if it has to convert its strings. */
+    const struct rpc_bytes list = one_property(*state, "Description", "cut short", 0);
+    assert_int_equal(resource_control(*state, r, 0x0140005e, list.data, list.size - 10, &out),
+                     ERR_INSUFFICIENT_BUFFER);
+
     struct cmrp_ResourceControl small = {
         .resource = r, .code = 0x01000029, .output = {.capacity = 4}};
     CALL(*state, ResourceControl, &small);
