@@ -24,9 +24,9 @@ foreach name : ['open', 'nodes', 'following', 'realm']
 endforeach
 
 # The library's own tests. These are left out, because they are about this machine: they hold back the library's threads
-# (back), replace sockets (hung, sessions), change the uid (users), make their own network (networks), read the list of
-# ports (details) or open no cluster (win32).
-about_this_machine = ['notify-back', 'notify-hung', 'lib-sessions', 'notify-users', 'notify-networks', 'notify-details', 'lib-win32']
+# (back), replace sockets (hung, sessions), change the uid (users), make their own network (networks) or read the list of
+# ports (details).
+about_this_machine = ['notify-back', 'notify-hung', 'lib-sessions', 'notify-users', 'notify-networks', 'notify-details']
 short_form = ['lib-cluster', 'lib-objects', 'notify-loop', 'notify-handle_close', 'notify-quorum']
 in_short_form = []
 in_long_form = []
