@@ -19,6 +19,9 @@ def clone_last_commit(clone: Path) -> None:
         subprocess.run(["git", "clone", "--quiet", "--no-checkout", ROOT, clone], check=True)
     subprocess.run(["git", "-C", clone, "fetch", "--quiet", "origin", "HEAD"], check=True)
     subprocess.run(["git", "-C", clone, "checkout", "--quiet", "--force", "--detach", "FETCH_HEAD"], check=True)
+    # The version string says whether the tree has changes. If it always has, a mutation does not relink all programs.
+    with open(clone / ".gitignore", "a") as file:
+        file.write("\n")
 
 
 def find_tests(coverage: dict[str, Any], mutation: Mutation) -> dict[str, float]:
@@ -32,42 +35,58 @@ def find_tests(coverage: dict[str, Any], mutation: Mutation) -> dict[str, float]
     names = [name for name, test in tests.items() if line in test["lines"].get(mutation.file, [])]
     if names == [UNKNOWN_TEST]:
         directory = os.path.dirname(mutation.file)
-        names = [name for name, test in tests.items() if directory in map(os.path.dirname, test["lines"])]
+        names = [name for name, test in tests.items() if any(os.path.dirname(path) == directory for path in test["lines"])]
     return {name: tests[name]["seconds"] for name in sorted(names, key=lambda name: float(tests[name]["seconds"]))
             if name != UNKNOWN_TEST}
 
 
 class Trial:
-    """A built clone with at most one mutation."""
+    """A clone with at most one mutation. It builds only what a test needs."""
 
     def __init__(self, clone: Path) -> None:
-        build_tree(clone, clone / "build", ["-Dwerror=true"])
+        build_tree(clone, clone / "build", ["-Dwerror=true"], "build.ninja")
         self.clone = clone
         self.suite = Suite(clone / "build")
-        # Tests do not declare all programs of the product that they start.
         self.product = {key for key, target in self.suite.targets.items() if target["type"] not in ("run", "alias")
                         and os.path.relpath(target["defined_in"], clone).startswith(PRODUCT)}
         self.mutation: Mutation | None = None
         self.original = ""
+        self.built: set[str] = set()  # files that are up to date
         self.passing: set[str] = set()  # tests that have passed without a mutation
 
-    def build(self, mutation: Mutation | None, test: str | None = None) -> bool:
-        """Replaces the mutation, and builds the product and a test. Returns whether the compiler accepts it."""
-        if mutation != self.mutation:
-            if self.mutation:
-                (self.clone / self.mutation.file).write_text(self.original)
-            if mutation:
-                self.original = (self.clone / mutation.file).read_text()
-                (self.clone / mutation.file).write_text(mutation.apply(self.original))
-            self.mutation = mutation
-        targets = self.product | set(self.suite.tests[test]["depends"] if test else [])
-        files = [os.path.relpath(self.suite.targets[key]["filename"][0], self.suite.build) for key in targets]
-        return subprocess.run(["ninja", "-C", self.suite.build, f"-j{os.cpu_count()}", *files], check=False, capture_output=True,
-                              env={**os.environ, "CCACHE_READONLY": "1"}).returncode == 0
+    def apply(self, mutation: Mutation | None) -> None:
+        if mutation == self.mutation:
+            return
+        if self.mutation:
+            (self.clone / self.mutation.file).write_text(self.original)
+        if mutation:
+            self.original = (self.clone / mutation.file).read_text()
+            (self.clone / mutation.file).write_text(mutation.apply(self.original))
+        self.mutation = mutation
+        self.built.clear()
 
-    def run(self, mutation: Mutation | None, test: str, seconds: float) -> str:
-        """Runs a test that usually takes `seconds`. It counts as hung after a multiple of that."""
-        return self.suite.run(test, 10 + 3 * seconds, {}).result if self.build(mutation, test) else "not built"
+    def build(self, files: set[str]) -> bool:
+        if not files <= self.built:
+            done = subprocess.run(["ninja", "-C", self.suite.build, f"-j{os.cpu_count()}", *files], check=False,
+                                  capture_output=True, env={**os.environ, "CCACHE_READONLY": "1"})
+            if done.returncode != 0:
+                return False
+            self.built |= files
+        return True
+
+    def compiles(self, mutation: Mutation) -> bool:
+        self.apply(mutation)
+        return self.build({f"../{mutation.file}^"})  # To ninja this is the first object file of the source.
+
+    def run(self, mutation: Mutation | None, name: str, seconds: float) -> str:
+        """Builds and runs a test that usually takes `seconds`. It counts as hung after a multiple of that."""
+        self.apply(mutation)
+        test = self.suite.tests[name]
+        # Tests do not declare all programs of the product that they start. Unit tests start no service.
+        targets = set(test["depends"]) | (set() if "clusport:unit" in test["suite"] else self.product)
+        if not self.build({os.path.relpath(self.suite.targets[key]["filename"][0], self.suite.build) for key in targets}):
+            return "not built"
+        return self.suite.run(name, 10 + 3 * seconds, {}).result
 
     def kills(self, mutation: Mutation, test: str, seconds: float) -> bool:
         """Returns whether the test fails twice with the mutation, and passes without it."""
