@@ -27,10 +27,10 @@ def is_product(file: str) -> bool:
     return file.startswith(PRODUCT) and file.endswith(".c")
 
 
-def build_tree(source: Path, build: Path, options: list[str], target: str = "all") -> None:
+def build_tree(source: Path, build: Path, options: list[str]) -> None:
     if not (build / "build.ninja").exists():
         subprocess.run(["meson", "setup", build, source, "-Dtests=true", "-Dprefix=/usr", "-Doptimization=0", *options], check=True)
-    subprocess.run(["ninja", "-C", build, f"-j{os.cpu_count()}", target], check=True)
+    subprocess.run(["ninja", "-C", build, f"-j{os.cpu_count()}"], check=True)
 
 
 def introspect(build: Path, subject: str) -> Any:

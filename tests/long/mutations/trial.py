@@ -41,10 +41,10 @@ def find_tests(coverage: dict[str, Any], mutation: Mutation) -> dict[str, float]
 
 
 class Trial:
-    """A clone with at most one mutation. It builds only what a test needs."""
+    """A clone with at most one mutation. After the first build, it builds only what a test needs."""
 
     def __init__(self, clone: Path) -> None:
-        build_tree(clone, clone / "build", ["-Dwerror=true"], "build.ninja")
+        build_tree(clone, clone / "build", ["-Dwerror=true"])
         self.clone = clone
         self.suite = Suite(clone / "build")
         self.product = {key for key, target in self.suite.targets.items() if target["type"] not in ("run", "alias")
@@ -94,6 +94,8 @@ class Trial:
             return False
         if test not in self.passing and self.run(None, test, seconds) == "passed":
             self.passing.add(test)
+        if test not in self.passing:
+            print(f"{test} fails without a mutation too, so it cannot judge this one")
         return test in self.passing
 
     def judge(self, mutation: Mutation, tests: dict[str, float], cap: float) -> tuple[str, str | None]:
