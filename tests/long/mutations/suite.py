@@ -12,7 +12,7 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
-PRODUCT = ("src/", "agents/", "adapter/")
+PRODUCT = ("src/", "agents/")
 SKIPPED = 77
 
 
@@ -45,15 +45,17 @@ class Suite:
         self.tests = {test["name"]: test for test in introspect(build, "tests")}
         self.targets = {target["id"]: target for target in introspect(build, "targets")}
         recorder = next(target for target in self.targets.values() if target["name"] == "recorder")
-        # Meson does not list the wrapper of the test setup. The script is beside the recorder's meson.build.
+        # Meson lists neither the wrapper nor the environment of the test setup. The script is beside the recorder's meson.build.
         self.wrapper = [Path(recorder["defined_in"]).with_name("run"), recorder["filename"][0]]
+        source = self.wrapper[0].parents[3]
+        self.python_path = f"{source}/tests/support:{source}/python"
 
     def run(self, name: str, limit: float, environment: dict[str, str]) -> Outcome:
         """Runs a test under the history checker, for at most `limit` seconds."""
         test = self.tests[name]
         # Meson sets MALLOC_PERTURB_ too. tools/lab takes the programs from BUILD. The cache of ccache is read-only.
         environment = {**os.environ, "TMPDIR": "/tmp", "MALLOC_PERTURB_": "165", "BUILD": str(self.build), "CCACHE_DISABLE": "1",
-                       **test["env"], **environment}
+                       "PYTHONPATH": self.python_path, **test["env"], **environment}
         started = time.monotonic()
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as tmp, tempfile.TemporaryFile() as output:
             os.chmod(tmp, 0o1777)
