@@ -257,6 +257,7 @@ WRAP(int, journal_copy_import, struct journal *j, const void *part, size_t size)
 {
     const int error = atomic_exchange(&node_of_journal(j)->import_error, 0);
     node_of_journal(j)->copied += size;
+    node_of_journal(j)->copied_at = journal_last_revision(j);
     return error ? error : __real_journal_copy_import(j, part, size);
 }
 
@@ -310,6 +311,12 @@ WRAP(int, journal_read_tail, struct journal *j,
 {
     return must_fail("journal_read_tail") ? failing_error
                                           : __real_journal_read_tail(j, each, context);
+}
+
+WRAP(int, worker_create, sd_event *event, const char *name, size_t max_threads, struct worker **ret)
+{
+    return must_fail("worker_create") ? failing_error
+                                      : __real_worker_create(event, name, max_threads, ret);
 }
 
 /* ---- the service ---- */
@@ -412,7 +419,7 @@ static void set_journal(struct test_node *n, struct journal *j)
     pthread_mutex_unlock(&lock);
 }
 
-void node_start(struct test_node *n)
+int node_try_start(struct test_node *n)
 {
     const struct replication_host host = {n,          on_stored, on_lead, on_load, on_committed,
                                           on_execute, on_away,   on_gone, on_met,  on_serve,
@@ -421,7 +428,17 @@ void node_start(struct test_node *n)
     const struct replication_corosync_options options = {loop, n->journal, n->path, NULL};
     n->revision = journal_last_revision(n->journal);
     starting = n;
-    assert_int_equal(replication_corosync_create(&options, &host, &n->r, NULL), 0);
+    const int r = replication_corosync_create(&options, &host, &n->r, NULL);
+    if (r < 0) {
+        set_journal(n, NULL);
+        journal_close(options.journal);
+    }
+    return r;
+}
+
+void node_start(struct test_node *n)
+{
+    assert_int_equal(node_try_start(n), 0);
     n->r->methods->set_able(n->r, true);
 }
 

@@ -23,6 +23,7 @@ struct test_node {
     atomic_uint acks;        /* ACKs that it has sent */
     atomic_uint copy_wishes; /* copies that it has asked for */
     atomic_size_t copied;    /* bytes of copies that it has imported */
+    atomic_ullong copied_at; /* its journal's revision before the last import */
     atomic_size_t sent_size; /* size of its last message that was no ACK */
 
     /* The test causes these faults. */
@@ -69,14 +70,14 @@ struct test_request {
 
 extern struct test_node nodes[MAX_NODES];
 extern size_t configured_count;
-/* The next call of this function of the journal on the loop's thread fails with failing_error, on any node. It is NULL
- * afterwards. */
+/* The next call of this function on the loop's thread fails with failing_error, on any node. It is NULL afterwards. */
 extern const char *failing_function;
 extern int failing_error;
 
 int nodes_setup(void **state);
 int nodes_teardown(void **state);
 
+int node_try_start(struct test_node *n); /* returns as replication_corosync_create() */
 void node_start(struct test_node *n);
 void node_stop(struct test_node *n);
 void node_move(struct test_node *n, unsigned side);

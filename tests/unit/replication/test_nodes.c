@@ -525,6 +525,33 @@ static void a_copy_has_only_the_missing_entries(void **state)
     assert_int_equal(n->restarts, restarts);
 }
 
+/* A copy replaces the tail. The test queues the part itself, because a node asks for a copy only when it is idle. */
+static void an_import_waits_until_all_entries_are_written_and_applied(void **state)
+{
+    struct test_node *n = nodes_start(1);
+    struct corosync_replication *c = corosync_of(n->r);
+    (void)state;
+    node_write(n, 10);
+    pthread_mutex_lock(&n->disk);
+    AWAIT(has_running_job(c)); /* it applies the first entry */
+    node_request(n, 10, &first);
+    AWAIT(c->jobs.next_write);
+    c->catch_up.parts = calloc(1, sizeof(*c->catch_up.parts));
+    c->catch_up.parts_end = &c->catch_up.parts->next;
+    n->import_error = -ESTALE;
+    pthread_mutex_unlock(&n->disk);
+    nodes_settle();
+    assert_int_equal(n->copied_at, 2);
+}
+
+static void a_node_without_a_thread_does_not_start(void **state)
+{
+    (void)state;
+    failing_function = "worker_create";
+    failing_error = -EAGAIN;
+    assert_int_equal(node_try_start(&nodes[0]), -EAGAIN);
+}
+
 static void a_node_needs_the_configuration_only_once(void **state)
 {
     struct test_node *n = &nodes[0];
@@ -849,6 +876,8 @@ int main(void)
         CASE(a_node_with_an_old_version_stays_out),
         CASE(a_removed_node_loses_its_vote),
         CASE(a_copy_has_only_the_missing_entries),
+        CASE(an_import_waits_until_all_entries_are_written_and_applied),
+        CASE(a_node_without_a_thread_does_not_start),
         CASE(a_node_needs_the_configuration_only_once),
         CASE(a_lone_node_reports_its_disk_and_reloads_by_a_restart),
         CASE(a_node_stops_with_a_large_batch_on_its_way),
