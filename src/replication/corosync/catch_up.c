@@ -79,7 +79,7 @@ static int catch_up_finish(struct corosync_replication *c)
     if (r < 0)
         return r;
     c->catch_up.has_asked = false;
-    jobs_continue_after_copy(c, place.applied);
+    jobs_continue_after(c, place.applied);
     log_info("caught_up revision=%" PRIu64, journal_last_revision(c->options.journal));
     if (place.history != c->history) {
         c->host.ended(c->host.context, 0, END_AND_START);

@@ -228,11 +228,10 @@ bool jobs_start_next(struct corosync_replication *c);
 void jobs_apply_now(struct corosync_replication *c);
 /* Makes the service read the journal as soon as the committed entries are applied. */
 void jobs_reload_model_later(struct corosync_replication *c);
+int jobs_apply_published(struct corosync_replication *c); /* 0 or -errno. PRE: no job runs */
 void jobs_forget_replica(struct corosync_replication *c); /* drops its writes and entries */
-/* Notes the last applied entry of the journal from which a replica was created. */
+/* Notes the last applied entry of the journal from which a replica was created, or of a complete copy. */
 void jobs_continue_after(struct corosync_replication *c, uint64_t entry);
-/* Notes the last entry that a complete copy has brought. */
-void jobs_continue_after_copy(struct corosync_replication *c, uint64_t entry);
 void jobs_reload_model(struct corosync_replication *c); /* the service reads the journal now */
 
 /* catch_up.c. Results are 0 or -errno. */
@@ -244,7 +243,8 @@ int catch_up_imported(struct corosync_replication *c, bool is_last);
 void catch_up_cancel(struct corosync_replication *c); /* keeps only a part that is being imported */
 
 /* disk.c. Results are 0 or -errno. */
-/* Applies the entries up to `apply`, and carries out w unless it is NULL. Runs on the journal's thread. */
+/* Applies the entries up to `apply`, and carries out w unless it is NULL. Runs on the journal's thread, or
+ * while no job runs. */
 int corosync_write(struct journal *j, uint64_t apply, const struct replica_write *w);
 int corosync_read_disk(struct journal *j, struct replica_disk *ret); /* PRE: no job runs */
 int corosync_test_disk(struct journal *j);

@@ -205,6 +205,16 @@ void jobs_reload_model(struct corosync_replication *c)
     leave_group_on_error(c, requests_loaded(c->requests, c->options.journal));
 }
 
+/* The next replica and the service's model are made from the journal's tables. Both would lack a published entry that
+ * is only in the tail. */
+int jobs_apply_published(struct corosync_replication *c)
+{
+    const struct jobs *j = &c->jobs;
+    if (j->last_published <= j->last_applied)
+        return 0;
+    return corosync_write(c->options.journal, j->last_published, NULL);
+}
+
 void jobs_forget_replica(struct corosync_replication *c)
 {
     struct jobs *j = &c->jobs;
@@ -214,14 +224,7 @@ void jobs_forget_replica(struct corosync_replication *c)
     j->must_reload_model = true;
 }
 
-/* The service may have published entries of the tail before. It does not get them twice. */
 void jobs_continue_after(struct corosync_replication *c, uint64_t entry)
-{
-    c->jobs.last_applied = c->jobs.last_committed = entry;
-    c->jobs.last_published = MAX(c->jobs.last_published, entry);
-}
-
-void jobs_continue_after_copy(struct corosync_replication *c, uint64_t entry)
 {
     c->jobs.last_applied = c->jobs.last_committed = c->jobs.last_published = entry;
 }

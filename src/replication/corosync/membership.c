@@ -57,6 +57,8 @@ static int on_membership_retry(sd_event_source *source, uint64_t usec, void *con
     struct corosync_replication *c = context;
     (void)usec;
     int r = has_running_job(c) ? -EBUSY : corosync_test_disk(c->options.journal);
+    if (r == 0)
+        r = jobs_apply_published(c);
     if (r == -ENOTRECOVERABLE || r == -EUCLEAN) {
         c->host.ended(c->host.context, r, END_SERVICE);
         return 0;

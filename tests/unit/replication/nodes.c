@@ -347,9 +347,8 @@ static void on_load(void *context)
 {
     struct test_node *n = context;
     const uint64_t revision = journal_last_revision(n->journal);
-    /* A published change is never taken back. */
-    assert_true(revision >= n->revision || n->may_load_behind);
-    n->revision = MAX(n->revision, revision);
+    assert_true(revision >= n->revision); /* a published change is never taken back */
+    n->revision = revision;
     n->loads++;
 }
 

@@ -34,8 +34,6 @@ struct test_node {
     bool lacks_corosync;     /* all joins do */
     int configuration_error; /* corosync.conf cannot be read */
 
-    bool may_load_behind; /* a published entry may be only in the tail when the service loads */
-
     /* The service has learned this from the replication. */
     bool leads, is_storing;
     struct journal_batch batch;

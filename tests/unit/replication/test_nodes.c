@@ -288,6 +288,8 @@ static void a_node_with_a_failing_disk_returns_ever_later(void **state)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
     (void)state;
+    nodes_pass_ms(SECOND); /* it applies all entries, so that only the test write decides */
+    nodes_settle();
     n->write_error = n->test_error = -EIO;
     node_write(leader, 10);
     AWAIT(!n->group);
@@ -364,13 +366,15 @@ static void a_slow_node_publishes_each_entry_once(void **state)
     pthread_mutex_unlock(&n->disk);
     AWAIT(n->revision == 5);
 
-    /* After an interruption the node commits its tail again, with an entry that it has published. */
+    /* A node that has left returns only when it has applied the entry that it has published. */
     nodes_pass_ms(SECOND);
     node_request(n, 10, &first);
     nodes_settle();
     assert_true(n->revision == 6 && node_applied_revision(n) == 5);
-    n->may_load_behind = true;
     interrupt(n);
+    n->write_error = -EIO;
+    nodes_pass_ms(SECOND);
+    n->write_error = 0;
     assert_return(n, 1);
     node_write(nodes_await_leader(), 10);
     assert_int_equal(nodes_await_leader()->revision, 7);
