@@ -26,7 +26,7 @@ LAB = [f"{SOURCE}/tools/lab", "--name", NAME]
 
 def lab(*arguments, name=NAME, **options):
     return subprocess.run([os.path.join(SOURCE, "tools/lab"), "--name", name, *arguments], text=True, timeout=180,
-                          stdin=subprocess.DEVNULL, **options)
+                          stdin=subprocess.DEVNULL, env={**os.environ, "BUILD": BUILD}, **options)
 
 
 def primitive(name, agent, monitors=('interval="1h"',), meta=None, **parameters):

@@ -25,7 +25,7 @@
 
 extern int commands; /* the pipe that the engine's commands come from */
 
-/* What the engine has told its host. */
+/* These record the calls of the engine to its host. */
 extern unsigned ready_count, answer_count, quorum_count;
 extern uint32_t answer_code;
 extern uint64_t answer_number;

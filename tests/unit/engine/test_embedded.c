@@ -8,7 +8,7 @@
 #include "engine_fixture.h"
 #include "support/test.h"
 
-/* Checks the embedded engine with real agents and files of types. Its decisions are checked in scenes/. */
+/* Checks the embedded engine with real agents and files of types. Its decisions are checked in scenarios/. */
 
 #define GROUP "aaaaaaaa-0000-4000-8000-000000000001"
 #define RESOURCE "aaaaaaaa-0000-4000-8000-000000000002"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "failover_fixture.h"
 
-/* Checks what scenes/ does not show of the failover manager: the events of groups, and rare orders of operations. */
+/* Checks what scenarios/ does not show of the failover manager: the events of groups, and rare orders of operations. */
 
 static void one_online(struct fixture *f)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "failover_fixture.h"
 
-/* Checks what scenes/ does not show of the starts of the service, of the machine and of groups. */
+/* Checks what scenarios/ does not show of the starts of the service, of the machine and of groups. */
 
 static void a_probe_that_times_out_is_not_repeated(void **state)
 {

@@ -21,7 +21,7 @@ int scratch_teardown(void **state); /* removes it and its contents */
 const char *beside(const struct scratch *s, const char *ending);
 /* Moves the journal's path into an empty directory for a mount, which the teardown unmounts. Returns that directory. */
 const char *use_mount_point(struct scratch *s);
-/* Also mounts a tmpfs with these options there, or skips the test. */
+/* Mounts a tmpfs with these options at that mount point, or skips the test. */
 const char *use_tmpfs(struct scratch *s, const char *options);
 
 /* Opens the journal at the scratch's path, and first closes that of the last call. The teardown closes it too. */
