@@ -6,7 +6,7 @@ _clusport_ask() { # ARGUMENT...: runs clusport for the cluster that the line nam
 }
 
 _clusport_help() { # [COMMAND]: prints the help, which needs no cluster; the program may be outside PATH
-    "$(type -P clusport || echo "${words[0]}")" help "$@" 2>/dev/null
+    "$(type -P clusport || echo "${words[0]/#\~/$HOME}")" help "$@" 2>/dev/null
 }
 
 _clusport_commands() { # prints all commands

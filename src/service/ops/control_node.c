@@ -171,7 +171,7 @@ uint32_t move_time(const struct node_question *q, struct buffer *answer)
     struct tm t = {.tm_year = -1900, .tm_mon = -1};
     if (r.failed)
         return ERR_INVALID_DATA;
-    const int64_t up_ms = (moved_ns - clock_boot_time_ns()) / NS_PER_MS;
+    const int64_t up_ms = moved_ns / NS_PER_MS - clock_boot_time_ns() / NS_PER_MS;
     if (moved_ns > 0)
         gmtime_r(&seconds, &t);
     const int parts[] = {
