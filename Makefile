@@ -9,7 +9,7 @@ DESTDIR ?=
 # Python must leave no files of root's in the source folder.
 export PYTHONDONTWRITEBYTECODE := 1
 # Tests and benchmarks that run without meson find their helpers by this.
-check-cluster check-release check-page check-wine check-deb check-rpm long-run bench-agents bench-crowd bench-deaths promises: \
+check-cluster check-release check-page check-wine bench-agents bench-crowd bench-deaths promises: \
 	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
 .PHONY: help setup build build-tests demo demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-deaths lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
 

@@ -316,7 +316,8 @@ class Serve(CommandTest):
 
     def test_readers_are_limited_and_get_a_heartbeat(self):
         gateway = Gateway(self)
-        silent = self.enterContext(socket.create_connection(("127.0.0.1", gateway.port), LIMIT))
+        silent = socket.create_connection(("127.0.0.1", gateway.port), LIMIT)
+        self.addCleanup(silent.close)
         streams = [gateway.open("/events?filter=quorum.state") for _ in range(100)]
         self.assertEqual({stream.status for stream in streams}, {200})
         self.assertEqual(gateway.get("/events")[0], 503)
