@@ -14,7 +14,7 @@ import struct
 import threading
 import time
 import unittest
-from ctypes import c_void_p, cast
+from ctypes import c_void_p, cast, sizeof
 from unittest import mock
 
 import clusport
@@ -157,6 +157,12 @@ class OneNode(CliTest):
             for relative in "clusport.sock", "none:clusport.sock":
                 clusport.Cluster(relative).close()
             self.assertNotIn("CLUSPORT_SOCKET", os.environ)
+
+    def test_the_structure_of_an_event_is_complete(self):
+        """A member that is appended after a missing one would be read from the wrong place."""
+        with self.cluster.watch("registry.value") as watch, mock.patch("clusport._watch.to_event", lambda n, _: (n.size, sizeof(n))):
+            self.cluster.set_value("Key", "size", 1)
+            self.assertEqual(*watch.next(LIMIT))
 
     def test_each_field_of_an_event(self):
         since = self.cluster.status().revision
