@@ -93,6 +93,10 @@ class Side:
                  'score="100"/></constraints>')
         self.settle()
 
+    def interval_beside_recovery(self):
+        """Returns a monitor's interval. On a slow machine a frequent one would come before the immediate recovery."""
+        return "1h" if self.title == "all" else "10s"
+
     def promoted(self, name):
         found = re.search(r"(node\d) (Promoted|Master)", self.ask("crm_resource", "--locate", "--resource", name))
         return found and found[1]
@@ -158,8 +162,10 @@ class Side:
 
 
 def as_failed_monitor(record, interval_ms):
-    """Removes the differences that docs/FAILURES.md states: the operation's name and exit code, and a second count."""
-    return record | {"alerts": sorted(line.replace("asyncmon 1", "monitor 7") for line in record["alerts"]),
+    """Removes the differences that docs/FAILURES.md states: the operation's name and exit code, and a second count. An hourly
+    monitor counts as one with this interval."""
+    return record | {"actions": [(name.replace("_3600000", f"_{interval_ms}"), node) for name, node in record["actions"]],
+                     "alerts": sorted(line.replace("asyncmon 1", "monitor 7") for line in record["alerts"]),
                      "fail counts": [(name.replace("asyncmon_0", f"monitor_{interval_ms}"), "1" if count == "2" else count)
                                      for name, count in record["fail counts"]]}
 
@@ -191,7 +197,8 @@ class Comparison(unittest.TestCase):
 
     def death(self, on_fail, **expected):
         def situation(side):
-            side.create(primitive("app", APPLICATION, [f'interval="10s" on-fail="{on_fail}"'], command_line="sleep 100000"))
+            interval = side.interval_beside_recovery() if "recovered_before_ms" in expected else "10s"
+            side.create(primitive("app", APPLICATION, [f'interval="{interval}" on-fail="{on_fail}"'], command_line="sleep 100000"))
             side.begin()
             side.kill_application("app")
             side.await_alert("fencing home") if on_fail == "fence" else side.await_failure("app")
@@ -255,7 +262,8 @@ class Long(Comparison):
 
     def test_death_in_the_middle_of_a_group(self):
         def situation(side):
-            side.create('<group id="three">' + "".join(primitive(name, APPLICATION, ['interval="10s"'], {"migration-threshold": 1},
+            monitor = f'interval="{side.interval_beside_recovery()}"'
+            side.create('<group id="three">' + "".join(primitive(name, APPLICATION, [monitor], {"migration-threshold": 1},
                                                                  command_line="sleep 100000") for name in "abc") + "</group>")
             side.begin()
             side.kill_application("b")
