@@ -1,6 +1,7 @@
 foreach name, more : {
   'child': [no_memory_dep],
   'dead_start': [frozen_clock_dep, log_record_dep],
+  'default_reason': [],
   'error_line': [],
   'ocf': [],
   'runner': [frozen_clock_dep, log_record_dep, no_memory_dep],

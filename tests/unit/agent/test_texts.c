@@ -3,9 +3,10 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "agent/default_reason.h"
 #include "agent/environment.h"
 #include "agent/metadata.h"
+#include "agent/operation.h"
+#include "agent/output.h"
 #include "agent/start_note.h"
 #include "agent/stock_agents.h"
 #include "base/macro.h"
@@ -15,7 +16,7 @@
 #include "support/no_memory.h"
 #include "support/test.h"
 
-/* Checks the texts that go to agents and come from them: definitions, metadata, output and reasons. */
+/* Checks the texts that go to agents and come from them: definitions, metadata and output. */
 
 static char ocf_path[200];
 
@@ -469,64 +470,6 @@ static void test_logged_output(void **state)
         "\"199\"\nwarning: agent_output_cut resource=\"r\" operation=stop lines=201 logged=200\n");
 }
 
-static void test_what_stock_agents_miss(void **state)
-{
-    static const char *const cases[][3] = {
-        {"heartbeat:Filesystem", "directory", "X is not mounted"},
-        {"pacemaker:Dummy", "state", "X is gone"}};
-    static const char *const meanings[] = {
-        "0 and no reason", "1: the agent reported an error and did not say which",
-        "2: a parameter is wrong", "3: the agent cannot do this", "4: something is not permitted"};
-    char reason[OUTPUT_LINE_SIZE];
-    (void)state;
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        struct operation o = {.name = "monitor", .spec = (char *)cases[i][0]};
-        parameters_add(&o.parameters, cases[i][1], "X");
-        default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
-        assert_string_equal(reason, cases[i][2]);
-        parameters_fini(&o.parameters);
-    }
-    for (size_t i = 0; i < ARRAY_SIZE(meanings); i++) {
-        default_reason_explain(&(struct operation){.name = "stop", .spec = "a:b"}, (int)i, reason);
-        assert_string_equal(reason + strlen("stop gave exit code "), meanings[i]);
-    }
-}
-
-static void test_reasons_of_silent_agents(void **state)
-{
-    struct operation o = {.name = "monitor", .spec = "heartbeat:IPaddr2"};
-    char reason[OUTPUT_LINE_SIZE];
-    (void)state;
-    default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
-    assert_string_equal(reason, "monitor gave exit code 7: the agent found that it does not run");
-    default_reason_explain(&o, 8, reason);
-    assert_string_equal(reason, "monitor gave exit code 8 and no reason");
-    snprintf(reason, sizeof(reason), "[findif] failed");
-    default_reason_from_log(&o, "x ERROR: first\nx ERROR: Unable to find nic\nmore", reason);
-    assert_string_equal(reason, "Unable to find nic");
-    parameters_add(&o.parameters, "ip", "192.0.2.1");
-    default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
-    assert_string_equal(reason, "this machine does not have the address 192.0.2.1");
-    default_reason_explain(&o, AGENT_ARGUMENTS, reason);
-    assert_string_equal(reason, "monitor gave exit code 2: a parameter is wrong");
-    o.parameters.items[0].secret = true;
-    default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
-    assert_null(strstr(reason, "192.0.2.1"));
-    static const char *const cases[][3] = {
-        {"[findif] failed", " ERROR: Unable to find nic",
-         "no interface of this machine has a network for 192.0.2.1"},
-        {"[findif] failed", " ERROR: other", "other"},
-        {"[findif] failed", "nothing", "[findif] failed"},
-        {"a[1] failed", " ERROR: other", "a[1] failed"},
-        {"[a] has failed", " ERROR: other", "[a] has failed"}};
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        snprintf(reason, sizeof(reason), "%s", cases[i][0]);
-        default_reason_from_log(&o, cases[i][1], reason);
-        assert_string_equal(reason, cases[i][2]);
-    }
-    parameters_fini(&o.parameters);
-}
-
 static void test_start_notes(void **state)
 {
     const struct agent_fixture *f = *state;
@@ -551,7 +494,6 @@ int main(void)
         CASE(test_names_of_agents),
         CASE(test_control_codes),
         CASE(test_output),
-        CASE(test_reasons_of_silent_agents),
         CASE(test_start_notes),
         CASE(test_formats_of_properties),
         CASE(test_parameters_without_memory),
@@ -560,7 +502,6 @@ int main(void)
         CASE(test_files_of_output),
         CASE(test_output_of_older_release_stays_limited),
         CASE(test_logged_output),
-        CASE(test_what_stock_agents_miss),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

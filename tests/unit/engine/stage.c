@@ -461,9 +461,10 @@ static void play_event(char *const *words, const char *const *rest)
         the.engine->methods->stop(the.engine);
     } else if (strcmp(words[0], "hide-links") == 0) {
         the.links_error = -EPERM;
-    } else {
-        assert_string_equal(words[0], "reload");
+    } else if (strcmp(words[0], "reload") == 0) {
         the.engine->methods->reload(the.engine);
+    } else {
+        fail_msg("there is no step '%s'; scenarios/README.md lists them", words[0]);
     }
 }
 
