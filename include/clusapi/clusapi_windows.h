@@ -209,6 +209,7 @@ static const char *const clusapi_wchar_check __attribute__((used)) = &CLUSAPI_WC
 #define ERROR_MR_MID_NOT_FOUND 317
 #define ERROR_ASSERTION_FAILURE 668
 #define ERROR_IO_PENDING 997
+#define ERROR_CAN_NOT_COMPLETE 1003
 #define ERROR_KEY_DELETED 1018
 #define ERROR_CIRCULAR_DEPENDENCY 1059
 #define ERROR_SERVICE_NOT_ACTIVE 1062

@@ -230,6 +230,103 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeType(HCLUSTER hCluster, LPCWSTR lp
  * DeleteClusterResource. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
 
+/* ---- what would happen ----
+ *
+ * The functions from here to the next heading but two exist since version 1.0. An older service gives
+ * RPC_S_PROCNUM_OUT_OF_RANGE. Their answers are JSON in UTF-8, which the caller frees with LocalFree(). Later releases may add
+ * fields and kinds. Times are strings of RFC 3339 in UTC. */
+
+/* Tells for each running group where it would run after the loss of its node. Pacemaker's scheduler decides that. It predicts
+ * placement, and not that a start succeeds.
+ *   {"state": "current", "detail": "", "single_machine": false, "warnings": [], "groups": [
+ *     {"name": "web", "id": "GUID", "node": "node1", "promoted": false, "would_run_on": null, "at_risk": true,
+ *      "single_node": false, "summary": "app can run nowhere else", "would_stop": [], "reasons": [
+ *        {"kind": "failures", "node": "node2", "text": "app failed twice", "time": "2026-12-03T08:00:00.000Z",
+ *         "remedy": "clusport resource cleanup app"}]}]}
+ * "state" is "current", "outdated" (the cluster has changed since) or "unknown" (there are no groups then); "detail" says why.
+ * "node" is the node whose loss is assumed. With "promoted" it has the group's promoted instance, and "would_run_on" is the
+ * node of the next one. "would_stop" names other groups that would have to make room. A group is "at_risk" if it would run
+ * nowhere, unless its private property SingleNode is 1. "warnings" have the form of reasons, and put no group at risk. "node",
+ * "time" and "remedy" of a reason may be null. On a "single_machine" no group has another node, and the event group.at-risk
+ * does not occur.
+ *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
+                                                  LPSTR *ppszForecast);
+
+typedef enum CLUSPORT_REQUEST {
+    ClusportRequestOnline = 1,  /* of a group or resource */
+    ClusportRequestOffline = 2, /* of a group or resource */
+    ClusportRequestMove = 3,    /* of a group */
+    ClusportRequestRestart = 4, /* of a resource */
+    ClusportRequestDelete =
+        5, /* of a resource, or of a group with its resources; both are taken offline first */
+    ClusportRequestDrain = 6, /* of a node */
+} CLUSPORT_REQUEST;
+
+/* Tells what a request would do now, and changes nothing. It needs the same access as the request.
+ *   {"actions": [{"action": "move", "resource": "app", "group": "web", "from": "node1", "to": "node2", "unasked": false}]}
+ * "action" is "start", "stop", "move", "restart", "promote" or "demote". "from" and "to" may be null. An action is "unasked" if
+ * it leaves something stopped, or without a promoted instance, that the request did not ask to stop.
+ *   hObject    the group, resource or node
+ *   dwRequest  CLUSPORT_REQUEST
+ *   hNode      the node to which groups are to go, or NULL
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the request does not fit the object, or ppszPreview is NULL),
+ * ERROR_NOT_ENOUGH_MEMORY, ERROR_CAN_NOT_COMPLETE (the outcome cannot be computed), or the error with which the request
+ * would be refused. ClusportGetReason() says more. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode,
+                                                     LPSTR *ppszPreview);
+
+/* ---- what happened ---- */
+
+#define CLUSPORT_INCIDENTS_STEPS 1u /* each one has its "steps" */
+#define CLUSPORT_INCIDENTS_NODES 2u /* the outages of nodes, in place of the incidents of groups */
+
+typedef struct CLUSPORT_INCIDENT_FILTER {
+    DWORD cbSize;
+    DWORD dwFlags; /* CLUSPORT_INCIDENTS_* */
+    /* An incident matches if this is the name or id of its group, or the name of a resource in its steps or of a node that it
+     * left or reached. Case is ignored, and the object need no longer exist. NULL matches all. */
+    const WCHAR *pszName;
+    ULONGLONG ullId; /* only this incident, or 0 */
+    /* An incident matches if a part of it lies between these times, in nanoseconds since 1970. 0 is no limit. */
+    LONGLONG llSince;
+    LONGLONG llUntil;
+    DWORD dwNewest; /* at most this many, the newest ones, or 0 */
+} CLUSPORT_INCIDENT_FILTER;
+
+/* Returns incidents, oldest first. clusport-history(1) describes them.
+ *   {"incidents": [{"id": 17, "group": "web", "group_id": "GUID", "began": "2026-12-12T03:10:38.120Z",
+ *     "ended": "2026-12-12T03:11:19.310Z", "duration_ms": 41190, "downtime_ms": 41190, "planned": false, "cause": "node-lost",
+ *     "summary": "node2 was lost", "outcome": "moved", "from": "node2", "to": "node1", "by": null, "reason": null, "count": 1,
+ *     "cause_id": 17, "caused_by": null, "has_gap": false, "advice": null, "steps_left_out": 0, "steps": [
+ *       {"kind": "stop", "offset_ms": 0, "duration_ms": 120, "text": "app stopped", "resource": "app", "node": "node2"}]}]}
+ * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place of "group" and "group_id",
+ * and the ids of outages are a series of their own.
+ *   pFilter  NULL returns all incidents, with their steps
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszIncidents is NULL, cbSize is wrong, or a flag is unknown),
+ * ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportGetIncidents(HCLUSTER hCluster,
+                                                   const CLUSPORT_INCIDENT_FILTER *pFilter,
+                                                   LPSTR *ppszIncidents);
+
+/* Says why the following requests through this cluster handle, and the handles opened from it, are made. The incidents that
+ * they cause keep the string.
+ *   lpszReason  at most 1,000 characters; NULL or "" gives no reason
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the string is too long), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWSTR lpszReason);
+
+/* ---- remedies ---- */
+
+/* Forgets the failures of a resource on all nodes, so that it may run there again. A failed resource that is wanted online
+ * starts. The read-only property FailCounts has them, as strings "NODE=COUNT"; COUNT is a number or INFINITY.
+ * ERROR_INVALID_HANDLE, or the service's error. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportCleanUpResource(HRESOURCE hResource);
+
+/* Switches Pacemaker's maintenance mode, in which it starts, stops and monitors no resource. ERROR_INVALID_HANDLE,
+ * ERROR_NOT_SUPPORTED (a single machine), or the service's error. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportSetMaintenanceMode(HCLUSTER hCluster, BOOL fOn);
+
 /* ---- the cluster's log and its readers ---- */
 
 /* Returns the revision of the last change that the program's node has. */

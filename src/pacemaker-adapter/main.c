@@ -11,12 +11,14 @@
 #include <crm/common/logging.h>
 #include <glib-unix.h>
 
+#include "pacemaker-adapter/cause_watch.h"
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/corosync.h"
 #include "pacemaker-adapter/fencer.h"
 #include "pacemaker-adapter/fencing_proof.h"
 #include "pacemaker-adapter/output.h"
 #include "pacemaker-adapter/request.h"
+#include "pacemaker-adapter/risk_watch.h"
 #include "pacemaker-adapter/running.h"
 #include "pacemaker-adapter/snapshot.h"
 
@@ -32,13 +34,21 @@ struct adapter {
     struct fencing_proofs *proofs;
     struct request_runner *requests;
     struct running *running;
+    struct risk_watch *risks;
+    struct cause_watch *causes;
     GMainLoop *loop;
     GString *input; /* part of a line that is not complete yet */
 };
 
 /* ---- commands of the service ---- */
 
-/* Handles a command that is not a request: it has no answer, and does not need Pacemaker. Returns whether `in` was one. */
+static void handle_lead_command(struct adapter *a, const json_t *in)
+{
+    risk_watch_lead(a->risks, in);
+    cause_watch_lead(a->causes, in);
+}
+
+/* Handles a command that does not change the cluster, and does not need Pacemaker. Returns whether `in` was one. */
 static bool handle_plain_command(struct adapter *a, const json_t *in)
 {
     const char *command = json_string_value(json_object_get(in, "command"));
@@ -54,6 +64,12 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
                      json_is_true(json_object_get(in, "recover")));
     else if (command && instance && strcmp(command, "back") == 0)
         running_back(a->running, instance);
+    else if (command && strcmp(command, "lead") == 0)
+        handle_lead_command(a, in);
+    else if (command && strcmp(command, "why") == 0)
+        cause_watch_ask(a->causes, in);
+    else if (command && strcmp(command, "await-forecast") == 0)
+        risk_watch_await(a->risks, in);
     else /* services up to release f1a4014b send these, which would change what Pacemaker does */
         return command && (strcmp(command, "check") == 0 || strcmp(command, "fence") == 0);
     return true;
@@ -99,12 +115,16 @@ static void on_cib_reread(void *adapter)
 {
     const struct adapter *a = adapter;
     running_reread(a->running);
+    risk_watch_reread(a->risks);
+    cause_watch_reread(a->causes);
 }
 
 static void on_cib_patching(void *adapter, const xmlNode *patch)
 {
     const struct adapter *a = adapter;
     running_touch(a->running, patch);
+    risk_watch_patch(a->risks, patch);
+    cause_watch_patch(a->causes, patch);
 }
 
 static void on_cib_state(void *adapter)
@@ -112,6 +132,8 @@ static void on_cib_state(void *adapter)
     const struct adapter *a = adapter;
     running_update(a->running);
     request_runner_state_changed(a->requests);
+    risk_watch_state(a->risks);
+    cause_watch_state(a->causes);
 }
 
 static void on_fencer_connected(void *adapter, struct fencer *fencer)
@@ -124,6 +146,7 @@ static void on_fencer_fencing(void *adapter, const struct fencing_event *e)
 {
     const struct adapter *a = adapter;
     fencing_proofs_event(a->proofs, e);
+    cause_watch_fencing(a->causes, e);
 }
 
 /* ---- the program ---- */
@@ -144,6 +167,8 @@ static void create_parts(struct adapter *a, unsigned protocol)
     a->proofs = fencing_proofs_create(&a->snapshot, a->output);
     a->requests = request_runner_create(&a->snapshot, a->connection, a->output);
     a->running = running_create(&a->snapshot, a->connection, a->output);
+    a->risks = risk_watch_create(&a->snapshot, a->connection, a->output);
+    a->causes = cause_watch_create(&a->snapshot, a->connection, a->output);
 
     cib_connection_start(a->connection);
     a->corosync = corosync_monitor_create(&a->snapshot.external, a->output, on_report_due, a);
@@ -156,6 +181,8 @@ static void destroy_parts(struct adapter *a)
     corosync_monitor_destroy(a->corosync);
     cib_connection_destroy(a->connection); /* this answers the requests that wait for a write */
 
+    cause_watch_destroy(a->causes);
+    risk_watch_destroy(a->risks);
     running_destroy(a->running);
     request_runner_destroy(a->requests);
     fencing_proofs_destroy(a->proofs);

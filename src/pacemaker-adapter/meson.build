@@ -25,6 +25,8 @@ foreach name : ['glib-2.0', 'pacemaker-cib', 'pacemaker-fencing', 'pacemaker-lrm
 endforeach
 
 if has_adapter
+  subdir('cause')
+  subdir('risk')
   # These parts do no I/O with a cluster, so tests use them too.
   translation_lib = static_library('pacemaker_translation',
     'author.c',
@@ -57,6 +59,7 @@ if has_adapter
     'report/text.c',
     'snapshot.c',
     'stored_text.c',
+    cause_sources, risk_sources,
     dependencies: adapter_deps)
   translation_dep = declare_dependency(link_with: translation_lib, dependencies: adapter_deps)
   report_dep = declare_dependency(dependencies: [translation_dep, engine_dep]) # for reports that go on into a model
@@ -74,5 +77,6 @@ if has_adapter
     'request.c',
     'running.c',
     'upkeep.c',
+    cause_io_sources, risk_io_sources,
     dependencies: translation_dep, install: true, install_dir: pkglibexecdir)
 endif

@@ -45,6 +45,8 @@ if has_adapter
     executable('test_pacemaker_properties', 'test_properties.c',
       dependencies: [report_dep, model_fixture]),
     suite: 'unit', timeout: 60)
+  subdir('cause')
+  subdir('risk')
   if dependency('libquorum').version().version_compare('>=3.1')
     adapter_stage = executable('stage', 'libraries.c', 'libraries_corosync.c',
       objects: pacemaker_adapter.extract_all_objects(recursive: false), dependencies: translation_dep)

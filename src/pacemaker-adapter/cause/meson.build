@@ -1,0 +1,2 @@
+cause_sources = files()
+cause_io_sources = files('../cause_watch.c')
