@@ -2,9 +2,11 @@
 #include "pacemaker-adapter/forecast.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,10 +17,15 @@
 #include "base/log.h"
 #include "pacemaker-adapter/cib/xml.h"
 
+#define BACKGROUND_NICE 10
+
 struct forecast {
-    forecast_done *done;
+    forecast_done *done;         /* of forecast_start() */
+    forecast_finished *finished; /* of forecast_run(); a cancelled forecast has neither */
     void *context;
-    int output; /* a file in memory, which crm_simulate writes */
+    GPid pid;
+    guint limit;
+    int after, printed; /* files in memory, which crm_simulate writes */
 };
 
 static xmlDoc *read_forecast(int fd)
@@ -35,17 +42,68 @@ static xmlDoc *read_forecast(int fd)
     return r < 0 ? NULL : doc;
 }
 
+static void forecast_free(struct forecast *f)
+{
+    if (f->limit)
+        g_source_remove(f->limit);
+    if (f->after >= 0)
+        close(f->after);
+    if (f->printed >= 0)
+        close(f->printed);
+    free(f);
+}
+
+/* GLib reaps a child just before its callback, so what all children have used since the last call is due to that one. */
+static int64_t take_children_cpu_us(void)
+{
+    static int64_t taken;
+    struct rusage used;
+    if (getrusage(RUSAGE_CHILDREN, &used) < 0)
+        return 0;
+    const int64_t before = taken;
+    taken = (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * G_USEC_PER_SEC + used.ru_utime.tv_usec +
+            used.ru_stime.tv_usec;
+    return taken - before;
+}
+
+static void read_result(const struct forecast *f, struct forecast_result *result)
+{
+    result->after = read_forecast(f->after);
+    if (!result->after || !f->finished)
+        return;
+    result->printed = read_forecast(f->printed);
+    if (result->printed)
+        result->actions = cib_first(xmlDocGetRootElement(result->printed), "actions");
+    else
+        g_clear_pointer(&result->after, xmlFreeDoc);
+}
+
 static void on_simulated(GPid pid, gint status, gpointer context)
 {
     struct forecast *f = context;
-    xmlDoc *after = status == 0 ? read_forecast(f->output) : NULL;
-    if (!after)
-        log_warning("no_forecast program=crm_simulate status=%d", status);
+    struct forecast_result result = {.cpu_us = take_children_cpu_us()};
     g_spawn_close_pid(pid);
-    close(f->output);
-    f->done(after, f->context);
-    xmlFreeDoc(after);
-    free(f);
+    if (f->done || f->finished) {
+        if (status == 0)
+            read_result(f, &result);
+        if (!result.after)
+            log_warning("no_forecast program=crm_simulate status=%d", status);
+    }
+    if (f->done)
+        f->done(result.after, f->context);
+    else if (f->finished)
+        f->finished(&result, f->context);
+    xmlFreeDoc(result.after);
+    xmlFreeDoc(result.printed);
+    forecast_free(f);
+}
+
+static gboolean on_limit(gpointer context)
+{
+    struct forecast *f = context;
+    f->limit = 0;
+    kill(f->pid, SIGKILL);
+    return G_SOURCE_REMOVE;
 }
 
 static int write_forecast_input(const xmlDoc *cib)
@@ -64,33 +122,77 @@ static int write_forecast_input(const xmlDoc *cib)
 }
 
 /* The program opens the output by its path, so that nothing is left behind in any folder. */
-int forecast_start(const xmlDoc *cib, forecast_done *done, void *context)
+static bool spawn_simulation(struct forecast *f, const struct forecast_options *options, int input,
+                             GError **error)
 {
-    char path[64];
-    GPid pid;
+    char path[64], date[32];
+    struct tm utc;
+    snprintf(path, sizeof(path), "/proc/%d/fd/%d", getpid(), f->after);
+    const char *argv[11] = {"crm_simulate", "--simulate",
+                            "--xml-pipe",   "--save-output",
+                            path,           f->finished ? "--output-as=xml" : "--quiet"};
+    size_t count = 6;
+    if (options->lost_node) {
+        argv[count++] = "--node-fail";
+        argv[count++] = options->lost_node;
+    }
+    if (options->time && gmtime_r(&options->time, &utc) &&
+        strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%SZ", &utc)) {
+        argv[count++] = "--set-datetime";
+        argv[count++] = date;
+    }
+    return g_spawn_async_with_fds(NULL, (gchar **)argv, NULL,
+                                  G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
+                                      G_SPAWN_STDERR_TO_DEV_NULL,
+                                  NULL, NULL, &f->pid, input, f->printed, -1, error);
+}
+
+static struct forecast *begin_forecast(const xmlDoc *cib, const struct forecast_options *options,
+                                       const struct forecast *callbacks)
+{
     GError *error = NULL;
     struct forecast *f = malloc(sizeof(*f));
-    const int input = write_forecast_input(cib), output = memfd_create("forecast", MFD_CLOEXEC);
-    snprintf(path, sizeof(path), "/proc/%d/fd/%d", getpid(), output);
-    const char *const argv[] = {"crm_simulate",  "--simulate", "--quiet", "--xml-pipe",
-                                "--save-output", path,         NULL};
-    const bool is_started =
-        f && input >= 0 && output >= 0 &&
-        g_spawn_async_with_fds(NULL, (gchar **)argv, NULL,
-                               G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
-                                   G_SPAWN_STDOUT_TO_DEV_NULL | G_SPAWN_STDERR_TO_DEV_NULL,
-                               NULL, NULL, &pid, input, -1, -1, &error);
+    if (!f)
+        return NULL;
+    *f = *callbacks;
+    f->after = memfd_create("forecast", MFD_CLOEXEC);
+    f->printed = memfd_create("transition", MFD_CLOEXEC);
+    const int input = write_forecast_input(cib);
+    const bool is_started = input >= 0 && f->after >= 0 && f->printed >= 0 &&
+                            spawn_simulation(f, options, input, &error);
     if (input >= 0)
         close(input);
-    if (is_started) {
-        *f = (struct forecast){.done = done, .context = context, .output = output};
-        g_child_watch_add(pid, on_simulated, f);
-        return 0;
+    if (!is_started) {
+        log_warning("no_forecast reason=%s", log_quote(error ? error->message : "out of memory"));
+        g_clear_error(&error);
+        forecast_free(f);
+        return NULL;
     }
-    log_warning("no_forecast reason=%s", log_quote(error ? error->message : "out of memory"));
-    g_clear_error(&error);
-    if (output >= 0)
-        close(output);
-    free(f);
-    return -EIO;
+    if (options->is_background)
+        (void)setpriority(PRIO_PROCESS, (id_t)f->pid, BACKGROUND_NICE);
+    if (options->limit_ms)
+        f->limit = g_timeout_add(options->limit_ms, on_limit, f);
+    g_child_watch_add(f->pid, on_simulated, f);
+    return f;
+}
+
+int forecast_start(const xmlDoc *cib, forecast_done *done, void *context)
+{
+    const struct forecast callbacks = {.done = done, .context = context};
+    return begin_forecast(cib, &(struct forecast_options){0}, &callbacks) ? 0 : -EIO;
+}
+
+struct forecast *forecast_run(const xmlDoc *cib, const struct forecast_options *options,
+                              forecast_finished *finished, void *context)
+{
+    const struct forecast callbacks = {.finished = finished, .context = context};
+    return begin_forecast(cib, options, &callbacks);
+}
+
+void forecast_cancel(struct forecast *f)
+{
+    if (!f)
+        return;
+    f->finished = NULL;
+    kill(f->pid, SIGKILL);
 }

@@ -2,6 +2,10 @@
 #ifndef PACEMAKER_ADAPTER_FORECAST_H
 #define PACEMAKER_ADAPTER_FORECAST_H
 
+#include <stdbool.h>
+#include <stdint.h>
+#include <time.h>
+
 #include <libxml/tree.h>
 
 /* Asks Pacemaker's scheduler, through crm_simulate, what will become of a CIB. */
@@ -12,5 +16,33 @@ typedef void forecast_done(xmlDoc *after, void *context);
 
 /* Starts a forecast. Returns 0 and calls done() later from the main loop, or returns -errno. */
 int forecast_start(const xmlDoc *cib, forecast_done *done, void *context);
+
+/* All zero means: the CIB as it is, now, at normal priority, without a time limit. */
+struct forecast_options {
+    const char *lost_node; /* the name of a cluster node that fails first */
+    time_t time;           /* what the scheduler takes for the present */
+    bool is_background;    /* other processes get the CPU first */
+    unsigned limit_ms;     /* after this time the result is unknown */
+};
+
+/* The documents are freed after the callback. It may change them, or keep one by setting its field to NULL. */
+struct forecast_result {
+    xmlDoc *after;   /* as for forecast_done */
+    xmlDoc *printed; /* the output of crm_simulate --output-as=xml; NULL if `after` is */
+    /* This element of `printed` has a <rsc_action> or <node_action> for each thing that Pacemaker would do. It is NULL if there
+     * is none. */
+    const xmlNode *actions;
+    int64_t cpu_us; /* what crm_simulate has used */
+};
+
+struct forecast;
+typedef void forecast_finished(struct forecast_result *result, void *context);
+
+/* Starts a forecast, and calls finished() later from the main loop. Returns NULL if it cannot start. The handle is valid until
+ * that call begins. Neither `cib` nor `options` is needed after the return. */
+struct forecast *forecast_run(const xmlDoc *cib, const struct forecast_options *options,
+                              forecast_finished *finished, void *context);
+/* Ends a forecast without its callback. Accepts NULL. */
+void forecast_cancel(struct forecast *f);
 
 #endif
