@@ -298,8 +298,10 @@ static void run_next_tool(struct adapter_request *r)
     /* The first run decides for all nodes. After it, an instance of a clone may already start on its node. */
     const bool is_first = cleaned && !json_object_get(r->cleaned, cleaned);
     /* A standby lasts until the cleanup, even if the resource starts on another node. */
-    switch (is_first && !r->plan.ends_standby ? cleanup_recovery_of(r->runner->snapshot, cleaned)
-                                              : RECOVERY_NONE) {
+    const enum recovery recovery = is_first && !r->plan.ends_standby
+                                       ? cleanup_recovery_of(r->runner->snapshot, cleaned)
+                                       : RECOVERY_NONE;
+    switch (recovery != RECOVERY_NONE && r->plan.must_clean_up ? RECOVERY_EXPECTED : recovery) {
     case RECOVERY_NONE:
         if (is_first)
             cleanup_note(r->runner->snapshot, cleaned, &r->cleaned);
@@ -337,6 +339,12 @@ static void check_cleanup(struct adapter_request *r)
         r->wait = WAIT_CLEANUP;
         if (!r->timer)
             r->timer = g_timeout_add(CLEANUP_MS, on_cleanup_overdue, r);
+        return;
+    }
+    if (pending && r->plan.must_clean_up) {
+        answer_request(
+            r, ERR_GEN_FAILURE,
+            "Pacemaker still has the failures; 'crm_mon --one-shot --failcounts' shows them");
         return;
     }
     if (pending)

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "pacemaker-adapter/plan/config.h"
+#include "pacemaker-adapter/plan/maintenance.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/node.h"
 #include "pacemaker-adapter/plan/order.h"
@@ -43,6 +44,7 @@ void plan_request(struct plan *p)
         {"resume", plan_resume},
         {"evict", plan_evict},
         {"cleanup", plan_cleanup},
+        {"maintenance", plan_maintenance},
     };
     const char *name = plan_text(p, "command");
     /* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes'

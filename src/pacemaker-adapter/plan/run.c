@@ -519,12 +519,36 @@ void plan_fail(struct plan *p)
         add_tool(p, "--fail", o->resource->id, o->resource->nodes[0]->name);
 }
 
+static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
+{
+    const struct cluster_state *s = p->snapshot->state;
+    if (r->owner && r->owner->unclean)
+        cib_edit_refuse(&p->edit, ERR_INVALID_STATE,
+                        "%s is on %s, which is not fenced yet; wait for that, or if it is off: "
+                        "'stonith_admin --confirm %s'",
+                        obstacle_resource_name(r), r->owner->name, shell_escaped(r->owner->name));
+    if (cleanup_reaches_all(p->snapshot, r)) {
+        add_tool(p, "--cleanup", r->id, NULL);
+        return;
+    }
+    for (size_t i = 0; i < s->node_count; i++)
+        if (cleanup_is_needed(r, &s->nodes[i]))
+            add_tool(p, "--cleanup", r->id, s->nodes[i].name);
+}
+
 void plan_cleanup(struct plan *p)
 {
+    const char *instance;
+    p->must_clean_up = true;
+    if (objects_find_stopped_instance(p->snapshot->objects, plan_text(p, "object"), &instance)) {
+        g_autofree char *id = g_strndup(instance, strcspn(instance, "@"));
+        clean_up_everywhere(p, &(struct cib_resource){.id = id});
+        return;
+    }
     const struct cib_object *o = plan_any(p, "object");
     RESOURCES_FOREACH(r, p->snapshot)
     {
         if (o && (o->resource == r || (o->group && plan_contains(p, o->group->id, r))))
-            add_tool(p, "--cleanup", r->id, NULL);
+            clean_up_everywhere(p, r);
     }
 }

@@ -41,7 +41,8 @@ struct reported_object {
     bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */
     /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
     int64_t starts_by;
-    bool is_failing_over; /* the resource's node was lost, and `last` no longer names it */
+    bool is_failing_over;       /* the resource's node was lost, and `last` no longer names it */
+    int64_t failure_timeout_ms; /* time after which the resource's failures expire, or 0 */
 };
 
 struct reported_objects {
@@ -115,6 +116,13 @@ void report_removed_objects(struct report_builder *b);
 void report_choose_ids(const struct report_builder *b);
 void report_put_settings(struct report_builder *b, json_t *o, const xmlNode *xml, const char *id);
 void report_put_other(json_t *o, const char *setting, const char *value, const char *known);
+
+/* ---- fail_counts.c ---- */
+
+/* Takes the reference to the report of a resource, and returns one that has its current fail counts. `resource` is the XML id,
+ * so each instance of a clone has the counts of all nodes. Failures expire after `timeout_ms`, or never if that is 0. */
+json_t *report_with_fail_counts(const struct report_builder *b, json_t *shown, const char *resource,
+                                int64_t timeout_ms);
 
 /* ---- resource.c ---- */
 

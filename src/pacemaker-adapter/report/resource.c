@@ -353,11 +353,19 @@ static json_t *left_running(const struct reported_object *e, const struct cib_no
     return j;
 }
 
+/* Takes the reference to `shown`. The fail counts are current even while the rest is held, as it is after a cleanup. */
+static void show_reported_resource(struct report_builder *b, struct reported_object *e,
+                                   const struct cib_resource *r, json_t *shown)
+{
+    e->failure_timeout_ms = r->blocked ? 0 : r->failure_timeout_ms;
+    report_show(b, "resources", (struct cib_object){.kind = OBJECT_RESOURCE, .resource = r},
+                report_with_fail_counts(b, shown, r->id, e->failure_timeout_ms));
+}
+
 void report_resource(struct report_builder *b, const struct cib_resource *r)
 {
     const char *id = b->all->resource_ids[r - b->state->resources];
     struct reported_object *e = report_entry(b, id);
-    struct cib_object o = {.kind = OBJECT_RESOURCE, .resource = r};
     enum state_hold held = choose_hold(b, e, r);
     const bool is_down = counts_as_failed(b, r);
     const bool waits = waits_for_start(b, e, r);
@@ -388,12 +396,12 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         note_failures(b, r);
     }
     if (held == HELD_RUNNING) {
-        report_show(b, "resources", o,
-                    left_running(e, find_node_by_id(b, json_field_text(e->last, "node"))));
+        show_reported_resource(
+            b, e, r, left_running(e, find_node_by_id(b, json_field_text(e->last, "node"))));
         return;
     }
     if (held == HELD_LAST) {
-        report_show(b, "resources", o, json_incref(e->last));
+        show_reported_resource(b, e, r, json_incref(e->last));
         return;
     }
     json_t *j = json_must(json_pack("{s:s, s:s, s:s, s:s, s:s, s:I, s:b, s:b, s:b, s:b, s:b, s:o}",
@@ -411,7 +419,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         put_ruled_parameters(b, e, j, r);
     if (report_is_known(b, e, j)) {
         json_decref(j);
-        report_show(b, "resources", o, json_incref(e->last));
+        show_reported_resource(b, e, r, json_incref(e->last));
         return;
     }
     const char *name = report_is_plain(r) ? cib_plain_meta(r->xml, "clusapi-name") : NULL;
@@ -427,7 +435,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     report_put_nodes(b, j, "excluded", r->id, cib_excludes);
     if (r->xml)
         properties_report_limits(j, b->cib, r);
-    report_show(b, "resources", o, j);
+    show_reported_resource(b, e, r, j);
 }
 
 /* The state has only the active instances of a clone. An instance that stops is reported as offline, not as gone. An active one
@@ -460,7 +468,8 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
         json_set_text(j, "detail", reason);
         json_set_value(j, "promoted", json_false());
     }
-    report_show(b, "resources", (struct cib_object){.kind = OBJECT_RESOURCE}, j);
+    report_show(b, "resources", (struct cib_object){.kind = OBJECT_RESOURCE},
+                report_with_fail_counts(b, j, id, e->failure_timeout_ms));
 }
 
 void report_other_instances(struct report_builder *b)
