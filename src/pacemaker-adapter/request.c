@@ -18,6 +18,9 @@
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/node.h"
+#include "pacemaker-adapter/plan/pause.h"
+#include "pacemaker-adapter/plan/run.h"
+#include "pacemaker-adapter/preview.h"
 #include "pacemaker-adapter/report/text.h"
 #include "pacemaker-adapter/upkeep.h"
 
@@ -69,6 +72,7 @@ struct request_runner {
     struct cib_connection *connection;
     struct report_output *output;
     struct upkeep *upkeep;
+    struct preview_runner *previews;
     struct adapter_request *newest; /* list of the requests without an answer yet */
 };
 
@@ -391,33 +395,17 @@ static void finish_request(struct adapter_request *r)
 /* Begins the next stage when none of the request's resources runs. */
 static void check_stop(struct adapter_request *r)
 {
-    const json_t *id;
-    size_t i;
-    json_array_foreach(json_object_get(r->in, "objects"), i, id)
-    {
-        const struct cib_object *o =
-            cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
-        const struct cib_resource *one = o ? o->resource : NULL;
-        if (one && one->blocked) {
-            answer_request(r, ERR_RESOURCE_FAILED, "one of its resources could not be stopped");
-            return;
-        }
-        const struct cib_resource *blocked =
-            one && one->node_count > 0 ? obstacle_blocked_dependent(r->runner->snapshot->state,
-                                                                    r->runner->snapshot->tree, one)
-                                       : NULL;
-        if (blocked) {
-            answer_request(r, ERR_RESOURCE_FAILED, "a resource that must stop first is blocked");
-            return;
-        }
-        if (one && (one->node_count > 0 || one->condition == CIB_PENDING)) {
-            r->wait = WAIT_STOP;
-            return;
-        }
+    struct plan now = {.snapshot = r->runner->snapshot, .in = r->in};
+    cib_edit_begin(&now.edit, r->runner->snapshot->tree);
+    r->wait = WAIT_STOP;
+    if (plan_has_stopped(&now)) {
+        r->wait = WAIT_NONE;
+        r->plan.stage = 1;
+        plan_and_advance(r);
+    } else if (now.edit.code) {
+        answer_request(r, now.edit.code, now.edit.reason);
     }
-    r->wait = WAIT_NONE;
-    r->plan.stage = 1;
-    plan_and_advance(r);
+    cib_edit_fini(&now.edit);
 }
 
 static void check_eviction(struct adapter_request *r)
@@ -644,20 +632,17 @@ static gboolean on_turn(gpointer context)
 
 /* ---- from the other parts ---- */
 
-/* Notes where a resource runs before its restart stops it. */
-static void note_owner(const struct cluster_snapshot *snapshot, json_t *in)
-{
-    const char *id = json_string_value(json_array_get(json_object_get(in, "objects"), 0));
-    const struct cib_object *o = id ? cluster_snapshot_find(snapshot, id) : NULL;
-    if (o && o->resource && o->resource->owner)
-        json_set_text(in, "owner", o->resource->owner->id);
-}
-
 static void begin_request(struct request_runner *runner, const char *line)
 {
     json_error_t error;
     json_t *in = json_loads(line, JSON_REJECT_DUPLICATES, &error);
     const json_t *number = json_object_get(in, "request");
+    if (json_is_integer(number) && strcmp(json_field_text(in, "command"), "preview") == 0) {
+        preview_runner_handle(runner->previews, json_integer_value(number),
+                              json_object_get(in, "of"));
+        json_decref(in);
+        return;
+    }
     struct adapter_request *r = json_is_integer(number) ? calloc(1, sizeof(*r)) : NULL;
     if (!r) {
         log_error("request_not_understood reason=%s",
@@ -673,8 +658,7 @@ static void begin_request(struct request_runner *runner, const char *line)
         cluster_snapshot_find(runner->snapshot, json_field_text(in, "object"));
     properties_translate_request(in, o && o->group && o->group->has_anchor);
     const char *command = json_string_value(json_object_get(in, "command"));
-    if (command && strcmp(command, "restart") == 0)
-        note_owner(runner->snapshot, in);
+    plan_note_owner(runner->snapshot, in);
     if (command && strcmp(command, "cancel") == 0)
         cancel_move(r);
     else if (follows_other_switch(r))
@@ -746,6 +730,7 @@ struct request_runner *request_runner_create(const struct cluster_snapshot *snap
     *runner =
         (struct request_runner){.snapshot = snapshot, .connection = connection, .output = output};
     runner->upkeep = upkeep_create(snapshot, connection, &events);
+    runner->previews = preview_runner_create(snapshot, connection, output);
     return runner;
 }
 
@@ -756,6 +741,7 @@ void request_runner_destroy(struct request_runner *runner)
         runner->newest = r->next;
         adapter_request_free(r);
     }
+    preview_runner_destroy(runner->previews);
     upkeep_destroy(runner->upkeep);
     g_free(runner);
 }

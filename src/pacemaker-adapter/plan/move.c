@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/run.h"
 
@@ -232,19 +233,15 @@ void plan_move(struct plan *p)
 
 xmlDoc *plan_preview_move(const struct plan *p)
 {
-    xmlDoc *doc = xmlNewDoc((const xmlChar *)"1.0");
-    xmlNode *cib = doc ? xmlDocCopyNode(p->snapshot->tree, doc, 1) : NULL;
+    xmlDoc *doc = cib_copy_document(p->snapshot->tree);
+    const xmlNode *cib = xmlDocGetRootElement(doc);
     const xmlNode *move = cib_first(cib_first(p->edit.update, "constraints"), "rsc_location");
     xmlNode *into = cib_first(cib_first(cib, "configuration"), "constraints");
     xmlNode *added = cib && move ? xmlDocCopyNode((xmlNode *)move, doc, 1) : NULL;
-    if (cib)
-        xmlDocSetRootElement(doc, cib);
     if (into && added) {
         /* This move replaces earlier ones, whose constraints would compete with it. */
-        for (xmlNode *old; (old = find_move_of_group(into, cib_attribute(added, "rsc")));) {
-            xmlUnlinkNode(old);
-            xmlFreeNode(old);
-        }
+        for (xmlNode *old; (old = find_move_of_group(into, cib_attribute(added, "rsc")));)
+            cib_drop_element(old);
         xmlAddChild(into, added);
         return doc;
     }
@@ -253,13 +250,12 @@ xmlDoc *plan_preview_move(const struct plan *p)
     return NULL;
 }
 
-static bool remove_preview(const struct plan *p, const xmlNode *cib)
+bool plan_end_move_in(const struct plan *p, const xmlNode *cib)
 {
     CIB_FOREACH (n, cib_first(cib_first(cib, "configuration"), "constraints"), NULL) {
         if (!cib_has(n, "id", p->move))
             continue;
-        xmlUnlinkNode(n);
-        xmlFreeNode(n);
+        cib_drop_element(n);
         return true;
     }
     return false;
@@ -335,7 +331,7 @@ bool plan_check_forecast(struct plan *p, const xmlDoc *after)
     p->edit.configuration = cib_first(p->snapshot->tree, "configuration");
     if (!o || cib_state_create(cib, time(NULL), &s) < 0)
         return false;
-    const bool is_first = remove_preview(p, cib);
+    const bool is_first = plan_end_move_in(p, cib);
     const char *now = "";
     for (size_t i = 0; i < s->group_count; i++)
         if (strcmp(s->groups[i].id, o->group->id) == 0 && s->groups[i].owner)

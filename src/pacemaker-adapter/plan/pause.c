@@ -202,6 +202,15 @@ void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id)
     cib_edit_attribute(&p->edit, n, "rsc-pattern", list->str);
 }
 
+void plan_note_owner(const struct cluster_snapshot *snapshot, json_t *in)
+{
+    const char *id = json_string_value(json_array_get(json_object_get(in, "objects"), 0));
+    const bool is_restart = strcmp(json_field_text(in, "command"), "restart") == 0;
+    const struct cib_object *o = id && is_restart ? cluster_snapshot_find(snapshot, id) : NULL;
+    if (o && o->resource && o->resource->owner)
+        json_set_text(in, "owner", o->resource->owner->id);
+}
+
 void plan_restart_in_place(struct plan *p)
 {
     const struct cluster_state *s = p->snapshot->state;

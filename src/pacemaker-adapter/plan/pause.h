@@ -11,6 +11,8 @@ void plan_close_node(struct plan *p, const struct cib_node *node);
 void plan_open_node(struct plan *p, const struct cib_node *node);
 /* Lets a node run one more resource if it is closed. Accepts NULL for `node`. */
 void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id);
+/* Adds the field "owner" to a request `restart`: the node where the resource runs before it stops. */
+void plan_note_owner(const struct cluster_snapshot *snapshot, json_t *in);
 /* Does what plan_restart() does. If the node in the field "owner" is closed, it keeps the resource although that has stopped. */
 void plan_restart_in_place(struct plan *p);
 /* Returns the constraint of a node that is no longer closed, or NULL. Older releases leave it when they resume a node. */

@@ -408,6 +408,29 @@ void plan_restart(struct plan *p)
     p->awaits_stop = p->stage == 0;
 }
 
+bool plan_has_stopped(struct plan *p)
+{
+    const json_t *id;
+    size_t i;
+    json_array_foreach(json_object_get(p->in, "objects"), i, id)
+    {
+        const struct cib_object *o = plan_named(p, id);
+        const struct cib_resource *r = o ? o->resource : NULL;
+        if (!r)
+            continue;
+        if (r->blocked)
+            cib_edit_refuse(&p->edit, ERR_RESOURCE_FAILED,
+                            "one of its resources could not be stopped");
+        else if (r->node_count > 0 &&
+                 obstacle_blocked_dependent(p->snapshot->state, p->snapshot->tree, r))
+            cib_edit_refuse(&p->edit, ERR_RESOURCE_FAILED,
+                            "a resource that must stop first is blocked");
+        if (r->blocked || r->node_count > 0 || r->condition == CIB_PENDING)
+            return false;
+    }
+    return true;
+}
+
 /* ---- where groups run ---- */
 
 static void prefer_node(struct plan *p, const char *group, const char *node, int score)

@@ -13,6 +13,8 @@ const char *plan_special_role(const xmlNode *n);
 void plan_bring_online(struct plan *p);
 void plan_take_offline(struct plan *p);
 void plan_restart(struct plan *p);
+/* Returns whether none of the request's resources runs. It sets the error if one of them cannot stop. */
+bool plan_has_stopped(struct plan *p);
 void plan_prefer(struct plan *p);
 void plan_allow(struct plan *p);
 void plan_exclude(struct plan *p);

@@ -27,16 +27,12 @@ static void forget(struct cluster *c)
 
 static void load(struct cluster *c)
 {
-    xmlChar *text;
-    int size;
     forget(c);
     g_clear_pointer(&c->next_output, g_free);
     xmlDoc *doc = xmlReadFile(c->cib, NULL, XML_PARSE_NOBLANKS);
     assert_non_null(doc);
     c->snapshot.tree = xmlDocGetRootElement(doc);
-    xmlDocDumpMemory(doc, &text, &size);
-    assert_int_equal(cib_state_read((char *)text, (size_t)size, time(NULL), &c->snapshot.state), 0);
-    xmlFree(text);
+    assert_int_equal(cib_state_create(c->snapshot.tree, time(NULL), &c->snapshot.state), 0);
 }
 
 /* crm_verify of Pacemaker 3 fails with these warnings, but older versions and schemas know only the legacy names. */
@@ -262,6 +258,8 @@ void report_output_line(struct report_output *output, json_t *answer)
     c->code = (uint32_t)json_integer_value(json_object_get(answer, "code"));
     free(c->reason);
     c->reason = strdup(json_field_text(answer, "reason"));
+    json_decref(c->result);
+    c->result = json_incref(json_object_get(answer, "result"));
     json_decref(answer);
 }
 
@@ -278,6 +276,7 @@ static void stop_cluster(struct cluster *c)
     g_free(c->next_output);
     assert_int_equal(rmdir(c->folder), 0);
     free(c->reason);
+    json_decref(c->result);
     g_free(c->output);
 }
 

@@ -14,6 +14,7 @@ struct cluster {
     char folder[64], cib[96], next_cib[96];
     uint32_t code;     /* of the last answer */
     char *reason;      /* or "" */
+    json_t *result;    /* of the last answer, or NULL */
     char *output;      /* what Pacemaker did in the last cluster_work(), in order */
     char *next_output; /* the same for `next_cib`; NULL unless that file follows from `cib` */
     bool has_answer;

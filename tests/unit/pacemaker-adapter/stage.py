@@ -36,7 +36,8 @@ if [ "${0##*/}" != crm_simulate ]; then
     cat errors >&2
     exit "$(cat status)"
 fi
-set -- "$5" forecast.*
+while [ "$1" != --save-output ]; do shift; done
+set -- "$2" forecast.*
 [ -e "$2" ] || exit 1
 { tr -d '\n' | sed 's/<status.*//'; cat "$2"; echo '</cib>'; } >"$1"
 echo "crm_simulate, with $(grep -o 'clusapi-move[^"]*' "$1" | tail -n 1 | grep . || echo no move)" >>runs

@@ -366,6 +366,32 @@ static void a_fenced_node_names_the_failure_until_it_is_back(void **state)
     EXPECT(f, "nodes/node1", "detail", "");
 }
 
+static void fail_counts_are_current(void **state)
+{
+    static const struct {
+        const char *attributes, *history, *count;
+    } steps[] = {
+        {"fail-count-r#monitor_10000=1 fail-count-r#start_0=2 fail-count-rr#start_0=4", RUNS, "3"},
+        {"fail-count-r#start_0=INFINITY fail-count-r#stop_0=1", RUNS, "INFINITY"},
+        {"fail-count-r#start_0=1 last-failure-r#start_0=1699999940", RUNS, NULL},
+        {"fail-count-r#start_0=1 last-failure-r#start_0=1699999941", RUNS, "1"},
+        {"fail-count-r#start_0=0", "", NULL}, /* the rest of the report waits for the probe */
+    };
+    struct fixture *f = *state;
+    f->cib.resources = "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'>"
+                       "<meta_attributes id='m'><nvpair id='t' name='failure-timeout' value='60s'/>"
+                       "</meta_attributes></primitive>";
+    for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
+        f->cib.attributes = steps[i].attributes;
+        show(f, steps[i].history, OFF);
+        EXPECT(f, "resources/r", "state", "Online");
+        const json_t *counts =
+            json_object_get(json_object_get(f->known, "resources/r"), "fail_counts");
+        json_auto_t *wanted = steps[i].count ? json_pack("{s:s}", "node1", steps[i].count) : NULL;
+        assert_true(wanted ? json_equal(counts, wanted) : !counts);
+    }
+}
+
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -378,6 +404,7 @@ int main(void)
         CASE(an_unmanaged_resource_outlives_pacemaker),
         CASE(a_dependent_is_pending_while_its_provider_starts),
         CASE(a_failover_lasts_while_pacemaker_starts_resources),
+        CASE(fail_counts_are_current),
         CASE(parameters_are_those_of_the_node),
         CASE(parameters_are_inherited_and_referenced),
         CASE(a_fenced_node_names_the_failure_until_it_is_back),

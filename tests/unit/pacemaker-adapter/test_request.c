@@ -431,6 +431,31 @@ static void a_pause_moves_nothing_that_others_like_to_run_with(void **state)
     }
 }
 
+static void maintenance_mode_is_switched_where_it_is_set(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, APP, "");
+    EXPECT(ERR_INVALID_PARAMETER, c, "'command':'maintenance'");
+    EXPECT(ERR_SUCCESS, c, "'command':'maintenance','on':false");
+    assert_int_equal(c->writes, 0);
+    for (int i = 0; i < 2; i++) {
+        EXPECT(ERR_SUCCESS, c, "'command':'maintenance','on':true");
+        assert_true(c->snapshot.state->maintenance);
+        EXPECT(ERR_SUCCESS, c, "'command':'maintenance','on':false");
+        assert_false(c->snapshot.state->maintenance);
+        /* crm_attribute fails if the option is in several sets. */
+        cluster_run(c, "crm_attribute --name maintenance-mode --delete");
+        if (i == 0)
+            cluster_run(c, "crm_attribute --set-name options --name maintenance-mode --update no");
+    }
+    cluster_create(c, "crm_config",
+                   "<cluster_property_set id='window'><rule id='since' score='0'>"
+                   "<date_expression id='date' operation='gt' start='2000-01-01'/></rule>"
+                   "<nvpair id='on' name='maintenance-mode' value='true'/></cluster_property_set>");
+    EXPECT(ERR_NOT_SUPPORTED, c, "'command':'maintenance','on':false");
+    expect_reason(c, "a rule decides");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -449,6 +474,7 @@ int main(void)
         CLUSTER_TEST(a_closed_node_still_fences),
         CLUSTER_TEST(a_later_node_is_no_possible_owner),
         CLUSTER_TEST(a_node_is_drained_to_another),
+        CLUSTER_TEST(maintenance_mode_is_switched_where_it_is_set),
         CLUSTER_TEST(a_new_group_needs_an_id_and_a_name),
         CLUSTER_TEST(requests_write_what_they_say),
         CLUSTER_TEST(a_pause_moves_nothing_that_others_like_to_run_with),

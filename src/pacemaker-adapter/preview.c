@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/preview.h"
+
+#include <string.h>
+
+#include "base/error.h"
+#include "pacemaker-adapter/cib/apply.h"
+#include "pacemaker-adapter/forecast.h"
+#include "pacemaker-adapter/plan/commands.h"
+#include "pacemaker-adapter/plan/move.h"
+#include "pacemaker-adapter/plan/pause.h"
+#include "pacemaker-adapter/plan/run.h"
+#include "pacemaker-adapter/preview/actions.h"
+#include "pacemaker-adapter/preview/rehearsal.h"
+
+#define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
+#define MAX_PREVIEWS 64        /* with those that wait */
+#define SCHEDULER_LIMIT_MS 60000
+#define MAX_TRANSITIONS 4
+
+/* Each phase but the first waits for the scheduler. Most previews need it once.
+ *
+ *   QUEUED -> [STOPPING] -> SETTLING... -> [ANYWAY...] -> the answer
+ *   QUEUED -> MOVING -> STAYING -> [SETTLING...] -> [ANYWAY...] -> the answer */
+enum preview_phase {
+    PREVIEW_QUEUED,
+    PREVIEW_STOPPING, /* the first stage of a request stops resources */
+    PREVIEW_MOVING,   /* the constraint of a move is in place */
+    PREVIEW_STAYING,  /* that constraint is gone again */
+    PREVIEW_SETTLING, /* the whole request is in the copy */
+    PREVIEW_ANYWAY,   /* something would be lost, and the scheduler runs without the request */
+};
+
+struct preview {
+    struct preview_runner *runner;
+    int64_t number;
+    json_t *in; /* the request that is previewed */
+    enum preview_phase phase;
+    unsigned transitions; /* runs of the scheduler since SETTLING or ANYWAY began */
+    struct plan plan;
+    struct request_intent intent;
+    xmlDoc *copy;                      /* the CIB with what the request has done so far */
+    struct cluster_snapshot rehearsed; /* the copy, if a part was planned on it */
+    struct placement *before, *after;
+    struct forecast *forecast;
+    guint idle;
+};
+
+struct preview_runner {
+    const struct cluster_snapshot *snapshot;
+    struct cib_connection *connection;
+    struct report_output *output;
+    GQueue previews; /* the oldest first; the first ones run */
+};
+
+static gboolean on_preview_due(gpointer context);
+static void on_preview_simulated(struct forecast_result *result, void *context);
+
+static void preview_free(struct preview *v)
+{
+    forecast_cancel(v->forecast);
+    g_clear_handle_id(&v->idle, g_source_remove);
+    plan_fini(&v->plan);
+    request_intent_fini(&v->intent);
+    rehearsal_snapshot_fini(&v->rehearsed);
+    placement_destroy(v->before);
+    placement_destroy(v->after);
+    xmlFreeDoc(v->copy);
+    json_decref(v->in);
+    g_free(v);
+}
+
+/* Reports and real requests go first. */
+static void schedule_preview(struct preview *v)
+{
+    v->idle = g_idle_add_full(G_PRIORITY_LOW, on_preview_due, v, NULL);
+}
+
+/* ---- the answer ---- */
+
+/* Takes the reference to `actions`, which is NULL for a refusal. */
+static void report_preview(const struct preview_runner *runner, int64_t number, uint32_t code,
+                           const char *reason, json_t *actions)
+{
+    json_t *result = actions ? json_must(json_pack("{s:o}", "actions", actions)) : NULL;
+    report_output_line(runner->output,
+                       json_pack("{s:s, s:I, s:I, s:s, s:o*}", "report", "answer", "request",
+                                 (json_int_t)number, "code", (json_int_t)code, "reason",
+                                 reason ? reason : "", "result", result));
+}
+
+static void answer_preview(struct preview *v, uint32_t code, const char *reason, json_t *actions)
+{
+    GQueue *previews = &v->runner->previews;
+    struct preview *next = g_queue_peek_nth(previews, MAX_RUNNING_PREVIEWS);
+    report_preview(v->runner, v->number, code, reason, actions);
+    g_queue_remove(previews, v);
+    preview_free(v);
+    if (next)
+        schedule_preview(next);
+}
+
+static void give_up_preview(struct preview *v)
+{
+    answer_preview(v, ERR_CAN_NOT_COMPLETE,
+                   "Pacemaker's scheduler gave no answer; 'crm_simulate --live-check --simulate' "
+                   "may say why",
+                   NULL);
+}
+
+/* Returns whether the plan has an error, which is then the answer. */
+static bool refuse_as_planned(struct preview *v)
+{
+    if (!v->plan.edit.code)
+        return false;
+    answer_preview(v, v->plan.edit.code, v->plan.edit.reason, NULL);
+    return true;
+}
+
+/* Brings the real snapshot up to date. Returns false after the answer if there is none. */
+static bool has_real_snapshot(struct preview *v)
+{
+    cib_connection_update(v->runner->connection);
+    if (v->runner->snapshot->tree)
+        return true;
+    answer_preview(v, ERR_CLUSTER_NODE_NOT_READY, cib_connection_trouble(v->runner->connection),
+                   NULL);
+    return false;
+}
+
+/* ---- the request on the copy ---- */
+
+/* Hands the copy over to the scheduler. */
+static void simulate_copy(struct preview *v, enum preview_phase phase)
+{
+    const struct forecast_options options = {.limit_ms = SCHEDULER_LIMIT_MS};
+    v->phase = phase;
+    v->forecast = v->copy ? forecast_run(v->copy, &options, on_preview_simulated, v) : NULL;
+    rehearsal_snapshot_fini(&v->rehearsed);
+    g_clear_pointer(&v->copy, xmlFreeDoc);
+    if (!v->forecast)
+        give_up_preview(v);
+}
+
+static void carry_out_on_copy(struct preview *v)
+{
+    const struct plan *p = &v->plan;
+    if (!v->copy || rehearsal_apply(p, v->copy) < 0)
+        give_up_preview(v);
+    else if (p->is_part)
+        schedule_preview(v);
+    else
+        simulate_copy(v, p->awaits_stop ? PREVIEW_STOPPING
+                         : p->move      ? PREVIEW_MOVING
+                                        : PREVIEW_SETTLING);
+}
+
+static void begin_plan_of_preview(struct preview *v, const struct cluster_snapshot *snapshot,
+                                  unsigned stage)
+{
+    plan_fini(&v->plan);
+    v->plan = (struct plan){.snapshot = snapshot, .in = v->in, .stage = stage};
+    cib_edit_begin(&v->plan.edit, snapshot->tree);
+}
+
+static bool changes_nothing(const struct plan *p)
+{
+    return !cib_edit_has_update(&p->edit) && p->edit.remove.size == 0 &&
+           json_array_size(p->tools) == 0 && !p->awaits_stop && !p->is_part;
+}
+
+static void plan_first_part(struct preview *v)
+{
+    const struct cluster_snapshot *real = v->runner->snapshot;
+    plan_note_owner(real, v->in);
+    begin_plan_of_preview(v, real, 0);
+    plan_request(&v->plan);
+    if (refuse_as_planned(v))
+        return;
+    if (changes_nothing(&v->plan)) {
+        answer_preview(v, ERR_SUCCESS, NULL, json_must(json_array()));
+        return;
+    }
+
+    request_intent_init(&v->intent, &v->plan);
+    v->before = placement_create(real->state);
+    if (v->plan.move && json_object_get(v->in, "group")) {
+        v->copy = plan_preview_move(&v->plan);
+        simulate_copy(v, PREVIEW_MOVING);
+    } else {
+        v->copy = cib_copy_document(real->tree);
+        carry_out_on_copy(v);
+    }
+}
+
+static void plan_next_part(struct preview *v)
+{
+    const bool awaits_stop = v->plan.awaits_stop;
+    rehearsal_snapshot_fini(&v->rehearsed);
+    if (rehearsal_snapshot_init(&v->rehearsed, v->copy, v->runner->snapshot) < 0) {
+        give_up_preview(v);
+        return;
+    }
+    begin_plan_of_preview(v, &v->rehearsed, awaits_stop ? 1 : v->plan.stage);
+    if (awaits_stop && !plan_has_stopped(&v->plan))
+        cib_edit_refuse(&v->plan.edit, ERR_CAN_NOT_COMPLETE,
+                        "Pacemaker would not stop it now, so the request would wait");
+    else
+        plan_request(&v->plan);
+    if (!refuse_as_planned(v))
+        carry_out_on_copy(v);
+}
+
+static gboolean on_preview_due(gpointer context)
+{
+    struct preview *v = context;
+    v->idle = 0;
+    if (!has_real_snapshot(v))
+        return G_SOURCE_REMOVE;
+    if (v->before)
+        plan_next_part(v);
+    else
+        plan_first_part(v);
+    return G_SOURCE_REMOVE;
+}
+
+/* ---- what the scheduler has decided ---- */
+
+/* Returns NULL if the copy is no CIB. */
+static struct placement *read_placement_of_copy(const struct preview *v)
+{
+    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
+    const int r =
+        cib_state_create(xmlDocGetRootElement(v->copy), v->runner->snapshot->state->now, &s);
+    return r < 0 ? NULL : placement_create(s);
+}
+
+/* Only a loss needs more runs of the scheduler: a later transition may undo it, or it may not be due to the request. */
+static void judge_outcome(struct preview *v, bool was_at_rest)
+{
+    struct placement *now = read_placement_of_copy(v);
+    const bool is_anyway = v->phase == PREVIEW_ANYWAY;
+    const bool is_final = was_at_rest || ++v->transitions == MAX_TRANSITIONS;
+    if (!now) {
+        give_up_preview(v);
+        return;
+    }
+    json_auto_t *actions = is_anyway ? preview_list_actions(&v->intent, v->before, v->after, now)
+                                     : preview_list_actions(&v->intent, v->before, now, v->before);
+    if (is_final && !is_anyway)
+        v->after = now;
+    else
+        placement_destroy(now);
+
+    if (is_anyway ? is_final : !preview_has_unasked(actions)) {
+        answer_preview(v, ERR_SUCCESS, NULL, TAKE_PTR(actions));
+    } else if (!is_final) {
+        simulate_copy(v, is_anyway ? PREVIEW_ANYWAY : PREVIEW_SETTLING);
+    } else {
+        xmlFreeDoc(v->copy);
+        v->copy = cib_copy_document(v->runner->snapshot->tree);
+        v->transitions = 0;
+        simulate_copy(v, PREVIEW_ANYWAY);
+    }
+}
+
+static void on_preview_simulated(struct forecast_result *result, void *context)
+{
+    struct preview *v = context;
+    v->forecast = NULL;
+    v->copy = TAKE_PTR(result->after);
+    if (!has_real_snapshot(v))
+        return;
+    if (!v->copy) {
+        give_up_preview(v);
+        return;
+    }
+
+    /* A move is refused as the real one is, if the group would not arrive or not stay. */
+    if ((v->phase == PREVIEW_MOVING || v->phase == PREVIEW_STAYING) &&
+        json_object_get(v->in, "group"))
+        plan_check_forecast(&v->plan, v->copy);
+    if (refuse_as_planned(v))
+        return;
+    if (v->phase == PREVIEW_STOPPING) {
+        schedule_preview(v);
+    } else if (v->phase == PREVIEW_MOVING) {
+        plan_end_move_in(&v->plan, xmlDocGetRootElement(v->copy));
+        simulate_copy(v, PREVIEW_STAYING);
+    } else {
+        judge_outcome(v, !cib_first(result->actions, NULL));
+    }
+}
+
+/* ---- from the other parts ---- */
+
+static bool can_be_previewed(const json_t *of)
+{
+    static const char *const commands[] = {"online", "offline", "move", "restart",
+                                           "delete", "destroy", "pause"};
+    for (size_t i = 0; i < ARRAY_SIZE(commands); i++)
+        if (strcmp(json_field_text(of, "command"), commands[i]) == 0)
+            return !json_is_false(json_object_get(of, "drain"));
+    return false;
+}
+
+void preview_runner_handle(struct preview_runner *runner, int64_t number, const json_t *of)
+{
+    if (!can_be_previewed(of)) {
+        report_preview(runner, number, ERR_INVALID_PARAMETER,
+                       "the adapter has no preview of this request", NULL);
+        return;
+    }
+    if (runner->previews.length == MAX_PREVIEWS) {
+        report_preview(runner, number, ERR_CAN_NOT_COMPLETE,
+                       "too many previews are waiting; try again later", NULL);
+        return;
+    }
+    struct preview *v = g_new0(struct preview, 1);
+    *v = (struct preview){.runner = runner, .number = number, .in = json_must(json_deep_copy(of))};
+    g_queue_push_tail(&runner->previews, v);
+    if (runner->previews.length <= MAX_RUNNING_PREVIEWS)
+        schedule_preview(v);
+}
+
+struct preview_runner *preview_runner_create(const struct cluster_snapshot *snapshot,
+                                             struct cib_connection *connection,
+                                             struct report_output *output)
+{
+    struct preview_runner *runner = g_new0(struct preview_runner, 1);
+    *runner =
+        (struct preview_runner){.snapshot = snapshot, .connection = connection, .output = output};
+    return runner;
+}
+
+void preview_runner_destroy(struct preview_runner *runner)
+{
+    while (!g_queue_is_empty(&runner->previews))
+        preview_free(g_queue_pop_head(&runner->previews));
+    g_free(runner);
+}

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/preview/actions.h"
+
+#include <string.h>
+
+/* ---- what a request asks for ---- */
+
+static void note_named(struct request_intent *intent, const struct plan *p, const json_t *id)
+{
+    const struct cib_object *o = plan_named(p, id);
+    if (o && o->resource)
+        json_set_value(intent->resources, o->resource->name, json_true());
+    else if (o && o->group)
+        json_set_value(intent->groups, o->group->id, json_true());
+    else if (o && o->node)
+        intent->drained = g_strdup(o->node->name);
+}
+
+void request_intent_init(struct request_intent *intent, struct plan *p)
+{
+    const char *command = plan_text(p, "command");
+    const json_t *id;
+    size_t i;
+    *intent = (struct request_intent){
+        .resources = json_must(json_object()),
+        .groups = json_must(json_object()),
+        .stops = strcmp(command, "offline") == 0 || strcmp(command, "delete") == 0 ||
+                 strcmp(command, "destroy") == 0,
+    };
+    note_named(intent, p, json_object_get(p->in, strcmp(command, "pause") == 0 ? "node" : "group"));
+    note_named(intent, p, json_object_get(p->in, "object"));
+    /* The service lists the dependents of a resource after the one that the user has named. */
+    note_named(intent, p, json_array_get(json_object_get(p->in, "objects"), 0));
+    json_array_foreach(json_object_get(p->in, "groups"), i, id)
+    {
+        note_named(intent, p, id);
+    }
+}
+
+void request_intent_fini(struct request_intent *intent)
+{
+    json_decref(intent->resources);
+    json_decref(intent->groups);
+    g_free(intent->drained);
+}
+
+/* ---- the comparison ---- */
+
+struct placement_comparison {
+    const struct request_intent *intent;
+    const struct placement *after, *anyway;
+    json_t *actions;
+};
+
+static bool is_named_by(const struct request_intent *intent, const struct placed_resource *r)
+{
+    return json_object_get(intent->resources, r->name) || json_object_get(intent->groups, r->group);
+}
+
+/* An instance is not lost if another one takes its place, or if it leaves a drained node and is not the last one. */
+static bool is_lost_by_request(const struct placement_comparison *c,
+                               const struct placed_resource *r)
+{
+    if (!placement_find(c->anyway, r->name))
+        return false;
+    if (!r->is_instance)
+        return true;
+    const size_t left = placement_count_kin(c->after, r->kin, false);
+    const bool is_drained = g_strcmp0(c->intent->drained, r->node) == 0;
+    return is_drained ? left == 0 : left < placement_count_kin(c->anyway, r->kin, false);
+}
+
+static bool loses_promotion(const struct placement_comparison *c, const struct placed_resource *r)
+{
+    return placement_count_kin(c->after, r->kin, true) == 0 &&
+           placement_count_kin(c->anyway, r->kin, true) > 0;
+}
+
+static void add_preview_action(const struct placement_comparison *c, const char *action,
+                               const struct placed_resource *from, const struct placed_resource *to,
+                               bool is_loss)
+{
+    const struct placed_resource *r = from ? from : to;
+    const bool is_named = is_named_by(c->intent, r);
+    if (r->is_fence_device && !is_named)
+        return;
+    json_t *entry =
+        json_pack("{s:s, s:s, s:s, s:s?, s:s?, s:b}", "action", action, "resource", r->shown_name,
+                  "group", r->shown_group, "from", from ? from->node : NULL, "to",
+                  to ? to->node : NULL, "unasked", is_loss && !(is_named && c->intent->stops));
+    if (json_array_append_new(c->actions, json_must(entry)) < 0)
+        abort();
+}
+
+/* `now` is NULL if the resource ends up stopped. */
+static void compare_active_resource(const struct placement_comparison *c,
+                                    const struct placed_resource *was,
+                                    const struct placed_resource *now)
+{
+    if (was->is_promoted && !(now && now->is_promoted))
+        add_preview_action(c, "demote", was, NULL, loses_promotion(c, was));
+    if (!now)
+        add_preview_action(c, "stop", was, NULL, is_lost_by_request(c, was));
+    else if (strcmp(was->node, now->node) != 0)
+        add_preview_action(c, "move", was, now, false);
+    else if (was->is_promoted == now->is_promoted && strcmp(was->activation, now->activation) != 0)
+        add_preview_action(c, "restart", was, now, false);
+}
+
+json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
+                             const struct placement *after, const struct placement *anyway)
+{
+    const struct placement_comparison c = {
+        .intent = intent, .after = after, .anyway = anyway, .actions = json_must(json_array())};
+    for (size_t i = 0; i < before->count; i++) {
+        const struct placed_resource *was = &before->resources[i];
+        compare_active_resource(&c, was, placement_find(after, was->name));
+    }
+    for (size_t i = 0; i < after->count; i++) {
+        const struct placed_resource *now = &after->resources[i];
+        const struct placed_resource *was = placement_find(before, now->name);
+        if (!was)
+            add_preview_action(&c, "start", NULL, now, false);
+        if (now->is_promoted && !(was && was->is_promoted))
+            add_preview_action(&c, "promote", NULL, now, false);
+    }
+    return c.actions;
+}
+
+bool preview_has_unasked(const json_t *actions)
+{
+    const json_t *action;
+    size_t i;
+    json_array_foreach(actions, i, action)
+    {
+        if (json_is_true(json_object_get(action, "unasked")))
+            return true;
+    }
+    return false;
+}

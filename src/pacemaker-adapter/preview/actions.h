@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PREVIEW_ACTIONS_H
+#define PACEMAKER_ADAPTER_PREVIEW_ACTIONS_H
+
+#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/preview/placement.h"
+
+/* Compares two placements, and judges which of the differences a request has asked for. */
+
+struct request_intent {
+    json_t *resources, *groups; /* the keys of these objects are what the request names */
+    bool stops;                 /* the request asks to stop them */
+    char *drained;              /* name of the node that it drains, or NULL */
+};
+
+void request_intent_init(struct request_intent *intent, struct plan *p);
+void request_intent_fini(struct request_intent *intent);
+
+/* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `anyway` is what becomes of the cluster
+ * without the request: the request is not blamed for what stops there too. */
+json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
+                             const struct placement *after, const struct placement *anyway);
+bool preview_has_unasked(const json_t *actions);
+
+#endif

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PREVIEW_PLACEMENT_H
+#define PACEMAKER_ADAPTER_PREVIEW_PLACEMENT_H
+
+#include <glib.h>
+
+#include "pacemaker-adapter/cib/state.h"
+
+/* A placement says where the resources that users see are active. It outlives the state from which it was read. */
+
+struct placed_resource {
+    const char *name, *group;             /* as in struct cib_resource */
+    const char *shown_name, *shown_group; /* the names that users see */
+    const char *kin;                      /* equal for the instances of one resource */
+    const char *node;
+    const char *activation; /* changes when the resource is started anew on its node */
+    bool is_instance, is_promoted, is_fence_device;
+};
+
+struct placement {
+    struct placed_resource *resources; /* in the order of the state */
+    size_t count;
+    GHashTable *by_name;
+    GStringChunk *texts;
+};
+
+struct placement *placement_create(const struct cluster_state *s);
+void placement_destroy(struct placement *p); /* accepts NULL */
+/* Returns NULL if the resource is not active. */
+const struct placed_resource *placement_find(const struct placement *p, const char *name);
+/* Returns the number of active instances of a resource, or only of the promoted ones. */
+size_t placement_count_kin(const struct placement *p, const char *kin, bool only_promoted);
+
+#endif

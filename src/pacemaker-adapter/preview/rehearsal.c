@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/preview/rehearsal.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/apply.h"
+
+int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
+                            const struct cluster_snapshot *real)
+{
+    int64_t until;
+    *s = (struct cluster_snapshot){.tree = xmlDocGetRootElement(copy)};
+    const int r = cib_state_create(s->tree, real->state->now, &s->state);
+    if (r < 0)
+        return r;
+    s->external.cluster = g_strdup(real->external.cluster);
+    s->external.is_quorate = real->external.is_quorate;
+    s->objects = objects_create();
+    /* Only a report gives the objects their ids. */
+    json_decref(report_state(s->objects, s->state, s->tree, &s->external, 0, &until));
+    return 0;
+}
+
+void rehearsal_snapshot_fini(struct cluster_snapshot *s)
+{
+    objects_destroy(s->objects);
+    cib_state_destroy(s->state);
+    g_free(s->external.cluster);
+    *s = (struct cluster_snapshot){0};
+}
+
+/* ---- cleanups ---- */
+
+/* Returns whether a name such as "fail-count-web#start_0" belongs to the resource. */
+static bool is_failure_attribute(const char *name, const char *prefix, const char *resource)
+{
+    if (!name || !g_str_has_prefix(name, prefix))
+        return false;
+    name += strlen(prefix);
+    return strcspn(name, "#") == strlen(resource) && g_str_has_prefix(name, resource);
+}
+
+static void erase_fail_counts(xmlNode *state, const char *resource)
+{
+    CIB_FOREACH (set, cib_first(state, "transient_attributes"), "instance_attributes") {
+        for (xmlNode *pair = cib_first(set, "nvpair"), *next; pair; pair = next) {
+            const char *name = cib_attribute(pair, "name");
+            next = cib_next(pair, "nvpair");
+            if (is_failure_attribute(name, "fail-count-", resource) ||
+                is_failure_attribute(name, "last-failure-", resource))
+                cib_drop_element(pair);
+        }
+    }
+}
+
+static void erase_resource_history(xmlNode *state, const char *resource)
+{
+    CIB_FOREACH (history, cib_first(cib_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
+        if (cib_has(history, "id", resource)) {
+            cib_drop_element(history);
+            return;
+        }
+    }
+}
+
+static bool runs_well_on(const struct plan *p, const char *resource, const struct cib_node *n)
+{
+    RESOURCES_FOREACH(r, p->snapshot)
+    {
+        for (size_t i = 0; i < r->node_count; i++)
+            if (r->nodes[i] == n && r->condition != CIB_FAILED && strcmp(r->id, resource) == 0)
+                return true;
+    }
+    return false;
+}
+
+/* A simulated probe never finds a resource, so one that runs keeps its history. */
+static void erase_failures(const struct plan *p, xmlNode *state, const struct cib_node *n,
+                           const char *resource)
+{
+    erase_fail_counts(state, resource);
+    if (!runs_well_on(p, resource, n))
+        erase_resource_history(state, resource);
+}
+
+static void erase_failures_within(const struct plan *p, xmlNode *state, const struct cib_node *n,
+                                  const xmlNode *element)
+{
+    if (cib_is(element, "primitive") && cib_attribute(element, "id"))
+        erase_failures(p, state, n, cib_attribute(element, "id"));
+    CIB_FOREACH (inner, element, NULL) {
+        if (plan_is_resource(inner))
+            erase_failures_within(p, state, n, inner);
+    }
+}
+
+/* crm_resource cleans up the whole <group> or clone of a resource. `node` is a name, or NULL for all nodes. */
+static void rehearse_cleanup(const struct plan *p, xmlNode *cib, const char *resource,
+                             const char *node)
+{
+    const struct cluster_state *s = p->snapshot->state;
+    const xmlNode *whole = plan_outermost(cib_resource_xml(&p->edit, resource));
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        if (!n->online || (node && strcmp(n->name, node) != 0))
+            continue;
+        CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
+            if (!cib_has(state, "id", n->id))
+                continue;
+            erase_failures(p, state, n, resource); /* a unique instance has no element */
+            erase_failures_within(p, state, n, whole);
+        }
+    }
+}
+
+/* ---- plans ---- */
+
+int rehearsal_apply(const struct plan *p, xmlDoc *copy)
+{
+    xmlNode *cib = xmlDocGetRootElement(copy);
+    const json_t *run; /* crm_resource --cleanup --resource ID [--node NAME] */
+    size_t i;
+    json_array_foreach(p->tools, i, run)
+    {
+        rehearse_cleanup(p, cib, json_string_value(json_array_get(run, 3)),
+                         json_string_value(json_array_get(run, 5)));
+    }
+    return cib_apply_edit(cib, &p->edit);
+}

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: MIT */
+#include "requests_fixture.h"
+
+/* Tests previews with Pacemaker's scheduler. tests/cluster/test_preview.py compares them with what real nodes do. */
+
+#define ON(resource, node, score)                                                                  \
+    "<rsc_location id='" resource "-" node "' rsc='" resource "' node='" node "' score='" score    \
+    "'/>"
+#define LIKES(resource, node) ON(resource, node, "5")
+#define BANNED(resource, node) ON(resource, node, "-INFINITY")
+#define ONLY_ON_2(resource) BANNED(resource, "node1") BANNED(resource, "node3")
+#define APART "<rsc_colocation id='apart' rsc='app' with-rsc='db' score='-INFINITY'/>"
+#define DB_THEN_APP "<rsc_order id='order' first='db' then='app'/>"
+#define STICKY_DB DUMMY("db", OPTION("resource-stickiness", "100"))
+#define PAIR "<group id='pair'>" DB APP "</group>"
+#define CLONE(options) "<clone id='all'>" options DB "</clone>"
+#define POWER "<primitive id='power' class='stonith' type='fence_dummy'/>"
+#define DRAIN_2 "'command':'pause','node':'node2','drain':true"
+
+/* Expects actions such as "move web/site node1>node2", with "!" after an unasked one. A preview must leave the CIB alone. */
+static void expect_preview(struct cluster *c, const char *request, const char *wanted)
+{
+    g_autofree char *before = NULL, *after = NULL;
+    g_autoptr(GString) found = g_string_new(NULL);
+    const json_t *a;
+    size_t i;
+    assert_true(g_file_get_contents(c->cib, &before, NULL, NULL));
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','of':{%s}", request);
+    assert_true(g_file_get_contents(c->cib, &after, NULL, NULL));
+    assert_string_equal(before, after);
+    assert_true(json_is_array(json_object_get(c->result, "actions")));
+    json_array_foreach(json_object_get(c->result, "actions"), i, a)
+    {
+        g_string_append_printf(
+            found, "%s%s %s/%s %s>%s%s", i ? ", " : "", json_field_text(a, "action"),
+            json_field_text(a, "group"), json_field_text(a, "resource"), json_field_text(a, "from"),
+            json_field_text(a, "to"), json_is_true(json_object_get(a, "unasked")) ? "!" : "");
+    }
+    assert_string_equal(found->str, wanted);
+}
+
+static void previews_list_the_net_actions(void **state)
+{
+    static const struct {
+        const char *resources, *constraints, *request, *actions;
+    } cases[] = {
+        {STICKY_DB APP, LIKES("db", "node1") ONLY_ON_2("app") APART,
+         "'command':'move','group':'group:db','node':'node2'",
+         "move db/db node1>node2, stop app/app node2>!"},
+        {STICKY_DB APP, LIKES("db", "node1") ONLY_ON_2("app") DB_THEN_APP,
+         "'command':'move','group':'group:db','node':'node3'",
+         "move db/db node1>node3, restart app/app node2>node2"},
+        {PAIR, LIKES("pair", "node2"), "'command':'offline','objects':['db','app']",
+         "stop pair/db node2>, stop pair/app node2>!"},
+        {PAIR, LIKES("pair", "node2"),
+         "'command':'offline','objects':['db','app'],'groups':['group:pair']",
+         "stop pair/db node2>, stop pair/app node2>"},
+        {PAIR, LIKES("pair", "node2"), "'command':'restart','objects':['db']",
+         "restart pair/db node2>node2, restart pair/app node2>node2"},
+        {PAIR, LIKES("pair", "node2"), "'command':'online','objects':['db']", ""},
+        {DB APP, ONLY_ON_2("db") DB_THEN_APP ONLY_ON_2("app"), "'command':'delete','object':'db'",
+         "stop db/db node2>"},
+        {DUMMY("db", OPTION("target-role", "Stopped")) APP, ONLY_ON_2("db") ONLY_ON_2("app") APART,
+         "'command':'online','objects':['db']", "stop app/app node2>!, start db/db >node2"},
+        {DB APP POWER,
+         LIKES("db", "node2") ONLY_ON_2("app") ONLY_ON_2("power") BANNED("db", "node1"), DRAIN_2,
+         "move db/db node2>node3, stop app/app node2>!"},
+        {STICKY_DB, LIKES("db", "node2"), DRAIN_2 ",'to':'node3'", "move db/db node2>node3"},
+        {DB, LIKES("db", "node2") ON("db", "node1", "1"), DRAIN_2 ",'to':'node3'",
+         "move db/db node2>node1"},
+        {POWER, ONLY_ON_2("power"), "'command':'offline','objects':['power']",
+         "stop power/power node2>"},
+        {CLONE(""), "", DRAIN_2, "stop all/db@node2 node2>"},
+        {CLONE(""), ONLY_ON_2("all"), DRAIN_2, "stop all/db@node2 node2>!"},
+        {CLONE(OPTION("clone-max", "1")), LIKES("all", "node2") BANNED("all", "node1"), DRAIN_2,
+         "stop all/db@node2 node2>, start all/db@node3 >node3"},
+    };
+    struct cluster *c = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        cluster_start_with(c, cases[i].resources, cases[i].constraints);
+        expect_preview(c, cases[i].request, cases[i].actions);
+    }
+}
+
+static void a_drain_needs_another_instance_to_promote(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, CLONE(OPTION("promotable", "true")), "");
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10");
+    cluster_work(c);
+    expect_preview(c, DRAIN_2, "demote all/db@node2 node2>!, stop all/db@node2 node2>");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 5");
+    expect_preview(
+        c, DRAIN_2,
+        "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3");
+}
+
+static void users_see_their_names_and_no_anchor(void **state)
+{
+    struct cluster *c = *state;
+    start_site(c);
+    EXPECT(ERR_SUCCESS, c, "'command':'rename','object':'group:web','name':'My Shop'");
+    EXPECT(ERR_SUCCESS, c, "'command':'rename','object':'site','name':'Site 1'");
+    assert_string_equal(cluster_node_of(c, "site"), "node1");
+    expect_preview(c, "'command':'move','group':'group:web','node':'node3'",
+                   "move My Shop/disk node1>node3, move My Shop/Site 1 node1>node3");
+    cluster_create(c, "resources", APP);
+    cluster_create(c, "constraints",
+                   "<rsc_colocation id='c' rsc='app' with-rsc='site' score='INFINITY'/>");
+    cluster_work(c);
+    /* It stops with the group, and starts again when its constraint is gone. */
+    expect_preview(
+        c, "'command':'destroy','group':'group:web','objects':['disk','site']",
+        "stop My Shop/disk node1>, stop My Shop/Site 1 node1>, restart app/app node1>node1");
+}
+
+static void what_stops_anyway_is_not_blamed(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, DB APP, ONLY_ON_2("db") ONLY_ON_2("app"));
+    cluster_create(c, "constraints", BANNED("app", "node2"));
+    expect_preview(c, DRAIN_2, "stop db/db node2>!, stop app/app node2>");
+}
+
+static void a_start_follows_its_cleanups(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, APP,
+                       ON("app", "node2", "9") LIKES("app", "node3") BANNED("app", "node1"));
+    cluster_simulate(c, "--op-inject app_start_0@node2=6 --op-inject app_start_0@node3=6");
+    cluster_work(c);
+    assert_string_equal(cluster_node_of(c, "app"), "");
+    expect_preview(c, "'command':'online','objects':['app']", "start app/app >node2");
+}
+
+static void a_preview_is_refused_like_its_request(void **state)
+{
+    static const char *const requests[] = {
+        "'command':'move','group':'group:db','node':'node1'", /* it would go back */
+        "'command':'move','group':'group:db','node':'node3'",
+        "'command':'offline','objects':['nothing']",
+        "'command':'destroy','group':'group:db','objects':['db']",
+    };
+    struct cluster *c = *state;
+    cluster_start_with(c, DB, LIKES("db", "node2") BANNED("db", "node3"));
+    for (size_t i = 0; i < ARRAY_SIZE(requests); i++) {
+        const uint32_t code = cluster_request(c, "%s", requests[i]);
+        g_autofree char *reason = g_strdup(c->reason);
+        assert_int_not_equal(code, ERR_SUCCESS);
+        EXPECT(code, c, "'command':'preview','of':{%s}", requests[i]);
+        assert_string_equal(c->reason, reason);
+        assert_null(c->result);
+    }
+    EXPECT(ERR_INVALID_PARAMETER, c, "'command':'preview'");
+    EXPECT(ERR_INVALID_PARAMETER, c, "'command':'preview','of':{'command':'fail','object':'db'}");
+
+    g_autofree char *path = g_strdup(getenv("PATH"));
+    setenv("PATH", c->folder, 1);
+    const uint32_t code = cluster_request(c, "'command':'preview','of':{" DRAIN_2 "}");
+    setenv("PATH", path, 1);
+    assert_int_equal(code, ERR_CAN_NOT_COMPLETE);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CLUSTER_TEST(previews_list_the_net_actions),
+        CLUSTER_TEST(a_drain_needs_another_instance_to_promote),
+        CLUSTER_TEST(users_see_their_names_and_no_anchor),
+        CLUSTER_TEST(what_stops_anyway_is_not_blamed),
+        CLUSTER_TEST(a_start_follows_its_cleanups),
+        CLUSTER_TEST(a_preview_is_refused_like_its_request),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
