@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/preview.h"
 
-#include <string.h>
-
 #include "base/error.h"
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/forecast.h"
@@ -21,7 +19,9 @@
 /* Each phase but the first waits for the scheduler. Most previews need it once.
  *
  *   QUEUED -> [STOPPING] -> SETTLING... -> [ANYWAY...] -> the answer
- *   QUEUED -> MOVING -> STAYING -> [SETTLING...] -> [ANYWAY...] -> the answer */
+ *   QUEUED -> MOVING -> STAYING -> [SETTLING...] -> [ANYWAY...] -> the answer
+ *
+ * A following request begins its own phases where the first one would be judged. */
 enum preview_phase {
     PREVIEW_QUEUED,
     PREVIEW_STOPPING, /* the first stage of a request stops resources */
@@ -34,7 +34,8 @@ enum preview_phase {
 struct preview {
     struct preview_runner *runner;
     int64_t number;
-    json_t *in; /* the request that is previewed */
+    json_t *in;   /* the request that is previewed */
+    json_t *then; /* the request that follows when that has settled, or NULL */
     enum preview_phase phase;
     unsigned transitions; /* runs of the scheduler since SETTLING or ANYWAY began */
     struct plan plan;
@@ -67,6 +68,7 @@ static void preview_free(struct preview *v)
     placement_destroy(v->after);
     xmlFreeDoc(v->copy);
     json_decref(v->in);
+    json_decref(v->then);
     g_free(v);
 }
 
@@ -177,12 +179,12 @@ static void plan_first_part(struct preview *v)
     plan_request(&v->plan);
     if (refuse_as_planned(v))
         return;
-    if (changes_nothing(&v->plan)) {
+    if (changes_nothing(&v->plan) && !v->then) {
         answer_preview(v, ERR_SUCCESS, NULL, json_must(json_array()));
         return;
     }
 
-    request_intent_init(&v->intent, &v->plan);
+    request_intent_init(&v->intent, real, v->then ? v->then : v->in);
     v->before = placement_create(real->state);
     if (v->plan.move && json_object_get(v->in, "group")) {
         v->copy = plan_preview_move(&v->plan);
@@ -264,6 +266,15 @@ static void judge_outcome(struct preview *v, bool was_at_rest)
     }
 }
 
+static void turn_to_following_request(struct preview *v)
+{
+    plan_fini(&v->plan);
+    v->plan = (struct plan){0};
+    json_decref(v->in);
+    v->in = TAKE_PTR(v->then);
+    schedule_preview(v);
+}
+
 static void on_preview_simulated(struct forecast_result *result, void *context)
 {
     struct preview *v = context;
@@ -287,6 +298,8 @@ static void on_preview_simulated(struct forecast_result *result, void *context)
     } else if (v->phase == PREVIEW_MOVING) {
         plan_end_move_in(&v->plan, xmlDocGetRootElement(v->copy));
         simulate_copy(v, PREVIEW_STAYING);
+    } else if (v->then) {
+        turn_to_following_request(v);
     } else {
         judge_outcome(v, !cib_first(result->actions, NULL));
     }
@@ -294,19 +307,22 @@ static void on_preview_simulated(struct forecast_result *result, void *context)
 
 /* ---- from the other parts ---- */
 
-static bool can_be_previewed(const json_t *of)
+static bool can_be_previewed(const json_t *of, const json_t *then)
 {
-    static const char *const commands[] = {"online", "offline", "move", "restart",
-                                           "delete", "destroy", "pause"};
-    for (size_t i = 0; i < ARRAY_SIZE(commands); i++)
-        if (strcmp(json_field_text(of, "command"), commands[i]) == 0)
-            return !json_is_false(json_object_get(of, "drain"));
-    return false;
+    static const char *const first[] = {"online", "offline", "move",  "restart",
+                                        "delete", "destroy", "pause", NULL};
+    static const char *const following[] = {"online", "offline", "delete", NULL};
+    return g_strv_contains(first, json_field_text(of, "command")) &&
+           !json_is_false(json_object_get(of, "drain")) &&
+           (!then || g_strv_contains(following, json_field_text(then, "command")));
 }
 
-void preview_runner_handle(struct preview_runner *runner, int64_t number, const json_t *of)
+void preview_runner_handle(struct preview_runner *runner, const json_t *in)
 {
-    if (!can_be_previewed(of)) {
+    const int64_t number = json_integer_value(json_object_get(in, "request"));
+    const json_t *of = json_object_get(in, "of");
+    json_t *then = json_object_get(in, "then");
+    if (!can_be_previewed(of, then)) {
         report_preview(runner, number, ERR_INVALID_PARAMETER,
                        "the adapter has no preview of this request", NULL);
         return;
@@ -317,7 +333,10 @@ void preview_runner_handle(struct preview_runner *runner, int64_t number, const 
         return;
     }
     struct preview *v = g_new0(struct preview, 1);
-    *v = (struct preview){.runner = runner, .number = number, .in = json_must(json_deep_copy(of))};
+    *v = (struct preview){.runner = runner,
+                          .number = number,
+                          .in = json_must(json_deep_copy(of)),
+                          .then = json_incref(then)};
     g_queue_push_tail(&runner->previews, v);
     if (runner->previews.length <= MAX_RUNNING_PREVIEWS)
         schedule_preview(v);

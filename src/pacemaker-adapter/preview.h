@@ -14,7 +14,7 @@ struct preview_runner *preview_runner_create(const struct cluster_snapshot *snap
 /* Drops the previews that have no answer yet. */
 void preview_runner_destroy(struct preview_runner *runner);
 
-/* Answers the request `preview` with this number later. `of` is the request that it is about, and may be NULL. */
-void preview_runner_handle(struct preview_runner *runner, int64_t number, const json_t *of);
+/* Handles a request `preview`, which has a number. */
+void preview_runner_handle(struct preview_runner *runner, const json_t *in);
 
 #endif

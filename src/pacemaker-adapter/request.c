@@ -638,8 +638,7 @@ static void begin_request(struct request_runner *runner, const char *line)
     json_t *in = json_loads(line, JSON_REJECT_DUPLICATES, &error);
     const json_t *number = json_object_get(in, "request");
     if (json_is_integer(number) && strcmp(json_field_text(in, "command"), "preview") == 0) {
-        preview_runner_handle(runner->previews, json_integer_value(number),
-                              json_object_get(in, "of"));
+        preview_runner_handle(runner->previews, in);
         json_decref(in);
         return;
     }

@@ -3,11 +3,15 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/json_fields.h"
+
 /* ---- what a request asks for ---- */
 
-static void note_named(struct request_intent *intent, const struct plan *p, const json_t *id)
+static void note_named(struct request_intent *intent, const struct cluster_snapshot *snapshot,
+                       const json_t *id)
 {
-    const struct cib_object *o = plan_named(p, id);
+    const struct cib_object *o =
+        json_is_string(id) ? cluster_snapshot_find(snapshot, json_string_value(id)) : NULL;
     if (o && o->resource)
         json_set_value(intent->resources, o->resource->name, json_true());
     else if (o && o->group)
@@ -16,9 +20,10 @@ static void note_named(struct request_intent *intent, const struct plan *p, cons
         intent->drained = g_strdup(o->node->name);
 }
 
-void request_intent_init(struct request_intent *intent, struct plan *p)
+void request_intent_init(struct request_intent *intent, const struct cluster_snapshot *snapshot,
+                         const json_t *in)
 {
-    const char *command = plan_text(p, "command");
+    const char *command = json_field_text(in, "command");
     const json_t *id;
     size_t i;
     *intent = (struct request_intent){
@@ -27,13 +32,14 @@ void request_intent_init(struct request_intent *intent, struct plan *p)
         .stops = strcmp(command, "offline") == 0 || strcmp(command, "delete") == 0 ||
                  strcmp(command, "destroy") == 0,
     };
-    note_named(intent, p, json_object_get(p->in, strcmp(command, "pause") == 0 ? "node" : "group"));
-    note_named(intent, p, json_object_get(p->in, "object"));
+    note_named(intent, snapshot,
+               json_object_get(in, strcmp(command, "pause") == 0 ? "node" : "group"));
+    note_named(intent, snapshot, json_object_get(in, "object"));
     /* The service lists the dependents of a resource after the one that the user has named. */
-    note_named(intent, p, json_array_get(json_object_get(p->in, "objects"), 0));
-    json_array_foreach(json_object_get(p->in, "groups"), i, id)
+    note_named(intent, snapshot, json_array_get(json_object_get(in, "objects"), 0));
+    json_array_foreach(json_object_get(in, "groups"), i, id)
     {
-        note_named(intent, p, id);
+        note_named(intent, snapshot, id);
     }
 }
 

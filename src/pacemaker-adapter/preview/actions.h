@@ -2,7 +2,8 @@
 #ifndef PACEMAKER_ADAPTER_PREVIEW_ACTIONS_H
 #define PACEMAKER_ADAPTER_PREVIEW_ACTIONS_H
 
-#include "pacemaker-adapter/plan/plan.h"
+#include "pacemaker-adapter/snapshot.h"
+
 #include "pacemaker-adapter/preview/placement.h"
 
 /* Compares two placements, and judges which of the differences a request has asked for. */
@@ -13,7 +14,8 @@ struct request_intent {
     char *drained;              /* name of the node that it drains, or NULL */
 };
 
-void request_intent_init(struct request_intent *intent, struct plan *p);
+void request_intent_init(struct request_intent *intent, const struct cluster_snapshot *snapshot,
+                         const json_t *in);
 void request_intent_fini(struct request_intent *intent);
 
 /* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `anyway` is what becomes of the cluster

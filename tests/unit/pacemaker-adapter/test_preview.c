@@ -15,6 +15,7 @@
 #define PAIR "<group id='pair'>" DB APP "</group>"
 #define CLONE(options) "<clone id='all'>" options DB "</clone>"
 #define POWER "<primitive id='power' class='stonith' type='fence_dummy'/>"
+#define THEN "},'then':{"
 #define DRAIN_2 "'command':'pause','node':'node2','drain':true"
 
 /* Expects actions such as "move web/site node1>node2", with "!" after an unasked one. A preview must leave the CIB alone. */
@@ -58,6 +59,9 @@ static void previews_list_the_net_actions(void **state)
         {PAIR, LIKES("pair", "node2"), "'command':'restart','objects':['db']",
          "restart pair/db node2>node2, restart pair/app node2>node2"},
         {PAIR, LIKES("pair", "node2"), "'command':'online','objects':['db']", ""},
+        {PAIR, LIKES("pair", "node2"),
+         "'command':'offline','objects':['db']" THEN "'command':'delete','object':'db'",
+         "stop pair/db node2>, restart pair/app node2>node2"},
         {DB APP, ONLY_ON_2("db") DB_THEN_APP ONLY_ON_2("app"), "'command':'delete','object':'db'",
          "stop db/db node2>"},
         {DUMMY("db", OPTION("target-role", "Stopped")) APP, ONLY_ON_2("db") ONLY_ON_2("app") APART,
@@ -112,6 +116,15 @@ static void users_see_their_names_and_no_anchor(void **state)
     expect_preview(
         c, "'command':'destroy','group':'group:web','objects':['disk','site']",
         "stop My Shop/disk node1>, stop My Shop/Site 1 node1>, restart app/app node1>node1");
+
+    EXPECT(ERR_IO_PENDING, c, "'command':'offline','objects':['disk','site']");
+    cluster_remove(c, "//rsc_colocation[@id='c']");
+    cluster_set_meta(c, "app", "target-role", "Stopped");
+    cluster_work(c);
+    expect_preview(c,
+                   "'command':'move','group':'group:web','node':'node3'" THEN
+                   "'command':'online','objects':['disk']",
+                   "start My Shop/disk >node3");
 }
 
 static void what_stops_anyway_is_not_blamed(void **state)
