@@ -281,6 +281,12 @@ void properties_translate_request(json_t *request, bool has_anchor)
     }
 }
 
+void properties_translate_for_lone_group(json_t *request)
+{
+    copy_with_prefix(request, "meta", LONE_GROUP_PREFIX, json_object_get(request, "private"));
+    json_object_del(request, "private");
+}
+
 /* If several pairs have the same name, the first counts. */
 static void report_first(json_t *values, const char *name, const char *value)
 {
@@ -314,7 +320,7 @@ static void report_meta_attribute(json_t *object, const xmlNode *xml, const char
     else if (!g_str_has_prefix(name, COMMON_PREFIX) && !is_shown_otherwise(xml, name))
         report_first(object_in_field(object, "settings"), name, value);
     else if (g_str_has_prefix(name, COMMON_PREFIX) && !is_identity(name) &&
-             strcmp(name, META_ROLE) != 0)
+             strcmp(name, META_ROLE) != 0 && !g_str_has_prefix(name, LONE_GROUP_PREFIX))
         report_property(object_in_field(object, "common"), name + strlen(COMMON_PREFIX), value);
 }
 
@@ -341,6 +347,18 @@ void properties_report(json_t *object, const xmlNode *xml, int64_t now)
             const char *name = cib_pair_field(pair, "name", NULL);
             if (name)
                 report_meta_attribute(object, xml, name, cib_pair_field(pair, "value", NULL));
+        }
+    }
+}
+
+void properties_report_lone_group(json_t *object, const xmlNode *xml)
+{
+    CIB_FOREACH (set, xml, META) {
+        CIB_FOREACH (pair, set, "nvpair") {
+            const char *name = cib_attribute(pair, "name"), *value = cib_attribute(pair, "value");
+            if (name && value && g_str_has_prefix(name, LONE_GROUP_PREFIX))
+                report_property(object_in_field(object, "private"),
+                                name + strlen(LONE_GROUP_PREFIX), value);
         }
     }
 }

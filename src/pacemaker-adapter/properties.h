@@ -18,6 +18,8 @@
 /* The meta attributes that store properties have these prefixes. */
 #define COMMON_PREFIX "clusapi-"
 #define PRIVATE_PREFIX "clusapi-private-"
+/* A resource in no group is also shown as a group. Its element keeps the private properties of that group apart from its own. */
+#define LONE_GROUP_PREFIX "clusapi-group-private-"
 
 /* An anchor's meta attribute: the id of the node from which failures do not move its group. */
 #define META_HELD "clusapi-held"
@@ -27,10 +29,14 @@
 /* Adds to a request the fields "meta", "operations" and "failback" that express its properties. Only a group with an anchor has
  * a priority, a stickiness and a failback window. */
 void properties_translate_request(json_t *request, bool has_anchor);
+/* Translates the private properties in a request for the group of a lone resource. Call it before the function above. */
+void properties_translate_for_lone_group(json_t *request);
 
 /* Puts "common", "private", "type", "held" and "settings" into the report of a group or resource, from the meta attributes
  * of `xml` that apply at the time `now`. Accepts NULL for `xml`. */
 void properties_report(json_t *object, const xmlNode *xml, int64_t now);
+/* Puts "private" into the report of the group of the lone resource `xml`. */
+void properties_report_lone_group(json_t *object, const xmlNode *xml);
 /* Adds the common properties of a resource that follow from Pacemaker's own limits. PRE: properties_report() has run. */
 void properties_report_limits(json_t *object, const xmlNode *cib, const struct cib_resource *r);
 

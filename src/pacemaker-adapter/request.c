@@ -655,6 +655,8 @@ static void begin_request(struct request_runner *runner, const char *line)
     runner->newest = r;
     const struct cib_object *o =
         cluster_snapshot_find(runner->snapshot, json_field_text(in, "object"));
+    if (o && o->group && !o->group->has_anchor && cib_is(o->group->xml, "primitive"))
+        properties_translate_for_lone_group(in);
     properties_translate_request(in, o && o->group && o->group->has_anchor);
     const char *command = json_string_value(json_object_get(in, "command"));
     plan_note_owner(runner->snapshot, in);

@@ -75,7 +75,9 @@ void plan_put_parameters(struct plan *p, xmlNode *primitive)
 /* Only ClusPort reads these meta attributes, so they can be encoded. */
 static void put_stored_property(struct plan *p, xmlNode *owner, const char *name, const char *text)
 {
-    const char *prefix = g_str_has_prefix(name, PRIVATE_PREFIX) ? PRIVATE_PREFIX : COMMON_PREFIX;
+    const char *prefix = g_str_has_prefix(name, PRIVATE_PREFIX)      ? PRIVATE_PREFIX
+                         : g_str_has_prefix(name, LONE_GROUP_PREFIX) ? LONE_GROUP_PREFIX
+                                                                     : COMMON_PREFIX;
     g_autofree char *rest = stored_text_encode(p->snapshot->tree, name + strlen(prefix));
     g_autofree char *stored_name = g_strconcat(prefix, rest, NULL);
     g_autofree char *stored = text ? stored_text_encode(p->snapshot->tree, text) : NULL;

@@ -159,6 +159,8 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     /* A lone resource without an anchor shows the settings itself, in place of its group. */
     const bool is_lone = cib_is(g->xml, "primitive") && !g->has_anchor;
     report_put_settings(b, j, is_lone ? NULL : g->xml, is_lone ? NULL : g->id);
+    if (is_lone)
+        properties_report_lone_group(j, g->xml);
     report_put_other(j, "id", g->id, name);
     report_put_other(j, "kind", group_kind(g), "clusport");
     report_put_nodes(b, j, "preferred", g->id, is_preference);
