@@ -70,6 +70,12 @@ const char *objects_resource_id(const struct reported_objects *all, const struct
     return all->resource_ids[r - s->resources];
 }
 
+const char *objects_group_id(const struct reported_objects *all, const struct cluster_state *s,
+                             const struct cib_group *g)
+{
+    return all->group_ids[g - s->groups];
+}
+
 void objects_forget(struct reported_objects *all)
 {
     g_hash_table_remove_all(all->by_id);

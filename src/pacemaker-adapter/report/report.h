@@ -33,6 +33,9 @@ bool objects_recovers(const struct reported_objects *all, const struct cluster_s
 /* Returns the id of a resource in the last reported state. */
 const char *objects_resource_id(const struct reported_objects *all, const struct cluster_state *s,
                                 const struct cib_resource *r);
+/* Returns the id of a group in the last reported state. */
+const char *objects_group_id(const struct reported_objects *all, const struct cluster_state *s,
+                             const struct cib_group *g);
 /* Both make the next report whole. The first also forgets what was reported. The second keeps it, because the state of an
  * object can depend on its earlier state. */
 void objects_forget(struct reported_objects *all);
