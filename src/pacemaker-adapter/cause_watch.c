@@ -1,45 +1,328 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/cause_watch.h"
 
-struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
-                                       struct cib_connection *connection,
-                                       struct report_output *output)
+#include <string.h>
+
+#include "pacemaker-adapter/cause/inquiry.h"
+#include "pacemaker-adapter/corosync_timeouts.h"
+#include "pacemaker-adapter/forecast.h"
+
+/* Remembering costs one string for each patch. CIBs are rebuilt, and the scheduler runs, only for a question or for the reason
+ * of a fencing, and only one scheduler at a time. */
+
+#define ANSWER_MS 18000 /* the service waits for 20 seconds */
+#define CACHE_MS 30000  /* verdicts are kept for this long after the last question */
+#define MAX_VERDICTS 256
+#define FENCING_MEMORY_MS 600000
+#define MAX_FENCINGS 64
+
+struct question {
+    json_int_t number;
+    struct disturbance *disturbance;
+    int64_t deadline_ms;
+};
+
+struct past_fencing {
+    json_t *report;
+    int64_t ended_ms;
+    struct moment moment; /* the scheduler has the reason; its position is 0 if it has none */
+    bool is_reported;
+};
+
+struct cause_watch {
+    const struct cluster_snapshot *snapshot;
+    struct report_output *output;
+    struct recollection past;
+    uint64_t reported; /* position in the timeline of the last state */
+    bool is_after_gap; /* the CIB was read again since then */
+    bool leads;
+    GQueue questions, fencings;
+    struct inquiry_cache cache;
+    struct forecast *forecast; /* NULL unless the scheduler runs */
+    struct moment simulated;   /* the moment for which it runs */
+    guint idle, cache_timer;
+};
+
+static int64_t read_wall_seconds(void)
 {
-    (void)snapshot, (void)connection, (void)output;
-    return NULL;
+    return g_get_real_time() / G_USEC_PER_SEC;
 }
 
-void cause_watch_destroy(struct cause_watch *w)
+static gboolean on_cause_idle(void *watch);
+
+/* Reports of states go first. */
+static void continue_soon(struct cause_watch *w)
 {
-    (void)w;
+    if (!w->idle)
+        w->idle = g_idle_add_full(G_PRIORITY_LOW, on_cause_idle, w, NULL);
 }
 
-void cause_watch_lead(struct cause_watch *w, const json_t *command)
+/* ---- the scheduler ---- */
+
+static void on_verdict_simulated(struct forecast_result *result, void *watch)
 {
-    (void)w, (void)command;
+    struct cause_watch *w = watch;
+    w->forecast = NULL;
+    g_ptr_array_add(w->cache.verdicts,
+                    verdict_create(w->simulated, result->printed, result->actions));
+    continue_soon(w);
+}
+
+/* Does nothing while the scheduler runs: the caller asks again afterwards. */
+static void request_verdict(struct cause_watch *w, struct moment moment, int64_t limit_ms)
+{
+    if (w->forecast)
+        return;
+    xmlNode *cib = timeline_rebuild(w->past.timeline, moment.position);
+    const struct forecast_options options = {.time = (time_t)moment.time,
+                                             .limit_ms = (unsigned)MAX(limit_ms, 1)};
+    w->simulated = moment;
+    w->forecast = cib ? forecast_run(cib->doc, &options, on_verdict_simulated, w) : NULL;
+    timeline_free_cib(cib);
+    if (!w->forecast)
+        on_verdict_simulated(&(struct forecast_result){0}, w);
+}
+
+static void clear_inquiry_cache(struct cause_watch *w)
+{
+    g_ptr_array_set_size(w->cache.verdicts, 0);
+    comparison_destroy(TAKE_PTR(w->cache.comparison));
+}
+
+static gboolean on_cause_cache_timer(void *watch)
+{
+    struct cause_watch *w = watch;
+    w->cache_timer = 0;
+    clear_inquiry_cache(w);
+    return G_SOURCE_REMOVE;
+}
+
+/* ---- questions ---- */
+
+/* Takes `answer`. */
+static void report_cause(const struct cause_watch *w, json_int_t question, json_t *answer)
+{
+    json_set_text(answer, "report", "cause");
+    json_set_value(answer, "question", json_integer(question));
+    report_output_line(w->output, answer);
+}
+
+static json_t *describe_outage_now(const struct outage *o)
+{
+    const int64_t silence_ms = o->has_left_corosync ? corosync_estimate_silence_ms(o->had_link) : 0;
+    return outage_describe(o, silence_ms, adapter_now_ms());
+}
+
+/* Takes the result's answer, and returns it with its times. */
+static json_t *date_answer(struct inquiry_result result, const struct disturbance *d)
+{
+    json_t *answer = result.answer, *step;
+    size_t i;
+    if (result.outage && result.outage == d->outage) {
+        json_decref(answer);
+        answer = describe_outage_now(d->outage);
+    } else {
+        const int64_t ago_ms = adapter_now_ms() - d->began_ms;
+        json_set_value(answer, "began_ago_ms", json_integer(ago_ms));
+        json_array_foreach(json_object_get(answer, "steps"), i, step)
+            json_set_value(step, "ago_ms", json_integer(ago_ms));
+    }
+    if (d->ended_ms)
+        json_set_value(answer, "ended_ago_ms", json_integer(adapter_now_ms() - d->ended_ms));
+    return answer;
+}
+
+static void free_question(void *question)
+{
+    struct question *q = question;
+    disturbance_unref(q->disturbance);
+    g_free(q);
+}
+
+/* Returns false if the question waits for the scheduler. */
+static bool try_to_answer(struct cause_watch *w, const struct question *q)
+{
+    struct inquiry_result result = inquiry_explain(&w->past, &w->cache, q->disturbance);
+    const int64_t left_ms = q->deadline_ms - adapter_now_ms();
+    if (!result.answer && left_ms > 0) {
+        request_verdict(w, result.needed, left_ms);
+        return false;
+    }
+    if (!result.answer)
+        result.answer = cause_answer_create(CAUSE_UNKNOWN, "the scheduler took too long to tell");
+    report_cause(w, q->number, date_answer(result, q->disturbance));
+    return true;
 }
 
 void cause_watch_ask(struct cause_watch *w, const json_t *command)
 {
-    (void)w, (void)command;
+    const json_int_t number = json_integer_value(json_object_get(command, "question"));
+    const struct outage *o = outages_find(w->past.outages, json_field_text(command, "node"));
+    struct disturbance *d =
+        disturbances_find(w->past.disturbances, json_field_text(command, "group"));
+    if (!d) {
+        report_cause(w, number,
+                     o ? describe_outage_now(o)
+                       : cause_answer_create(CAUSE_UNKNOWN, "its beginning was not seen"));
+        return;
+    }
+    struct question *q = g_new(struct question, 1);
+    *q = (struct question){number, disturbance_ref(d), adapter_now_ms() + ANSWER_MS};
+    g_queue_push_tail(&w->questions, q);
+    continue_soon(w);
 }
 
-void cause_watch_reread(struct cause_watch *w)
+/* ---- fencings ---- */
+
+static void free_past_fencing(void *fencing)
 {
-    (void)w;
+    struct past_fencing *f = fencing;
+    json_decref(f->report);
+    g_free(f);
 }
 
-void cause_watch_patch(struct cause_watch *w, const xmlNode *patch)
+/* Returns false if the report waits for the scheduler. */
+static bool try_to_report_fencing(struct cause_watch *w, struct past_fencing *f)
 {
-    (void)w, (void)patch;
-}
-
-void cause_watch_state(struct cause_watch *w)
-{
-    (void)w;
+    if (f->moment.position) {
+        const struct verdict *v = verdict_find(w->cache.verdicts, f->moment);
+        if (!v) {
+            request_verdict(w, f->moment, ANSWER_MS);
+            return false;
+        }
+        json_set_text(f->report, "reason",
+                      g_hash_table_lookup(v->fenced, json_field_text(f->report, "node")));
+        f->moment.position = 0;
+    }
+    json_set_value(f->report, "ago_ms", json_integer(adapter_now_ms() - f->ended_ms));
+    report_output_line(w->output, json_incref(f->report));
+    f->is_reported = true;
+    return true;
 }
 
 void cause_watch_fencing(struct cause_watch *w, const struct fencing_event *e)
 {
-    (void)w, (void)e;
+    if (strcmp(e->action, "on") == 0)
+        return;
+    const int64_t now_ms = adapter_now_ms();
+    /* A confirmation switches nothing off. */
+    const struct fencing_facts facts = outages_end_fencing(
+        w->past.outages, e->node, e->client, e->has_succeeded && !e->is_manual, now_ms);
+    const bool is_scheduled = !e->is_manual && fencing_client_is_controller(e->client);
+    const uint64_t position = facts.position ? facts.position : timeline_last(w->past.timeline);
+    const struct timeline_entry *entry = timeline_get(w->past.timeline, position);
+    struct past_fencing *f = g_new0(struct past_fencing, 1);
+    f->ended_ms = now_ms;
+    f->report = json_must(json_pack(
+        "{s:s, s:s, s:s, s:s, s:b, s:s, s:s, s:s, s:s, s:s, s:I}", "report", "fenced", "id", e->id,
+        "node", e->node, "action", e->action, "succeeded", e->has_succeeded, "error", e->error,
+        "reason", "", "executor", e->executor, "origin", e->origin, "client", e->client,
+        "duration_ms", (json_int_t)(facts.began_ms ? now_ms - facts.began_ms : 0)));
+    if (is_scheduled && entry)
+        f->moment = (struct moment){position, entry->time};
+    else if (e->is_manual)
+        json_set_text(f->report, "reason", "a person confirmed that it is off");
+    else if (!is_scheduled && *e->client)
+        cause_answer_set(f->report, "reason", "requested by %s", e->client);
+    g_queue_push_tail(&w->fencings, f);
+    if (w->fencings.length > MAX_FENCINGS)
+        free_past_fencing(g_queue_pop_head(&w->fencings));
+    if (w->leads)
+        continue_soon(w);
+}
+
+void cause_watch_pending_fencings(struct cause_watch *w, const json_t *pending)
+{
+    outages_note_fencings(w->past.outages, pending, adapter_now_ms());
+}
+
+void cause_watch_lead(struct cause_watch *w, const json_t *command)
+{
+    w->leads = json_is_true(json_object_get(command, "leads"));
+    for (const GList *each = w->fencings.head; each; each = each->next) {
+        struct past_fencing *f = each->data;
+        f->is_reported = adapter_now_ms() - f->ended_ms > FENCING_MEMORY_MS;
+    }
+    if (w->leads && w->fencings.head)
+        continue_soon(w);
+}
+
+/* ---- the work ---- */
+
+/* Handles one thing in each turn of the loop, so that patches need not wait. */
+static gboolean on_cause_idle(void *watch)
+{
+    struct cause_watch *w = watch;
+    g_clear_handle_id(&w->cache_timer, g_source_remove);
+    w->idle = 0;
+    for (const GList *each = w->fencings.head; w->leads && each; each = each->next) {
+        struct past_fencing *f = each->data;
+        if (f->is_reported)
+            continue;
+        if (try_to_report_fencing(w, f))
+            continue_soon(w);
+        return G_SOURCE_REMOVE;
+    }
+    if (g_queue_is_empty(&w->questions)) {
+        if (w->cache.verdicts->len > MAX_VERDICTS)
+            clear_inquiry_cache(w);
+        w->cache_timer = g_timeout_add(CACHE_MS, on_cause_cache_timer, w);
+    } else if (try_to_answer(w, g_queue_peek_head(&w->questions))) {
+        free_question(g_queue_pop_head(&w->questions));
+        continue_soon(w);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+/* ---- remembering ---- */
+
+void cause_watch_reread(struct cause_watch *w)
+{
+    timeline_add_cib(w->past.timeline, w->snapshot->tree, read_wall_seconds());
+    w->is_after_gap = true;
+}
+
+void cause_watch_patch(struct cause_watch *w, const xmlNode *patch)
+{
+    timeline_add_patch(w->past.timeline, w->snapshot->tree, patch, w->snapshot->external.author,
+                       read_wall_seconds());
+}
+
+void cause_watch_report(struct cause_watch *w, const json_t *report)
+{
+    const struct disturbance now = {.since = w->reported,
+                                    .position = timeline_last(w->past.timeline),
+                                    .time = read_wall_seconds(),
+                                    .began_ms = adapter_now_ms()};
+    outages_note_state(w->past.outages, w->snapshot, json_object_get(report, "nodes"), now.position,
+                       w->is_after_gap, now.began_ms);
+    disturbances_note_state(w->past.disturbances, w->snapshot, report, w->past.outages, &now);
+    w->reported = now.position;
+    w->is_after_gap = false;
+}
+
+struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
+                                       struct report_output *output)
+{
+    struct cause_watch *w = g_new(struct cause_watch, 1);
+    *w = (struct cause_watch){.snapshot = snapshot,
+                              .output = output,
+                              .past = {timeline_create(), outages_create(), disturbances_create()},
+                              .cache.verdicts = g_ptr_array_new_with_free_func(verdict_destroy)};
+    return w;
+}
+
+void cause_watch_destroy(struct cause_watch *w)
+{
+    forecast_cancel(w->forecast);
+    g_clear_handle_id(&w->idle, g_source_remove);
+    g_clear_handle_id(&w->cache_timer, g_source_remove);
+    g_list_free_full(w->questions.head, free_question);
+    g_list_free_full(w->fencings.head, free_past_fencing);
+    clear_inquiry_cache(w);
+    g_ptr_array_unref(w->cache.verdicts);
+    disturbances_destroy(w->past.disturbances);
+    outages_destroy(w->past.outages);
+    timeline_destroy(w->past.timeline);
+    g_free(w);
 }

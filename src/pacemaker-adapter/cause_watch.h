@@ -2,14 +2,14 @@
 #ifndef PACEMAKER_ADAPTER_CAUSE_WATCH_H
 #define PACEMAKER_ADAPTER_CAUSE_WATCH_H
 
-#include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/fencer.h"
+#include "pacemaker-adapter/output.h"
+#include "pacemaker-adapter/snapshot.h"
 
 /* Remembers what has changed lately, and reports `cause` and `fenced` (README.md). */
 struct cause_watch;
 
 struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
-                                       struct cib_connection *connection,
                                        struct report_output *output);
 void cause_watch_destroy(struct cause_watch *w);
 
@@ -20,7 +20,8 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command);
 /* These follow struct cib_events and struct fencer_events. */
 void cause_watch_reread(struct cause_watch *w);
 void cause_watch_patch(struct cause_watch *w, const xmlNode *patch);
-void cause_watch_state(struct cause_watch *w);
+void cause_watch_report(struct cause_watch *w, const json_t *report);
+void cause_watch_pending_fencings(struct cause_watch *w, const json_t *pending);
 void cause_watch_fencing(struct cause_watch *w, const struct fencing_event *e);
 
 #endif

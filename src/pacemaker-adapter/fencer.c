@@ -10,6 +10,8 @@
  * prove a fencing. The header marks the API in comments only, so compilers do not warn. */
 #include <crm/stonith-ng.h>
 
+#include "pacemaker-adapter/json_fields.h"
+
 #define RETRY_MS 1000
 #define HISTORY_SECONDS 2
 #define METADATA_SECONDS 5
@@ -19,7 +21,7 @@ struct fencer {
     struct external_state *external;
     struct fencer_events events;
     stonith_t *api;
-    guint retry;
+    guint retry, history_idle;
 };
 
 static struct fencer *the_fencer; /* libstonithd's callbacks have no context */
@@ -56,6 +58,13 @@ static char *describe_fencing(const stonith_event_t *e)
     return g_strdup_printf(FAILED "%s", describe_fencing_error(e->result));
 }
 
+/* The fencer appends a dot and the process id to the name of a client. */
+static char *name_fencing_client(const char *client)
+{
+    const char *dot = client ? strrchr(client, '.') : NULL;
+    return dot ? g_strndup(client, (gsize)(dot - client)) : g_strdup(client ? client : "");
+}
+
 /* All nodes get the same event. Attempts that fail in the same way give the same text, and so one report. */
 static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
 {
@@ -63,11 +72,18 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
     (void)api;
     if (!e->target || !e->action)
         return;
-    f->events.fencing(f->events.context,
-                      &(struct fencing_event){.node = e->target,
-                                              .action = e->action,
-                                              .has_succeeded = e->result == 0,
-                                              .is_manual = is_manual_fencing(e)});
+    g_autofree char *client = name_fencing_client(e->client_origin);
+    f->events.fencing(
+        f->events.context,
+        &(struct fencing_event){.node = e->target,
+                                .action = e->action,
+                                .id = e->id ? e->id : "",
+                                .executor = e->executioner ? e->executioner : "",
+                                .origin = e->origin ? e->origin : "",
+                                .client = client,
+                                .error = e->result == 0 ? "" : describe_fencing_error(e->result),
+                                .has_succeeded = e->result == 0,
+                                .is_manual = is_manual_fencing(e)});
     if (strcmp(e->action, "on") == 0)
         return;
     const char *last = json_string_value(json_object_get(f->external->fenced, e->target));
@@ -79,10 +95,40 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
     f->events.changed(f->events.context);
 }
 
+static gboolean on_fencing_history_idle(void *fencer)
+{
+    struct fencer *f = fencer;
+    stonith_history_t *list = NULL;
+    f->history_idle = 0;
+    if (f->api->cmds->history(f->api, st_opt_sync_call, NULL, &list, HISTORY_SECONDS) != 0)
+        return G_SOURCE_REMOVE;
+    json_auto_t *pending = json_must(json_object());
+    for (const stonith_history_t *h = list; h; h = h->next) {
+        if ((h->state != st_query && h->state != st_exec) || !h->target ||
+            g_strcmp0(h->action, "on") == 0)
+            continue;
+        g_autofree char *client = name_fencing_client(h->client);
+        json_set_text(pending, h->target, client);
+    }
+    stonith_history_free(list);
+    f->events.pending(f->events.context, pending);
+    return G_SOURCE_REMOVE;
+}
+
+/* Only the history tells that a fencing has begun. Reports go first, because reading it waits for the fencer. */
+static void on_fencing_history_changed(stonith_t *api, stonith_event_t *e)
+{
+    struct fencer *f = the_fencer;
+    (void)api, (void)e;
+    if (!f->history_idle)
+        f->history_idle = g_idle_add_full(G_PRIORITY_LOW, on_fencing_history_idle, f, NULL);
+}
+
 static gboolean on_fencer_loss_idle(void *fencer)
 {
     struct fencer *f = fencer;
     f->events.connected(f->events.context, NULL);
+    g_clear_handle_id(&f->history_idle, g_source_remove);
     f->api->cmds->disconnect(f->api);
     if (!f->retry)
         f->retry = g_timeout_add(RETRY_MS, on_fencer_retry, f);
@@ -103,6 +149,7 @@ static gboolean on_fencer_retry(void *fencer)
     if (f->api->cmds->connect(f->api, ADAPTER_NAME, NULL) != 0)
         return G_SOURCE_CONTINUE;
     f->api->cmds->register_notification(f->api, "st_notify_fence", on_fencing_ended);
+    f->api->cmds->register_notification(f->api, "st_notify_history", on_fencing_history_changed);
     f->api->cmds->register_notification(f->api, "st_notify_disconnect", on_fencer_lost);
     f->retry = 0;
     f->events.connected(f->events.context, f);
@@ -151,6 +198,7 @@ void fencer_destroy(struct fencer *f)
         return;
     if (f->retry)
         g_source_remove(f->retry);
+    g_clear_handle_id(&f->history_idle, g_source_remove);
     stonith_api_delete(f->api);
     json_decref(f->external->fenced);
     g_free(f);

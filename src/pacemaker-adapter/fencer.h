@@ -11,6 +11,11 @@
 struct fencing_event {
     const char *node;   /* name of the target */
     const char *action; /* "off", "reboot" or "on" */
+    /* These are "" if the fencer does not name them. */
+    const char *id;
+    const char *executor, *origin; /* nodes that have carried it out, and asked for it */
+    const char *client;            /* program that has asked for it */
+    const char *error;             /* reason for a failure */
     bool has_succeeded;
     bool is_manual; /* the administrator has confirmed that the node is off */
 };
@@ -21,6 +26,8 @@ struct fencer_events {
     /* This gets the fencer when it is connected, perhaps before fencer_create() returns, and NULL when the connection broke. */
     void (*connected)(void *context, struct fencer *f);
     void (*fencing)(void *context, const struct fencing_event *e);
+    /* A fencing may have begun. `pending` maps the name of each node that is being fenced to the client that has asked. */
+    void (*pending)(void *context, const json_t *pending);
     void (*changed)(void *context); /* `fenced` of the external state has changed */
     void *context;
 };

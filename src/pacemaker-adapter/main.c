@@ -127,13 +127,18 @@ static void on_cib_patching(void *adapter, const xmlNode *patch)
     cause_watch_patch(a->causes, patch);
 }
 
+static void on_cib_reporting(void *adapter, const json_t *report)
+{
+    const struct adapter *a = adapter;
+    cause_watch_report(a->causes, report);
+}
+
 static void on_cib_state(void *adapter)
 {
     const struct adapter *a = adapter;
     running_update(a->running);
     request_runner_state_changed(a->requests);
     risk_watch_state(a->risks);
-    cause_watch_state(a->causes);
 }
 
 static void on_fencer_connected(void *adapter, struct fencer *fencer)
@@ -149,14 +154,24 @@ static void on_fencer_fencing(void *adapter, const struct fencing_event *e)
     cause_watch_fencing(a->causes, e);
 }
 
+static void on_fencer_pending(void *adapter, const json_t *pending)
+{
+    const struct adapter *a = adapter;
+    cause_watch_pending_fencings(a->causes, pending);
+}
+
 /* ---- the program ---- */
 
 static void create_parts(struct adapter *a, unsigned protocol)
 {
-    const struct cib_events cib_events = {
-        .read = on_cib_reread, .patch = on_cib_patching, .state = on_cib_state, .context = a};
+    const struct cib_events cib_events = {.read = on_cib_reread,
+                                          .patch = on_cib_patching,
+                                          .report = on_cib_reporting,
+                                          .state = on_cib_state,
+                                          .context = a};
     const struct fencer_events fencer_events = {.connected = on_fencer_connected,
                                                 .fencing = on_fencer_fencing,
+                                                .pending = on_fencer_pending,
                                                 .changed = on_report_due,
                                                 .context = a};
     a->snapshot.objects = objects_create();
@@ -168,7 +183,7 @@ static void create_parts(struct adapter *a, unsigned protocol)
     a->requests = request_runner_create(&a->snapshot, a->connection, a->output);
     a->running = running_create(&a->snapshot, a->connection, a->output);
     a->risks = risk_watch_create(&a->snapshot, a->connection, a->output);
-    a->causes = cause_watch_create(&a->snapshot, a->connection, a->output);
+    a->causes = cause_watch_create(&a->snapshot, a->output);
 
     cib_connection_start(a->connection);
     a->corosync = corosync_monitor_create(&a->snapshot.external, a->output, on_report_due, a);

@@ -1,2 +1,14 @@
-cause_sources = files()
-cause_io_sources = files('../cause_watch.c')
+cause_sources = files(
+  'answer.c',
+  'comparison.c',
+  'disturbance.c',
+  'edit.c',
+  'failure.c',
+  'finding.c',
+  'inquiry.c',
+  'outage.c',
+  'scope.c',
+  'search.c',
+  'timeline.c',
+  'verdict.c')
+cause_io_sources = files('../cause_watch.c', '../corosync_timeouts.c')

@@ -272,6 +272,7 @@ static void deliver_to_cib(const char *kind, const json_t *e)
 
 static void (*fencer_event)(stonith_t *, stonith_event_t *);
 static void (*fencer_lost)(stonith_t *, stonith_event_t *);
+static void (*fencer_history_changed)(stonith_t *, stonith_event_t *);
 
 static int fencer_connect(stonith_t *api, const char *name, int *fd)
 {
@@ -291,6 +292,10 @@ static int fencer_subscribe(stonith_t *api, const char *event,
 {
     const bool is_fence = strcmp(event, "st_notify_fence") == 0;
     (void)api;
+    if (strcmp(event, "st_notify_history") == 0) {
+        fencer_history_changed = function;
+        return 0;
+    }
     PRE(is_fence || strcmp(event, "st_notify_disconnect") == 0);
     if (is_fence && !fencer_event)
         call_stage("[s]", "fencer_subscribe");
@@ -308,12 +313,16 @@ static int fencer_unsubscribe(stonith_t *api, const char *event)
 static int fencer_history(stonith_t *api, int options, const char *node, stonith_history_t **ret,
                           int timeout)
 {
-    const json_t *states = call_stage("[s, s]", "fencer_history", node);
+    const json_t *states = call_stage("[s, s?]", "fencer_history", node);
     (void)api;
     PRE(options == st_opt_sync_call && timeout >= 1 && timeout <= 10);
     for (size_t i = 0; i < json_array_size(states); i++, ret = &(*ret)->next) {
-        const char *state = json_string_value(json_array_get(states, i));
+        /* The history of all nodes has objects in place of states. */
+        const json_t *entry = json_array_get(states, i);
+        const char *state = node ? json_string_value(entry) : text_field(entry, "state");
         *ret = calloc(1, sizeof(**ret));
+        (*ret)->target = g_strdup(text_field(entry, "target"));
+        (*ret)->client = g_strdup(text_field(entry, "client"));
         (*ret)->state = strcmp(state, "done") == 0     ? st_done
                         : strcmp(state, "failed") == 0 ? st_failed
                                                        : st_exec;
@@ -355,8 +364,13 @@ static void deliver_to_fencer(const char *kind, const json_t *e)
                              .target = text_field(e, "target"),
                              .executioner = text_field(e, "by"),
                              .origin = text_field(e, "origin"),
+                             .id = text_field(e, "id"),
+                             .client_origin = text_field(e, "client"),
                              .result = int_field(e, "code")};
-    (strcmp(kind, "lost") == 0 ? fencer_lost : fencer_event)(NULL, &event);
+    if (strcmp(kind, "history") == 0)
+        fencer_history_changed(NULL, &event);
+    else
+        (strcmp(kind, "lost") == 0 ? fencer_lost : fencer_event)(NULL, &event);
 }
 
 /* ---- the executor ---- */

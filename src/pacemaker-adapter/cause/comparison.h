@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CAUSE_COMPARISON_H
+#define PACEMAKER_ADAPTER_CAUSE_COMPARISON_H
+
+#include "pacemaker-adapter/cause/disturbance.h"
+#include "pacemaker-adapter/cause/scope.h"
+
+/* Lists how two moments differ, as possible causes. It compares the CIBs and does not read the patches, because tools can write
+ * the same change in many ways. */
+
+/* All that the adapter remembers. */
+struct recollection {
+    struct timeline *timeline;
+    struct outages *outages;
+    struct disturbances *disturbances;
+};
+
+struct finding {
+    json_t *answer;
+    GHashTable *groups;    /* set of the groups that it concerns directly */
+    struct outage *outage; /* the outage from which the answer comes, or NULL */
+};
+
+struct comparison {
+    const struct recollection *past;
+    struct moment from, to;
+    int64_t at_ms; /* when the entry at `to` arrived */
+    struct scope *before, *after;
+    json_t *author;      /* NULL unless the configuration differs */
+    GPtrArray *findings; /* of struct finding, the most telling first */
+};
+
+/* Returns NULL if a moment is forgotten, or if a gap lies between the two. */
+struct comparison *comparison_create(const struct recollection *past, struct moment from,
+                                     struct moment to);
+void comparison_destroy(struct comparison *c); /* accepts NULL */
+
+#endif

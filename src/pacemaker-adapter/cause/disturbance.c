@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/cause/disturbance.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+
+/* Corosync and the CIB show the loss of a node within this time of each other. */
+#define SAME_LOSS_MS 2000
+
+/* A group or resource as it was last reported. */
+struct followed_object {
+    char *name; /* XML id of a group, `name` of a resource; NULL if it was never active */
+    char *node;
+    bool is_group, is_online, is_promoted;
+    struct disturbance *latest; /* only groups have one */
+};
+
+struct disturbances {
+    GHashTable *objects; /* id in the reports → struct followed_object */
+};
+
+static void clear_disturbance(void *disturbance)
+{
+    const struct disturbance *d = disturbance;
+    g_free(d->group);
+    g_hash_table_destroy(d->members);
+    outage_unref(d->outage);
+}
+
+struct disturbance *disturbance_ref(struct disturbance *d)
+{
+    return g_rc_box_acquire(d);
+}
+
+void disturbance_unref(struct disturbance *d)
+{
+    if (d)
+        g_rc_box_release_full(d, clear_disturbance);
+}
+
+/* The state does not list the stopped instances of a clone. */
+static void add_configured_members(GHashTable *members, const xmlNode *resource)
+{
+    if (cib_is(resource, "primitive") && cib_attribute(resource, "id"))
+        g_hash_table_add(members, g_strdup(cib_attribute(resource, "id")));
+    CIB_FOREACH (child, resource, NULL) {
+        add_configured_members(members, child);
+    }
+}
+
+/* A guest node goes down with the resource that runs it, so that resource is the cause. */
+static void note_simultaneous_outage(struct disturbance *d, const struct cluster_snapshot *snapshot,
+                                     const struct outages *outages, const char *node)
+{
+    const struct cib_object *object = node ? cluster_snapshot_find(snapshot, node) : NULL;
+    struct outage *o = object && object->node && object->node->kind != CIB_NODE_GUEST
+                           ? outages_find(outages, node)
+                           : NULL;
+    if (o && !d->outage && !o->ended_ms && d->began_ms - o->began_ms < SAME_LOSS_MS)
+        d->outage = outage_ref(o);
+}
+
+/* `node` is the id of the node that the disturbed group or resource was on. */
+static void begin_disturbance(struct followed_object *group,
+                              const struct cluster_snapshot *snapshot, const struct cib_group *g,
+                              const char *node, const struct outages *outages,
+                              const struct disturbance *now)
+{
+    struct disturbance *d = g_rc_box_new(struct disturbance);
+    *d = *now;
+    d->group = g_strdup(g->id);
+    d->members = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    add_configured_members(d->members, g->xml);
+    note_simultaneous_outage(d, snapshot, outages, node);
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (r->in != g)
+            continue;
+        g_hash_table_add(d->members, g_strndup(r->id, strcspn(r->id, ":")));
+        note_simultaneous_outage(d, snapshot, outages, r->owner ? r->owner->id : NULL);
+    }
+    disturbance_unref(group->latest);
+    group->latest = d;
+}
+
+static bool is_group_at_rest(const struct cluster_snapshot *snapshot, const struct cib_group *g)
+{
+    bool has_resources = false;
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (r->in != g)
+            continue;
+        has_resources = true;
+        if (r->condition != (r->wanted ? CIB_ONLINE : CIB_OFFLINE))
+            return false;
+    }
+    return has_resources && !g->lacks_promoted;
+}
+
+/* Notes a reported group or resource, and begins a disturbance of its group if it has become worse. */
+static void note_reported_object(struct disturbances *all, const struct cluster_snapshot *snapshot,
+                                 const json_t *reported, bool is_group,
+                                 const struct outages *outages, const struct disturbance *now)
+{
+    const char *id = json_field_text(reported, "id");
+    const char *group_id = is_group ? id : json_field_text(reported, "group");
+    const char *node = json_field_text(reported, is_group ? "owner" : "node");
+    const bool is_online = strcmp(json_field_text(reported, "state"), "Online") == 0;
+    const bool is_promoted = json_is_true(json_object_get(reported, "promoted"));
+    const struct cib_object *object = cluster_snapshot_find(snapshot, id);
+    const struct cib_object *in = cluster_snapshot_find(snapshot, group_id);
+    struct followed_object *f = g_hash_table_lookup(all->objects, id);
+    if (!f) {
+        f = g_new0(struct followed_object, 1);
+        f->is_group = is_group;
+        g_hash_table_insert(all->objects, g_strdup(id), f);
+    }
+
+    struct followed_object *group = g_hash_table_lookup(all->objects, group_id);
+    const bool has_moved = f->node && *f->node && *node && strcmp(f->node, node) != 0;
+    const bool is_worse =
+        has_moved || (f->is_online && !is_online) || (f->is_promoted && !is_promoted);
+    if (is_worse && group && in && in->group && (!group->latest || group->latest->is_over))
+        begin_disturbance(group, snapshot, in->group, f->node, outages, now);
+
+    if (object && (object->group || object->resource)) {
+        g_free(f->name);
+        f->name = g_strdup(object->group ? object->group->id : object->resource->name);
+    }
+    g_free(f->node);
+    f->node = g_strdup(node);
+    f->is_online = is_online;
+    f->is_promoted = is_promoted;
+}
+
+static void note_group_recovery(const struct disturbances *all,
+                                const struct cluster_snapshot *snapshot, const char *id,
+                                int64_t now_ms)
+{
+    const struct followed_object *f = g_hash_table_lookup(all->objects, id);
+    const struct cib_object *object = cluster_snapshot_find(snapshot, id);
+    struct disturbance *d = f ? f->latest : NULL;
+    if (!d || d->ended_ms || !object || !object->group)
+        return;
+    d->is_over =
+        d->is_over || f->is_online || (!d->outage && is_group_at_rest(snapshot, object->group));
+    d->ended_ms = f->is_online ? now_ms : 0;
+}
+
+void disturbances_note_state(struct disturbances *all, const struct cluster_snapshot *snapshot,
+                             const json_t *report, const struct outages *outages,
+                             const struct disturbance *now)
+{
+    const json_t *groups = json_object_get(report, "groups");
+    const json_t *resources = json_object_get(report, "resources");
+    const json_t *each;
+    size_t i;
+    json_array_foreach(groups, i, each)
+        note_reported_object(all, snapshot, each, true, outages, now);
+    json_array_foreach(resources, i, each)
+        note_reported_object(all, snapshot, each, false, outages, now);
+    json_array_foreach(groups, i, each)
+        note_group_recovery(all, snapshot, json_field_text(each, "id"), now->began_ms);
+    json_array_foreach(resources, i, each)
+        note_group_recovery(all, snapshot, json_field_text(each, "group"), now->began_ms);
+    json_array_foreach(json_object_get(report, "gone"), i, each)
+        g_hash_table_remove(all->objects, json_string_value(each));
+}
+
+struct disturbance *disturbances_find(const struct disturbances *all, const char *id)
+{
+    const struct followed_object *f = id ? g_hash_table_lookup(all->objects, id) : NULL;
+    return f ? f->latest : NULL;
+}
+
+static const char *find_reported_id(const struct disturbances *all, const char *name, bool is_group)
+{
+    GHashTableIter i;
+    void *id, *value;
+    g_hash_table_iter_init(&i, all->objects);
+    while (g_hash_table_iter_next(&i, &id, &value)) {
+        const struct followed_object *f = value;
+        if (f->is_group == is_group && g_strcmp0(f->name, name) == 0)
+            return id;
+    }
+    return NULL;
+}
+
+const char *disturbances_find_group_id(const struct disturbances *all, const char *group)
+{
+    return find_reported_id(all, group, true);
+}
+
+const char *disturbances_find_resource_id(const struct disturbances *all, const char *name)
+{
+    return find_reported_id(all, name, false);
+}
+
+static void free_followed_object(void *object)
+{
+    struct followed_object *f = object;
+    disturbance_unref(f->latest);
+    g_free(f->name);
+    g_free(f->node);
+    g_free(f);
+}
+
+struct disturbances *disturbances_create(void)
+{
+    struct disturbances *all = g_new(struct disturbances, 1);
+    all->objects = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_followed_object);
+    return all;
+}
+
+void disturbances_destroy(struct disturbances *all)
+{
+    g_hash_table_destroy(all->objects);
+    g_free(all);
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CAUSE_DISTURBANCE_H
+#define PACEMAKER_ADAPTER_CAUSE_DISTURBANCE_H
+
+#include "pacemaker-adapter/cause/outage.h"
+
+/* Follows the groups through the `state` reports, and so sees what the service sees. A disturbance begins when a group or one
+ * of its resources stops being online, changes its node or is demoted. It lasts until all that is wanted of the group runs. */
+
+struct disturbance {
+    char *group;         /* XML id */
+    GHashTable *members; /* XML ids of its resources, with its anchor and the parts of a bundle */
+    /* The report that showed it covers the entries of the timeline after `since`, up to `position`. */
+    uint64_t since, position;
+    int64_t time;               /* when it began, in seconds since 1970 */
+    int64_t began_ms, ended_ms; /* ended_ms is 0 until the group is online again */
+    struct outage *outage;      /* its node went down at the same time; or NULL */
+    bool is_over;
+};
+
+struct disturbances;
+
+struct disturbances *disturbances_create(void);
+void disturbances_destroy(struct disturbances *all);
+
+/* Reads a `state` report, after `outages` has. The fields of `now` from `since` to `began_ms` describe the present. */
+void disturbances_note_state(struct disturbances *all, const struct cluster_snapshot *snapshot,
+                             const json_t *report, const struct outages *outages,
+                             const struct disturbance *now);
+
+/* Returns the latest disturbance of the group with this id in the reports, or NULL. */
+struct disturbance *disturbances_find(const struct disturbances *all, const char *id);
+struct disturbance *disturbance_ref(struct disturbance *d);
+void disturbance_unref(struct disturbance *d); /* accepts NULL */
+
+/* These return the id in the reports for the XML id of a group, and for the `name` of a struct cib_resource; or NULL. */
+const char *disturbances_find_group_id(const struct disturbances *all, const char *group);
+const char *disturbances_find_resource_id(const struct disturbances *all, const char *name);
+
+#endif

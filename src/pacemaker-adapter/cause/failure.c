@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/quote.h"
+#include "pacemaker-adapter/cause/finding.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
+
+/* Finds failures of resources, and their end by a cleanup or by failure-timeout. The summaries quote no agent, because its
+ * message may contain a secret. */
+
+static bool is_instance_of(const struct cib_resource *r, const char *id)
+{
+    const size_t length = strcspn(r->id, ":");
+    return length == strcspn(id, ":") && strncmp(r->id, id, length) == 0;
+}
+
+/* Returns the resource with this id, of a clone preferably the instance that has failed on the node; or NULL. */
+static const struct cib_resource *find_failed_instance(const struct scope *s, const char *id,
+                                                       const struct cib_node *n)
+{
+    const struct cib_resource *found = NULL;
+    SCOPE_FOREACH_RESOURCE(r, s)
+    {
+        if (is_instance_of(r, id) && (!found || (r->failed_node == n && found->failed_node != n)))
+            found = r;
+    }
+    return found;
+}
+
+/* Reads the attributes PREFIX + RESOURCE#OPERATION_INTERVAL of a node, and returns their sum or their maximum. */
+static int64_t read_failure_attributes(const struct cib_node *n, const char *prefix,
+                                       const struct cib_resource *r, bool is_sum)
+{
+    g_autofree char *start = g_strconcat(prefix, r->id, "#", NULL);
+    int64_t result = 0;
+    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), "instance_attributes") {
+        CIB_FOREACH (pair, set, "nvpair") {
+            const char *name = cib_attribute(pair, "name"), *text = cib_attribute(pair, "value");
+            if (!name || !g_str_has_prefix(name, start))
+                continue;
+            const int64_t value = CLAMP(cib_number(text, 0), 0, INT64_C(1) << 40);
+            result = is_sum ? result + value : MAX(result, value);
+        }
+    }
+    return result;
+}
+
+static void advise_cleanup(json_t *answer, const struct cib_resource *r, const struct cib_node *n)
+{
+    if (r->failure_timeout_ms == 0)
+        cause_answer_set(answer, "advice",
+                         "The failure keeps %s away from %s. When its reason is gone, run "
+                         "'crm_resource --cleanup --resource %s --node %s'.",
+                         obstacle_resource_name(r), n->name, shell_escaped(r->id),
+                         shell_escaped(n->name));
+}
+
+/* `count` includes this failure. */
+static json_t *describe_resource_failure(const struct comparison *c, const struct cib_resource *r,
+                                         const struct cib_node *n, int64_t count)
+{
+    json_t *answer = cause_answer_create(CAUSE_RESOURCE_FAILED, "%s failed on %s",
+                                         obstacle_resource_name(r), n->name);
+    const char *id = disturbances_find_resource_id(c->past->disturbances, r->name);
+    const bool has_hit_node = n->failed_resource && strcmp(n->failed_resource, r->id) == 0;
+    if (id)
+        json_set_text(answer, "resource", id);
+    if (has_hit_node && n->on_fail == ON_FAIL_FENCE) {
+        cause_answer_set(answer, "addition", ", for which %s was fenced", n->name);
+    } else if (has_hit_node) {
+        cause_answer_set(answer, "addition", ", which put %s in standby (on-fail=standby)",
+                         n->name);
+        advise_cleanup(answer, r, n);
+    } else if (count >= r->max_failures) {
+        if (r->max_failures < CIB_INFINITY)
+            cause_answer_set(answer, "addition", ", which is its limit of %" PRId64 " %s on %s",
+                             r->max_failures, r->max_failures == 1 ? "failure" : "failures",
+                             n->name);
+        advise_cleanup(answer, r, n);
+    }
+    return answer;
+}
+
+/* The resource may have been dead since the monitor's previous run. */
+static void add_monitor_step(json_t *answer, const struct cib_node *n, int64_t interval_ms)
+{
+    g_autofree char *text =
+        g_strdup_printf("a monitor found the failure, which may have happened up to %g s earlier",
+                        (double)interval_ms / 1000);
+    json_set_value(cause_answer_add_step(answer, "notice", text, n->name, 0, 0), "estimated",
+                   json_true());
+}
+
+static void add_failed_operation(struct comparison *c, const struct timeline_operation *o)
+{
+    const struct cib_node *n = scope_find_node(c->after, o->node);
+    const struct cib_resource *r = n ? find_failed_instance(c->after, o->resource, n) : NULL;
+    if (!r || !(r->failed || (r->has_response && r->on_fail != ON_FAIL_IGNORE)))
+        return;
+    /* Pacemaker counts the failure a moment after it has recorded it. */
+    json_t *answer =
+        describe_resource_failure(c, r, n, read_failure_attributes(n, "fail-count-", r, true) + 1);
+    if (o->interval_ms > 0)
+        add_monitor_step(answer, n, o->interval_ms);
+    struct finding *f = finding_add(c, answer);
+    scope_add_named(c->after, o->resource, f->groups);
+    if (n->failed_resource && n->on_fail == ON_FAIL_STANDBY)
+        scope_add_hosted(c->before, n->id, f->groups);
+}
+
+void findings_add_failed_operations(struct comparison *c)
+{
+    if (c->from.position == c->to.position)
+        return;
+    TIMELINE_FOREACH_OPERATION(o, timeline_get(c->past->timeline, c->to.position))
+    {
+        if (o->has_failed)
+            add_failed_operation(c, o);
+    }
+}
+
+/* Returns when the failures of a resource on a node expire, in seconds since 1970, or INT64_MAX. */
+static int64_t find_failure_expiry(const struct cib_resource *r, const struct cib_node *n)
+{
+    const int64_t last =
+        r->failure_timeout_ms > 0 ? read_failure_attributes(n, "last-failure-", r, false) : 0;
+    return last > 0 ? last + r->failure_timeout_ms / 1000 : INT64_MAX;
+}
+
+static void add_expired_failure(struct comparison *c, const struct cib_resource *r,
+                                const struct cib_node *n)
+{
+    json_t *answer =
+        cause_answer_create(CAUSE_TIME, "the failure of %s on %s expired (failure-timeout)",
+                            obstacle_resource_name(r), n->name);
+    g_hash_table_add(finding_add(c, answer)->groups, (char *)r->group);
+}
+
+void findings_add_expired_failures(struct comparison *c)
+{
+    const struct cluster_state *s = c->before->state;
+    SCOPE_FOREACH_RESOURCE(r, c->before)
+    {
+        for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+            const int64_t expiry = find_failure_expiry(r, n);
+            if (c->from.time <= expiry && expiry <= c->to.time)
+                add_expired_failure(c, r, n);
+        }
+    }
+}
+
+void findings_add_fail_count(struct comparison *c, const struct cib_node *n, const char *name,
+                             const char *old_value, const char *new_value)
+{
+    const char *start = name + strlen("fail-count-");
+    g_autofree char *id = g_strndup(start, strcspn(start, "#"));
+    const struct cib_resource *r = find_failed_instance(c->after, id, n);
+    const struct cib_node *earlier = scope_find_node(c->before, n->id);
+    if (!r || !earlier)
+        return;
+    json_t *answer;
+    if (cib_number(new_value, 0) > cib_number(old_value, 0)) {
+        answer =
+            describe_resource_failure(c, r, n, read_failure_attributes(n, "fail-count-", r, true));
+    } else if (find_failure_expiry(r, earlier) <= c->to.time) {
+        add_expired_failure(c, r, n);
+        return;
+    } else {
+        answer = cause_answer_create(CAUSE_ATTRIBUTE, "the fail count of %s on %s was cleared",
+                                     obstacle_resource_name(r), n->name);
+    }
+    g_hash_table_add(finding_add(c, answer)->groups, (char *)r->group);
+}

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/cause/inquiry.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cause/search.h"
+#include "pacemaker-adapter/cib/option.h"
+
+#define MAX_NAMED_CHANGES 3
+
+static const struct comparison *compare_moments(const struct recollection *past,
+                                                struct inquiry_cache *cache, struct moment from,
+                                                struct moment to)
+{
+    const struct comparison *c = cache->comparison;
+    if (!c || c->from.position != from.position || c->from.time != from.time ||
+        c->to.position != to.position || c->to.time != to.time) {
+        comparison_destroy(cache->comparison);
+        cache->comparison = comparison_create(past, from, to);
+    }
+    return cache->comparison;
+}
+
+static const struct comparison *compare_entry(const struct recollection *past,
+                                              struct inquiry_cache *cache, uint64_t number)
+{
+    const int64_t time = timeline_get(past->timeline, number)->time;
+    return compare_moments(past, cache, (struct moment){number - 1, time},
+                           (struct moment){number, time});
+}
+
+/* ---- choosing among findings ---- */
+
+/* Returns the first finding that concerns the group directly, or NULL. A group of NULL matches all. */
+static const struct finding *find_direct_finding(const struct comparison *c, const char *group)
+{
+    for (guint i = 0; c && i < c->findings->len; i++) {
+        const struct finding *f = c->findings->pdata[i];
+        if (!group || g_hash_table_contains(f->groups, group))
+            return f;
+    }
+    return NULL;
+}
+
+/* One write can have several changes, and it is unknown which of them has decided. */
+static json_t *describe_findings(const struct comparison *c, const char *group)
+{
+    const struct finding *first = find_direct_finding(c, group);
+    json_t *answer = json_must(json_deep_copy(first->answer));
+    unsigned named = 1, others = 0;
+    if (!cause_answer_is(answer, CAUSE_CONFIGURATION) && !cause_answer_is(answer, CAUSE_ATTRIBUTE))
+        return answer;
+    for (guint i = 0; i < c->findings->len; i++) {
+        const struct finding *f = c->findings->pdata[i];
+        if (f == first)
+            continue;
+        if ((group && !g_hash_table_contains(f->groups, group)) || named++ >= MAX_NAMED_CHANGES)
+            others++;
+        else
+            cause_answer_set(answer, "summary", "%s; %s", json_field_text(answer, "summary"),
+                             json_field_text(f->answer, "summary"));
+    }
+    if (others > 0 && c->author)
+        cause_answer_set(answer, "summary", "%s, with %u other %s",
+                         json_field_text(answer, "summary"), others,
+                         others == 1 ? "change" : "changes");
+    return answer;
+}
+
+static struct inquiry_result conclude_directly(const struct comparison *c, const char *group)
+{
+    return (struct inquiry_result){.answer = describe_findings(c, group),
+                                   .outage = find_direct_finding(c, group)->outage};
+}
+
+/* ---- dependencies ---- */
+
+static GHashTable *list_affected_groups(const struct scope *s, const struct verdict *v,
+                                        unsigned kinds)
+{
+    GHashTable *groups = g_hash_table_new(g_str_hash, g_str_equal);
+    GHashTableIter i;
+    void *id, *planned;
+    g_hash_table_iter_init(&i, v->actions);
+    while (g_hash_table_iter_next(&i, &id, &planned))
+        if (GPOINTER_TO_UINT(planned) & kinds)
+            scope_add_named(s, id, groups);
+    return groups;
+}
+
+static const char *find_group_name(const struct scope *s, const char *group)
+{
+    for (size_t i = 0; i < s->state->group_count; i++) {
+        const struct cib_group *g = &s->state->groups[i];
+        if (strcmp(g->id, group) == 0 && cib_plain_meta(g->xml, "clusapi-name"))
+            return cib_plain_meta(g->xml, "clusapi-name");
+    }
+    return group;
+}
+
+static json_t *describe_dependency(const struct comparison *c, struct tie tie, bool is_capacity)
+{
+    const char *name = find_group_name(c->after, tie.group);
+    const char *id = disturbances_find_group_id(c->past->disturbances, tie.group);
+    const struct finding *root = find_direct_finding(c, tie.root);
+    json_t *answer =
+        is_capacity
+            ? cause_answer_create(CAUSE_DEPENDENCY, "gave way to %s for lack of capacity", name)
+        : tie.constraint ? cause_answer_create(CAUSE_DEPENDENCY, "depends on %s (constraint %s)",
+                                               name, tie.constraint)
+                         : cause_answer_create(CAUSE_DEPENDENCY, "runs inside %s", name);
+    if (id)
+        json_set_text(answer, "group", id);
+    if (!root)
+        return answer;
+    json_set_value(answer, "planned", json_incref(json_object_get(root->answer, "planned")));
+    json_set_text(answer, "key", json_field_text(root->answer, "key"));
+    if (json_object_get(root->answer, "by"))
+        json_set_text(answer, "by", json_field_text(root->answer, "by"));
+    if (!cause_answer_is(root->answer, CAUSE_REQUEST))
+        cause_answer_set(answer, "summary", "%s: %s", json_field_text(answer, "summary"),
+                         json_field_text(root->answer, "summary"));
+    return answer;
+}
+
+/* Returns whether another group was already disturbed when this one's disturbance began. */
+static bool was_disturbed_before(const struct recollection *past, const char *group,
+                                 const struct disturbance *d)
+{
+    const struct disturbance *other = disturbances_find(
+        past->disturbances, disturbances_find_group_id(past->disturbances, group));
+    return other && other->position <= d->position &&
+           (!other->is_over || other->ended_ms >= d->began_ms);
+}
+
+/* Returns the answer if the cause has hit another group, which has dragged this one along. Otherwise returns NULL. */
+static json_t *explain_by_dependency(const struct comparison *c, const struct verdict *v,
+                                     const struct disturbance *d)
+{
+    const struct finding *first = find_direct_finding(c, NULL);
+    /* Clones start on a node that comes back, but that moves no other group. */
+    const bool is_return = first && cause_answer_is(first->answer, CAUSE_REBALANCE);
+    g_autoptr(GHashTable) affected = list_affected_groups(
+        c->after, v, is_return ? TIMELINE_STOP : TIMELINE_STOP | TIMELINE_START);
+    g_autoptr(GHashTable) placed = list_affected_groups(c->after, v, TIMELINE_START);
+    g_autoptr(GHashTable) roots = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GList) groups = g_hash_table_get_keys(affected);
+    const char *rival = NULL;
+    for (const GList *g = groups; g; g = g->next) {
+        if (strcmp(g->data, d->group) == 0 || !(first ? find_direct_finding(c, g->data) != NULL
+                                                      : was_disturbed_before(c->past, g->data, d)))
+            continue;
+        g_hash_table_add(roots, g->data);
+        if (first && !is_return && !rival && g_hash_table_contains(placed, g->data) &&
+            scope_needs_capacity(c->after, g->data))
+            rival = g->data;
+    }
+    /* A group on a failed guest node has no node afterwards, but a new constraint exists only afterwards. */
+    struct tie tie = scope_find_tie(c->after, d->group, affected, roots);
+    tie = tie.group ? tie : scope_find_tie(c->before, d->group, affected, roots);
+    if (tie.group)
+        return describe_dependency(c, tie, false);
+    if (rival && scope_needs_capacity(c->after, d->group))
+        return describe_dependency(c, (struct tie){.group = rival, .root = rival}, true);
+    return NULL;
+}
+
+/* ---- the inquiry ---- */
+
+static struct inquiry_result give_up_inquiry(const char *summary)
+{
+    return (struct inquiry_result){.answer = cause_answer_create(CAUSE_UNKNOWN, "%s", summary)};
+}
+
+static struct inquiry_result explain_turning_point(const struct recollection *past,
+                                                   struct inquiry_cache *cache,
+                                                   const struct disturbance *d,
+                                                   struct search_result found)
+{
+    const struct comparison *c = compare_moments(past, cache, found.before, found.after);
+    if (!c)
+        return give_up_inquiry("the deciding change was not seen");
+    if (find_direct_finding(c, d->group))
+        return conclude_directly(c, d->group);
+    json_t *answer = explain_by_dependency(c, verdict_find(cache->verdicts, found.after), d);
+    if (answer)
+        return (struct inquiry_result){.answer = answer};
+    /* If operations went on while time passed, a finding may be a coincidence. */
+    const bool is_sole_difference =
+        found.before.position == found.after.position || found.before.time == found.after.time;
+    if (is_sole_difference && find_direct_finding(c, NULL))
+        return conclude_directly(c, NULL);
+    return give_up_inquiry("no change explains it");
+}
+
+/* A group also stops being fully online without any operation, for example when it gets a stopped member. */
+static struct inquiry_result explain_without_scheduler(const struct recollection *past,
+                                                       struct inquiry_cache *cache,
+                                                       const struct disturbance *d)
+{
+    for (uint64_t n = d->since + 1; n <= d->position; n++) {
+        const struct timeline_entry *e = timeline_get(past->timeline, n);
+        const struct comparison *c = e && e->author ? compare_entry(past, cache, n) : NULL;
+        if (find_direct_finding(c, d->group))
+            return conclude_directly(c, d->group);
+    }
+    return give_up_inquiry("no change explains it");
+}
+
+/* Returns the moment before the first operation of a transition. All groups that it disturbs share that moment. */
+static struct moment find_transition_start(const struct timeline *t, uint64_t number,
+                                           const char *transition)
+{
+    uint64_t first = number;
+    for (uint64_t n = number - 1; transition && timeline_get(t, n); n--) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
+        {
+            if (g_strcmp0(o->transition, transition) == 0)
+                first = n;
+        }
+    }
+    return (struct moment){first - 1, timeline_get(t, first)->time};
+}
+
+/* Finds the group's first operation among those that the report covers, and sets the goal from it. Returns the comparison if
+ * that was a failure, otherwise NULL. */
+static const struct comparison *find_first_operation(const struct recollection *past,
+                                                     struct inquiry_cache *cache,
+                                                     const struct disturbance *d,
+                                                     struct search_goal *goal, bool *ret_is_found)
+{
+    for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
+        {
+            if (!g_hash_table_contains(d->members, o->resource))
+                continue;
+            if (o->kind != TIMELINE_FAILURE) {
+                goal->kind = o->kind;
+                goal->end = find_transition_start(past->timeline, n, o->transition);
+                *ret_is_found = true;
+                return NULL;
+            }
+            const struct comparison *c = compare_entry(past, cache, n);
+            if (find_direct_finding(c, d->group)) /* Pacemaker ignores some failures */
+                return c;
+        }
+    }
+    return NULL;
+}
+
+struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
+                                      const struct disturbance *d)
+{
+    struct search_goal goal = {d->members, TIMELINE_STOP, {d->position, d->time}};
+    bool has_operation = false;
+    const struct comparison *failure = find_first_operation(past, cache, d, &goal, &has_operation);
+    if (failure)
+        return conclude_directly(failure, d->group);
+    if (d->outage && !(has_operation && goal.kind == TIMELINE_STOP))
+        return (struct inquiry_result){.answer = json_must(json_deep_copy(d->outage->answer)),
+                                       .outage = d->outage};
+
+    const struct search_result found = search_turning_point(past->timeline, cache->verdicts, &goal);
+    if (found.outcome == SEARCH_NEEDS_VERDICT)
+        return (struct inquiry_result){.needed = found.after};
+    if (found.outcome == SEARCH_FOUND)
+        return explain_turning_point(past, cache, d, found);
+    return has_operation ? give_up_inquiry("no change explains it")
+                         : explain_without_scheduler(past, cache, d);
+}

@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/cause/outage.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+
+/* A fencing that has been pending for longer is stuck, and does not explain a loss. */
+#define MAX_FENCING_MS 120000
+
+struct followed_node {
+    char *id, *name;
+    bool is_down, is_stopping;
+    int64_t returned_ms;
+    struct outage *outage; /* the latest one, or NULL */
+    struct fencing_facts fencing;
+    char *fencing_client; /* NULL unless a fencing is under way */
+};
+
+struct outages {
+    GHashTable *nodes; /* id → struct followed_node */
+};
+
+static void clear_outage(void *outage)
+{
+    const struct outage *o = outage;
+    json_decref(o->answer);
+    g_free(o->node);
+}
+
+struct outage *outage_ref(struct outage *o)
+{
+    return g_rc_box_acquire(o);
+}
+
+void outage_unref(struct outage *o)
+{
+    if (o)
+        g_rc_box_release_full(o, clear_outage);
+}
+
+/* Takes `answer`. */
+static struct outage *begin_outage(struct followed_node *f, json_t *answer, int64_t now_ms)
+{
+    outage_unref(f->outage);
+    f->outage = g_rc_box_new0(struct outage);
+    *f->outage = (struct outage){.answer = answer, .node = g_strdup(f->name), .began_ms = now_ms};
+    json_set_text(answer, "node", f->id);
+    cause_answer_set(answer, "key", "node %s at %" PRId64, f->id, now_ms);
+    return f->outage;
+}
+
+/* ---- why a node is down ---- */
+
+bool fencing_client_is_controller(const char *client)
+{
+    return strcmp(client, "pacemaker-controld") == 0 || strcmp(client, "crmd") == 0;
+}
+
+static json_t *describe_requested_fencing(const char *node, const char *client)
+{
+    return cause_answer_create(CAUSE_FENCED, "%s was fenced at the request of %s", node,
+                               *client ? client : "another program");
+}
+
+static json_t *describe_fencing_for_failure(const struct cluster_snapshot *snapshot,
+                                            const struct cib_node *n)
+{
+    const char *operation = "an operation";
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (r->failed_node == n && r->failed_operation && strcmp(r->id, n->failed_resource) == 0)
+            operation =
+                strcmp(r->failed_operation, "asyncmon") == 0 ? "monitor" : r->failed_operation;
+    }
+    return cause_answer_create(CAUSE_FENCED, "%s was fenced because %s of %s failed%s", n->name,
+                               operation, n->failed_resource,
+                               strcmp(operation, "stop") == 0 ? "" : " (on-fail=fence)");
+}
+
+static bool has_left_corosync(const struct external_state *external, const struct cib_node *n)
+{
+    return n->kind == CIB_NODE_MEMBER && external->members &&
+           !json_object_get(external->members, n->id);
+}
+
+/* Up to 2.1.6 "crmd" is a word, later the time since when the controller runs. */
+static bool has_controller(const struct cib_node *n)
+{
+    return cib_has(n->state, "crmd", "online") ||
+           cib_number(cib_attribute(n->state, "crmd"), 0) > 0;
+}
+
+static bool has_working_link(const struct external_state *external, const struct cib_node *n)
+{
+    size_t i;
+    const json_t *interface;
+    json_array_foreach(external->interfaces, i, interface)
+    {
+        if (strcmp(json_field_text(interface, "node"), n->id) == 0 &&
+            strcmp(json_field_text(interface, "state"), "Up") == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool is_fenced_on_request(const struct followed_node *f, int64_t now_ms)
+{
+    return f->fencing_client && !fencing_client_is_controller(f->fencing_client) &&
+           now_ms - f->fencing.began_ms < MAX_FENCING_MS;
+}
+
+static json_t *explain_outage(const struct followed_node *f,
+                              const struct cluster_snapshot *snapshot, const struct cib_node *n,
+                              bool is_after_gap, int64_t now_ms)
+{
+    const bool has_left = has_left_corosync(&snapshot->external, n);
+    if (n->failed_resource && n->on_fail == ON_FAIL_FENCE)
+        return describe_fencing_for_failure(snapshot, n);
+    if (is_fenced_on_request(f, now_ms))
+        return describe_requested_fencing(n->name, f->fencing_client);
+    if (cib_true(cib_node_attribute(n, "terminate"), false))
+        return cause_answer_create(
+            CAUSE_FENCED, "%s was fenced because its attribute terminate was set", n->name);
+    if ((n->stopping || f->is_stopping) && !n->unclean)
+        return cause_answer_create(CAUSE_STANDBY, "%s was shut down", n->name);
+    if (is_after_gap && !n->unclean)
+        return cause_answer_create(CAUSE_UNKNOWN, "%s went down while Pacemaker did not answer",
+                                   n->name);
+    if (n->kind != CIB_NODE_MEMBER)
+        return n->is_dismissed
+                   ? cause_answer_create(CAUSE_UNKNOWN, "the connection to %s was closed", n->name)
+                   : cause_answer_create(CAUSE_NODE_LOST, "the connection to %s was lost", n->name);
+    if (has_left)
+        return cause_answer_create(CAUSE_NODE_LOST, "%s was lost", n->name);
+    if (!n->unclean)
+        return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker no longer runs on %s", n->name);
+    if (!has_controller(n))
+        return cause_answer_create(CAUSE_NODE_LOST, "Pacemaker on %s was lost", n->name);
+    if (!snapshot->state->has_quorum)
+        return cause_answer_create(CAUSE_QUORUM_LOST, "%s lost quorum", n->name);
+    return cause_answer_create(CAUSE_FENCED, "Pacemaker decided to fence %s", n->name);
+}
+
+/* ---- what happens to the nodes ---- */
+
+static void note_node_state(struct followed_node *f, const struct cluster_snapshot *snapshot,
+                            const struct cib_node *n, bool is_down, bool is_after_gap,
+                            int64_t now_ms)
+{
+    /* The outcome of a fencing on request can arrive before the loss of the node. */
+    const bool is_known =
+        f->outage && !f->outage->ended_ms && now_ms - f->outage->began_ms < MAX_FENCING_MS;
+    if (is_down && !f->is_down && !is_known) {
+        struct outage *o =
+            begin_outage(f, explain_outage(f, snapshot, n, is_after_gap, now_ms), now_ms);
+        o->has_left_corosync = !is_after_gap && has_left_corosync(&snapshot->external, n);
+        o->had_link = has_working_link(&snapshot->external, n);
+        o->not_before_ms = is_fenced_on_request(f, now_ms) ? f->fencing.began_ms : 0;
+        o->fencing_ms = o->not_before_ms;
+    }
+    if (!is_down && f->is_down) {
+        f->returned_ms = now_ms;
+        f->fencing.position = 0;
+    }
+    if (!is_down && f->is_down && f->outage)
+        f->outage->ended_ms = now_ms;
+    /* The attribute "shutdown" can be erased before the node is reported as down. */
+    f->is_stopping = !is_down && (n->stopping || (f->is_stopping && !n->online));
+    f->is_down = is_down;
+}
+
+void outages_note_state(struct outages *all, const struct cluster_snapshot *snapshot,
+                        const json_t *nodes, uint64_t position, bool is_after_gap, int64_t now_ms)
+{
+    size_t i;
+    const json_t *reported;
+    json_array_foreach(nodes, i, reported)
+    {
+        const struct cib_object *o =
+            cluster_snapshot_find(snapshot, json_field_text(reported, "id"));
+        const bool is_down = strcmp(json_field_text(reported, "state"), "Down") == 0;
+        if (!o || !o->node)
+            continue;
+        struct followed_node *f = g_hash_table_lookup(all->nodes, o->id);
+        if (!f) {
+            f = g_new(struct followed_node, 1);
+            *f = (struct followed_node){.id = g_strdup(o->id), .is_down = is_down};
+            g_hash_table_insert(all->nodes, f->id, f);
+        }
+        g_free(f->name);
+        f->name = g_strdup(o->node->name);
+        note_node_state(f, snapshot, o->node, is_down, is_after_gap, now_ms);
+    }
+    for (i = 0; i < snapshot->state->node_count; i++) {
+        const struct cib_node *n = &snapshot->state->nodes[i];
+        struct followed_node *f = n->unclean ? g_hash_table_lookup(all->nodes, n->id) : NULL;
+        if (f && (!f->fencing_client || !f->fencing.position))
+            f->fencing.position = position;
+    }
+}
+
+void outages_note_fencings(struct outages *all, const json_t *pending, int64_t now_ms)
+{
+    GHashTableIter i;
+    void *value;
+    g_hash_table_iter_init(&i, all->nodes);
+    while (g_hash_table_iter_next(&i, NULL, &value)) {
+        struct followed_node *f = value;
+        const char *client = json_string_value(json_object_get(pending, f->name));
+        if (client && !f->fencing_client)
+            f->fencing.began_ms = now_ms;
+        if (client && f->is_down && f->outage && !f->outage->fencing_ms)
+            f->outage->fencing_ms = now_ms;
+        g_free(f->fencing_client);
+        f->fencing_client = g_strdup(client);
+    }
+}
+
+static gboolean has_node_name(void *id, void *node, void *name)
+{
+    (void)id;
+    return strcmp(((const struct followed_node *)node)->name, name) == 0;
+}
+
+struct fencing_facts outages_end_fencing(struct outages *all, const char *node, const char *client,
+                                         bool has_succeeded, int64_t now_ms)
+{
+    struct followed_node *f = g_hash_table_find(all->nodes, has_node_name, (char *)node);
+    if (!f)
+        return (struct fencing_facts){0};
+    const struct fencing_facts facts = f->fencing;
+    /* A fencing on request is an outage of its own, unless the node is already lost. */
+    const bool is_lost =
+        f->is_down && f->outage && !cause_answer_is(f->outage->answer, CAUSE_STANDBY);
+    if (has_succeeded && !is_lost && !fencing_client_is_controller(client))
+        begin_outage(f, describe_requested_fencing(node, client), now_ms);
+    f->fencing.began_ms = 0;
+    g_clear_pointer(&f->fencing_client, g_free);
+    return facts;
+}
+
+/* ---- answers ---- */
+
+struct outage *outages_find(const struct outages *all, const char *id)
+{
+    const struct followed_node *f = g_hash_table_lookup(all->nodes, id);
+    return f ? f->outage : NULL;
+}
+
+int64_t outages_find_return(const struct outages *all, const char *id)
+{
+    const struct followed_node *f = g_hash_table_lookup(all->nodes, id);
+    return f ? f->returned_ms : 0;
+}
+
+json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t now_ms)
+{
+    json_t *answer = json_must(json_deep_copy(o->answer));
+    const bool is_lost = cause_answer_is(answer, CAUSE_NODE_LOST);
+    int64_t died_ms = o->began_ms;
+    if (o->has_left_corosync && (is_lost || o->not_before_ms))
+        died_ms = MAX(o->began_ms - silence_ms, o->not_before_ms);
+    json_set_value(answer, "began_ago_ms", json_integer(now_ms - died_ms));
+    if (died_ms < o->began_ms) {
+        g_autofree char *text = g_strdup_printf("Corosync noticed the loss of %s", o->node);
+        json_set_value(cause_answer_add_step(answer, "notice", text, o->node, now_ms - died_ms,
+                                             o->began_ms - died_ms),
+                       "estimated", json_true());
+    }
+    if (o->fencing_ms > o->began_ms) {
+        g_autofree char *text = g_strdup_printf("waited for the fencing of %s to begin", o->node);
+        cause_answer_add_step(answer, "wait", text, o->node, now_ms - o->began_ms,
+                              o->fencing_ms - o->began_ms);
+    }
+    return answer;
+}
+
+static void free_followed_node(void *node)
+{
+    struct followed_node *f = node;
+    outage_unref(f->outage);
+    g_free(f->fencing_client);
+    g_free(f->name);
+    g_free(f->id);
+    g_free(f);
+}
+
+struct outages *outages_create(void)
+{
+    struct outages *all = g_new(struct outages, 1);
+    all->nodes = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_followed_node);
+    return all;
+}
+
+void outages_destroy(struct outages *all)
+{
+    g_hash_table_destroy(all->nodes);
+    g_free(all);
+}

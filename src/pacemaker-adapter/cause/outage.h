@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CAUSE_OUTAGE_H
+#define PACEMAKER_ADAPTER_CAUSE_OUTAGE_H
+
+#include "pacemaker-adapter/cause/answer.h"
+#include "pacemaker-adapter/snapshot.h"
+
+/* Follows the nodes, and decides why one is down at the moment at which it is reported so. Times in milliseconds are those of
+ * adapter_now_ms(), and positions those of the timeline. */
+
+struct outage {
+    json_t *answer;
+    char *node;                 /* name */
+    int64_t began_ms, ended_ms; /* when it was reported; ended_ms is 0 while it lasts */
+    bool has_left_corosync;
+    bool had_link;         /* a link to the node still worked when it left Corosync */
+    int64_t not_before_ms; /* the node was alive at this time; 0 if unknown */
+    int64_t fencing_ms;    /* when its first fencing began; 0 if none has */
+};
+
+/* What is known about a fencing besides the fencer's event. */
+struct fencing_facts {
+    int64_t began_ms;  /* 0 if unknown */
+    uint64_t position; /* a CIB from which the scheduler has concluded it; 0 if there is none */
+};
+
+struct outages;
+
+struct outages *outages_create(void);
+void outages_destroy(struct outages *all);
+
+/* Reads the list "nodes" of a `state` report, which may be NULL. `is_after_gap` says that patches were missed. */
+void outages_note_state(struct outages *all, const struct cluster_snapshot *snapshot,
+                        const json_t *nodes, uint64_t position, bool is_after_gap, int64_t now_ms);
+/* `pending` maps the name of each node that is being fenced to the client that has asked for it. */
+void outages_note_fencings(struct outages *all, const json_t *pending, int64_t now_ms);
+struct fencing_facts outages_end_fencing(struct outages *all, const char *node, const char *client,
+                                         bool has_succeeded, int64_t now_ms);
+/* Returns whether the fencer's client is Pacemaker itself. */
+bool fencing_client_is_controller(const char *client);
+
+/* Returns the latest outage of the node with this id, or NULL. */
+struct outage *outages_find(const struct outages *all, const char *id);
+/* Returns when the node with this id last came back, or 0. */
+int64_t outages_find_return(const struct outages *all, const char *id);
+struct outage *outage_ref(struct outage *o);
+void outage_unref(struct outage *o); /* accepts NULL */
+
+/* Returns the answer with its steps and `began_ago_ms`. Corosync takes `silence_ms` to give up a node; 0 means unknown. */
+json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t now_ms);
+
+#endif

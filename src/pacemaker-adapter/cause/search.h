@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CAUSE_SEARCH_H
+#define PACEMAKER_ADAPTER_CAUSE_SEARCH_H
+
+#include "pacemaker-adapter/cause/verdict.h"
+
+/* Searches the timeline backwards for the moment since which the scheduler has wanted to do something to a group. */
+
+struct search_goal {
+    GHashTable *resources; /* the keys are XML ids */
+    enum timeline_operation_kind kind;
+    struct moment end; /* the scheduler is believed to want it at this moment */
+};
+
+enum search_outcome {
+    SEARCH_FOUND,         /* the scheduler does not want it `before`, and wants it `after` */
+    SEARCH_NEEDS_VERDICT, /* search again when the verdict for `after` is in the list */
+    SEARCH_FAILED,
+};
+
+struct search_result {
+    enum search_outcome outcome;
+    struct moment before, after;
+};
+
+struct search_result search_turning_point(const struct timeline *t, const GPtrArray *verdicts,
+                                          const struct search_goal *goal);
+
+#endif

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CAUSE_TIMELINE_H
+#define PACEMAKER_ADAPTER_CAUSE_TIMELINE_H
+
+#include "pacemaker-adapter/adapter.h"
+
+/* The timeline keeps the latest patches of the CIB as strings, and rebuilds the CIB as it was after any of them. Entries are
+ * numbered from 1. A position is the CIB after the entry with that number. */
+
+enum timeline_operation_kind {
+    TIMELINE_STOP = 1,    /* stop, demote or migrate_to, whatever its result */
+    TIMELINE_START = 2,   /* start or promote */
+    TIMELINE_FAILURE = 4, /* another operation than a stop has failed */
+};
+
+/* An operation that has begun or ended. Probes and monitors are listed only if they fail. */
+struct timeline_operation {
+    enum timeline_operation_kind kind;
+    char *resource;   /* XML id, without the number of an instance */
+    char *node;       /* id of the node */
+    char *transition; /* the same for all operations that one run of the scheduler has planned */
+    int64_t interval_ms;
+    bool is_pending, has_failed;
+};
+
+struct timeline_entry {
+    int64_t time;   /* arrival, in seconds since 1970 */
+    int64_t at_ms;  /* the same by adapter_now_ms() */
+    char *text;     /* the patch, or the whole CIB if `is_gap` is set */
+    char *version;  /* version of the resulting CIB */
+    bool is_gap;    /* the changes before this entry are unknown */
+    bool is_input;  /* it changes more than the progress of operations */
+    json_t *author; /* as in author.h; NULL unless it changes the configuration */
+    GArray *operations;
+};
+
+#define TIMELINE_FOREACH_OPERATION(o, entry)                                                       \
+    for (const struct timeline_operation *o = (const void *)(entry)->operations->data;             \
+         o && o < (const struct timeline_operation *)(const void *)(entry)->operations->data +     \
+                      (entry)->operations->len;                                                    \
+         o++)
+
+struct timeline;
+
+struct timeline *timeline_create(void);
+void timeline_destroy(struct timeline *t);
+
+void timeline_add_cib(struct timeline *t, const xmlNode *cib, int64_t time);
+/* Adds a patch that is about to be applied to `cib`, unless it is for another version. `author` is that of the last change of
+ * the configuration. */
+void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *patch,
+                        json_t *author, int64_t time);
+
+uint64_t
+timeline_first(const struct timeline *t); /* oldest entry; above the last if there is none */
+uint64_t timeline_last(const struct timeline *t);
+const struct timeline_entry *timeline_get(const struct timeline *t, uint64_t number); /* or NULL */
+
+/* Returns the CIB at a position, or NULL if it is forgotten. The caller frees it with timeline_free_cib(). */
+xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position);
+void timeline_free_cib(xmlNode *cib); /* accepts NULL */
+
+#endif
