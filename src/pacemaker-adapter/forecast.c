@@ -196,3 +196,26 @@ void forecast_cancel(struct forecast *f)
     f->finished = NULL;
     kill(f->pid, SIGKILL);
 }
+
+xmlDoc *forecast_read_transition(const xmlDoc *cib)
+{
+    char from[64], to[64];
+    int status = -1;
+    const int input = write_forecast_input(cib), output = memfd_create("graph", MFD_CLOEXEC);
+    snprintf(from, sizeof(from), "/proc/%d/fd/%d", getpid(), input);
+    snprintf(to, sizeof(to), "/proc/%d/fd/%d", getpid(), output);
+    const char *const argv[] = {"crm_simulate", "--run",        "--quiet", "--xml-file",
+                                from,           "--save-graph", to,        NULL};
+    if (input >= 0 && output >= 0)
+        g_spawn_sync(NULL, (gchar **)argv, NULL,
+                     G_SPAWN_SEARCH_PATH | G_SPAWN_STDOUT_TO_DEV_NULL | G_SPAWN_STDERR_TO_DEV_NULL,
+                     NULL, NULL, NULL, NULL, &status, NULL);
+    xmlDoc *graph = status == 0 ? read_forecast(output) : NULL;
+    if (!graph)
+        log_warning("no_forecast program=crm_simulate status=%d", status);
+    if (input >= 0)
+        close(input);
+    if (output >= 0)
+        close(output);
+    return graph;
+}

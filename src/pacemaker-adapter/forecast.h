@@ -45,4 +45,8 @@ struct forecast *forecast_run(const xmlDoc *cib, const struct forecast_options *
 /* Ends a forecast without its callback. Accepts NULL. */
 void forecast_cancel(struct forecast *f);
 
+/* Returns the graph of the next transition (a <transition_graph>), or NULL if it is unknown. It waits for the scheduler, so it
+ * is not for the main loop. On a large CIB it is far quicker than a forecast, which copies the CIB for each operation. */
+xmlDoc *forecast_read_transition(const xmlDoc *cib);
+
 #endif

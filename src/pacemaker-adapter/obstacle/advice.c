@@ -59,20 +59,23 @@ static const char *find_owner_of_meta(const struct obstacle_search *s, const cha
     return own ? cib_attribute(own, "id") : s->r->id;
 }
 
-static char *advise_meta(const struct obstacle_search *s, const char *state, const char *name,
-                         const char *value)
+static struct obstacle_advice advise_meta(const struct obstacle_search *s, const char *state,
+                                          const char *name, const char *value)
 {
     const xmlNode *set = find_stubborn_set(s, name);
     if (set)
-        return text_format("it is %s; change %s in the set %s with " CIB_EDITORS, state, name,
-                           cib_attribute(set, "id"));
-    return text_format("it is %s; 'crm_resource --resource %s --meta --set-parameter %s "
-                       "--parameter-value %s' ends that",
-                       state, shell_escaped(find_owner_of_meta(s, name)), name, value);
+        return (struct obstacle_advice){
+            .text = text_format("it is %s; change %s in the set %s with " CIB_EDITORS, state, name,
+                                cib_attribute(set, "id"))};
+    return (struct obstacle_advice){
+        .text = text_format("it is %s", state),
+        .command =
+            text_format("crm_resource --resource %s --meta --set-parameter %s --parameter-value %s",
+                        shell_escaped(find_owner_of_meta(s, name)), name, value)};
 }
 
 /* Without the name of a set, crm_attribute deletes nothing if several sets have the option. */
-static char *advise_cluster_maintenance(const struct obstacle_search *s)
+static struct obstacle_advice advise_cluster_maintenance(const struct obstacle_search *s)
 {
     const char *name = "maintenance-mode";
     const xmlNode *set = NULL;
@@ -80,59 +83,79 @@ static char *advise_cluster_maintenance(const struct obstacle_search *s)
         count_sets_with(s, cib_first(s->configuration, "crm_config"), "cluster_property_set", name,
                         obstacle_cluster_option(s, name), &set);
     const bool names_set = set && count > 1;
-    return text_format("the whole cluster is in maintenance mode; 'crm_attribute %s%s%s--name %s "
-                       "--delete' ends that",
-                       names_set ? "--set-name " : "",
-                       names_set ? shell_escaped(cib_attribute(set, "id")) : "",
-                       names_set ? " " : "", name);
+    return (struct obstacle_advice){
+        .text = strdup("the whole cluster is in maintenance mode"),
+        .command = text_format(
+            "crm_attribute %s%s%s--name %s --delete", names_set ? "--set-name " : "",
+            names_set ? shell_escaped(cib_attribute(set, "id")) : "", names_set ? " " : "", name)};
 }
 
-static char *advise_node_maintenance(const struct obstacle_search *s, const struct cib_node *n)
+struct obstacle_advice obstacle_advise_node(const struct cluster_state *state, const xmlNode *cib,
+                                            const struct cib_node *n)
 {
-    const bool is_transient = obstacle_option(s, cib_first(n->state, "transient_attributes"),
+    const struct obstacle_search s = obstacle_search_for(state, cib, NULL);
+    const bool is_transient = obstacle_option(&s, cib_first(n->state, "transient_attributes"),
                                               "instance_attributes", "maintenance");
     if (cib_true(cib_node_attribute(n, "maintenance"), false))
-        return text_format("%s is in maintenance; 'crm_attribute --node %s --name maintenance "
-                           "%s--delete' ends that",
-                           n->name, shell_escaped(n->name),
-                           is_transient ? "--lifetime reboot " : "");
+        return (struct obstacle_advice){
+            .text = text_format("%s is in maintenance", n->name),
+            .command =
+                text_format("crm_attribute --node %s --name maintenance %s--delete",
+                            shell_escaped(n->name), is_transient ? "--lifetime reboot " : "")};
     /* A remote node is in maintenance while its connection is unmanaged. */
-    for (size_t i = 0; i < s->state->resource_count; i++) {
-        const struct cib_resource *r = &s->state->resources[i];
-        if (r->part != CIB_PART_CONNECTION || r == s->r || strcmp(r->id, n->name) != 0)
+    for (size_t i = 0; i < state->resource_count; i++) {
+        const struct cib_resource *r = &state->resources[i];
+        if (r->part != CIB_PART_CONNECTION || strcmp(r->id, n->name) != 0)
             continue;
         struct cib_resource connection = *r;
-        connection.node_count = n->kind == CIB_NODE_REMOTE ? 0 : r->node_count;
-        _cleanup_free_ char *advice = obstacle_explain_unmanaged(s->state, s->cib, &connection);
-        return advice ? text_format("the connection to %s is not managed: %s", n->name, advice)
-                      : NULL;
+        if (n->kind == CIB_NODE_REMOTE || (r->node_count > 0 && r->nodes[0] == n))
+            connection.node_count = 0;
+        struct obstacle_advice advice = obstacle_advise_unmanaged(state, cib, &connection);
+        _cleanup_free_ char *why = advice.text;
+        advice.text =
+            why ? text_format("the connection to %s is not managed: %s", n->name, why) : NULL;
+        return advice;
     }
-    return NULL;
+    return (struct obstacle_advice){0};
 }
 
-char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNode *cib,
-                                 const struct cib_resource *r)
+struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *state,
+                                                 const xmlNode *cib, const struct cib_resource *r)
 {
     const struct obstacle_search s = obstacle_search_for(state, cib, r);
     if (state->maintenance)
         return advise_cluster_maintenance(&s);
     for (size_t i = 0; i < r->node_count; i++)
         if (r->nodes[i]->maintenance && !r->nodes[i]->internal)
-            return advise_node_maintenance(&s, r->nodes[i]);
+            return obstacle_advise_node(state, cib, r->nodes[i]);
     if (r->orphan) {
         const char *option = obstacle_cluster_option(&s, "stop-removed-resources")
                                  ? "stop-removed-resources"
                                  : "stop-orphan-resources";
         if (!cib_true(obstacle_cluster_option(&s, option), true))
-            return text_format("it is no longer configured; 'crm_attribute --name %s --delete' has "
-                               "Pacemaker stop all such resources",
-                               option);
+            return (struct obstacle_advice){
+                .text = strdup("it is no longer configured"),
+                .command = text_format("crm_attribute --name %s --delete", option),
+                .effect = "has Pacemaker stop all such resources"};
     }
     /* The API has a maintenance mode only for resources that are online. */
     if (r->maintenance && r->condition == CIB_ONLINE && !r->is_instance && r->xml)
-        return text_format("it is in maintenance; 'clusport resource maintenance %s off' ends that",
-                           shell_escaped_name(obstacle_resource_name(r)));
+        return (struct obstacle_advice){
+            .text = strdup("it is in maintenance"),
+            .command = text_format("clusport resource maintenance %s off",
+                                   shell_escaped_name(obstacle_resource_name(r)))};
     if (cib_true(obstacle_meta(&s, obstacle_element_of(&s, r), "maintenance"), false))
         return advise_meta(&s, "in maintenance", "maintenance", "false");
     return advise_meta(&s, "unmanaged", "is-managed", "true");
+}
+
+char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNode *cib,
+                                 const struct cib_resource *r)
+{
+    const struct obstacle_advice advice = obstacle_advise_unmanaged(state, cib, r);
+    _cleanup_free_ char *text = advice.text;
+    _cleanup_free_ char *command = advice.command;
+    if (!text || !command)
+        return TAKE_PTR(text);
+    return text_format("%s; '%s' %s", text, command, advice.effect ? advice.effect : "ends that");
 }

@@ -152,8 +152,9 @@ static bool matches_pattern(const char *id, const char *pattern)
 bool obstacle_is_constrained(const struct obstacle_search *s, const xmlNode *constraint)
 {
     const char *pattern = cib_attribute(constraint, "rsc-pattern");
-    if (cib_has_promoted_role(constraint) || cib_has(constraint, "rsc-role", "Promoted") ||
-        cib_has(constraint, "rsc-role", "Master"))
+    if (!s->is_for_promotion &&
+        (cib_has_promoted_role(constraint) || cib_has(constraint, "rsc-role", "Promoted") ||
+         cib_has(constraint, "rsc-role", "Master")))
         return false;
     /* Pacemaker compares a pattern only with the ids of outermost elements. */
     if (pattern)
@@ -162,7 +163,8 @@ bool obstacle_is_constrained(const struct obstacle_search *s, const xmlNode *con
     bool found = means_resource(s, cib_attribute(constraint, "rsc"));
     CIB_FOREACH (each, constraint, "resource_set") {
         const xmlNode *set = cib_resolve(each, NULL);
-        CIB_FOREACH (reference, cib_has_promoted_role(set) ? NULL : set, "resource_ref") {
+        CIB_FOREACH (reference, !s->is_for_promotion && cib_has_promoted_role(set) ? NULL : set,
+                     "resource_ref") {
             found = found || means_resource(s, cib_attribute(reference, "id"));
         }
     }

@@ -20,6 +20,8 @@ struct obstacle_search {
     const struct cib_resource *r;
     const struct cib_node *node; /* NULL while no single node is examined */
     const GArray *ties;          /* obstacle_find_ties() of `r`, where it is needed */
+    const GArray *lifted;        /* struct obstacle: bans that do not count; may be NULL */
+    bool is_for_promotion;       /* bans of the promoted role count too */
 };
 
 static inline struct obstacle_search obstacle_search_for(const struct cluster_state *state,
@@ -81,13 +83,14 @@ enum tie_kind {
 /* One pair of a mandatory constraint. A constraint with sets, tags or templates has many. */
 struct tie {
     enum tie_kind kind;
-    const xmlNode *other;  /* element */
-    enum cib_role role;    /* role of the other one that counts; CIB_STARTED if each does */
-    const char *shared;    /* node attribute that says which nodes count as the same, or NULL */
-    const xmlNode *choice; /* one tie of this <resource_set> is enough; NULL if it is needed */
-    int64_t score;         /* of a colocation */
-    bool has_influence;    /* Pacemaker moves the other one so that the resource can run */
-    bool is_symmetrical;   /* the other one stops only after the resource */
+    const xmlNode *other;   /* element */
+    enum cib_role role;     /* role of the other one that counts; CIB_STARTED if each does */
+    const char *shared;     /* node attribute that says which nodes count as the same, or NULL */
+    const xmlNode *choice;  /* one tie of this <resource_set> is enough; NULL if it is needed */
+    int64_t score;          /* of a colocation */
+    const char *constraint; /* id of the constraint */
+    bool has_influence;     /* Pacemaker moves the other one so that the resource can run */
+    bool is_symmetrical;    /* the other one stops only after the resource */
 };
 
 #define TIES_FOREACH(tie_, s)                                                                      \
@@ -103,6 +106,12 @@ size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie
                                const struct cib_node *n);
 
 /* ---- obstacle.c ---- */
+
+/* These return one kind of obstacle: the state of the node, or failures there. */
+struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s);
+struct obstacle obstacle_find_failures(const struct obstacle_search *s);
+/* Returns the fail count of the resource on the node, and the time of its last failure, or 0. */
+int64_t obstacle_count_failures(const struct obstacle_search *s, int64_t *ret_last);
 
 struct obstacle obstacle_find(const struct obstacle_search *s);
 /* Returns whether a part of the element cannot run on the node, wherever other resources run. */

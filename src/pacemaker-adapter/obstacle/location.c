@@ -107,7 +107,7 @@ static bool read_location(const struct obstacle_search *s, const xmlNode *constr
     bool found = false;
     CIB_FOREACH (each, constraint, "rule") {
         const xmlNode *rule = cib_resolve(each, NULL);
-        if (cib_has_promoted_role(rule) || !cib_rule_holds(rule, &about))
+        if ((!s->is_for_promotion && cib_has_promoted_role(rule)) || !cib_rule_holds(rule, &about))
             continue;
         g_autofree char *from = expand_submatches(&context, cib_attribute(rule, "score-attribute"));
         const char *score = from ? cib_node_attribute(s->node, from) : cib_attribute(rule, "score");
@@ -135,6 +135,14 @@ static void count_score(struct score_sum *sum, int64_t score, struct obstacle so
     }
 }
 
+static bool is_lifted(const struct obstacle_search *s, const char *subject)
+{
+    for (guint i = 0; s->lifted && i < s->lifted->len; i++)
+        if (are_same_text(g_array_index(s->lifted, struct obstacle, i).subject, subject))
+            return true;
+    return false;
+}
+
 /* The sum of a node's attributes "#health..." counts like one constraint. */
 static void count_health(const struct obstacle_search *s, struct score_sum *sum)
 {
@@ -151,7 +159,7 @@ static void count_health(const struct obstacle_search *s, struct score_sum *sum)
                 const char *name = cib_attribute(pair, "name"),
                            *value = cib_attribute(pair, "value");
                 /* The pointers differ if another pair overrides this one. */
-                if (name && g_str_has_prefix(name, "#health") &&
+                if (name && g_str_has_prefix(name, "#health") && !is_lifted(s, name) &&
                     value == cib_node_attribute(s->node, name))
                     count_score(&health, read_score(s, value),
                                 (struct obstacle){.kind = OBSTACLE_HEALTH, .subject = name});
@@ -185,7 +193,7 @@ static struct obstacle sum_scores(const struct obstacle_search *s)
         const bool is_exclusive = cib_has(c, "resource-discovery", "exclusive");
         int64_t score;
         if (cib_id_has_prefix(c, CIB_NEW) || cib_id_has_prefix(c, CIB_MOVE) ||
-            !obstacle_is_constrained(s, c))
+            is_lifted(s, cib_attribute(c, "id")) || !obstacle_is_constrained(s, c))
             continue;
         exclusive = is_exclusive ? c : exclusive;
         if (!read_location(s, c, &score))

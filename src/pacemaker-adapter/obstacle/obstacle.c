@@ -46,7 +46,7 @@ static bool may_connect(const struct obstacle_search *s)
     return false;
 }
 
-static struct obstacle find_trouble_of_node(const struct obstacle_search *s)
+struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s)
 {
     const struct cib_node *n = s->node;
     if (!n->online) /* a node that is joining or unclean is not online */
@@ -75,7 +75,7 @@ static bool is_expired_failure(const struct obstacle_search *s, int64_t time)
 }
 
 /* Pacemaker counts failures for each resource, node and operation: "fail-count-web#start_0". */
-static int64_t count_failures(const struct obstacle_search *s)
+int64_t obstacle_count_failures(const struct obstacle_search *s, int64_t *ret_last)
 {
     int64_t count = 0, last = 0;
     CIB_FOREACH (set, cib_first(s->node->state, "transient_attributes"), NULL) {
@@ -90,6 +90,7 @@ static int64_t count_failures(const struct obstacle_search *s)
                 last = MAX(last, value);
         }
     }
+    *ret_last = last;
     return is_expired_failure(s, last) ? 0 : count;
 }
 
@@ -115,7 +116,7 @@ static struct obstacle find_hard_error_in(const struct obstacle_search *s,
     return (struct obstacle){0};
 }
 
-static struct obstacle find_failures(const struct obstacle_search *s)
+struct obstacle obstacle_find_failures(const struct obstacle_search *s)
 {
     struct obstacle o =
         find_hard_error_in(s, s->node->state, OCF_INVALID_PARAMETER, OCF_NOT_INSTALLED);
@@ -124,7 +125,8 @@ static struct obstacle find_failures(const struct obstacle_search *s)
         if (n->online || s->state->fencing) /* otherwise Pacemaker ignores the node's history */
             o = find_hard_error_in(s, n->state, OCF_NOT_CONFIGURED, OCF_NOT_CONFIGURED);
     }
-    if (!o.kind && count_failures(s) >= s->r->max_failures)
+    int64_t last;
+    if (!o.kind && obstacle_count_failures(s, &last) >= s->r->max_failures)
         o = (struct obstacle){
             .kind = OBSTACLE_FAILURES, .subject = s->r->name, .resource = s->r->id};
     return o;
@@ -149,8 +151,8 @@ static struct obstacle run_finders(const struct obstacle_search *s, obstacle_fin
 
 static struct obstacle find_own_obstacle(const struct obstacle_search *s)
 {
-    static obstacle_finder *const finders[] = {find_trouble_of_node, obstacle_find_ban,
-                                               find_failures, NULL};
+    static obstacle_finder *const finders[] = {obstacle_find_node_trouble, obstacle_find_ban,
+                                               obstacle_find_failures, NULL};
     return run_finders(s, finders);
 }
 
@@ -187,7 +189,8 @@ static struct obstacle check_tie(const struct obstacle_search *s, const struct t
     struct obstacle o = {.kind = t->kind == TIE_WITH ? OBSTACLE_AWAY : OBSTACLE_APART,
                          .subject = obstacle_element_name(t->other),
                          .is_promoted = t->role == CIB_PROMOTED,
-                         .shared = t->shared};
+                         .shared = t->shared,
+                         .colocation = t->constraint};
     const bool is_hindered = !t->shared && obstacle_hinders(s, t->other, s->node);
     /* A partner that runs comes along only if the resource has influence on it. One that avoids the resource gives way. */
     if (t->kind == TIE_WITH)

@@ -28,11 +28,12 @@ enum obstacle_kind {
 
 struct obstacle {
     enum obstacle_kind kind;
-    const char *subject;  /* points into the CIB or its state; may be NULL */
-    const char *resource; /* id of the resource, parent or anchor that the obstacle concerns */
-    bool may_pass;        /* Pacemaker may remove it, for example by moving other resources */
-    bool is_promoted;     /* the subject is the promoted instance of that resource */
-    const char *shared;   /* node attribute by which a colocation compares nodes, or NULL */
+    const char *subject;    /* points into the CIB or its state; may be NULL */
+    const char *resource;   /* id of the resource, parent or anchor that the obstacle concerns */
+    bool may_pass;          /* Pacemaker may remove it, for example by moving other resources */
+    bool is_promoted;       /* the subject is the promoted instance of that resource */
+    const char *shared;     /* node attribute by which a colocation compares nodes, or NULL */
+    const char *colocation; /* id of the constraint behind OBSTACLE_APART or OBSTACLE_AWAY */
 };
 
 /* Returns what keeps a resource, or one of its parents, away from the node. */
@@ -53,6 +54,18 @@ char *obstacle_explain_instance(const struct cluster_state *s, const xmlNode *ci
 /* Returns as malloc'ed text why Pacemaker does not manage a resource and how to change that, or NULL if out of memory. */
 char *obstacle_explain_unmanaged(const struct cluster_state *s, const xmlNode *cib,
                                  const struct cib_resource *r);
+
+/* The same in parts. The caller frees both strings. */
+struct obstacle_advice {
+    char *text;         /* "node1 is in maintenance"; NULL if out of memory */
+    char *command;      /* ends that; NULL if the text says what to do */
+    const char *effect; /* what the command does, if "ends that" does not fit */
+};
+struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *s, const xmlNode *cib,
+                                                 const struct cib_resource *r);
+/* Does the same for a node in maintenance. */
+struct obstacle_advice obstacle_advise_node(const struct cluster_state *s, const xmlNode *cib,
+                                            const struct cib_node *n);
 
 /* Returns a blocked resource that must stop before this one can, or NULL. */
 const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,

@@ -97,6 +97,7 @@ static void add_ties(const struct tie_reader *t, struct tie_side own, struct tie
         is_own = t->is_optional ? stands_for(s->r, own.elements->pdata[i])
                                 : obstacle_is_within(s, own.elements->pdata[i]);
     tie.role = read_tie_role(other.role);
+    tie.constraint = cib_attribute(t->constraint, "id");
     for (guint i = other.from; is_own && i < other.to; i++) {
         tie.other = other.elements->pdata[i];
         if (!obstacle_is_within(s, tie.other) &&

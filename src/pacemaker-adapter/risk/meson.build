@@ -1,2 +1,10 @@
-risk_sources = files()
-risk_io_sources = files('../risk_watch.c')
+risk_sources = files(
+  '../obstacle/survey.c',
+  'assess.c',
+  'devices.c',
+  'explain.c',
+  'patches.c',
+  'reason.c',
+  'trial.c',
+  'votes.c')
+risk_io_sources = files('../risk_watch.c', '../risk_worker.c')

@@ -2,6 +2,7 @@
 #include "libraries.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <ifaddrs.h>
 #include <stdlib.h>
 #include <string.h>
@@ -261,6 +262,14 @@ __attribute__((constructor)) static void create_corosync_pipes(void)
     for (int i = CONFIG; i < HANDLE_COUNT; i++)
         if (pipe(corosync.pipes[i]) < 0)
             abort();
+}
+
+/* This keeps the forecast's worker from starting: it would ask the machine's own Corosync for the votes. */
+int socketpair(int domain, int type, int protocol, int ends[2])
+{
+    (void)domain, (void)type, (void)protocol, (void)ends;
+    errno = EMFILE;
+    return -1;
 }
 
 /* ---- the interfaces ---- */

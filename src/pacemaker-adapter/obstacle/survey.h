@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_OBSTACLE_SURVEY_H
+#define PACEMAKER_ADAPTER_OBSTACLE_SURVEY_H
+
+#include "base/macro.h" /* before GLib, which replaces MIN and MAX */
+
+#include <glib.h>
+
+#include "pacemaker-adapter/obstacle/obstacle.h"
+
+/* Lists all obstacles, where obstacle.h names the first one: an administrator has to remove each of them. */
+
+/* A resource that has to run so that a group can. */
+struct obstacle_need {
+    struct cib_resource resource; /* for a clone, an instance that does not run */
+    bool is_promoted;             /* it is needed in the promoted role */
+    /* These are set if another resource needs it, and it would not run. */
+    const char *needed_by; /* name of that resource */
+    bool is_order;         /* that one starts after it; otherwise it runs with it */
+};
+
+/* Appends a <primitive> to an array of struct obstacle_need, unless it is there. */
+void obstacle_add_need(const struct cluster_state *s, const xmlNode *cib, const xmlNode *primitive,
+                       bool is_promoted, GArray *needs);
+/* Appends what those in the array need in turn: the resources with which they must run, and the stopped ones after which they
+ * start. */
+void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GArray *needs);
+
+/* Returns an array of struct obstacle: the state of the node, each ban, and failures. These do not depend on where other
+ * resources run. */
+GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
+                          const struct obstacle_need *need, const struct cib_node *n);
+
+/* Returns the fail count of a resource on a node, and the time of its last failure there, or 0. */
+int64_t obstacle_read_fail_count(const struct cluster_state *s, const xmlNode *cib,
+                                 const struct cib_resource *r, const struct cib_node *n,
+                                 int64_t *ret_last);
+/* Returns a meta attribute of a resource, which may be inherited, or NULL. */
+const char *obstacle_read_meta(const struct cluster_state *s, const xmlNode *cib,
+                               const struct cib_resource *r, const char *name);
+/* Returns an option of the cluster, or NULL. */
+const char *obstacle_read_option(const struct cluster_state *s, const char *name);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_RISK_ASSESS_H
+#define PACEMAKER_ADAPTER_RISK_ASSESS_H
+
+#include "pacemaker-adapter/risk/reason.h"
+#include "pacemaker-adapter/snapshot.h"
+
+/* Tells for each running group what the loss of its node would do. The scheduler decides, and this adds what it takes for
+ * granted. It does no I/O but through `schedule`. */
+
+struct risk_question {
+    const struct cluster_snapshot *snapshot;
+    const json_t *votes;  /* see votes.h; NULL if unknown */
+    const json_t *memory; /* see patches.h */
+    enum risk_editor editor;
+    /* Returns the next transition as forecast_read_transition() does. */
+    xmlDoc *(*schedule)(const xmlDoc *cib);
+};
+
+/* Returns an object with the "groups" and "warnings" of the report `forecast`, or NULL if the scheduler gives no answer. */
+json_t *risk_assess(const struct risk_question *q);
+
+/* Returns whether the scheduler needs more than a moment for this cluster. */
+bool risk_is_costly(const struct cluster_state *s);
+
+#endif

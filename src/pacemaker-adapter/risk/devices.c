@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk/devices.h"
+
+#include <regex.h>
+#include <string.h>
+
+#include "base/quote.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
+
+struct device_search {
+    const struct risk_view *view;
+    const struct cib_node *target, *lost;
+    GArray *devices; /* struct obstacle_need */
+    json_t *reasons;
+};
+
+/* ---- one device ---- */
+
+static void collect_devices(struct device_search *s, const xmlNode *parent)
+{
+    const xmlNode *resources = cib_first(cib_first(s->view->cib, "configuration"), "resources");
+    CIB_FOREACH (n, parent, NULL) {
+        const char *template_ = cib_attribute(n, "template");
+        const xmlNode *typed = template_ ? cib_first(resources, "template") : n;
+        while (template_ && typed && !cib_has(typed, "id", template_))
+            typed = cib_next(typed, "template");
+        if (!cib_is(n, "primitive"))
+            collect_devices(s, n);
+        else if (cib_has(typed, "class", "stonith"))
+            obstacle_add_need(s->view->state, s->view->cib, n, false, s->devices);
+    }
+}
+
+/* Reads "a b,c" or, as a map, "a:1;b:2,3". The ports of a map do not count. */
+static bool names_host(const char *list, bool is_map, const char *name)
+{
+    g_auto(GStrv) words = g_strsplit_set(list ? list : "", is_map ? "; \t\n" : ",; \t\n", 0);
+    for (char **word = words; *word; word++) {
+        if (is_map)
+            (*word)[strcspn(*word, ":=")] = '\0';
+        if (g_ascii_strcasecmp(*word, name) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool is_responsible(const struct device_search *s, const struct cib_resource *device,
+                           const struct cib_node *executor)
+{
+    struct cib_resource r = *device;
+    r.state = s->view->state;
+    const char *check = cib_parameter(&r, executor, "pcmk_host_check"),
+               *list = cib_parameter(&r, executor, "pcmk_host_list"),
+               *map = cib_parameter(&r, executor, "pcmk_host_map");
+    if (check ? strcmp(check, "static-list") != 0 : !list && !map)
+        return true;
+    return names_host(list, false, s->target->name) || names_host(map, true, s->target->name);
+}
+
+/* A device need not be started, and a node in standby fences too. */
+static bool can_use_device(const struct device_search *s, const struct obstacle_need *device,
+                           const struct cib_node *executor)
+{
+    const struct cib_resource *r = &device->resource;
+    if (!is_responsible(s, r, executor))
+        return false;
+    if (!r->wanted) {
+        const char *name = obstacle_resource_name(r);
+        g_autofree char *remedy =
+            r->is_instance
+                ? g_strdup_printf("clusport group online %s",
+                                  shell_escaped_name(obstacle_element_name(r->in->xml)))
+                : g_strdup_printf("clusport resource online %s", shell_escaped_name(name));
+        reason_add(s->reasons, (struct risk_reason){.kind = "fencing", .remedy = remedy},
+                   "the fence device %s is disabled", name);
+        return false;
+    }
+    g_autoptr(GArray) obstacles = obstacle_list_own(s->view->state, s->view->cib, device, executor);
+    bool is_usable = true;
+    for (guint i = 0; i < obstacles->len; i++) {
+        const struct obstacle *o = &g_array_index(obstacles, struct obstacle, i);
+        if (o->kind == OBSTACLE_PAUSED || o->kind == OBSTACLE_MAINTENANCE ||
+            o->kind == OBSTACLE_HEALTH)
+            continue;
+        reason_add_obstacle(s->reasons, s->view, r, executor, o);
+        is_usable = false;
+    }
+    return is_usable;
+}
+
+static bool has_executor(const struct device_search *s, const struct obstacle_need *device)
+{
+    const struct cluster_state *state = s->view->state;
+    for (const struct cib_node *n = state->nodes; n < state->nodes + state->node_count; n++)
+        if (n->kind == CIB_NODE_MEMBER && n->online && n != s->lost && n != s->target &&
+            can_use_device(s, device, n))
+            return true;
+    return false;
+}
+
+/* With SBD a lost node resets itself. A device of the agent fence_watchdog limits that to its hosts. */
+static bool has_implicit_watchdog(const struct device_search *s)
+{
+    const struct cluster_state *state = s->view->state;
+    const char *timeout = obstacle_read_option(state, "fencing-watchdog-timeout");
+    timeout = timeout ? timeout : obstacle_read_option(state, "stonith-watchdog-timeout");
+    for (guint i = 0; i < s->devices->len; i++)
+        if (cib_has(g_array_index(s->devices, struct obstacle_need, i).resource.xml, "type",
+                    "fence_watchdog"))
+            return false;
+    return cib_true(obstacle_read_option(state, "have-watchdog"), false) && timeout &&
+           (*timeout == '-' || cib_duration_ms(timeout) > 0);
+}
+
+/* An id of NULL accepts any device. */
+static bool has_working_device(const struct device_search *s, const char *id)
+{
+    for (guint i = 0; i < s->devices->len; i++) {
+        const struct obstacle_need *device = &g_array_index(s->devices, struct obstacle_need, i);
+        if ((!id || cib_has(device->resource.xml, "id", id)) && has_executor(s, device))
+            return true;
+    }
+    return (!id || strcmp(id, "watchdog") == 0) && has_implicit_watchdog(s);
+}
+
+/* ---- the topology ---- */
+
+static bool matches_target(const xmlNode *level, const struct cib_node *n)
+{
+    const char *pattern = cib_attribute(level, "target-pattern"),
+               *value = cib_node_attribute(n, cib_attribute(level, "target-attribute"));
+    regex_t compiled;
+    if (!pattern || regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB) != 0)
+        return value && cib_has(level, "target-value", value);
+    const bool is_match = regexec(&compiled, n->name, 0, NULL, 0) == 0;
+    regfree(&compiled);
+    return is_match;
+}
+
+static bool is_level_complete(const struct device_search *s, const xmlNode *level)
+{
+    const char *list = cib_attribute(level, "devices");
+    g_auto(GStrv) ids = g_strsplit(list ? list : "", ",", 0);
+    bool is_complete = true;
+    for (char **id = ids; *id; id++) {
+        if (has_working_device(s, *id))
+            continue;
+        reason_add(s->reasons, (struct risk_reason){.kind = "fencing"},
+                   "fencing level %d of %s needs %s, which cannot fence it",
+                   (int)cib_number(cib_attribute(level, "index"), 0), s->target->name, *id);
+        is_complete = false;
+    }
+    return is_complete;
+}
+
+/* A node that has levels is fenced only by them. Those that name it replace those that match it. */
+static bool has_way_to_fence(const struct device_search *s)
+{
+    const xmlNode *topology =
+        cib_first(cib_first(s->view->cib, "configuration"), "fencing-topology");
+    bool has_levels = false;
+    for (int pass = 0; pass < 2 && !has_levels; pass++) {
+        CIB_FOREACH (level, topology, "fencing-level") {
+            if (pass == 0 ? !cib_has(level, "target", s->target->name)
+                          : !matches_target(level, s->target))
+                continue;
+            if (is_level_complete(s, level))
+                return true;
+            has_levels = true;
+        }
+    }
+    return !has_levels && has_working_device(s, NULL);
+}
+
+bool devices_can_fence(const struct risk_view *view, const struct cib_node *target,
+                       const struct cib_node *lost, json_t *reasons)
+{
+    g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    json_auto_t *details = json_must(json_array());
+    struct device_search s = {view, target, lost, devices, details};
+    collect_devices(&s, cib_first(cib_first(view->cib, "configuration"), "resources"));
+    if (has_way_to_fence(&s))
+        return true;
+    reason_add(reasons, (struct risk_reason){.kind = "fencing"},
+               json_array_size(details) > 0 ? "no working fence device is left for %s"
+                                            : "no fence device is configured for %s",
+               target->name);
+    for (size_t i = 0; i < json_array_size(details); i++)
+        json_set_text(json_array_get(details, i), "kind", "fencing");
+    if (json_array_extend(reasons, details) < 0)
+        abort();
+    return false;
+}

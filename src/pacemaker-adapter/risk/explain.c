@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk/explain.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+
+#define NEEDS_FOREACH(need, needs)                                                                 \
+    for (const struct obstacle_need *need = (const struct obstacle_need *)(void *)(needs)->data;   \
+         need && need < &g_array_index(needs, struct obstacle_need, (needs)->len); need++)
+
+/* Returns the <primitive> of a resource in the trial. */
+static const xmlNode *find_trial_primitive(const struct risk_view *after,
+                                           const struct cib_resource *r)
+{
+    return cib_find_primitive(cib_first(cib_first(after->cib, "configuration"), "resources"),
+                              cib_attribute(r->xml, "id"));
+}
+
+static void add_members(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
+                        GArray *needs)
+{
+    const struct risk_view *after = loss->after;
+    for (guint i = 0; i < members->len; i++) {
+        const struct cib_resource *r = members->pdata[i];
+        const xmlNode *primitive = r->xml ? find_trial_primitive(after, r) : NULL;
+        if (primitive)
+            obstacle_add_need(after->state, after->cib, primitive, is_promoted, needs);
+    }
+}
+
+static bool has_instance_on(const struct cluster_state *s, const struct cib_resource *like,
+                            const struct cib_node *n)
+{
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (r->xml == like->xml && r->owner == n && r->role != CIB_STOPPED)
+            return true;
+    return false;
+}
+
+static void explain_promotion(const struct risk_view *after, const struct cib_resource *r,
+                              const struct cib_node *n, json_t *reasons)
+{
+    g_autofree char *attribute = g_strconcat("master-", r->id, NULL);
+    if (has_instance_on(after->state, r, n) && !cib_is(r->xml->parent, "bundle") &&
+        cib_number(cib_node_attribute(n, attribute), -1) < 0)
+        reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n},
+                   "the agent of %s does not offer this instance for promotion (%s)", r->id,
+                   attribute);
+}
+
+/* What depends on the places of other resources counts only if nothing else rules out the node. */
+static void explain_one_node(const struct risk_view *after, const GArray *needs,
+                             const struct cib_node *n, json_t *reasons)
+{
+    const size_t known = json_array_size(reasons);
+    NEEDS_FOREACH(need, needs)
+    {
+        g_autoptr(GArray) own = obstacle_list_own(after->state, after->cib, need, n);
+        for (guint i = 0; i < own->len; i++)
+            reason_add_obstacle(reasons, after, &need->resource, n,
+                                &g_array_index(own, struct obstacle, i));
+    }
+    NEEDS_FOREACH(need, needs)
+    {
+        const struct cib_resource *r = &need->resource;
+        if (json_array_size(reasons) > known)
+            return;
+        if (need->is_promoted)
+            explain_promotion(after, r, n, reasons);
+        if (has_instance_on(after->state, r, n) || (r->role != CIB_STOPPED && need->needed_by))
+            continue;
+        const struct obstacle o = obstacle_on_node(after->state, after->cib, r, n);
+        if (o.kind != OBSTACLE_AWAY || !o.may_pass) /* a partner could follow */
+            reason_add_obstacle(reasons, after, r, n, &o);
+    }
+}
+
+static bool is_other_node(const struct risk_loss *loss, const struct cib_node *n)
+{
+    const struct cluster_state *s = loss->before->state;
+    for (const struct cib_node *same = s->nodes; same < s->nodes + s->node_count; same++)
+        if (strcmp(same->name, n->name) == 0 && same != loss->node)
+            return !n->internal && !node_is_removed(loss->external, n);
+    return false;
+}
+
+/* A guest that is lost with its host comes back only if its container can run elsewhere. */
+static void explain_lost_guests(const struct risk_loss *loss, const GPtrArray *members,
+                                GArray *needs)
+{
+    const struct cluster_state *s = loss->before->state;
+    const struct cib_node *guest = ((const struct cib_resource *)members->pdata[0])->owner;
+    if (guest->kind != CIB_NODE_GUEST)
+        return;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        const char *name =
+            r->xml ? obstacle_read_meta(s, loss->before->cib, r, "remote-node") : NULL;
+        if (g_strcmp0(name, guest->name) == 0)
+            obstacle_add_need(loss->after->state, loss->after->cib,
+                              find_trial_primitive(loss->after, r), false, needs);
+    }
+}
+
+void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
+                         json_t *reasons)
+{
+    const struct risk_view *after = loss->after;
+    const struct cluster_state *s = after->state;
+    g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    bool has_other_node = false;
+    add_members(loss, members, is_promoted, needs);
+    explain_lost_guests(loss, members, needs);
+    obstacle_add_partners(s, after->cib, needs);
+    NEEDS_FOREACH(need, needs)
+    {
+        if (need->needed_by)
+            reason_add(reasons, (struct risk_reason){.kind = "dependency"},
+                       "%s must %s %s, which would not %s", need->needed_by,
+                       need->is_order ? "start after" : "run with",
+                       obstacle_resource_name(&need->resource),
+                       need->is_promoted ? "be promoted" : "run");
+    }
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        if (!is_other_node(loss, n))
+            continue;
+        has_other_node = true;
+        explain_one_node(after, needs, n, reasons);
+    }
+    if (!has_other_node)
+        reason_add(reasons, (struct risk_reason){.kind = "down"}, "there is no other node");
+    NEEDS_FOREACH(need, needs)
+    {
+        const bool is_open = json_array_size(reasons) == 0 && need->resource.role == CIB_STOPPED;
+        _cleanup_free_ char *text =
+            is_open ? obstacle_explain(s, after->cib, &need->resource) : NULL;
+        if (text)
+            reason_add(reasons, (struct risk_reason){.kind = "other"}, "%s: %s",
+                       obstacle_resource_name(&need->resource), text);
+    }
+}

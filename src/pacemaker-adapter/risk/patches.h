@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_RISK_PATCHES_H
+#define PACEMAKER_ADAPTER_RISK_PATCHES_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <libxml/tree.h>
+
+/* Reads what a patch (a <diff>) means for the forecast. */
+
+/* Returns whether the patch, which is not applied to `cib` yet, can change a decision of the scheduler. Some agents write a node
+ * attribute with each monitor operation, and an idle cluster is to cost nothing. */
+bool patch_concerns_scheduler(const xmlNode *patch, const xmlNode *cib);
+
+/* The CIB does not say who created a ban, or when. The memory does: {"constraints": {ID: {"user": NAME, "time": SECONDS}}}. */
+
+/* Notes the bans that the patch creates and deletes. `user` may be "". */
+void patch_note_bans(json_t *memory, const xmlNode *patch, const char *user, int64_t now);
+/* Adds what another adapter remembers, and forgets the constraints that `cib` lacks. Both may be NULL. */
+void memory_merge_bans(json_t *memory, const json_t *other, const xmlNode *cib);
+
+#endif

@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk/reason.h"
+
+#include <string.h>
+
+#include "base/quote.h"
+#include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/json_fields.h"
+
+#define PAUSE_PREFIX "clusapi-paused-"
+
+void reason_add(json_t *reasons, struct risk_reason reason, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    g_autofree char *text = g_strdup_vprintf(format, args);
+    va_end(args);
+    g_autoptr(GDateTime) date = reason.time > 0 ? g_date_time_new_from_unix_utc(reason.time) : NULL;
+    g_autofree char *time = date ? g_date_time_format(date, "%Y-%m-%dT%H:%M:%S.000Z") : NULL;
+    json_auto_t *added = json_must(json_pack("{s:s, s:s?, s:s, s:s?, s:s?}", "kind", reason.kind,
+                                             "node", reason.node ? reason.node->name : NULL, "text",
+                                             text, "time", time, "remedy", reason.remedy));
+    for (size_t i = 0; i < json_array_size(reasons); i++)
+        if (json_equal(json_array_get(reasons, i), added))
+            return;
+    if (json_array_append(reasons, added) < 0)
+        abort();
+}
+
+/* ---- commands ---- */
+
+/* A stopped instance of a clone has no name that `clusport` is sure to know, and a connection has none at all. */
+static char *command_to_clean_up(const struct cib_resource *r, const struct cib_node *n)
+{
+    if (r->is_instance || r->part != CIB_PART_RESOURCE)
+        return g_strdup_printf("crm_resource --cleanup --resource %s --node %s",
+                               shell_escaped(r->id), shell_escaped(n->name));
+    return g_strdup_printf("clusport resource cleanup %s",
+                           shell_escaped_name(obstacle_resource_name(r)));
+}
+
+/* An XML id has no character that is special within quotes. */
+static char *command_to_delete(const struct risk_view *view, const char *element, const char *id)
+{
+    if (view->editor == RISK_EDITOR_PCS)
+        return g_strdup_printf("pcs constraint delete %s", shell_escaped(id));
+    if (view->editor == RISK_EDITOR_CRM)
+        return g_strdup_printf("crm configure delete %s", shell_escaped(id));
+    g_autofree char *xml = g_strdup_printf("<%s id=\"%s\"/>", element, id);
+    return g_strdup_printf("cibadmin --delete --scope constraints --xml-text %s", shell_word(xml));
+}
+
+static char *command_to_allow(const struct risk_view *view, const char *resource,
+                              const struct cib_node *n)
+{
+    g_autofree char *id = g_strdup_printf("%s-on-%s", resource, n->name);
+    g_strcanon(id, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "-.", '_');
+    if (view->editor == RISK_EDITOR_PCS)
+        return g_strdup_printf("pcs constraint location add %s %s %s 0", id,
+                               shell_escaped(resource), shell_escaped(n->name));
+    if (view->editor == RISK_EDITOR_CRM)
+        return g_strdup_printf("crm configure location %s %s 0: %s", id, shell_escaped(resource),
+                               shell_escaped(n->name));
+    g_autofree char *xml = g_markup_printf_escaped(
+        "<rsc_location id=\"%s\" rsc=\"%s\" node=\"%s\" score=\"0\"/>", id, resource, n->name);
+    return g_strdup_printf("cibadmin --create --scope constraints --xml-text %s", shell_word(xml));
+}
+
+static const xmlNode *find_location(const struct risk_view *view, const char *id)
+{
+    CIB_FOREACH (c, cib_first(cib_first(view->cib, "configuration"), "constraints"), NULL) {
+        if (cib_has(c, "id", id))
+            return c;
+    }
+    return NULL;
+}
+
+/* ---- obstacles ---- */
+
+static void add_failures(json_t *reasons, const struct risk_view *view,
+                         const struct cib_resource *r, const struct cib_node *n,
+                         const struct obstacle *o)
+{
+    const char *name = obstacle_resource_name(r);
+    g_autofree char *remedy = command_to_clean_up(r, n);
+    struct risk_reason reason = {.kind = "failures", .node = n, .remedy = remedy};
+    const int64_t count = obstacle_read_fail_count(view->state, view->cib, r, n, &reason.time);
+    /* An agent's own message may contain a secret, which only the service can hide. */
+    if (o->kind == OBSTACLE_AGENT)
+        reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
+    else if (count >= CIB_INFINITY)
+        reason_add(reasons, reason, "%s failed to start", name);
+    else if (count <= 2)
+        reason_add(reasons, reason, "%s failed %s", name, count == 1 ? "once" : "twice");
+    else
+        reason_add(reasons, reason, "%s failed %d times", name, (int)count);
+}
+
+static void add_ban(json_t *reasons, const struct risk_view *view, const struct cib_resource *r,
+                    const struct cib_node *n, const char *id)
+{
+    const json_t *origin = json_object_get(json_object_get(view->memory, "constraints"), id);
+    const xmlNode *ban = find_location(view, id);
+    const xmlNode *group = r->xml && cib_is(r->xml->parent, "group") ? r->xml->parent : NULL;
+    /* The ban of a group is the same reason for each of its members. */
+    const xmlNode *whole = r->in && cib_has(ban, "rsc", r->in->id) ? r->in->xml
+                           : cib_has(ban, "rsc", r->id)            ? NULL
+                                                                   : group;
+    const char *name = whole ? obstacle_element_name(whole) : obstacle_resource_name(r),
+               *user = json_field_text(origin, "user");
+    g_autofree char *remedy = command_to_delete(view, "rsc_location", id);
+    struct risk_reason reason = {.kind = "constraint", .node = n, .remedy = remedy};
+    if (cib_first(ban, "rule") && !g_str_has_prefix(id, "cli-ban-")) {
+        reason_add(reasons, reason, "%s is banned by the rule of %s", name, id);
+        return;
+    }
+    reason.time = json_integer_value(json_object_get(origin, "time"));
+    if (*user)
+        reason_add(reasons, reason, "%s was banned by %s", name, user);
+    else
+        reason_add(reasons, reason, "%s was banned by the constraint %s", name, id);
+}
+
+static void add_pause(json_t *reasons, const struct cib_node *n)
+{
+    const char *failed = n->on_fail == ON_FAIL_STANDBY ? n->failed_resource : NULL;
+    g_autofree char *remedy =
+        failed ? g_strdup_printf("crm_resource --cleanup --node %s", shell_escaped(n->name))
+               : g_strdup_printf("clusport node resume %s", shell_escaped_name(n->name));
+    const struct risk_reason reason = {.kind = "standby", .node = n, .remedy = remedy};
+    if (failed)
+        reason_add(reasons, reason, "the node is in standby, because %s failed", failed);
+    else
+        reason_add(reasons, reason, "the node is paused%s", n->standby ? " (standby)" : "");
+}
+
+static void add_advice(json_t *reasons, struct risk_reason reason, const char *subject,
+                       struct obstacle_advice advice)
+{
+    _cleanup_free_ char *text = advice.text;
+    _cleanup_free_ char *command = advice.command;
+    reason.remedy = command;
+    if (text && g_str_has_prefix(text, "it is "))
+        reason_add(reasons, reason, "%s%s", subject, text + strlen("it"));
+    else if (text)
+        reason_add(reasons, reason, "%s", text);
+}
+
+static bool has_transient_attribute(const struct cib_node *n, const char *name)
+{
+    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), NULL) {
+        CIB_FOREACH (pair, set, "nvpair") {
+            if (cib_has(pair, "name", name))
+                return true;
+        }
+    }
+    return false;
+}
+
+static void add_bad_health(json_t *reasons, const struct cib_node *n, const char *attribute)
+{
+    const char *value = cib_node_attribute(n, attribute);
+    g_autofree char *remedy = g_strdup_printf(
+        "crm_attribute --node %s --name %s %s--delete", shell_escaped(n->name),
+        shell_word(attribute), has_transient_attribute(n, attribute) ? "--lifetime reboot " : "");
+    reason_add(reasons,
+               (struct risk_reason){.kind = "health", .node = n, .remedy = value ? remedy : NULL},
+               "the node is in bad health (%s is %s)", attribute, value ? value : "negative");
+}
+
+/* The command names all possible owners: the present ones, and this node. */
+static void add_missing_owner(json_t *reasons, const struct risk_view *view,
+                              const struct cib_resource *r, const struct cib_node *n,
+                              const struct obstacle *o)
+{
+    const struct cluster_state *s = view->state;
+    const char *name = obstacle_resource_name(r);
+    g_autoptr(GString) remedy = g_string_new(NULL);
+    g_string_printf(remedy, "clusport resource owners %s", shell_escaped_name(name));
+    for (const struct cib_node *each = s->nodes; each < s->nodes + s->node_count; each++) {
+        const struct cib_subject about = {
+            .now = s->now, .node_id = each->id, .node_name = each->name};
+        bool is_excluded = false;
+        CIB_FOREACH (c, cib_first(cib_first(view->cib, "configuration"), "constraints"), NULL) {
+            is_excluded =
+                is_excluded || (cib_id_has_prefix(c, CIB_NOT_OWNER) && o->resource &&
+                                cib_has(c, "rsc", o->resource) && cib_excludes(c, &about));
+        }
+        if (!each->internal && (each == n || !is_excluded))
+            g_string_append_printf(remedy, " %s", shell_escaped(each->name));
+    }
+    reason_add(reasons,
+               (struct risk_reason){.kind = "constraint", .node = n, .remedy = remedy->str},
+               "the node is not a possible owner of %s", name);
+}
+
+void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
+                         const struct cib_resource *r, const struct cib_node *n,
+                         const struct obstacle *o)
+{
+    const char *name = obstacle_resource_name(r),
+               *role = o->is_promoted ? "the promoted instance of " : "";
+    g_autofree char *remedy = NULL;
+    struct risk_reason reason = {.kind = "constraint", .node = n};
+    switch (o->kind) {
+    case OBSTACLE_NONE:
+        break;
+    case OBSTACLE_DOWN:
+    case OBSTACLE_STOPPING:
+        reason.kind = "down";
+        reason_add(reasons, reason, "the node is %s", n->online ? "shutting down" : "down");
+        break;
+    case OBSTACLE_PAUSED:
+        add_pause(reasons, n);
+        break;
+    case OBSTACLE_MAINTENANCE:
+        reason.kind = "maintenance";
+        add_advice(reasons, reason, n->name, obstacle_advise_node(view->state, view->cib, n));
+        break;
+    case OBSTACLE_HEALTH:
+        add_bad_health(reasons, n, o->subject);
+        break;
+    case OBSTACLE_CONSTRAINT:
+        if (g_str_has_prefix(o->subject, PAUSE_PREFIX))
+            add_pause(reasons, n);
+        else
+            add_ban(reasons, view, r, n, o->subject);
+        break;
+    case OBSTACLE_NO_OWNER:
+        add_missing_owner(reasons, view, r, n, o);
+        break;
+    case OBSTACLE_NOT_CHOSEN:
+        reason.remedy = remedy = command_to_allow(view, o->resource ? o->resource : r->id, n);
+        reason_add(reasons, reason, "no constraint allows %s there (symmetric-cluster=false)",
+                   o->resource ? o->resource : name);
+        break;
+    case OBSTACLE_FAILURES:
+    case OBSTACLE_AGENT:
+        add_failures(reasons, view, r, n, o);
+        break;
+    case OBSTACLE_APART:
+        reason.remedy = remedy = command_to_delete(view, "rsc_colocation", o->colocation);
+        reason_add(reasons, reason, "%s must not run with %s%s", name, role, o->subject);
+        break;
+    case OBSTACLE_AWAY:
+        reason.kind = "dependency";
+        reason_add(reasons, reason, "%s must run with %s%s, which would not be there", name, role,
+                   o->subject);
+        break;
+    case OBSTACLE_CAPACITY:
+        reason.kind = "capacity";
+        reason_add(reasons, reason, "too little %s is left for %s", o->subject, name);
+        break;
+    }
+}
+
+void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
+                          const struct cib_resource *r)
+{
+    struct risk_reason reason = {.kind = r->maintenance ? "maintenance" : "unmanaged"};
+    const char *name = obstacle_resource_name(r);
+    g_autofree char *remedy = NULL;
+    if (view->state->maintenance) {
+        reason.kind = "maintenance";
+        reason.remedy = "clusport cluster maintenance off";
+        reason_add(reasons, reason, "the cluster is in maintenance mode");
+    } else if (r->blocked && r->failed && r->owner) {
+        reason.kind = "failures";
+        reason.time = r->failed_time;
+        reason.remedy = remedy = command_to_clean_up(r, r->owner);
+        reason_add(reasons, reason, "%s is blocked since it failed", name);
+    } else {
+        if (r->owner && r->owner->maintenance)
+            reason.kind = "maintenance";
+        add_advice(reasons, reason, name, obstacle_advise_unmanaged(view->state, view->cib, r));
+    }
+}

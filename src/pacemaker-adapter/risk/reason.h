@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_RISK_REASON_H
+#define PACEMAKER_ADAPTER_RISK_REASON_H
+
+#include "pacemaker-adapter/obstacle/survey.h"
+
+/* Words the reasons and warnings of a forecast, each with the command that removes it. */
+
+/* The program with which the administrator edits constraints. */
+enum risk_editor { RISK_EDITOR_CIBADMIN, RISK_EDITOR_PCS, RISK_EDITOR_CRM };
+
+/* A cluster about which reasons speak: the real one, or a trial. */
+struct risk_view {
+    const struct cluster_state *state;
+    const xmlNode *cib;
+    const json_t *memory; /* see patches.h; may be NULL */
+    enum risk_editor editor;
+};
+
+/* Only `kind` is required. */
+struct risk_reason {
+    const char *kind;
+    const struct cib_node *node;
+    int64_t time; /* seconds since 1970 */
+    const char *remedy;
+};
+
+/* Appends a reason to an array, unless it is there. */
+void reason_add(json_t *reasons, struct risk_reason reason, const char *format, ...) _printf_(3, 4);
+
+/* Appends the reason for an obstacle that keeps a resource away from a node. */
+void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
+                         const struct cib_resource *r, const struct cib_node *n,
+                         const struct obstacle *o);
+
+/* Appends why Pacemaker does not manage a resource. */
+void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
+                          const struct cib_resource *r);
+
+#endif

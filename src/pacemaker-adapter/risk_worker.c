@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk_worker.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/macro.h" /* before GLib, which replaces MIN and MAX */
+
+#include <glib-unix.h>
+
+#include "base/log.h"
+#include "pacemaker-adapter/forecast.h"
+#include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/risk/assess.h"
+#include "pacemaker-adapter/risk/votes.h"
+
+#define WORKER_NICE 10
+#define STEP_SECONDS 120 /* a process that makes no progress for this long is ended */
+#define REST_FACTOR 11 /* in a large cluster it rests this many times as long as it has computed */
+
+struct risk_worker {
+    risk_worker_done *done;
+    void *context;
+    pid_t pid; /* also the id of its process group */
+    int fd;
+    guint source;
+    GString *received;
+};
+
+/* ---- in the forked process ---- */
+
+/* Returns the output for g_free(). The exit code of corosync-quorumtool only tells whether there is quorum. */
+static char *read_tool_output(const char *const *argv)
+{
+    char *output = NULL;
+    g_spawn_sync(NULL, (gchar **)argv, NULL, G_SPAWN_SEARCH_PATH | G_SPAWN_STDERR_TO_DEV_NULL, NULL,
+                 NULL, &output, NULL, NULL, NULL);
+    return output ? output : g_strdup("");
+}
+
+static json_t *read_votes(void)
+{
+    g_autofree char *status =
+        read_tool_output((const char *const[]){"corosync-quorumtool", "-s", "-i", NULL});
+    g_autofree char *settings =
+        read_tool_output((const char *const[]){"corosync-cmapctl", "quorum.", "nodelist.", NULL});
+    return votes_parse(status, settings);
+}
+
+static enum risk_editor find_editor(void)
+{
+    g_autofree char *pcs = g_find_program_in_path("pcs");
+    g_autofree char *crm = g_find_program_in_path("crm");
+    return pcs ? RISK_EDITOR_PCS : crm ? RISK_EDITOR_CRM : RISK_EDITOR_CIBADMIN;
+}
+
+static int64_t read_cpu_us(int who)
+{
+    struct rusage used = {0};
+    getrusage(who, &used);
+    return (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * G_USEC_PER_SEC + used.ru_utime.tv_usec +
+           used.ru_stime.tv_usec;
+}
+
+static void rest_after_work(void)
+{
+    static int64_t paid_us;
+    const int64_t used_us = read_cpu_us(RUSAGE_SELF) + read_cpu_us(RUSAGE_CHILDREN);
+    alarm(0);
+    g_usleep((gulong)(used_us - paid_us) * REST_FACTOR);
+    paid_us = used_us;
+    alarm(STEP_SECONDS);
+}
+
+static xmlDoc *schedule_at_once(const xmlDoc *cib)
+{
+    alarm(STEP_SECONDS);
+    return forecast_read_transition(cib);
+}
+
+static xmlDoc *schedule_and_rest(const xmlDoc *cib)
+{
+    xmlDoc *graph = forecast_read_transition(cib);
+    rest_after_work();
+    return graph;
+}
+
+static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *snapshot,
+                            const json_t *memory)
+{
+    json_auto_t *votes = read_votes();
+    const struct risk_question q = {.snapshot = snapshot,
+                                    .votes = votes,
+                                    .memory = memory,
+                                    .editor = find_editor(),
+                                    .schedule = risk_is_costly(snapshot->state) ? schedule_and_rest
+                                                                                : schedule_at_once};
+    return json_must(json_pack("{s:O*, s:o*}", "votes", votes, "forecast",
+                               task == RISK_ASSESS ? risk_assess(&q) : NULL));
+}
+
+/* Pacemaker and the service must see the end of the adapter's connections, so this process holds none of them. */
+static void keep_only_descriptor(int kept)
+{
+    const int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
+    dup2(nothing, STDIN_FILENO);
+    dup2(nothing, STDOUT_FILENO);
+    g_autoptr(GDir) all = g_dir_open("/proc/self/fd", 0, NULL);
+    for (const char *name; all && (name = g_dir_read_name(all));) {
+        const int fd = (int)g_ascii_strtoll(name, NULL, 10);
+        if (fd > STDERR_FILENO && fd != kept && !(fcntl(fd, F_GETFL) & O_DIRECTORY))
+            close(fd);
+    }
+}
+
+static void on_worker_alarm(int number)
+{
+    (void)number;
+    kill(0, SIGKILL);
+}
+
+static _Noreturn void run_worker(enum risk_task task, const struct cluster_snapshot *snapshot,
+                                 const json_t *memory, int fd)
+{
+    if (setpgid(0, 0) < 0)
+        _exit(1);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    prctl(PR_SET_NAME, "clusport-check");
+    (void)setpriority(PRIO_PROCESS, 0, WORKER_NICE);
+    signal(SIGCHLD, SIG_DFL);
+    signal(SIGALRM, on_worker_alarm);
+    alarm(STEP_SECONDS);
+    keep_only_descriptor(fd);
+    FILE *out = fdopen(fd, "w");
+    const json_t *result = compute_task(task, snapshot, memory);
+    _exit(!out || json_dumpf(result, out, JSON_COMPACT) < 0 || fflush(out) != 0);
+}
+
+/* ---- in the adapter ---- */
+
+static void on_worker_reaped(GPid pid, gint status, gpointer context)
+{
+    (void)status, (void)context;
+    g_spawn_close_pid(pid);
+}
+
+/* The process is reaped only from here on, so its number is still its own. */
+void risk_worker_cancel(struct risk_worker *w)
+{
+    if (!w)
+        return;
+    kill(-w->pid, SIGKILL);
+    g_child_watch_add(w->pid, on_worker_reaped, NULL);
+    g_source_remove(w->source);
+    close(w->fd);
+    g_string_free(w->received, TRUE);
+    g_free(w);
+}
+
+static gboolean on_worker_output(int fd, GIOCondition condition, void *worker)
+{
+    struct risk_worker *w = worker;
+    char buffer[65536];
+    (void)condition;
+    const ssize_t n = read(fd, buffer, sizeof(buffer));
+    if (n > 0)
+        g_string_append_len(w->received, buffer, n);
+    if (n > 0 || (n < 0 && errno == EINTR))
+        return G_SOURCE_CONTINUE;
+    json_auto_t *result = json_loadb(w->received->str, w->received->len, 0, NULL);
+    const struct risk_worker ended = *w;
+    risk_worker_cancel(w);
+    ended.done(result, ended.context);
+    return G_SOURCE_CONTINUE; /* risk_worker_cancel() has removed this source */
+}
+
+struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
+                                      const json_t *memory, risk_worker_done *done, void *context)
+{
+    int ends[2];
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
+        return NULL;
+    const pid_t pid = fork();
+    if (pid == 0)
+        run_worker(task, snapshot, memory, ends[1]);
+    if (pid < 0)
+        log_warning("no_forecast reason=%s", log_quote(strerror(errno)));
+    close(ends[1]);
+    if (pid < 0) {
+        close(ends[0]);
+        return NULL;
+    }
+    setpgid(pid, pid); /* the process may be cancelled before it has done this itself */
+    struct risk_worker *w = g_new(struct risk_worker, 1);
+    *w = (struct risk_worker){.done = done, .context = context, .pid = pid, .fd = ends[0]};
+    w->received = g_string_new(NULL);
+    w->source =
+        g_unix_fd_add_full(G_PRIORITY_LOW, w->fd, G_IO_IN | G_IO_HUP, on_worker_output, w, NULL);
+    return w;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_RISK_WORKER_H
+#define PACEMAKER_ADAPTER_RISK_WORKER_H
+
+#include "pacemaker-adapter/snapshot.h"
+
+/* Computes a forecast in a forked process with a low priority. That process has the snapshot as it was at the start, without a
+ * copy, and nothing that it does can delay a report. */
+struct risk_worker;
+
+enum risk_task {
+    RISK_READ_VOTES, /* the result has "votes" (risk/votes.h), unless they are unknown */
+    RISK_ASSESS,     /* it also has "forecast" (risk/assess.h), unless that is unknown */
+};
+
+/* `result` is NULL if the process has failed. The worker is gone when this is called. */
+typedef void risk_worker_done(json_t *result, void *context);
+
+/* Starts the process, and calls done() later from the main loop. Returns NULL if it cannot start. */
+struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
+                                      const json_t *memory, risk_worker_done *done, void *context);
+/* Ends the process without the callback. Accepts NULL. */
+void risk_worker_cancel(struct risk_worker *w);
+
+#endif
