@@ -128,7 +128,7 @@ static bool spawn_simulation(struct forecast *f, const struct forecast_options *
     char path[64], date[32];
     struct tm utc;
     snprintf(path, sizeof(path), "/proc/%d/fd/%d", getpid(), f->after);
-    const char *argv[11] = {"crm_simulate", "--simulate",
+    const char *argv[11] = {"crm_simulate", options->only_decides ? "--run" : "--simulate",
                             "--xml-pipe",   "--save-output",
                             path,           f->finished ? "--output-as=xml" : "--quiet"};
     size_t count = 6;

@@ -23,6 +23,8 @@ struct forecast_options {
     time_t time;           /* what the scheduler takes for the present */
     bool is_background;    /* other processes get the CPU first */
     unsigned limit_ms;     /* after this time the result is unknown */
+    /* No action is carried out, which takes far less time. `after` lacks their effects. */
+    bool only_decides;
 };
 
 /* The documents are freed after the callback. It may change them, or keep one by setting its field to NULL. */
