@@ -221,6 +221,12 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
     }
     if (!missing)
         return summary;
+    if (!a->view.state->fencing &&
+        cib_true(obstacle_read_option(a->view.state, "shutdown-lock"), false))
+        reason_add(reasons,
+                   (struct risk_reason){.kind = "fencing",
+                                        .remedy = "crm_attribute --name shutdown-lock --delete"},
+                   "with shutdown-lock and without fencing, Pacemaker waits for a lost node");
     const struct risk_loss loss = {&a->view, &o->view, &a->q->snapshot->external, o->lost};
     explain_other_nodes(&loss, g->members, g->is_promoted, reasons);
     if (json_array_size(reasons) == 0)
