@@ -53,6 +53,7 @@ if has_adapter
     'plan/run.c',
     'plan/value.c',
     'preview/actions.c',
+    'preview/decisions.c',
     'preview/placement.c',
     'preview/rehearsal.c',
     'properties.c',

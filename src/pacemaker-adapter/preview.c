@@ -9,17 +9,20 @@
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/preview/actions.h"
+#include "pacemaker-adapter/preview/decisions.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
 
 #define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
 #define MAX_PREVIEWS 64        /* with those that wait */
-#define SCHEDULER_LIMIT_MS 60000
+#define SCHEDULER_LIMIT_MS 30000
 #define MAX_TRANSITIONS 4
+#define MAX_SIMULATED_ACTIONS 50 /* of a drain; more take too long */
 
 /* Each phase but the first waits for the scheduler. Most previews need it once.
  *
  *   QUEUED -> [STOPPING] -> SETTLING... -> [ANYWAY...] -> the answer
  *   QUEUED -> MOVING -> STAYING -> [SETTLING...] -> [ANYWAY...] -> the answer
+ *   QUEUED -> DECIDING -> [SETTLING...] -> [ANYWAY...] -> the answer
  *
  * A following request begins its own phases where the first one would be judged. */
 enum preview_phase {
@@ -27,6 +30,7 @@ enum preview_phase {
     PREVIEW_STOPPING, /* the first stage of a request stops resources */
     PREVIEW_MOVING,   /* the constraint of a move is in place */
     PREVIEW_STAYING,  /* that constraint is gone again */
+    PREVIEW_DECIDING, /* a drain may cause hundreds of actions, so they are only listed at first */
     PREVIEW_SETTLING, /* the whole request is in the copy */
     PREVIEW_ANYWAY,   /* something would be lost, and the scheduler runs without the request */
 };
@@ -135,7 +139,8 @@ static bool has_real_snapshot(struct preview *v)
 /* Hands the copy over to the scheduler. */
 static void simulate_copy(struct preview *v, enum preview_phase phase)
 {
-    const struct forecast_options options = {.limit_ms = SCHEDULER_LIMIT_MS};
+    const struct forecast_options options = {.limit_ms = SCHEDULER_LIMIT_MS,
+                                             .only_decides = phase == PREVIEW_DECIDING};
     v->phase = phase;
     v->forecast = v->copy ? forecast_run(v->copy, &options, on_preview_simulated, v) : NULL;
     rehearsal_snapshot_fini(&v->rehearsed);
@@ -144,17 +149,23 @@ static void simulate_copy(struct preview *v, enum preview_phase phase)
         give_up_preview(v);
 }
 
+static enum preview_phase phase_after_change(const struct preview *v)
+{
+    if (v->plan.awaits_stop)
+        return PREVIEW_STOPPING;
+    if (v->plan.move)
+        return PREVIEW_MOVING;
+    return v->intent.drained && !v->then ? PREVIEW_DECIDING : PREVIEW_SETTLING;
+}
+
 static void carry_out_on_copy(struct preview *v)
 {
-    const struct plan *p = &v->plan;
-    if (!v->copy || rehearsal_apply(p, v->copy) < 0)
+    if (!v->copy || rehearsal_apply(&v->plan, v->copy) < 0)
         give_up_preview(v);
-    else if (p->is_part)
+    else if (v->plan.is_part)
         schedule_preview(v);
     else
-        simulate_copy(v, p->awaits_stop ? PREVIEW_STOPPING
-                         : p->move      ? PREVIEW_MOVING
-                                        : PREVIEW_SETTLING);
+        simulate_copy(v, phase_after_change(v));
 }
 
 static void begin_plan_of_preview(struct preview *v, const struct cluster_snapshot *snapshot,
@@ -228,21 +239,20 @@ static gboolean on_preview_due(gpointer context)
 
 /* ---- what the scheduler has decided ---- */
 
-/* Returns NULL if the copy is no CIB. */
-static struct placement *read_placement_of_copy(const struct preview *v)
+/* Returns NULL if `cib` is none. */
+static struct placement *read_placement_of(const struct preview *v, const xmlDoc *cib)
 {
     _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
-    const int r =
-        cib_state_create(xmlDocGetRootElement(v->copy), v->runner->snapshot->state->now, &s);
+    const int r = cib_state_create(xmlDocGetRootElement(cib), v->runner->snapshot->state->now, &s);
     return r < 0 ? NULL : placement_create(s);
 }
 
-/* Only a loss needs more runs of the scheduler: a later transition may undo it, or it may not be due to the request. */
-static void judge_outcome(struct preview *v, bool was_at_rest)
+/* Takes `now`, which is NULL if it is unknown. Only a loss needs more runs of the scheduler: a later transition from the copy
+ * may undo it, or it may not be due to the request. */
+static void judge_outcome(struct preview *v, struct placement *now, bool is_last_transition)
 {
-    struct placement *now = read_placement_of_copy(v);
     const bool is_anyway = v->phase == PREVIEW_ANYWAY;
-    const bool is_final = was_at_rest || ++v->transitions == MAX_TRANSITIONS;
+    const bool is_final = is_last_transition || ++v->transitions == MAX_TRANSITIONS;
     if (!now) {
         give_up_preview(v);
         return;
@@ -264,6 +274,16 @@ static void judge_outcome(struct preview *v, bool was_at_rest)
         v->transitions = 0;
         simulate_copy(v, PREVIEW_ANYWAY);
     }
+}
+
+static void judge_decisions(struct preview *v, const xmlNode *decisions)
+{
+    xmlDoc *decided = cib_copy_document(xmlDocGetRootElement(v->copy));
+    const bool is_recorded =
+        decided && decisions_record(xmlDocGetRootElement(decided), decisions) == 0;
+    struct placement *now = is_recorded ? read_placement_of(v, decided) : NULL;
+    xmlFreeDoc(decided);
+    judge_outcome(v, now, xmlChildElementCount((xmlNode *)decisions) > MAX_SIMULATED_ACTIONS);
 }
 
 static void turn_to_following_request(struct preview *v)
@@ -298,10 +318,12 @@ static void on_preview_simulated(struct forecast_result *result, void *context)
     } else if (v->phase == PREVIEW_MOVING) {
         plan_end_move_in(&v->plan, xmlDocGetRootElement(v->copy));
         simulate_copy(v, PREVIEW_STAYING);
+    } else if (v->phase == PREVIEW_DECIDING) {
+        judge_decisions(v, result->actions);
     } else if (v->then) {
         turn_to_following_request(v);
     } else {
-        judge_outcome(v, !cib_first(result->actions, NULL));
+        judge_outcome(v, read_placement_of(v, v->copy), !cib_first(result->actions, NULL));
     }
 }
 

@@ -69,6 +69,8 @@ static void previews_list_the_net_actions(void **state)
         {DB APP POWER,
          LIKES("db", "node2") ONLY_ON_2("app") ONLY_ON_2("power") BANNED("db", "node1"), DRAIN_2,
          "move db/db node2>node3, stop app/app node2>!"},
+        {DB APP, LIKES("db", "node2") BANNED("db", "node1") LIKES("app", "node1") DB_THEN_APP,
+         DRAIN_2, "move db/db node2>node3, restart app/app node1>node1"},
         {STICKY_DB, LIKES("db", "node2"), DRAIN_2 ",'to':'node3'", "move db/db node2>node3"},
         {DB, LIKES("db", "node2") ON("db", "node1", "1"), DRAIN_2 ",'to':'node3'",
          "move db/db node2>node1"},
