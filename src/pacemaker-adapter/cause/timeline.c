@@ -158,7 +158,7 @@ static void clear_timeline_operation(void *operation)
 
 static void drop_first_entry(struct timeline *t)
 {
-    const struct timeline_entry *e = timeline_get(t, t->first++);
+    const struct timeline_entry *e = &t->ring[t->first++ % MAX_ENTRIES];
     t->bytes -= strlen(e->text);
     g_free(e->text);
     g_free(e->version);
