@@ -120,6 +120,7 @@ if builds['clusportd']
   subdir('src/journal')
   subdir('src/replication')
   subdir('src/agent')
+  subdir('src/incident')
   subdir('src/engine')
   subdir('src/service')
   subdir('agents')

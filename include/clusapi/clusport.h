@@ -281,6 +281,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwReq
 
 #define CLUSPORT_INCIDENTS_STEPS 1u /* each one has its "steps" */
 #define CLUSPORT_INCIDENTS_NODES 2u /* the outages of nodes, in place of the incidents of groups */
+#define CLUSPORT_INCIDENTS_SAME_CAUSE 4u /* ullId is compared with "cause_id" */
 
 typedef struct CLUSPORT_INCIDENT_FILTER {
     DWORD cbSize;
@@ -300,7 +301,9 @@ typedef struct CLUSPORT_INCIDENT_FILTER {
  *     "ended": "2026-12-12T03:11:19.310Z", "duration_ms": 41190, "downtime_ms": 41190, "planned": false, "cause": "node-lost",
  *     "summary": "node2 was lost", "outcome": "moved", "from": "node2", "to": "node1", "by": null, "reason": null, "count": 1,
  *     "cause_id": 17, "caused_by": null, "has_gap": false, "advice": null, "steps_left_out": 0, "steps": [
- *       {"kind": "stop", "offset_ms": 0, "duration_ms": 120, "text": "app stopped", "resource": "app", "node": "node2"}]}]}
+ *       {"kind": "stop", "offset_ms": 0, "duration_ms": 120, "text": "app stopped", "resource": "app", "node": "node2"}]}],
+ *    "gaps": [{"began": "2026-12-01T08:00:00.000Z", "ended": "2026-12-01T08:05:00.000Z", "text": "no majority ..."}]}
+ * "gaps" are the last times without a record; "began" is null for the time before the first release that recorded incidents.
  * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place of "group" and "group_id",
  * and the ids of outages are a series of their own.
  *   pFilter  NULL returns all incidents, with their steps
@@ -310,8 +313,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetIncidents(HCLUSTER hCluster,
                                                    const CLUSPORT_INCIDENT_FILTER *pFilter,
                                                    LPSTR *ppszIncidents);
 
-/* Says why the following requests through this cluster handle, and the handles opened from it, are made. The incidents that
- * they cause keep the string.
+/* Says why the program makes its following requests. The incidents that they cause keep the string. It applies to all threads
+ * and handles of the program for this cluster, until the next call, or until the last of these handles is closed.
  *   lpszReason  at most 1,000 characters; NULL or "" gives no reason
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the string is too long), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWSTR lpszReason);

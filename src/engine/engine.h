@@ -22,6 +22,12 @@ struct engine_action {
     void (*free)(struct engine_action *a);
 };
 
+/* A question about what a request would do. The asker embeds it in its own struct. */
+struct engine_preview {
+    /* `text` is the JSON of ClusportPreviewRequest(), or after an error a sentence for people, "" or NULL. */
+    void (*done)(struct engine_preview *p, uint32_t code, const char *text);
+};
+
 struct engine_host {
     /* Stores the output of a transaction. Takes the actions and copies the rest; *out is empty afterwards. The
      * engine may call it at any time between start() and free(). */
@@ -64,6 +70,8 @@ struct engine_options {
     /* Patterns (fnmatch) of link names, separated by ' '. A leading '!' excludes, and the last match decides. NULL
      * selects all links but the usual virtual ones. */
     const char *networks;
+    /* When the engine begins to lead, incidents have been recorded until this time: see incidents_resume(). */
+    int64_t recorded_until_ns;
     bool follows; /* the engine leads only after lead() */
 };
 
@@ -76,6 +84,9 @@ struct engine_methods {
      * the request's changes. After ENGINE_ANSWERS_LATER, host.answer() brings the code with this number. The service
      * forgets the request when it frees the engine. */
     uint32_t (*request)(struct engine *e, uint64_t number, const struct model_command *in);
+    /* Finds out what a request would do, on any node. Returns a Win32 code, or ENGINE_ANSWERS_LATER if it calls p->done(), which
+     * may be at once. `in` has the type of its object. The deletion of a resource includes taking it offline. */
+    uint32_t (*preview)(struct engine *e, const struct model_command *in, struct engine_preview *p);
     /* Performs an action of this engine whose decision is durable. The engine owns it from now on. */
     void (*perform)(struct engine *e, struct engine_action *a);
     /* Takes all resources offline in order, because the machine shuts down, and starts no more. Wanted resources

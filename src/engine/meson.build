@@ -1,9 +1,10 @@
 engine_lib = static_library('engine',
-  'transaction.c', 'types.c', 'watching.c', 'embedded/actions.c', 'embedded/answers.c', 'embedded/commands.c', 'embedded/embedded.c',
-  'embedded/failover.c', 'embedded/link_filter.c', 'embedded/links.c', 'embedded/order.c', 'embedded/restart.c',
-  'pacemaker/adapter.c', 'pacemaker/local_watch.c', 'pacemaker/mirror.c', 'pacemaker/pacemaker.c', 'pacemaker/properties.c',
-  'pacemaker/request.c',
+  'recorder.c', 'transaction.c', 'types.c', 'watching.c', 'embedded/actions.c', 'embedded/answers.c', 'embedded/causes.c',
+  'embedded/commands.c', 'embedded/embedded.c', 'embedded/failover.c', 'embedded/link_filter.c', 'embedded/links.c', 'embedded/order.c',
+  'embedded/preview.c', 'embedded/restart.c',
+  'pacemaker/adapter.c', 'pacemaker/causes.c', 'pacemaker/local_watch.c', 'pacemaker/mirror.c', 'pacemaker/pacemaker.c',
+  'pacemaker/properties.c', 'pacemaker/request.c', 'pacemaker/waits.c',
   include_directories: include_dir,
   dependencies: [systemd_dep, jansson_dep, mnl_dep])
 engine_dep = declare_dependency(link_with: engine_lib,
-  dependencies: [base_dep, change_dep, model_dep, agent_dep, systemd_dep, jansson_dep, mnl_dep])
+  dependencies: [base_dep, change_dep, model_dep, agent_dep, incident_dep, systemd_dep, jansson_dep, mnl_dep])

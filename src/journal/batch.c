@@ -80,6 +80,23 @@ int journal_batch_encode(const struct journal_batch *b, struct buffer *out)
     return -ENOMEM;
 }
 
+bool journal_batch_has_type(const void *data, size_t size, unsigned type)
+{
+    struct reader in = reader_over(data, size);
+    reader_bytes(&in, 2 * sizeof(uint64_t));
+    const size_t changes_size = reader_u32(&in);
+    reader_bytes(&in, sizeof(uint32_t));
+    reader_bytes(&in, changes_size);
+    while (reader_left(&in) >= ROW_HEAD_SIZE) {
+        if (reader_u32(&in) == type)
+            return true;
+        const uint32_t key_size = reader_u32(&in), json_size = reader_u32(&in);
+        reader_bytes(&in, key_size);
+        reader_bytes(&in, json_size == DELETED ? 0 : json_size);
+    }
+    return false;
+}
+
 /* Returns whether the records fill the block, and have the revisions of the batch. */
 static bool are_changes_of_batch(const uint8_t *data, size_t size, uint64_t first, uint64_t last)
 {

@@ -19,6 +19,8 @@
               "ORDER BY revision")                                                                 \
     STATEMENT(LOAD_OBJECTS, "SELECT type, key, json FROM object WHERE type BETWEEN ?1 AND ?2 "     \
                             "ORDER BY type, key")                                                  \
+    STATEMENT(SCAN_ARCHIVE, "SELECT type, key, json, entry, checksum FROM object "                 \
+                            "WHERE type = ?1 AND key BETWEEN ?2 AND ?3 ORDER BY key DESC")         \
     STATEMENT(CHECK_OBJECTS, "SELECT type, key, json, entry, checksum FROM object")                \
     STATEMENT(CHECK_BACKWARDS, "SELECT type, key, json, entry, checksum FROM object "              \
                                "ORDER BY type DESC, key DESC")                                     \

@@ -67,6 +67,9 @@ int journal_batch_encode(const struct journal_batch *b, struct buffer *out);
  * row. Overwrites *ret, for which the caller then calls journal_batch_fini(). Returns 0, -EBADMSG or -ENOMEM. */
 int journal_batch_decode(const void *data, size_t size, struct journal_batch *ret);
 
+/* Returns whether an encoded batch has a row of this type. */
+bool journal_batch_has_type(const void *data, size_t size, unsigned type);
+
 /* Stores a batch, and returns 0 after the sync. After -ENOSPC, -EIO, -ENOMEM or -ENOENT (the file was removed)
  * nothing of the batch is stored, and no later process finds any of it. After -ENOTRECOVERABLE the sync has
  * failed, and the next process that opens the journal may find the batch or not. The caller must then exit
@@ -137,8 +140,14 @@ int journal_remove_others(const char *path);
  * failure. */
 int journal_close_alone(struct journal *j);
 
-/* Rows with types from this number on belong to the replication protocol, and journal_load() skips them. */
+/* Rows with types from this number on are no objects. Those of this type belong to the replication protocol. */
 #define JOURNAL_PROTOCOL_TYPES 100
 int journal_load_protocol(struct journal *j, journal_each_row each, void *context);
+#define JOURNAL_NOTE_TYPE 101    /* journal_load() loads these rows after the objects */
+#define JOURNAL_ARCHIVE_TYPE 102 /* only journal_scan_archive() reads these */
+/* Calls each() for the rows of the archive from the key `last` down to `first`, until a result is not 0. It skips damaged rows.
+ * Returns that result, 0 or -errno. */
+int journal_scan_archive(struct journal *j, const char *first, const char *last,
+                         journal_each_row each, void *context);
 
 #endif

@@ -145,8 +145,8 @@ int journal_find_sound_changes(struct journal *j, uint64_t *ret_first)
     return 0;
 }
 
-static int load_types(struct journal *j, uint64_t first, uint64_t last, journal_each_row each,
-                      void *context)
+/* Loads the rows of the protocol, or all others up to the notes. */
+static int load_types(struct journal *j, bool is_protocol, journal_each_row each, void *context)
 {
     sqlite3_stmt *s = j->statements[STATEMENT_LOAD_OBJECTS];
     int result;
@@ -154,9 +154,11 @@ static int load_types(struct journal *j, uint64_t first, uint64_t last, journal_
     const int began = journal_begin_snapshot(j);
     int r = began < 0 ? began : journal_check_objects(j);
     if (r == 0)
-        r = journal_bind_number(j, STATEMENT_LOAD_OBJECTS, 1, first);
+        r = journal_bind_number(j, STATEMENT_LOAD_OBJECTS, 1,
+                                is_protocol ? JOURNAL_PROTOCOL_TYPES : 0);
     if (r == 0)
-        r = journal_bind_number(j, STATEMENT_LOAD_OBJECTS, 2, last);
+        r = journal_bind_number(j, STATEMENT_LOAD_OBJECTS, 2,
+                                is_protocol ? JOURNAL_PROTOCOL_TYPES : JOURNAL_NOTE_TYPE);
     while (r == 0 && (result = sqlite3_step(s)) != SQLITE_DONE) {
         if (result != SQLITE_ROW) {
             r = journal_errno(j->db, result);
@@ -166,7 +168,7 @@ static int load_types(struct journal *j, uint64_t first, uint64_t last, journal_
         const char *json = (const char *)sqlite3_column_text(s, 2);
         if (!key || !json)
             r = -ENOMEM;
-        else
+        else if (is_protocol || sqlite3_column_int(s, 0) != JOURNAL_PROTOCOL_TYPES)
             r = each(context, (enum object_type)sqlite3_column_int(s, 0), key, json,
                      (size_t)sqlite3_column_bytes(s, 2));
     }
@@ -177,10 +179,10 @@ static int load_types(struct journal *j, uint64_t first, uint64_t last, journal_
 
 int journal_load(struct journal *j, journal_each_row each, void *context)
 {
-    return load_types(j, 0, JOURNAL_PROTOCOL_TYPES - 1, each, context);
+    return load_types(j, false, each, context);
 }
 
 int journal_load_protocol(struct journal *j, journal_each_row each, void *context)
 {
-    return load_types(j, JOURNAL_PROTOCOL_TYPES, INT32_MAX, each, context);
+    return load_types(j, true, each, context);
 }

@@ -166,7 +166,7 @@ static int salvage_rows(struct journal *j, enum statement statement,
         r = check_row(j, s, &(uint64_t){0});
         if (r == -EUCLEAN)
             r = to->damaged(to->context, j->damage);
-        else if (r == 0 && type < JOURNAL_PROTOCOL_TYPES)
+        else if (r == 0 && type != JOURNAL_PROTOCOL_TYPES)
             r = to->sound(to->context, (enum object_type)type,
                           (const char *)sqlite3_column_text(s, COLUMN_KEY),
                           (const char *)sqlite3_column_text(s, COLUMN_JSON),
@@ -187,6 +187,32 @@ int journal_salvage_objects(struct journal *j, const struct journal_salvage *to)
     return r < 0 && r != -EUCLEAN
                ? r
                : to->damaged(to->context, "the objects in a part of the file cannot be read");
+}
+
+int journal_scan_archive(struct journal *j, const char *first, const char *last,
+                         journal_each_row each, void *context)
+{
+    sqlite3_stmt *s = j->statements[STATEMENT_SCAN_ARCHIVE];
+    int result = SQLITE_DONE;
+    int r = journal_bind_number(j, STATEMENT_SCAN_ARCHIVE, 1, JOURNAL_ARCHIVE_TYPE);
+    if (r == 0)
+        r = journal_bind_text(j, STATEMENT_SCAN_ARCHIVE, 2, first);
+    if (r == 0)
+        r = journal_bind_text(j, STATEMENT_SCAN_ARCHIVE, 3, last);
+    while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
+        r = check_row(j, s, &(uint64_t){0});
+        if (r == 0)
+            r = each(context, (enum object_type)JOURNAL_ARCHIVE_TYPE,
+                     (const char *)sqlite3_column_text(s, COLUMN_KEY),
+                     (const char *)sqlite3_column_text(s, COLUMN_JSON),
+                     (size_t)sqlite3_column_bytes(s, COLUMN_JSON));
+        else if (r == -EUCLEAN)
+            r = 0;
+    }
+    if (r == 0)
+        r = journal_errno(j->db, result);
+    sqlite3_reset(s);
+    return r;
 }
 
 /* ---- the seal ---- */

@@ -12,7 +12,7 @@
 #include "port/filter.h"
 #include "windows/wide.h"
 
-/* The functions of clusport.h, except those for ports, which are in notify_clusport.c. */
+/* The functions of clusport.h, except those in notify_clusport.c and clusport_answers.c. */
 
 const char *WINAPI ClusportVersion(void)
 {

@@ -3,6 +3,7 @@ lib_sources = windows_sources + files(
   'api.c',
   'cluster.c',
   'clusport.c',
+  'clusport_answers.c',
   'control.c',
   'control_translate.c',
   'descriptor_size.c',

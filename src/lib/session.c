@@ -96,6 +96,7 @@ static void session_destroy(struct session *s)
     remote_cluster_destroy(s->remote);
     free(s->cluster_name);
     free(s->other);
+    free(s->request_reason);
     while (s->history) {
         struct history *h = s->history;
         s->history = h->before;

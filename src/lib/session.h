@@ -116,6 +116,9 @@ uint32_t session_call(struct session *s, const struct session_call *c);
 uint32_t session_ask(struct session *s, const struct rpc_op *op, void *args,
                      struct rpc_arena *arena);
 
+/* Tells the service the reason for the following commands, and repeats it on each later connection. Returns a Win32 code. */
+uint32_t session_set_request_reason(struct session *s, const char *reason);
+
 /* ---- functions for notification ports ---- */
 
 /* Returns the feed of the current connection, which is mapped once for each connection. The feed has all changes that

@@ -102,6 +102,24 @@ void session_context_close(struct session *s, struct session_context *c)
 
 /* ---- calls ---- */
 
+/* Gives a new connection the reason for commands. A command goes on without it if the service is too old for that. */
+static uint32_t repeat_request_reason(struct session *s, struct rpc_client *client,
+                                      uint64_t generation)
+{
+    pthread_mutex_lock(&s->lock);
+    const bool is_due = s->request_reason && s->reason_generation != generation;
+    _cleanup_free_ char *reason = is_due ? strdup(s->request_reason) : NULL;
+    if (reason)
+        s->reason_generation = generation;
+    pthread_mutex_unlock(&s->lock);
+    struct private_SetRequestReason a = {.reason = reason};
+    if (!reason)
+        return is_due ? ERR_NOT_ENOUGH_MEMORY : 0;
+    const uint32_t error =
+        rpc_client_call(client, &rpc_private, &private_op_SetRequestReason, &a, NULL);
+    return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE ? 0 : error;
+}
+
 /* Calls the operation once on this connection. *ret_sent is true as soon as the service may have carried it
  * out. */
 static uint32_t try_session_call(struct session *s, const struct session_call *c,
@@ -122,8 +140,12 @@ static uint32_t try_session_call(struct session *s, const struct session_call *c
         if (error != 0)
             return error;
     }
+    uint32_t error =
+        rpc_op_is_command(c->op, c->args) ? repeat_request_reason(s, client, generation) : 0;
+    if (error != 0)
+        return error;
     *ret_sent = true;
-    uint32_t error = rpc_client_call_fd(client, c->interface, c->op, c->args, c->arena, c->ret_fd);
+    error = rpc_client_call_fd(client, c->interface, c->op, c->args, c->arena, c->ret_fd);
     return error != 0 ? error : rpc_op_status(c->op, c->args);
 }
 
@@ -185,6 +207,27 @@ uint32_t session_ask(struct session *s, const struct rpc_op *op, void *args,
 {
     return session_call(s, &(struct session_call){
                                .interface = &rpc_private, .op = op, .args = args, .arena = arena});
+}
+
+uint32_t session_set_request_reason(struct session *s, const char *reason)
+{
+    _cleanup_free_ char *copy = strdup(reason);
+    struct private_SetRequestReason a = {.reason = copy};
+    uint64_t generation = 0;
+    const uint32_t error =
+        copy ? session_call(s, &(struct session_call){.interface = &rpc_private,
+                                                      .op = &private_op_SetRequestReason,
+                                                      .args = &a,
+                                                      .ret_generation = &generation})
+             : ERR_NOT_ENOUGH_MEMORY;
+    if (error != 0)
+        return error;
+    pthread_mutex_lock(&s->lock);
+    free(s->request_reason);
+    s->request_reason = TAKE_PTR(copy);
+    s->reason_generation = generation;
+    pthread_mutex_unlock(&s->lock);
+    return 0;
 }
 
 uint32_t session_context_open(struct session *s, struct session_context *c)

@@ -54,8 +54,10 @@ struct session {
     uint64_t attempts;         /* number of connection attempts that have begun */
     uint32_t connect_error;    /* result of the last attempt */
     char connect_reason[REASON_SIZE];
-    int64_t lost_at_ms; /* valid while `client` is NULL */
-    bool has_hung;      /* the last connection ended with a call that timed out */
+    int64_t lost_at_ms;         /* valid while `client` is NULL */
+    bool has_hung;              /* the last connection ended with a call that timed out */
+    char *request_reason;       /* see session_set_request_reason(); NULL if there has been none */
+    uint64_t reason_generation; /* generation of the connection that has it, or 0 */
     struct majority_search majority;
     struct feed *feed;
     uint64_t feed_generation;

@@ -154,6 +154,19 @@ void emit_properties(struct model *m, enum change_kind kind, const struct object
          REASON_NONE);
 }
 
+void model_record_event(struct model *m, const struct change *c,
+                        const struct property_table *values)
+{
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    struct change event = *c;
+    check_result(m, property_list_encode(values, &list));
+    event.new_value =
+        (struct change_value){.kind = VALUE_PROPERTIES, .data = list.data, .size = list.size};
+    event.detail_size = strlen(c->detail);
+    if (!m->failed)
+        append_change_record(m, &event, REASON_NONE);
+}
+
 void emit_text_property(struct model *m, enum change_kind kind, const struct object *o,
                         const char *property, const char *old_text, const char *new_text)
 {

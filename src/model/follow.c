@@ -142,6 +142,9 @@ int model_follow(struct model *m, const struct model_row *rows, size_t count, ui
     _cleanup_(list_fini) struct pointer_list gone = {0};
     objects_free_removed(m);
     int r = prepare_followed_rows(m, rows, count, &gone);
+    for (size_t i = 0; i < count && r == 0; i++)
+        if (rows[i].type == MODEL_ROW_NOTE)
+            r = note_set(m, rows[i].key, rows[i].json, rows[i].size);
     for (size_t i = 0; i < gone.count && r == 0; i++)
         r = remove_followed_object(m, gone.items[i]);
     if (r < 0)

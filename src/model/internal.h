@@ -18,6 +18,7 @@ struct model {
     struct map *by_id[OBJECT_QUORUM + 1];
     struct map *by_name[OBJECT_QUORUM + 1];
     struct registry_key *root;
+    struct map *notes;    /* key → JSON */
     size_t registry_size; /* size of all keys, which the quota limits */
     uint64_t revision;
     int64_t time_ns; /* time of the current transaction, or the last one */
@@ -96,8 +97,9 @@ struct change_value value_number(uint32_t n);
 struct change_value value_text(const char *s);
 struct change_value value_text_list(const void *texts, size_t size);
 
-/* secret.c: hides the secrets of o in a message about it. Accepts NULL. */
-void hide_secrets(const struct object *o, char *text);
+/* note.c */
+int note_set(struct model *m, const char *key, const char *json, size_t size); /* 0 or -ENOMEM */
+void notes_free(struct model *m);
 
 /* loss.c */
 void loss_forget(struct resource *r);

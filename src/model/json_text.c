@@ -326,3 +326,15 @@ int json_text_read(const char *path, struct json_text_error *ret_error, json_t *
     return r < 0 ? r
                  : json_parse_text((const char *)text.data, text.size, true, ret_error, ret, lines);
 }
+
+static int append_dumped(const char *text, size_t size, void *buffer)
+{
+    return buffer_append(buffer, text, size);
+}
+
+int json_text_append(const json_t *value, struct buffer *out)
+{
+    if (!value || json_dump_callback(value, append_dumped, out, JSON_COMPACT) < 0)
+        out->failed = true;
+    return buffer_failed(out) ? -ENOMEM : 0;
+}

@@ -4,6 +4,8 @@
 
 #include <jansson.h>
 
+#include "base/buffer.h"
+
 /* Parses JSON into jansson's trees. Jansson's own parser does not check its allocations, and without memory it
  * reads another text or ends the process. This one reads the whole text or nothing. Names must be unique in
  * their object, texts must not contain NUL, and the root must be an object or an array. */
@@ -32,5 +34,7 @@ int json_text_parse(const char *text, size_t size, struct json_text_error *ret_e
  * error. */
 int json_text_read(const char *path, struct json_text_error *ret_error, json_t **ret,
                    struct json_text_lines *lines);
+/* Appends the compact JSON of an object or array. A value of NULL marks the buffer as failed. Returns 0 or -ENOMEM. */
+int json_text_append(const json_t *value, struct buffer *out);
 
 #endif

@@ -324,6 +324,8 @@ static int load_resource(struct model *m, struct object *o, const json_t *j)
         result = row_get_number(j, "failure_time_ns", INT64_MAX, &failure_time_ns);
     r->failure_time_ns = (int64_t)failure_time_ns;
     if (result == 0)
+        result = row_get_optional_copy(j, "fail_counts", &r->fail_counts);
+    if (result == 0)
         result = row_get_optional_copy(j, "loss", &r->loss);
     if (result == 0)
         result = row_get_optional_copy(j, "plain_detail", &r->plain_detail);
@@ -502,7 +504,8 @@ int model_load_object(struct model *m, enum object_type type, const char *key, c
                       size_t size)
 {
     struct loading *l;
-    return load_prepare(m, type, key, json, size, &l);
+    return type == MODEL_ROW_NOTE ? note_set(m, key, json, size)
+                                  : load_prepare(m, type, key, json, size, &l);
 }
 
 void load_forget(struct model *m)

@@ -30,10 +30,11 @@ struct model *model_create(void)
     struct model *m = calloc(1, sizeof(*m));
     if (!m)
         return NULL;
+    m->notes = map_create();
     for (enum object_type t = OBJECT_GROUP; t <= OBJECT_NODE; t++) {
         m->by_id[t] = map_create();
         m->by_name[t] = map_create();
-        if (!m->by_id[t] || !m->by_name[t]) {
+        if (!m->notes || !m->by_id[t] || !m->by_name[t]) {
             model_destroy(m);
             return NULL;
         }
@@ -61,6 +62,7 @@ void model_destroy(struct model *m)
     }
     objects_free_removed(m);
     load_forget(m);
+    notes_free(m);
     free(m->damage.key);
     free(m->damage.name);
     list_fini(&m->removed);
@@ -73,8 +75,10 @@ void model_destroy(struct model *m)
 void model_output_fini(struct model_output *o)
 {
     buffer_fini(&o->changes);
-    for (size_t i = 0; i < o->stored_count; i++)
+    for (size_t i = 0; i < o->stored_count; i++) {
         free(o->stored[i].key);
+        free(o->stored[i].json);
+    }
     free(o->stored);
     *o = (struct model_output){0};
 }
@@ -272,6 +276,7 @@ void object_free(struct object *o)
         list_fini(&((struct resource *)o)->alternatives);
         list_fini(&((struct resource *)o)->dependents);
         free(((struct resource *)o)->failure);
+        free(((struct resource *)o)->fail_counts);
         free(((struct resource *)o)->loss);
         free(((struct resource *)o)->plain_detail);
         free(((struct resource *)o)->progress);

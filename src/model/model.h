@@ -59,7 +59,8 @@ struct model_output {
     struct stored_object {
         enum object_type type;
         char *key;
-        const struct object *object; /* NULL if it was deleted */
+        const struct object *object; /* NULL if it was deleted, or the row is no object */
+        char *json;                  /* content of a row of the archive; NULL deletes that */
     } * stored;
     size_t stored_count, stored_capacity;
 };
@@ -162,8 +163,26 @@ void model_record_checked(struct model *m, const struct resource *r);
 /* Keeps the last line of the agent that starts or stops the resource, until its next state. This makes no
  * change, and needs no transaction. */
 void model_record_progress(const struct resource *r, const char *line);
+/* Records the failures that Pacemaker counts for r, as "NODE=COUNT" with spaces between them. */
+void model_record_fail_counts(struct model *m, const struct resource *r, const char *counts);
+/* Emits an event that changes no object. `c` has its kind, names and detail, and `values` become its new value. */
+void model_record_event(struct model *m, const struct change *c,
+                        const struct property_table *values);
 /* Notes that the engine ran out of memory within the transaction, so that model_end() reports it. */
 void model_fail(struct model *m);
+
+/* ---- notes and the archive ----
+ *
+ * Both hold JSON that is derived from the objects, under a key. The model of every node has the notes. The rows of the archive
+ * exist only on disk. For the functions that record them, a `json` of NULL deletes the row, and a failed buffer fails the
+ * transaction. */
+struct json_t;
+void model_record_note(struct model *m, const char *key, const struct buffer *json);
+void model_record_json_note(struct model *m, const char *key, const struct json_t *value);
+void model_record_archive_row(struct model *m, const char *key, const struct buffer *json);
+const struct map *model_notes(const struct model *m);
+/* Parses a note. *ret stays as it is if the note is missing or is no JSON. Returns 0 or -ENOMEM. */
+int model_parse_note(const struct model *m, const char *key, struct json_t **ret);
 
 uint64_t model_revision(const struct model *m); /* revision of the last change */
 int64_t model_time(const struct model *m);      /* time of the last transaction */
@@ -177,13 +196,16 @@ int model_load_object(struct model *m, enum object_type type, const char *key, c
 int model_load_done(struct model *m, uint64_t revision, int64_t time_ns);
 /* A row that the model of another node has stored. */
 struct model_row {
-    /* Types from MODEL_ROW_TYPES on do not belong to the model, and are skipped. */
+    /* Types from MODEL_ROW_TYPES on are no objects. All but notes are skipped. */
     enum object_type type;
     const char *key;
     const char *json; /* NULL deletes the object */
     size_t size;
 };
 #define MODEL_ROW_TYPES 100
+/* Released nodes skip and copy rows of these types. They take an unknown lower type for damage. */
+#define MODEL_ROW_NOTE ((enum object_type)101)
+#define MODEL_ROW_ARCHIVE ((enum object_type)102)
 #define MODEL_ROW_REGISTRY_PART ((enum object_type)10) /* further values of a key */
 /* Appends the current JSON text of a row, or nothing if its object was deleted. Returns 0 or -ENOMEM. */
 int model_row_encode(const struct model *m, enum object_type type, const char *key,
@@ -312,6 +334,8 @@ int model_hide_in_changes(const struct model *m, struct buffer *records);
 /* Returns whether a type has marked more secrets since the model was loaded. Then the feed may have values that
  * readers must no longer see. */
 bool model_has_new_secrets(const struct model *m);
+/* Hides the secrets of o in a message about it. Accepts a text of NULL. */
+void hide_secrets(const struct object *o, char *text);
 /* Replaces the secret by "***", also a part of it at the end of a text that was cut. */
 void secret_hide(char *text, const char *secret);
 /* The failovers that FailoverThreshold and FailoverPeriod still allow. */

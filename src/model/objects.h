@@ -198,6 +198,7 @@ struct resource {
     struct change_actor *requester;
     char *failure; /* reason of the last failure, for people, or NULL */
     int64_t failure_time_ns;
+    char *fail_counts;          /* see model_record_fail_counts(); NULL if there are none */
     char *loss;                 /* what is gone although the resource is online, or NULL: loss.c */
     char *plain_detail;         /* detail without the loss while there is one; may be NULL */
     uint32_t restart_count;     /* restarts in the RestartPeriod that began at restart_period_ms */

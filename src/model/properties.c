@@ -306,6 +306,23 @@ static int set_status_text(const struct model *m, const struct object *o,
     return text ? property_set_text(ret, detail_property(o->type), text) : -ENOMEM;
 }
 
+/* The embedded engine counts the restarts since the resource last ran for a RestartPeriod. */
+static int set_fail_counts(const struct resource *r, struct property_table *ret)
+{
+    const struct node *n = resource_node(r);
+    if (!r->fail_counts && !(n && r->failure && r->restart_count > 0))
+        return 0;
+    _cleanup_free_ char *counts = r->fail_counts
+                                      ? strdup(r->fail_counts)
+                                      : text_format("%s=%u", n->o.name, (unsigned)r->restart_count);
+    if (!counts)
+        return -ENOMEM;
+    const size_t size = strlen(counts) + 1;
+    for (char *space = counts; r->fail_counts && (space = strchr(space, ' '));)
+        *space++ = '\0';
+    return property_set_multi(ret, "FailCounts", counts, size);
+}
+
 static int read_only_of_resource(const struct model *m, const struct resource *r,
                                  struct property_table *ret)
 {
@@ -325,6 +342,8 @@ static int read_only_of_resource(const struct model *m, const struct resource *r
         result = property_set(ret, &(struct property){.name = "LastCheck",
                                                       .format = PROPERTY_ULARGE_INTEGER,
                                                       .number = (uint64_t)r->checked_ns / 1000000});
+    if (result == 0)
+        result = set_fail_counts(r, ret);
     if (result == 0)
         result = set_status_text(m, &r->o, ret);
     return result;

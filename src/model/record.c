@@ -175,6 +175,16 @@ void model_forget_failure(struct model *m, const struct resource *r)
     object_touch(m, &own->o);
 }
 
+void model_record_fail_counts(struct model *m, const struct resource *r, const char *counts)
+{
+    struct resource *own = (struct resource *)r;
+    if (strcmp(counts, text_or_empty(r->fail_counts)) == 0)
+        return;
+    free(own->fail_counts);
+    own->fail_counts = *counts ? text_copy(m, counts) : NULL;
+    object_touch(m, &own->o);
+}
+
 void model_record_may_run(struct model *m, const struct resource *r, bool may_run)
 {
     struct resource *own = (struct resource *)r;

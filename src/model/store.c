@@ -163,6 +163,8 @@ static void row_put_resource(struct buffer *b, const struct resource *r)
         row_put_text(b, "failure", r->failure);
         row_put_number(b, "failure_time_ns", (uint64_t)r->failure_time_ns);
     }
+    if (r->fail_counts)
+        row_put_text(b, "fail_counts", r->fail_counts);
     if (r->loss)
         row_put_text(b, "loss", r->loss);
     if (r->plain_detail)
@@ -300,6 +302,9 @@ static void encode_registry_part(const struct model *m, const char *id, struct b
 int model_row_encode(const struct model *m, enum object_type type, const char *key,
                      struct buffer *out)
 {
+    const char *note = type == MODEL_ROW_NOTE ? map_get(m->notes, key) : NULL;
+    if (type == MODEL_ROW_NOTE)
+        return note ? buffer_append(out, note, strlen(note)) : 0;
     const struct object *o = type == MODEL_ROW_REGISTRY_PART ? NULL : model_object(m, type, key);
     if (type == MODEL_ROW_REGISTRY_PART)
         encode_registry_part(m, key, out);

@@ -8,6 +8,9 @@
 
 #define NEARBY 16 /* note_object() looks for a duplicate among this many last objects */
 
+static_assert(MODEL_ROW_NOTE == JOURNAL_NOTE_TYPE && MODEL_ROW_ARCHIVE == JOURNAL_ARCHIVE_TYPE,
+              "the model and the journal mean the same rows");
+
 static int note_object(struct batch *b, enum object_type type, const char *key)
 {
     for (size_t i = b->object_count; i > 0 && i + NEARBY > b->object_count; i--)
@@ -68,8 +71,13 @@ int batch_add(struct batch *b, const struct model_output *out, struct engine_act
     for (; actions; actions = actions->next)
         b->last_action = actions;
     int r = add_changes(b, out);
-    for (size_t i = 0; r == 0 && i < out->stored_count; i++)
-        r = note_object(b, out->stored[i].type, out->stored[i].key);
+    for (size_t i = 0; r == 0 && i < out->stored_count; i++) {
+        const struct stored_object *row = &out->stored[i];
+        r = row->type == MODEL_ROW_ARCHIVE
+                ? journal_batch_put(&b->rows, row->type, row->key, row->json,
+                                    row->json ? strlen(row->json) : 0)
+                : note_object(b, row->type, row->key);
+    }
     return r;
 }
 
@@ -85,7 +93,7 @@ void batch_wait(struct batch *b, struct pipeline_wait *w)
 
 bool batch_needs_commit(const struct batch *b)
 {
-    return b->object_count > 0 || b->rows.changes.size > 0;
+    return b->object_count > 0 || b->rows.row_count > 0 || b->rows.changes.size > 0;
 }
 
 bool batch_is_empty(const struct batch *b)

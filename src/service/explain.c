@@ -210,6 +210,12 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
                           (int)strcspn(reader->holder, "/"), reader->holder);
         break;
     }
+    case ERR_NOT_SUPPORTED:
+        if (in->kind == COMMAND_SET_MAINTENANCE_MODE)
+            buffer_printf(b,
+                          "only a Pacemaker cluster has a maintenance mode; on a single machine "
+                          "'clusport resource maintenance NAME on' stops the checks of a resource");
+        break;
     case ERR_CANT_EVICT_ACTIVE_NODE:
         buffer_printf(b, "this cluster has only one node, and ends when that is removed");
         break;

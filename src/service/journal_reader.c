@@ -50,10 +50,18 @@ static void run_time_search(struct worker_job *w)
         job->result = journal_find_time(job->reader->journal, job->time_ns, &job->older);
 }
 
+static void run_journal_query(struct worker_job *w)
+{
+    struct journal_reader_job *job = container_of(w, struct journal_reader_job, job);
+    job->result = journal_reader_open(job->reader);
+    if (job->result == 0)
+        job->result = job->query(job, job->reader->journal);
+}
+
 static void finish_journal_read(struct worker_job *w)
 {
     struct journal_reader_job *job = container_of(w, struct journal_reader_job, job);
-    if (job->result == 0)
+    if (job->result == 0 && !job->query)
         job->result = model_hide_in_changes(pipeline_model(job->reader->pipeline), &job->records);
     job->done(job);
 }
@@ -93,6 +101,11 @@ void journal_reader_read(struct journal_reader *r, struct journal_reader_job *jo
 void journal_reader_find_time(struct journal_reader *r, struct journal_reader_job *job)
 {
     journal_reader_submit(r, job, run_time_search);
+}
+
+void journal_reader_query(struct journal_reader *r, struct journal_reader_job *job)
+{
+    journal_reader_submit(r, job, run_journal_query);
 }
 
 void journal_reader_destroy(struct journal_reader *r)

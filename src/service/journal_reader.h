@@ -23,6 +23,8 @@ struct journal_reader_job {
     uint64_t first_kept; /* oldest revision of the journal, or 0 if it is empty */
     int64_t time_ns;     /* time for journal_reader_find_time() */
     uint64_t older;      /* its result */
+    /* journal_reader_query() runs this on the thread. It returns 0 or -errno, and may use `records`. */
+    int (*query)(struct journal_reader_job *job, struct journal *j);
     struct worker_job job;
     struct journal_reader *reader;
 };
@@ -33,6 +35,8 @@ int journal_reader_create(sd_event *loop, const char *journal_path, const struct
 void journal_reader_read(struct journal_reader *r, struct journal_reader_job *job);
 /* Runs journal_find_time(). The caller sets `time_ns` and `done`. */
 void journal_reader_find_time(struct journal_reader *r, struct journal_reader_job *job);
+/* The caller sets `query` and `done`. */
+void journal_reader_query(struct journal_reader *r, struct journal_reader_job *job);
 /* Calls done() of the jobs that wait. Accepts NULL. */
 void journal_reader_destroy(struct journal_reader *r);
 

@@ -128,6 +128,7 @@ static void reload_after_failure(struct pipeline *p)
     model_destroy(p->model);
     p->model = fresh;
     p->phase = PHASE_REFUSING;
+    p->options.engine.recorded_until_ns = 0;
     schedule_disk_retry(p);
     pipeline_report_ready(p);
 }
@@ -614,6 +615,18 @@ uint32_t pipeline_restore(const struct pipeline *p, struct journal *restored, bo
 char *pipeline_describe_watch(const struct pipeline *p, const char *resource_id)
 {
     return p->engine ? p->engine->methods->describe_watch(p->engine, resource_id) : NULL;
+}
+
+void pipeline_preview(struct pipeline *p, const struct model_command *in,
+                      struct engine_preview *preview)
+{
+    const uint32_t code = p->engine && !p->error && !p->is_stale && !p->forming
+                              ? p->engine->methods->preview(p->engine, in, preview)
+                              : ERR_CLUSTER_NODE_NOT_READY;
+    if (code == ENGINE_ANSWERS_LATER)
+        return;
+    _cleanup_free_ char *reason = explain_refusal(p->model, in, code);
+    preview->done(preview, code, reason);
 }
 
 void pipeline_reload(struct pipeline *p)

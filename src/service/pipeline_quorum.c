@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/log.h"
 #include "base/macro.h"
@@ -62,6 +63,7 @@ void pipeline_compared(struct pipeline *p)
     _cleanup_(buffer_fini) struct buffer early = p->early_syncs;
     p->early_syncs = (struct buffer){0};
     p->is_compared = true;
+    p->options.engine.recorded_until_ns = INT64_MAX;
     for (size_t i = 0; i < early.size / sizeof(uint64_t); i++)
         pipeline_answer(p, ((const uint64_t *)early.data)[i], ERR_SUCCESS, NULL);
 }
@@ -104,6 +106,8 @@ static void on_state_checked(struct pipeline_wait *w, uint32_t error)
     p->knowledge = !error && has_quorum_and_leader(p) ? KNOWS_PRESENT_STATE : KNOWS_LAST_STATE;
     if (error)
         return;
+    if (p->phase == PHASE_FOLLOWING)
+        p->options.engine.recorded_until_ns = INT64_MAX;
     pipeline_show_quorum(p);
     if (p->phase == PHASE_FOLLOWING)
         pipeline_report_ready(p);
@@ -151,6 +155,8 @@ void pipeline_no_leader(void *context, const char *reason)
     struct pipeline *p = context;
     if (reason && !feed_has_quorum(p->feed)) /* Corosync has reported the loss first */
         log_warning("no_leader reason=%s", log_quote(reason));
+    if (reason && p->options.engine.recorded_until_ns == INT64_MAX)
+        p->options.engine.recorded_until_ns = clock_now_ns(CLOCK_REALTIME);
     free(p->no_leader_text);
     p->no_leader_text = reason ? strdup(reason) : NULL;
     p->no_leader_reason =

@@ -17,6 +17,7 @@ static void service_client_close(void *data)
     feed_wake_word_close(c->wake);
     if (*c->holder)
         readers_end(c->service, c->holder);
+    free(c->request_reason);
     free(c);
 }
 
@@ -151,6 +152,14 @@ struct request *request_begin(struct rpc_call *call, void *args)
     return r;
 }
 
+uint32_t request_check_access(const struct request *r, enum access needed)
+{
+    if (r->client->access >= needed)
+        return ERR_SUCCESS;
+    explain_access(r->call, r->client, needed);
+    return ERR_ACCESS_DENIED;
+}
+
 /* The API has no access between reading and all, and its library refuses every command on a handle for reading. So a
  * client that may operate gets GENERIC_ALL too. request_begin() checks each operation. */
 uint32_t request_granted(const struct request *r, uint32_t desired, uint32_t *ret)
@@ -225,6 +234,7 @@ void request_end(struct request *r, struct model_command *command, uint32_t code
     command->actor.program = client->program;
     command->actor.uid = client->uid;
     command->actor.pid = client->pid;
+    command->detail = r->client->request_reason;
     r->flight.wait.done = on_request_durable;
     code = pipeline_request(r->service->pipeline, command, &r->flight);
     if (!code)

@@ -27,6 +27,7 @@ struct client {
     unsigned sent_feed_count;    /* number of feeds and wake words that the client has got */
     int ports_fd;                /* the client's page of port counters, or -1 */
     struct feed_wake_word *wake; /* the wake word of its user, or NULL */
+    char *request_reason;        /* the reason that it has given for its requests, or NULL */
     char holder[HOLDER_SIZE];    /* its name as a holder of readers, or "" if it never was one */
 };
 
@@ -95,6 +96,8 @@ void request_reply(struct request *r, uint32_t result);
 /* Opens a context handle of a kind RPC_CONTEXT_*. Returns a Win32 code. */
 uint32_t request_open(struct request *r, unsigned kind, const char *id, struct rpc_context *ret);
 uint32_t request_close(struct request *r, struct rpc_context *c);
+/* Returns ERROR_ACCESS_DENIED, with the reason, if the client lacks this access. */
+uint32_t request_check_access(const struct request *r, enum access needed);
 /* Decides which of the desired access OpenXEx grants. Returns ERROR_ACCESS_DENIED if the client may not have it. */
 uint32_t request_granted(const struct request *r, uint32_t desired, uint32_t *ret);
 /* Makes a command that creates an object with a new id. When it has succeeded, *ret is a handle to the object. */

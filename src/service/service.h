@@ -30,6 +30,8 @@ struct service {
     unsigned node_job_count;       /* number of jobs of `worker` */
     struct rpc_port *ports;        /* the ports of clients that know only MS-CMRP */
     struct follower *followers;
+    struct forecast_wait *forecast_waits;
+    bool asks_for_forecast;           /* a question for these waits is under way */
     struct own_request *own_requests; /* failed requests, which own_again repeats */
     sd_event_source *own_again;
     uint64_t run;            /* a random number that identifies this run of the service */

@@ -20,25 +20,40 @@ static uint32_t pending_or_success(uint32_t state)
     return is_pending ? ERR_IO_PENDING : ERR_SUCCESS;
 }
 
-static uint32_t handle_online_resource(struct failover *f, const struct model_command *in)
+static bool is_started(const struct resource *r)
 {
-    const struct resource *r = model_resource(f->model, in->object_id);
-    if (!r)
-        return ERR_RESOURCE_NOT_FOUND;
-    if (r->o.state == RESOURCE_ONLINE || r->o.state == RESOURCE_ONLINE_PENDING)
-        return pending_or_success(r->o.state);
-    uint32_t code = check_node_is_usable(r->group->owner);
+    return r->o.state == RESOURCE_ONLINE || r->o.state == RESOURCE_ONLINE_PENDING;
+}
+
+uint32_t failover_check_online_resource(const struct failover *f, const struct resource *r)
+{
+    _cleanup_(list_fini) struct pointer_list needed = {0};
+    if (is_started(r))
+        return ERR_SUCCESS;
+    const uint32_t code = check_node_is_usable(r->group->owner);
     if (code != ERR_SUCCESS)
         return code;
-    _cleanup_(list_fini) struct pointer_list needed = {0};
-    failover_fail_on_error(f, dependency_closure(r, PROVIDERS, &needed));
+    if (dependency_closure(r, PROVIDERS, &needed) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
     for (size_t i = 0; i < needed.count; i++) {
         if (((struct resource *)needed.items[i])->o.state == RESOURCE_OFFLINE_PENDING)
             return ERR_INVALID_STATE;
         if (!managed_can_run(managed_of(f, needed.items[i])))
             return ERR_HOST_NODE_NOT_RESOURCE_OWNER;
     }
-    code = order_begin(f, r->group);
+    return ERR_SUCCESS;
+}
+
+static uint32_t handle_online_resource(struct failover *f, const struct model_command *in)
+{
+    const struct resource *r = model_resource(f->model, in->object_id);
+    if (!r)
+        return ERR_RESOURCE_NOT_FOUND;
+    if (is_started(r))
+        return pending_or_success(r->o.state);
+    uint32_t code = failover_check_online_resource(f, r);
+    if (code == ERR_SUCCESS)
+        code = order_begin(f, r->group);
     if (code != ERR_SUCCESS)
         return code;
     model_record_wanted(f->model, &r->group->o, true);
@@ -83,6 +98,22 @@ static uint32_t handle_restart_resource(struct failover *f, const struct model_c
     return pending_or_success(r->o.state);
 }
 
+/* A failed resource gets the state in which it is wanted, as with Pacemaker. */
+static uint32_t handle_clean_up_resource(struct failover *f, const struct model_command *in)
+{
+    const struct resource *r = model_resource(f->model, in->object_id);
+    if (!r)
+        return ERR_RESOURCE_NOT_FOUND;
+    const uint32_t code = r->o.state != RESOURCE_FAILED ? ERR_SUCCESS
+                          : r->want_online              ? handle_online_resource(f, in)
+                                                        : handle_offline_resource(f, in);
+    if (code != ERR_SUCCESS && code != ERR_IO_PENDING)
+        return code;
+    model_record_restarts(f->model, r, 0, 0);
+    model_forget_failure(f->model, r);
+    return ERR_SUCCESS;
+}
+
 static bool has_pending_resource(const struct group *g)
 {
     for (size_t i = 0; i < g->resources.count; i++)
@@ -91,11 +122,9 @@ static bool has_pending_resource(const struct group *g)
     return false;
 }
 
-static uint32_t handle_online_group(struct failover *f, const struct model_command *in)
+uint32_t failover_check_online_group(const struct failover *f, const struct group *g,
+                                     const struct model_command *in)
 {
-    const struct group *g = model_group(f->model, in->object_id);
-    if (!g)
-        return ERR_GROUP_NOT_FOUND;
     if (in->parent_id && *in->parent_id) {
         const struct node *n = model_node(f->model, in->parent_id);
         if (!n)
@@ -110,6 +139,13 @@ static uint32_t handle_online_group(struct failover *f, const struct model_comma
     for (size_t i = 0; i < g->resources.count && code == ERR_SUCCESS; i++)
         if (!managed_can_run(managed_of(f, g->resources.items[i])))
             code = ERR_HOST_NODE_NOT_RESOURCE_OWNER;
+    return code;
+}
+
+static uint32_t handle_online_group(struct failover *f, const struct model_command *in)
+{
+    const struct group *g = model_group(f->model, in->object_id);
+    uint32_t code = g ? failover_check_online_group(f, g, in) : ERR_GROUP_NOT_FOUND;
     if (code == ERR_SUCCESS)
         code = order_begin(f, g);
     if (code != ERR_SUCCESS)
@@ -132,11 +168,9 @@ static uint32_t handle_offline_group(struct failover *f, const struct model_comm
 
 /* Follows the page of MoveClusterGroup: without a destination the best possible node is taken, and the call fails if
  * no node can take the group. Naming the current owner succeeds and changes nothing. */
-static uint32_t handle_move_group(struct failover *f, const struct model_command *in)
+uint32_t failover_check_move(const struct failover *f, const struct group *g,
+                             const struct model_command *in)
 {
-    const struct group *g = model_group(f->model, in->object_id);
-    if (!g)
-        return ERR_GROUP_NOT_FOUND;
     const struct node *destination = NULL;
     if (in->parent_id && *in->parent_id) {
         destination = model_node(f->model, in->parent_id);
@@ -146,6 +180,12 @@ static uint32_t handle_move_group(struct failover *f, const struct model_command
     if (has_pending_resource(g))
         return ERR_INVALID_STATE;
     return destination && destination == g->owner ? ERR_SUCCESS : ERR_HOST_NODE_NOT_AVAILABLE;
+}
+
+static uint32_t handle_move_group(struct failover *f, const struct model_command *in)
+{
+    const struct group *g = model_group(f->model, in->object_id);
+    return g ? failover_check_move(f, g, in) : ERR_GROUP_NOT_FOUND;
 }
 
 /* With one node there is never a move to cancel. */
@@ -304,6 +344,19 @@ static uint32_t handle_evict_node(struct failover *f, const struct model_command
 {
     return model_node(f->model, in->object_id) ? ERR_CANT_EVICT_ACTIVE_NODE
                                                : ERR_CLUSTER_NODE_NOT_FOUND;
+}
+
+static uint32_t handle_set_maintenance_mode(_unused_ struct failover *f,
+                                            _unused_ const struct model_command *in)
+{
+    return ERR_NOT_SUPPORTED;
+}
+
+/* With one node there is nothing to compute. */
+static uint32_t handle_await_forecast(_unused_ struct failover *f,
+                                      _unused_ const struct model_command *in)
+{
+    return ERR_SUCCESS;
 }
 
 static uint32_t dispatch_command(struct failover *f, const struct model_command *in)

@@ -33,6 +33,8 @@ static void transaction_begin(struct embedded *m, const struct change_actor *act
 {
     failover_set_time(m->failover, (uint64_t)clock_now_ms(CLOCK_BOOTTIME));
     engine_begin(m->options, actor, out);
+    recorder_begin(&m->recorder);
+    m->occasion = OCCASION_OTHER;
 }
 
 /* Awaits what a resource lacks, from its failure until its next change. */
@@ -57,6 +59,7 @@ static void follow_failures(struct embedded *m, const struct buffer *changes)
 static void transaction_end(struct embedded *m, struct model_output *out)
 {
     follow_failures(m, &out->changes);
+    recorder_end(&m->recorder, out);
     if (!engine_end(m->options, out, failover_take_actions(m->failover)))
         m->model_is_broken = true;
 }
@@ -68,6 +71,12 @@ static uint32_t embedded_apply(struct embedded *m, const struct model_command *i
     if (m->model_is_broken)
         return ERR_NOT_ENOUGH_MEMORY;
     transaction_begin(m, &in->actor, &out);
+    if (in->kind == COMMAND_NODE_STARTED && model_cluster(m->options->model)) {
+        m->occasion = OCCASION_START;
+        incidents_resume(m->recorder.tracker, m->options->recorded_until_ns);
+    } else if (in->actor.reason == REASON_REQUEST && in->kind != COMMAND_FAIL_RESOURCE) {
+        m->occasion = OCCASION_REQUEST;
+    }
     uint32_t code = failover_apply(m->failover, in);
     transaction_end(m, &out);
     return m->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : code;
@@ -83,6 +92,18 @@ void embedded_report(void *engine, const struct model_command *in)
     if (code != ERR_SUCCESS)
         log_warning("report_refused kind=%s name=%s error=%s", command_name(in->kind),
                     log_quote(in->name), log_quote(error_sentence(code)));
+}
+
+static void on_incidents_due(void *engine)
+{
+    struct embedded *m = engine;
+    const struct change_actor actor = engine_actor(m->options, REASON_ENGINE);
+    struct model_output out = {0};
+
+    if (m->model_is_broken)
+        return;
+    transaction_begin(m, &actor, &out);
+    transaction_end(m, &out);
 }
 
 /* ---- groups that are destroyed once their resources have stopped ---- */
@@ -371,6 +392,10 @@ static int embedded_open_parts(struct embedded *m)
         (struct prerequisites){.loop = options->loop, .back = on_prerequisite_back, .context = m};
     m->timers = map_create();
     int r = m->timers ? failover_create(options->model, &m->failover) : -ENOMEM;
+    m->recorder =
+        (struct recorder){.ask = embedded_explain_incident, .due = on_incidents_due, .context = m};
+    if (r >= 0)
+        r = recorder_open(&m->recorder, options);
     if (r >= 0)
         r = agent_runner_create(options->loop, &m->agents, on_agent_result, m, &m->runner);
     return r;
@@ -425,11 +450,30 @@ static uint32_t embedded_request(struct engine *e, uint64_t number, const struct
                         ? types_define_agent(m->options, in->type_name, embedded_report, m)
                         : 0;
 
+    if (code == ERR_SUCCESS && !m->model_is_broken &&
+        recorder_note_request(&m->recorder, number, in) < 0)
+        code = ERR_NOT_ENOUGH_MEMORY;
     if (code == ERR_SUCCESS)
         code = embedded_apply(m, in);
+    if (incidents_may_follow(in->kind))
+        recorder_end_request(&m->recorder, number);
     return in->kind == COMMAND_DESTROY_GROUP && code == ERR_IO_PENDING
                ? await_end_of_group(m, number, in)
                : code;
+}
+
+static uint32_t embedded_preview(struct engine *e, const struct model_command *in,
+                                 struct engine_preview *p)
+{
+    const struct embedded *m = embedded_of(e);
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    const uint32_t code =
+        m->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : failover_preview(m->failover, in, &json);
+
+    if (code)
+        return code;
+    p->done(p, ERR_SUCCESS, (const char *)json.data);
+    return ENGINE_ANSWERS_LATER;
 }
 
 static char *embedded_describe_watch(const struct engine *e, const char *resource_id)
@@ -454,6 +498,7 @@ static void embedded_close_parts(struct embedded *m)
 {
     links_stop(m->links);
     m->links = NULL;
+    recorder_close(&m->recorder);
     prerequisites_fini(&m->prerequisites);
     agent_runner_destroy(m->runner);
     m->runner = NULL;
@@ -474,6 +519,7 @@ static void embedded_shut_down(struct engine *e)
         return;
     agent_runner_shut_down(m->runner);
     transaction_begin(m, &actor, &out);
+    m->occasion = OCCASION_SHUTDOWN;
     failover_shut_down(m->failover);
     transaction_end(m, &out);
 }
@@ -509,6 +555,7 @@ static void embedded_free(struct engine *e)
 static const struct engine_methods methods = {
     .start = embedded_start,
     .request = embedded_request,
+    .preview = embedded_preview,
     .perform = embedded_perform,
     .shut_down = embedded_shut_down,
     .is_at_rest = embedded_is_at_rest,

@@ -375,19 +375,25 @@ static void take_dependents_down(struct failover *f, struct managed_resource *m)
     f->has_released = true;
 }
 
-/* Takes a resource offline until further notice, and first all direct and indirect dependents that cannot run
- * without it. */
+int failover_list_stopping(const struct failover *f, const struct resource *r,
+                           struct pointer_list *ret)
+{
+    int result = list_append(ret, (void *)r);
+    for (size_t i = 0; i < ret->count && result == 0; i++) {
+        const struct managed_resource *m = managed_of(f, ret->items[i]);
+        for (size_t d = 0; d < m->r->dependents.count && result == 0; d++)
+            if (!list_contains(ret, m->r->dependents.items[d]) &&
+                !can_stay_without(f, dependent_of(f, m, d), ret))
+                result = list_append_once(ret, m->r->dependents.items[d]);
+    }
+    return result;
+}
+
+/* Takes a resource offline until further notice, and first the dependents that cannot run without it. */
 void managed_take_offline(struct failover *f, const struct resource *r, enum change_reason reason)
 {
     _cleanup_(list_fini) struct pointer_list all = {0};
-    failover_fail_on_error(f, list_append(&all, (void *)r));
-    for (size_t i = 0; i < all.count; i++) {
-        const struct managed_resource *m = managed_of(f, all.items[i]);
-        for (size_t d = 0; d < m->r->dependents.count; d++)
-            if (!list_contains(&all, m->r->dependents.items[d]) &&
-                !can_stay_without(f, dependent_of(f, m, d), &all))
-                failover_fail_on_error(f, list_append_once(&all, m->r->dependents.items[d]));
-    }
+    failover_fail_on_error(f, failover_list_stopping(f, r, &all));
     for (size_t i = all.count; i > 0; i--) {
         struct managed_resource *m = managed_of(f, all.items[i - 1]);
         model_record_wanted(f->model, &m->r->o, false);

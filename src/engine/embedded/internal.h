@@ -4,9 +4,13 @@
 
 #include "agent/prerequisite.h"
 #include "engine/embedded/failover.h"
+#include "engine/recorder.h"
 
 struct links;
 struct destruction;
+
+/* The reason of a transaction, as far as it explains an incident that begins in it. */
+enum occasion { OCCASION_OTHER, OCCASION_REQUEST, OCCASION_START, OCCASION_SHUTDOWN };
 
 struct embedded {
     struct engine e;
@@ -18,12 +22,17 @@ struct embedded {
     struct prerequisites prerequisites;
     struct links *links;
     struct destruction *destructions;
-    bool model_is_broken; /* a transaction ran out of memory */
+    struct recorder recorder;
+    enum occasion occasion; /* that of the current transaction */
+    bool model_is_broken;   /* a transaction ran out of memory */
 };
 
 /* Applies an observation of this node's service in a transaction. Logs it if the model refuses it. */
 void embedded_report(void *engine,
                      const struct model_command *in); /* engine is a struct embedded */
+
+/* Implements recorder.ask. */
+void embedded_explain_incident(void *engine, const struct incident_question *q);
 
 /* These follow the node's network links, as the kernel reports them. */
 int links_start(struct embedded *m,

@@ -7,7 +7,7 @@
 
 /* The files of the failover manager share these declarations. commands.c handles commands, and answers.c the answers
  * of agents. failover.c decides how resources change their states, restart.c when a failed one starts again, and
- * order.c which groups wait for others. actions.c creates the actions for the engine. */
+ * order.c which groups wait for others. actions.c creates the actions for the engine. preview.c says what a request would do. */
 
 #define NEVER UINT32_MAX
 
@@ -101,6 +101,13 @@ void managed_cancel_timers(struct failover *f, struct managed_resource *m);
 void failover_forget_id(struct failover *f,
                         uint64_t *id); /* *id is that of an operation or timer */
 
+/* commands.c: these return the Win32 code with which the request is refused. */
+uint32_t failover_check_online_resource(const struct failover *f, const struct resource *r);
+uint32_t failover_check_online_group(const struct failover *f, const struct group *g,
+                                     const struct model_command *in);
+uint32_t failover_check_move(const struct failover *f, const struct group *g,
+                             const struct model_command *in);
+
 /* order.c */
 /* Returns whether the resource's group may start now. If not, the start is tried again when that changes. */
 bool order_lets_start(struct failover *f, struct managed_resource *m);
@@ -135,6 +142,9 @@ void managed_restart_with_provider(struct failover *f, struct managed_resource *
 void managed_start_if_ready(struct failover *f, struct managed_resource *m);
 void managed_stop_if_ready(struct failover *f, struct managed_resource *m);
 void failover_start_released(struct failover *f);
+/* Lists the resource, and then all direct and indirect dependents that cannot run without it. Returns 0 or -ENOMEM. */
+int failover_list_stopping(const struct failover *f, const struct resource *r,
+                           struct pointer_list *ret);
 void managed_take_offline(struct failover *f, const struct resource *r, enum change_reason reason);
 /* PRE: the resource is online. */
 void managed_restart(struct failover *f, struct managed_resource *m, enum change_reason reason);

@@ -340,6 +340,25 @@ static char *replace_reported_failure(const struct mirror *c, const json_t *o, c
     return text;
 }
 
+static void mirror_fail_counts(const struct mirror *c, const struct resource *r, const json_t *o)
+{
+    _cleanup_(buffer_fini) struct buffer counts = {0};
+    const char *node;
+    const json_t *count;
+    json_object_foreach(json_object_get(o, "fail_counts"), node, count)
+    {
+        if (json_is_string(count))
+            buffer_printf(&counts, "%s%s=%s", counts.size > 0 ? " " : "", node,
+                          json_string_value(count));
+    }
+    if (counts.size > 0)
+        buffer_append(&counts, "", 1);
+    if (buffer_failed(&counts))
+        model_fail(c->m);
+    else
+        model_record_fail_counts(c->m, r, counts.size > 0 ? (const char *)counts.data : "");
+}
+
 static void mirror_resource_state(struct mirror *c, const json_t *o)
 {
     const struct resource *r = model_resource(c->m, reported_text(o, "id"));
@@ -367,6 +386,7 @@ static void mirror_resource_state(struct mirror *c, const json_t *o)
         model_record_failure(c->m, r, failure, failed_ns);
     else if (!*failure)
         model_forget_failure(c->m, r); /* the failure was cleaned up or has expired */
+    mirror_fail_counts(c, r, o);
     model_record_degraded(c->m, r, json_is_true(json_object_get(o, "degraded")));
     model_record_verified(c->m, r, true);
     model_record_restarting(c->m, r, json_is_true(json_object_get(o, "restarts")));

@@ -12,17 +12,21 @@
 #include "base/paths.h"
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
+#include "engine/pacemaker/causes.h"
 #include "engine/pacemaker/local_watch.h"
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/request.h"
+#include "engine/pacemaker/waits.h"
+#include "engine/recorder.h"
 #include "engine/transaction.h"
 #include "engine/types.h"
+#include "model/forecast.h"
 
 /* The engine for clusters, where Pacemaker decides. The adapter reports what Pacemaker and Corosync say (adapter.c), the
  * mirror turns reports into changes of the model (mirror.c), and commands become requests to the adapter (request.c). A
  * request is answered when the model shows its effect. Data in which Pacemaker has no part, such as the registry, exists only
- * in the model. */
+ * in the model. While the node leads, the adapter also reports the forecast, and the causes of incidents (causes.c). */
 
 /* Says whether Pacemaker has the model's start order. One write is under way at a time. A change of the order during
  * the write makes that write outdated. */
@@ -44,6 +48,9 @@ struct pacemaker {
     struct watched_node *watched;
     uint64_t last_mark;
     struct local_watch *local;
+    struct recorder recorder; /* is open while the node leads */
+    struct adapter_waits waits;
+    bool adapter_leads; /* the current adapter process knows that the node leads */
 };
 
 /* The adapter watches this node for its fencing. */
@@ -77,7 +84,31 @@ static void pending_request_free(struct pending_request *p)
     free(p);
 }
 
-/* ---- reports ---- */
+static void send_adapter_command(struct pacemaker *p, json_t *command)
+{
+    _cleanup_(buffer_fini) struct buffer line = {0};
+    char *text = command ? json_dumps(command, JSON_COMPACT) : NULL;
+    json_decref(command);
+    if (!text || buffer_append(&line, text, strlen(text)) < 0 ||
+        buffer_append(&line, "\n", 1) < 0 || adapter_send(p->adapter, &line) < 0)
+        log_warning("adapter_not_told command=%s", log_quote(text ? text : ""));
+    free(text);
+}
+
+/* ---- transactions ---- */
+
+static void pacemaker_begin(struct pacemaker *p, const struct change_actor *actor,
+                            struct model_output *out)
+{
+    engine_begin(p->options, actor, out);
+    recorder_begin(&p->recorder);
+}
+
+static void pacemaker_end(struct pacemaker *p, struct model_output *out)
+{
+    recorder_end(&p->recorder, out);
+    p->model_is_broken = !engine_end(p->options, out, NULL);
+}
 
 static uint32_t apply_in_transaction(struct pacemaker *p, const struct change_actor *actor,
                                      const struct model_command *in)
@@ -85,11 +116,88 @@ static uint32_t apply_in_transaction(struct pacemaker *p, const struct change_ac
     struct model_output out = {0};
     if (p->model_is_broken)
         return ERR_NOT_ENOUGH_MEMORY;
-    engine_begin(p->options, actor, &out);
+    pacemaker_begin(p, actor, &out);
     uint32_t code = model_apply(p->options->model, in);
-    p->model_is_broken = !engine_end(p->options, &out, NULL);
+    pacemaker_end(p, &out);
     return p->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : code;
 }
+
+/* Runs record() in a transaction, if the node leads and its model shows the cluster. */
+static void record_while_leading(struct pacemaker *p,
+                                 void (*record)(struct pacemaker *p, const json_t *line),
+                                 const json_t *line)
+{
+    const struct change_actor actor = engine_actor(p->options, REASON_ENGINE);
+    struct model_output out = {0};
+    if (!p->recorder.tracker || p->awaits_whole_report || p->model_is_broken)
+        return;
+    pacemaker_begin(p, &actor, &out);
+    if (record)
+        record(p, line);
+    pacemaker_end(p, &out);
+}
+
+/* ---- forecasts and incidents ---- */
+
+static void record_forecast(struct pacemaker *p, const json_t *line)
+{
+    forecast_record_report(p->options->model, p->options->node_name, line);
+}
+
+static void record_lost_forecast(struct pacemaker *p, _unused_ const json_t *line)
+{
+    forecast_record_outdated(p->options->model, p->options->node_name,
+                             "the leading node has lost its connection to Pacemaker");
+}
+
+static void record_cause(struct pacemaker *p, const json_t *line)
+{
+    causes_apply_cause(p->recorder.tracker, line);
+}
+
+static void record_fencing(struct pacemaker *p, const json_t *line)
+{
+    causes_apply_fencing(p->recorder.tracker, line);
+}
+
+static void on_incident_question(void *engine, const struct incident_question *q)
+{
+    send_adapter_command(engine, causes_encode_question(q));
+}
+
+static void on_recorder_due(void *engine)
+{
+    record_while_leading(engine, NULL, NULL);
+}
+
+/* Lets the adapter compute forecasts and report fencings. Runs within the transaction of a whole report, before the first
+ * question. */
+static void begin_to_record(struct pacemaker *p)
+{
+    struct model *m = p->options->model;
+    json_t *memory = NULL;
+    if (p->adapter_leads)
+        return;
+    if (!p->recorder.tracker || forecast_read_memory(m, &memory) < 0) {
+        model_fail(m);
+        return;
+    }
+    p->adapter_leads = true;
+    incidents_resume(p->recorder.tracker, p->options->recorded_until_ns);
+    forecast_record_outdated(m, p->options->node_name, "it is being computed");
+    send_adapter_command(
+        p, json_pack("{s:s, s:b, s:o*}", "command", "lead", "leads", true, "memory", memory));
+}
+
+static bool has_change_of_kind(const struct buffer *changes, enum change_kind kind)
+{
+    for (size_t at = 0; at < changes->size; at += change_size(changes->data + at))
+        if (change_peek_kind(changes->data + at) == kind)
+            return true;
+    return false;
+}
+
+/* ---- reports ---- */
 
 static void apply_observation(void *engine, const struct model_command *in)
 {
@@ -182,6 +290,7 @@ static void on_order_written(struct pacemaker *p, uint32_t code, const char *rea
         const uint64_t number = each->number;
         map_remove_number(p->pending, number);
         pending_request_free(each);
+        recorder_end_request(&p->recorder, number);
         host->answer(host->context, number, error_once_begun(code), reason);
     }
 }
@@ -211,9 +320,9 @@ static void reset_failover_count(struct pacemaker *p, const struct model_command
     struct model_output out = {0};
     if (!g || g->failover_count == 0)
         return;
-    engine_begin(p->options, &in->actor, &out);
+    pacemaker_begin(p, &in->actor, &out);
     model_forget_failovers(p->options->model, g);
-    p->model_is_broken = !engine_end(p->options, &out, NULL);
+    pacemaker_end(p, &out);
 }
 
 /* Returns the client that waits for the adapter, or NULL if there is none or several. A report does not name its request. */
@@ -254,9 +363,15 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
         actor.program = reported_text(by, "program");
         actor.pid = 0;
     }
-    engine_begin(p->options, &actor, &out);
+    pacemaker_begin(p, &actor, &out);
+    if (model_cluster(p->options->model))
+        begin_to_record(p);
     mirror_apply(p->options->model, line);
-    p->model_is_broken = !engine_end(p->options, &out, NULL);
+    if (has_change_of_kind(&out.changes, CHANGE_GROUP_PRIVATE_PROPERTY))
+        forecast_record_risks(p->options->model);
+    if (p->recorder.tracker)
+        incidents_review(p->recorder.tracker);
+    pacemaker_end(p, &out);
     if (is_whole && !p->model_is_broken && model_has_start_order(p->options->model))
         send_start_order(p);
     if (!p->model_is_broken)
@@ -271,6 +386,7 @@ static void handle_unavailable_report(struct pacemaker *p, const char *detail)
     announce_availability(p, false);
     if (!p->leads || !model_cluster(p->options->model))
         return;
+    record_while_leading(p, record_lost_forecast, NULL);
     const struct node *own = model_node(p->options->model, p->options->node_name);
     if (own)
         apply_observation(p, &(struct model_command){.kind = COMMAND_NODE_SEEN,
@@ -305,14 +421,19 @@ static void finish_pending_request(struct pacemaker *p, uint64_t number, uint32_
     }
     if (pending->has_begun)
         code = error_once_begun(code);
+    recorder_end_request(&p->recorder, number);
     map_remove_number(p->pending, number);
     pending_request_free(pending);
     host->answer(host->context, number, code, reason);
 }
 
-static void on_adapter_answer(struct pacemaker *p, uint64_t number, uint32_t code,
-                              const char *reason)
+static void on_adapter_answer(struct pacemaker *p, const json_t *line)
 {
+    const uint64_t number = (uint64_t)json_integer_value(json_object_get(line, "request"));
+    const uint32_t code = (uint32_t)json_integer_value(json_object_get(line, "code"));
+    const char *reason = reported_text(line, "reason");
+    if (waits_take_answer(&p->waits, &p->options->host, line))
+        return;
     if (number == ORDER_REQUEST)
         on_order_written(p, code, reason);
     else if (number == HOLD_REQUEST && code)
@@ -322,17 +443,6 @@ static void on_adapter_answer(struct pacemaker *p, uint64_t number, uint32_t cod
 }
 
 /* ---- whether other nodes are off ---- */
-
-static void send_adapter_command(struct pacemaker *p, json_t *command)
-{
-    _cleanup_(buffer_fini) struct buffer line = {0};
-    char *text = command ? json_dumps(command, JSON_COMPACT) : NULL;
-    json_decref(command);
-    if (!text || buffer_append(&line, text, strlen(text)) < 0 ||
-        buffer_append(&line, "\n", 1) < 0 || adapter_send(p->adapter, &line) < 0)
-        log_warning("adapter_not_told command=%s", log_quote(text ? text : ""));
-    free(text);
-}
 
 static void send_mark(struct pacemaker *p, const struct watched_node *w)
 {
@@ -388,9 +498,13 @@ static void on_adapter_line(void *context, const json_t *line)
     else if (strcmp(kind, "unavailable") == 0)
         handle_unavailable_report(p, reported_text(line, "detail"));
     else if (strcmp(kind, "answer") == 0)
-        on_adapter_answer(p, (uint64_t)json_integer_value(json_object_get(line, "request")),
-                          (uint32_t)json_integer_value(json_object_get(line, "code")),
-                          reported_text(line, "reason"));
+        on_adapter_answer(p, line);
+    else if (strcmp(kind, "forecast") == 0)
+        record_while_leading(p, record_forecast, line);
+    else if (strcmp(kind, "cause") == 0)
+        record_while_leading(p, record_cause, line);
+    else if (strcmp(kind, "fenced") == 0)
+        record_while_leading(p, record_fencing, line);
     else if (!local_watch_handle(p->local, line))
         log_debug("report_unknown kind=%s", log_quote(kind));
 }
@@ -401,7 +515,9 @@ static void on_end_of_adapter(void *context)
     struct pacemaker *p = context;
     const struct engine_host *host = &p->options->host;
     struct map_entry *e;
-    p->has_adapter_reported = false;
+    p->has_adapter_reported = p->adapter_leads = false;
+    waits_end_all(&p->waits, host, ERR_CAN_NOT_COMPLETE, "clusport-pacemaker has ended");
+    record_while_leading(p, record_lost_forecast, NULL);
     local_watch_forget_all(p->local);
     p->order = ORDER_WRITTEN; /* the next adapter begins with a whole report */
     for (struct watched_node *w = p->watched; w; w = w->next) {
@@ -414,6 +530,7 @@ static void on_end_of_adapter(void *context)
         uint64_t number = pending->number;
         map_remove_number(p->pending, number);
         pending_request_free(pending);
+        recorder_end_request(&p->recorder, number);
         host->answer(
             host->context, number, ERR_RPC_S_CALL_FAILED,
             "clusport-pacemaker ended during the request; check whether the change was made");
@@ -499,6 +616,9 @@ static uint32_t pacemaker_request(struct engine *e, uint64_t number, const struc
     }
     if (is_for_order(in->kind))
         return request_order_change(p, number, in);
+    if (in->kind == COMMAND_AWAIT_FORECAST)
+        return p->is_available ? waits_send_await_forecast(&p->waits, p->adapter, number)
+                               : ERR_CLUSTER_NODE_NOT_READY;
     struct pending_request *pending = calloc(1, sizeof(*pending));
     _cleanup_(buffer_fini) struct buffer line = {0};
     if (pending)
@@ -514,7 +634,8 @@ static uint32_t pacemaker_request(struct engine *e, uint64_t number, const struc
         pending->number = number;
         pending->moves_members =
             in->kind == COMMAND_CREATE_RESOURCE || in->kind == COMMAND_CHANGE_RESOURCE_GROUP;
-        if (map_put_number(p->pending, number, pending) < 0) {
+        if (recorder_note_request(&p->recorder, number, in) < 0 ||
+            map_put_number(p->pending, number, pending) < 0) {
             code = ERR_NOT_ENOUGH_MEMORY;
         } else if (adapter_send(p->adapter, &line) == 0) {
             reset_failover_count(p, in);
@@ -523,9 +644,19 @@ static uint32_t pacemaker_request(struct engine *e, uint64_t number, const struc
             map_remove_number(p->pending, number);
             code = ERR_CLUSTER_NODE_NOT_READY;
         }
+        recorder_end_request(&p->recorder, number);
     }
     pending_request_free(pending);
     return code;
+}
+
+static uint32_t pacemaker_preview(struct engine *e, const struct model_command *in,
+                                  struct engine_preview *preview)
+{
+    struct pacemaker *p = pacemaker_of(e);
+    return p->is_available && p->adapter && !p->model_is_broken
+               ? waits_send_preview(&p->waits, p->adapter, p->options->model, in, preview)
+               : ERR_CLUSTER_NODE_NOT_READY;
 }
 
 /* ---- beginning and end ---- */
@@ -550,6 +681,10 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
     p->pending = map_create();
     int r =
         p->pending ? local_watch_create(options, on_local_watch_command, p, &p->local) : -ENOMEM;
+    p->recorder =
+        (struct recorder){.ask = on_incident_question, .due = on_recorder_due, .context = p};
+    if (r == 0 && p->leads)
+        r = recorder_open(&p->recorder, options);
     if (r == 0)
         r = adapter_create(options->loop, program, &events, &p->adapter);
     if (r == -ENOENT)
@@ -596,8 +731,14 @@ static void pacemaker_lead(struct engine *e, bool leads)
     p->leads = leads;
     p->is_ready = false;
     forget_pending_requests(p);
+    waits_end_all(&p->waits, NULL, ERR_CAN_NOT_COMPLETE, "the cluster is changing its leader");
+    recorder_close(&p->recorder);
+    if (p->adapter_leads)
+        send_adapter_command(p, json_pack("{s:s, s:b}", "command", "lead", "leads", false));
+    p->adapter_leads = false;
     if (!leads)
         return;
+    recorder_open(&p->recorder, p->options); /* begin_to_record() notices a failure */
     model_report_group_states(p->options->model);
     pacemaker_reload(e);
     p->awaits_whole_report = true;
@@ -629,6 +770,7 @@ static void pacemaker_watch_node(struct engine *e, uint32_t node)
 static void pacemaker_stop(struct engine *e)
 {
     struct pacemaker *p = pacemaker_of(e);
+    recorder_close(&p->recorder);
     adapter_destroy(p->adapter);
     p->adapter = NULL;
 }
@@ -637,6 +779,8 @@ static void pacemaker_free(struct engine *e)
 {
     struct pacemaker *p = pacemaker_of(e);
     adapter_destroy(p->adapter);
+    waits_end_all(&p->waits, NULL, ERR_CLUSTER_NODE_SHUTTING_DOWN, NULL);
+    recorder_close(&p->recorder);
     local_watch_destroy(p->local);
     for (struct map_entry *i = p->pending ? map_first(p->pending) : NULL; i;
          i = map_next(p->pending, i))
@@ -653,6 +797,7 @@ static void pacemaker_free(struct engine *e)
 static const struct engine_methods methods = {
     .start = pacemaker_start,
     .request = pacemaker_request,
+    .preview = pacemaker_preview,
     .perform = pacemaker_perform,
     .stop = pacemaker_stop,
     .free = pacemaker_free,

@@ -493,6 +493,11 @@ uint32_t request_encode(struct model *m, uint64_t number, const struct model_com
     }
     case COMMAND_RESTART_RESOURCE:
         return encode_restart_resource(m, number, in, line);
+    case COMMAND_CLEAN_UP_RESOURCE:
+        return put_one(line, number, "cleanup", "object", in->object_id);
+    case COMMAND_SET_MAINTENANCE_MODE:
+        return put_line(line, number,
+                        json_pack("{s:s, s:b}", "command", "maintenance", "on", in->number != 0));
     case COMMAND_ADD_POSSIBLE_OWNER: /* model_check() has checked it */
         return put_pair(line, number, "allow", in->object_id, "node", in->parent_id);
     case COMMAND_REMOVE_POSSIBLE_OWNER:
@@ -525,4 +530,13 @@ uint32_t request_encode(struct model *m, uint64_t number, const struct model_com
     default: /* Pacemaker has no equivalent */
         return ERR_CALL_NOT_IMPLEMENTED;
     }
+}
+
+uint32_t request_encode_preview(struct model *m, const struct model_command *in,
+                                struct buffer *line, struct buffer *next)
+{
+    if (in->kind != COMMAND_DELETE_RESOURCE)
+        return request_encode(m, 0, in, line, next);
+    const uint32_t code = encode_switch_resource(m, 0, in, line);
+    return code ? code : put_one(next, 0, "delete", "object", in->object_id);
 }

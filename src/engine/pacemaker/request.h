@@ -13,6 +13,10 @@
 uint32_t request_encode(struct model *m, uint64_t number, const struct model_command *in,
                         struct buffer *line, struct buffer *next);
 
+/* Does the same for a preview, in which a resource goes offline before it is deleted. */
+uint32_t request_encode_preview(struct model *m, const struct model_command *in,
+                                struct buffer *line, struct buffer *next);
+
 /* Appends the request that gives Pacemaker the model's start order. Returns a Win32 code. */
 uint32_t request_start_order(const struct model *m, uint64_t number, struct buffer *line);
 

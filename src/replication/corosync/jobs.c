@@ -160,12 +160,18 @@ static int publish_entry(struct corosync_replication *c, const struct entry *e)
     return r;
 }
 
+/* A program that hears of an incident may ask for it at once, and the archive is read from the journal too. */
+static bool must_be_applied_first(const struct entry *e)
+{
+    return e->batch.size >= LARGE_BATCH_SIZE ||
+           journal_batch_has_type(e->batch.data, e->batch.size, JOURNAL_ARCHIVE_TYPE);
+}
+
 void jobs_publish(struct corosync_replication *c)
 {
     struct jobs *j = &c->jobs;
     while (!is_out_of_group(c) && j->unpublished &&
-           (j->unpublished->batch.size < LARGE_BATCH_SIZE ||
-            j->unpublished->number <= j->last_applied)) {
+           (j->unpublished->number <= j->last_applied || !must_be_applied_first(j->unpublished))) {
         struct entry *e = j->unpublished;
         j->unpublished = TAKE_PTR(e->next);
         if (!j->unpublished)

@@ -90,6 +90,11 @@ def _kinds():
         ("registry.value", REGISTRY, REGISTRY_VALUE, REGISTRY, 0x8, "name", value),
         ("quorum.state", QUORUM, QUORUM_STATE, QUORUM, 0x1, None, own),
         ("resource.role", RESOURCE, 0, RESOURCE, 0x0, "id", resource),
+        ("group.at-risk", GROUP, 0, GROUP, 0x0, "id", in_parent),
+        ("incident.began", GROUP, 0, GROUP, 0x0, "id", in_parent),
+        ("incident.ended", GROUP, 0, GROUP, 0x0, "id", in_parent),
+        ("node.fenced", NODE, 0, NODE, 0x0, "id", own),
+        ("node.fencing-failed", NODE, 0, NODE, 0x0, "id", own),
     ]
 
 

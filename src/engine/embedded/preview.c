@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
+#include "base/error.h"
+#include "base/json_write.h"
+#include "engine/embedded/manager.h"
+
+/* Says what the failover manager would do for a request, if each operation succeeds. It changes nothing. */
+
+struct preview {
+    const struct failover *f;
+    struct pointer_list starts, stops, restarts;
+    const struct resource *named; /* the resource that is to stop; NULL if a whole group is */
+    int error;
+};
+
+static void preview_fini(struct preview *p)
+{
+    list_fini(&p->starts);
+    list_fini(&p->stops);
+    list_fini(&p->restarts);
+}
+
+static void preview_check(struct preview *p, int r)
+{
+    p->error = r < 0 ? r : p->error;
+}
+
+static bool will_run(const struct preview *p, const struct resource *r)
+{
+    return r->o.state == RESOURCE_ONLINE || r->o.state == RESOURCE_ONLINE_PENDING ||
+           list_contains(&p->starts, r);
+}
+
+/* Returns whether one of the alternatives from `first` to `end` will run. */
+static bool will_have_provider(const struct preview *p, const struct resource *r, size_t first,
+                               size_t end)
+{
+    for (size_t k = first; k < end; k++)
+        if (will_run(p, r->providers.items[k]))
+            return true;
+    return false;
+}
+
+/* Follows managed_plan_online(). */
+static void preview_start(struct preview *p, const struct resource *r)
+{
+    if (p->error || will_run(p, r) || r->o.state == RESOURCE_OFFLINE_PENDING ||
+        !managed_can_run(managed_of(p->f, r)))
+        return;
+    for (size_t i = 0, end; i < r->providers.count; i = end) {
+        end = dependency_alternatives(r, i);
+        const bool is_there = will_have_provider(p, r, i, end);
+        for (size_t k = i; k < end && !is_there; k++)
+            preview_start(p, r->providers.items[k]);
+    }
+    preview_check(p, list_append_once(&p->starts, (void *)r));
+}
+
+static void preview_start_group(struct preview *p, const struct group *g)
+{
+    for (size_t i = 0; i < g->resources.count; i++)
+        preview_start(p, g->resources.items[i]);
+}
+
+static bool returns_with_providers(const struct preview *p, const struct resource *r)
+{
+    bool has_all = managed_of(p->f, r)->restarts_with_provider && r->want_online;
+    for (size_t i = 0, end; has_all && i < r->providers.count; i = end) {
+        end = dependency_alternatives(r, i);
+        has_all = will_have_provider(p, r, i, end);
+    }
+    return has_all;
+}
+
+/* Starts the resource, or the whole group if `r` is NULL. */
+static void preview_online(struct preview *p, const struct group *g, const struct resource *r)
+{
+    _cleanup_(start_order_fini) struct start_order before = {0};
+    if (r && will_run(p, r))
+        return;
+    preview_check(p, start_order_closure(p->f->model, g, &before));
+    for (size_t i = 0; i < before.groups.count; i++)
+        preview_start_group(p, before.groups.items[i]);
+    if (r)
+        preview_start(p, r);
+    else
+        preview_start_group(p, g);
+    for (size_t i = 0; i < p->starts.count; i++) {
+        const struct resource *started = p->starts.items[i];
+        for (size_t k = 0; k < started->dependents.count; k++)
+            if (returns_with_providers(p, started->dependents.items[k]))
+                preview_start(p, started->dependents.items[k]);
+    }
+}
+
+static uint32_t preview_resource_request(struct preview *p, const struct model_command *in)
+{
+    const struct resource *r = model_resource(p->f->model, in->object_id);
+    if (!r)
+        return ERR_RESOURCE_NOT_FOUND;
+    const bool is_restart = in->kind == COMMAND_RESTART_RESOURCE;
+    if (in->kind == COMMAND_ONLINE_RESOURCE ||
+        (is_restart && r->o.state == RESOURCE_FAILED && r->want_online)) {
+        preview_online(p, r->group, r);
+        return failover_check_online_resource(p->f, r);
+    }
+    p->named = r;
+    if (!is_restart || r->o.state == RESOURCE_ONLINE || resource_needs_restart(r))
+        preview_check(p, failover_list_stopping(p->f, r, is_restart ? &p->restarts : &p->stops));
+    return ERR_SUCCESS;
+}
+
+static uint32_t preview_group_request(struct preview *p, const struct model_command *in)
+{
+    const struct group *g = model_group(p->f->model, in->object_id);
+    if (!g)
+        return ERR_GROUP_NOT_FOUND;
+    if (in->kind == COMMAND_MOVE_GROUP)
+        return failover_check_move(p->f, g, in);
+    if (in->kind == COMMAND_ONLINE_GROUP) {
+        preview_online(p, g, NULL);
+        return failover_check_online_group(p->f, g, in);
+    }
+    for (size_t i = 0; i < g->resources.count; i++)
+        preview_check(p, list_append(&p->stops, g->resources.items[i]));
+    return ERR_SUCCESS;
+}
+
+static void put_action_node(struct buffer *out, const char *name, const struct node *n)
+{
+    json_key(out, name);
+    if (n)
+        json_put_text(out, n->o.name);
+    else
+        json_put_null(out);
+}
+
+static void put_preview_action(const struct preview *p, const struct pointer_list *list,
+                               const struct resource *r, struct buffer *out)
+{
+    const bool starts = list == &p->starts, stops = list == &p->stops;
+    if (!starts && r->o.state != RESOURCE_ONLINE && r->o.state != RESOURCE_ONLINE_PENDING)
+        return;
+    json_begin(out, '{');
+    json_key(out, "action");
+    json_put_text(out, starts ? "start" : stops ? "stop" : "restart");
+    json_key(out, "resource");
+    json_put_text(out, r->o.name);
+    json_key(out, "group");
+    json_put_text(out, r->group->o.name);
+    put_action_node(out, "from", starts ? NULL : resource_node(r));
+    put_action_node(out, "to", stops ? NULL : resource_node(r));
+    json_key(out, "unasked");
+    json_put_flag(out, stops && p->named && r != p->named);
+    json_end(out, '}');
+}
+
+uint32_t failover_preview(const struct failover *f, const struct model_command *in,
+                          struct buffer *out)
+{
+    _cleanup_(preview_fini) struct preview p = {.f = f};
+    /* On a single machine a drain only pauses the node. */
+    const uint32_t code = in->object_type == OBJECT_RESOURCE ? preview_resource_request(&p, in)
+                          : in->object_type == OBJECT_GROUP  ? preview_group_request(&p, in)
+                                                             : model_check(f->model, in);
+    if (code)
+        return code;
+    json_begin(out, '{');
+    json_key(out, "actions");
+    json_begin(out, '[');
+    for (size_t i = p.stops.count; i > 0; i--)
+        put_preview_action(&p, &p.stops, p.stops.items[i - 1], out);
+    for (size_t i = 0; i < p.restarts.count; i++)
+        put_preview_action(&p, &p.restarts, p.restarts.items[i], out);
+    for (size_t i = 0; i < p.starts.count; i++)
+        put_preview_action(&p, &p.starts, p.starts.items[i], out);
+    json_end(out, ']');
+    json_end(out, '}');
+    return p.error || buffer_append(out, "", 1) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: MIT */
+#include "engine/pacemaker/causes.h"
+
+#include "engine/pacemaker/adapter.h"
+
+#define MAX_REPORTED_STEPS 16
+
+static int64_t reported_number(const json_t *o, const char *name)
+{
+    return json_integer_value(json_object_get(o, name));
+}
+
+json_t *causes_encode_question(const struct incident_question *q)
+{
+    return json_pack("{s:s, s:I, s:s}", "command", "why", "question", (json_int_t)q->number,
+                     q->type == OBJECT_NODE ? "node" : "group", q->id);
+}
+
+void causes_apply_cause(struct incidents *t, const json_t *report)
+{
+    const json_t *reported_steps = json_object_get(report, "steps");
+    struct step_fact steps[MAX_REPORTED_STEPS];
+    const size_t step_count = MIN(json_array_size(reported_steps), ARRAY_SIZE(steps));
+    for (size_t i = 0; i < step_count; i++) {
+        const json_t *step = json_array_get(reported_steps, i);
+        steps[i] =
+            (struct step_fact){.kind = step_kind_of_name(reported_text(step, "kind")),
+                               .text = reported_text(step, "text"),
+                               .node = reported_text(step, "node"),
+                               .ago_ms = reported_number(step, "ago_ms"),
+                               .duration_ms = reported_number(step, "duration_ms"),
+                               .is_estimated = json_is_true(json_object_get(step, "estimated"))};
+    }
+    const struct cause_fact fact = {.cause = incident_cause_of_name(reported_text(report, "cause")),
+                                    .is_planned = json_is_true(json_object_get(report, "planned")),
+                                    .is_own = json_is_true(json_object_get(report, "own")),
+                                    .summary = reported_text(report, "summary"),
+                                    .addition = reported_text(report, "addition"),
+                                    .advice = reported_text(report, "advice"),
+                                    .by = reported_text(report, "by"),
+                                    .key = reported_text(report, "key"),
+                                    .resource_id = reported_text(report, "resource"),
+                                    .group_id = reported_text(report, "group"),
+                                    .node_id = reported_text(report, "node"),
+                                    .began_ago_ms = reported_number(report, "began_ago_ms"),
+                                    .ended_ago_ms = reported_number(report, "ended_ago_ms"),
+                                    .steps = steps,
+                                    .step_count = step_count};
+    incidents_explain(t, (uint64_t)reported_number(report, "question"), &fact);
+}
+
+void causes_apply_fencing(struct incidents *t, const json_t *report)
+{
+    const struct fencing_fact fact = {.id = reported_text(report, "id"),
+                                      .node = reported_text(report, "node"),
+                                      .action = reported_text(report, "action"),
+                                      .reason = reported_text(report, "reason"),
+                                      .error = reported_text(report, "error"),
+                                      .executor = reported_text(report, "executor"),
+                                      .origin = reported_text(report, "origin"),
+                                      .client = reported_text(report, "client"),
+                                      .has_succeeded =
+                                          json_is_true(json_object_get(report, "succeeded")),
+                                      .ago_ms = reported_number(report, "ago_ms"),
+                                      .duration_ms = reported_number(report, "duration_ms")};
+    incidents_record_fencing(t, &fact);
+}

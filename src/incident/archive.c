@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: MIT */
+#include "incident/archive.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/json_write.h"
+#include "base/text.h"
+#include "model/json_text.h"
+
+char *archive_note_key(bool is_outage, int64_t id)
+{
+    return text_format(NOTE_INCIDENT "%s %" PRId64, is_outage ? "outage" : "incident", id);
+}
+
+void archive_row_key(bool is_outage, bool is_index, int64_t id, char ret[ARCHIVE_KEY_SIZE])
+{
+    snprintf(ret, ARCHIVE_KEY_SIZE, "%s %s%020" PRId64, is_outage ? "outage" : "incident",
+             is_index ? "index " : "", id);
+}
+
+/* ---- the index ---- */
+
+char *archive_encode_name(const char *name)
+{
+    _cleanup_(buffer_fini) struct buffer folded = {0};
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    const size_t length = strlen(name);
+    uint32_t codepoint;
+    char bytes[4];
+    for (size_t at = 0, used; (used = utf8_decode(name + at, length - at, &codepoint)) > 0;
+         at += used)
+        buffer_append(&folded, bytes, utf8_encode(text_fold_codepoint(codepoint), bytes));
+    if (buffer_append(&folded, "", 1) < 0)
+        return NULL;
+    buffer_append(&json, "0", 1); /* for the comma before the name */
+    json_put_text(&json, (const char *)folded.data);
+    return buffer_failed(&json) ? NULL : strndup((const char *)json.data + 1, json.size - 1);
+}
+
+static void put_index_name(struct buffer *index, const char *name)
+{
+    _cleanup_free_ char *encoded = name ? archive_encode_name(name) : NULL;
+    if (name && !encoded)
+        index->failed = true;
+    if (encoded && !buffer_failed(index) &&
+        !memmem(index->data, index->size, encoded, strlen(encoded)))
+        buffer_append(index, encoded, strlen(encoded));
+}
+
+static void encode_index(const struct incident *i, struct buffer *index)
+{
+    json_begin(index, '[');
+    json_put_number(index, i->began_ns / NS_PER_MS);
+    json_put_number(index,
+                    i->outcome == OUTCOME_ONGOING ? 0 : MAX(incident_end_ns(i) / NS_PER_MS, 1));
+    json_put_number(index, i->cause_id);
+    put_index_name(index, i->name);
+    put_index_name(index, i->object_id);
+    put_index_name(index, i->from);
+    put_index_name(index, i->to);
+    for (size_t k = 0; k < i->step_count; k++)
+        put_index_name(index, i->steps[k].resource);
+    json_end(index, ']');
+}
+
+static bool overlaps_filter(const struct archive_filter *f, int64_t began_ms, int64_t ended_ms)
+{
+    return (f->until_ms == 0 || began_ms <= f->until_ms) &&
+           (f->since_ms == 0 || ended_ms == 0 || ended_ms >= f->since_ms);
+}
+
+bool archive_matches(const struct archive_filter *f, const char *index, bool *ret_is_open)
+{
+    int64_t numbers[3] = {0};
+    if (f->names[0] && !strstr(index, f->names[0]) && !(f->names[1] && strstr(index, f->names[1])))
+        return false;
+    for (size_t k = 0; k < ARRAY_SIZE(numbers) && *index; k++)
+        numbers[k] = strtoll(index + 1, (char **)&index, 10);
+    *ret_is_open = numbers[1] == 0;
+    return overlaps_filter(f, numbers[0], numbers[1]) &&
+           (f->cause_id == 0 || f->cause_id == numbers[2]);
+}
+
+/* ---- rows ---- */
+
+static void store_rows(struct model *m, bool is_outage, int64_t id, const struct buffer *json,
+                       const struct buffer *index)
+{
+    char key[ARCHIVE_KEY_SIZE];
+    archive_row_key(is_outage, false, id, key);
+    model_record_archive_row(m, key, json);
+    archive_row_key(is_outage, true, id, key);
+    model_record_archive_row(m, key, index);
+}
+
+void archive_store(struct model *m, const struct incident *i, int64_t last_id)
+{
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    _cleanup_(buffer_fini) struct buffer index = {0};
+    if (i->id + ARCHIVE_KEEPS <= last_id)
+        return;
+    incident_encode(i, &json);
+    encode_index(i, &index);
+    store_rows(m, i->is_outage, i->id, &json, &index);
+}
+
+void archive_make_room(struct model *m, bool is_outage, int64_t new_id)
+{
+    if (new_id > ARCHIVE_KEEPS)
+        store_rows(m, is_outage, new_id - ARCHIVE_KEEPS, NULL, NULL);
+}
+
+/* Within a string the quotes would be escaped. */
+size_t archive_size_without_steps(const char *json, size_t size)
+{
+    static const char steps[] = ",\"steps\":[";
+    const char *found = memmem(json, size, steps, strlen(steps));
+    return found ? (size_t)(found - json) : size - (size > 0);
+}
+
+/* ---- what only the model has ---- */
+
+/* Returns the resource for which a group waits: a failed one, else one that starts or stops, else one that should run. */
+static const struct resource *find_awaited_resource(const struct group *g)
+{
+    const struct resource *found = NULL;
+    int best = 0;
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const int rank = r->o.state == RESOURCE_FAILED    ? 3
+                         : r->o.state == RESOURCE_OFFLINE ? r->want_online
+                         : r->o.state == RESOURCE_ONLINE  ? 0
+                                                          : 2;
+        if (rank > best) {
+            best = rank;
+            found = r;
+        }
+    }
+    return found;
+}
+
+/* Replaces the advice by what the group waits for now. */
+static int advise_on_open(const struct model *m, struct incident *i)
+{
+    const struct group *g = i->is_outage ? NULL : model_group(m, i->object_id);
+    const struct resource *r = g ? find_awaited_resource(g) : NULL;
+    if (!r)
+        return 0;
+    const char *state = r->o.state == RESOURCE_ONLINE_PENDING    ? "starting"
+                        : r->o.state == RESOURCE_OFFLINE_PENDING ? "stopping"
+                                                                 : "not running";
+    char *advice = text_format("%s: %s%s%s", r->o.name, r->o.detail ? r->o.detail : state,
+                               i->advice ? ". " : "", i->advice ? i->advice : "");
+    if (!advice)
+        return -ENOMEM;
+    free(i->advice);
+    i->advice = advice;
+    return 0;
+}
+
+int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
+                        const struct incident_clock *clock, int64_t now_ns, struct buffer *out)
+{
+    _cleanup_free_ char *key = archive_note_key(is_outage, id);
+    _cleanup_(incident_freep) struct incident *i = NULL;
+    const char *note = key ? map_get(model_notes(m), key) : NULL;
+    int r = !key ? -ENOMEM : note ? incident_decode_note(note, &i) : -ENOENT;
+    if (r == 0 && i->outcome == OUTCOME_ONGOING) {
+        incident_advance(i, incident_offset(i, clock, now_ns));
+        r = advise_on_open(m, i);
+    }
+    return r == -EBADMSG ? -ENOENT : r < 0 ? r : incident_encode(i, out);
+}
+
+static void put_gap_time(struct buffer *out, const char *name, int64_t ns)
+{
+    char text[INCIDENT_TIME_SIZE];
+    incident_format_time(ns, text);
+    json_key(out, name);
+    if (ns > 0)
+        json_put_text(out, text);
+    else
+        json_put_null(out);
+}
+
+int archive_encode_gaps(const struct model *m, const struct archive_filter *f, struct buffer *out)
+{
+    json_auto_t *gaps = NULL;
+    const json_t *gap;
+    size_t k;
+    if (model_parse_note(m, NOTE_GAPS, &gaps) < 0)
+        return -ENOMEM;
+    buffer_append(out, "[", 1);
+    json_array_foreach(gaps, k, gap)
+    {
+        const int64_t began_ns = json_integer_value(json_array_get(gap, 0));
+        const int64_t ended_ns = json_integer_value(json_array_get(gap, 1));
+        const char *text = json_string_value(json_array_get(gap, 2));
+        if (!text || !overlaps_filter(f, began_ns / NS_PER_MS, ended_ns / NS_PER_MS))
+            continue;
+        json_begin(out, '{');
+        put_gap_time(out, "began", began_ns);
+        put_gap_time(out, "ended", ended_ns);
+        json_key(out, "text");
+        json_put_text(out, text);
+        json_end(out, '}');
+    }
+    json_end(out, ']');
+    return buffer_failed(out) ? -ENOMEM : 0;
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef INCIDENT_ARCHIVE_H
+#define INCIDENT_ARCHIVE_H
+
+#include "incident/record.h"
+
+/* The stored form of incidents. Each has two rows of the type MODEL_ROW_ARCHIVE, which outlive the changes of their time:
+ *
+ *   "incident 00000000000000000017"        its JSON, as programs get it
+ *   "incident index 00000000000000000017"  [began_ms, ended_ms or 0, cause_id, "name", ...], with the names in folded case
+ *
+ * Outages have the keys "outage ...". A search reads the short rows, and then only the matching long ones. */
+
+#define ARCHIVE_KEEPS 10000
+#define ARCHIVE_KEY_SIZE 48
+#define NOTE_INCIDENT "open " /* beginning of the keys of the incidents' notes */
+#define NOTE_GAPS "gaps"
+
+/* Stores the rows of an incident, unless it is too old to be kept. */
+void archive_store(struct model *m, const struct incident *i, int64_t last_id);
+/* Removes the incident that a new one replaces. */
+void archive_make_room(struct model *m, bool is_outage, int64_t new_id);
+/* Returns the malloc'ed key of the note of an incident, or NULL if out of memory. */
+char *archive_note_key(bool is_outage, int64_t id);
+void archive_row_key(bool is_outage, bool is_index, int64_t id, char ret[ARCHIVE_KEY_SIZE]);
+
+struct archive_filter {
+    /* An incident must have one of these names, from archive_encode_name(). The first is NULL for all incidents. */
+    char *names[2];
+    int64_t cause_id;           /* 0 for all */
+    int64_t since_ms, until_ms; /* since 1970; 0 is no limit */
+};
+
+/* Returns a name in the malloc'ed form that the index has, or NULL if out of memory. */
+char *archive_encode_name(const char *name);
+/* Returns whether the incident of an index row matches, and sets *ret_is_open. Any thread may call it. */
+bool archive_matches(const struct archive_filter *f, const char *index, bool *ret_is_open);
+/* Returns the size of an incident's JSON up to its steps. A closing brace makes that an object. */
+size_t archive_size_without_steps(const char *json, size_t size);
+
+/* Appends the JSON of an open incident as it is now. Returns 0, -ENOENT if the model has no note of it, or -ENOMEM. */
+int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
+                        const struct incident_clock *clock, int64_t now_ns, struct buffer *out);
+/* Appends the array of the times without a record that match the filter. Returns 0 or -ENOMEM. */
+int archive_encode_gaps(const struct model *m, const struct archive_filter *f, struct buffer *out);
+
+#endif

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef INCIDENT_INCIDENT_H
+#define INCIDENT_INCIDENT_H
+
+#include "model/model.h"
+
+/* The tracker derives incidents on the leader. Changes and an engine's facts go in; the events incident.began and
+ * incident.ended, and rows to store, come out through the model. It has no I/O and reads no clock.
+ *
+ * An incident of a group:
+ *
+ *              a resource leaves Online, or the group its node            the engine names the cause
+ *   (none) ───────────────────────────────────────────────► unexplained ───────────────────────────► announced
+ *                                                              ▲   incident.began                       │
+ *                    the same resource fails within a minute   │                                        │ the group is online, or
+ *                                                              └─────────────── over ◄──────────────────┘ offline as asked
+ *                                                                         incident.ended
+ *
+ * The group may be back before the cause is known; both events then follow together. An incident that has begun again reports
+ * its end only after a quiet minute, so a crash loop makes four events. The outage of a node takes the same way, without
+ * events. Until its last event an incident is also a note of the model, from which the next leader continues it.
+ *
+ * All functions but the first two belong in a transaction, which fails if they run out of memory. Each transaction begins with
+ * incidents_set_time(), and ends with incidents_observe() and incidents_commit(). */
+struct incidents;
+
+/* Durations come from a clock that is never set. */
+struct incident_clock {
+    int64_t now_ms;
+    char name[80]; /* differs for clocks that cannot be compared */
+};
+
+enum incident_cause {
+    CAUSE_UNKNOWN,
+    CAUSE_REQUEST,
+    CAUSE_RESOURCE_FAILED,
+    CAUSE_NODE_LOST,
+    CAUSE_FENCED,
+    CAUSE_STANDBY,
+    CAUSE_QUORUM_LOST,
+    CAUSE_CONFIGURATION,
+    CAUSE_ATTRIBUTE,
+    CAUSE_TIME,
+    CAUSE_DEPENDENCY,
+    CAUSE_REBALANCE,
+};
+
+enum step_kind {
+    STEP_WAIT,
+    STEP_REQUEST,
+    STEP_NOTICE,
+    STEP_FENCE,
+    STEP_FAIL,
+    STEP_STOP,
+    STEP_START,
+    STEP_PROMOTE,
+    STEP_DEMOTE,
+    STEP_GAP,
+};
+
+/* These return the first value of their enum for an unknown name. */
+enum incident_cause incident_cause_of_name(const char *name);
+enum step_kind step_kind_of_name(const char *name);
+
+/* In the following facts a string that does not apply is NULL or "". */
+
+/* A step that only the engine has seen. */
+struct step_fact {
+    enum step_kind kind;
+    const char *text, *node;
+    int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it began */
+    bool is_estimated;
+};
+
+struct cause_fact {
+    enum incident_cause cause;
+    bool is_planned;
+    bool is_own; /* a request to ClusPort has caused it, which then gives the summary */
+    const char *summary, *addition, *advice, *by;
+    const char *key; /* is equal for the groups that the same cause has hit */
+    /* These name the resource that has failed, the group on which it depends, and the node that was drained. */
+    const char *resource_id, *group_id, *node_id;
+    int64_t began_ago_ms, ended_ago_ms; /* 0 unless the engine knows an earlier time */
+    const struct step_fact *steps;
+    size_t step_count;
+};
+
+struct fencing_fact {
+    const char *id; /* a fencing is recorded once, whichever leaders report it */
+    const char *node, *action, *reason, *error, *executor, *origin, *client;
+    bool has_succeeded;
+    int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
+};
+
+struct incident_question {
+    uint64_t number;
+    enum object_type type; /* OBJECT_GROUP or OBJECT_NODE */
+    const char *id;
+};
+
+/* Creates a tracker that continues the incidents in the model's notes. Returns 0 or -ENOMEM. */
+int incidents_create(struct model *m, const struct incident_clock *clock, struct incidents **ret);
+void incidents_destroy(struct incidents *t); /* accepts NULL */
+
+void incidents_set_time(struct incidents *t, int64_t now_ms);
+/* Begins to record, before the first changes of the transaction. There has been a record until the given time: 0 if that is
+ * unknown, INT64_MAX if another leader has kept it until now. The tracker ignores the changes of earlier transactions. */
+void incidents_resume(struct incidents *t, int64_t recorded_until_ns);
+void incidents_observe(struct incidents *t, const struct buffer *changes);
+/* Ends the incidents of groups that another tool no longer wants online, which may change no state. */
+void incidents_review(struct incidents *t);
+/* Returns whether there is an incident whose cause the engine has not been asked for. */
+bool incidents_next_question(struct incidents *t, struct incident_question *ret);
+void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact);
+void incidents_record_fencing(struct incidents *t, const struct fencing_fact *fact);
+/* Makes the events and rows. A question that has had no answer for half a minute gets the cause `unknown`. */
+void incidents_commit(struct incidents *t);
+/* Returns the time at which the tracker needs a transaction, or INT64_MAX. */
+int64_t incidents_deadline(const struct incidents *t);
+
+/* Returns whether a request of this kind can begin an incident. */
+bool incidents_may_follow(enum command_kind kind);
+/* These remember who has made a request and why, and that it has been answered. They need no transaction. The first returns 0 or
+ * -ENOMEM. */
+int incidents_note_request(struct incidents *t, uint64_t number, const struct model_command *in,
+                           const char *user);
+void incidents_end_request(struct incidents *t, uint64_t number);
+
+#endif

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef INCIDENT_INTERNAL_H
+#define INCIDENT_INTERNAL_H
+
+#include "incident/record.h"
+
+/* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c begins and ends
+ * incidents; cause.c takes the engine's facts; request.c remembers requests; steps.c adds steps; ledger.c keeps the counters and
+ * the times without a record. */
+
+#define QUIET_MS 60000 /* a failure within this time after a recovery continues the incident */
+
+/* The recent past of a resource, from which the durations of steps follow. */
+struct resource_past {
+    int64_t changed_ms;     /* time of its last change of state or detail */
+    int64_t step_began_ms;  /* beginning of what that change has ended */
+    uint64_t transaction;   /* the transaction of its last change of state */
+    bool has_stayed_active; /* it is OnlinePending, and was Online before */
+    char *loss;             /* what it has lost while it is still online, or NULL */
+    int64_t loss_ms;
+};
+
+/* The last request for a group or node. */
+struct known_request {
+    uint64_t number;
+    enum command_kind kind;
+    char *summary, *user, *reason;
+    int64_t began_ms, ended_ms; /* `ended_ms` is INT64_MAX until it is answered */
+};
+
+struct incidents {
+    struct model *model;
+    struct incident_clock clock;
+    uint64_t transaction; /* counts the transactions */
+    uint64_t resumed_in;  /* the transaction of incidents_resume(); 0 before */
+    bool resumed_after_gap;
+    int64_t last_change_ns;      /* time of the model when the tracker was created */
+    struct map *latest;          /* id of a group or node → its latest struct incident */
+    struct pointer_list changed; /* the incidents that incidents_commit() has to store */
+    size_t next_to_ask;          /* index in `changed` for incidents_next_question() */
+    struct map *resources;       /* id → struct resource_past */
+    struct map *requests;        /* id of a group or node → struct known_request */
+    uint64_t last_question;
+    char *last_explained; /* id of the group whose incident got its cause last, or NULL */
+    int64_t deadline_ms;
+    struct ledger *ledger;
+};
+
+static inline void tracker_check(struct incidents *t, int r)
+{
+    if (r < 0)
+        model_fail(t->model);
+}
+
+static inline void tracker_touch(struct incidents *t, struct incident *i)
+{
+    tracker_check(t, list_append_once(&t->changed, i));
+}
+
+static inline bool incident_is_open(const struct incident *i)
+{
+    return i && i->outcome == OUTCOME_ONGOING;
+}
+
+static inline int64_t tracker_offset(const struct incidents *t, const struct incident *i)
+{
+    return t->clock.now_ms - i->began_ms;
+}
+
+/* observe.c: brings the incident up to date with the model, and ends it if the group or node is back. */
+void observe_outcome(struct incidents *t, struct incident *i);
+bool observe_is_over(const struct incidents *t, const struct incident *i, const struct group *g);
+void observe_forget_resources(struct incidents *t);
+
+/* cause.c */
+void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f);
+
+/* request.c */
+/* Returns the request for this object that may have caused something just now, or NULL. Accepts an id of NULL. */
+const struct known_request *request_recent(const struct incidents *t, const char *id);
+void request_forget_all(struct incidents *t);
+
+/* steps.c */
+/* Replaces a string by a shortened copy of another, or by NULL for NULL and "". */
+void tracker_set_string(struct incidents *t, char **s, const char *value);
+/* Adds a copy of the step, whose text is the formatted one. */
+void steps_add(struct incidents *t, struct incident *i, struct incident_step step,
+               const char *format, ...) _printf_(4, 5);
+/* Returns the offset at which the last step of this kind ended, or -1. */
+int64_t steps_last_end(const struct incident *i, enum step_kind kind);
+/* Moves the beginning of the incident back to this time of the tracker's clock, if that is earlier. */
+void steps_begin_earlier(struct incident *i, int64_t began_ms);
+/* Cuts off what lies before the beginning. */
+void steps_trim(struct incident *i);
+/* Returns a malloc'ed clause about the resource's last failure, or NULL if out of memory. */
+char *steps_describe_failure(const struct resource *r);
+
+/* ledger.c */
+int ledger_create(const struct model *m, struct ledger **ret); /* 0 or -ENOMEM */
+void ledger_destroy(struct ledger *l);                         /* accepts NULL */
+int64_t ledger_next_id(struct ledger *l, bool is_outage);
+int64_t ledger_last_id(const struct ledger *l, bool is_outage);
+/* Notes a fencing. Returns whether it is new. */
+bool ledger_add_fencing(struct incidents *t, const char *id);
+/* Notes that the tracker has seen the states of this transaction. */
+void ledger_mark_seen(struct ledger *l, int64_t time_ns);
+/* Records the time before the tracker began, if it has no record. Returns when that began, or 0 if there is no such time. */
+int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns);
+void ledger_store(struct incidents *t);
+
+#endif

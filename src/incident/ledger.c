@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
+#include "base/clock.h"
+#include "base/json_write.h"
+#include "incident/archive.h"
+#include "incident/internal.h"
+#include "model/json_text.h"
+
+/* Keeps what outlasts single incidents, in three notes:
+ *
+ *   NOTE_COUNTERS  [last id of an incident, last id of an outage, time of the last states that a tracker has seen]
+ *   NOTE_FENCINGS  the ids of the last fencings
+ *   NOTE_GAPS      [[began, ended, text], ...]: the last times without a record */
+
+#define NOTE_COUNTERS "counters"
+#define NOTE_FENCINGS "fencings"
+#define KEPT_IN_LIST 100
+#define SHORTEST_GAP_NS (10 * NS_PER_S) /* an election or a restart of the service takes less */
+
+struct ledger {
+    int64_t last_ids[2];
+    int64_t seen_ns;
+    bool is_changed;
+};
+
+int ledger_create(const struct model *m, struct ledger **ret)
+{
+    json_auto_t *counters = NULL;
+    struct ledger *l =
+        model_parse_note(m, NOTE_COUNTERS, &counters) < 0 ? NULL : malloc(sizeof(*l));
+    if (!l)
+        return -ENOMEM;
+    *l = (struct ledger){.last_ids = {json_integer_value(json_array_get(counters, 0)),
+                                      json_integer_value(json_array_get(counters, 1))},
+                         .seen_ns = json_integer_value(json_array_get(counters, 2))};
+    *ret = l;
+    return 0;
+}
+
+void ledger_destroy(struct ledger *l)
+{
+    free(l);
+}
+
+int64_t ledger_next_id(struct ledger *l, bool is_outage)
+{
+    l->is_changed = true;
+    return ++l->last_ids[is_outage];
+}
+
+int64_t ledger_last_id(const struct ledger *l, bool is_outage)
+{
+    return l->last_ids[is_outage];
+}
+
+void ledger_mark_seen(struct ledger *l, int64_t time_ns)
+{
+    l->is_changed = l->is_changed || time_ns > l->seen_ns;
+    l->seen_ns = MAX(l->seen_ns, time_ns);
+}
+
+void ledger_store(struct incidents *t)
+{
+    struct ledger *l = t->ledger;
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    if (!l->is_changed)
+        return;
+    l->is_changed = false;
+    json_begin(&json, '[');
+    json_put_number(&json, l->last_ids[0]);
+    json_put_number(&json, l->last_ids[1]);
+    json_put_number(&json, l->seen_ns);
+    json_end(&json, ']');
+    model_record_note(t->model, NOTE_COUNTERS, &json);
+}
+
+/* Appends an item, whose reference it takes, to the list in a note. Returns false if the list has it. */
+static bool append_to_note(struct incidents *t, const char *key, json_t *item)
+{
+    json_auto_t *list = NULL, *own = item;
+    int r = model_parse_note(t->model, key, &list);
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (json_equal(json_array_get(list, i), own))
+            return false;
+    if (!json_is_array(list)) {
+        json_decref(list);
+        list = json_array();
+    }
+    if (json_array_size(list) >= KEPT_IN_LIST)
+        json_array_remove(list, 0);
+    tracker_check(t, r < 0 ? r : json_array_append(list, own));
+    model_record_json_note(t->model, key, list);
+    return true;
+}
+
+bool ledger_add_fencing(struct incidents *t, const char *id)
+{
+    return append_to_note(t, NOTE_FENCINGS, json_string(id));
+}
+
+/* Returns whether a group has changed its state or node while no tracker ran. */
+static bool has_unseen_states(const struct incidents *t)
+{
+    const struct map *groups = model_objects(t->model, OBJECT_GROUP);
+    for (struct map_entry *e = map_first(groups); e; e = map_next(groups, e)) {
+        const struct group *g = e->value;
+        if (g->o.state_sequence > 0 && MAX(g->o.state_ns, g->moved_ns) > t->ledger->seen_ns)
+            return true;
+    }
+    return false;
+}
+
+int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns)
+{
+    const int64_t now_ns = model_time(t->model);
+    int64_t began_ns = recorded_until_ns > 0 ? recorded_until_ns : t->last_change_ns;
+    const char *text = recorded_until_ns > 0 ? "no majority of the nodes was connected"
+                       : model_cluster(t->model)->is_mirror
+                           ? "for some or all of this time, no majority of the nodes ran clusportd"
+                           : "for some or all of this time, clusportd did not run";
+    if (has_unseen_states(t)) {
+        began_ns = t->ledger->seen_ns;
+        text = "a release that records no incidents was in charge";
+        ledger_mark_seen(t->ledger, now_ns);
+    } else if (began_ns == 0 || began_ns > now_ns - SHORTEST_GAP_NS) {
+        return 0;
+    }
+    append_to_note(t, NOTE_GAPS,
+                   json_pack("[I, I, s]", (json_int_t)began_ns, (json_int_t)now_ns, text));
+    return MAX(began_ns, 1);
+}

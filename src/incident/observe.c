@@ -1,0 +1,475 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
+#include "base/text.h"
+#include "incident/internal.h"
+
+/* Reads the changes of a transaction: they begin incidents and add steps. The model says when an incident ends. */
+
+/* ---- the state of a group ---- */
+
+struct group_condition {
+    bool has_instances;
+    bool has_online;
+    bool is_as_wanted; /* each resource is online or offline, as it is wanted */
+    bool is_all_wanted;
+    const struct node *promoted; /* node of the promoted instance, if that is online */
+};
+
+static struct group_condition condition_of_group(const struct group *g)
+{
+    struct group_condition c = {.is_as_wanted = true, .is_all_wanted = g->resources.count > 0};
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const bool is_online = r->o.state == RESOURCE_ONLINE;
+        c.has_instances |= r->is_instance;
+        c.has_online |= is_online;
+        c.is_as_wanted &= is_online || (r->o.state == RESOURCE_OFFLINE && !r->want_online);
+        c.is_all_wanted &= r->want_online;
+        /* Pacemaker may stop an unwanted resource a moment later. */
+        c.is_as_wanted &= !is_online || r->want_online;
+        if (r->is_promoted && is_online)
+            c.promoted = resource_node(r);
+    }
+    return c;
+}
+
+static const char *name_of_node(const struct node *n)
+{
+    return n ? n->o.name : NULL;
+}
+
+/* A clone serves its clients as long as one instance runs, or the promoted one if it has had one. */
+static bool is_group_down(const struct incident *i, const struct group_condition *c)
+{
+    return !c->has_instances || !c->has_online || (i->promoted_from && !c->promoted);
+}
+
+/* Pacemaker restarts a resource by asking for it to be offline for a moment. */
+static bool is_being_restarted(const struct incidents *t, const struct group *g)
+{
+    const struct known_request *q = request_recent(t, g->o.id);
+    return q && q->kind == COMMAND_RESTART_RESOURCE && q->ended_ms == INT64_MAX;
+}
+
+static enum incident_outcome outcome_of_group(const struct incidents *t, const struct incident *i,
+                                              const struct group *g,
+                                              const struct group_condition *c)
+{
+    if (g->o.state != GROUP_ONLINE)
+        return c->is_as_wanted && !c->is_all_wanted && !is_being_restarted(t, g) ? OUTCOME_OFFLINE
+                                                                                 : OUTCOME_ONGOING;
+    if (i->promoted_from && c->promoted && strcmp(i->promoted_from, c->promoted->o.name) != 0)
+        return OUTCOME_PROMOTED;
+    if (!c->has_instances && i->from && g->owner && strcmp(i->from, g->owner->o.name) != 0)
+        return OUTCOME_MOVED;
+    return steps_last_end(i, STEP_START) >= 0 || steps_last_end(i, STEP_PROMOTE) >= 0
+               ? OUTCOME_RESTARTED
+               : OUTCOME_RECOVERED;
+}
+
+bool observe_is_over(const struct incidents *t, const struct incident *i, const struct group *g)
+{
+    const struct group_condition c = condition_of_group(g);
+    return outcome_of_group(t, i, g, &c) != OUTCOME_ONGOING;
+}
+
+static void observe_group(struct incidents *t, struct incident *i, const struct group *g)
+{
+    const struct group_condition c = condition_of_group(g);
+    i->outcome = outcome_of_group(t, i, g, &c);
+    i->is_down = is_group_down(i, &c);
+    if (i->transaction == t->transaction && !i->is_repeated)
+        i->began_down = i->is_down || i->outcome == OUTCOME_PROMOTED;
+    if (i->outcome == OUTCOME_PROMOTED) {
+        tracker_set_string(t, &i->from, i->promoted_from);
+        tracker_set_string(t, &i->to, c.promoted->o.name);
+    } else if (g->o.state == GROUP_ONLINE && !c.has_instances) {
+        tracker_set_string(t, &i->to, name_of_node(g->owner));
+    }
+}
+
+void observe_outcome(struct incidents *t, struct incident *i)
+{
+    const struct object *o =
+        model_object(t->model, i->is_outage ? OBJECT_NODE : OBJECT_GROUP, i->object_id);
+    if (!incident_is_open(i))
+        return;
+    incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
+    i->updated_ns = model_time(t->model);
+    if (o && strcmp(o->name, i->name) != 0)
+        tracker_set_string(t, &i->name, o->name);
+    if (!o)
+        i->outcome = OUTCOME_DELETED;
+    else if (!i->is_outage)
+        observe_group(t, i, (const struct group *)o);
+    else if (o->state == NODE_UP || o->state == NODE_PAUSED)
+        i->outcome = OUTCOME_RECOVERED;
+    i->is_down = i->is_down && incident_is_open(i);
+}
+
+/* ---- beginnings ---- */
+
+/* Returns whether the resource that caused the last incident has failed again, soon after its recovery. */
+static bool has_failed_again(const struct incidents *t, const struct incident *i)
+{
+    const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
+    return r && i->to && tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
+           (r->o.state == RESOURCE_FAILED || (r->failure && r->failure_time_ns != i->failure_ns));
+}
+
+static void continue_incident(struct incidents *t, struct incident *i)
+{
+    /* If the cause is still awaited, programs have not seen it end. */
+    i->is_repeated = i->id > 0;
+    i->needs_cause = true;
+    i->question = i->is_repeated ? 0 : i->question;
+    i->failure_ns = 0;
+    i->has_ended = false;
+    i->is_row_outdated = true;
+    i->outcome = OUTCOME_ONGOING;
+    i->transaction = t->transaction;
+    free(TAKE_PTR(i->to));
+}
+
+static struct incident *create_incident(struct incidents *t, const struct object *o)
+{
+    _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
+    if (!i)
+        return NULL;
+    *i = (struct incident){.is_outage = o->type == OBJECT_NODE,
+                           .name = strdup(o->name),
+                           .object_id = strdup(o->id),
+                           .began_ns = model_time(t->model),
+                           .has_gap = t->resumed_after_gap && t->transaction == t->resumed_in,
+                           .count = 1,
+                           .clock = strdup(t->clock.name),
+                           .began_ms = t->clock.now_ms,
+                           .is_down = o->type == OBJECT_NODE,
+                           .began_down = o->type == OBJECT_NODE,
+                           .needs_cause = true,
+                           .transaction = t->transaction};
+    if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
+        return NULL;
+    if (i->has_gap)
+        steps_add(t, i, (struct incident_step){.kind = STEP_GAP},
+                  "it may have begun earlier, in a time without a record");
+    return TAKE_PTR(i);
+}
+
+/* Returns the open incident of a group or node, and begins one if there is none. Returns NULL if out of memory. */
+static struct incident *begin_incident(struct incidents *t, const struct object *o)
+{
+    struct incident *i = map_get(t->latest, o->id);
+    if (i && !incident_is_open(i) && (i->id == 0 || has_failed_again(t, i)))
+        continue_incident(t, i);
+    if (i && !incident_is_open(i)) {
+        map_remove(t->latest, o->id);
+        i->is_replaced = true;
+        i->needs_cause = false;
+        if (list_append_once(&t->changed, i) < 0) {
+            incident_free(i);
+            model_fail(t->model);
+        }
+    }
+    if (!map_get(t->latest, o->id))
+        i = create_incident(t, o);
+    if (i)
+        tracker_touch(t, i);
+    else
+        model_fail(t->model);
+    return i;
+}
+
+static bool is_fence_device(const struct resource *r)
+{
+    return strncmp(r->resource_type->agent, "stonith:", 8) == 0;
+}
+
+static struct incident *disturb_group(struct incidents *t, const struct group *g,
+                                      const char *node_id)
+{
+    struct incident *i = begin_incident(t, &g->o);
+    if (i && !i->from) {
+        tracker_set_string(t, &i->from, name_of_node(model_node(t->model, node_id)));
+        tracker_set_string(t, &i->promoted_from, name_of_node(condition_of_group(g).promoted));
+    }
+    return i;
+}
+
+/* ---- resources ---- */
+
+static struct resource_past *past_of_resource(struct incidents *t, const char *id)
+{
+    struct resource_past *past = map_get(t->resources, id);
+    if (past)
+        return past;
+    past = malloc(sizeof(*past));
+    if (!past || map_put(t->resources, id, past) < 0) {
+        free(past);
+        model_fail(t->model);
+        return NULL;
+    }
+    *past = (struct resource_past){.changed_ms = t->clock.now_ms};
+    return past;
+}
+
+static void resource_past_free(struct resource_past *past)
+{
+    if (past)
+        free(past->loss);
+    free(past);
+}
+
+void observe_forget_resources(struct incidents *t)
+{
+    for (struct map_entry *e = t->resources ? map_first(t->resources) : NULL; e;
+         e = map_next(t->resources, e))
+        resource_past_free(e->value);
+    map_destroy(TAKE_PTR(t->resources));
+}
+
+/* Returns when the operation of a pending resource began. A resource is also pending while it waits for other resources, or for
+ * the fencing of its node. */
+static int64_t find_operation_begin(const struct incidents *t, const struct incident *i,
+                                    const struct resource_past *past,
+                                    const struct pointer_list *awaited)
+{
+    int64_t began_ms = MAX(past->changed_ms, i->began_ms + MAX(steps_last_end(i, STEP_FENCE), 0));
+    for (size_t k = 0; k < awaited->count; k++) {
+        const struct resource_past *other =
+            map_get(t->resources, ((const struct object *)awaited->items[k])->id);
+        if (other && other->transaction != t->transaction)
+            began_ms = MAX(began_ms, other->changed_ms);
+    }
+    return MIN(began_ms, t->clock.now_ms);
+}
+
+/* Returns a step of the resource that ends now. */
+static struct incident_step step_of_resource(const struct incidents *t, const struct incident *i,
+                                             const struct change *c, enum step_kind kind,
+                                             int64_t began_ms)
+{
+    return (struct incident_step){.kind = kind,
+                                  .offset_ms = began_ms - i->began_ms,
+                                  .duration_ms = t->clock.now_ms - began_ms,
+                                  .resource = (char *)c->name,
+                                  .node = (char *)name_of_node(model_node(t->model, c->node_id))};
+}
+
+static void add_failure_step(struct incidents *t, struct incident *i, const struct resource *r,
+                             struct incident_step step)
+{
+    _cleanup_free_ char *text = steps_describe_failure(r);
+    if (text)
+        steps_add(t, i, step, "%s", text);
+    else
+        model_fail(t->model);
+    if (i->resource_id && strcmp(i->resource_id, r->o.id) == 0 &&
+        i->failure_ns != r->failure_time_ns) {
+        i->failure_ns = r->failure_time_ns;
+        i->count++;
+    }
+}
+
+static void add_state_step(struct incidents *t, struct incident *i, const struct change *c,
+                           const struct resource *r, struct resource_past *past)
+{
+    const uint32_t from = c->old_value.number, to = c->new_value.number;
+    const bool was_stopping = from == RESOURCE_OFFLINE_PENDING;
+    past->step_began_ms =
+        was_stopping || from == RESOURCE_ONLINE_PENDING
+            ? find_operation_begin(t, i, past, was_stopping ? &r->dependents : &r->providers)
+            : t->clock.now_ms;
+    struct incident_step step = step_of_resource(t, i, c, STEP_FAIL, past->step_began_ms);
+    /* A short start or stop may end before Pacemaker has shown it. */
+    const bool has_failed =
+        to == RESOURCE_FAILED || (from == RESOURCE_ONLINE && c->actor.reason == REASON_FAILURE);
+    if (has_failed) {
+        add_failure_step(t, i, r, step);
+    } else if (was_stopping || (from == RESOURCE_ONLINE && to == RESOURCE_OFFLINE)) {
+        step.kind = STEP_STOP;
+        steps_add(t, i, step, "%s stopped", c->name);
+    } else if (from == RESOURCE_FAILED && to == RESOURCE_ONLINE_PENDING) {
+        steps_add(t, i, step_of_resource(t, i, c, STEP_WAIT, MAX(past->changed_ms, i->began_ms)),
+                  "%s was cleaned up, and waited for its restart", c->name);
+    }
+    if (to == RESOURCE_ONLINE && !(r->is_instance && past->has_stayed_active)) {
+        step = step_of_resource(t, i, c, STEP_START,
+                                was_stopping ? t->clock.now_ms : past->step_began_ms);
+        steps_add(t, i, step, "%s started", c->name);
+        past->step_began_ms = t->clock.now_ms;
+    }
+}
+
+/* Lets a new incident begin when the resource lost what it relies on, and not when a check noticed that. */
+static void add_loss_step(struct incidents *t, struct incident *i, const struct change *c,
+                          const struct resource_past *past)
+{
+    if (!past->loss || i->transaction != t->transaction)
+        return;
+    if (i->is_repeated) {
+        incident_advance(i, MAX(past->loss_ms - i->began_ms, i->duration_ms));
+        i->is_down = i->began_down;
+    } else {
+        i->began_down = !condition_of_group(model_group(t->model, i->object_id)).has_instances;
+        steps_begin_earlier(i, past->loss_ms);
+    }
+    steps_add(t, i, step_of_resource(t, i, c, STEP_NOTICE, past->loss_ms), "%s: %s", c->name,
+              past->loss);
+}
+
+static void observe_resource_state(struct incidents *t, const struct change *c,
+                                   const struct resource *r, struct resource_past *past)
+{
+    struct incident *i = map_get(t->latest, r->group->o.id);
+    if (c->old_value.number == RESOURCE_ONLINE && r->group->o.state != GROUP_ONLINE) {
+        i = disturb_group(t, r->group, c->node_id);
+        if (i && (c->new_value.number == RESOURCE_FAILED || c->actor.reason == REASON_FAILURE))
+            add_loss_step(t, i, c, past);
+    }
+    if (incident_is_open(i))
+        add_state_step(t, i, c, r, past);
+    free(TAKE_PTR(past->loss));
+    past->has_stayed_active =
+        c->old_value.number == RESOURCE_ONLINE && c->new_value.number == RESOURCE_ONLINE_PENDING;
+    past->changed_ms = t->clock.now_ms;
+    past->transaction = t->transaction;
+}
+
+static void observe_resource_role(struct incidents *t, const struct change *c,
+                                  const struct resource *r, const struct resource_past *past)
+{
+    struct incident *i = r->is_promoted ? map_get(t->latest, r->group->o.id)
+                                        : disturb_group(t, r->group, c->node_id);
+    if (!incident_is_open(i))
+        return;
+    const int64_t began_ms = past->transaction == t->transaction ? past->step_began_ms
+                             : past->has_stayed_active           ? past->changed_ms
+                                                                 : t->clock.now_ms;
+    const struct incident_step step = step_of_resource(
+        t, i, c, r->is_promoted ? STEP_PROMOTE : STEP_DEMOTE, MAX(began_ms, i->began_ms));
+    if (!r->is_promoted && !i->promoted_from)
+        tracker_set_string(t, &i->promoted_from, step.node);
+    steps_add(t, i, step, r->is_promoted ? "%s was promoted" : "%s is no longer promoted", c->name);
+}
+
+/* A new detail of a pending resource says that it no longer waits. That of an online one may be a loss. */
+static void observe_resource_detail(struct incidents *t, const struct resource *r,
+                                    struct resource_past *past)
+{
+    if (r->o.state != RESOURCE_ONLINE) {
+        if (r->o.state != RESOURCE_FAILED)
+            past->changed_ms = t->clock.now_ms;
+        return;
+    }
+    if (!past->loss)
+        past->loss_ms = t->clock.now_ms;
+    tracker_set_string(t, &past->loss, r->loss);
+}
+
+static void observe_resource(struct incidents *t, const struct change *c)
+{
+    const struct resource *r =
+        (const struct resource *)model_object(t->model, OBJECT_RESOURCE, c->object_id);
+    struct resource_past *past = r && !is_fence_device(r) ? past_of_resource(t, r->o.id) : NULL;
+    if (!past)
+        resource_past_free(map_remove(t->resources, c->object_id));
+    else if (c->kind == CHANGE_RESOURCE_STATE)
+        observe_resource_state(t, c, r, past);
+    else if (c->kind == CHANGE_RESOURCE_ROLE)
+        observe_resource_role(t, c, r, past);
+    else if (c->kind == CHANGE_RESOURCE_COMMON_PROPERTY)
+        observe_resource_detail(t, r, past);
+}
+
+/* ---- groups and nodes ---- */
+
+/* Returns whether a resource has stayed online while its group changed the node: a new leader sees only the result of a move. */
+static bool has_moved_unseen(const struct incidents *t, const struct group *g)
+{
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const struct resource_past *past = map_get(t->resources, r->o.id);
+        if (r->o.state == RESOURCE_ONLINE && !is_fence_device(r) &&
+            !(past && past->transaction == t->transaction))
+            return true;
+    }
+    return false;
+}
+
+static void observe_owner(struct incidents *t, const struct change *c)
+{
+    const struct group *g = model_group(t->model, c->object_id);
+    _cleanup_free_ char *from = strndup(c->old_value.data, c->old_value.size);
+    struct incident *i = map_get(t->latest, c->object_id);
+    tracker_check(t, from ? 0 : -ENOMEM);
+    if (!g || !from || !*from || condition_of_group(g).has_instances)
+        return;
+    if (!incident_is_open(i) && g->owner && has_moved_unseen(t, g)) {
+        i = disturb_group(t, g, from);
+        if (i && !i->has_gap)
+            steps_add(t, i,
+                      (struct incident_step){.kind = STEP_GAP, .offset_ms = tracker_offset(t, i)},
+                      "its stops and starts were not recorded");
+        if (i)
+            i->has_gap = true;
+    }
+    /* The change of a resource already names the new node. */
+    if (incident_is_open(i) && i->transaction == t->transaction && i->id == 0)
+        tracker_set_string(t, &i->from, name_of_node(model_node(t->model, from)));
+}
+
+/* On a single machine the node is down whenever the service is, which is no outage. */
+static void observe_node_state(struct incidents *t, const struct change *c)
+{
+    const struct object *o = model_object(t->model, OBJECT_NODE, c->object_id);
+    const bool was_up = c->old_value.number == NODE_UP || c->old_value.number == NODE_PAUSED;
+    if (o && was_up && c->new_value.number == NODE_DOWN && model_cluster(t->model)->is_mirror)
+        begin_incident(t, o);
+}
+
+static bool concerns_incidents(enum change_kind kind)
+{
+    switch (kind) {
+    case CHANGE_RESOURCE_STATE:
+    case CHANGE_RESOURCE_ROLE:
+    case CHANGE_RESOURCE_COMMON_PROPERTY:
+    case CHANGE_RESOURCE_DELETED:
+    case CHANGE_GROUP_STATE:
+    case CHANGE_GROUP_OWNER_NODE:
+    case CHANGE_GROUP_DELETED:
+    case CHANGE_NODE_STATE:
+    case CHANGE_NODE_DELETED:
+        return true;
+    default:
+        return false;
+    }
+}
+
+static void observe_change(struct incidents *t, const struct change *c)
+{
+    const bool is_resource = change_kind_info(c->kind)->object == OBJECT_RESOURCE;
+    if (is_resource)
+        observe_resource(t, c);
+    else if (c->kind == CHANGE_GROUP_OWNER_NODE)
+        observe_owner(t, c);
+    else if (c->kind == CHANGE_NODE_STATE)
+        observe_node_state(t, c);
+    if (c->kind == CHANGE_GROUP_STATE || c->kind == CHANGE_GROUP_OWNER_NODE)
+        ledger_mark_seen(t->ledger, c->time_ns);
+    struct incident *i = map_get(t->latest, is_resource ? c->parent_id : c->object_id);
+    if (incident_is_open(i))
+        tracker_touch(t, i);
+}
+
+void incidents_observe(struct incidents *t, const struct buffer *changes)
+{
+    struct change c;
+    if (!t->resumed_in)
+        return;
+    for (size_t at = 0; at < changes->size; at += change_size(changes->data + at))
+        if (concerns_incidents(change_peek_kind(changes->data + at)) &&
+            change_decode(changes->data + at, changes->size - at, &c) == 0)
+            observe_change(t, &c);
+}

@@ -1,0 +1,336 @@
+/* SPDX-License-Identifier: MIT */
+#include "incident/record.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/json_write.h"
+#include "base/text.h"
+#include "model/json_text.h"
+
+/* No time of a sound note is larger, so sums of them cannot overflow. */
+#define LONGEST_MS (INT64_C(1) << 40)
+#define LATEST_NS (INT64_C(7) << 60)
+
+static const char *const cause_names[] = {
+    "unknown",     "request",       "resource-failed", "node-lost", "fenced",     "standby",
+    "quorum-lost", "configuration", "attribute",       "time",      "dependency", "rebalance",
+    NULL};
+static const char *const outcome_names[] = {"ongoing",  "moved",   "restarted", "recovered",
+                                            "promoted", "offline", "deleted",   NULL};
+static const char *const step_names[] = {"wait",  "request", "notice", "fence", "fail", "stop",
+                                         "start", "promote", "demote", "gap",   NULL};
+
+enum record_type {
+    TYPE_STRING,
+    TYPE_NUMBER,
+    TYPE_ID, /* a number that is null in place of 0 */
+    TYPE_TIME,
+    TYPE_FLAG,
+    TYPE_NAME, /* an index into `names` */
+};
+
+/* The events that have a field. */
+enum record_event { IN_NO_EVENT, IN_ENDED, IN_BOTH_EVENTS };
+
+struct record_field {
+    const char *name;
+    enum record_type type;
+    size_t offset;
+    enum record_event event;
+    const char *const *names;
+};
+
+#define FIELD(key, kind, member)                                                                   \
+    .name = (key), .type = TYPE_##kind, .offset = offsetof(struct incident, member)
+static const struct record_field public_fields[] = {
+    {FIELD("duration_ms", NUMBER, duration_ms)},
+    {FIELD("downtime_ms", NUMBER, downtime_ms), .event = IN_ENDED},
+    {FIELD("planned", FLAG, is_planned), .event = IN_BOTH_EVENTS},
+    {FIELD("cause", NAME, cause), .event = IN_BOTH_EVENTS, .names = cause_names},
+    {FIELD("summary", STRING, summary), .event = IN_BOTH_EVENTS},
+    {FIELD("outcome", NAME, outcome), .event = IN_ENDED, .names = outcome_names},
+    {FIELD("from", STRING, from), .event = IN_BOTH_EVENTS},
+    {FIELD("to", STRING, to), .event = IN_ENDED},
+    {FIELD("by", STRING, by), .event = IN_BOTH_EVENTS},
+    {FIELD("reason", STRING, reason), .event = IN_BOTH_EVENTS},
+    {FIELD("count", NUMBER, count), .event = IN_BOTH_EVENTS},
+    {FIELD("cause_id", ID, cause_id), .event = IN_BOTH_EVENTS},
+    {FIELD("caused_by", ID, caused_by)},
+    {FIELD("has_gap", FLAG, has_gap)},
+    {FIELD("advice", STRING, advice)},
+    {FIELD("steps_left_out", NUMBER, steps_left_out)},
+    {0},
+};
+static const struct record_field note_fields[] = {
+    {FIELD("id", NUMBER, id)},
+    {FIELD("outage", FLAG, is_outage)},
+    {FIELD("name", STRING, name)},
+    {FIELD("object_id", STRING, object_id)},
+    {FIELD("began_ns", TIME, began_ns)},
+    {FIELD("clock", STRING, clock)},
+    {FIELD("began_ms", NUMBER, began_ms)},
+    {FIELD("updated_ns", TIME, updated_ns)},
+    {FIELD("down", FLAG, is_down)},
+    {FIELD("began_down", FLAG, began_down)},
+    {FIELD("needs_cause", FLAG, needs_cause)},
+    {FIELD("announced", FLAG, is_announced)},
+    {FIELD("repeated", FLAG, is_repeated)},
+    {FIELD("key", STRING, key)},
+    {FIELD("resource_id", STRING, resource_id)},
+    {FIELD("failure_ns", TIME, failure_ns)},
+    {FIELD("other_group_id", STRING, other_group_id)},
+    {FIELD("promoted_from", STRING, promoted_from)},
+    {0},
+};
+#undef FIELD
+
+#define FIELD(key, kind, member)                                                                   \
+    .name = (key), .type = TYPE_##kind, .offset = offsetof(struct incident_step, member)
+static const struct record_field step_fields[] = {
+    {FIELD("kind", NAME, kind), .names = step_names},
+    {FIELD("offset_ms", NUMBER, offset_ms)},
+    {FIELD("duration_ms", NUMBER, duration_ms)},
+    {FIELD("text", STRING, text)},
+    {FIELD("resource", STRING, resource)},
+    {FIELD("node", STRING, node)},
+    {FIELD("estimated", FLAG, is_estimated)},
+    {0},
+};
+#undef FIELD
+
+#define MEMBER(type, record, field) (*(type *)(void *)((char *)(record) + (field)->offset))
+
+static unsigned index_of_name(const char *const *names, const char *name)
+{
+    for (unsigned i = 0; name && names[i]; i++)
+        if (strcmp(names[i], name) == 0)
+            return i;
+    return 0;
+}
+
+enum incident_cause incident_cause_of_name(const char *name)
+{
+    return index_of_name(cause_names, name);
+}
+
+enum step_kind step_kind_of_name(const char *name)
+{
+    return index_of_name(step_names, name);
+}
+
+static void free_record_strings(const struct record_field *fields, void *record)
+{
+    for (const struct record_field *f = fields; f->name; f++)
+        if (f->type == TYPE_STRING)
+            free(MEMBER(char *, record, f));
+}
+
+void incident_step_fini(struct incident_step *s)
+{
+    free_record_strings(step_fields, s);
+}
+
+void incident_free(struct incident *i)
+{
+    if (!i)
+        return;
+    free_record_strings(public_fields, i);
+    free_record_strings(note_fields, i);
+    for (size_t k = 0; k < i->step_count; k++)
+        incident_step_fini(&i->steps[k]);
+    free(i->steps);
+    free(i->note);
+    free(i);
+}
+
+/* ---- times ---- */
+
+void incident_format_time(int64_t ns, char ret[INCIDENT_TIME_SIZE])
+{
+    const struct timespec t = timespec_from_ns(MAX(ns, 0));
+    struct tm parts;
+    const size_t length =
+        strftime(ret, INCIDENT_TIME_SIZE, "%Y-%m-%dT%H:%M:%S", gmtime_r(&t.tv_sec, &parts));
+    snprintf(ret + length, INCIDENT_TIME_SIZE - length, ".%03dZ", (int)(t.tv_nsec / NS_PER_MS));
+}
+
+int64_t incident_offset(const struct incident *i, const struct incident_clock *clock,
+                        int64_t now_ns)
+{
+    const int64_t offset = strcmp(i->clock, clock->name) == 0
+                               ? clock->now_ms - i->began_ms
+                               : i->duration_ms + (now_ns - i->updated_ns) / NS_PER_MS;
+    return MAX(offset, i->duration_ms);
+}
+
+void incident_advance(struct incident *i, int64_t offset_ms)
+{
+    if (i->is_down)
+        i->downtime_ms += offset_ms - i->duration_ms;
+    i->duration_ms = offset_ms;
+}
+
+/* ---- JSON ---- */
+
+static void put_string_field(struct buffer *out, const char *name, const char *value)
+{
+    json_key(out, name);
+    if (value)
+        json_put_text(out, value);
+    else
+        json_put_null(out);
+}
+
+static void put_record_fields(struct buffer *out, const struct record_field *fields,
+                              const void *record)
+{
+    for (const struct record_field *f = fields; f->name; f++) {
+        if (f->type == TYPE_STRING || f->type == TYPE_NAME) {
+            put_string_field(out, f->name,
+                             f->type == TYPE_NAME ? f->names[MEMBER(unsigned, record, f)]
+                                                  : MEMBER(char *, record, f));
+            continue;
+        }
+        json_key(out, f->name);
+        if (f->type == TYPE_FLAG)
+            json_put_flag(out, MEMBER(bool, record, f));
+        else if (f->type == TYPE_ID && MEMBER(int64_t, record, f) == 0)
+            json_put_null(out);
+        else
+            json_put_number(out, MEMBER(int64_t, record, f));
+    }
+}
+
+static int finish_record(const struct incident *i, struct buffer *out)
+{
+    put_record_fields(out, public_fields, i);
+    json_key(out, "steps");
+    json_begin(out, '[');
+    for (size_t k = 0; k < i->step_count; k++) {
+        json_begin(out, '{');
+        put_record_fields(out, step_fields, &i->steps[k]);
+        json_end(out, '}');
+    }
+    json_end(out, ']');
+    json_end(out, '}');
+    return buffer_failed(out) ? -ENOMEM : 0;
+}
+
+int incident_encode(const struct incident *i, struct buffer *out)
+{
+    char began[INCIDENT_TIME_SIZE], ended[INCIDENT_TIME_SIZE];
+    incident_format_time(i->began_ns, began);
+    incident_format_time(incident_end_ns(i), ended);
+    buffer_append(out, "{", 1);
+    json_key(out, "id");
+    json_put_number(out, i->id);
+    put_string_field(out, i->is_outage ? "node" : "group", i->name);
+    if (!i->is_outage)
+        put_string_field(out, "group_id", i->object_id);
+    put_string_field(out, "began", began);
+    put_string_field(out, "ended", i->outcome == OUTCOME_ONGOING ? NULL : ended);
+    return finish_record(i, out);
+}
+
+int incident_encode_note(const struct incident *i, struct buffer *out)
+{
+    buffer_append(out, "{", 1);
+    put_record_fields(out, note_fields, i);
+    return finish_record(i, out);
+}
+
+static int read_record_field(const struct record_field *f, const json_t *value, void *record)
+{
+    const char *string = json_string_value(value);
+    const int64_t number = json_integer_value(value);
+    if (f->type == TYPE_STRING) {
+        MEMBER(char *, record, f) = string ? strdup(string) : NULL;
+        return string && !MEMBER(char *, record, f) ? -ENOMEM : 0;
+    }
+    if (f->type == TYPE_NAME)
+        MEMBER(unsigned, record, f) = index_of_name(f->names, string);
+    else if (f->type == TYPE_FLAG)
+        MEMBER(bool, record, f) = json_is_true(value);
+    else if (number < -LONGEST_MS || number > (f->type == TYPE_TIME ? LATEST_NS : LONGEST_MS))
+        return -EBADMSG;
+    else
+        MEMBER(int64_t, record, f) = number;
+    return 0;
+}
+
+static int read_record_fields(const struct record_field *fields, const json_t *json, void *record)
+{
+    int r = 0;
+    for (const struct record_field *f = fields; f->name && r == 0; f++)
+        r = read_record_field(f, json_object_get(json, f->name), record);
+    return r;
+}
+
+int incident_decode_note(const char *text, struct incident **ret)
+{
+    _cleanup_(incident_freep) struct incident *i = calloc(1, sizeof(*i));
+    json_auto_t *json = NULL;
+    int r = i ? json_text_parse(text, strlen(text), NULL, &json) : -ENOMEM;
+    if (r == 0)
+        r = read_record_fields(public_fields, json, i);
+    if (r == 0)
+        r = read_record_fields(note_fields, json, i);
+    if (r < 0)
+        return r;
+    const json_t *steps = json_object_get(json, "steps");
+    if (!i->name || !i->object_id || !i->clock || json_array_size(steps) > INCIDENT_MAX_STEPS)
+        return -EBADMSG;
+    i->steps = calloc(json_array_size(steps) + 1, sizeof(*i->steps));
+    r = i->steps ? 0 : -ENOMEM;
+    for (size_t k = 0; k < json_array_size(steps) && r == 0; k++)
+        r = read_record_fields(step_fields, json_array_get(steps, k), &i->steps[i->step_count++]);
+    if (r == 0)
+        *ret = TAKE_PTR(i);
+    return r;
+}
+
+/* ---- events ---- */
+
+static int set_number_property(struct property_table *t, const char *name, int64_t number)
+{
+    return property_set(t, &(struct property){.name = (char *)name,
+                                              .format = PROPERTY_ULARGE_INTEGER,
+                                              .number = (uint64_t)number});
+}
+
+static int set_time_property(struct property_table *t, const char *name, int64_t ns)
+{
+    char text[INCIDENT_TIME_SIZE];
+    incident_format_time(ns, text);
+    return property_set_text(t, name, text);
+}
+
+static int set_field_property(struct property_table *t, const struct record_field *f,
+                              const struct incident *i)
+{
+    switch (f->type) {
+    case TYPE_STRING:
+        return MEMBER(char *, i, f) ? property_set_text(t, f->name, MEMBER(char *, i, f)) : 0;
+    case TYPE_NAME:
+        return property_set_text(t, f->name, f->names[MEMBER(unsigned, i, f)]);
+    case TYPE_FLAG:
+        return property_set_dword(t, f->name, MEMBER(bool, i, f));
+    default:
+        return set_number_property(t, f->name, MEMBER(int64_t, i, f));
+    }
+}
+
+int incident_to_properties(const struct incident *i, bool has_ended, struct property_table *ret)
+{
+    int r = set_number_property(ret, "id", i->id);
+    if (r == 0)
+        r = set_time_property(ret, "began", i->began_ns);
+    if (r == 0 && has_ended)
+        r = set_time_property(ret, "ended", incident_end_ns(i));
+    for (const struct record_field *f = public_fields; f->name && r == 0; f++)
+        if (f->event == IN_BOTH_EVENTS || (f->event == IN_ENDED && has_ended))
+            r = set_field_property(ret, f, i);
+    return r;
+}

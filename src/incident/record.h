@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef INCIDENT_RECORD_H
+#define INCIDENT_RECORD_H
+
+#include "incident/incident.h"
+
+/* The record of one incident or outage, and its JSON. clusport-history(1) describes the fields. */
+
+#define INCIDENT_MAX_STEPS 50
+#define INCIDENT_TIME_SIZE 32
+
+enum incident_outcome {
+    OUTCOME_ONGOING,
+    OUTCOME_MOVED,
+    OUTCOME_RESTARTED,
+    OUTCOME_RECOVERED,
+    OUTCOME_PROMOTED,
+    OUTCOME_OFFLINE,
+    OUTCOME_DELETED,
+};
+
+struct incident_step {
+    unsigned kind; /* an enum step_kind */
+    int64_t offset_ms, duration_ms;
+    char *text, *resource, *node;
+    bool is_estimated;
+};
+
+/* Strings that do not apply are NULL. An offset is a time since the beginning. */
+struct incident {
+    int64_t id; /* 0 until the cause is known */
+    bool is_outage;
+    char *name, *object_id; /* the group or node */
+    int64_t began_ns;
+    int64_t duration_ms, downtime_ms; /* both count up to the last update */
+    unsigned cause, outcome;          /* an enum incident_cause, and an enum incident_outcome */
+    bool is_planned, has_gap;
+    char *summary, *from, *to, *by, *reason, *advice;
+    int64_t count, cause_id, caused_by, steps_left_out;
+    struct incident_step *steps; /* in the order of their offsets */
+    size_t step_count;
+
+    /* Only the note has these fields. */
+    char *clock;        /* name of the clock of `began_ms` */
+    int64_t began_ms;   /* the beginning by that clock */
+    int64_t updated_ns; /* wall clock time of the last update */
+    bool is_down, began_down;
+    bool needs_cause, is_announced, is_repeated;
+    char *key;            /* see struct cause_fact */
+    char *resource_id;    /* the resource whose failure is the cause */
+    int64_t failure_ns;   /* time of its last failure that was counted */
+    char *other_group_id; /* the group on which it depends */
+    char *promoted_from;  /* name of the node that had the promoted instance */
+
+    /* These fields are not stored. */
+    uint64_t question; /* 0 until the engine has been asked */
+    int64_t asked_ms;
+    uint64_t transaction; /* the transaction in which it began, or began again */
+    char *note;           /* key of its note, or NULL if it has none */
+    bool has_ended;       /* incident.ended has been sent */
+    bool is_row_outdated; /* what the index has of it has changed */
+    bool is_replaced;     /* a newer incident of its object has begun */
+};
+
+void incident_free(struct incident *i); /* accepts NULL */
+static inline void incident_freep(struct incident **i)
+{
+    incident_free(*i);
+}
+void incident_step_fini(struct incident_step *s);
+
+/* Writes a time in nanoseconds since 1970 as RFC 3339 in UTC, with milliseconds. */
+void incident_format_time(int64_t ns, char ret[INCIDENT_TIME_SIZE]);
+static inline int64_t incident_end_ns(const struct incident *i)
+{
+    return i->began_ns + i->duration_ms * 1000000;
+}
+/* Returns the offset of the present time. Only if the incident began on another clock, the wall clock decides. */
+int64_t incident_offset(const struct incident *i, const struct incident_clock *clock,
+                        int64_t now_ns);
+/* Lets the durations count up to an offset. */
+void incident_advance(struct incident *i, int64_t offset_ms);
+
+/* These append the JSON for programs, whose last field is "steps", or that of the note. They return 0 or -ENOMEM. */
+int incident_encode(const struct incident *i, struct buffer *out);
+int incident_encode_note(const struct incident *i, struct buffer *out);
+/* Returns 0, -EBADMSG or -ENOMEM. */
+int incident_decode_note(const char *json, struct incident **ret);
+/* Adds the fields of incident.began, and those of incident.ended if `has_ended`. Returns 0 or -ENOMEM. */
+int incident_to_properties(const struct incident *i, bool has_ended, struct property_table *ret);
+
+#endif

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "incident/internal.h"
+
+#define LONGEST_STRING 4000 /* in bytes; the longest reason of a request fits */
+#define LONGEST_STEP 400
+
+/* Returns the length of the longest beginning of s that has whole characters and at most `max` bytes. */
+static size_t length_within(const char *s, size_t max)
+{
+    size_t length = strnlen(s, max);
+    while (length > 0 && (s[length] & 0xC0) == 0x80)
+        length--;
+    return length;
+}
+
+void tracker_set_string(struct incidents *t, char **s, const char *value)
+{
+    const bool has_value = value && *value;
+    char *copy = has_value ? strndup(value, length_within(value, LONGEST_STRING)) : NULL;
+    if (has_value && !copy) {
+        model_fail(t->model);
+        return;
+    }
+    if (copy)
+        text_make_utf8(copy);
+    free(*s);
+    *s = copy;
+}
+
+static void remove_step(struct incident *i, size_t index)
+{
+    incident_step_fini(&i->steps[index]);
+    i->step_count--;
+    memmove(&i->steps[index], &i->steps[index + 1], (i->step_count - index) * sizeof(*i->steps));
+}
+
+void steps_add(struct incidents *t, struct incident *i, struct incident_step step,
+               const char *format, ...)
+{
+    char text[LONGEST_STEP + 2];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    text[length_within(text, LONGEST_STEP)] = '\0';
+
+    /* The first steps tell how it began, and the last ones how it ended. */
+    if (i->step_count == INCIDENT_MAX_STEPS) {
+        remove_step(i, INCIDENT_MAX_STEPS / 2);
+        i->steps_left_out++;
+    }
+    struct incident_step *steps = reallocarray(i->steps, i->step_count + 1, sizeof(*steps));
+    if (!steps) {
+        model_fail(t->model);
+        return;
+    }
+    i->steps = steps;
+    /* What the engine adds afterwards has led to the steps of the same time. */
+    const bool goes_first = step.kind == STEP_REQUEST || step.kind == STEP_NOTICE;
+    size_t at = i->step_count++;
+    for (; at > 0 && steps[at - 1].offset_ms + goes_first > step.offset_ms; at--)
+        steps[at] = steps[at - 1];
+    steps[at] = (struct incident_step){.kind = step.kind,
+                                       .offset_ms = step.offset_ms,
+                                       .duration_ms = MAX(step.duration_ms, 0),
+                                       .is_estimated = step.is_estimated};
+    tracker_set_string(t, &steps[at].text, text);
+    tracker_set_string(t, &steps[at].resource, step.resource);
+    tracker_set_string(t, &steps[at].node, step.node);
+    tracker_touch(t, i);
+}
+
+int64_t steps_last_end(const struct incident *i, enum step_kind kind)
+{
+    int64_t end = -1;
+    for (size_t k = 0; k < i->step_count; k++)
+        if (i->steps[k].kind == kind)
+            end = MAX(end, i->steps[k].offset_ms + i->steps[k].duration_ms);
+    return end;
+}
+
+void steps_begin_earlier(struct incident *i, int64_t began_ms)
+{
+    const int64_t by_ms = MAX(i->began_ms - began_ms, 0);
+    i->began_ms -= by_ms;
+    i->began_ns -= by_ms * NS_PER_MS;
+    i->duration_ms += by_ms;
+    if (i->began_down)
+        i->downtime_ms += by_ms;
+    for (size_t k = 0; k < i->step_count; k++)
+        i->steps[k].offset_ms += by_ms;
+}
+
+void steps_trim(struct incident *i)
+{
+    for (size_t k = i->step_count; k > 0; k--) {
+        struct incident_step *s = &i->steps[k - 1];
+        if (s->offset_ms >= 0)
+            continue;
+        const int64_t end_ms = s->offset_ms + s->duration_ms;
+        s->offset_ms = 0;
+        s->duration_ms = MAX(end_ms, 0);
+        /* A new leader hears of earlier fencings too. */
+        if (end_ms < 0 && s->kind == STEP_FENCE)
+            remove_step(i, k - 1);
+    }
+}
+
+char *steps_describe_failure(const struct resource *r)
+{
+    if (!r->failure)
+        return text_format("%s failed", r->o.name);
+    /* The embedded engine writes "it no longer runs: ...". */
+    return strncmp(r->failure, "it ", 3) == 0 ? text_format("%s%s", r->o.name, r->failure + 2)
+                                              : text_format("%s: %s", r->o.name, r->failure);
+}

@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <inttypes.h>
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "incident/archive.h"
+#include "incident/internal.h"
+
+#define ANSWER_MS 30000 /* the longest wait for a cause */
+
+/* ---- events, rows and notes ---- */
+
+static char *describe_end(const struct incident *i)
+{
+    const char *how = i->outcome == OUTCOME_OFFLINE    ? "offline as requested"
+                      : i->outcome == OUTCOME_DELETED  ? "deleted"
+                      : i->outcome == OUTCOME_PROMOTED ? "promoted"
+                                                       : "online";
+    return text_format("%s%s%s after %" PRId64 ".%" PRId64 " s of downtime: %s", how,
+                       i->to ? " on " : "", i->to ? i->to : "", i->downtime_ms / 1000,
+                       i->downtime_ms % 1000 / 100, i->summary);
+}
+
+static void record_incident_event(struct incidents *t, const struct incident *i,
+                                  enum change_kind kind)
+{
+    const bool has_ended = kind == CHANGE_INCIDENT_ENDED;
+    const struct group *g = model_group(t->model, i->object_id);
+    const char *owner = g && g->owner ? g->owner->o.id : "";
+    _cleanup_(property_table_fini) struct property_table properties = {0};
+    if (i->is_outage || !i->summary)
+        return;
+    _cleanup_free_ char *sentence = has_ended ? describe_end(i) : strdup(i->summary);
+    if (!sentence || incident_to_properties(i, has_ended, &properties) < 0) {
+        model_fail(t->model);
+        return;
+    }
+    model_record_event(t->model,
+                       &(struct change){.kind = kind,
+                                        .object_id = i->object_id,
+                                        .parent_id = owner,
+                                        .node_id = owner,
+                                        .name = i->name,
+                                        .detail = sentence},
+                       &properties);
+}
+
+/* Returns when the incident needs a transaction, or INT64_MAX. */
+static int64_t incident_deadline(const struct incident *i)
+{
+    if (i->needs_cause)
+        return i->asked_ms + ANSWER_MS;
+    return i->is_announced && !incident_is_open(i) ? i->began_ms + i->duration_ms + QUIET_MS
+                                                   : INT64_MAX;
+}
+
+static void store_note(struct incidents *t, struct incident *i)
+{
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    const bool is_needed = i->needs_cause || i->is_announced;
+    char *key = !is_needed ? NULL
+                : i->id    ? archive_note_key(i->is_outage, i->id)
+                           : text_format(NOTE_INCIDENT "of %s", i->object_id);
+    if (i->note && (!key || strcmp(key, i->note) != 0))
+        model_record_note(t->model, i->note, NULL);
+    free(i->note);
+    i->note = key;
+    if (is_needed && (!key || incident_encode_note(i, &json) < 0))
+        model_fail(t->model);
+    else if (is_needed)
+        model_record_note(t->model, key, &json);
+}
+
+/* While an incident is open its row is outdated, and queries read the note. */
+static void commit_incident(struct incidents *t, struct incident *i)
+{
+    const bool was_open = incident_is_open(i);
+    observe_outcome(t, i);
+    const bool begins = !i->is_announced && !i->needs_cause && !i->has_ended;
+    if (begins) {
+        i->is_announced = true;
+        record_incident_event(t, i, CHANGE_INCIDENT_BEGAN);
+    }
+    if (i->is_announced && !i->needs_cause && !incident_is_open(i) &&
+        (!i->is_repeated || i->is_replaced || !i->to || t->clock.now_ms >= incident_deadline(i))) {
+        i->is_announced = false;
+        i->has_ended = true;
+        record_incident_event(t, i, CHANGE_INCIDENT_ENDED);
+    }
+    if (i->id > 0 && (begins || !was_open || !incident_is_open(i) || i->is_row_outdated))
+        archive_store(t->model, i, ledger_last_id(t->ledger, i->is_outage));
+    i->is_row_outdated = false;
+    store_note(t, i);
+    t->deadline_ms = MIN(t->deadline_ms, incident_deadline(i));
+}
+
+static void take_due_incidents(struct incidents *t)
+{
+    t->deadline_ms = INT64_MAX;
+    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
+        struct incident *i = e->value;
+        const int64_t deadline_ms = incident_deadline(i);
+        if (deadline_ms > t->clock.now_ms)
+            t->deadline_ms = MIN(t->deadline_ms, deadline_ms);
+        else if (i->needs_cause && i->question)
+            cause_take(t, i, &(struct cause_fact){.cause = CAUSE_UNKNOWN});
+        else
+            tracker_touch(t, i);
+    }
+}
+
+static void forget_changed(struct incidents *t)
+{
+    for (size_t k = 0; k < t->changed.count; k++)
+        if (((struct incident *)t->changed.items[k])->is_replaced)
+            incident_free(t->changed.items[k]);
+    list_fini(&t->changed);
+    t->next_to_ask = 0;
+}
+
+void incidents_commit(struct incidents *t)
+{
+    if (!t->resumed_in)
+        return;
+    if (t->clock.now_ms >= t->deadline_ms)
+        take_due_incidents(t);
+    for (size_t k = 0; k < t->changed.count; k++) {
+        struct incident *i = t->changed.items[k];
+        commit_incident(t, i);
+        if (i->outcome == OUTCOME_DELETED && i->has_ended && !i->is_replaced) {
+            map_remove(t->latest, i->object_id);
+            i->is_replaced = true;
+        }
+    }
+    forget_changed(t);
+    ledger_store(t);
+    t->transaction++;
+}
+
+int64_t incidents_deadline(const struct incidents *t)
+{
+    return t->resumed_in && t->changed.count > 0 ? t->clock.now_ms : t->deadline_ms;
+}
+
+void incidents_set_time(struct incidents *t, int64_t now_ms)
+{
+    t->clock.now_ms = now_ms;
+}
+
+void incidents_review(struct incidents *t)
+{
+    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
+        struct incident *i = e->value;
+        const struct group *g = i->is_outage ? NULL : model_group(t->model, i->object_id);
+        if (incident_is_open(i) && g && observe_is_over(t, i, g))
+            tracker_touch(t, i);
+    }
+}
+
+/* ---- the beginning of a leader's term ---- */
+
+/* Ends an incident at the time when an older release saw its group or node come back. */
+static void end_unseen(struct incidents *t, struct incident *i, int64_t offset_ms)
+{
+    const struct object *o =
+        model_object(t->model, i->is_outage ? OBJECT_NODE : OBJECT_GROUP, i->object_id);
+    const int64_t ago_ms = o ? (model_time(t->model) - o->state_ns) / NS_PER_MS : 0;
+    observe_outcome(t, i);
+    const int64_t late_ms = MIN(MAX(ago_ms, 0), i->duration_ms - offset_ms);
+    if (incident_is_open(i))
+        return;
+    i->duration_ms -= late_ms;
+    i->downtime_ms = MAX(i->downtime_ms - late_ms, 0);
+}
+
+static void resume_incident(struct incidents *t, struct incident *i, int64_t gap_began_ns)
+{
+    const int64_t now_ns = model_time(t->model), seen_ms = i->duration_ms;
+    const int64_t offset_ms = incident_offset(i, &t->clock, now_ns);
+    i->began_ms = t->clock.now_ms - offset_ms;
+    tracker_set_string(t, &i->clock, t->clock.name);
+    tracker_touch(t, i);
+    if (!incident_is_open(i))
+        return;
+    end_unseen(t, i, seen_ms);
+    if (gap_began_ns == 0)
+        return;
+    const int64_t from_ms = MAX(offset_ms - (now_ns - gap_began_ns) / NS_PER_MS, seen_ms);
+    i->has_gap = true;
+    steps_add(t, i,
+              (struct incident_step){.kind = STEP_GAP,
+                                     .offset_ms = MIN(from_ms, i->duration_ms),
+                                     .duration_ms = i->duration_ms - from_ms},
+              "there is no record of this time");
+}
+
+void incidents_resume(struct incidents *t, int64_t recorded_until_ns)
+{
+    if (t->resumed_in)
+        return;
+    const int64_t gap_began_ns = ledger_add_gap(t, recorded_until_ns);
+    t->resumed_in = t->transaction;
+    t->resumed_after_gap = gap_began_ns > 0;
+    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
+        resume_incident(t, e->value, gap_began_ns);
+}
+
+/* A note that this release cannot read stays as it is. */
+static int load_incident(struct incidents *t, const char *key, const char *json)
+{
+    _cleanup_(incident_freep) struct incident *i = NULL;
+    int r = incident_decode_note(json, &i);
+    if (r == 0) {
+        i->note = strdup(key);
+        r = i->note ? map_put(t->latest, i->object_id, i) : -ENOMEM;
+    }
+    if (r == 0)
+        i = NULL;
+    return r == -ENOMEM ? r : 0;
+}
+
+int incidents_create(struct model *m, const struct incident_clock *clock, struct incidents **ret)
+{
+    const struct map *notes = model_notes(m);
+    struct incidents *t = malloc(sizeof(*t));
+    if (!t)
+        return -ENOMEM;
+    *t = (struct incidents){.model = m,
+                            .clock = *clock,
+                            .transaction = 1,
+                            .last_change_ns = model_time(m),
+                            .latest = map_create(),
+                            .resources = map_create(),
+                            .requests = map_create(),
+                            .deadline_ms = INT64_MAX};
+    int r = t->latest && t->resources && t->requests ? ledger_create(m, &t->ledger) : -ENOMEM;
+    for (struct map_entry *e = map_first(notes); e && r == 0; e = map_next(notes, e))
+        if (strncmp(e->key, NOTE_INCIDENT, strlen(NOTE_INCIDENT)) == 0)
+            r = load_incident(t, e->key, e->value);
+    if (r < 0) {
+        incidents_destroy(t);
+        return r;
+    }
+    *ret = t;
+    return 0;
+}
+
+void incidents_destroy(struct incidents *t)
+{
+    if (!t)
+        return;
+    forget_changed(t);
+    for (struct map_entry *e = t->latest ? map_first(t->latest) : NULL; e;
+         e = map_next(t->latest, e))
+        incident_free(e->value);
+    map_destroy(t->latest);
+    observe_forget_resources(t);
+    request_forget_all(t);
+    ledger_destroy(t->ledger);
+    free(t->last_explained);
+    free(t);
+}

@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/macro.h"
+#include "base/text.h"
+#include "clusport.h"
+#include "lib/api.h"
+
+/* The functions of clusport.h that say what would happen and what has happened, and the remedies. */
+
+#define LONGEST_REASON 1000
+
+static uint32_t return_json(const void *json, size_t size, LPSTR *ret)
+{
+    char *copy = strndup(json ? json : "", size);
+    if (!copy)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *ret = copy;
+    return ERR_SUCCESS;
+}
+
+/* ---- what would happen ---- */
+
+DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds, LPSTR *ppszForecast)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct private_GetForecast a = {.max_wait = dwMilliseconds};
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    if (!ppszForecast)
+        return ERR_INVALID_PARAMETER;
+    const uint32_t error = object_ask(cluster, &private_op_GetForecast, &a, &arena);
+    return error != 0 ? error : return_json(a.forecast.data, a.forecast.size, ppszForecast);
+}
+
+DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode,
+                                    LPSTR *ppszPreview)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *o = object_acquire(hObject, LIB_HANDLE_ANY);
+    _cleanup_(object_unrefp) struct api_object *node =
+        hNode ? object_acquire(hNode, LIB_HANDLE_NODE) : NULL;
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    if (!o || (o->type != OBJECT_GROUP && o->type != OBJECT_RESOURCE && o->type != OBJECT_NODE) ||
+        (hNode && (!node || node->session != o->session)))
+        return ERR_INVALID_HANDLE;
+    if (!ppszPreview)
+        return ERR_INVALID_PARAMETER;
+    struct private_PreviewRequest a = {.request = dwRequest,
+                                       .object_type = o->type,
+                                       .object_id = o->id,
+                                       .node_id = node ? node->id : ""};
+    const uint32_t error = object_ask(o, &private_op_PreviewRequest, &a, &arena);
+    return error != 0 ? error : return_json(a.preview.data, a.preview.size, ppszPreview);
+}
+
+/* ---- what happened ---- */
+
+static size_t count_lines(const struct rpc_bytes *text)
+{
+    size_t count = 0;
+    const char *at = text->data, *end = at ? at + text->size : NULL;
+    for (; at && (at = memchr(at, '\n', (size_t)(end - at))); at++)
+        count++;
+    return count;
+}
+
+/* Collects a line for each incident, the newest first, and the JSON of the times without a record. */
+static uint32_t read_incident_lines(struct api_object *cluster, struct private_ReadIncidents asked,
+                                    struct buffer *lines, struct buffer *gaps)
+{
+    for (;;) {
+        _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+        struct private_ReadIncidents a = asked;
+        const uint32_t error = object_ask(cluster, &private_op_ReadIncidents, &a, &arena);
+        if (error != 0)
+            return error;
+        buffer_clear(gaps);
+        if (buffer_append(lines, a.incidents.data, a.incidents.size) < 0 ||
+            buffer_append(gaps, a.gaps.data, a.gaps.size) < 0)
+            return ERR_NOT_ENOUGH_MEMORY;
+        const size_t count = asked.max_count ? count_lines(&a.incidents) : 0;
+        if (a.next <= 0 || (asked.before && a.next >= asked.before) ||
+            (asked.max_count && count >= asked.max_count))
+            return ERR_SUCCESS;
+        asked.before = a.next;
+        asked.max_count -= (uint32_t)count;
+    }
+}
+
+static void append_lines_reversed(const struct buffer *lines, struct buffer *out)
+{
+    for (size_t end = lines->size; end > 0;) {
+        const uint8_t *newline = memrchr(lines->data, '\n', end - 1);
+        const size_t begin = newline ? (size_t)(newline - lines->data) + 1 : 0;
+        buffer_append(out, lines->data + begin, end - 1 - begin);
+        if (begin > 0)
+            buffer_append(out, ",", 1);
+        end = begin;
+    }
+}
+
+DWORD WINAPI ClusportGetIncidents(HCLUSTER hCluster, const CLUSPORT_INCIDENT_FILTER *pFilter,
+                                  LPSTR *ppszIncidents)
+{
+    API_CALL;
+    static const CLUSPORT_INCIDENT_FILTER all = {.cbSize = sizeof(all),
+                                                 .dwFlags = CLUSPORT_INCIDENTS_STEPS};
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    _cleanup_(buffer_fini) struct buffer lines = {0};
+    _cleanup_(buffer_fini) struct buffer gaps = {0};
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    const CLUSPORT_INCIDENT_FILTER *f = pFilter ? pFilter : &all;
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    if (!ppszIncidents || f->cbSize < sizeof(*f))
+        return ERR_INVALID_PARAMETER;
+    struct private_ReadIncidents a = {.flags = f->dwFlags,
+                                      .name = "",
+                                      .id = (int64_t)MIN(f->ullId, (ULONGLONG)INT64_MAX),
+                                      .since = f->llSince,
+                                      .until = f->llUntil,
+                                      .max_count = f->dwNewest};
+    uint32_t error = f->pszName ? api_text(f->pszName, &a.name, &arena) : ERR_SUCCESS;
+    if (error == 0)
+        error = read_incident_lines(cluster, a, &lines, &gaps);
+    if (error != 0)
+        return error;
+    buffer_reserve(&json, lines.size + gaps.size + 32);
+    buffer_printf(&json, "{\"incidents\":[");
+    append_lines_reversed(&lines, &json);
+    buffer_printf(&json, "],\"gaps\":");
+    buffer_append(&json, gaps.data, gaps.size);
+    if (buffer_append(&json, "}", 2) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *ppszIncidents = (LPSTR)buffer_take(&json, &(size_t){0});
+    return ERR_SUCCESS;
+}
+
+DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWSTR lpszReason)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    char *reason = "";
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    const uint32_t error = lpszReason ? api_text(lpszReason, &reason, &arena) : ERR_SUCCESS;
+    if (error != 0)
+        return error;
+    return utf16_length(reason) > LONGEST_REASON
+               ? ERR_INVALID_PARAMETER
+               : session_set_request_reason(cluster->session, reason);
+}
+
+/* ---- remedies ---- */
+
+DWORD WINAPI ClusportCleanUpResource(HRESOURCE hResource)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *resource =
+        object_acquire(hResource, LIB_HANDLE_RESOURCE);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    if (!resource)
+        return ERR_INVALID_HANDLE;
+    struct private_CleanUpResource a = {.resource_id = resource->id};
+    return object_ask(resource, &private_op_CleanUpResource, &a, &arena);
+}
+
+DWORD WINAPI ClusportSetMaintenanceMode(HCLUSTER hCluster, BOOL fOn)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct private_SetMaintenanceMode a = {.is_on = fOn != FALSE};
+    return cluster ? object_ask(cluster, &private_op_SetMaintenanceMode, &a, &arena)
+                   : ERR_INVALID_HANDLE;
+}

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: MIT */
+#include "model/forecast.h"
+
+#include <errno.h>
+
+#include "model/internal.h"
+
+/* The state changes much more often than the rest, so it has a note of its own. */
+#define NOTE_STATE "forecast state"   /* {"state", "detail", "leader"} */
+#define NOTE_GROUPS "forecast groups" /* {"groups", "warnings"}, as the adapter has reported them */
+#define NOTE_MEMORY "forecast memory"
+#define NOTE_RISKS "forecast risks" /* an object whose keys are the ids of the groups at risk */
+
+static const char *forecast_text(const json_t *o, const char *name)
+{
+    return text_or_empty(json_string_value(json_object_get(o, name)));
+}
+
+static const struct group *group_of_entry(const struct model *m, const json_t *entry)
+{
+    return (const struct group *)model_object(m, OBJECT_GROUP, forecast_text(entry, "id"));
+}
+
+/* The command line sets a private property that no type declares as a string. */
+static bool is_single_node(const struct group *g)
+{
+    const struct property *p = property_find(&g->o.private_, "SingleNode");
+    if (p && p->format == PROPERTY_SZ)
+        return p->size > 0 && (text_equal(p->data, "1") || text_equal(p->data, "true") ||
+                               text_equal(p->data, "yes"));
+    return p && p->number != 0;
+}
+
+static bool is_entry_at_risk(const struct group *g, const json_t *entry)
+{
+    return g && !*forecast_text(entry, "would_run_on") && !is_single_node(g);
+}
+
+/* ---- recording ---- */
+
+/* `entry` is NULL if the group no longer runs. */
+static void emit_risk(struct model *m, const struct group *g, const json_t *entry)
+{
+    const char *node = forecast_text(entry, "node"), *next = forecast_text(entry, "would_run_on");
+    const bool is_at_risk = entry && is_entry_at_risk(g, entry);
+    _cleanup_(property_table_fini) struct property_table values = {0};
+    _cleanup_free_ char *detail =
+        !entry       ? strdup("it does not run")
+        : *next      ? text_format("after the loss of %s it would run on %s", node, next)
+        : is_at_risk ? text_format("it would not survive the loss of %s: %s", node,
+                                   forecast_text(entry, "summary"))
+                     : strdup("it is limited to one node on purpose");
+    struct change c = {.kind = CHANGE_GROUP_AT_RISK, .detail = check_memory(m, detail)};
+    check_result(m, property_set_dword(&values, "at_risk", is_at_risk));
+    if (*node)
+        check_result(m, property_set_text(&values, "node", node));
+    if (*next)
+        check_result(m, property_set_text(&values, "would_run_on", next));
+    change_describe(&g->o, &c);
+    if (detail)
+        model_record_event(m, &c, &values);
+}
+
+void forecast_record_risks(struct model *m)
+{
+    json_auto_t *stored = NULL, *before = NULL, *now = json_object();
+    const json_t *entry;
+    const char *id;
+    size_t i;
+    check_result(m, model_parse_note(m, NOTE_GROUPS, &stored));
+    check_result(m, model_parse_note(m, NOTE_RISKS, &before));
+    json_array_foreach(json_object_get(stored, "groups"), i, entry)
+    {
+        const struct group *g = group_of_entry(m, entry);
+        const bool is_at_risk = is_entry_at_risk(g, entry);
+        if (g && is_at_risk != (json_object_del(before, g->o.id) == 0))
+            emit_risk(m, g, entry);
+        if (is_at_risk)
+            check_result(m, json_object_set_new(now, g->o.id, json_true()));
+    }
+    json_object_foreach(before, id, entry)
+    {
+        const struct object *gone = model_object(m, OBJECT_GROUP, id);
+        if (gone)
+            emit_risk(m, (const struct group *)gone, NULL);
+    }
+    if (stored || before)
+        model_record_json_note(m, NOTE_RISKS, now);
+}
+
+static void record_forecast_state(struct model *m, const char *leader, const char *state,
+                                  const char *detail)
+{
+    json_auto_t *note =
+        json_pack("{s:s, s:s, s:s}", "state", state, "detail", detail, "leader", leader);
+    model_record_json_note(m, NOTE_STATE, note);
+}
+
+void forecast_record_outdated(struct model *m, const char *leader, const char *detail)
+{
+    if (map_get(m->notes, NOTE_STATE))
+        record_forecast_state(m, leader, "outdated", detail);
+}
+
+void forecast_record_report(struct model *m, const char *leader, const json_t *report)
+{
+    json_t *groups = json_object_get(report, "groups"), *memory = json_object_get(report, "memory");
+    record_forecast_state(m, leader, forecast_text(report, "state"),
+                          forecast_text(report, "detail"));
+    if (json_is_object(memory))
+        model_record_json_note(m, NOTE_MEMORY, memory);
+    if (!json_is_array(groups) || strcmp(forecast_text(report, "state"), "unknown") == 0)
+        return;
+    json_auto_t *note =
+        json_pack("{s:O, s:O*}", "groups", groups, "warnings", json_object_get(report, "warnings"));
+    model_record_json_note(m, NOTE_GROUPS, note);
+    forecast_record_risks(m);
+}
+
+int forecast_read_memory(const struct model *m, json_t **ret)
+{
+    return model_parse_note(m, NOTE_MEMORY, ret);
+}
+
+/* ---- the answer ---- */
+
+/* Appends an entry with the fields that the model adds. */
+static int add_forecast_entry(json_t *list, const struct group *g, json_t *entry)
+{
+    json_t *whole = json_pack("{s:s, s:b, s:b}", "name", g->o.name, "at_risk",
+                              is_entry_at_risk(g, entry), "single_node", is_single_node(g));
+    const int r = json_array_append_new(list, whole);
+    return r < 0 ? r : json_object_update_missing(whole, entry);
+}
+
+static int add_single_machine_entries(const struct model *m, json_t *list)
+{
+    const struct map *groups = model_objects(m, OBJECT_GROUP);
+    int r = 0;
+    for (struct map_entry *e = map_first(groups); e && r == 0; e = map_next(groups, e)) {
+        const struct group *g = e->value;
+        if (!g->owner || (g->o.state != GROUP_ONLINE && g->o.state != GROUP_PARTIAL_ONLINE))
+            continue;
+        json_auto_t *entry =
+            json_pack("{s:s, s:s, s:b, s:n, s:s, s:[], s:[{s:s, s:n, s:s, s:n, s:n}]}", "id",
+                      g->o.id, "node", g->owner->o.name, "promoted", false, "would_run_on",
+                      "summary", "there is no other node", "would_stop", "reasons", "kind",
+                      "no-other-node", "node", "text", "there is no other node", "time", "remedy");
+        r = add_forecast_entry(list, g, entry);
+    }
+    return r;
+}
+
+static int add_stored_entries(const struct model *m, json_t *list, json_t *warnings)
+{
+    json_auto_t *stored = NULL;
+    json_t *entry;
+    size_t i;
+    int r = model_parse_note(m, NOTE_GROUPS, &stored);
+    json_array_foreach(json_object_get(stored, "groups"), i, entry)
+    {
+        const struct group *g = group_of_entry(m, entry);
+        if (g && r == 0)
+            r = add_forecast_entry(list, g, entry);
+    }
+    json_array_foreach(json_object_get(stored, "warnings"), i, entry) r =
+        r < 0 ? r : json_array_append(warnings, entry);
+    return r;
+}
+
+json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt)
+{
+    json_auto_t *note = NULL, *groups = json_array(), *warnings = json_array();
+    const bool is_single = !m->cluster->is_mirror;
+    int r = model_parse_note(m, NOTE_STATE, &note);
+    const char *state = forecast_text(note, "state"), *detail = forecast_text(note, "detail");
+    if (!doubt && leader && !text_equal(leader, forecast_text(note, "leader")))
+        doubt = "the leading node has computed no forecast yet, or runs an older release";
+    if (is_single) {
+        state = "current";
+    } else if (doubt || !note) {
+        state = "outdated";
+        detail = doubt ? doubt : "no forecast has been computed yet";
+    }
+    if (!is_single && !map_get(m->notes, NOTE_GROUPS))
+        state = "unknown";
+    if (r == 0 && strcmp(state, "unknown") != 0)
+        r = is_single ? add_single_machine_entries(m, groups)
+                      : add_stored_entries(m, groups, warnings);
+    return r < 0 ? NULL
+                 : json_pack("{s:s, s:s, s:b, s:O, s:O}", "state", state, "detail", detail,
+                             "single_machine", is_single, "warnings", warnings, "groups", groups);
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef MODEL_FORECAST_H
+#define MODEL_FORECAST_H
+
+#include <jansson.h>
+
+#include "model/model.h"
+
+/* Keeps the forecast: where each group would run after the loss of its node. The leader's adapter computes it, and it is stored
+ * in notes, so that every node has it. The functions that record belong in a transaction. */
+
+/* Stores the adapter's report `forecast`, and emits group.at-risk for each group for which that has changed. */
+void forecast_record_report(struct model *m, const char *leader, const json_t *report);
+/* Stores that the groups are no longer current, and why. */
+void forecast_record_outdated(struct model *m, const char *leader, const char *detail);
+/* Emits the events that follow from a change of the property SingleNode. */
+void forecast_record_risks(struct model *m);
+/* Reads what the last adapter wanted the next one to know. *ret stays as it is if there is nothing. Returns 0 or -ENOMEM. */
+int forecast_read_memory(const struct model *m, json_t **ret);
+
+/* Returns the answer of ClusportGetForecast(), or NULL if out of memory. `leader` is the name of the leading node, or NULL if that
+ * is unknown. `doubt` says why the stored forecast may be outdated, or is NULL. */
+json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt);
+
+#endif

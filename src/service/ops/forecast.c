@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/text.h"
+#include "model/forecast.h"
+#include "model/json_text.h"
+#include "service/request.h"
+
+/* The operations that say what would happen: after the loss of a node, and after a request. */
+
+#define LONGEST_WAIT_MS 50000 /* the library gives up after a minute */
+
+/* ---- the forecast ---- */
+
+/* Returns whether the journal has a majority without the node. One of two nodes continues alone when the other is fenced. */
+static bool keeps_journal_majority(const json_t *nodes, const char *lost)
+{
+    const json_t *node;
+    size_t i, left = 0;
+    bool is_member = false;
+    json_array_foreach(nodes, i, node)
+    {
+        const char *name = json_string_value(json_object_get(node, "name"));
+        const char *state = json_string_value(json_object_get(node, "state"));
+        const bool is_lost = name && text_equal(name, lost);
+        is_member = is_member || is_lost;
+        left += !is_lost && state && strcmp(state, "voter") == 0;
+    }
+    return !is_member || 2 * left > json_array_size(nodes) ||
+           (left == 1 && json_array_size(nodes) == 2);
+}
+
+/* Adds a warning for each node that runs groups, and without which the journal would stop. */
+static int add_journal_warnings(const struct request *r, json_t *forecast)
+{
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    json_auto_t *status = NULL, *seen = json_object();
+    const json_t *group;
+    size_t i;
+    int result = pipeline_journal_status(r->service->pipeline, &text);
+    if (result == 0)
+        result = json_text_parse((const char *)text.data, text.size, NULL, &status);
+    json_array_foreach(json_object_get(forecast, "groups"), i, group)
+    {
+        const char *node = json_string_value(json_object_get(group, "node"));
+        if (result < 0 || !node || json_object_get(seen, node))
+            continue;
+        result = json_object_set_new(seen, node, json_true());
+        if (result == 0 && !keeps_journal_majority(json_object_get(status, "nodes"), node))
+            result = json_array_append_new(
+                json_object_get(forecast, "warnings"),
+                json_pack("{s:s, s:s, s:s, s:n, s:n}", "kind", "journal", "node", node, "text",
+                          "without this node too few nodes run clusportd, so ClusPort would "
+                          "record no events and take no requests; Pacemaker does not need it",
+                          "time", "remedy"));
+    }
+    return result;
+}
+
+static uint32_t set_forecast(struct request *r, const char *doubt)
+{
+    struct private_GetForecast *a = r->args;
+    const struct pipeline *p = r->service->pipeline;
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    char leader_id[16];
+    snprintf(leader_id, sizeof(leader_id), "%" PRIu32, pipeline_leader(p));
+    const struct object *leader = model_object(request_model(r), OBJECT_NODE, leader_id);
+    if (!pipeline_knows_states(p))
+        doubt = "this node has no quorum, so it knows only the last forecast";
+    json_auto_t *forecast =
+        forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
+    if (!forecast || add_journal_warnings(r, forecast) < 0 || json_text_append(forecast, &text) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return request_set_bytes(r, text.data, text.size, &a->forecast);
+}
+
+/* A call of GetForecast that waits for the leader, in the call's arena. In a cluster the leader's answer costs a commit, and
+ * programs that may only read can ask for it. So one question at a time serves all calls that came before it. */
+struct forecast_wait {
+    struct request *request;
+    struct forecast_wait *next, **link;
+    sd_event_source *timeout;
+    bool is_asked; /* the question under way began after this call */
+};
+
+struct forecast_question {
+    struct pipeline_request flight;
+    struct service *service;
+};
+
+static struct request *forecast_wait_remove(struct forecast_wait *w)
+{
+    *w->link = w->next;
+    if (w->next)
+        w->next->link = w->link;
+    sd_event_source_disable_unref(w->timeout);
+    rpc_call_on_gone(w->request->call, NULL, NULL);
+    return w->request;
+}
+
+/* Replies at once, because the leader may be the reason that nothing becomes durable. */
+static void answer_forecast_wait(struct forecast_wait *w, const char *doubt)
+{
+    struct request *r = forecast_wait_remove(w);
+    request_reply(r, set_forecast(r, doubt));
+}
+
+static void on_forecast_wait_gone(_unused_ struct rpc_call *call, void *data)
+{
+    request_reply(forecast_wait_remove(data), ERR_CANCELLED);
+}
+
+static int on_forecast_timeout(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *data)
+{
+    answer_forecast_wait(data, "the cluster has not come to rest, or its leader does not answer");
+    return 0;
+}
+
+static void answer_asked_waits(struct service *s, uint32_t code, const char *reason)
+{
+    const char *doubt = !code                           ? NULL
+                        : code == ERR_INVALID_PARAMETER ? "the leading node runs an older release"
+                        : reason                        ? reason
+                                                        : error_sentence(code);
+    for (struct forecast_wait *w = s->forecast_waits, *next; w; w = next) {
+        next = w->next;
+        if (w->is_asked)
+            answer_forecast_wait(w, doubt);
+    }
+}
+
+static void ask_for_forecast(struct service *s);
+
+static void on_forecast_answered(struct pipeline_wait *w, uint32_t error)
+{
+    _cleanup_free_ struct forecast_question *q =
+        container_of(w, struct forecast_question, flight.wait);
+    q->service->asks_for_forecast = false;
+    answer_asked_waits(q->service, error ? error : q->flight.result, q->flight.reason);
+    free(q->flight.reason);
+    ask_for_forecast(q->service);
+}
+
+static void ask_for_forecast(struct service *s)
+{
+    if (s->asks_for_forecast || !s->forecast_waits)
+        return;
+    for (struct forecast_wait *w = s->forecast_waits; w; w = w->next)
+        w->is_asked = true;
+    struct forecast_question *q = calloc(1, sizeof(*q));
+    if (!q) {
+        answer_asked_waits(s, ERR_NOT_ENOUGH_MEMORY, NULL);
+        return;
+    }
+    q->service = s;
+    q->flight.wait.done = on_forecast_answered;
+    s->asks_for_forecast = true;
+    const uint32_t code = pipeline_request(
+        s->pipeline, &(struct model_command){.kind = COMMAND_AWAIT_FORECAST}, &q->flight);
+    if (code)
+        on_forecast_answered(&q->flight.wait, code);
+}
+
+PRIVATE_OPERATION(GetForecast)
+{
+    struct service *s = r->service;
+    if (a->max_wait == 0 || !model_cluster(request_model(r))->is_mirror ||
+        !pipeline_knows_states(s->pipeline))
+        return set_forecast(r, NULL);
+    struct forecast_wait *w = request_alloc(r, sizeof(*w));
+    if (!w || sd_event_add_time_relative(s->loop, &w->timeout, CLOCK_MONOTONIC,
+                                         (uint64_t)MIN(a->max_wait, LONGEST_WAIT_MS) * 1000, 1000,
+                                         on_forecast_timeout, w) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    w->request = r;
+    w->next = s->forecast_waits;
+    w->link = &s->forecast_waits;
+    if (w->next)
+        w->next->link = &w->next;
+    s->forecast_waits = w;
+    rpc_call_on_gone(r->call, on_forecast_wait_gone, w);
+    ask_for_forecast(s);
+    return REQUEST_PENDING;
+}
+
+/* ---- previews ---- */
+
+/* The requests have the numbers of CLUSPORT_REQUEST. A group is deleted when it is offline, which stops nothing more. */
+static enum command_kind command_of_preview(uint32_t request, enum object_type type)
+{
+    static const enum command_kind of_group[] = {[1] = COMMAND_ONLINE_GROUP,
+                                                 [2] = COMMAND_OFFLINE_GROUP,
+                                                 [3] = COMMAND_MOVE_GROUP,
+                                                 [5] = COMMAND_OFFLINE_GROUP};
+    static const enum command_kind of_resource[] = {[1] = COMMAND_ONLINE_RESOURCE,
+                                                    [2] = COMMAND_OFFLINE_RESOURCE,
+                                                    [4] = COMMAND_RESTART_RESOURCE,
+                                                    [5] = COMMAND_DELETE_RESOURCE};
+    if (type == OBJECT_GROUP && request < ARRAY_SIZE(of_group))
+        return of_group[request];
+    if (type == OBJECT_RESOURCE && request < ARRAY_SIZE(of_resource))
+        return of_resource[request];
+    return type == OBJECT_NODE && request == 6 ? COMMAND_PAUSE_NODE : COMMAND_NONE;
+}
+
+struct preview_call {
+    struct engine_preview preview;
+    struct request *request;
+};
+
+static void on_previewed(struct engine_preview *preview, uint32_t code, const char *text)
+{
+    struct request *r = container_of(preview, struct preview_call, preview)->request;
+    struct private_PreviewRequest *a = r->args;
+    if (!code)
+        code = request_set_bytes(r, text, strlen(text), &a->preview);
+    else if (text && *text)
+        request_explain(r, "%s", text);
+    request_reply(r, code);
+}
+
+/* A preview runs Pacemaker's scheduler, and real requests wait for theirs. So a user who may only read gets none. */
+PRIVATE_OPERATION(PreviewRequest)
+{
+    const struct model_command in = {
+        .kind = command_of_preview(a->request, (enum object_type)a->object_type),
+        .object_type = (enum object_type)a->object_type,
+        .object_id = a->object_id,
+        .parent_id = *a->node_id ? a->node_id : NULL,
+        .number = a->object_type == OBJECT_NODE ? NODE_DRAIN_ALL : 0};
+    uint32_t code = request_check_access(r, ACCESS_OPERATE);
+    if (!code)
+        code = in.kind == COMMAND_NONE ? ERR_INVALID_PARAMETER : request_check_states(r);
+    struct preview_call *c = code ? NULL : request_alloc(r, sizeof(*c));
+    if (!c)
+        return code ? code : ERR_NOT_ENOUGH_MEMORY;
+    *c = (struct preview_call){.preview.done = on_previewed, .request = r};
+    pipeline_preview(r->service->pipeline, &in, &c->preview);
+    return REQUEST_PENDING;
+}
+
+/* ---- remedies ---- */
+
+PRIVATE_OPERATION(CleanUpResource)
+{
+    const struct resource *resource = model_resource(request_model(r), a->resource_id);
+    if (!resource)
+        return ERR_RESOURCE_NOT_FOUND;
+    command->kind = COMMAND_CLEAN_UP_RESOURCE;
+    command->object_id = resource->o.id;
+    return ERR_SUCCESS;
+}
+
+PRIVATE_OPERATION(SetMaintenanceMode)
+{
+    command->kind = COMMAND_SET_MAINTENANCE_MODE;
+    command->number = a->is_on != 0;
+    return ERR_SUCCESS;
+}
