@@ -30,7 +30,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The whole cluster has been in maintenance mode for an hour"
-          description: "Nothing is started, stopped or checked. `pcs property set maintenance-mode=false` ends it."
+          description: "Nothing is started, stopped or checked. `clusport cluster maintenance off` ends it."
       - alert: ClusterNodeDown
         expr: clusport_node_state{state="Down"} == 1
         for: 1m
@@ -57,6 +57,20 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Group {{ $labels.group }} is to be online, and is not"
+      - alert: ClusterGroupAtRisk
+        expr: clusport_group_at_risk == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} would not survive the loss of its node"
+          description: "`clusport check` says why, and what to do."
+      - alert: ClusterForecastNotCurrent
+        expr: clusport_forecast_current == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "It is unknown on {{ $labels.instance }} whether the groups would fail over"
+          description: "`clusport check` says why the answer is outdated or missing."
       - alert: ClusterEventsLost
         expr: increase(clusport_port_lost_total[10m]) > 0
         labels: {severity: warning}

@@ -38,3 +38,27 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, group: web}
             exp_annotations: {summary: "Group web is to be online, and is not"}
+  - interval: 1m
+    input_series:
+      - series: 'clusport_group_at_risk{instance="a",group="web"}'
+        values: '1+0x20'
+      - series: 'clusport_group_at_risk{instance="a",group="mail"}'
+        values: '1 1 0+0x18'
+      - series: 'clusport_forecast_current{instance="a"}'
+        values: '1 0+0x19'
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: ClusterGroupAtRisk
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, group: web}
+            exp_annotations:
+              summary: "Group web would not survive the loss of its node"
+              description: "`clusport check` says why, and what to do."
+      - {eval_time: 10m, alertname: ClusterForecastNotCurrent, exp_alerts: []}
+      - eval_time: 17m
+        alertname: ClusterForecastNotCurrent
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: "It is unknown on a whether the groups would fail over"
+              description: "`clusport check` says why the answer is outdated or missing."

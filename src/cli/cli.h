@@ -19,6 +19,12 @@ enum cli_exit {
 
 enum cli_object_type { CLI_GROUP, CLI_RESOURCE, CLI_NODE };
 
+struct request_options {
+    const char *reason; /* NULL without --reason */
+    bool is_dry_run;
+    bool is_safe;
+};
+
 struct cli {
     bool json;
     bool color;
@@ -29,6 +35,13 @@ struct cli {
     HCLUSTER cluster;
     const struct command *command;
     const struct verb *verb; /* NULL if the command has no verbs */
+    struct request_options request;
+};
+
+enum verb_effect {
+    EFFECT_NONE,      /* the verb starts, stops and moves nothing */
+    EFFECT_ACTS,      /* it may do that, and so takes --reason */
+    EFFECT_PREVIEWED, /* it also takes --dry-run and --safe, and calls preview_request() */
 };
 
 /* A verb is the second word of a command, as in `clusport group create NAME`. */
@@ -37,6 +50,7 @@ struct verb {
     /* main.c checks the number of arguments unless they include options. "[KEY]" is optional. */
     const char *arguments;
     int (*run)(struct cli *cli, int argc, char **argv); /* argv[0] is the verb */
+    enum verb_effect effect;
 };
 
 struct command {

@@ -71,7 +71,7 @@ _clusport() {
             [ "${words[i]}" != = ] || ((i++))
             target+=("${words[i]}")
             ;;
-        --host | --format | --state | --group) ((i++)) ;;
+        --host | --format | --state | --group | --reason | --since | --until) ((i++)) ;;
         --type) ((i++)); type=${words[i]//\\/}; type=${type//[\"\']/} ;;
         --common) common=yes ;;
         -*) ;;
@@ -89,17 +89,19 @@ _clusport() {
     --filter) choices=$(clusport watch --kinds 2>/dev/null) ;;
     --for) choices=$'state=online\nstate=offline\nstate=failed\nexists\ndeleted\nservice' ;;
     --host) declare -F _known_hosts_real >/dev/null && _known_hosts_real -- "$cur"; return ;;
-    --timeout | --since | --count) return ;;
+    --timeout | --since | --until | --count | --reason) return ;;
     --type) if [ "$command" = registry ]; then choices=$'sz\nexpand-sz\ndword\nqword'; else choices=$(_clusport_types); fi ;;
     *)
         case $command in
         '') choices=$(_clusport_commands) ;;
         backup) [[ $cur == -* ]] || { _filedir -d; return; } ;;
-        export) choices=$(_clusport_names group) ;;
+        export | check) choices=$(_clusport_names group) ;;
+        history | why) [ -n "$verb" ] || choices=$(_clusport_names group; _clusport_names resource; _clusport_names node) ;;
+        cluster) if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); elif [ "$verb" = maintenance ]; then choices=$'on\noff'; fi ;;
         group)
             if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command")
             elif [ "$verb" = owners ] && [ -n "$name" ]; then choices=$(_clusport_names node)
-            elif [ "$verb" = set ] && [ -n "$name" ]; then choices=$(_clusport_common group "$name" =)
+            elif [ "$verb" = set ] && [ -n "$name" ]; then choices=$(_clusport_common group "$name" =; echo SingleNode=)
             else choices=$(_clusport_names group); fi
             ;;
         resource)
@@ -134,7 +136,7 @@ _clusport() {
         choices=$'--cluster\n--host\n--format\n--socket\n--help'
         case $command in
         # Their usage leaves out the rare options.
-        group | resource) choices+=$'\n--wait\n--timeout\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive' ;;
+        group | resource) choices+=$'\n--wait\n--timeout\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe' ;;
         ?*) choices+=$'\n'$(_clusport_options "$command") ;;
         esac
         ;;

@@ -15,6 +15,7 @@
 #include "cli/diagnostics.h"
 #include "cli/names.h"
 #include "cli/properties.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 
 /* This file reads the states of all objects, from the service or from its database. */
@@ -249,6 +250,7 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     json_object_set_new(summary, "watch_resources",
                         json_string(property_text(settings, "WatchResources")));
     json_decref(settings);
+    status_add_risks(summary, cluster);
     return summary;
 }
 

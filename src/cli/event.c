@@ -127,6 +127,24 @@ static void set_event_name(json_t *event, const char *key, const WCHAR *id, cons
     free(text);
 }
 
+/* Returns whether the event's value is a list of facts for programs, which its detail tells to people. */
+static bool is_report_event(const CLUSPORT_NOTIFICATION *n)
+{
+    static const char *const kinds[] = {"group.at-risk", "incident.began", "incident.ended",
+                                        "node.fenced", "node.fencing-failed"};
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+        if (strcmp(n->pszKind, kinds[i]) == 0)
+            return true;
+    return false;
+}
+
+/* Converts a field from 0 or 1, because a property list has no booleans. */
+static void convert_to_boolean(json_t *facts, const char *key)
+{
+    if (json_object_get(facts, key))
+        json_object_set_new(facts, key, json_boolean(json_number_field(facts, key) != 0));
+}
+
 json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
 {
     json_t *event = or_exit(json_object());
@@ -152,6 +170,10 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     set_event_text(event, "type", n->pszTypeName);
     set_event_value(event, "old", "old_digits", n->pszObject, n->dwOldState, &n->OldValue);
     set_event_value(event, "new", "new_digits", n->pszObject, n->dwNewState, &n->NewValue);
+    if (is_report_event(n)) {
+        convert_to_boolean(json_object_get(event, "new"), "planned");
+        convert_to_boolean(json_object_get(event, "new"), "at_risk");
+    }
     set_event_text(event, "detail", n->pszDetail);
     if (n->ullRevision && !n->fInitial)
         json_object_set_new(event, "actor", actor_to_json(n));
@@ -262,6 +284,17 @@ static json_t *ids_to_names(json_t *ids, const json_t *names)
     return all;
 }
 
+/* Returns the malloc'ed detail, with the id that `clusport why` takes. */
+static char *describe_report_event(const CLUSPORT_NOTIFICATION *n)
+{
+    json_t *facts = event_value_to_json(n->pszObject, NO_STATE, &n->NewValue);
+    const long long id = json_number_field(facts, "id");
+    char *text = id > 0 ? formatted_text("%ls [incident %lld]", n->pszDetail, id)
+                        : text_from_wide(n->pszDetail);
+    json_decref(facts);
+    return text;
+}
+
 char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
 {
     if (n->ullLostCount) {
@@ -275,6 +308,8 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     if (*n->pszHistory)
         return join_two("the cluster's state was replaced; events continue in the history ",
                         n->pszHistory, "");
+    if (is_report_event(n))
+        return describe_report_event(n);
     json_t *old_json = value_for_people(n->pszObject, n->dwOldState, &n->OldValue),
            *new_json = value_for_people(n->pszObject, n->dwNewState, &n->NewValue);
     if (values_are_ids(n)) {

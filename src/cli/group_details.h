@@ -7,6 +7,7 @@
 #include <clusapi.h>
 #include <jansson.h>
 
+#define SINGLE_NODE "SingleNode" /* private property: the group is limited to one node on purpose */
 #define CORE_GROUP "Cluster Group" /* is created with the cluster, and usually stays empty */
 
 json_t *group_provider_groups(HGROUP group); /* names of the groups after which it starts */

@@ -16,6 +16,7 @@
 #include "cli/diagnostics.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/request_options.h"
 #include "cli/suggest.h"
 #include "cli/text.h"
 
@@ -54,8 +55,11 @@ static void print_verb_usage(const struct command *command, const struct verb *v
     int column = printf("clusport %s %s", command->name, verb->name) + 7;
     if (*verb->arguments) {
         putchar(' ');
-        print_wrapped(verb->arguments, column + 1, 11);
+        column = print_wrapped(verb->arguments, column + 1, 11);
     }
+    const char *shared = request_options_usage(verb);
+    if (*shared)
+        printf(column + 1 + text_width(shared) > 80 ? "\n           %s" : " %s", shared);
     putchar('\n');
 }
 
@@ -131,14 +135,17 @@ static int run_verb(struct cli *cli, int argc, char **argv)
         return refuse_verb(cli, argv[1]);
     argc--;
     argv++;
-    int exit_code = 0;
-    if (!strstr(cli->verb->arguments, "--")) { /* a verb with options parses them itself */
+    int exit_code = take_request_options(cli, &argc, argv);
+    /* A verb with options of its own parses them itself. */
+    if (exit_code == 0 && !strstr(cli->verb->arguments, "--")) {
         exit_code = cli_take_options(cli, &argc, argv, (struct option[]){{0}}, ACCEPT_DASH);
         if (exit_code == 0)
             exit_code = check_argument_count(cli, argc - 1, argv + 1);
     }
     if (exit_code == 0)
         exit_code = cli_open(cli);
+    if (exit_code == 0)
+        exit_code = send_request_reason(cli);
     return exit_code ? exit_code : cli->verb->run(cli, argc, argv);
 }
 

@@ -91,6 +91,14 @@ json_t *cli_object_resource_names(const struct cli_object *o)
                                    : cli_object_related_names(o, CLUSTER_GROUP_ENUM_CONTAINS);
 }
 
+bool has_any_resource(const struct cli_object *o)
+{
+    json_t *names = cli_object_resource_names(o);
+    const bool has_some = json_array_size(names) > 0;
+    json_decref(names);
+    return has_some;
+}
+
 json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type, const json_t *row,
                                 const char *key)
 {

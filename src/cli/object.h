@@ -38,6 +38,7 @@ DWORD cli_object_state(const struct cli_object *o);
 json_t *cli_object_related_names(const struct cli_object *o, DWORD kind);
 /* Returns the names of a group's resources, or the name of a resource itself, in an array. */
 json_t *cli_object_resource_names(const struct cli_object *o);
+bool has_any_resource(const struct cli_object *o);
 
 /* Returns a common property of a group, or a read-only one of a resource; -1 if it has none or is gone. */
 json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type, const json_t *row,

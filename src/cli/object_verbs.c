@@ -16,6 +16,7 @@
 #include "cli/overtaken.h"
 #include "cli/properties.h"
 #include "cli/reasons.h"
+#include "cli/request_options.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
 #include "cli/waiting.h"
@@ -98,7 +99,11 @@ int verb_object_undepend(struct cli *cli, int argc, char **argv)
 
 /* ---- states ---- */
 
-enum state_request { REQUEST_ONLINE, REQUEST_OFFLINE, REQUEST_MOVE /* only for groups */ };
+enum state_request {
+    REQUEST_ONLINE = ClusportRequestOnline,
+    REQUEST_OFFLINE = ClusportRequestOffline,
+    REQUEST_MOVE = ClusportRequestMove, /* only for groups */
+};
 
 static DWORD send_state_request(const struct cli_object *o, enum state_request request, HNODE node)
 {
@@ -133,14 +138,6 @@ static DWORD send_after_earlier_request(const struct cli_object *o, enum state_r
         r = send_state_request(o, request, node);
     }
     return r;
-}
-
-static bool has_any_resource(const struct cli_object *o)
-{
-    json_t *names = cli_object_resource_names(o);
-    const bool has_some = json_array_size(names) > 0;
-    json_decref(names);
-    return has_some;
 }
 
 /* Prints an error if the group is not on the requested node, which may be closed. Returns whether it has printed one. */
@@ -198,6 +195,10 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
             "group '%s' has no resources, so it cannot be online; to create one: clusport "
             "resource create NAME --group %s --type TYPE",
             name, shell_word(name));
+    const int verdict = preview_request(cli, &o, (CLUSPORT_REQUEST)request,
+                                        request == REQUEST_OFFLINE ? NULL : node.node);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     if (request != REQUEST_ONLINE)
         warn_of_disk_users(cli, &o);
 
@@ -251,8 +252,12 @@ int verb_resource_restart(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
     if (!o.handle)
         return EXIT_ERROR;
-    warn_of_disk_users(cli, &o);
     const bool was_taken_offline = has_persistent_state(&o, false);
+    exit_code = preview_request(
+        cli, &o, was_taken_offline ? ClusportRequestOnline : ClusportRequestRestart, NULL);
+    if (exit_code != REQUEST_GOES_ON)
+        return exit_code;
+    warn_of_disk_users(cli, &o);
     DWORD r = RestartClusterResource(o.resource, 0);
     /* A restart does not start a resource that is offline, or that an earlier request takes offline. */
     if (r == ERROR_SUCCESS || (r == ERROR_IO_PENDING && was_taken_offline))

@@ -45,6 +45,12 @@ static int refuse_option(const struct cli *cli, const struct option *options, co
     for (; options->name; options++)
         suggestion_consider(&s, options->name);
     suggest_global_options(&s);
+    if (cli->verb && cli->verb->effect != EFFECT_NONE)
+        suggestion_consider(&s, "--reason");
+    if (cli->verb && cli->verb->effect == EFFECT_PREVIEWED) {
+        suggestion_consider(&s, "--dry-run");
+        suggestion_consider(&s, "--safe");
+    }
     char *suggested = suggestion_text(&s);
     int exit_code = cli_usage(
         cli, "'%s' is not understood%s%s", given, suggested,
@@ -75,6 +81,19 @@ static int store_value(const struct cli *cli, const struct option *o, const char
     if (o->list)
         o->list->items[o->list->count++] = value;
     return 0;
+}
+
+/* Stores the option at argv[*at]. If it has no value after "=", it takes the next argument, and advances *at. */
+static int store_option(const struct cli *cli, const struct option *o, const char *value, int argc,
+                        char **argv, int *at)
+{
+    if (o->is_given) {
+        *o->is_given = true;
+        return 0;
+    }
+    if (!value && *at + 1 < argc)
+        value = argv[++*at];
+    return store_value(cli, o, value);
 }
 
 static bool resembles_option(const struct option *options, const char *given)
@@ -120,12 +139,8 @@ int cli_take_options(const struct cli *cli, int *argc, char **argv, const struct
             argv[kept++] = argv[i];
         } else if (!o) {
             return refuse_option(cli, options, argv[i]);
-        } else if (o->is_given) {
-            *o->is_given = true;
         } else {
-            if (!value && i + 1 < *argc)
-                value = argv[++i];
-            int exit_code = store_value(cli, o, value);
+            int exit_code = store_option(cli, o, value, *argc, argv, &i);
             if (exit_code != 0)
                 return exit_code;
         }
@@ -134,6 +149,26 @@ int cli_take_options(const struct cli *cli, int *argc, char **argv, const struct
         argv[kept++] = argv[i];
     if (kept < *argc)
         argv[kept] = NULL;
+    *argc = kept;
+    return 0;
+}
+
+int cli_take_known_options(const struct cli *cli, int *argc, char **argv,
+                           const struct option *options)
+{
+    int kept = 1, i = 1;
+    for (; i < *argc && strcmp(argv[i], "--") != 0; i++) {
+        const char *value = NULL;
+        const struct option *o = find_given_option(options, argv[i], &value);
+        const int exit_code = o ? store_option(cli, o, value, *argc, argv, &i) : 0;
+        if (exit_code != 0)
+            return exit_code;
+        if (!o)
+            argv[kept++] = argv[i];
+    }
+    for (; i < *argc; i++)
+        argv[kept++] = argv[i];
+    argv[kept] = NULL;
     *argc = kept;
     return 0;
 }

@@ -39,6 +39,9 @@ void suggest_global_options(struct suggestion *s);
  * after "--" is an option. `options` ends with an entry without a name. Returns 0 or an exit code. */
 int cli_take_options(const struct cli *cli, int *argc, char **argv, const struct option *options,
                      unsigned accepted);
+/* Removes only these options from argv, up to "--", and leaves all else for cli_take_options(). Returns 0 or an exit code. */
+int cli_take_known_options(const struct cli *cli, int *argc, char **argv,
+                           const struct option *options);
 /* Works as cli_take_options(), for a command with exactly one name. The error for a missing name calls it `what`. */
 int cli_take_name(const struct cli *cli, int *argc, char **argv, const struct option *options,
                   unsigned accepted, const char *what, const char **ret);

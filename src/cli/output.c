@@ -142,6 +142,34 @@ int print_padded(const char *text, int width)
     return own < width ? width : own;
 }
 
+void print_sentence(const char *text, int column, int indent)
+{
+    char *safe = escape_controls(text, "");
+    print_wrapped(safe, column, indent);
+    putchar('\n');
+    free(safe);
+}
+
+int print_cell(const char *text, int width)
+{
+    char *safe = escape_controls(text, "");
+    const int printed = print_padded(safe, width);
+    free(safe);
+    return printed + printf("  ");
+}
+
+int widest_field(const json_t *rows, const char *key, const char *title)
+{
+    int widest = text_width(title);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        char *text = field_text(json_array_get(rows, i), key);
+        const int width = text_width(text);
+        widest = width > widest ? width : widest;
+        free(text);
+    }
+    return widest;
+}
+
 const char *color_of_state(const struct cli *cli, const char *state)
 {
     if (!cli->color)
@@ -194,17 +222,11 @@ static void print_table(const struct cli *cli, const json_t *array, const struct
     size_t count = 0, i;
     for (; columns[count].title; count++) {
         json_object_set_new(titles, columns[count].key, json_string(columns[count].title));
-        widths[count] = text_width(columns[count].title);
+        widths[count] = widest_field(array, columns[count].key, columns[count].title);
     }
     bool last_is_empty = json_array_size(array) > 0;
     json_array_foreach(array, i, row)
     {
-        for (size_t c = 0; c < count; c++) {
-            char *text = field_text(row, columns[c].key);
-            int width = text_width(text);
-            widths[c] = width > widths[c] ? width : widths[c];
-            free(text);
-        }
         last_is_empty = last_is_empty && is_cell_empty(row, &columns[count - 1]);
     }
     if (last_is_empty)

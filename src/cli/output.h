@@ -22,6 +22,13 @@ int terminal_width(void);         /* INT_MAX if the output is not a terminal */
  * Returns the column after the text. */
 int print_wrapped(const char *text, int column, int indent);
 int print_padded(const char *text, int width); /* returns the printed width */
+/* The next three take text with control characters. */
+/* Prints the text as print_wrapped() does, and ends the line. */
+void print_sentence(const char *text, int column, int indent);
+/* Prints a cell of a table and the space after it. Returns the printed width. */
+int print_cell(const char *text, int width);
+/* Returns the width of a column with this title, for that field of the rows. */
+int widest_field(const json_t *rows, const char *key, const char *title);
 /* Reports a completed action, as a text or as {"done": ..., "name": ...}. Returns an exit code. */
 int print_done(struct cli *cli, const char *done, const char *name);
 /* Works as print_done(), where "NAME DONE" would not be clear to people: they get the name and this text. */

@@ -21,34 +21,34 @@ struct scoped_items sort_by_scope(char **items, int count, const json_t *common)
     return s;
 }
 
+/* Returns the control code that has the same function as a resource's, for a CLUS_OBJECT_* kind of object. */
+static DWORD code_for_object(DWORD object, DWORD resource_code)
+{
+    return (object << CLUSCTL_OBJECT_SHIFT) | (resource_code & ((1u << CLUSCTL_OBJECT_SHIFT) - 1));
+}
+
 int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
                         bool unsets, const char *failure)
 {
     int (*const apply)(struct cli *, const struct property_change *, const char *) =
         unsets ? properties_unset : properties_set;
-    const bool is_cluster = object == CLUS_OBJECT_CLUSTER;
-    struct property_change own = {.handle = handle,
-                                  .formats_code = is_cluster
-                                                      ? CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTY_FMTS
-                                                      : CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS,
-                                  .set_code = is_cluster ? CLUSCTL_CLUSTER_SET_PRIVATE_PROPERTIES
-                                                         : CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES,
-                                  .items = s->items,
-                                  .count = s->private_count};
+    struct property_change own = {
+        .handle = handle,
+        .formats_code = code_for_object(object, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS),
+        .set_code = code_for_object(object, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES),
+        .items = s->items,
+        .count = s->private_count};
     struct property_change common = {
         .handle = handle,
-        .formats_code = is_cluster ? CLUSCTL_CLUSTER_GET_COMMON_PROPERTY_FMTS
-                                   : CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS,
-        .set_code = is_cluster ? CLUSCTL_CLUSTER_SET_COMMON_PROPERTIES
-                               : CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES,
+        .formats_code = code_for_object(object, CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS),
+        .set_code = code_for_object(object, CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES),
         .are_common = true,
         .items = s->items + s->private_count,
         .count = s->count - s->private_count};
     if (common.count == 0 || own.count == 0)
         return apply(cli, common.count > 0 ? &common : &own, failure);
     struct property_change check = own;
-    check.set_code = is_cluster ? CLUSCTL_CLUSTER_VALIDATE_PRIVATE_PROPERTIES
-                                : CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES;
+    check.set_code = code_for_object(object, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES);
     int exit_code = unsets ? EXIT_DONE : properties_set(cli, &check, failure);
     if (exit_code == EXIT_DONE)
         exit_code = apply(cli, &common, failure);

@@ -123,3 +123,15 @@ const char *json_text_field(const json_t *object, const char *key)
     const char *text = json_string_value(json_object_get(object, key));
     return text ? text : "";
 }
+
+json_int_t json_number_field(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+json_t *json_take_text(char *text)
+{
+    json_t *j = or_exit(json_string(text));
+    free(text);
+    return j;
+}

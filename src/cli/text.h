@@ -30,6 +30,8 @@ json_t *json_wide(const WCHAR *text);                      /* JSON null for NULL
 json_t *digits_of_number(uint64_t number, bool is_signed); /* JSON text with the digits */
 const char *json_text_field(const json_t *object,
                             const char *key); /* "" if the object has no such text */
+json_int_t json_number_field(const json_t *object, const char *key); /* 0 if there is none */
+json_t *json_take_text(char *text);                                  /* frees the malloc'ed text */
 /* Returns malloc'ed JSON in which control characters are escaped. */
 char *json_text(const json_t *j, size_t flags);
 

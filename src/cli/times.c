@@ -7,8 +7,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include <clusapi.h>
-
 #include "cli/quantity.h"
 #include "cli/text.h"
 
@@ -99,12 +97,11 @@ static bool parse_ago(const char *text, time_t now, time_t *ret)
     if (end == text || (ago ? ago[3 + strspn(ago + 3, " ")] : !isalpha((unsigned char)end[-1])))
         return false;
     char *duration = or_exit(strndup(text, (size_t)(end - text)));
-    DWORD ms;
-    char *complaint = read_duration(duration, &ms);
-    const bool is_good = !complaint;
-    free(complaint);
+    double ms;
+    const bool is_good = parse_long_duration(duration, &ms);
     free(duration);
-    *ret = now - (time_t)(ms / 1000);
+    if (is_good)
+        *ret = ms / 1000 < (double)now ? now - (time_t)(ms / 1000) : 0;
     return is_good;
 }
 
@@ -143,7 +140,57 @@ bool parse_point_in_time(const char *text, time_t now, time_t *ret)
     return true;
 }
 
+bool parse_json_time(const char *text, int64_t *ret_ms)
+{
+    struct tm fields = {0};
+    const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &fields);
+    if (!rest)
+        return false;
+    int64_t ms = 0;
+    rest += *rest == '.';
+    for (int i = 0; i < 3; i++)
+        ms = 10 * ms + (isdigit((unsigned char)*rest) ? *rest++ - '0' : 0);
+    *ret_ms = (int64_t)timegm(&fields) * 1000 + ms;
+    return true;
+}
+
 /* ---- times that are shown ---- */
+
+/* Sets the local fields of a time. Returns whether it is in this year. */
+static bool read_local_fields(int64_t at_ms, struct tm *fields)
+{
+    const time_t at = (time_t)(at_ms / 1000), now = time(NULL);
+    struct tm today;
+    localtime_r(&now, &today);
+    localtime_r(&at, fields);
+    return fields->tm_year == today.tm_year;
+}
+
+char *local_day_text(int64_t at_ms)
+{
+    struct tm fields;
+    char text[32];
+    const bool is_this_year = read_local_fields(at_ms, &fields);
+    strftime(text, sizeof(text), is_this_year ? "%b" : "%Y-%m-%d", &fields);
+    return is_this_year ? formatted_text("%s %d", text, fields.tm_mday) : or_exit(strdup(text));
+}
+
+char *local_moment_text(int64_t at_ms)
+{
+    struct tm fields;
+    char text[32];
+    const bool is_this_year = read_local_fields(at_ms, &fields);
+    strftime(text, sizeof(text), is_this_year ? "%b %d %H:%M:%S" : "%Y-%m-%d %H:%M:%S", &fields);
+    return or_exit(strdup(text));
+}
+
+char *local_clock_text(int64_t at_ms)
+{
+    struct tm fields;
+    read_local_fields(at_ms, &fields);
+    return formatted_text("%02d:%02d:%02d.%03d", fields.tm_hour, fields.tm_min, fields.tm_sec,
+                          (int)(at_ms % 1000));
+}
 
 char *local_time_text(time_t at)
 {

@@ -3,6 +3,7 @@
 #define CLI_TIMES_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <time.h>
 
 /* Reads a time such as "18:00", "yesterday 18:00", "2026-12-24 18:00" or "2h ago". */
@@ -11,5 +12,12 @@ bool parse_point_in_time(const char *text, time_t now, time_t *ret);
 char *local_time_text(time_t at);
 /* Returns a malloc'ed copy in which each time of the service, such as "2026-12-24 18:00:00 UTC", is a local time. */
 char *with_local_times(const char *text);
+
+/* Reads a time of the library's JSON, such as "2026-12-24T18:00:05.123Z", as milliseconds since 1970. */
+bool parse_json_time(const char *text, int64_t *ret_ms);
+/* These return a malloc'ed local time. A day of another year is "2025-12-03". */
+char *local_day_text(int64_t at_ms);    /* "Dec 3" */
+char *local_moment_text(int64_t at_ms); /* "Dec 03 18:00:05", which has a fixed width */
+char *local_clock_text(int64_t at_ms);  /* "18:00:05.123" */
 
 #endif

@@ -7,6 +7,7 @@ import threading
 
 from commands import CliTest
 
+ERROR_CAN_NOT_COMPLETE = 1003
 NODES = [{"id": str(n), "name": f"node{n}", "state": "Up"} for n in (1, 2, 3)]
 
 
@@ -23,13 +24,24 @@ def resource(name, of, state="Online", node="1", **more):
             "wanted": True, **more}
 
 
+def fate(name, node, would_run_on, **more):
+    """Returns a group's entry in a forecast."""
+    return {"id": guid(name), "node": node, "promoted": False, "would_run_on": would_run_on, "summary": "", "would_stop": [],
+            "reasons": [], **more}
+
+
 class PacemakerTest(CliTest):
-    """self.effects maps a command to a function that reports what the request changes. It may return an error code."""
+    """self.effects maps a command to a function that reports what the request changes. It may return an error code.
+
+    Questions are not in self.requests. self.actions answers a preview of self.previews, or is None if the scheduler fails.
+    self.causes has the answer to `why` for the id of a group or node. Without a forecast() the test has the empty one."""
 
     def setUp(self):
         self.service = self.new_service()
         self.service.use_adapter("socket_adapter", "lone-group.so")
         self.requests, self.effects, self.pipes = [], {}, []
+        self.previews, self.actions, self.causes = [], [], {}
+        self.last_forecast = {"report": "forecast", "state": "current", "detail": "", "groups": [], "warnings": []}
         for name in "TEST_REPORTS", "TEST_COMMANDS":
             os.environ[name] = os.path.join(self.service.folder, name)
             os.mkfifo(os.environ[name])
@@ -60,12 +72,36 @@ class PacemakerTest(CliTest):
         self.report(groups=[group("web", group_state or ("Pending" if "Pending" in state else state), node)],
                     resources=[resource("page", "web", state, node, **more)])
 
+    def forecast(self, **fields):
+        """Changes the forecast, and returns when the service has it."""
+        self.last_forecast = {**self.last_forecast, **fields}
+        self.send(**self.last_forecast)
+        self.done("cluster", "maintenance", "off")  # the service reads its answer after the report
+
+    def answer_preview(self, request):
+        self.previews.append(request["of"])
+        answer = {"code": ERROR_CAN_NOT_COMPLETE} if self.actions is None else {"code": 0, "result": {"actions": self.actions}}
+        self.send(report="answer", request=request["request"], reason="", **answer)
+
+    def answer_why(self, question):
+        unknown = {"cause": "unknown", "planned": False, "summary": "the cause is unknown"}
+        self.send(report="cause", question=question["question"], **self.causes.get(question.get("group") or question["node"], unknown))
+
     def answer_requests(self):
         with open(self.pipes[1], encoding="utf-8", closefd=False) as lines:
             while request := json.loads(lines.readline()):
                 if request["command"] == "report":
                     self.report(**self.first)
-                if "request" in request:
+                elif request["command"] == "lead":
+                    self.send(**self.last_forecast)
+                elif request["command"] == "await-forecast":
+                    if self.last_forecast["state"] != "outdated":
+                        self.send(report="answer", request=request["request"], code=0, reason="")
+                elif request["command"] == "preview":
+                    self.answer_preview(request)
+                elif request["command"] == "why":
+                    self.answer_why(request)
+                elif "request" in request:
                     self.requests.append(request)
                     code = self.effects.get(request["command"], lambda _: 0)(request)
                     self.send(report="answer", request=request["request"], code=code or 0, reason="")

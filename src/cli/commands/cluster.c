@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <clusapi.h>
+#include <clusport.h>
 #include <jansson.h>
 
 #include "base/shell_words.h"
@@ -142,21 +142,37 @@ static int verb_cluster_rename(struct cli *cli, int argc, char **argv)
                : cli_fail(cli, r, "cannot rename the cluster");
 }
 
+static int verb_cluster_maintenance(struct cli *cli, int argc, char **argv)
+{
+    const bool on = strcmp(argv[1], "on") == 0;
+    if (!on && strcmp(argv[1], "off") != 0)
+        return cli_usage(cli, "the mode must be on or off, not '%s'", argv[1]);
+    const DWORD r = ClusportSetMaintenanceMode(cli->cluster, on);
+    return r == ERROR_SUCCESS
+               ? print_done_as(cli, on ? "in maintenance" : "maintained no more", "the cluster",
+                               on ? "is in maintenance" : "is no longer in maintenance")
+               : cli_fail_new_call(cli, r, "cannot change the maintenance mode");
+}
+
 static const struct verb verbs[] = {
     {"show", "", verb_cluster_show},
     {"rename", "NEW-NAME", verb_cluster_rename},
     {"set", "[--common] PROPERTY=VALUE...", verb_cluster_set},
     {"unset", "[--common] PROPERTY...", verb_cluster_unset},
+    {"maintenance", "on|off", verb_cluster_maintenance, EFFECT_ACTS},
     {NULL},
 };
 
 const struct command command_cluster = {
     .name = "cluster",
     .summary = "settings of the cluster as a whole",
-    .help = "WatchResources=NAMES  these resources or groups, 'all' or 'none', are\n"
+    .help = "maintenance: while it is on, Pacemaker starts, stops and monitors no resource.\n"
+            "\n"
+            "WatchResources=NAMES  these resources or groups, 'all' or 'none', are\n"
             "                      recovered as soon as something that they rely on is\n"
             "                      gone. By default all on one machine, and on Pacemaker\n"
             "                      the groups that were made through ClusPort\n"
-            "--common              accepts only the properties that Windows clusters have",
+            "--common              accepts only the properties that Windows clusters have\n"
+            "--reason              says why; `clusport history` shows it",
     .verbs = verbs,
 };

@@ -171,8 +171,10 @@ static int export_group(struct script *s, const char *name, bool is_implied)
     }
     json_t *properties = ask_properties(o.group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
     export_report_settings(s->cli, name, properties);
-    json_decref(properties);
     json_t *names = cli_object_resource_names(&o), *common = export_common_values(s->cli, &o, NULL);
+    if (strcmp(property_text(properties, SINGLE_NODE), "1") == 0)
+        json_array_append_new(common, json_string(SINGLE_NODE "=1"));
+    json_decref(properties);
     if (!is_implied || json_array_size(names) > 0 || json_array_size(common) > 0) {
         fputs("#\n", s->commands); /* an empty line with a CR would be a command */
         begin_command(s,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include <clusapi.h>
 #include <jansson.h>
@@ -19,6 +20,8 @@
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/properties.h"
+#include "cli/property_scope.h"
+#include "cli/request_options.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
 #include "cli/waiting.h"
@@ -174,7 +177,14 @@ static int verb_group_delete(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, name);
     if (!o.handle)
         return EXIT_ERROR;
-    const int exit_code = recursive ? empty_group(cli, &o) : EXIT_DONE;
+    int exit_code = recursive || cli->request.is_dry_run
+                        ? preview_request(cli, &o, ClusportRequestDelete, NULL)
+                        : REQUEST_GOES_ON;
+    if (exit_code == EXIT_DONE && !recursive && has_any_resource(&o))
+        cli_note(cli, "without --recursive a group with resources is not deleted");
+    if (exit_code != REQUEST_GOES_ON)
+        return exit_code;
+    exit_code = recursive ? empty_group(cli, &o) : EXIT_DONE;
     if (exit_code != EXIT_DONE)
         return exit_code;
     DWORD r = DeleteClusterGroup(o.group);
@@ -184,20 +194,33 @@ static int verb_group_delete(struct cli *cli, int argc, char **argv)
                               : cli_fail(cli, r, "cannot delete group '%s'", name);
 }
 
-/* Sets common properties, such as Priority: a group has no others that can be set. */
+/* Moves SingleNode to the front. It is the only private property of a group that has an effect. Returns 0 or an exit code. */
+static int sort_group_properties(struct cli *cli, struct scoped_items *s)
+{
+    for (int i = 0; i < s->count; i++) {
+        char *item = s->items[i];
+        if (strncasecmp(item, SINGLE_NODE "=", strlen(SINGLE_NODE "=")) != 0)
+            continue;
+        const char *value = strchr(item, '=') + 1;
+        if (strcmp(value, "0") != 0 && strcmp(value, "1") != 0)
+            return cli_usage(cli, SINGLE_NODE " must be 0 or 1, not '%s'", value);
+        s->items[i] = s->items[s->private_count];
+        s->items[s->private_count++] = item;
+    }
+    return 0;
+}
+
 static int verb_group_set(struct cli *cli, int argc, char **argv)
 {
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    struct property_change change = {.handle = o.handle,
-                                     .formats_code = CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS,
-                                     .set_code = CLUSCTL_GROUP_SET_COMMON_PROPERTIES,
-                                     .are_common = true,
-                                     .items = argv + 2,
-                                     .count = argc - 2};
+    struct scoped_items given = {.items = argv + 2, .count = argc - 2};
+    if (sort_group_properties(cli, &given) != 0)
+        return EXIT_USAGE;
     char *failure = formatted_text("cannot change group '%s'", o.name);
-    const int exit_code = properties_set(cli, &change, failure);
+    const int exit_code =
+        change_scoped_items(cli, o.handle, CLUS_OBJECT_GROUP, &given, false, failure);
     free(failure);
     return exit_code == EXIT_DONE ? print_done(cli, "set", o.name) : exit_code;
 }
@@ -238,15 +261,17 @@ static const struct verb verbs[] = {
     {"list", "", verb_group_list},
     {"show", "GROUP", verb_group_show},
     {"create", "GROUP [--or-update] [--force]", verb_group_create},
-    {"delete", "GROUP [--recursive]", verb_group_delete},
+    {"delete", "GROUP [--recursive]", verb_group_delete, EFFECT_PREVIEWED},
     {"rename", "GROUP NEW-NAME [--force]", verb_object_rename},
-    {"set", "GROUP PROPERTY=VALUE...", verb_group_set},
-    {"owners", "GROUP NODE...", verb_group_owners},
-    {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online},
-    {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline},
-    {"move", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_group_move},
-    {"depend", "GROUP EARLIER-GROUP [--or-update]", verb_group_depend},
-    {"undepend", "GROUP EARLIER-GROUP", verb_object_undepend},
+    {"set", "GROUP PROPERTY=VALUE...", verb_group_set, EFFECT_ACTS},
+    {"owners", "GROUP NODE...", verb_group_owners, EFFECT_ACTS},
+    {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online,
+     EFFECT_PREVIEWED},
+    {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED},
+    {"move", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_group_move,
+     EFFECT_PREVIEWED},
+    {"depend", "GROUP EARLIER-GROUP [--or-update]", verb_group_depend, EFFECT_ACTS},
+    {"undepend", "GROUP EARLIER-GROUP", verb_object_undepend, EFFECT_ACTS},
     {NULL},
 };
 
@@ -255,7 +280,8 @@ const struct command command_group = {
     .summary = "groups of resources that start, stop and move together",
     .help = "owners: the group prefers these nodes, the first one most.\n"
             "set: changes the properties that `clusport group show` calls common, such as\n"
-            "Priority.\n"
+            "Priority. With SingleNode=1 `clusport check` accepts that the group is limited\n"
+            "to one node.\n"
             "depend: GROUP starts after EARLIER-GROUP, and starts it too. It stays online\n"
             "when EARLIER-GROUP stops.\n"
             "start and stop are other words for online and offline.\n"
@@ -265,7 +291,10 @@ const struct command command_group = {
             "--force      omits the warning about a name that looks like another\n"
             "--wait       returns when the group has reached the state (exit code 124 after\n"
             "             the timeout, 3 if it has failed and has no restart left, or a\n"
-            "             later request has overtaken this one)",
+            "             later request has overtaken this one)\n"
+            "--reason     says why; `clusport history` shows it\n"
+            "--dry-run    lists what would start, stop and move, and changes nothing\n"
+            "--safe       refuses a request that would stop something that was not named",
     .verbs = verbs,
     .object_type = CLI_GROUP,
 };

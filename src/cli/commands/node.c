@@ -15,6 +15,7 @@
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/properties.h"
+#include "cli/request_options.h"
 #include "cli/text.h"
 
 static json_t *describe_node(HNODE node)
@@ -95,6 +96,8 @@ static int verb_node_pause(struct cli *cli, int argc, char **argv)
         return exit_code;
     if ((target_name || waits) && !drain)
         return cli_usage(cli, "%s needs --drain", target_name ? "--to" : "--wait");
+    if ((cli->request.is_dry_run || cli->request.is_safe) && !drain)
+        return cli_usage(cli, "%s needs --drain", cli->request.is_safe ? "--safe" : "--dry-run");
     if (target_name && strcmp(name, target_name) == 0)
         return cli_usage(cli, "--to names another node, not '%s' itself", name);
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, name);
@@ -104,8 +107,12 @@ static int verb_node_pause(struct cli *cli, int argc, char **argv)
         target_name ? cli_object_open(cli, CLI_NODE, target_name) : (struct cli_object){0};
     if (target_name && !target.handle)
         return EXIT_ERROR;
-    if (drain)
-        return drain_node(cli, name, o.node, target.node, waits, timeout);
+    if (drain) {
+        exit_code = preview_request(cli, &o, ClusportRequestDrain, target.node);
+        return exit_code == REQUEST_GOES_ON
+                   ? drain_node(cli, name, o.node, target.node, waits, timeout)
+                   : exit_code;
+    }
     const DWORD r = PauseClusterNodeEx(o.node, FALSE, 0, NULL);
     return r == ERROR_SUCCESS ? print_done(cli, "paused", name)
                               : cli_fail(cli, r, "cannot pause '%s'", name);
@@ -137,9 +144,10 @@ static int verb_node_evict(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"list", "", verb_node_list},
     {"show", "NODE", verb_node_show},
-    {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause},
-    {"resume", "NODE", verb_node_resume},
-    {"evict", "NODE", verb_node_evict},
+    {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause,
+     EFFECT_PREVIEWED},
+    {"resume", "NODE", verb_node_resume, EFFECT_ACTS},
+    {"evict", "NODE", verb_node_evict, EFFECT_ACTS},
     {NULL},
 };
 
@@ -150,6 +158,10 @@ const struct command command_node = {
             "move to other nodes: to the node of --to if they can run there.\n"
             "--wait returns when all groups have left and run elsewhere (exit code 124 after\n"
             "the timeout, 3 if a group runs nowhere).\n"
-            "An evicted node leaves the cluster permanently.",
+            "An evicted node leaves the cluster permanently.\n"
+            "\n"
+            "--reason   says why; `clusport history` shows it\n"
+            "--dry-run  lists what a drain would start, stop and move, and changes nothing\n"
+            "--safe     refuses a drain that would leave something stopped",
     .verbs = verbs,
 };

@@ -19,6 +19,7 @@
 #include "cli/output.h"
 #include "cli/properties.h"
 #include "cli/property_scope.h"
+#include "cli/request_options.h"
 #include "cli/resource_details.h"
 #include "cli/text.h"
 #include "cli/type_definition.h"
@@ -331,6 +332,16 @@ static int verb_resource_delete(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
     if (!o.handle)
         return EXIT_ERROR;
+    /* The request is refused for an online resource, so a warning would be wrong. */
+    const bool is_online = cli_object_state(&o) == ClusterResourceOnline;
+    const int verdict = !is_online || cli->request.is_dry_run
+                            ? preview_request(cli, &o, ClusportRequestDelete, NULL)
+                            : REQUEST_GOES_ON;
+    if (verdict == EXIT_DONE && is_online)
+        cli_note(cli, "an online resource is not deleted; first: clusport resource offline %s",
+                 shell_name(name, ""));
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     DWORD r = forced ? ClusportForceDeleteResource(o.resource) : delete_when_stopped(cli, &o);
     return r == ERROR_SUCCESS ? print_done(cli, "deleted", name)
                               : cli_fail(cli, r, "cannot delete resource '%s'", name);
@@ -422,6 +433,16 @@ static int verb_resource_fail(struct cli *cli, int argc, char **argv)
                          "reported as failed");
 }
 
+static int verb_resource_cleanup(struct cli *cli, int argc, char **argv)
+{
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    const DWORD r = ClusportCleanUpResource(o.resource);
+    return r == ERROR_SUCCESS ? print_done(cli, "cleaned up", o.name)
+                              : cli_fail_new_call(cli, r, "cannot clean up the resource");
+}
+
 /* Adds or removes a possible owner. Returns ERROR_SUCCESS also if nothing had to change. */
 static DWORD allow_node(struct cli *cli, HRESOURCE resource, const char *name, bool allowed)
 {
@@ -485,20 +506,21 @@ static const struct verb verbs[] = {
     {"list", "", verb_resource_list},
     {"show", "RESOURCE", verb_resource_show},
     {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
-     verb_resource_create},
-    {"delete", "RESOURCE [--force]", verb_resource_delete},
-    {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set},
-    {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset},
+     verb_resource_create, EFFECT_ACTS},
+    {"delete", "RESOURCE [--force]", verb_resource_delete, EFFECT_PREVIEWED},
+    {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set, EFFECT_ACTS},
+    {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset, EFFECT_ACTS},
     {"rename", "RESOURCE NEW-NAME [--force]", verb_object_rename},
-    {"move", "RESOURCE --group GROUP", verb_resource_move},
-    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend},
-    {"undepend", "RESOURCE PROVIDER", verb_object_undepend},
-    {"owners", "RESOURCE NODE...", verb_resource_owners},
-    {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online},
-    {"offline", "RESOURCE [--wait] [--timeout DURATION]", verb_object_offline},
-    {"restart", "RESOURCE [--wait] [--timeout DURATION]", verb_resource_restart},
-    {"fail", "RESOURCE", verb_resource_fail},
-    {"maintenance", "RESOURCE on|off", verb_resource_maintenance},
+    {"move", "RESOURCE --group GROUP", verb_resource_move, EFFECT_ACTS},
+    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend, EFFECT_ACTS},
+    {"undepend", "RESOURCE PROVIDER", verb_object_undepend, EFFECT_ACTS},
+    {"owners", "RESOURCE NODE...", verb_resource_owners, EFFECT_ACTS},
+    {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online, EFFECT_PREVIEWED},
+    {"offline", "RESOURCE [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED},
+    {"restart", "RESOURCE [--wait] [--timeout DURATION]", verb_resource_restart, EFFECT_PREVIEWED},
+    {"fail", "RESOURCE", verb_resource_fail, EFFECT_ACTS},
+    {"cleanup", "RESOURCE", verb_resource_cleanup, EFFECT_ACTS},
+    {"maintenance", "RESOURCE on|off", verb_resource_maintenance, EFFECT_ACTS},
     {NULL},
 };
 
@@ -521,10 +543,15 @@ const struct command command_resource = {
             "--wait             returns when the resource has reached the state (exit code\n"
             "                   124 after the timeout, 3 if it has failed and has no\n"
             "                   restart left, or a later request has overtaken this one)\n"
+            "--reason           says why; `clusport history` shows it\n"
+            "--dry-run          lists what would start, stop and move, and changes nothing\n"
+            "--safe             refuses a request that would stop something not named\n"
             "\n"
             "depend: the resource needs PROVIDER too. EXPRESSION replaces all dependencies:\n"
             "with '([ip1] or [ip2])' one of the two is enough.\n"
             "owners: the resource, and so its group, runs only on these nodes.\n"
+            "cleanup: forgets the fail counts that `show` lists, so that the resource may run\n"
+            "on those nodes again.\n"
             "maintenance: the resource stays online and is not checked, for example while its\n"
             "package is upgraded.\n"
             "start and stop are other words for online and offline.",

@@ -17,6 +17,7 @@
 #include "cli/group_details.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 
 #define DEFAULT_STATE "/var/lib/clusport"
@@ -89,6 +90,15 @@ static void print_watching(const json_t *summary)
     free(names);
 }
 
+static void print_forecast_doubt(const json_t *summary)
+{
+    if (!status_has_doubtful_forecast(summary))
+        return;
+    char *doubt = describe_forecast_doubt(json_object_get(summary, "forecast"));
+    print_sentence(doubt, 0, 2);
+    free(doubt);
+}
+
 /* Names the node whose view the status is, if the user has not chosen one. */
 static void print_answering_node(const struct cli *cli)
 {
@@ -154,6 +164,7 @@ static int print_summary(struct cli *cli, json_t *summary, const char *only)
     print_status_head(cli, summary, only);
     mark_stale_states(summary);
     print_answering_node(cli);
+    print_forecast_doubt(summary);
     print_watching(summary);
     print_journals(cli, summary);
     print_status_table(

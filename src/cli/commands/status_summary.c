@@ -12,6 +12,7 @@
 #include "cli/object.h"
 #include "cli/output.h"
 #include "cli/properties.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
@@ -92,6 +93,17 @@ static void add_problem(json_t *problems, const json_t *status, const char *type
                                        *note ? ": " : "", note)));
 }
 
+static void add_risk_problem(json_t *problems, const json_t *status, const json_t *group)
+{
+    const char *risk = json_text_field(group, "risk");
+    json_array_append_new(
+        problems,
+        or_exit(json_sprintf("group '%s' is at risk%s if its node fails%s%s; see `clusport check`",
+                             json_text_field(group, "name"),
+                             status_has_doubtful_forecast(status) ? " (outdated)" : "",
+                             *risk ? ": " : "", risk)));
+}
+
 /* Returns a sentence for each problem, the worst ones first. */
 static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
 {
@@ -117,6 +129,11 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
     {
         if (is_note_a_problem(cluster, row))
             add_problem(problems, status, "resource", row);
+    }
+    json_array_foreach(json_object_get(status, "groups"), i, row)
+    {
+        if (json_is_true(json_object_get(row, "at_risk")))
+            add_risk_problem(problems, status, row);
     }
     return problems;
 }

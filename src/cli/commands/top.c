@@ -28,6 +28,7 @@
 #include "cli/object.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
 #include "cli/utf8.h"
@@ -310,6 +311,26 @@ static char *failed_names(const json_t *status, size_t *ret_count)
     return all;
 }
 
+static void add_risk_lines(const struct top *t, struct picture *p)
+{
+    const bool is_doubtful = status_has_doubtful_forecast(t->status);
+    char *names = or_exit(strdup(""));
+    const json_t *group;
+    size_t i;
+    json_array_foreach(json_object_get(t->status, "groups"), i, group)
+    {
+        if (json_is_true(json_object_get(group, "at_risk")))
+            append_piece(&names, ", ", json_text_field(group, "name"));
+    }
+    char *line = *names ? join_two(is_doubtful ? "AT RISK (outdated)" : "AT RISK", ": ", names)
+                 : is_doubtful ? describe_forecast_doubt(json_object_get(t->status, "forecast"))
+                               : NULL;
+    if (line)
+        add_line(p, *names ? color_of_state(t->cli, "Failed") : "", line);
+    free(line);
+    free(names);
+}
+
 static void add_head(const struct top *t, struct picture *p)
 {
     const json_t *quorate = json_object_get(t->status, "quorate");
@@ -332,6 +353,7 @@ static void add_head(const struct top *t, struct picture *p)
         add_line(p, count ? red : "", count ? line : "nothing has failed");
     if (t->degraded)
         add_line(p, red, t->degraded);
+    add_risk_lines(t, p);
     add_wrapped(p, 0, t->away_reason);
     if (*json_text_field(t->status, "warning"))
         add_line(p, red, json_text_field(t->status, "warning"));
@@ -554,7 +576,9 @@ static void run_screen_loop(struct top *t, int port_fd, int resize_fd)
             DWORD error;
             const uint64_t began_ms = deadline_after(0).at_ms;
             take_events(t);
-            is_stale = t->is_away = !refresh_top_status(t, &error);
+            t->is_away = !refresh_top_status(t, &error);
+            /* No event tells that the forecast is current again. */
+            is_stale = t->is_away || status_has_doubtful_forecast(t->status);
             draw_screen(t);
             pause = MAX(REDRAW_MS, (int)(deadline_after(0).at_ms - began_ms) * REST);
             next = deadline_after(is_stale ? MAX(RETRY_MS, pause) : pause);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/commands/watch_hook.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -14,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/macro.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/text.h"
@@ -41,6 +43,35 @@ static void setenv_json(const char *name, const json_t *value)
     free(text);
 }
 
+/* Sets a variable such as CLUSPORT_INCIDENT_CAUSE for each field in the value of these events, and unsets those of others. */
+static void set_fact_variables(const json_t *event)
+{
+    static const struct {
+        const char *kinds, *prefix, *keys[14];
+    } all[] = {
+        {"incident.",
+         "CLUSPORT_INCIDENT_",
+         {"id", "cause", "cause_id", "planned", "summary", "began", "ended", "outcome", "from",
+          "to", "by", "reason", "count", "downtime_ms"}},
+        {"group.at-risk", "CLUSPORT_", {"at_risk", "would_run_on"}},
+        {"node.fenc",
+         "CLUSPORT_FENCING_",
+         {"action", "reason", "executor", "origin", "client", "error"}},
+    };
+    const char *kind = json_text_field(event, "kind");
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
+        const bool is_own = strncmp(kind, all[i].kinds, strlen(all[i].kinds)) == 0;
+        const json_t *facts = is_own ? json_object_get(event, "new") : NULL;
+        for (size_t k = 0; k < ARRAY_SIZE(all[i].keys) && all[i].keys[k]; k++) {
+            char *name = join_two(all[i].prefix, "", all[i].keys[k]);
+            for (char *c = name; *c; c++)
+                *c = (char)toupper((unsigned char)*c);
+            setenv_json(name, json_object_get(facts, all[i].keys[k]));
+            free(name);
+        }
+    }
+}
+
 static void set_hook_environment(const struct hook *h, const json_t *event)
 {
     static const struct {
@@ -55,6 +86,7 @@ static void set_hook_environment(const struct hook *h, const json_t *event)
         setenv_json(all[i].variable, json_object_get(event, all[i].key));
     setenv_json("CLUSPORT_REASON", json_object_get(json_object_get(event, "actor"), "reason"));
     setenv_json("CLUSPORT_USER", json_object_get(json_object_get(event, "actor"), "user"));
+    set_fact_variables(event);
     alert_set_variables(&h->alert, event);
 }
 

@@ -21,6 +21,7 @@
 #include "cli/names.h"
 #include "cli/object.h"
 #include "cli/outages.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 
 /* This file produces /metrics of `clusport serve`. It reads the states from the service for each request. A thread counts
@@ -255,6 +256,25 @@ static void put_group_metrics(const struct metrics_page *p, HCLUSTER cluster, co
     }
 }
 
+static void put_risk_metrics(const struct metrics_page *p, const json_t *status)
+{
+    size_t i;
+    json_t *row;
+    put_metric_header(p, "clusport_forecast_current", "gauge",
+                      "Whether the failover forecast is current, and not outdated or unknown.");
+    if (json_object_get(status, "forecast"))
+        put_sample(p, "clusport_forecast_current", !status_has_doubtful_forecast(status), NULL);
+    put_metric_header(p, "clusport_group_at_risk", "gauge",
+                      "Whether the group would not survive the loss of its node.");
+    json_array_foreach(json_object_get(status, "groups"), i, row)
+    {
+        const json_t *at_risk = json_object_get(row, "at_risk");
+        if (json_is_boolean(at_risk))
+            put_sample(p, "clusport_group_at_risk", json_is_true(at_risk), "group",
+                       json_text_field(row, "name"), NULL);
+    }
+}
+
 static void put_resource_metrics(const struct metrics_page *p, HCLUSTER cluster, const json_t *rows)
 {
     size_t i;
@@ -379,6 +399,7 @@ char *metrics_text(bool is_openmetrics)
         if (!is_stale) {
             put_state_metrics(&p, "node", json_object_get(status, "nodes"));
             put_group_metrics(&p, cluster, json_object_get(status, "groups"));
+            put_risk_metrics(&p, status);
             put_resource_metrics(&p, cluster, json_object_get(status, "resources"));
             put_promoted(&p, cluster, json_object_get(status, "resources"));
         }

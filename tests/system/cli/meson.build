@@ -28,6 +28,11 @@ test('cli-serve-refusals', files('test_serve.py'), args: [meson.project_build_ro
 test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group, net_group], suite: 'plain', timeout: 180)
 
+foreach name : ['check', 'history']
+  test('cli-' + name, files('test_@0@.py'.format(name)), args: meson.project_build_root(),
+    depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 180)
+endforeach
+
 # The checker of promises would object to the changes that this test destroys.
 test('cli-damage', files('test_damage.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],
   env: ['CLUSPORT_UNCHECKED=1'], suite: ['system', 'long'], timeout: 180)

@@ -35,6 +35,8 @@ static void test_words(void **state)
     assert_time("2026-12-20 18:00+05:30", NOW, "2026-12-20 12:30:00");
     assert_time("1 day ago", NOW, "2026-12-22 14:00:00");
     assert_time("2h", NOW, "2026-12-23 12:00:00");
+    assert_time("90d", NOW, "2026-09-24 14:00:00");
+    assert_time("1e30 days", NOW, "1970-01-01 00:00:00");
     assert_time("90min ago", NOW, "2026-12-23 12:30:00");
     assert_time("  30s AGO  ", NOW, "2026-12-23 13:59:30");
     assert_time("  15:00", NOW, "2026-12-23 14:00:00");

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_ANSWER_H
+#define CLI_ANSWER_H
+
+#include <clusport.h>
+#include <jansson.h>
+
+/* These functions fetch the library's answers in JSON, and print nothing. clusport.h describes the answers. On failure the
+ * result is NULL, and *ret_error is set. */
+
+json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error);
+/* Returns the array of actions. `node` may be NULL. */
+json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error);
+/* Returns the object with "incidents" and "gaps". `name` may be NULL; it takes the place of filter.pszName. */
+json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
+                      DWORD *ret_error);
+/* Works as fetch_history(), and returns only the array of incidents. */
+json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
+                        DWORD *ret_error);
+
+#endif

@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <clusport.h>
+#include <jansson.h>
+
+#include "base/macro.h"
+#include "base/quote.h"
+#include "cli/answer.h"
+#include "cli/cli.h"
+#include "cli/cluster_status.h"
+#include "cli/commands.h"
+#include "cli/commands/check_recovery.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/object.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/properties.h"
+#include "cli/risks.h"
+#include "cli/text.h"
+#include "cli/times.h"
+
+#define DEFAULT_TIMEOUT_MS 10000
+#define MAX_NAMED 8    /* JSON has the names of the other resources */
+#define MAX_INDENT 24  /* with longer names the reasons begin further left than their column */
+#define LINE_WIDTH 100 /* longest line with a remedy, also if the output is not a terminal */
+
+static bool has_true_field(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
+/* ---- reasons and their remedies ---- */
+
+/* Returns a malloc'ed, printable "node2: app failed twice on Dec 3". */
+static char *describe_risk_reason(const json_t *reason)
+{
+    char *text = or_exit(strdup(json_text_field(reason, "node")));
+    int64_t at_ms;
+    append_piece(&text, ": ", json_text_field(reason, "text"));
+    if (parse_json_time(json_text_field(reason, "time"), &at_ms)) {
+        char *day = local_day_text(at_ms);
+        append_piece(&text, " on ", day);
+        free(day);
+    }
+    char *safe = escape_controls(text, "");
+    free(text);
+    return safe;
+}
+
+/* Returns the column where the remedies begin beside their reasons, or 0 if they need lines of their own. */
+static int find_remedy_column(const json_t *reasons, int indent)
+{
+    int column = 0, widest_remedy = 0;
+    const json_t *reason;
+    size_t i;
+    json_array_foreach(reasons, i, reason)
+    {
+        char *text = describe_risk_reason(reason);
+        if (*json_text_field(reason, "remedy"))
+            column = MAX(column, indent + text_width(text) + 4);
+        widest_remedy = MAX(widest_remedy, text_width(json_text_field(reason, "remedy")));
+        free(text);
+    }
+    return column + widest_remedy <= MIN(terminal_width(), LINE_WIDTH) ? column : 0;
+}
+
+/* Prints each reason after the prefix. A remedy is never wrapped, because people paste it. */
+static void print_risk_reasons(const json_t *reasons, int indent, const char *prefix)
+{
+    const int remedy_column = find_remedy_column(reasons, indent + text_width(prefix));
+    const json_t *reason;
+    size_t i;
+    json_array_foreach(reasons, i, reason)
+    {
+        char *text = describe_risk_reason(reason);
+        char *remedy = escape_controls(json_text_field(reason, "remedy"), "");
+        const int column = print_wrapped(text, printf("%*s%s", indent, "", prefix), indent + 2);
+        if (*remedy && remedy_column > 0)
+            printf("%*s%s", remedy_column - column, "", remedy);
+        else if (*remedy)
+            printf("\n%*s%s", indent + 4, "", remedy);
+        putchar('\n');
+        free(remedy);
+        free(text);
+    }
+}
+
+/* ---- the table ---- */
+
+/* Returns a malloc'ed sentence on what the loss of its node does to the group. */
+static char *describe_group_fate(const json_t *group)
+{
+    const char *next = json_text_field(group, "would_run_on");
+    const bool is_promoted = has_true_field(group, "promoted");
+    if (*next)
+        return join_two(is_promoted ? "is promoted on" : "moves to", " ", next);
+    if (has_true_field(group, "single_node"))
+        return or_exit(strdup("stays down, as intended (SingleNode)"));
+    char *text = or_exit(strdup(is_promoted ? "NO INSTANCE IS PROMOTED" : "STAYS DOWN"));
+    if (*json_text_field(group, "summary"))
+        append_piece(&text, ": ", json_text_field(group, "summary"));
+    return text;
+}
+
+static void print_group_forecast(const struct cli *cli, const json_t *group, int name_width,
+                                 int node_width)
+{
+    const bool is_at_risk = has_true_field(group, "at_risk");
+    int column = print_cell(json_text_field(group, "name"), name_width);
+    column += print_cell(json_text_field(group, "node"), node_width);
+    const int indent = column <= MAX_INDENT ? column : 4;
+    char *fate = describe_group_fate(group);
+    fputs(is_at_risk ? color_of_state(cli, "Failed") : "", stdout);
+    print_sentence(fate, column, indent + 2);
+    fputs(is_at_risk ? COLOR_END(cli) : "", stdout);
+    free(fate);
+
+    char *others = join_texts(json_object_get(group, "would_stop"), ", ");
+    if (*others)
+        print_sentence(others, printf("%*sthese would STOP to make room: ", indent, ""),
+                       indent + 2);
+    free(others);
+    if (is_at_risk || !has_true_field(group, "single_node"))
+        print_risk_reasons(json_object_get(group, "reasons"), indent, "");
+}
+
+static void print_forecast_table(const struct cli *cli, const json_t *groups)
+{
+    const int name_width = widest_field(groups, "name", "GROUP");
+    const int node_width = widest_field(groups, "node", "ON");
+    const json_t *group;
+    size_t i;
+    print_cell("GROUP", name_width);
+    print_cell("ON", node_width);
+    puts("IF THAT NODE FAILS");
+    json_array_foreach(groups, i, group) print_group_forecast(cli, group, name_width, node_width);
+}
+
+/* ---- the verdict ---- */
+
+static size_t count_groups_at_risk(const json_t *groups)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(groups); i++)
+        count += has_true_field(json_array_get(groups, i), "at_risk");
+    return count;
+}
+
+static void print_verdict(const json_t *groups)
+{
+    const size_t at_risk = count_groups_at_risk(groups);
+    size_t counted = 0;
+    for (size_t i = 0; i < json_array_size(groups); i++)
+        counted += !has_true_field(json_array_get(groups, i), "single_node");
+    if (counted == 0)
+        puts("no group is at risk");
+    else
+        printf("%zu of %zu %s would %ssurvive the loss of %s node\n", at_risk ? at_risk : counted,
+               counted, counted == 1 ? "group" : "groups", at_risk ? "not " : "",
+               (at_risk ? at_risk : counted) == 1 ? "its" : "their");
+}
+
+static void print_single_node_hint(const json_t *groups)
+{
+    const json_t *group;
+    size_t i;
+    json_array_foreach(groups, i, group)
+    {
+        if (!has_true_field(group, "at_risk"))
+            continue;
+        puts("A group that is limited to one node on purpose does not count after:");
+        const char *name = json_text_field(group, "name");
+        char *word = escape_controls(
+            count_groups_at_risk(groups) == 1 ? shell_escaped_name(name) : "GROUP", "");
+        printf("    clusport group set %s SingleNode=1\n", word);
+        free(word);
+        return;
+    }
+}
+
+static void print_recovery_hint(const json_t *names)
+{
+    const size_t count = json_array_size(names);
+    if (count == 0)
+        return;
+    char *some = or_exit(strdup(""));
+    for (size_t i = 0; i < MIN(count, (size_t)MAX_NAMED); i++)
+        append_piece(&some, ", ", json_string_value(json_array_get(names, i)));
+    char *more = count > MAX_NAMED ? formatted_text(" and %zu more", count - MAX_NAMED) : NULL;
+    char *text =
+        formatted_text("Deaths of %s%s are only reported, if at all: Pacemaker acts at the "
+                       "next monitor. To switch on immediate recovery (read "
+                       "clusport-cluster(1) first):",
+                       some, more ? more : "");
+    print_sentence(text, 0, 0);
+    puts("    clusport cluster set WatchResources=all");
+    free(text);
+    free(more);
+    free(some);
+}
+
+/* `only` is the GROUP of the command, or NULL. */
+static void print_forecast(const struct cli *cli, const json_t *forecast, const char *only)
+{
+    const json_t *groups = json_object_get(forecast, "groups");
+    const bool is_single_machine = has_true_field(forecast, "single_machine");
+    if (json_array_size(groups) > 0)
+        print_forecast_table(cli, groups);
+    print_risk_reasons(json_object_get(forecast, "warnings"), 0, "warning: ");
+    if (json_array_size(groups) > 0) {
+        print_verdict(groups);
+    } else if (only) {
+        char *text = formatted_text(
+            "group '%s' has no node to lose: it does not run, or it runs on several", only);
+        print_sentence(text, 0, 2);
+        free(text);
+    } else {
+        puts("no running group depends on one node");
+    }
+
+    if (is_single_machine)
+        puts("\nThis cluster is one machine: there is no other node.");
+    else
+        puts("\nThis predicts placement, and not that a start succeeds.");
+    if (!is_single_machine)
+        print_single_node_hint(groups);
+    print_recovery_hint(json_object_get(forecast, "only_reported"));
+}
+
+/* ---- the command ---- */
+
+static void keep_forecast_of(json_t *forecast, const char *group)
+{
+    json_t *groups = json_object_get(forecast, "groups");
+    for (size_t i = json_array_size(groups); i > 0; i--)
+        if (strcmp(json_text_field(json_array_get(groups, i - 1), "name"), group) != 0)
+            json_array_remove(groups, i - 1);
+}
+
+/* Returns the object that `check --format json` prints. On failure it returns NULL and sets *ret_error. */
+static json_t *read_check(HCLUSTER cluster, const char *only, DWORD timeout_ms, DWORD *ret_error)
+{
+    json_t *forecast = fetch_forecast(cluster, timeout_ms, ret_error);
+    if (!forecast)
+        return NULL;
+    if (only)
+        keep_forecast_of(forecast, only);
+    DWORD ignored;
+    json_t *status =
+        has_true_field(forecast, "single_machine") ? NULL : cluster_status(cluster, &ignored);
+    json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
+    json_object_update(whole, forecast);
+    json_object_set_new(whole, "only_reported", resources_without_recovery(cluster, status, only));
+    json_decref(status);
+    json_decref(forecast);
+    return whole;
+}
+
+static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms)
+{
+    DWORD error = ERROR_SUCCESS;
+    json_t *forecast = read_check(cli->cluster, only, timeout_ms, &error);
+    if (!forecast)
+        return cli_fail_new_call(cli, error, "cannot get the failover forecast");
+    const json_t *groups = json_object_get(forecast, "groups");
+    const bool is_current = strcmp(json_text_field(forecast, "state"), "current") == 0;
+    int exit_code = count_groups_at_risk(groups) > 0 ? EXIT_FALSE : EXIT_DONE;
+    if (cli->json) {
+        print_object(cli, json_incref(forecast));
+    } else if (is_current) {
+        print_forecast(cli, forecast, only);
+    } else if (json_array_size(groups) > 0) {
+        puts("OUTDATED: this is the last known answer");
+        print_forecast_table(cli, groups);
+    }
+    if (!is_current) {
+        char *doubt = describe_forecast_doubt(forecast);
+        fflush(stdout);
+        exit_code = cli_fail(cli, ERROR_SUCCESS, "%s", doubt);
+        free(doubt);
+    }
+    json_decref(forecast);
+    return exit_code;
+}
+
+static int verb_check(struct cli *cli, int argc, char **argv)
+{
+    DWORD timeout_ms = DEFAULT_TIMEOUT_MS;
+    const struct option options[] = {{.name = "--timeout", .duration_ms = &timeout_ms}, {0}};
+    int exit_code = cli_take_options(cli, &argc, argv, options, 0);
+    if (exit_code == 0 && argc > 2)
+        exit_code = cli_bad_argument(cli, argv[2]);
+    if (exit_code == 0)
+        exit_code = cli_open(cli);
+    if (exit_code != 0)
+        return exit_code;
+    if (argc < 2)
+        return check_groups(cli, NULL, timeout_ms);
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    /* The argument may be an id, or differ in its letter case. */
+    json_t *name = ask_text(o.group, CLUSCTL_GROUP_GET_NAME);
+    exit_code =
+        check_groups(cli, json_is_string(name) ? json_string_value(name) : argv[1], timeout_ms);
+    json_decref(name);
+    return exit_code;
+}
+
+const struct command command_check = {
+    .name = "check",
+    .arguments = "[GROUP] [--timeout DURATION]",
+    .summary = "would it fail over now?",
+    .help = "Tells for each running group where it would run after the loss of its node, or\n"
+            "why nowhere, with the command that removes each obstacle. It predicts placement,\n"
+            "and not that a start succeeds. The exit code is 0 if all would survive, 3 if\n"
+            "not, and 1 if the answer is outdated or unknown. A group that is limited to one\n"
+            "node on purpose does not count after `clusport group set GROUP SingleNode=1`.\n"
+            "\n"
+            "--timeout  the longest wait for a current answer (default: 10s)",
+    .run = verb_check,
+};

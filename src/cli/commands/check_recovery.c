@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/check_recovery.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/shell_words.h"
+#include "cli/group_details.h"
+#include "cli/object.h"
+#include "cli/text.h"
+
+/* This file follows the rule of the cluster's property WatchResources, which clusport-cluster(1) describes. */
+
+static bool is_in_selection(const struct buffer *words, const json_t *resource)
+{
+    const char *word = (const char *)words->data, *end = word + words->size;
+    for (; word < end; word += strlen(word) + 1)
+        if (strcasecmp(word, json_text_field(resource, "name")) == 0 ||
+            strcasecmp(word, json_text_field(resource, "group")) == 0)
+            return true;
+    return false;
+}
+
+/* Returns whether the group was made through ClusPort. `known` keeps the answers by name. */
+static bool is_own_group(HCLUSTER cluster, const char *name, json_t *known)
+{
+    if (!json_object_get(known, name)) {
+        _cleanup_object_ struct cli_object o = cli_object_find(cluster, CLI_GROUP, name);
+        char *kind = pacemaker_kind(o.group);
+        json_object_set_new(known, name, json_boolean(!kind));
+        free(kind);
+    }
+    return json_is_true(json_object_get(known, name));
+}
+
+json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const char *group)
+{
+    const char *selection = json_text_field(status, "watch_resources");
+    json_t *names = or_exit(json_array()), *row;
+    if (strcasecmp(selection, "all") == 0)
+        return names;
+    _cleanup_(buffer_fini) struct buffer words = {0};
+    const bool is_default = shell_words_split(selection, &words) < 0 || words.size == 0;
+    json_t *known = or_exit(json_object());
+    size_t i;
+    json_array_foreach(json_object_get(status, "resources"), i, row)
+    {
+        const char *own_group = json_text_field(row, "group");
+        if ((group && strcmp(group, own_group) != 0) ||
+            strcmp(json_text_field(row, "state"), "Online") != 0 ||
+            strncmp(json_text_field(row, "type"), "stonith:", strlen("stonith:")) == 0)
+            continue;
+        if (is_default ? !is_own_group(cluster, own_group, known) : !is_in_selection(&words, row))
+            json_array_append(names, json_object_get(row, "name"));
+    }
+    json_decref(known);
+    return names;
+}

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <jansson.h>
+
+#include "base/macro.h"
+#include "cli/cli.h"
+#include "cli/commands.h"
+#include "cli/commands/history_names.h"
+#include "cli/commands/why_lookup.h"
+#include "cli/connection.h"
+#include "cli/diagnostics.h"
+#include "cli/incident_text.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/quantity.h"
+#include "cli/text.h"
+
+/* Prints a line such as "Why:  node2 was lost", and frees the text. */
+static void print_labeled(const char *label, char *text)
+{
+    const int column = printf("%-7s", label);
+    print_sentence(text, column, column);
+    free(text);
+}
+
+static void print_incident_head(const struct explanation *e)
+{
+    const json_t *incident = e->incident;
+    const bool is_ongoing = !*json_text_field(incident, "ended");
+    char *what = incident_what(incident), *downtime = incident_downtime(incident);
+    char *when = incident_when(incident);
+    if (e->is_about_node)
+        print_labeled("Node:", formatted_text("%s, %s", json_text_field(incident, "node"),
+                                              is_ongoing ? "STILL DOWN" : "back again"));
+    else
+        print_labeled("Group:",
+                      formatted_text("%s, %s (incident %lld)", json_text_field(incident, "group"),
+                                     what, (long long)json_number_field(incident, "id")));
+    print_labeled("Why:", incident_why(incident));
+    if (json_number_field(incident, "caused_by") > 0)
+        print_labeled("", formatted_text("`clusport why %lld` tells about that group",
+                                         (long long)json_number_field(incident, "caused_by")));
+    print_labeled("When:",
+                  formatted_text("%s, down for %s%s", when, downtime, is_ongoing ? " so far" : ""));
+    free(when);
+    free(downtime);
+    free(what);
+}
+
+static void print_incident_steps(struct cli *cli, const json_t *incident)
+{
+    const long long left_out = json_number_field(incident, "steps_left_out");
+    if (json_array_size(json_object_get(incident, "steps")) > 0) {
+        putchar('\n');
+        print_list(
+            cli, "steps", incident_timeline(incident),
+            (struct column[]){{"TIME", "time"}, {"TOOK", "took"}, {"STEP", "text"}, {NULL, NULL}});
+    }
+    if (left_out > 0)
+        printf("%lld more %s not kept.\n", left_out, left_out == 1 ? "step was" : "steps were");
+    if (json_is_true(json_object_get(incident, "has_gap")))
+        puts("A part of this time has no record, so the downtime is uncertain.");
+}
+
+static void print_explanation(struct cli *cli, const struct explanation *e)
+{
+    print_incident_head(e);
+    print_incident_steps(cli, e->incident);
+    if (json_array_size(e->related) > 0) {
+        puts(e->is_about_node ? "\nIt hit these groups:" : "\nThe same cause hit these groups:");
+        print_list(cli, "related", incident_rows(e->related, NULL),
+                   (struct column[]){{"ID", "id"},
+                                     {"GROUP", "group"},
+                                     {"WHAT", "what"},
+                                     {"DOWN", "down"},
+                                     {NULL, NULL}});
+    }
+    if (*json_text_field(e->incident, "advice")) {
+        /* The advice is not wrapped, because people paste its command. */
+        char *advice = escape_controls(json_text_field(e->incident, "advice"), "");
+        printf("\nWhat to do: %s\n", advice);
+        free(advice);
+    }
+}
+
+static void print_lack_of_incidents(const struct explanation *e, const char *subject)
+{
+    char *text = !subject ? or_exit(strdup("no incidents"))
+                 : e->is_about_node
+                     ? formatted_text("%s has no outages; `clusport history NODE` lists the groups "
+                                      "that left or reached a node",
+                                      subject)
+                     : formatted_text("%s has no incidents", subject);
+    print_sentence(text, 0, 2);
+    free(text);
+}
+
+/* Returns 0 if a subject without incidents is a known name, or else an exit code. */
+static int check_why_subject(struct cli *cli, const char *subject)
+{
+    uint64_t id;
+    if (parse_unsigned(subject, &id))
+        return cli_fail(cli, ERROR_SUCCESS,
+                        "there is no incident %s; `clusport history` lists them", subject);
+    return check_history_name(cli, subject);
+}
+
+static int verb_why(struct cli *cli, int argc, char **argv)
+{
+    int exit_code = cli_take_options(cli, &argc, argv, (struct option[]){{0}}, 0);
+    if (exit_code == 0 && argc > 2)
+        exit_code = cli_bad_argument(cli, argv[2]);
+    if (exit_code == 0 && argc == 2 && !*argv[1])
+        exit_code = cli_usage(cli, "NAME is empty");
+    if (exit_code == 0)
+        exit_code = cli_open(cli);
+    if (exit_code != 0)
+        return exit_code;
+
+    const char *subject = argc == 2 ? argv[1] : NULL;
+    _cleanup_(explanation_fini) struct explanation e = {0};
+    const DWORD r = explanation_read(&e, cli->cluster, subject);
+    if (r != ERROR_SUCCESS)
+        return cli_fail_new_call(cli, r, "cannot read the history");
+    if (subject && !e.incident && check_why_subject(cli, subject) != 0)
+        return EXIT_ERROR;
+    if (cli->json)
+        return print_object(cli, json_pack("{s:i, s:O?, s:O}", "version", 1, "incident", e.incident,
+                                           "related", e.related));
+    if (e.incident)
+        print_explanation(cli, &e);
+    else
+        print_lack_of_incidents(&e, subject);
+    return EXIT_DONE;
+}
+
+const struct command command_why = {
+    .name = "why",
+    .arguments = "[NAME|ID]",
+    .summary = "the cause and the steps of an incident",
+    .help = "Explains the latest incident of a group or resource, the incident with this ID,\n"
+            "or the latest of all: its cause, its steps with their times, the other groups\n"
+            "that the cause hit, and what is left to do. For a node it tells why that was\n"
+            "lost or fenced. `clusport history` lists the incidents.",
+    .run = verb_why,
+};

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/incident_text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/macro.h"
+#include "cli/quantity.h"
+#include "cli/text.h"
+#include "cli/times.h"
+
+#define SHORTEST_WAIT_MS 100 /* a shorter time between two steps gets no row */
+
+static int64_t incident_began_ms(const json_t *incident)
+{
+    int64_t at_ms = 0;
+    parse_json_time(json_text_field(incident, "began"), &at_ms);
+    return at_ms;
+}
+
+char *incident_when(const json_t *incident)
+{
+    return local_moment_text(incident_began_ms(incident));
+}
+
+static char *describe_outcome(const json_t *incident)
+{
+    const char *outcome = json_text_field(incident, "outcome");
+    const char *from = json_text_field(incident, "from"), *to = json_text_field(incident, "to");
+    const bool has_two_nodes = *from && *to && strcmp(from, to) != 0;
+    if (strcmp(outcome, "ongoing") == 0)
+        return or_exit(strdup("ONGOING"));
+    if (strcmp(outcome, "moved") == 0 && has_two_nodes)
+        return join_two(from, " → ", to);
+    if (strcmp(outcome, "promoted") == 0 && has_two_nodes)
+        return formatted_text("promoted: %s → %s", from, to);
+    return or_exit(strdup(outcome));
+}
+
+char *incident_what(const json_t *incident)
+{
+    const long long count = json_number_field(incident, "count");
+    char *outcome = describe_outcome(incident);
+    if (count <= 1)
+        return outcome;
+    char *counted = formatted_text("%s (%lld×)", outcome, count);
+    free(outcome);
+    return counted;
+}
+
+char *incident_downtime(const json_t *incident)
+{
+    char *text = duration_text(json_number_field(incident, "downtime_ms"));
+    if (json_is_true(json_object_get(incident, "has_gap")))
+        append_piece(&text, "", "?");
+    return text;
+}
+
+char *incident_why(const json_t *incident)
+{
+    const char *reason = json_text_field(incident, "reason");
+    return formatted_text(
+        "%s%s%s%s%s", json_is_true(json_object_get(incident, "planned")) ? "planned: " : "",
+        json_text_field(incident, "summary"), *reason ? " (\"" : "", reason, *reason ? "\")" : "");
+}
+
+static json_t *incident_row(const json_t *incident)
+{
+    return or_exit(json_pack(
+        "{s:I, s:s, s:o, s:o, s:o, s:o}", "id", json_number_field(incident, "id"), "group",
+        json_text_field(incident, "group"), "when", json_take_text(incident_when(incident)), "what",
+        json_take_text(incident_what(incident)), "down",
+        json_take_text(incident_downtime(incident)), "why",
+        json_take_text(incident_why(incident))));
+}
+
+static json_t *gap_row(const json_t *gap)
+{
+    int64_t ended_ms;
+    char *end = parse_json_time(json_text_field(gap, "ended"), &ended_ms)
+                    ? local_moment_text(ended_ms)
+                    : NULL;
+    char *why =
+        formatted_text("no record until %s: %s", end ? end : "now", json_text_field(gap, "text"));
+    free(end);
+    return or_exit(json_pack("{s:o, s:s, s:o}", "when", json_take_text(incident_when(gap)), "what",
+                             "GAP", "why", json_take_text(why)));
+}
+
+/* Appends the row to the list with this malloc'ed key, and frees the key. */
+static void add_row_under(json_t *lists, char *key, json_t *row)
+{
+    if (!json_object_get(lists, key))
+        json_object_set_new(lists, key, json_array());
+    json_array_append_new(json_object_get(lists, key), row);
+    free(key);
+}
+
+/* Adds the gaps from *next on that began before this time, and advances *next. */
+static void add_gap_rows(json_t *lists, const json_t *gaps, size_t *next, int64_t before_ms)
+{
+    for (const json_t *gap;
+         (gap = json_array_get(gaps, *next)) && incident_began_ms(gap) < before_ms; ++*next)
+        add_row_under(lists, formatted_text("gap %zu", *next), gap_row(gap));
+}
+
+json_t *incident_rows(const json_t *incidents, const json_t *gaps)
+{
+    json_t *by_cause = or_exit(json_object()), *rows = or_exit(json_array()), *each;
+    const char *key;
+    size_t i, next_gap = 0;
+    json_array_foreach(incidents, i, each)
+    {
+        char *cause = formatted_text("%lld", (long long)json_number_field(each, "cause_id"));
+        add_gap_rows(by_cause, gaps, &next_gap, incident_began_ms(each));
+        add_row_under(by_cause, cause, incident_row(each));
+    }
+    add_gap_rows(by_cause, gaps, &next_gap, INT64_MAX);
+    /* An object keeps the order in which its keys were added. */
+    json_object_foreach(by_cause, key, each) json_array_extend(rows, each);
+    json_decref(by_cause);
+    return rows;
+}
+
+/* ---- steps ---- */
+
+static void add_timeline_row(json_t *rows, int64_t at_ms, int64_t duration_ms, const char *text,
+                             const char *mark)
+{
+    json_t *took = duration_ms > 0 ? json_take_text(duration_text(duration_ms)) : json_string("");
+    json_array_append_new(
+        rows, or_exit(json_pack("{s:o, s:o, s:s+}", "time", json_take_text(local_clock_text(at_ms)),
+                                "took", took, "text", text, mark)));
+}
+
+static void add_wait_row(json_t *rows, const json_t *incident, int64_t from_ms, int64_t to_ms)
+{
+    /* The group of a crash loop runs between its failures. */
+    const bool is_waiting = json_number_field(incident, "count") <= 1 &&
+                            json_number_field(incident, "steps_left_out") == 0;
+    if (to_ms - from_ms >= SHORTEST_WAIT_MS)
+        add_timeline_row(rows, incident_began_ms(incident) + from_ms, to_ms - from_ms,
+                         is_waiting ? "(waiting)" : "(between the steps)", "");
+}
+
+static const char *mark_of_step(const json_t *step)
+{
+    if (strcmp(json_text_field(step, "kind"), "gap") == 0)
+        return " (GAP)";
+    return json_is_true(json_object_get(step, "estimated")) ? " (estimated)" : "";
+}
+
+json_t *incident_timeline(const json_t *incident)
+{
+    const int64_t began_ms = incident_began_ms(incident);
+    json_t *rows = or_exit(json_array());
+    const json_t *step;
+    int64_t covered_ms = 0; /* end of the latest step so far; steps may overlap */
+    size_t i;
+    json_array_foreach(json_object_get(incident, "steps"), i, step)
+    {
+        const int64_t offset_ms = json_number_field(step, "offset_ms");
+        const int64_t duration_ms = json_number_field(step, "duration_ms");
+        add_wait_row(rows, incident, covered_ms, offset_ms);
+        add_timeline_row(rows, began_ms + offset_ms, duration_ms, json_text_field(step, "text"),
+                         mark_of_step(step));
+        covered_ms = MAX(covered_ms, offset_ms + duration_ms);
+    }
+    if (json_array_size(rows) > 0)
+        add_wait_row(rows, incident, covered_ms, json_number_field(incident, "duration_ms"));
+    return rows;
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_INCIDENT_TEXT_H
+#define CLI_INCIDENT_TEXT_H
+
+#include <jansson.h>
+
+/* These functions describe an incident of fetch_incidents() for people. The strings are malloc'ed, and may have control
+ * characters. */
+
+char *incident_when(const json_t *incident);     /* "Dec 12 03:10:38" */
+char *incident_what(const json_t *incident);     /* "node2 → node1", "restarted" */
+char *incident_downtime(const json_t *incident); /* "41 s"; "41 s?" if its record has a gap */
+char *incident_why(const json_t *incident);      /* "planned: moved by root ("kernel update")" */
+/* Returns an array with a row of these four for each incident, and its "id" and "group". Incidents with the same cause follow
+ * the first of them. The gaps of fetch_history() get rows in their place; `gaps` may be NULL. */
+json_t *incident_rows(const json_t *incidents, const json_t *gaps);
+/* Returns an array with a row for each step and for each wait between steps: "time", "took" and "text". */
+json_t *incident_timeline(const json_t *incident);
+
+#endif

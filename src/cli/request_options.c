@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/request_options.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/answer.h"
+#include "cli/diagnostics.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/text.h"
+#include "cli/utf8.h"
+
+#define MAX_NAMED 10 /* --dry-run lists the others */
+
+const char *request_options_usage(const struct verb *verb)
+{
+    static const char *const usages[] = {[EFFECT_NONE] = "",
+                                         [EFFECT_ACTS] = "[--reason TEXT]",
+                                         [EFFECT_PREVIEWED] =
+                                             "[--reason TEXT] [--dry-run] [--safe]"};
+    return usages[verb->effect];
+}
+
+int take_request_options(struct cli *cli, int *argc, char **argv)
+{
+    const bool has_preview = cli->verb->effect == EFFECT_PREVIEWED;
+    const struct option options[] = {
+        {.name = "--reason", .text = &cli->request.reason},
+        {.name = has_preview ? "--dry-run" : NULL, .is_given = &cli->request.is_dry_run},
+        {.name = "--safe", .is_given = &cli->request.is_safe},
+        {0}};
+    return cli->verb->effect == EFFECT_NONE ? 0 : cli_take_known_options(cli, argc, argv, options);
+}
+
+int send_request_reason(struct cli *cli)
+{
+    if (!cli->request.reason)
+        return 0;
+    WCHAR *reason = wide_from_text(cli->request.reason);
+    const DWORD r = ClusportSetRequestReason(cli->cluster, reason);
+    free(reason);
+    if (r == ERROR_INVALID_PARAMETER)
+        return cli_usage(cli, "--reason takes at most 1,000 characters");
+    if (r == RPC_S_PROCNUM_OUT_OF_RANGE)
+        cli_note(cli, "warning: the service is too old to keep --reason");
+    else if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot give the reason");
+    return 0;
+}
+
+/* ---- previews ---- */
+
+static bool is_action_unasked(const json_t *action)
+{
+    return json_is_true(json_object_get(action, "unasked"));
+}
+
+/* Returns a malloc'ed "stop 'app' of group 'web', demote 'db'", or "" if the request does only what it was asked to. */
+static char *describe_unasked_actions(const json_t *actions)
+{
+    char *all = or_exit(strdup(""));
+    const json_t *action;
+    size_t i, count = 0;
+    json_array_foreach(actions, i, action)
+    {
+        if (!is_action_unasked(action) || ++count > MAX_NAMED)
+            continue;
+        char *one =
+            formatted_text("%s '%s' of group '%s'", json_text_field(action, "action"),
+                           json_text_field(action, "resource"), json_text_field(action, "group"));
+        append_piece(&all, ", ", one);
+        free(one);
+    }
+    if (count > MAX_NAMED) {
+        char *rest = formatted_text("%zu more", count - MAX_NAMED);
+        append_piece(&all, ", and ", rest);
+        free(rest);
+    }
+    return all;
+}
+
+static int print_actions(struct cli *cli, json_t *actions)
+{
+    json_t *action;
+    size_t i;
+    if (!cli->json && json_array_size(actions) == 0) {
+        puts("nothing would start, stop or move");
+        return EXIT_DONE;
+    }
+    json_array_foreach(actions, i, action)
+    {
+        if (!cli->json)
+            json_object_set_new(action, "note",
+                                json_string(is_action_unasked(action) ? "NOT ASKED FOR" : ""));
+    }
+    return print_list(cli, "actions", json_incref(actions),
+                      (struct column[]){{"WOULD", "action"},
+                                        {"RESOURCE", "resource"},
+                                        {"GROUP", "group"},
+                                        {"FROM", "from"},
+                                        {"TO", "to"},
+                                        {"NOTE", "note"},
+                                        {NULL, NULL}});
+}
+
+static int report_missing_preview(struct cli *cli, const struct cli_object *o, DWORD error)
+{
+    const char *outcome = cli->request.is_dry_run ? "" : "; nothing was changed";
+    if (error == RPC_S_PROCNUM_OUT_OF_RANGE)
+        return cli_fail(cli, ERROR_SUCCESS,
+                        "the service is too old to tell what a request would do%s", outcome);
+    if (error == ERROR_CAN_NOT_COMPLETE)
+        return cli_fail(cli, error, "cannot tell what the request would do%s", outcome);
+    return cli_fail(cli, error, "cannot %s %s '%s'", cli->verb->name, object_type_word(o->type),
+                    o->name);
+}
+
+int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUEST request,
+                    HNODE node)
+{
+    const struct request_options *given = &cli->request;
+    DWORD error = ERROR_SUCCESS;
+    json_t *actions = fetch_preview(o->handle, request, node, &error);
+    if (!actions)
+        return given->is_dry_run || given->is_safe ? report_missing_preview(cli, o, error)
+                                                   : REQUEST_GOES_ON;
+    int exit_code = given->is_dry_run ? print_actions(cli, actions) : REQUEST_GOES_ON;
+    char *unasked = describe_unasked_actions(actions);
+    if (*unasked && given->is_safe)
+        exit_code = cli_fail(cli, ERROR_SUCCESS,
+                             "--safe refuses the request, which would also %s; nothing was changed",
+                             unasked);
+    else if (*unasked && !given->is_dry_run)
+        cli_note(cli, "warning: this will also %s; --safe refuses such a request", unasked);
+    free(unasked);
+    json_decref(actions);
+    return exit_code;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_REQUEST_OPTIONS_H
+#define CLI_REQUEST_OPTIONS_H
+
+#include <clusport.h>
+
+#include "cli/cli.h"
+#include "cli/object.h"
+
+/* This file has the options that requests share: --reason, --dry-run and --safe. A verb's `effect` says which it takes. */
+
+/* Returns the verb's share of these options for its usage, such as "[--reason TEXT]", or "". */
+const char *request_options_usage(const struct verb *verb);
+/* Moves the options of cli->verb from argv to cli->request. Returns 0 or an exit code. */
+int take_request_options(struct cli *cli, int *argc, char **argv);
+/* Gives --reason to the open cluster. Returns 0 or an exit code. */
+int send_request_reason(struct cli *cli);
+
+#define REQUEST_GOES_ON (-1)
+/* Asks what the request would do. It prints that for --dry-run, and otherwise warns of what would stop unasked. `node` may be
+ * NULL. Returns REQUEST_GOES_ON if the caller is to send the request, or else an exit code. */
+int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUEST request,
+                    HNODE node);
+
+#endif

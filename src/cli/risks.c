@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/risks.h"
+
+#include <string.h>
+
+#include "cli/answer.h"
+#include "cli/text.h"
+
+static void add_group_risks(json_t *rows, const json_t *forecast)
+{
+    const bool is_unknown = strcmp(json_text_field(forecast, "state"), "unknown") == 0;
+    json_t *summaries = or_exit(json_object()), *group;
+    size_t i;
+    json_array_foreach(json_object_get(forecast, "groups"), i, group)
+    {
+        if (json_is_true(json_object_get(group, "at_risk")))
+            json_object_set_new(summaries, json_text_field(group, "id"),
+                                json_string(json_text_field(group, "summary")));
+    }
+    json_array_foreach(rows, i, group)
+    {
+        json_t *summary = json_object_get(summaries, json_text_field(group, "id"));
+        json_object_set_new(group, "at_risk", is_unknown ? json_null() : json_boolean(summary));
+        json_object_set(group, "risk", summary ? summary : json_null());
+    }
+    json_decref(summaries);
+}
+
+void status_add_risks(json_t *status, HCLUSTER cluster)
+{
+    DWORD error;
+    json_t *forecast = fetch_forecast(cluster, 0, &error);
+    if (forecast && !json_is_true(json_object_get(forecast, "single_machine"))) {
+        add_group_risks(json_object_get(status, "groups"), forecast);
+        json_object_set_new(status, "forecast",
+                            json_pack("{s:s, s:s}", "state", json_text_field(forecast, "state"),
+                                      "detail", json_text_field(forecast, "detail")));
+    }
+    json_decref(forecast);
+}
+
+bool status_has_doubtful_forecast(const json_t *status)
+{
+    const json_t *forecast = json_object_get(status, "forecast");
+    return forecast && strcmp(json_text_field(forecast, "state"), "current") != 0;
+}
+
+char *describe_forecast_doubt(const json_t *forecast)
+{
+    const char *detail = json_text_field(forecast, "detail");
+    return formatted_text("the failover forecast is %s%s%s", json_text_field(forecast, "state"),
+                          *detail ? ": " : "", detail);
+}

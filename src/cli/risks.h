@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_RISKS_H
+#define CLI_RISKS_H
+
+#include <stdbool.h>
+
+#include <clusapi.h>
+#include <jansson.h>
+
+/* These functions put the stored forecast into the result of cluster_status(), and read it there. */
+
+/* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group. It adds nothing on a single machine,
+ * or if the service is too old. */
+void status_add_risks(json_t *status, HCLUSTER cluster);
+/* Returns whether the status has a forecast that is outdated or unknown. */
+bool status_has_doubtful_forecast(const json_t *status);
+/* Returns a malloc'ed sentence for a forecast that is not current. */
+char *describe_forecast_doubt(const json_t *forecast);
+
+#endif

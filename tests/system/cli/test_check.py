@@ -1,0 +1,147 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""What would happen: `clusport check`, risks in other commands, --dry-run and --safe, and the remedies."""
+
+import json
+import os
+
+from commands import CommandTest, open_url, outcome, run
+from harness import main
+from scripted_adapter import PacemakerTest, fate, group, resource
+
+REASONS = [{"kind": "failures", "node": "node2", "text": "app failed twice", "time": "2020-12-03T23:30:00.000Z",
+            "remedy": "clusport resource cleanup app"},
+           {"kind": "standby", "node": "node3", "text": "in \x1b[2Jstandby", "time": None, "remedy": None}]
+FATES = [fate("db", "node2", "node3", would_stop=["batch"]),
+         fate("web", "node1", None, summary="app can run nowhere else", reasons=REASONS)]
+WARNING = {"kind": "fencing", "node": None, "text": "fencing is off", "time": None, "remedy": "pcs stonith"}
+
+
+def action(what, name, of, unasked, to=None):
+    return {"action": what, "resource": name, "group": of, "from": "node1", "to": to, "unasked": unasked}
+
+
+class Pacemaker(PacemakerTest):
+    def setUp(self):
+        super().setUp()
+        os.environ["TZ"] = "Europe/Berlin"
+        self.start(groups=[group("web"), group("db", owner="2", kind="group", settings={"kind": "group"}), group("idle", "Offline")],
+                   resources=[resource("app", "web", fail_counts={"node2": "2", "node3": "INFINITY"}), resource("pg", "db", node="2"),
+                              resource("off", "idle", "Offline", wanted=False)])
+
+    def metrics(self):
+        url = self.spawn("serve", "--listen", "127.0.0.1:0").stdout.readline().strip()
+        with open_url(url + "metrics") as response:
+            return [line for line in response.read().decode().splitlines() if line.startswith(("clusport_forecast", "clusport_group_at"))]
+
+    def test_check_explains(self):
+        self.forecast(groups=FATES, warnings=[WARNING])
+        code, text, errors = outcome("check")
+        self.assertEqual((code, errors), (3, ""))
+        self.assertEqual(text.split("\n\n")[0], r"""GROUP  ON     IF THAT NODE FAILS
+db     node2  moves to node3
+              these would STOP to make room: batch
+web    node1  STAYS DOWN: app can run nowhere else
+              node2: app failed twice on 2020-12-04    clusport resource cleanup app
+              node3: in \u001b[2Jstandby
+warning: fencing is off    pcs stonith
+1 of 2 groups would not survive the loss of its node""")
+        for hint in "predicts placement", "clusport group set web SingleNode=1\n", "Deaths of pg are only reported":
+            self.assertIn(hint, text)
+        self.assertEqual([(g["name"], g["would_run_on"]) for g in self.json("check", "DB")["groups"]], [("db", "node3")])
+        self.assertIn("group 'idle' has no node to lose", self.done("check", "idle"))
+        self.assertIn("did you mean 'web'?", self.refused(1, "check", "wbe"))
+
+    def test_which_deaths_are_only_reported(self):
+        for selection, names in ("all", []), ("none", ["app", "pg"]), ("DB", ["app"]), ("app off", ["pg"]):
+            self.done("cluster", "set", f"WatchResources={selection}")
+            self.assertEqual(sorted(self.json("check")["only_reported"]), names, selection)
+
+    def test_risks_in_other_commands(self):
+        self.forecast(groups=FATES)
+        self.assertIn("\n  group 'web' is at risk if its node fails: app can run nowhere else;", self.done("status"))
+        self.assertNotIn("at risk", self.done("status", "db"))
+        self.assertEqual([(g["name"], g["risk"]) for g in self.json("status")["groups"] if g["at_risk"]], [("web", "app can run nowhere else")])
+        self.assertIn("\nAT RISK: web\n", self.done("top", "-1"))
+        self.assertLessEqual({"clusport_forecast_current 1", 'clusport_group_at_risk{group="web"} 1', 'clusport_group_at_risk{group="db"} 0'},
+                             set(self.metrics()))
+        event, = self.history("--filter", "group.at-risk")
+        self.assertEqual(event["name"], "web")
+        self.assertIs(event["new"]["at_risk"], True)
+
+    def test_an_answer_that_is_not_current(self):
+        self.forecast(groups=FATES)
+        self.forecast(state="outdated", detail="the cluster is busy")
+        code, text, errors = outcome("check", "--timeout", "10ms")
+        self.assertEqual((code, text[:8], errors), (1, "OUTDATED", "clusport: check: the failover forecast is outdated: the cluster is busy\n"))
+        self.assertIn("group 'web' is at risk (outdated)", self.done("status"))
+        self.assertIn("\nAT RISK (outdated): web\n", self.done("top", "-1"))
+        self.forecast(state="unknown", detail="no scheduler", groups=[])
+        self.assertEqual(outcome("check"), (1, "", "clusport: check: the failover forecast is unknown: no scheduler\n"))
+        self.assertIn("\nthe failover forecast is unknown: no scheduler\n", self.done("status"))
+        self.assertEqual(self.metrics(), ["clusport_forecast_current 0"])
+
+    def test_previews_of_each_request(self):
+        self.actions = [action("move", "app", "web", False, "node2"), action("stop", "pg", "db", True)]
+        for line, command in (("group move web --node node2", "move"), ("group offline web", "offline"), ("group online idle", "online"),
+                              ("resource offline app", "offline"), ("resource online off", "online"), ("resource restart app", "restart"),
+                              ("resource delete off", "delete"), ("group delete web --recursive", "destroy"), ("node pause node1 --drain", "pause")):
+            with self.subTest(line):
+                self.assertEqual(self.json(*line.split(), "--dry-run")["actions"], self.actions)
+                self.assertEqual(self.previews[-1]["command"], command)
+                self.assertIn("would also stop 'pg' of group 'db'; nothing was changed", self.refused(1, *line.split(), "--safe"))
+        self.assertEqual(self.do("group move web --dry-run"), "WOULD  RESOURCE  GROUP  FROM   TO     NOTE\n"
+                                                              "move   app       web    node1  node2\n"
+                                                              "stop   pg        db     node1  -      NOT ASKED FOR\n")
+        self.assertIn("did you mean '--dry-run'?", self.refused(2, "group", "delete", "web", "--dryrun"))
+        self.assertIn("--dry-run needs --drain", self.refused(2, "node", "pause", "node1", "--dry-run"))
+        self.refused(2, "resource", "fail", "app", "--dry-run")
+        self.assertEqual(self.requests, [])
+
+    def test_only_safe_stops_a_request(self):
+        harmful, harmless = [action("stop", "pg", "db", True)], [action("stop", "app", "web", False)]
+        for self.actions, options, code, message in (
+                (harmful, [], 0, "warning: this will also stop 'pg' of group 'db'"), (harmless, ["--safe"], 0, ""), (None, [], 0, ""),
+                (None, ["--safe"], 1, "cannot tell what the request would do"), (None, ["--dry-run"], 1, "cannot tell")):
+            self.requests.clear()
+            result = run("group", "offline", "web", *options)
+            self.assertEqual((result.returncode, len(self.requests), bool(result.stderr)), (code, 1 - code, bool(message)), result.stderr)
+            self.assertIn(message, result.stderr)
+
+    def test_remedies(self):
+        self.assertIn("\nfail_counts: node2=2, node3=INFINITY\n", self.do("resource show app"))
+        self.assertEqual(self.do("resource cleanup app", "cluster maintenance on", "cluster maintenance off --reason done"),
+                         "app cleaned up\nthe cluster is in maintenance\nthe cluster is no longer in maintenance\n")
+        self.assertEqual([(r["command"], r.get("on")) for r in self.requests], [("cleanup", None), ("maintenance", True), ("maintenance", False)])
+        self.refused(2, "cluster", "maintenance", "yes")
+
+
+class OneMachine(CommandTest):
+    def test_check(self):
+        self.do(f"resource online {self.dummy('app')} --wait")
+        code, text, _ = outcome("check")
+        self.assertEqual(code, 3)
+        self.assertIn("there is no other node", text)
+        self.assertNotIn("risk", self.do("status", "status --format json", "top -1").lower())
+        self.refused(2, "group", "set", self.group, "SingleNode=yes")
+        self.do(f"group set {self.group} Priority=1000 SingleNode=1")
+        self.assertIn("stays down, as intended", self.done("check"))
+        self.assertIn("SingleNode=1", self.done("export", self.group))
+        self.do(f"group set {self.group} SingleNode=0")
+        self.assertIs(json.loads(run("check", "--format", "json").stdout)["groups"][0]["at_risk"], True)
+        self.refused(1, "cluster", "maintenance", "on")
+
+    def test_dry_run(self):
+        self.do(f"resource depend {self.dummy('top')} {self.dummy('base')}", "resource online top --wait")
+        self.resources.reverse()
+        before = self.revision()
+        self.assertEqual(sorted((a["action"], a["resource"]) for a in self.json("resource", "offline", "base", "--dry-run")["actions"]),
+                         [("stop", "base"), ("stop", "top")])
+        self.assertEqual(self.do("resource online base --dry-run"), "nothing would start, stop or move\n")
+        self.assertIn("an online resource is not deleted", run("resource", "delete", "top", "--dry-run").stderr)
+        self.assertIn("without --recursive", run("group", "delete", self.group, "--dry-run").stderr)
+        self.assertEqual(self.revision(), before)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""What happened: `clusport history` and `clusport why`, --reason, and the events of incidents and fencing."""
+
+import re
+
+from commands import USER, CommandTest, run
+from harness import main, until
+from scripted_adapter import NODES, PacemakerTest, group, guid, resource
+
+
+class OneMachine(CommandTest):
+    def stop_with_reason(self, reason):
+        """Takes the test's group online and offline. Returns the incident."""
+        self.do(f"resource online {self.dummy(self.group + '-app')} --wait")
+        self.done("group", "offline", self.group, "--wait", "--reason", reason)
+        return until(lambda: [i for i in self.json("history", self.group)["incidents"] if i["ended"]])[0]
+
+    def test_request(self):
+        incident = self.stop_with_reason("kernel \x1b[2J update")
+        self.assertEqual([incident[key] for key in ("cause", "planned", "by", "reason")], ["request", True, USER, "kernel \x1b[2J update"])
+        why = re.escape(f'planned: {incident["summary"]} ("kernel \\u001b[2J update")')
+        self.assertRegex(self.done("history", self.group),
+                         rf"^ID +WHEN +GROUP +WHAT +DOWN +WHY\n{incident['id']} +\w+ \d\d [\d:]+  request +offline .*{why}\n1 incident, 0 unplanned, ")
+        text = self.done("why")
+        self.assertRegex(text, rf"^Group: request, offline \(incident {incident['id']}\)\nWhy:   {why}\n")
+        self.assertIn("request-app stopped", text)
+        self.assertNotIn("\x1b", text)
+        for subject in "REQUEST", "request-app", str(incident["id"]):
+            self.assertEqual(self.json("why", subject)["incident"], incident)
+
+    def test_times(self):
+        began = self.stop_with_reason("")["began"]
+        for options, count in (("--since", "365d"), 1), (("--until", began), 1), (("--until", "9999-01-01"), 1), (("--until", "1960-01-01"), 0):
+            self.assertEqual(len(self.json("history", self.group, *options)["incidents"]), count, options)
+        self.assertEqual(self.done("history", self.group, "--until", "1d"), "times has no incidents in that time\n")
+        for options, message in ((("--since", "soon"), "must be a time"), (("--since", "9999-01-01"), "in the future"),
+                                 (("--since", "1d", "--until", "2d"), "is before"), (("a", "b"), "not understood"), (("",), "empty")):
+            self.assertIn(message, self.refused(2, "history", *options))
+
+    def test_names(self):
+        for command in "history", "why":
+            self.assertEqual(self.done(command, self.group), "names has no incidents\n")
+        self.assertIn("node1 has no outages", self.done("why", "node1"))
+        self.assertIn("there is no incident 99999", self.refused(1, "why", "99999"))
+        self.assertIn("at most 1,000", self.refused(2, "group", "offline", self.group, "--reason", "x" * 1001))
+        self.stop_with_reason("the end")
+        self.done("group", "delete", self.group, "--recursive")
+        for command in "history", "why":
+            self.assertIn("the end", self.done(command, self.group))
+            self.assertIn("'nmaes', and the history has none; did you mean 'names'?", self.refused(1, command, "nmaes"))
+
+    def test_events(self):
+        since = self.revision()
+        incident = self.stop_with_reason("hooks")
+        selection = "--filter", "incident.*"
+        self.assertEqual([(e["kind"], e["new"]["planned"] is True) for e in self.history(*selection, since=since)],
+                         [("incident.began", True), ("incident.ended", True)])
+        self.assertRegex(self.history_text(*selection, since=since), rf"incident.began +events +[^{{]+ \[incident {incident['id']}\]")
+        hook = "echo $CLUSPORT_INCIDENT_ID $CLUSPORT_INCIDENT_CAUSE $CLUSPORT_INCIDENT_PLANNED ${CLUSPORT_INCIDENT_DOWNTIME_MS-none}"
+        self.assertEqual(self.history_text(*selection, "--exec", hook, since=since),
+                         f"{incident['id']} request true none\n{incident['id']} request true {incident['downtime_ms']}\n")
+
+
+class Pacemaker(PacemakerTest):
+    def report_groups(self, names, state, node):
+        self.report(groups=[group(name, state, node) for name in names], resources=[resource(f"{name}-r", name, state, node) for name in names])
+
+    def test_a_lost_node(self):
+        names = "w1", "d2"
+        self.start(groups=[group(name, owner="2") for name in names], resources=[resource(f"{name}-r", name, node="2") for name in names])
+        lost = {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "2", "key": "loss", "began_ago_ms": 9000,
+                "advice": "Start node2.",
+                "steps": [{"kind": "notice", "text": "Corosync noticed it", "ago_ms": 9000, "duration_ms": 3000, "estimated": True}]}
+        self.causes = dict.fromkeys(["2", *map(guid, names)], lost)
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        self.report_groups(names, "Offline", "2")
+        until(lambda: len(self.history("--filter", "incident.began")) == 2)
+        self.assertRegex(self.done("why", "w1"), r"ONGOING.*\n.*\n.* so far\n")
+        self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=True, error="", reason="it is gone", executor="node1",
+                  origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
+        self.report_groups(names, "Online", "3")
+        until(lambda: len(self.history("--filter", "incident.ended")) == 2)
+
+        self.assertRegex(self.done("history", "node2"), r"(.* node2 → node3 .* node2 was lost\n){2}2 incidents, 2 unplanned, ")
+        self.assertRegex(self.done("why", "w1"), r"(?s)3\.0 s +Corosync noticed it \(estimated\)\n[^\n]* s +\(waiting\)\n.*"
+                                                 r"The same cause hit these groups:\n[^\n]*\n\d+ +d2 +node2 → node3 [^\n]*\n\nWhat to do: Start node2.\n$")
+        self.assertRegex(self.done("why", "node2"), r"(?s)^Node:  node2, STILL DOWN\nWhy:   node2 was lost\n.*It hit these groups:")
+        self.assertEqual(sorted(i["group"] for i in self.json("why", "node2")["related"]), sorted(names))
+        self.assertEqual(run("watch", "--since", "0", "--filter", "node.fenced", "--count", "1", "--exec",
+                             "echo $CLUSPORT_NAME $CLUSPORT_FENCING_ACTION $CLUSPORT_FENCING_REASON").stdout, "node2 reboot it is gone\n")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: MIT */
+#include <time.h>
+
+#include "base/macro.h"
+#include "cli/incident_text.h"
+#include "cli/quantity.h"
+#include "cli/text.h"
+#include "support/test.h"
+
+/* The text of incidents, with times and gaps that a running service cannot be made to produce. */
+
+/* Parses JSON that has ' in place of ". */
+static json_t *parse_quoted(const char *text)
+{
+    char *copy = strdup(text);
+    for (char *c = copy; (c = strchr(c, '\''));)
+        *c = '"';
+    json_t *parsed = json_loads(copy, 0, NULL);
+    assert_non_null(parsed);
+    free(copy);
+    return parsed;
+}
+
+/* Compares the rows that `convert` makes of the input with lines of values that '|' separates. */
+static void assert_rows(json_t *(*convert)(const json_t *), const char *input, const char *expected)
+{
+    json_t *given = parse_quoted(input), *rows = convert(given), *row, *value;
+    char *all = strdup("");
+    const char *key;
+    size_t i;
+    json_array_foreach(rows, i, row)
+    {
+        char *line = strdup("");
+        json_object_foreach(row, key, value)
+        {
+            if (json_is_string(value))
+                append_piece(&line, "|", json_string_value(value));
+        }
+        append_piece(&all, "\n", line);
+        free(line);
+    }
+    assert_string_equal(all, expected);
+    free(all);
+    json_decref(rows);
+    json_decref(given);
+}
+
+static void test_durations_for_people(void **state)
+{
+    static const struct {
+        int64_t ms;
+        const char *text;
+    } cases[] = {{0, "0 s"},
+                 {99, "99 ms"},
+                 {100, "0.1 s"},
+                 {2149, "2.1 s"},
+                 {9950, "10 s"},
+                 {119499, "119 s"},
+                 {119500, "2 min 0 s"},
+                 {3599999, "1 h 0 min"},
+                 {180000000, "2 d 2 h"}};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        char *text = duration_text(cases[i].ms);
+        assert_string_equal(text, cases[i].text);
+        free(text);
+    }
+}
+
+static json_t *rows_with_gaps(const json_t *incidents)
+{
+    json_t *gaps =
+        parse_quoted("[{'began': '2020-07-01T10:00:00.950Z', 'ended': '2020-07-01T10:00:01Z', "
+                     "'text': 'no majority'},"
+                     " {'began': '2020-07-02T10:00:00Z', 'ended': null, 'text': 'old'}]");
+    json_t *rows = incident_rows(incidents, gaps);
+    json_decref(gaps);
+    return rows;
+}
+
+static void test_rows_of_one_cause_stand_together(void **state)
+{
+    (void)state;
+    assert_rows(
+        rows_with_gaps,
+        "[{'group': 'a', 'cause_id': 9, 'began': '2020-07-01T10:00:00.900Z', 'outcome': 'moved',"
+        "  'from': 'n1', 'to': 'n2', 'downtime_ms': 41190, 'has_gap': true, 'summary': 'lost'},"
+        " {'group': 'b', 'cause_id': 10, 'began': '2020-07-01T10:00:01Z', 'outcome': 'ongoing',"
+        "  'count': 3, 'planned': true, 'summary': 'asked', 'reason': 'update'},"
+        " {'group': 'c', 'cause_id': 9, 'began': '2020-07-01T10:00:02Z', 'outcome': 'promoted',"
+        "  'from': 'n1', 'to': 'n3', 'summary': 'lost'}]",
+        "a|2020-07-01 12:00:00|n1 → n2|41 s?|lost\n"
+        "c|2020-07-01 12:00:02|promoted: n1 → n3|0 s|lost\n"
+        "2020-07-01 12:00:00|GAP|no record until 2020-07-01 12:00:01: no majority\n"
+        "b|2020-07-01 12:00:01|ONGOING (3×)|0 s|planned: asked (\"update\")\n"
+        "2020-07-02 12:00:00|GAP|no record until now: old");
+}
+
+static void test_timeline_accounts_for_all_time(void **state)
+{
+    (void)state;
+    assert_rows(incident_timeline,
+                "{'began': '2020-07-01T10:00:00.5Z', 'count': 1, 'duration_ms': 20000, 'steps': ["
+                " {'offset_ms': 0, 'duration_ms': 4000, 'text': 'noticed', 'estimated': true},"
+                " {'offset_ms': 1000, 'duration_ms': 0, 'text': 'meanwhile'},"
+                " {'offset_ms': 6000, 'duration_ms': 1000, 'text': 'fenced'},"
+                " {'offset_ms': 7099, 'duration_ms': 2901, 'text': 'no leader', 'kind': 'gap'}]}",
+                "12:00:00.500|4.0 s|noticed (estimated)\n"
+                "12:00:01.500||meanwhile\n"
+                "12:00:04.500|2.0 s|(waiting)\n"
+                "12:00:06.500|1.0 s|fenced\n"
+                "12:00:07.599|2.9 s|no leader (GAP)\n"
+                "12:00:10.500|10 s|(waiting)");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_durations_for_people),
+        cmocka_unit_test(test_rows_of_one_cause_stand_together),
+        cmocka_unit_test(test_timeline_accounts_for_all_time),
+    };
+    setenv("TZ", "Europe/Berlin", 1);
+    tzset();
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
