@@ -34,6 +34,8 @@ GROUP_CODE = 0x2000000
 STATUS_BEING_CHECKED = 1 << 60
 STATUS_RESTARTS = 1 << 62
 
+INCIDENTS_STEPS = 1
+
 
 class Kind(ctypes.Structure):
     _fields_ = [("name", c_char_p), ("object", c_char_p), ("flag", DWORD), ("object_type", DWORD),
@@ -50,6 +52,11 @@ class Options(ctypes.Structure):
 
 class Position(ctypes.Structure):
     _fields_ = [("size", DWORD), ("revision", c_uint64), ("history", ctypes.c_char * 32)]
+
+
+class IncidentFilter(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("flags", DWORD), ("name", c_wchar_p), ("id", c_uint64), ("since", c_int64),
+                ("until", c_int64), ("newest", DWORD)]
 
 
 class Value(ctypes.Structure):
@@ -79,6 +86,10 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportGetQuorum": (DWORD, c_void_p, POINTER(c_int)),
     "ClusportGetRevision": (DWORD, c_void_p, POINTER(c_uint64)),
     "ClusportGetPosition": (DWORD, c_size_t, POINTER(Position)),
+    "ClusportGetForecast": (DWORD, c_void_p, DWORD, POINTER(c_void_p)),
+    "ClusportGetIncidents": (DWORD, c_void_p, POINTER(IncidentFilter), POINTER(c_void_p)),
+    "ClusportSetRequestReason": (DWORD, c_void_p, c_wchar_p),
+    "LocalFree": (c_void_p, c_void_p),
     "CloseClusterNotifyPort": (c_int, c_void_p),
     "GetLastError": (DWORD,),
     "FormatMessageW": (DWORD, DWORD, c_void_p, DWORD, DWORD, c_wchar_p, DWORD, c_void_p),

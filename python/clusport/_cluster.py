@@ -9,9 +9,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from ctypes import byref, c_int, c_uint64, c_void_p, create_string_buffer
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Optional
 
 from . import _api, _values
+from ._answers import Forecast, Incident, read_forecast, read_incidents
 from ._api import lib
 from ._errors import Error, check_code, check_handle
 from ._objects import Group, Info, Node, Resource, _Object, _Objects, to_info
@@ -44,6 +46,7 @@ class Cluster:
 
     def __init__(self, socket: Optional[str] = None, *, name: Optional[str] = None) -> None:
         self._handle = 0
+        self._reason: Optional[str] = None
         if name and socket is not None:
             raise ValueError("give the name of a cluster or a socket, not both")
         if socket is None:
@@ -101,6 +104,29 @@ class Cluster:
         return Status(cluster=next((e.name for e in found if e.kind.startswith("cluster.")), ""),
                       revision=found[0].revision if found else revision.value, quorate=quorate,
                       nodes=infos("node"), groups=infos("group"), resources=infos("resource"))
+
+    def check(self, timeout: float = 10) -> Forecast:
+        """Tells where each running group would run after the loss of its node. It waits up to `timeout` seconds for a current
+        answer; Forecast.state says whether it is one."""
+        return read_forecast(self._handle, timeout)
+
+    def history(self, name: Optional[str] = None, *, since: Optional[datetime] = None,
+                until: Optional[datetime] = None) -> list[Incident]:
+        """Returns the incidents, oldest first: all, or those of a group, resource or node, which need no longer exist."""
+        return read_incidents(self._handle, name, since, until)
+
+    @contextmanager
+    def reason(self, text: str) -> Iterator[None]:
+        """Says why the requests in a `with` block are made, and the history keeps that. It applies to all requests of
+        this process to this cluster meanwhile, also to those of other threads."""
+        before = self._reason
+        check_code(lib.ClusportSetRequestReason(self._handle, text), "cannot give the reason")
+        self._reason = text
+        try:
+            yield
+        finally:
+            self._reason = before
+            lib.ClusportSetRequestReason(self._handle, before)
 
     @property
     def groups(self) -> Mapping[str, Group]:

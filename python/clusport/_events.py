@@ -27,6 +27,10 @@ STATES["quorum"] = STATES["resource"]
 _WITH_IDS = {"node.group-gained", "node.group-lost", "group.owner-node", "group.preferred-owners",
              "resource.owner-group"}
 
+# The values of these kinds are facts for programs, which the event's detail tells to people.
+_REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced", "node.fencing-failed"}
+_BOOLEANS = {"at_risk", "planned"}  # a property list has no booleans
+
 Change = Union[None, Value, dict[str, Value]]
 
 
@@ -60,6 +64,8 @@ class Event:
     def __str__(self) -> str:
         clock = self.time.astimezone().strftime("%H:%M:%S") if self.time else "-"
         change = " → ".join(str(value) for value in (self.old, self.new) if value not in (None, ""))
+        if self.kind in _REPORTS:
+            change = ""
         if self.lost:
             change = f"changes {self.lost[0]} to {self.lost[-1]} were lost"
         text = " ".join(part for part in (clock, self.kind, self.name) if part) + (f": {change}" if change else "")
@@ -80,7 +86,8 @@ def _change(kind: str, object_type: str, state: int, value: Any, names: Mapping[
         texts = _values.texts(data)
         return [names.get(text, text) for text in texts] if kind in _WITH_IDS else texts
     if value.kind == 4:
-        return _values.read_properties(data)
+        return {name: bool(each) if kind in _REPORTS and name in _BOOLEANS else each
+                for name, each in _values.read_properties(data).items()}
     if value.kind == 5:
         return _values.read_registry(value.number, data)
     return data if value.kind == 6 else None

@@ -1,0 +1,166 @@
+# SPDX-License-Identifier: MIT
+"""Incidents and forecasts, made from the library's answers in JSON."""
+
+# Annotations are evaluated here, because typing.get_type_hints() would look their names up in `clusport`.
+import json
+from collections.abc import Callable
+from ctypes import byref, c_void_p, sizeof, string_at
+from dataclasses import dataclass, fields
+from datetime import datetime, timezone
+from typing import Any, Optional
+
+from . import _api
+from ._api import lib
+from ._errors import check_code
+
+_LATEST_NS = 2**63 - 1
+
+
+@dataclass(frozen=True)
+class Step:
+    """A step of an incident."""
+
+    __module__ = "clusport"  # pickles hold this name
+
+    kind: str  #: "request", "notice", "fence", "fail", "stop", "start", "promote", "demote", "wait" or "gap"
+    offset_ms: int  #: the time from the incident's beginning
+    duration_ms: int
+    text: str
+    resource: Optional[str] = None
+    node: Optional[str] = None
+    estimated: bool = False  #: the time was not measured
+
+
+@dataclass(frozen=True)
+class Incident:
+    """A time in which a group was not fully online, or changed its node. clusport-history(1) describes the fields."""
+
+    __module__ = "clusport"
+
+    id: int
+    group: str
+    group_id: str
+    began: datetime  #: UTC
+    ended: Optional[datetime]  #: None while it lasts
+    duration_ms: int
+    downtime_ms: int
+    planned: bool
+    cause: str  #: "request", "resource-failed", "node-lost", ...
+    summary: str
+    outcome: str  #: "ongoing", "moved", "restarted", ...
+    from_node: Optional[str]  #: "from" in JSON
+    to_node: Optional[str]  #: "to" in JSON
+    by: Optional[str]
+    reason: Optional[str]
+    count: int
+    cause_id: int
+    caused_by: Optional[int]
+    has_gap: bool
+    advice: Optional[str]
+    steps_left_out: int
+    steps: tuple[Step, ...]
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    """A reason why a group would run nowhere, or a warning."""
+
+    __module__ = "clusport"
+
+    kind: str  #: "failures", "constraint", "standby", ...
+    text: str
+    node: Optional[str] = None
+    time: Optional[datetime] = None  #: UTC
+    remedy: Optional[str] = None  #: the command that removes it
+
+
+@dataclass(frozen=True)
+class GroupForecast:
+    """What would happen to a running group after the loss of its node."""
+
+    __module__ = "clusport"
+
+    name: str
+    id: str
+    node: str  #: the node whose loss is assumed
+    promoted: bool  #: the nodes are those of the promoted instance
+    would_run_on: Optional[str]
+    at_risk: bool  #: it would run nowhere, and is not marked as SingleNode
+    single_node: bool
+    summary: str
+    would_stop: tuple[str, ...]  #: other groups that would have to make room
+    reasons: tuple[Obstacle, ...]
+
+
+@dataclass(frozen=True)
+class Forecast:
+    """The answer of Cluster.check(). It predicts placement, and not that a start succeeds."""
+
+    __module__ = "clusport"
+
+    state: str  #: "current", "outdated" or "unknown"
+    detail: str  #: why it is not current
+    single_machine: bool
+    groups: tuple[GroupForecast, ...]
+    warnings: tuple[Obstacle, ...]
+
+    @property
+    def ok(self) -> bool:
+        """Whether the answer is current, and no group is at risk."""
+        return self.state == "current" and not any(group.at_risk for group in self.groups)
+
+
+def _ask(call: Callable[[Any], int], what: str) -> Any:
+    answer = c_void_p()
+    check_code(call(byref(answer)), what)
+    try:
+        return json.loads(string_at(answer))
+    finally:
+        lib.LocalFree(answer)
+
+
+def _known(kind: Any, given: dict[str, Any], **converted: Any) -> dict[str, Any]:
+    """Returns the arguments for a dataclass, without the fields that a later release has added."""
+    return {**{field.name: given[field.name] for field in fields(kind) if field.name in given}, **converted}
+
+
+def _time(text: Optional[str]) -> Optional[datetime]:
+    if not text:
+        return None
+    seconds, _, fraction = text.rstrip("Z").partition(".")
+    return datetime.fromisoformat(seconds).replace(microsecond=int(fraction[:6].ljust(6, "0")), tzinfo=timezone.utc)
+
+
+def _nanoseconds(limit: Optional[datetime]) -> int:
+    """Returns a limit for the filter, where 0 means none."""
+    return min(max(round(limit.timestamp() * 1e6) * 1000, 1), _LATEST_NS) if limit else 0
+
+
+def _incident(given: dict[str, Any]) -> Incident:
+    return Incident(**_known(Incident, given, began=_time(given["began"]), ended=_time(given["ended"]),
+                             from_node=given["from"], to_node=given["to"],
+                             steps=tuple(Step(**_known(Step, step)) for step in given["steps"])))
+
+
+def _obstacles(given: list[dict[str, Any]]) -> tuple[Obstacle, ...]:
+    return tuple(Obstacle(**_known(Obstacle, each, time=_time(each.get("time")))) for each in given)
+
+
+def _group_forecast(given: dict[str, Any]) -> GroupForecast:
+    return GroupForecast(**_known(GroupForecast, given, would_stop=tuple(given["would_stop"]),
+                                  reasons=_obstacles(given["reasons"])))
+
+
+def read_incidents(cluster: int, name: Optional[str], since: Optional[datetime],
+                   until: Optional[datetime]) -> list[Incident]:
+    wanted = _api.IncidentFilter(size=sizeof(_api.IncidentFilter), flags=_api.INCIDENTS_STEPS, name=name,
+                                 since=_nanoseconds(since), until=_nanoseconds(until))
+    answer = _ask(lambda place: int(lib.ClusportGetIncidents(cluster, byref(wanted), place)), "cannot read the history")
+    return [_incident(each) for each in answer["incidents"]]
+
+
+def read_forecast(cluster: int, timeout: float) -> Forecast:
+    ms = int(min(max(timeout * 1000, 0), _api.INFINITE))
+    answer = _ask(lambda place: int(lib.ClusportGetForecast(cluster, ms, place)), "cannot get the failover forecast")
+    return Forecast(**_known(Forecast, answer, groups=tuple(map(_group_forecast, answer["groups"])),
+                             warnings=_obstacles(answer["warnings"])))
