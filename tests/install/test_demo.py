@@ -13,7 +13,7 @@ from harness import BUILD, LIMIT, SOURCE, main
 from namespaces import why_no_namespaces
 
 SHOWN = ["GROUP_ADDED.*storage", "the port was closed by another thread", "RESOURCE_STATE.*app", "the watcher ended with exit code 0",
-         "nothing stays behind"]
+         "Why: +app ", "nothing stays behind"]
 
 
 class Demo(unittest.TestCase):
