@@ -74,8 +74,8 @@ static void request_verdict(struct cause_watch *w, struct moment moment, int64_t
     if (w->forecast)
         return;
     xmlNode *cib = timeline_rebuild(w->past.timeline, moment.position);
-    const struct forecast_options options = {.time = (time_t)moment.time,
-                                             .limit_ms = (unsigned)MAX(limit_ms, 1)};
+    const struct forecast_options options = {
+        .time = (time_t)moment.time, .limit_ms = (unsigned)MAX(limit_ms, 1), .only_decides = true};
     w->simulated = moment;
     w->forecast = cib ? forecast_run(cib->doc, &options, on_verdict_simulated, w) : NULL;
     timeline_free_cib(cib);

@@ -72,7 +72,7 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
 static const struct cib_node *find_enclosing_node(const struct comparison *c, const xmlNode *n)
 {
     while (n && !cib_is(n, "node") && !cib_is(n, "node_state"))
-        n = n->parent;
+        n = scope_find_parent(n);
     return n ? scope_find_node(c->after, cib_attribute(n, "id")) : NULL;
 }
 

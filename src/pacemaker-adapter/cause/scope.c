@@ -99,17 +99,22 @@ const struct cib_node *scope_find_node(const struct scope *s, const char *id)
     return NULL;
 }
 
+const xmlNode *scope_find_parent(const xmlNode *element)
+{
+    return element->parent && element->parent->type == XML_ELEMENT_NODE ? element->parent : NULL;
+}
+
 const xmlNode *scope_find_constraint(const xmlNode *element)
 {
-    while (element && !cib_is(element->parent, "constraints"))
-        element = element->parent;
+    while (element && !cib_is(scope_find_parent(element), "constraints"))
+        element = scope_find_parent(element);
     return element;
 }
 
 const xmlNode *scope_find_resource(const xmlNode *element)
 {
     while (element && !is_resource_element(element))
-        element = element->parent;
+        element = scope_find_parent(element);
     return element;
 }
 

@@ -23,6 +23,7 @@ struct scope *scope_create(const struct timeline *t, struct moment moment);
 void scope_destroy(struct scope *s); /* accepts NULL */
 
 const struct cib_node *scope_find_node(const struct scope *s, const char *id); /* or NULL */
+const xmlNode *scope_find_parent(const xmlNode *element);                      /* NULL for <cib> */
 /* Returns the constraint that an element is or is in, or NULL. */
 const xmlNode *scope_find_constraint(const xmlNode *element);
 /* Returns the innermost resource or template that an element is or is in, or NULL. */
