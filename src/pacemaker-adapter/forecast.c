@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -16,8 +15,6 @@
 
 #include "base/log.h"
 #include "pacemaker-adapter/cib/xml.h"
-
-#define BACKGROUND_NICE 10
 
 struct forecast {
     forecast_done *done;         /* of forecast_start() */
@@ -53,19 +50,6 @@ static void forecast_free(struct forecast *f)
     free(f);
 }
 
-/* GLib reaps a child just before its callback, so what all children have used since the last call is due to that one. */
-static int64_t take_children_cpu_us(void)
-{
-    static int64_t taken;
-    struct rusage used;
-    if (getrusage(RUSAGE_CHILDREN, &used) < 0)
-        return 0;
-    const int64_t before = taken;
-    taken = (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * G_USEC_PER_SEC + used.ru_utime.tv_usec +
-            used.ru_stime.tv_usec;
-    return taken - before;
-}
-
 static void read_result(const struct forecast *f, struct forecast_result *result)
 {
     result->after = read_forecast(f->after);
@@ -81,7 +65,7 @@ static void read_result(const struct forecast *f, struct forecast_result *result
 static void on_simulated(GPid pid, gint status, gpointer context)
 {
     struct forecast *f = context;
-    struct forecast_result result = {.cpu_us = take_children_cpu_us()};
+    struct forecast_result result = {0};
     g_spawn_close_pid(pid);
     if (f->done || f->finished) {
         if (status == 0)
@@ -128,14 +112,10 @@ static bool spawn_simulation(struct forecast *f, const struct forecast_options *
     char path[64], date[32];
     struct tm utc;
     snprintf(path, sizeof(path), "/proc/%d/fd/%d", getpid(), f->after);
-    const char *argv[11] = {"crm_simulate", options->only_decides ? "--run" : "--simulate",
-                            "--xml-pipe",   "--save-output",
-                            path,           f->finished ? "--output-as=xml" : "--quiet"};
+    const char *argv[9] = {"crm_simulate", options->only_decides ? "--run" : "--simulate",
+                           "--xml-pipe",   "--save-output",
+                           path,           f->finished ? "--output-as=xml" : "--quiet"};
     size_t count = 6;
-    if (options->lost_node) {
-        argv[count++] = "--node-fail";
-        argv[count++] = options->lost_node;
-    }
     if (options->time && gmtime_r(&options->time, &utc) &&
         strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%SZ", &utc)) {
         argv[count++] = "--set-datetime";
@@ -168,8 +148,6 @@ static struct forecast *begin_forecast(const xmlDoc *cib, const struct forecast_
         forecast_free(f);
         return NULL;
     }
-    if (options->is_background)
-        (void)setpriority(PRIO_PROCESS, (id_t)f->pid, BACKGROUND_NICE);
     if (options->limit_ms)
         f->limit = g_timeout_add(options->limit_ms, on_limit, f);
     g_child_watch_add(f->pid, on_simulated, f);

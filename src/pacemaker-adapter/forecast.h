@@ -3,7 +3,6 @@
 #define PACEMAKER_ADAPTER_FORECAST_H
 
 #include <stdbool.h>
-#include <stdint.h>
 #include <time.h>
 
 #include <libxml/tree.h>
@@ -17,12 +16,10 @@ typedef void forecast_done(xmlDoc *after, void *context);
 /* Starts a forecast. Returns 0 and calls done() later from the main loop, or returns -errno. */
 int forecast_start(const xmlDoc *cib, forecast_done *done, void *context);
 
-/* All zero means: the CIB as it is, now, at normal priority, without a time limit. */
+/* All zero means: the CIB as it is, now, without a time limit. */
 struct forecast_options {
-    const char *lost_node; /* the name of a cluster node that fails first */
-    time_t time;           /* what the scheduler takes for the present */
-    bool is_background;    /* other processes get the CPU first */
-    unsigned limit_ms;     /* after this time the result is unknown */
+    time_t time;       /* what the scheduler takes for the present */
+    unsigned limit_ms; /* after this time the result is unknown */
     /* No action is carried out, which takes far less time. `after` lacks their effects. */
     bool only_decides;
 };
@@ -34,7 +31,6 @@ struct forecast_result {
     /* This element of `printed` has a <rsc_action> or <node_action> for each thing that Pacemaker would do. It is NULL if there
      * is none. */
     const xmlNode *actions;
-    int64_t cpu_us; /* what crm_simulate has used */
 };
 
 struct forecast;
