@@ -125,8 +125,8 @@ static void on_worker_alarm(int number)
     kill(0, SIGKILL);
 }
 
-static _Noreturn void run_worker(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                 const json_t *memory, int fd)
+static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_snapshot *snapshot,
+                                      const json_t *memory, int fd)
 {
     if (setpgid(0, 0) < 0)
         _exit(1);
@@ -188,7 +188,7 @@ struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_
         return NULL;
     const pid_t pid = fork();
     if (pid == 0)
-        run_worker(task, snapshot, memory, ends[1]);
+        run_forked_task(task, snapshot, memory, ends[1]);
     if (pid < 0)
         log_warning("no_forecast reason=%s", log_quote(strerror(errno)));
     close(ends[1]);

@@ -72,7 +72,8 @@ static GArray *find_running_groups(const struct cluster_state *s)
         for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count;
              r++) {
             if (r->in != group || r->part != CIB_PART_RESOURCE || r->role == CIB_STOPPED ||
-                !r->owner || r->orphan || is_fence_device(r) || (!r->wanted && r->managed))
+                !r->owner || r->orphan || g_str_has_prefix(r->type, "stonith:") ||
+                (!r->wanted && r->managed))
                 continue;
             if (r->role == CIB_PROMOTED && !g.is_promoted)
                 g_ptr_array_set_size(g.members, 0);

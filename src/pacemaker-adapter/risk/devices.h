@@ -11,9 +11,4 @@
 bool devices_can_fence(const struct risk_view *view, const struct cib_node *target,
                        const struct cib_node *lost, json_t *reasons);
 
-static inline bool is_fence_device(const struct cib_resource *r)
-{
-    return g_str_has_prefix(r->type, "stonith:");
-}
-
 #endif

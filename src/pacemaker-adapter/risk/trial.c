@@ -208,7 +208,7 @@ static xmlNode *find_state_of_action(xmlDoc *trial, const xmlNode *action)
     return state;
 }
 
-static void record_fencing(xmlNode *state)
+static void record_trial_fencing(xmlNode *state)
 {
     forget_node_history(state);
     if (!cib_attribute(state, "join")) /* a remote or guest node has none */
@@ -218,8 +218,8 @@ static void record_fencing(xmlNode *state)
 }
 
 /* The entry has no digest of the parameters, so the next transition restarts the resource. That changes no placement. */
-static void record_operation(xmlNode *state, const xmlNode *primitive, const char *operation,
-                             int64_t now)
+static void record_trial_operation(xmlNode *state, const xmlNode *primitive, const char *operation,
+                                   int64_t now)
 {
     static const char *const agent[] = {"class", "provider", "type"};
     const char *id = cib_attribute(primitive, "id");
@@ -281,9 +281,9 @@ bool trial_apply_transition(xmlDoc *trial, const xmlNode *graph, int64_t now)
             if (!state)
                 continue;
             if (steps[i].recorded)
-                record_operation(state, primitive, steps[i].recorded, now);
+                record_trial_operation(state, primitive, steps[i].recorded, now);
             else
-                record_fencing(state);
+                record_trial_fencing(state);
             count_change(changes, action, steps[i].change);
         }
     }
