@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include <libxml/parser.h>
+
+#include "pacemaker-adapter/forecast.h"
+#include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/risk/assess.h"
+#include "pacemaker-adapter/risk/votes.h"
+
+/* print_forecast VOTES EDITOR: prints the forecast for the CIB on standard input, with the names of the groups. VOTES is the
+ * output of corosync-quorumtool, and EDITOR the number of an enum risk_editor. */
+
+int main(int argc, char *argv[])
+{
+    xmlDoc *cib = xmlReadFd(0, NULL, NULL, XML_PARSE_NONET);
+    struct cluster_snapshot snapshot = {.tree = xmlDocGetRootElement(cib),
+                                        .objects = objects_create()};
+    int64_t until;
+    if (argc != 3 || !cib || cib_state_create(snapshot.tree, time(NULL), &snapshot.state) < 0)
+        return 2;
+    json_decref(report_state(snapshot.objects, snapshot.state, snapshot.tree, &snapshot.external, 0,
+                             &until));
+    json_auto_t *votes = votes_parse(argv[1], "");
+    json_auto_t *forecast =
+        risk_assess(&(struct risk_question){.snapshot = &snapshot,
+                                            .votes = votes,
+                                            .editor = (enum risk_editor)strtol(argv[2], NULL, 10),
+                                            .schedule = forecast_read_transition});
+    const json_t *groups = json_object_get(forecast, "groups");
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        json_t *g = json_array_get(groups, i);
+        json_set_text(g, "name",
+                      objects_find(snapshot.objects, json_field_text(g, "id"))->group->id);
+    }
+    objects_destroy(snapshot.objects);
+    cib_state_destroy(snapshot.state);
+    xmlFreeDoc(cib);
+    return !forecast || json_dumpf(forecast, stdout, 0) < 0;
+}

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: MIT */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+
+#include <glib.h>
+
+#include "pacemaker-adapter/risk/patches.h"
+#include "pacemaker-adapter/risk/votes.h"
+
+#define FOUR "1 1 a\n2 1 b\n3 1 c\n4 1 d\n"
+#define TIE "quorum.auto_tie_breaker_node (str) = "
+
+static void test_quorum_after_a_loss(void **state)
+{
+    static const struct {
+        int expected, total, needed;
+        const char *flags, *rows, *settings, *lost;
+        const char *says; /* NULL if quorum stays */
+    } cases[] = {
+        {4, 4, 3, "", FOUR, "", "1", NULL},
+        {3, 2, 2, "", "1 1 a\n2 1 b\n", "", "1", "needs 2 votes, but only 1 would"},
+        {2, 2, 1, "2Node Quorate WaitForAll", "1 1 a\n2 1 b\n", "", "1", NULL},
+        {4, 4, 3, "", "1 2 a\n2 1 b\n3 1 c\n", "", "1", "needs 3 votes, but only 2 would"},
+        {4, 4, 3, "", "1 2 a\n2 1 b\n3 1 c\n", "", "2", NULL},
+        {3, 3, 2, "Qdevice", "1 1 A,V,NMW a\n2 1 A,V,NMW b\n0 1 Qdevice\n", "", "1", NULL},
+        {3, 3, 2, "Qdevice", "1 1 A,V,NMW a\n2 1 A,NV,NMW b\n0 1 Qdevice\n", "", "1", "device"},
+        {3, 2, 2, "", "1 1 a\n2 1 b\n", "quorum.device.model (str) = net\n", "1", "device"},
+        {2, 2, 2, "AutoTieBreaker", "1 1 a\n2 1 b\n", "", "2", NULL},
+        {2, 2, 2, "AutoTieBreaker", "1 1 a\n2 1 b\n", "", "1", "tie breaker"},
+        {2, 2, 2, "AutoTieBreaker", "1 1 a\n2 1 b\n", TIE "highest\n", "1", NULL},
+        {4, 3, 3, "AutoTieBreaker", "2 1 a\n3 1 b\n4 1 c\n", "nodelist.node.0.nodeid (u32) = 1\n",
+         "4", "tie breaker"},
+        {4, 3, 3, "AutoTieBreaker", "2 1 a\n3 1 b\n4 1 c\n", TIE "1 3\n", "2", NULL},
+        {4, 3, 3, "AutoTieBreaker", "2 1 a\n3 1 b\n4 1 c\n", TIE "1 3\n", "3", "tie breaker"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        g_autofree char *status = g_strdup_printf(
+            "\nExpected votes: %d\nTotal votes: %d\nQuorum: %d\nFlags: %s\n\n"
+            "Membership information\n------\n    Nodeid      Votes Name\n%s",
+            cases[i].expected, cases[i].total, cases[i].needed, cases[i].flags, cases[i].rows);
+        json_auto_t *votes = votes_parse(status, cases[i].settings);
+        g_autofree char *says = votes_explain_loss(votes, cases[i].lost);
+        if (cases[i].says ? !says || !strstr(says, cases[i].says) : says != NULL)
+            fail_msg("case %zu: %s", i, says ? says : "quorum stays");
+    }
+    assert_null(votes_parse("Cannot initialize QUORUM service\n", ""));
+}
+
+static xmlDoc *parse_facts(const char *text)
+{
+    xmlDoc *doc = NULL;
+    assert_int_equal(cib_parse(text, strlen(text), &doc), 0);
+    return doc;
+}
+
+#define FACTS_CIB                                                                                  \
+    "<cib have-quorum='1'><configuration><constraints><rsc_location id='kept' score='-1'><rule>"   \
+    "<expression attribute='ping'/></rule></rsc_location></constraints></configuration></cib>"
+#define CHANGED(path, result)                                                                      \
+    "<diff><change operation='modify' path='" path "'><change-result>" result                      \
+    "</change-result></change></diff>"
+#define ATTRIBUTE(name) CHANGED("/cib/status/n/transient_attributes/p", "<nvpair name='" name "'/>")
+
+static void test_only_deciding_changes_count(void **state)
+{
+    static const struct {
+        const char *patch;
+        bool counts;
+    } cases[] = {
+        {ATTRIBUTE("timestamp"), false},
+        {ATTRIBUTE("ping"), true},
+        {ATTRIBUTE("master-db"), true},
+        {CHANGED("/cib", "<cib have-quorum='1' num_updates='2'/>"), false},
+        {CHANGED("/cib", "<cib have-quorum='0'/>"), true},
+        {CHANGED("/cib/configuration/p", "<nvpair name='timestamp'/>"), true},
+    };
+    xmlDoc *cib = parse_facts(FACTS_CIB);
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        xmlDoc *patch = parse_facts(cases[i].patch);
+        if (patch_concerns_scheduler(xmlDocGetRootElement(patch), xmlDocGetRootElement(cib)) !=
+            cases[i].counts)
+            fail_msg("%s", cases[i].patch);
+        xmlFreeDoc(patch);
+    }
+    xmlFreeDoc(cib);
+}
+
+static void test_authors_of_bans_reach_the_next_leader(void **state)
+{
+    xmlDoc *cib = parse_facts(FACTS_CIB);
+    xmlDoc *patch = parse_facts("<diff><change><rsc_location id='kept' score='-1'/></change>"
+                                "<change><rsc_location id='gone' score='-1'/></change></diff>");
+    json_auto_t *first = json_object(), *next = json_object();
+    json_auto_t *expected =
+        json_loads("{\"constraints\":{\"kept\":{\"user\":\"ann\",\"time\":7}}}", 0, NULL);
+    (void)state;
+    patch_note_bans(first, xmlDocGetRootElement(patch), "ann", 7);
+    memory_merge_bans(next, first, xmlDocGetRootElement(cib));
+    assert_true(json_equal(next, expected));
+    xmlFreeDoc(patch);
+    xmlFreeDoc(cib);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_quorum_after_a_loss),
+        cmocka_unit_test(test_only_deciding_changes_count),
+        cmocka_unit_test(test_authors_of_bans_reach_the_next_leader),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Forecasts for made-up CIBs, with the real scheduler: test_risks.py BUILD. ../scenarios/README.md has the notation.
+
+tests/cluster/test_check.py compares forecasts with what real nodes do. These are the cases that it has no nodes for."""
+
+import json
+import os
+import subprocess
+import sys
+import unittest
+import xml.etree.ElementTree as ET
+
+import harness
+
+sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from notation import parse_step  # noqa: E402
+from sketch import expand_abbreviations, make_cib  # noqa: E402
+
+PROGRAM = os.path.join(harness.BUILD, "tests/unit/pacemaker-adapter/risk/print_forecast")
+CIBADMIN, PCS, CRM = "012"
+
+APP = "resources(app) app@1(runs) "
+ONLY_2 = "constraints(location(no3 app node3)) "
+FENCED = APP + ONLY_2 + "options(stonith-enabled=true) "
+FAR = ("resources($far app) far@1(runs agent=ocf:pacemaker:remote) node(far remote_node=true) app@far(runs) "
+       "constraints(location(no1 app node1) location(no3 app node3)) ")
+GUEST = ("resources($guest app) vm@1(runs) guest@1(runs agent=ocf:pacemaker:remote) node(guest remote_node=true) app@guest(runs) "
+         "constraints(location(a1 app node1) location(a2 app node2) location(a3 app node3) location(v3 vm node3)) ")
+BUNDLE = ("resources(bundle(box podman(image=i replicas=1) network(control-port=3121) app)) node(box-0 remote_node=true) "
+          "box-podman-0@1(runs agent=ocf:heartbeat:podman) box-0@1(runs agent=ocf:pacemaker:remote) app@box-0(runs) "
+          "constraints(location(no3 box node3)) ")
+PROMOTED = ("resources(clone(all promotable=true primitive(app agent=ocf:pacemaker:Stateful))) transient(1 master-app=10) "
+            "app@1(probe=7 start=0 promote=0 agent=ocf:pacemaker:Stateful) app@2,3(probe=7 start=0 agent=ocf:pacemaker:Stateful) ")
+
+
+def device(name="power", meta="", **parameters):
+    pairs = " ".join(f'{key}="{value}"' for key, value in parameters.items())
+    return f"resources(primitive({name} agent=stonith:fence_power {meta} parameters({pairs}))) "
+
+
+def levels(*each):
+    return "append(configuration fencing-topology(" + " ".join(f"fencing-level(l{i} index={i + 1} {level})" for i, level in enumerate(each)) + "))"
+
+
+def forecast(sketch, members=(1, 2, 3), editor=PCS):
+    cib = make_cib(parse_step("cib top(validate-with=pacemaker-3.7 crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
+    votes = "\nExpected votes: 3\nQuorum: 2\nMembership information\n" + "".join(f"{node} 1 address\n" for node in members)
+    printed = subprocess.run([PROGRAM, votes, editor], input=ET.tostring(cib), stdout=subprocess.PIPE, check=True).stdout
+    return {group["name"]: group for group in json.loads(printed)["groups"]}
+
+
+def reasons(group):
+    return [" | ".join(filter(None, (each["node"], each["text"], each["remedy"]))) for each in group["reasons"]]
+
+
+class Risks(unittest.TestCase):
+    def check(self, cases, name="app", **options):
+        """A case is a CIB, the node on which the group would run, and the reasons."""
+        for sketch, node, *expected in cases:
+            with self.subTest(sketch):
+                group = forecast(sketch, **options)[name]
+                self.assertEqual((group["would_run_on"], reasons(group)), (node, expected))
+
+    def test_each_obstacle_of_a_node_is_named(self):
+        self.check([
+            (APP + ONLY_2, "node2"),
+            (APP + ONLY_2 + "constraints(location(a app node2) location(b app node2)) permanent(2 standby=on) node(3 off)", None,
+             "node2 | the node is paused (standby) | clusport node resume node2",
+             "node2 | app was banned by the constraint a | pcs constraint delete a",
+             "node2 | app was banned by the constraint b | pcs constraint delete b",
+             "node3 | the node is down", "node3 | app was banned by the constraint no3 | pcs constraint delete no3"),
+            (APP + ONLY_2 + "constraints(ruled(old app $past))", "node2"),
+            (APP + "constraints(ruled(night app $future))", None,
+             *(f"node{n} | app is banned by the rule of night | pcs constraint delete night" for n in (2, 3))),
+            (APP + "constraints(rsc_ticket(t rsc=app ticket=site))", None,
+             "app: needs the ticket 'site', which is not granted to this cluster"),
+            (APP + ONLY_2 + "options(shutdown-lock=true) $fencing", "node2"),
+        ])
+
+    def test_commands_fit_the_installed_editor(self):
+        for editor, remedy in (CRM, "crm configure delete no"), (CIBADMIN, """cibadmin --delete --scope constraints --xml-text '<rsc_location id="no"/>'"""):
+            group = forecast(APP + "constraints(location(no app node2) location(no3 app node3))", editor=editor)["app"]
+            self.assertEqual(group["reasons"][0]["remedy"], remedy)
+
+    def test_failures_count_until_they_expire(self):
+        failed = "app@1(runs) transient(2,3 fail-count-app#monitor_10000=2 last-failure-app#monitor_10000=1700000000) "
+        self.check([(failed + "resources(primitive(app migration-threshold=2))", None,
+                     *(f"node{n} | app failed twice | clusport resource cleanup app" for n in (2, 3))),
+                    (failed + "resources(primitive(app migration-threshold=2 failure-timeout=60))" + " " + ONLY_2, "node2")])
+
+    def test_quorum(self):
+        two = APP + "node(3 off) "
+        self.check([(two, None, "quorum needs 2 votes, but only 1 would be left", "node3 | the node is down"),
+                    (two + "options(no-quorum-policy=freeze)", None, "quorum needs 2 votes, but only 1 would be left", "node3 | the node is down"),
+                    (two + "options(no-quorum-policy=ignore)", "node2")], members=(1, 2))
+
+    def test_fence_devices(self):
+        none, broken = "no fence device is configured for node1", "no working fence device is left for node1"
+        self.check([
+            (FENCED + device(pcmk_host_list="node2,NODE1"), "node2"),
+            (FENCED + device(pcmk_host_map="node2:1;node1:2,3"), "node2"),
+            (FENCED + device(pcmk_host_map="node2:node1;node10:2"), None, none),
+            (FENCED + device(pcmk_host_list="node2", pcmk_host_check="none"), "node2"),
+            (FENCED + device(pcmk_host_list="node2") + "$fencing", "node2"),
+            (FENCED + device(pcmk_host_list="node2") + "rsc_defaults(meta_attributes(d requires=quorum))", "node2"),
+            (FENCED + device(meta="target-role=Stopped"), None, broken, "the fence device power is disabled | clusport resource online power"),
+            (FENCED + device() + "transient(2,3 fail-count-power#start_0=INFINITY)", None, broken,
+             *(f"node{n} | power failed to start | clusport resource cleanup power" for n in (2, 3))),
+            (FENCED + device() + levels("target=node1 devices=power,gone"), None, broken,
+             "fencing level 1 of node1 needs gone, which cannot fence it"),
+            (FENCED + device() + levels("target-pattern=node.* devices=gone", "target-pattern=node.* devices=power"), "node2"),
+        ])
+
+    def test_remote_and_guest_nodes(self):
+        self.check([(FAR, "node2"), (FAR + "$fencing", "node2"), (GUEST, "guest"), (GUEST + "$fencing", "guest")])
+        stuck = forecast(GUEST + "constraints(location(v2 vm node2)) $fencing")["app"]
+        self.assertEqual((stuck["node"], stuck["would_run_on"]), ("node1", None))
+        self.assertIn("node2 | vm was banned by the constraint v2 | pcs constraint delete v2", reasons(stuck))
+
+    def test_bundles(self):
+        self.check([(BUNDLE + "$fencing", "node2"),
+                    (BUNDLE + "constraints(location(no2 box node2)) $fencing", None,
+                     *(f"node{n} | box was banned by the constraint no{n} | pcs constraint delete no{n}" for n in (2, 3)))], name="box")
+
+    def test_promotion(self):
+        self.check([(PROMOTED + "transient(3 master-app=5)", "node3"),
+                    (PROMOTED + "transient(3 master-app=5) constraints(location(no all node3 role=Promoted))", None,
+                     "node2 | the agent of app does not offer this instance for promotion (master-app)",
+                     "node3 | all was banned by the constraint no | pcs constraint delete no")], name="all")
+
+    def test_clones_and_fence_devices_have_no_entry(self):
+        self.assertEqual(forecast("resources($copies $power) copy@1,2(runs) power@1(runs agent=stonith:fence_power)"), {})
+
+
+if __name__ == "__main__":
+    harness.need("crm_simulate")
+    harness.main()
