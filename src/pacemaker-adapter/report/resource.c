@@ -353,6 +353,14 @@ static json_t *left_running(const struct reported_object *e, const struct cib_no
     return j;
 }
 
+/* Changes a copy of the last report after a cleanup, whose effect must not wait for the next probe. */
+static void forget_reported_failure(json_t *shown)
+{
+    json_set_text(shown, "failure", "");
+    json_set_value(shown, "failure_time", json_integer(0));
+    json_set_value(shown, "simulated", json_false());
+}
+
 /* Takes the reference to `shown`. The fail counts are current even while the rest is held, as it is after a cleanup. */
 static void show_reported_resource(struct report_builder *b, struct reported_object *e,
                                    const struct cib_resource *r, json_t *shown)
@@ -401,7 +409,10 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         return;
     }
     if (held == HELD_LAST) {
-        show_reported_resource(b, e, r, json_incref(e->last));
+        json_t *last = json_must(json_copy(e->last));
+        if (!r->failed_operation)
+            forget_reported_failure(last);
+        show_reported_resource(b, e, r, last);
         return;
     }
     json_t *j = json_must(json_pack("{s:s, s:s, s:s, s:s, s:s, s:I, s:b, s:b, s:b, s:b, s:b, s:o}",
@@ -456,6 +467,8 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
         return; /* the resource was deleted */
     const bool is_left = is_left_running(b, e, node);
     json_t *j = is_left ? left_running(e, node) : json_must(json_copy(e->last));
+    if (*json_field_text(j, "failure") && node->online && !has_history(b->cib, node, id))
+        forget_reported_failure(j);
     if (is_left ||
         (is_active_state(json_field_text(j, "state")) && node->online && !report_is_lost(b, node) &&
          !has_history(b->cib, node, id) && report_hold(b, e, PROBE_MS))) {
