@@ -20,7 +20,7 @@
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/votes.h"
 
-#define WORKER_NICE 10
+#define WORKER_NICE 5    /* it is added; with more, a busy machine would give no answer */
 #define STEP_SECONDS 120 /* a process that makes no progress for this long is ended */
 #define REST_FACTOR 11 /* in a large cluster it rests this many times as long as it has computed */
 
@@ -132,7 +132,7 @@ static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_
         _exit(1);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     prctl(PR_SET_NAME, "clusport-check");
-    (void)setpriority(PRIO_PROCESS, 0, WORKER_NICE);
+    (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + WORKER_NICE);
     signal(SIGCHLD, SIG_DFL);
     signal(SIGALRM, on_worker_alarm);
     alarm(STEP_SECONDS);

@@ -66,6 +66,16 @@ static xmlNode *trial_section(const xmlDoc *trial, const char *name)
     return cib_first(cib_first(xmlDocGetRootElement(trial), "configuration"), name);
 }
 
+/* Pacemaker accepts a state with either the name or the id of its node. */
+static xmlNode *find_trial_state(const xmlDoc *trial, const char *id, const char *name)
+{
+    CIB_FOREACH (state, trial_status(trial), "node_state") {
+        if (name && cib_has(state, "uname", name))
+            return state;
+    }
+    return find_trial_element(trial_status(trial), "node_state", id);
+}
+
 static xmlNode *histories_of(const xmlNode *node_state)
 {
     return cib_first(cib_first(node_state, "lrm"), "lrm_resources");
@@ -175,11 +185,21 @@ static void lose_remote_node(xmlDoc *trial, const struct cib_node *n)
     set_trial_attribute(everywhere, "operation", "defined");
 }
 
+/* A rule can test "#is_dc". Which member wins the election is unknown. */
+static void replace_lost_dc(xmlNode *root, const struct cluster_state *s,
+                            const struct cib_node *lost)
+{
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (n != lost && n->kind == CIB_NODE_MEMBER && n->online &&
+            cib_has(root, "dc-uuid", lost->id))
+            set_trial_attribute(root, "dc-uuid", n->id);
+}
+
 void trial_lose_node(xmlDoc *trial, const struct cluster_state *s, const struct cib_node *n,
                      bool keeps_quorum)
 {
     for (const struct cib_node *each = s->nodes; each < s->nodes + s->node_count; each++) {
-        xmlNode *state = find_trial_element(trial_status(trial), "node_state", each->id);
+        xmlNode *state = find_trial_state(trial, each->id, each->name);
         if (trial_host_of(each) != n)
             continue;
         remove_trial_element(cib_first(state, "transient_attributes"));
@@ -190,6 +210,7 @@ void trial_lose_node(xmlDoc *trial, const struct cluster_state *s, const struct 
     }
     if (n->kind == CIB_NODE_REMOTE)
         lose_remote_node(trial, n);
+    replace_lost_dc(xmlDocGetRootElement(trial), s, n);
     if (!keeps_quorum) {
         set_trial_attribute(xmlDocGetRootElement(trial), "have-quorum", "0");
         set_trial_attribute(xmlDocGetRootElement(trial), "no-quorum-panic", "1");
@@ -203,7 +224,9 @@ static xmlNode *find_state_of_action(xmlDoc *trial, const xmlNode *action)
     const char *id = cib_attribute(action, "on_node_uuid");
     if (!id)
         return NULL;
-    xmlNode *state = ensure_trial_element(trial_status(trial), "node_state", id);
+    xmlNode *state = find_trial_state(trial, id, cib_attribute(action, "on_node"));
+    if (!state)
+        state = add_trial_element(trial_status(trial), "node_state", id);
     set_trial_attribute(state, "uname", cib_attribute(action, "on_node"));
     return state;
 }
@@ -222,8 +245,11 @@ static void record_trial_operation(xmlNode *state, const xmlNode *primitive, con
                                    int64_t now)
 {
     static const char *const agent[] = {"class", "provider", "type"};
-    const char *id = cib_attribute(primitive, "id");
-    xmlNode *lrm = ensure_trial_element(state, "lrm", cib_attribute(state, "id"));
+    const char *id = cib_attribute(primitive, "long-id"); /* an old history numbers all instances */
+    if (!id || !find_trial_element(histories_of(state), "lrm_resource", id))
+        id = cib_attribute(primitive, "id");
+    xmlNode *lrm = ensure_trial_element(state, "lrm", NULL);
+    set_trial_attribute(lrm, "id", cib_attribute(state, "id"));
     xmlNode *history =
         ensure_trial_element(ensure_trial_element(lrm, "lrm_resources", NULL), "lrm_resource", id);
     int64_t call = 1;
