@@ -152,10 +152,9 @@ class EachKind(PreviewNodes):
         self.drain("node2", "big")
 
     def test_clones(self):
-        monitors = ('interval="1h"', 'interval="2h" role="Promoted"')
         self.arrange(f'<clone id="all">{primitive("each", DUMMY, WATCHED, {"migration-threshold": 1})}</clone>'
                      '<clone id="store"><meta_attributes id="kind"><nvpair id="promotable" name="promotable" value="true"/>'
-                     f'</meta_attributes>{primitive("db", STATEFUL, monitors)}</clone>', location("store", "node3"))
+                     f'</meta_attributes>{primitive("db", STATEFUL)}</clone>', location("store", "node3"))
         self.wait(self.nodes, "state=online", "group", "store")
         self.break_and_clean_up("each@node3", "node3")
         self.drain(self.owner("node1", "store"))
