@@ -171,6 +171,7 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     set_event_value(event, "old", "old_digits", n->pszObject, n->dwOldState, &n->OldValue);
     set_event_value(event, "new", "new_digits", n->pszObject, n->dwNewState, &n->NewValue);
     if (is_report_event(n)) {
+        json_object_del(event, "new_digits"); /* its numbers are too small to be rounded */
         convert_to_boolean(json_object_get(event, "new"), "planned");
         convert_to_boolean(json_object_get(event, "new"), "at_risk");
     }

@@ -58,8 +58,11 @@ static void print_verb_usage(const struct command *command, const struct verb *v
         column = print_wrapped(verb->arguments, column + 1, 11);
     }
     const char *shared = request_options_usage(verb);
-    if (*shared)
-        printf(column + 1 + text_width(shared) > 80 ? "\n           %s" : " %s", shared);
+    if (*shared) {
+        const bool fits = column + 1 + text_width(shared) <= MIN(terminal_width(), 80);
+        printf(fits ? " " : "\n           ");
+        print_wrapped(shared, fits ? column + 1 : 11, 11);
+    }
     putchar('\n');
 }
 

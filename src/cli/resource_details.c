@@ -71,8 +71,10 @@ json_t *resource_details(struct cli *cli, const char *name)
     json_object_set_new(j, "needs_restart", json_boolean(resource_awaits_restart(resource)));
     json_object_set_new(j, "watched", describe_watched(resource));
     json_t *fail_counts = json_object_get(status, "FailCounts");
-    json_object_set_new(j, "fail_counts",
-                        json_is_array(fail_counts) ? json_incref(fail_counts) : json_array());
+    if (json_array_size(fail_counts) > 0)
+        json_object_set(j, "fail_counts", fail_counts);
+    else if (cli->json)
+        json_object_set_new(j, "fail_counts", json_array());
     json_decref(status);
     json_object_set_new(j, "id", ask_text(resource, CLUSCTL_RESOURCE_GET_ID));
     json_object_set_new(j, "depends_on",

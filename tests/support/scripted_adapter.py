@@ -40,7 +40,7 @@ class PacemakerTest(CliTest):
         self.service = self.new_service()
         self.service.use_adapter("socket_adapter", "lone-group.so")
         self.requests, self.effects, self.pipes = [], {}, []
-        self.previews, self.actions, self.causes = [], [], {}
+        self.previews, self.actions, self.causes, self.awaiting = [], [], {}, []
         self.last_forecast = {"report": "forecast", "state": "current", "detail": "", "groups": [], "warnings": []}
         for name in "TEST_REPORTS", "TEST_COMMANDS":
             os.environ[name] = os.path.join(self.service.folder, name)
@@ -95,8 +95,7 @@ class PacemakerTest(CliTest):
                 elif request["command"] == "lead":
                     self.send(**self.last_forecast)
                 elif request["command"] == "await-forecast":
-                    if self.last_forecast["state"] != "outdated":
-                        self.send(report="answer", request=request["request"], code=0, reason="")
+                    self.awaiting.append(request["request"])
                 elif request["command"] == "preview":
                     self.answer_preview(request)
                 elif request["command"] == "why":
@@ -105,3 +104,5 @@ class PacemakerTest(CliTest):
                     self.requests.append(request)
                     code = self.effects.get(request["command"], lambda _: 0)(request)
                     self.send(report="answer", request=request["request"], code=code or 0, reason="")
+                while self.awaiting and self.last_forecast["state"] != "outdated":
+                    self.send(report="answer", request=self.awaiting.pop(), code=0, reason="")

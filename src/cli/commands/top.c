@@ -576,16 +576,19 @@ static void run_screen_loop(struct top *t, int port_fd, int resize_fd)
             DWORD error;
             const uint64_t began_ms = deadline_after(0).at_ms;
             take_events(t);
-            t->is_away = !refresh_top_status(t, &error);
-            /* No event tells that the forecast is current again. */
-            is_stale = t->is_away || status_has_doubtful_forecast(t->status);
+            is_stale = t->is_away = !refresh_top_status(t, &error);
             draw_screen(t);
             pause = MAX(REDRAW_MS, (int)(deadline_after(0).at_ms - began_ms) * REST);
             next = deadline_after(is_stale ? MAX(RETRY_MS, pause) : pause);
         }
         /* Events wait in the port until they can be drawn. */
         fds[1].fd = is_stale ? -1 : port_fd;
-        if (poll(fds, ARRAY_SIZE(fds), is_stale ? (int)deadline_left(&next) : -1) <= 0)
+        /* No event tells that the forecast is current again. */
+        const int idle_ms = status_has_doubtful_forecast(t->status) ? RETRY_MS : -1;
+        const int ready =
+            poll(fds, ARRAY_SIZE(fds), is_stale ? (int)deadline_left(&next) : idle_ms);
+        is_stale = is_stale || ready == 0;
+        if (ready <= 0)
             continue;
         if (fds[0].revents && !take_keys(t))
             return;
