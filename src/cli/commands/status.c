@@ -90,9 +90,10 @@ static void print_watching(const json_t *summary)
     free(names);
 }
 
+/* Prints a line if the forecast is not current, unless the head has said that of the whole status. */
 static void print_forecast_doubt(const json_t *summary)
 {
-    if (!status_has_doubtful_forecast(summary))
+    if (!status_has_doubtful_forecast(summary) || json_is_true(json_object_get(summary, "stale")))
         return;
     char *doubt = describe_forecast_doubt(json_object_get(summary, "forecast"));
     print_sentence(doubt, 0, 2);
