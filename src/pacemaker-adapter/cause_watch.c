@@ -107,10 +107,10 @@ static void report_cause(const struct cause_watch *w, json_int_t question, json_
     report_output_line(w->output, answer);
 }
 
-static json_t *describe_outage_now(const struct outage *o)
+static json_t *describe_outage_now(const struct outage *o, int64_t shown_ms)
 {
     const int64_t silence_ms = o->has_left_corosync ? corosync_estimate_silence_ms(o->had_link) : 0;
-    return outage_describe(o, silence_ms, adapter_now_ms());
+    return outage_describe(o, silence_ms, shown_ms, adapter_now_ms());
 }
 
 /* Takes the result's answer, and returns it with its times. */
@@ -120,7 +120,7 @@ static json_t *date_answer(struct inquiry_result result, const struct disturbanc
     size_t i;
     if (result.outage && result.outage == d->outage) {
         json_decref(answer);
-        answer = describe_outage_now(d->outage);
+        answer = describe_outage_now(d->outage, d->began_ms);
     } else {
         const int64_t ago_ms = adapter_now_ms() - d->began_ms;
         json_set_value(answer, "began_ago_ms", json_integer(ago_ms));
@@ -162,7 +162,7 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
         disturbances_find(w->past.disturbances, json_field_text(command, "group"));
     if (!d) {
         report_cause(w, number,
-                     o ? describe_outage_now(o)
+                     o ? describe_outage_now(o, 0)
                        : cause_answer_create(CAUSE_UNKNOWN, "its beginning was not seen"));
         return;
     }

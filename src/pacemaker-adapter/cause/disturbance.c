@@ -5,9 +5,6 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 
-/* Corosync and the CIB show the loss of a node within this time of each other. */
-#define SAME_LOSS_MS 2000
-
 /* A group or resource as it was last reported. */
 struct followed_object {
     char *name; /* XML id of a group, `name` of a resource; NULL if it was never active */
@@ -49,15 +46,17 @@ static void add_configured_members(GHashTable *members, const xmlNode *resource)
     }
 }
 
-/* A guest node goes down with the resource that runs it, so that resource is the cause. */
-static void note_simultaneous_outage(struct disturbance *d, const struct cluster_snapshot *snapshot,
-                                     const struct outages *outages, const char *node)
+/* A guest node goes down with the resource that runs it, so that resource is the cause. A shutdown stops resources before
+ * the node is down, and leaves only unmanaged ones there. */
+static void note_outage_of_host(struct disturbance *d, const struct cluster_snapshot *snapshot,
+                                const struct outages *outages, const char *node)
 {
     const struct cib_object *object = node ? cluster_snapshot_find(snapshot, node) : NULL;
     struct outage *o = object && object->node && object->node->kind != CIB_NODE_GUEST
                            ? outages_find(outages, node)
                            : NULL;
-    if (o && !d->outage && !o->ended_ms && d->began_ms - o->began_ms < SAME_LOSS_MS)
+    if (o && !d->outage && !o->ended_ms &&
+        (cause_answer_is(o->answer, CAUSE_NODE_LOST) || cause_answer_is(o->answer, CAUSE_FENCED)))
         d->outage = outage_ref(o);
 }
 
@@ -72,13 +71,13 @@ static void begin_disturbance(struct followed_object *group,
     d->group = g_strdup(g->id);
     d->members = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     add_configured_members(d->members, g->xml);
-    note_simultaneous_outage(d, snapshot, outages, node);
+    note_outage_of_host(d, snapshot, outages, node);
     RESOURCES_FOREACH(r, snapshot)
     {
         if (r->in != g)
             continue;
         g_hash_table_add(d->members, g_strndup(r->id, strcspn(r->id, ":")));
-        note_simultaneous_outage(d, snapshot, outages, r->owner ? r->owner->id : NULL);
+        note_outage_of_host(d, snapshot, outages, r->owner ? r->owner->id : NULL);
     }
     disturbance_unref(group->latest);
     group->latest = d;
@@ -89,7 +88,7 @@ static bool is_group_at_rest(const struct cluster_snapshot *snapshot, const stru
     bool has_resources = false;
     RESOURCES_FOREACH(r, snapshot)
     {
-        if (r->in != g)
+        if (r->in != g || r->part != CIB_PART_RESOURCE)
             continue;
         has_resources = true;
         if (r->condition != (r->wanted ? CIB_ONLINE : CIB_OFFLINE))
@@ -120,7 +119,7 @@ static void note_reported_object(struct disturbances *all, const struct cluster_
     struct followed_object *group = g_hash_table_lookup(all->objects, group_id);
     const bool has_moved = f->node && *f->node && *node && strcmp(f->node, node) != 0;
     const bool is_worse =
-        has_moved || (f->is_online && !is_online) || (f->is_promoted && !is_promoted);
+        is_group ? has_moved : (f->is_online && !is_online) || (f->is_promoted && !is_promoted);
     if (is_worse && group && in && in->group && (!group->latest || group->latest->is_over))
         begin_disturbance(group, snapshot, in->group, f->node, outages, now);
 
@@ -143,8 +142,7 @@ static void note_group_recovery(const struct disturbances *all,
     struct disturbance *d = f ? f->latest : NULL;
     if (!d || d->ended_ms || !object || !object->group)
         return;
-    d->is_over =
-        d->is_over || f->is_online || (!d->outage && is_group_at_rest(snapshot, object->group));
+    d->is_over = d->is_over || f->is_online || is_group_at_rest(snapshot, object->group);
     d->ended_ms = f->is_online ? now_ms : 0;
 }
 

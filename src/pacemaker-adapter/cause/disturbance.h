@@ -4,8 +4,8 @@
 
 #include "pacemaker-adapter/cause/outage.h"
 
-/* Follows the groups through the `state` reports, and so sees what the service sees. A disturbance begins when a group or one
- * of its resources stops being online, changes its node or is demoted. It lasts until all that is wanted of the group runs. */
+/* Follows the groups through the `state` reports, and so sees what the service sees. A disturbance begins when a group changes
+ * its node, or one of its resources stops being online or promoted. It lasts until all that is wanted of the group runs. */
 
 struct disturbance {
     char *group;         /* XML id */
@@ -14,7 +14,7 @@ struct disturbance {
     uint64_t since, position;
     int64_t time;               /* when it began, in seconds since 1970 */
     int64_t began_ms, ended_ms; /* ended_ms is 0 until the group is online again */
-    struct outage *outage;      /* its node went down at the same time; or NULL */
+    struct outage *outage;      /* its node was lost or is to be fenced; or NULL */
     bool is_over;
 };
 

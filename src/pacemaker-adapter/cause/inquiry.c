@@ -98,17 +98,11 @@ static const char *find_group_name(const struct scope *s, const char *group)
     return group;
 }
 
-static json_t *describe_dependency(const struct comparison *c, struct tie tie, bool is_capacity)
+/* Takes `answer`, and adds what is known about the other group and the first cause. */
+static json_t *complete_dependency(const struct comparison *c, json_t *answer, struct tie tie)
 {
-    const char *name = find_group_name(c->after, tie.group);
     const char *id = disturbances_find_group_id(c->past->disturbances, tie.group);
     const struct finding *root = find_direct_finding(c, tie.root);
-    json_t *answer =
-        is_capacity
-            ? cause_answer_create(CAUSE_DEPENDENCY, "gave way to %s for lack of capacity", name)
-        : tie.constraint ? cause_answer_create(CAUSE_DEPENDENCY, "depends on %s (constraint %s)",
-                                               name, tie.constraint)
-                         : cause_answer_create(CAUSE_DEPENDENCY, "runs inside %s", name);
     if (id)
         json_set_text(answer, "group", id);
     if (!root)
@@ -133,6 +127,47 @@ static bool was_disturbed_before(const struct recollection *past, const char *gr
            (!other->is_over || other->ended_ms >= d->began_ms);
 }
 
+static json_t *explain_by_tie(const struct comparison *c, const char *group, GHashTable *affected,
+                              GHashTable *roots)
+{
+    /* A new constraint exists only afterwards, and a failed guest node only before. */
+    struct tie tie = scope_find_tie(c->after, group, affected, roots);
+    tie = tie.group ? tie : scope_find_tie(c->before, group, affected, roots);
+    if (!tie.group)
+        return NULL;
+    const char *name = find_group_name(c->after, tie.group);
+    json_t *answer = tie.constraint
+                         ? cause_answer_create(CAUSE_DEPENDENCY, "depends on %s (constraint %s)",
+                                               name, tie.constraint)
+                         : cause_answer_create(CAUSE_DEPENDENCY, "runs inside %s", name);
+    return complete_dependency(c, answer, tie);
+}
+
+/* The scheduler also moves a group to free capacity, or to spread the load. The other group is named only if there is no
+ * doubt which one it is. */
+static json_t *explain_by_rival(const struct comparison *c, const struct verdict *v,
+                                const char *group, GHashTable *roots)
+{
+    const bool needs_capacity = scope_needs_capacity(c->after, group);
+    g_autoptr(GHashTable) placed = list_affected_groups(c->after, v, TIMELINE_START);
+    g_autoptr(GList) groups = g_hash_table_get_keys(roots);
+    const char *rival = NULL;
+    for (const GList *g = groups; g; g = g->next) {
+        if (!g_hash_table_contains(placed, g->data) ||
+            (needs_capacity && !scope_needs_capacity(c->after, g->data)))
+            continue;
+        if (rival)
+            return NULL;
+        rival = g->data;
+    }
+    if (!rival)
+        return NULL;
+    json_t *answer =
+        cause_answer_create(CAUSE_DEPENDENCY, "gave way to %s%s", find_group_name(c->after, rival),
+                            needs_capacity ? " for lack of capacity" : "");
+    return complete_dependency(c, answer, (struct tie){.group = rival, .root = rival});
+}
+
 /* Returns the answer if the cause has hit another group, which has dragged this one along. Otherwise returns NULL. */
 static json_t *explain_by_dependency(const struct comparison *c, const struct verdict *v,
                                      const struct disturbance *d)
@@ -142,27 +177,16 @@ static json_t *explain_by_dependency(const struct comparison *c, const struct ve
     const bool is_return = first && cause_answer_is(first->answer, CAUSE_REBALANCE);
     g_autoptr(GHashTable) affected = list_affected_groups(
         c->after, v, is_return ? TIMELINE_STOP : TIMELINE_STOP | TIMELINE_START);
-    g_autoptr(GHashTable) placed = list_affected_groups(c->after, v, TIMELINE_START);
     g_autoptr(GHashTable) roots = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GList) groups = g_hash_table_get_keys(affected);
-    const char *rival = NULL;
     for (const GList *g = groups; g; g = g->next) {
-        if (strcmp(g->data, d->group) == 0 || !(first ? find_direct_finding(c, g->data) != NULL
-                                                      : was_disturbed_before(c->past, g->data, d)))
-            continue;
-        g_hash_table_add(roots, g->data);
-        if (first && !is_return && !rival && g_hash_table_contains(placed, g->data) &&
-            scope_needs_capacity(c->after, g->data))
-            rival = g->data;
+        const bool is_root = first ? find_direct_finding(c, g->data) != NULL
+                                   : was_disturbed_before(c->past, g->data, d);
+        if (is_root && strcmp(g->data, d->group) != 0)
+            g_hash_table_add(roots, g->data);
     }
-    /* A group on a failed guest node has no node afterwards, but a new constraint exists only afterwards. */
-    struct tie tie = scope_find_tie(c->after, d->group, affected, roots);
-    tie = tie.group ? tie : scope_find_tie(c->before, d->group, affected, roots);
-    if (tie.group)
-        return describe_dependency(c, tie, false);
-    if (rival && scope_needs_capacity(c->after, d->group))
-        return describe_dependency(c, (struct tie){.group = rival, .root = rival}, true);
-    return NULL;
+    json_t *answer = explain_by_tie(c, d->group, affected, roots);
+    return answer || !first || is_return ? answer : explain_by_rival(c, v, d->group, roots);
 }
 
 /* ---- the inquiry ---- */
@@ -190,20 +214,6 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
         found.before.position == found.after.position || found.before.time == found.after.time;
     if (is_sole_difference && find_direct_finding(c, NULL))
         return conclude_directly(c, NULL);
-    return give_up_inquiry("no change explains it");
-}
-
-/* A group also stops being fully online without any operation, for example when it gets a stopped member. */
-static struct inquiry_result explain_without_scheduler(const struct recollection *past,
-                                                       struct inquiry_cache *cache,
-                                                       const struct disturbance *d)
-{
-    for (uint64_t n = d->since + 1; n <= d->position; n++) {
-        const struct timeline_entry *e = timeline_get(past->timeline, n);
-        const struct comparison *c = e && e->author ? compare_entry(past, cache, n) : NULL;
-        if (find_direct_finding(c, d->group))
-            return conclude_directly(c, d->group);
-    }
     return give_up_inquiry("no change explains it");
 }
 
@@ -265,6 +275,5 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
         return (struct inquiry_result){.needed = found.after};
     if (found.outcome == SEARCH_FOUND)
         return explain_turning_point(past, cache, d, found);
-    return has_operation ? give_up_inquiry("no change explains it")
-                         : explain_without_scheduler(past, cache, d);
+    return give_up_inquiry("no change explains it");
 }

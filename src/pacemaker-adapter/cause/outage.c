@@ -8,6 +8,7 @@
 
 /* A fencing that has been pending for longer is stuck, and does not explain a loss. */
 #define MAX_FENCING_MS 120000
+#define MIN_WAIT_MS 100 /* a shorter wait is not worth a step */
 
 struct followed_node {
     char *id, *name;
@@ -255,7 +256,8 @@ int64_t outages_find_return(const struct outages *all, const char *id)
     return f ? f->returned_ms : 0;
 }
 
-json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t now_ms)
+json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t shown_ms,
+                        int64_t now_ms)
 {
     json_t *answer = json_must(json_deep_copy(o->answer));
     const bool is_lost = cause_answer_is(answer, CAUSE_NODE_LOST);
@@ -269,10 +271,14 @@ json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t now_
                                              o->began_ms - died_ms),
                        "estimated", json_true());
     }
-    if (o->fencing_ms > o->began_ms) {
-        g_autofree char *text = g_strdup_printf("waited for the fencing of %s to begin", o->node);
-        cause_answer_add_step(answer, "wait", text, o->node, now_ms - o->began_ms,
-                              o->fencing_ms - o->began_ms);
+    /* If the node was the DC, the others first elect a new one. */
+    const int64_t waited_ms = (o->fencing_ms ? o->fencing_ms : shown_ms) - o->began_ms;
+    if (waited_ms >= MIN_WAIT_MS) {
+        g_autofree char *text =
+            g_strdup_printf(o->fencing_ms ? "waited for the fencing of %s to begin"
+                                          : "waited for Pacemaker to notice the loss of %s",
+                            o->node);
+        cause_answer_add_step(answer, "wait", text, o->node, now_ms - o->began_ms, waited_ms);
     }
     return answer;
 }

@@ -46,7 +46,9 @@ int64_t outages_find_return(const struct outages *all, const char *id);
 struct outage *outage_ref(struct outage *o);
 void outage_unref(struct outage *o); /* accepts NULL */
 
-/* Returns the answer with its steps and `began_ago_ms`. Corosync takes `silence_ms` to give up a node; 0 means unknown. */
-json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t now_ms);
+/* Returns the answer with its steps and `began_ago_ms`. Corosync takes `silence_ms` to give up a node; 0 means unknown.
+ * The CIB has shown the loss at `shown_ms`, which may be 0. */
+json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t shown_ms,
+                        int64_t now_ms);
 
 #endif
