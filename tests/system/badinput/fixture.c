@@ -73,6 +73,8 @@ bool kind_takes(enum kind wanted, enum kind given)
         return given == KIND_CLUSTER;
     case KIND_THREAD_OR_EVENT:
         return given == KIND_THREAD || given == KIND_EVENT || given == KIND_SYNC;
+    case KIND_REQUESTED:
+        return given == KIND_GROUP || given == KIND_RESOURCE || given == KIND_NODE;
     case KIND_ANY:
         return true;
     default:
@@ -82,6 +84,8 @@ bool kind_takes(enum kind wanted, enum kind given)
 
 void *good_handle(const struct fixture *s, enum kind kind)
 {
+    if (kind == KIND_REQUESTED) /* the request has to fit the object */
+        kind = KIND_GROUP;
     for (size_t i = 0; i < s->live_count; i++)
         if (kind_takes(kind, s->live[i].kind) && !s->live[i].other)
             return s->live[i].word;

@@ -45,6 +45,7 @@
     K(PORT_V1_OR_NEW)                                                                              \
     K(PORT_V2_OR_NEW)                                                                              \
     K(CLUSTER_OR_NONE)                                                                             \
+    K(REQUESTED)                                                                                   \
     K(THREAD_OR_EVENT)                                                                             \
     K(ANY)
 

@@ -23,7 +23,8 @@ static const char commands[] =
     "AddGroupToGroupSet AddGroupToGroupSetEx RemoveGroupFromGroupSet MoveGroupToGroupSet "
     "AddGroupSetDependency RemoveGroupSetDependency AddGroupToGroupSetDependency "
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
-    "SetGroupDependencyExpression SetGroupSetDependencyExpression ";
+    "SetGroupDependencyExpression SetGroupSetDependencyExpression "
+    "PreviewRequest CleanUpResource SetMaintenanceMode ";
 
 static bool is_command(const struct rpc_op *op)
 {

@@ -412,6 +412,7 @@ static void test_kinds(void **state)
 {
     CLUSPORT_KIND kind;
     DWORD seen = 0, i = 0;
+    bool is_ours = false; /* the kinds that Windows lacks come last */
 
     for (; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++) {
         seen |= kind.dwFlag;
@@ -421,7 +422,8 @@ static void test_kinds(void **state)
         }
         assert_non_null(strchr(kind.pszName, '.'));
         assert_int_not_equal(kind.dwObjectType, 0);
-        assert_int_equal(kind.llFlag == 0, strcmp(kind.pszName, "resource.role") == 0);
+        is_ours = is_ours || strcmp(kind.pszName, "resource.role") == 0;
+        assert_int_equal(kind.llFlag == 0, is_ours);
     }
     assert_int_equal(ClusportEnumKinds(i, &kind), ERROR_NO_MORE_ITEMS);
     assert_int_equal(ClusportEnumKinds(0, NULL), ERROR_INVALID_PARAMETER);

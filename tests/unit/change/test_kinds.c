@@ -14,14 +14,16 @@ static void test_the_table_is_whole(void **state)
                     (i->v2_flag & (i->v2_flag - 1)) == 0);
         assert_true((i->v1 & (i->v1 - 1)) == 0);
 
-        /* the JSON name begins with its object's */
-        const char *object = object_type_name(i->object);
+        /* The JSON name begins with its object's, except that incidents belong to groups. */
+        const char *object = k == CHANGE_INCIDENT_BEGAN || k == CHANGE_INCIDENT_ENDED
+                                 ? "incident"
+                                 : object_type_name(i->object);
         assert_memory_equal(i->json, object, strlen(object));
         assert_int_equal(i->json[strlen(object)], '.');
 
         for (unsigned other = CHANGE_NONE + 1; other < k; other++) {
             const struct change_kind_info *o = change_kind_info(other);
-            assert_false(o->v2_type == i->v2_type && o->v2_flag == i->v2_flag);
+            assert_false(o->v2_type == i->v2_type && o->v2_flag == i->v2_flag && i->v2_flag != 0);
             assert_string_not_equal(o->json, i->json);
         }
     }
