@@ -79,17 +79,20 @@ static void show_outdated(struct risk_watch *w)
     w->is_shown_outdated = true;
 }
 
-/* Sends a forecast that covers the changes up to this one, and answers the requests of the job. */
+/* Sends a forecast that covers the changes up to this one. After a later change the requests wait for the next forecast. */
 static void send_forecast(struct risk_watch *w, json_t *report, uint64_t covered)
 {
     json_set_value(report, "memory", json_incref(w->memory));
     report_output_line(w->output, report);
-    answer_waiting(w, w->job.requests);
     w->covered = covered;
     w->is_shown_outdated = false;
     w->outdated_ms = adapter_now_ms();
-    if (w->covered != w->changes)
+    if (w->covered == w->changes) {
+        answer_waiting(w, w->job.requests);
+    } else {
         show_outdated(w);
+        move_requests(w->waiting, w->job.requests);
+    }
 }
 
 /* ---- changes ---- */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/quote.h"
-#include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
 #define PAUSE_PREFIX "clusapi-paused-"
@@ -168,27 +168,17 @@ static void add_bad_health(json_t *reasons, const struct cib_node *n, const char
                "the node is in bad health (%s is %s)", attribute, value ? value : "negative");
 }
 
-/* The command names all possible owners: the present ones, and this node. */
+/* The command replaces the list. It names all nodes, or the remedy for one node would undo that for another. */
 static void add_missing_owner(json_t *reasons, const struct risk_view *view,
-                              const struct cib_resource *r, const struct cib_node *n,
-                              const struct obstacle *o)
+                              const struct cib_resource *r, const struct cib_node *n)
 {
     const struct cluster_state *s = view->state;
     const char *name = obstacle_resource_name(r);
     g_autoptr(GString) remedy = g_string_new(NULL);
     g_string_printf(remedy, "clusport resource owners %s", shell_escaped_name(name));
-    for (const struct cib_node *each = s->nodes; each < s->nodes + s->node_count; each++) {
-        const struct cib_subject about = {
-            .now = s->now, .node_id = each->id, .node_name = each->name};
-        bool is_excluded = false;
-        CIB_FOREACH (c, cib_first(cib_first(view->cib, "configuration"), "constraints"), NULL) {
-            is_excluded =
-                is_excluded || (cib_id_has_prefix(c, CIB_NOT_OWNER) && o->resource &&
-                                cib_has(c, "rsc", o->resource) && cib_excludes(c, &about));
-        }
-        if (!each->internal && (each == n || !is_excluded))
+    for (const struct cib_node *each = s->nodes; each < s->nodes + s->node_count; each++)
+        if (!each->internal)
             g_string_append_printf(remedy, " %s", shell_escaped(each->name));
-    }
     reason_add(reasons,
                (struct risk_reason){.kind = "constraint", .node = n, .remedy = remedy->str},
                "the node is not a possible owner of %s", name);
@@ -227,7 +217,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
             add_ban(reasons, view, r, n, o->subject);
         break;
     case OBSTACLE_NO_OWNER:
-        add_missing_owner(reasons, view, r, n, o);
+        add_missing_owner(reasons, view, r, n);
         break;
     case OBSTACLE_NOT_CHOSEN:
         reason.remedy = remedy = command_to_allow(view, o->resource ? o->resource : r->id, n);
