@@ -1,0 +1,129 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""What the forecast of `clusport check` costs: forecast.py BUILD. Root; it takes some minutes.
+
+One node runs only Pacemaker's CIB manager, which holds the CIB of a made-up cluster. An adapter follows it."""
+
+import json
+import os
+import statistics
+import subprocess
+import sys
+import time
+from typing import Any
+
+KEY = "00000000-0000-0000-0000-000000000000"
+DIGESTS = {0: "f2317cad3d54cec5d7d7aa7d0bf35cf8", 10000: "4811cef7f7f94e3a35a70be7916cb2fd"}  # of no parameters
+CHANGES = 15
+
+
+def operation(resource: int, name: str, result: int, interval: int = 0) -> str:
+    return (f'<lrm_rsc_op id="r{resource}_{interval}" operation_key="r{resource}_{name}_{interval}" operation="{name}" '
+            f'transition-key="1:1:{result}:{KEY}" call-id="{1 + interval}" rc-code="{result}" op-status="0" '
+            f'interval="{interval}" op-digest="{DIGESTS[interval]}"/>')
+
+
+def node_state(node: int, nodes: int, resources: int) -> str:
+    histories = "".join(
+        f'<lrm_resource id="r{r}" class="ocf" provider="pacemaker" type="Dummy">' +
+        (operation(r, "start", 0) + operation(r, "monitor", 0, 10000) if r % nodes == node - 1 else operation(r, "monitor", 7)) +
+        "</lrm_resource>" for r in range(resources))
+    return (f'<node_state id="{node}" uname="node{node}" in_ccm="true" crmd="online" join="member" expected="member">'
+            f'<transient_attributes id="{node}"><instance_attributes id="s{node}"><nvpair id="a{node}" name="a" value="0"/>'
+            f'</instance_attributes></transient_attributes><lrm id="{node}"><lrm_resources>{histories}</lrm_resources></lrm></node_state>')
+
+
+def make_cib(nodes: int, resources: int) -> str:
+    numbers = range(1, nodes + 1)
+    return (f'<cib validate-with="pacemaker-3.0" admin_epoch="{resources}" epoch="1" num_updates="0" have-quorum="1"><configuration>'
+            '<crm_config><cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>'
+            "</crm_config><nodes>" + "".join(f'<node id="{n}" uname="node{n}"/>' for n in numbers) + "</nodes><resources>" +
+            "".join(f'<primitive id="r{r}" class="ocf" provider="pacemaker" type="Dummy"><operations>'
+                    f'<op id="m{r}" name="monitor" interval="10s"/></operations></primitive>' for r in range(resources)) +
+            '</resources><constraints/><rsc_defaults><meta_attributes id="d"><nvpair id="k" name="resource-stickiness" value="1"/>'
+            "</meta_attributes></rsc_defaults></configuration><status>" +
+            "".join(node_state(n, nodes, resources) for n in numbers) + "</status></cib>")
+
+
+class Adapter:
+    def __init__(self) -> None:
+        self.process = subprocess.Popen(["clusport-pacemaker"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.forecast: dict[str, Any] = {}
+        self.changes = 0
+        self.hear("state")
+
+    def tell(self, **command: Any) -> None:
+        print(json.dumps(command), file=self.process.stdin, flush=True)
+
+    def hear(self, kind: str) -> None:
+        for line in self.process.stdout or ():
+            report = json.loads(line)
+            if report["report"] == "forecast":
+                self.forecast = report
+            if report["report"] == kind:
+                return
+
+    def time_reports(self) -> float:
+        """Returns the median time from the change of an attribute, which no rule reads, to its report."""
+        times = []
+        for _ in range(CHANGES):
+            self.changes += 1
+            began = time.monotonic()
+            with subprocess.Popen(["cibadmin", "--modify", "--scope", "status", "--xml-text", f'<nvpair id="a1" value="{self.changes}"/>']):
+                self.hear("state")
+                times.append(time.monotonic() - began)
+        return statistics.median(times)
+
+    def workers_cpu(self) -> float:
+        with open(f"/proc/{self.process.pid}/stat", encoding="ascii") as stat:
+            return sum(map(int, stat.read().split()[15:17])) / os.sysconf("SC_CLK_TCK")
+
+
+def measure(nodes: int, resources: int) -> None:
+    subprocess.run(["cibadmin", "--replace", "--xml-pipe"], input=make_cib(nodes, resources), text=True, check=True)
+    adapter = Adapter()
+    alone = adapter.time_reports()
+    began = time.monotonic()
+    adapter.tell(command="lead", leads=True)
+    beside = adapter.time_reports() if nodes > 3 else None  # a small forecast ends too soon
+    adapter.tell(command="await-forecast", request=1)
+    adapter.hear("answer")
+    took = time.monotonic() - began
+    moved = sum(group["would_run_on"] is not None for group in adapter.forecast["groups"])
+    adapter.tell(command="await-forecast", request=2)  # the worker is reaped by the time of this answer
+    adapter.hear("answer")
+    print(f"{resources} resources on {nodes} nodes: current after {took:.1f} s, at {adapter.workers_cpu() / took:.0%} of one core; "
+          f"{moved} groups would move")
+    if beside:
+        print(f"  time to a report while the forecast is computed / without: {beside / alone:.2f} ({alone * 1000:.0f} ms)")
+    adapter.process.communicate()
+
+
+def measure_in_node() -> None:
+    os.environ["PCMK_ipc_buffer"] = str(16 << 20)
+    subprocess.run(["sh", "-c", "for name in clusportd pacemakerd; do pid=$(pgrep -x $name); kill $pid; "
+                    "while kill -0 $pid 2>/dev/null; do sleep 0.1; done; done"], check=True)
+    with subprocess.Popen(["/usr/lib/pacemaker/pacemaker-based"], user="hacluster", group="haclient") as manager:
+        try:
+            while subprocess.run(["cibadmin", "--query"], capture_output=True, check=False).returncode:
+                time.sleep(0.1)
+            measure(3, 100)
+            measure(16, 1000)
+        finally:
+            manager.kill()
+
+
+def main() -> None:
+    own = os.path.realpath(__file__)
+    lab = [os.path.join(os.path.dirname(own), "../tools/lab"), "--name", f"bench-{os.getpid()}"]
+    subprocess.run([*lab, "up", "1"], check=True, env={**os.environ, "BUILD": os.path.realpath(sys.argv[1])}, stdout=subprocess.DEVNULL)
+    try:
+        subprocess.run([*lab, "node1", own, "--in-node"], check=True)
+    finally:
+        subprocess.run([*lab, "down"], check=True)
+
+
+if sys.argv[1] == "--in-node":
+    measure_in_node()
+else:
+    main()
