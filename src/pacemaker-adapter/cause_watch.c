@@ -168,7 +168,8 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     }
     struct question *q = g_new(struct question, 1);
     *q = (struct question){number, disturbance_ref(d), adapter_now_ms() + ANSWER_MS};
-    g_queue_push_tail(&w->questions, q);
+    /* The loss of a node seldom needs the scheduler, so it waits for no other question. */
+    g_queue_push_nth(&w->questions, q, d->outage ? 0 : -1);
     continue_soon(w);
 }
 

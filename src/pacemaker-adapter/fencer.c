@@ -48,7 +48,7 @@ static bool is_manual_fencing(const stonith_event_t *e)
     return e->executioner && strcmp(e->executioner, "a human") == 0;
 }
 
-static char *describe_fencing(const stonith_event_t *e)
+static char *describe_fencing_outcome(const stonith_event_t *e)
 {
     const char *by = e->executioner ? e->executioner : "?", *asked = e->origin ? e->origin : "?";
     if (e->result == 0 && is_manual_fencing(e))
@@ -89,7 +89,7 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
     const char *last = json_string_value(json_object_get(f->external->fenced, e->target));
     if (e->result != 0 && last && !g_str_has_prefix(last, FAILED))
         return; /* the node was already fenced, or confirmed to be off */
-    g_autofree char *text = describe_fencing(e);
+    g_autofree char *text = describe_fencing_outcome(e);
     if (json_object_set_new(f->external->fenced, e->target, json_string(text)) < 0)
         abort();
     f->events.changed(f->events.context);

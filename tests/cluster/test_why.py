@@ -136,10 +136,10 @@ class Long(Causes):
         self.expect("shop", "request", "")
 
     def test_configuration(self):
-        self.place("app", "node2", passwd="old-secret")
+        self.place("app", "node2", state="/run/old-secret")
         self.place("other", "node3")
-        self.tool("crm_resource -r app -p passwd -v new-secret")
-        self.assertNotIn("secret", json.dumps(self.expect("app", "configuration", "parameter passwd of app")))
+        self.tool("crm_resource -r app -p state -v /run/new-secret")
+        self.assertNotIn("secret", json.dumps(self.expect("app", "configuration", "parameter state of app")))
         self.tool("""cibadmin -Q -o constraints |
                      sed '/app-home/s/node2/node1/; /other-home/s/"100"/"200"/' | cibadmin -R -o constraints -p""")
         self.expect("app", "configuration", "constraint app-home was changed")

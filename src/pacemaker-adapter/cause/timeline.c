@@ -8,18 +8,18 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 
-/* An entry beyond these limits is applied to the base when the next one arrives. */
+/* The entries form segments, each of which begins with a whole CIB. So rebuilding applies few patches, and forgetting none. */
+#define SEGMENT_ENTRIES 256
 #define MAX_ENTRIES 4096
-#define MAX_BYTES (8 << 20)
-#define MAX_AGE_SECONDS 3600
-#define MIN_ENTRIES 64 /* these stay whatever their age and size */
+#define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 
 enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1 };
 
 struct timeline {
-    xmlNode *base; /* the CIB before the first entry; NULL if it is unknown */
     struct timeline_entry ring[MAX_ENTRIES];
     uint64_t first, last;
+    uint64_t last_whole; /* the entry that begins the last segment */
+    unsigned segment_count;
     size_t bytes;
 };
 
@@ -33,7 +33,7 @@ static char *find_id_in_path(const char *path, const char *step)
     return end ? g_strndup(from, (gsize)(end - from)) : NULL;
 }
 
-static bool is_one_of(const char *word, const char *const *words)
+static bool is_listed_word(const char *word, const char *const *words)
 {
     return word && g_strv_contains(words, word);
 }
@@ -61,12 +61,13 @@ static void note_operation(struct timeline_entry *e, const xmlNode *record, cons
     g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
     const bool has_key = g_strv_length(parts) == 4;
     const bool has_failed = has_operation_failed(record, has_key ? cib_number(parts[2], 0) : 0);
-    if (!resource || !node || !(has_failed || is_one_of(name, stops) || is_one_of(name, starts)))
+    if (!resource || !node ||
+        !(has_failed || is_listed_word(name, stops) || is_listed_word(name, starts)))
         return;
     const struct timeline_operation o = {
-        .kind = is_one_of(name, stops) ? TIMELINE_STOP
-                : has_failed           ? TIMELINE_FAILURE
-                                       : TIMELINE_START,
+        .kind = is_listed_word(name, stops) ? TIMELINE_STOP
+                : has_failed                ? TIMELINE_FAILURE
+                                            : TIMELINE_START,
         .resource = g_strndup(resource, strcspn(resource, ":")),
         .node = g_strdup(node),
         .transition = has_key ? g_strconcat(parts[1], ":", parts[3], NULL) : NULL,
@@ -99,7 +100,7 @@ static bool changes_only_bookkeeping(const xmlNode *change)
     if (!cib_is(result, "cib") && !cib_is(result, "node_state"))
         return cib_first(change, "lrm");
     CIB_FOREACH (a, cib_first(change, "change-list"), "change-attr") {
-        if (is_one_of(cib_attribute(a, "name"), decisive))
+        if (is_listed_word(cib_attribute(a, "name"), decisive))
             return false;
     }
     return true;
@@ -119,7 +120,6 @@ static char *format_element(const xmlNode *n)
     xmlBuffer *buffer = xmlBufferCreate();
     if (!buffer)
         abort();
-    xmlBufferSetAllocationScheme(buffer, XML_BUFFER_ALLOC_DOUBLEIT);
     if (xmlNodeDump(buffer, n->doc, (xmlNode *)n, 0, 0) < 0)
         abort();
     char *text = g_strdup((const char *)xmlBufferContent(buffer));
@@ -132,20 +132,21 @@ void timeline_free_cib(xmlNode *cib)
     free_xml(cib);
 }
 
-/* Takes `cib`, and returns it as it is after the entry. NULL stands for an unknown CIB. */
-static xmlNode *apply_timeline_entry(xmlNode *cib, const struct timeline_entry *e)
+static xmlNode *parse_remembered(const char *text)
 {
-    xmlDoc *doc = NULL;
-    xmlNode *root =
-        cib_parse(e->text, strlen(e->text), &doc) == 0 ? xmlDocGetRootElement(doc) : NULL;
-    if (root && !e->is_gap) /* checking a digest would cost a copy of the CIB */
-        xmlUnsetProp(root, (const xmlChar *)"digest");
-    if (!root || e->is_gap || (cib && xml_apply_patchset(cib, root, FALSE) < 0)) {
-        timeline_free_cib(cib);
-        cib = root && e->is_gap ? copy_xml(root) : NULL;
-    }
-    xmlFreeDoc(doc);
-    return cib;
+    xmlDoc *doc;
+    return cib_parse(text, strlen(text), &doc) == 0 ? xmlDocGetRootElement(doc) : NULL;
+}
+
+static bool apply_remembered_patch(xmlNode *cib, const char *text)
+{
+    xmlNode *patch = parse_remembered(text);
+    if (!patch)
+        return false;
+    xmlUnsetProp(patch, (const xmlChar *)"digest"); /* checking it would cost a copy of the CIB */
+    const int r = xml_apply_patchset(cib, patch, FALSE);
+    xmlFreeDoc(patch->doc);
+    return r >= 0;
 }
 
 static void clear_timeline_operation(void *operation)
@@ -156,53 +157,52 @@ static void clear_timeline_operation(void *operation)
     g_free(o->transition);
 }
 
-static void drop_first_entry(struct timeline *t)
+static void drop_first_segment(struct timeline *t)
 {
-    const struct timeline_entry *e = &t->ring[t->first++ % MAX_ENTRIES];
-    t->bytes -= strlen(e->text);
+    do {
+        const struct timeline_entry *e = &t->ring[t->first++ % MAX_ENTRIES];
+        t->bytes -= strlen(e->text);
+        g_free(e->text);
+        g_free(e->version);
+        json_decref(e->author);
+        g_array_unref(e->operations);
+    } while (t->first <= t->last && !t->ring[t->first % MAX_ENTRIES].is_whole);
+    t->segment_count--;
+}
+
+/* Lets the last entry begin a segment. */
+static void keep_whole_cib(struct timeline *t, const xmlNode *cib)
+{
+    struct timeline_entry *e = &t->ring[t->last % MAX_ENTRIES];
+    t->bytes -= e->text ? strlen(e->text) : 0;
     g_free(e->text);
-    g_free(e->version);
-    json_decref(e->author);
-    g_array_unref(e->operations);
+    e->text = format_element(cib);
+    e->is_whole = true;
+    t->bytes += strlen(e->text);
+    t->last_whole = t->last;
+    t->segment_count++;
 }
 
-static bool must_drop_entry(const struct timeline *t, int64_t time)
+static struct timeline_entry *append_timeline_entry(struct timeline *t, const xmlNode *version,
+                                                    int64_t time)
 {
-    const uint64_t count = t->last + 1 - t->first;
-    return count == MAX_ENTRIES ||
-           (count > MIN_ENTRIES &&
-            (t->bytes > MAX_BYTES || timeline_get(t, t->first)->time < time - MAX_AGE_SECONDS));
-}
-
-static struct timeline_entry *append_timeline_entry(struct timeline *t, const xmlNode *content,
-                                                    const xmlNode *version, int64_t time)
-{
-    /* Two at most leave for each new one, so that no patch waits for a long cleanup. */
-    for (int i = 0; i < 2 && must_drop_entry(t, time); i++) {
-        t->base = apply_timeline_entry(t->base, timeline_get(t, t->first));
-        drop_first_entry(t);
-    }
+    while (t->last + 1 - t->first == MAX_ENTRIES || (t->bytes > MAX_BYTES && t->segment_count > 2))
+        drop_first_segment(t);
     struct timeline_entry *e = &t->ring[++t->last % MAX_ENTRIES];
     *e = (struct timeline_entry){.time = time,
                                  .at_ms = adapter_now_ms(),
-                                 .text = format_element(content),
                                  .version = format_cib_version(version),
                                  .operations =
                                      g_array_new(FALSE, FALSE, sizeof(struct timeline_operation))};
     g_array_set_clear_func(e->operations, clear_timeline_operation);
-    t->bytes += strlen(e->text);
     return e;
 }
 
 void timeline_add_cib(struct timeline *t, const xmlNode *cib, int64_t time)
 {
-    struct timeline_entry *e = append_timeline_entry(t, cib, cib, time);
+    struct timeline_entry *e = append_timeline_entry(t, cib, time);
     e->is_gap = e->is_input = true;
-    /* Whole CIBs are large, so a series of them must not wait for MIN_ENTRIES. */
-    while (t->bytes > MAX_BYTES && t->first < t->last) {
-        timeline_free_cib(TAKE_PTR(t->base));
-        drop_first_entry(t);
-    }
+    keep_whole_cib(t, cib);
 }
 
 void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *patch,
@@ -211,9 +211,13 @@ void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *p
     const xmlNode *versions = cib_first(patch, "version");
     g_autofree char *current = format_cib_version(cib);
     g_autofree char *source = format_cib_version(cib_first(versions, "source"));
-    if (strcmp(current, source) != 0)
+    if (t->segment_count == 0 || strcmp(current, source) != 0)
         return;
-    struct timeline_entry *e = append_timeline_entry(t, patch, cib_first(versions, "target"), time);
+    if (t->last - t->last_whole >= SEGMENT_ENTRIES)
+        keep_whole_cib(t, cib);
+    struct timeline_entry *e = append_timeline_entry(t, cib_first(versions, "target"), time);
+    e->text = format_element(patch);
+    t->bytes += strlen(e->text);
     CIB_FOREACH (change, patch, "change") {
         const char *path = cib_attribute(change, "path");
         if (!path)
@@ -247,11 +251,16 @@ xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position)
     if (!timeline_get(t, position))
         return NULL;
     uint64_t from = position;
-    while (from > t->first && !timeline_get(t, from)->is_gap)
+    while (!timeline_get(t, from)->is_whole)
         from--;
-    xmlNode *cib = t->base && !timeline_get(t, from)->is_gap ? copy_xml(t->base) : NULL;
-    for (; from <= position; from++)
-        cib = apply_timeline_entry(cib, timeline_get(t, from));
+    xmlNode *parsed = parse_remembered(timeline_get(t, from)->text);
+    if (!parsed)
+        return NULL;
+    xmlNode *cib = copy_xml(parsed); /* Pacemaker patches only trees of its own */
+    xmlFreeDoc(parsed->doc);
+    while (cib && from++ < position)
+        if (!apply_remembered_patch(cib, timeline_get(t, from)->text))
+            timeline_free_cib(TAKE_PTR(cib));
     return cib;
 }
 
@@ -264,8 +273,7 @@ struct timeline *timeline_create(void)
 
 void timeline_destroy(struct timeline *t)
 {
-    while (t->first <= t->last)
-        drop_first_entry(t);
-    timeline_free_cib(t->base);
+    while (t->segment_count > 0)
+        drop_first_segment(t);
     g_free(t);
 }

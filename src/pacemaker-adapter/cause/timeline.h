@@ -24,10 +24,11 @@ struct timeline_operation {
 };
 
 struct timeline_entry {
-    int64_t time;   /* arrival, in seconds since 1970 */
-    int64_t at_ms;  /* the same by adapter_now_ms() */
-    char *text;     /* the patch, or the whole CIB if `is_gap` is set */
-    char *version;  /* version of the resulting CIB */
+    int64_t time;  /* arrival, in seconds since 1970 */
+    int64_t at_ms; /* the same by adapter_now_ms() */
+    char *text;    /* the patch, or the resulting CIB if `is_whole` is set */
+    char *version; /* version of the resulting CIB */
+    bool is_whole;
     bool is_gap;    /* the changes before this entry are unknown */
     bool is_input;  /* it changes more than the progress of operations */
     json_t *author; /* as in author.h; NULL unless it changes the configuration */

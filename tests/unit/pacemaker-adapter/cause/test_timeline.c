@@ -27,7 +27,7 @@ static xmlDoc *parse_formatted(const char *format, ...)
     return doc;
 }
 
-static struct timeline *create_long_timeline(int patches, int seconds_apart)
+static struct timeline *create_long_timeline(int patches)
 {
     struct timeline *t = timeline_create();
     for (int i = 0; i < patches; i++) {
@@ -42,23 +42,22 @@ static struct timeline *create_long_timeline(int patches, int seconds_apart)
                             i, i + 1, i + 1, i + 1);
         if (i == 0)
             timeline_add_cib(t, xmlDocGetRootElement(cib), 0);
-        timeline_add_patch(t, xmlDocGetRootElement(cib), xmlDocGetRootElement(patch), NULL,
-                           (int64_t)i * seconds_apart);
+        timeline_add_patch(t, xmlDocGetRootElement(cib), xmlDocGetRootElement(patch), NULL, 0);
         xmlFreeDoc(patch);
         xmlFreeDoc(cib);
     }
     return t;
 }
 
-static void test_old_patches_go_into_the_base(void **state)
+static void test_old_segments_are_forgotten(void **state)
 {
     static const struct {
-        int patches, seconds_apart, kept;
-    } cases[] = {{10, 0, 11}, {5000, 0, 4096}, {1000, 10, 361}, {100, 86400, 65}};
+        int patches, kept;
+    } cases[] = {{10, 11}, {4095, 4096}, {4096, 3841}, {5000, 3977}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        struct timeline *t = create_long_timeline(cases[i].patches, cases[i].seconds_apart);
-        const uint64_t ends[] = {timeline_first(t), timeline_last(t)};
+        struct timeline *t = create_long_timeline(cases[i].patches);
+        const uint64_t ends[] = {timeline_first(t), timeline_last(t), timeline_last(t) / 2};
         assert_int_equal(ends[1] + 1 - ends[0], cases[i].kept);
         assert_null(timeline_rebuild(t, ends[0] - 1));
         for (size_t k = 0; k < ARRAY_SIZE(ends); k++) {
@@ -76,7 +75,7 @@ static void test_search_needs_few_verdicts(void **state)
         uint64_t cause;
         unsigned max_verdicts;
     } cases[] = {{1001, 2}, {998, 5}, {900, 20}, {2, 26}, {1, 26}};
-    struct timeline *t = create_long_timeline(1000, 0);
+    struct timeline *t = create_long_timeline(1000);
     xmlDoc *stop =
         parse_formatted("<actions><rsc_action action='stop' resource='app:1'/></actions>");
     g_autoptr(GHashTable) resources = g_hash_table_new(g_str_hash, g_str_equal);
@@ -105,7 +104,7 @@ static void test_search_needs_few_verdicts(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_old_patches_go_into_the_base),
+        cmocka_unit_test(test_old_segments_are_forgotten),
         cmocka_unit_test(test_search_needs_few_verdicts),
     };
     crm_log_preinit("test", 0, NULL); /* this prepares the XML functions of Pacemaker */
