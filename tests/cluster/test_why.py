@@ -214,7 +214,7 @@ class Long(Causes):
         self.place("neighbour", "node2")
         self.crash("fragile", "node2")
         self.expect("fragile", "resource-failed", "on-fail=standby")
-        self.expect("neighbour", "resource-failed", "fragile .*on-fail=standby")
+        self.expect("neighbour", "resource-failed", "fragile.*on-fail=standby")
 
     def test_fencing_of_live_nodes(self):
         self.place("culprit", "node2", monitors=('interval="1s" on-fail="fence"',), meta={"resource-stickiness": 1000})
@@ -269,7 +269,7 @@ class Long(Causes):
             # Without the time that Corosync takes to notice, the ratio would be far below a half.
             self.assertTrue(0.5 < told_ms / seen_ms < 2)
             os.unlink(f"{FOLDER}/{name}.state")  # otherwise the probe of the returning node would find it running
-            self.make_whole()
+            self.clear_cluster()
 
 
 if __name__ == "__main__":

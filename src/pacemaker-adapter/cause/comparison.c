@@ -133,6 +133,7 @@ struct comparison *comparison_create(const struct recollection *past, struct mom
     }
     findings_add_failed_operations(c);
     if (from.position < to.position) {
+        findings_add_second_copies(c);
         compare_membership(c);
         findings_add_edits(c);
     }

@@ -121,6 +121,29 @@ void findings_add_failed_operations(struct comparison *c)
     }
 }
 
+static size_t count_active_nodes(const struct scope *s, const char *name)
+{
+    SCOPE_FOREACH_RESOURCE(r, s)
+    {
+        if (strcmp(r->name, name) == 0)
+            return r->node_count;
+    }
+    return 0;
+}
+
+void findings_add_second_copies(struct comparison *c)
+{
+    SCOPE_FOREACH_RESOURCE(r, c->after)
+    {
+        if (r->node_count < 2 || r->pending_operation || count_active_nodes(c->before, r->name) > 1)
+            continue;
+        json_t *answer =
+            cause_answer_create(CAUSE_RESOURCE_FAILED, "%s was found running on both %s and %s",
+                                obstacle_resource_name(r), r->nodes[1]->name, r->nodes[0]->name);
+        g_hash_table_add(finding_add(c, answer)->groups, (char *)r->group);
+    }
+}
+
 /* Returns when the failures of a resource on a node expire, in seconds since 1970, or INT64_MAX. */
 static int64_t find_failure_expiry(const struct cib_resource *r, const struct cib_node *n)
 {

@@ -7,6 +7,7 @@
 #include "pacemaker-adapter/cib/option.h"
 
 #define MAX_NAMED_CHANGES 3
+#define MAX_HIDDEN_INPUTS 16
 
 static const struct comparison *compare_moments(const struct recollection *past,
                                                 struct inquiry_cache *cache, struct moment from,
@@ -196,12 +197,41 @@ static struct inquiry_result give_up_inquiry(const char *summary)
     return (struct inquiry_result){.answer = cause_answer_create(CAUSE_UNKNOWN, "%s", summary)};
 }
 
+/* Between a cleanup and its probe the scheduler takes the resource for stopped, and so wants to restart all that follows it. That
+ * hides later changes. Returns the comparison for the only one of them that concerns the group, or NULL. */
+static const struct comparison *find_change_behind_cleanup(const struct recollection *past,
+                                                           struct inquiry_cache *cache,
+                                                           const char *group, uint64_t cleanup,
+                                                           uint64_t end)
+{
+    uint64_t found = 0;
+    unsigned count = 0;
+    for (uint64_t n = cleanup + 1; n <= end; n++) {
+        const struct timeline_entry *e = timeline_get(past->timeline, n);
+        if (!e->is_input || e->is_erasure)
+            continue;
+        if (++count > MAX_HIDDEN_INPUTS)
+            return NULL;
+        if (!find_direct_finding(compare_entry(past, cache, n), group))
+            continue;
+        if (found)
+            return NULL;
+        found = n;
+    }
+    return found ? compare_entry(past, cache, found) : NULL;
+}
+
 static struct inquiry_result explain_turning_point(const struct recollection *past,
                                                    struct inquiry_cache *cache,
                                                    const struct disturbance *d,
-                                                   struct search_result found)
+                                                   struct search_result found, uint64_t end)
 {
-    const struct comparison *c = compare_moments(past, cache, found.before, found.after);
+    const struct comparison *c =
+        timeline_get(past->timeline, found.after.position)->is_erasure &&
+                found.before.position < found.after.position
+            ? find_change_behind_cleanup(past, cache, d->group, found.after.position, end)
+            : NULL;
+    c = c ? c : compare_moments(past, cache, found.before, found.after);
     if (!c)
         return give_up_inquiry("the deciding change was not seen");
     if (find_direct_finding(c, d->group))
@@ -274,6 +304,6 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
     if (found.outcome == SEARCH_NEEDS_VERDICT)
         return (struct inquiry_result){.needed = found.after};
     if (found.outcome == SEARCH_FOUND)
-        return explain_turning_point(past, cache, d, found);
+        return explain_turning_point(past, cache, d, found, goal.end.position);
     return give_up_inquiry("no change explains it");
 }

@@ -88,7 +88,8 @@ static void note_history_change(struct timeline_entry *e, const xmlNode *change,
     CIB_FOREACH (record, created ? created : result ? result : change, "lrm_rsc_op") {
         note_operation(e, record, created ? cib_attribute(created, "id") : resource, node);
     }
-    e->is_input = e->is_input || (resource && cib_has(change, "operation", "delete"));
+    if (resource && cib_has(change, "operation", "delete"))
+        e->is_input = e->is_erasure = true;
 }
 
 /* Most patches also change counters of <cib>, and notes for debugging in <node_state>. */

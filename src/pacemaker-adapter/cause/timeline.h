@@ -29,9 +29,10 @@ struct timeline_entry {
     char *text;    /* the patch, or the resulting CIB if `is_whole` is set */
     char *version; /* version of the resulting CIB */
     bool is_whole;
-    bool is_gap;    /* the changes before this entry are unknown */
-    bool is_input;  /* it changes more than the progress of operations */
-    json_t *author; /* as in author.h; NULL unless it changes the configuration */
+    bool is_gap;     /* the changes before this entry are unknown */
+    bool is_input;   /* it changes more than the progress of operations */
+    bool is_erasure; /* it erases the history of a resource, as a cleanup does */
+    json_t *author;  /* as in author.h; NULL unless it changes the configuration */
     GArray *operations;
 };
 
