@@ -220,7 +220,8 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         add_missing_owner(reasons, view, r, n);
         break;
     case OBSTACLE_NOT_CHOSEN:
-        reason.remedy = remedy = command_to_allow(view, o->resource ? o->resource : r->id, n);
+        remedy = command_to_allow(view, o->resource ? o->resource : r->id, n);
+        reason.remedy = remedy;
         reason_add(reasons, reason, "no constraint allows %s there (symmetric-cluster=false)",
                    o->resource ? o->resource : name);
         break;
@@ -229,7 +230,8 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         add_failures(reasons, view, r, n, o);
         break;
     case OBSTACLE_APART:
-        reason.remedy = remedy = command_to_delete(view, "rsc_colocation", o->colocation);
+        remedy = command_to_delete(view, "rsc_colocation", o->colocation);
+        reason.remedy = remedy;
         reason_add(reasons, reason, "%s must not run with %s%s", name, role, o->subject);
         break;
     case OBSTACLE_AWAY:
@@ -257,7 +259,8 @@ void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
     } else if (r->blocked && r->failed && r->owner) {
         reason.kind = "failures";
         reason.time = r->failed_time;
-        reason.remedy = remedy = command_to_clean_up(r, r->owner);
+        remedy = command_to_clean_up(r, r->owner);
+        reason.remedy = remedy;
         reason_add(reasons, reason, "%s is blocked since it failed", name);
     } else {
         if (r->owner && r->owner->maintenance)
