@@ -96,6 +96,9 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_harmless.py $(abspath $(BUILD))
 	@tests/cluster/test_reasons.py $(abspath $(BUILD))
 	@tests/cluster/test_requests.py $(abspath $(BUILD))
+	@tests/cluster/test_check.py $(abspath $(BUILD))
+	@tests/cluster/test_preview.py $(abspath $(BUILD))
+	@tests/cluster/test_why.py $(abspath $(BUILD))
 	@tests/cluster/test_shown.py $(abspath $(BUILD))
 	@tests/cluster/test_remote.py $(abspath $(BUILD))
 	@tests/cluster/test_lab
@@ -118,6 +121,7 @@ check-wine:      ## Windows programs, run by Wine
 
 bench-cluster: setup build-tests ## how soon a program knows what Pacemaker says, beside an alert agent and crm_mon (root)
 	@bench/pacemaker.py $(BUILD)
+	@bench/forecast.py $(BUILD)
 
 bench-agents: setup build-tests ## how soon the death of the common applications is noticed that are installed here (root)
 	@bench/stock_agents.py $(BUILD)
