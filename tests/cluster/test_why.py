@@ -30,7 +30,7 @@ def banning_rule(name, resource, *expressions):
 
 
 class Causes(Nodes):
-    """Nothing is fenced on node1, so it configures and answers."""
+    """node1 configures and answers, unless a test names another node."""
 
     def setUp(self):
         super().setUp()
@@ -127,13 +127,13 @@ class Long(Causes):
         self.clusport("node1", "group", "move", "shop", "--node", self.others(self.owner("node1", "shop"))[0])
         self.expect("shop", "request", "moved")
         self.clusport("node1", "resource", "restart", "till")
-        self.expect("shop", "request", "")
+        self.expect("shop", "request", "restarted")
         owner = self.owner("node1", "shop")
         self.clusport("node1", "node", "pause", owner, "--drain")
         self.addCleanup(self.clusport, "node1", "node", "resume", owner)
         self.expect("shop", "standby", owner)
         self.clusport("node1", "group", "offline", "shop")
-        self.expect("shop", "request", "")
+        self.expect("shop", "request", "offline")
 
     def test_configuration(self):
         self.place("app", "node2", state="/run/old-secret")
@@ -248,6 +248,22 @@ class Long(Causes):
                                            stderr=subprocess.STDOUT).stdout, "the stop of alone")
         self.make_whole()
         self.expect("alone", "quorum-lost", "quorum")
+
+    def test_the_leader_is_cut_off_during_an_incident(self):
+        leader = self.status("node1")["journals"]["leader"]
+        survivor = self.others(leader)[0]
+        self.place("homeless", survivor)
+        self.place("beside", leader, meta={"resource-stickiness": 1000})
+        self.configure("constraints", banning_rule(
+            "nowhere", "homeless", '<expression id="anywhere" attribute="#uname" operation="defined"/>'))
+        began = self.expect("homeless", "configuration", "constraint nowhere was added")
+        lab("cut", leader, check=True)
+        self.expect("beside", "node-lost", f"{leader} was lost", survivor)
+        self.inside(survivor, "cibadmin", "--delete", "--xml-text", '<rsc_location id="nowhere"/>')
+        ended = self.ended("homeless", survivor)
+        self.assertEqual((ended["began"], ended["summary"]), (began["began"], began["summary"]))
+        self.make_whole()
+        until(lambda: self.history("homeless", leader) == [ended], f"the same history on {leader}")
 
     def test_each_node_is_lost(self):
         """One of them is the leader, and one the DC. The client sees the state file of the resource, as the agent does."""
