@@ -157,6 +157,7 @@ static bool may_show_value(const xmlNode *pair)
 static void add_option_edit(struct comparison *c, const xmlNode *old, const xmlNode *new)
 {
     const xmlNode *pair = new ? new : old;
+    PRE(pair);
     const struct cib_node *n = find_enclosing_node(c, pair);
     if (n && !cib_is(pair->parent, "utilization")) {
         add_attribute_edit(c, n, old, new);
@@ -188,6 +189,7 @@ static void add_ticket_edit(struct comparison *c, const xmlNode *old, const xmlN
 static void add_element_edit(struct comparison *c, const xmlNode *old, const xmlNode *new)
 {
     const xmlNode *n = new ? new : old;
+    PRE(n);
     if (scope_find_constraint(n)) {
         add_constraint_edit(c, old, new);
     } else if (cib_is(n, "nvpair")) {
@@ -270,6 +272,7 @@ static const xmlNode *find_counterpart(const xmlNode *parent, const xmlNode *n, 
 static void compare_elements(struct comparison *c, const xmlNode *old, const xmlNode *new)
 {
     const xmlNode *n = new ? new : old;
+    PRE(n);
     if (cib_is(n, "lrm") || (old && new &&has_same_content(old, new)))
         return;
     if (!is_container_element(n) &&

@@ -47,13 +47,14 @@ static const struct finding *find_direct_finding(const struct comparison *c, con
 static json_t *describe_findings(const struct comparison *c, const char *group)
 {
     const struct finding *first = find_direct_finding(c, group);
+    PRE(first);
     json_t *answer = json_must(json_deep_copy(first->answer));
     unsigned named = 1, others = 0;
     if (!cause_answer_is(answer, CAUSE_CONFIGURATION) && !cause_answer_is(answer, CAUSE_ATTRIBUTE))
         return answer;
     for (guint i = 0; i < c->findings->len; i++) {
         const struct finding *f = c->findings->pdata[i];
-        if (f == first)
+        if (f->answer == first->answer)
             continue;
         if ((group && !g_hash_table_contains(f->groups, group)) || named++ >= MAX_NAMED_CHANGES)
             others++;
