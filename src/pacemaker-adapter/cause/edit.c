@@ -150,7 +150,7 @@ static bool may_show_value(const xmlNode *pair)
         "clone-max",          "promoted-max",         "maintenance-mode",
         "stop-all-resources", "symmetric-cluster",    "no-quorum-policy",
         "placement-strategy", "node-health-strategy", NULL};
-    return cib_attribute(pair, "value") && !cib_is(pair->parent, "instance_attributes") &&
+    return pair && cib_attribute(pair, "value") && !cib_is(pair->parent, "instance_attributes") &&
            g_strv_contains(names, attribute_or_empty(pair, "name"));
 }
 

@@ -54,7 +54,8 @@ static json_t *describe_findings(const struct comparison *c, const char *group)
         return answer;
     for (guint i = 0; i < c->findings->len; i++) {
         const struct finding *f = c->findings->pdata[i];
-        if (f->answer == first->answer)
+        PRE(f);
+        if (f == first)
             continue;
         if ((group && !g_hash_table_contains(f->groups, group)) || named++ >= MAX_NAMED_CHANGES)
             others++;
