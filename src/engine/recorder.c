@@ -38,7 +38,8 @@ static void recorder_set_timer(struct recorder *r)
     if (deadline_ms >= r->timer_ms)
         return;
     r->timer_ms = deadline_ms;
-    sd_event_source_set_time(r->timer, (uint64_t)MAX(deadline_ms, 1) * 1000);
+    sd_event_source_set_time_relative(
+        r->timer, (uint64_t)MAX(deadline_ms - clock_now_ms(CLOCK_BOOTTIME), 0) * 1000);
     sd_event_source_set_enabled(r->timer, SD_EVENT_ONESHOT);
 }
 
@@ -74,7 +75,7 @@ void recorder_end(struct recorder *r, const struct model_output *out)
     if (!r->tracker)
         return;
     incidents_observe(r->tracker, &out->changes);
-    while (incidents_next_question(r->tracker, &q))
+    for (; incidents_next_question(r->tracker, r->last_question + 1, &q); r->last_question++)
         r->ask(r->context, &q);
     incidents_commit(r->tracker);
     recorder_set_timer(r);

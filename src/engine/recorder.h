@@ -17,6 +17,7 @@ struct recorder {
     struct incidents *tracker; /* NULL while it is not open */
     sd_event_source *timer;
     int64_t timer_ms;
+    uint64_t last_question; /* outlasts the tracker, so that a late answer fits no new question */
 };
 
 int recorder_open(struct recorder *r, const struct engine_options *o); /* 0 or -errno */

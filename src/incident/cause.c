@@ -29,13 +29,13 @@ static void hide_group_secrets(const struct incidents *t, const struct incident 
 
 /* ---- causes ---- */
 
-bool incidents_next_question(struct incidents *t, struct incident_question *ret)
+bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret)
 {
     while (t->next_to_ask < t->changed.count) {
         struct incident *i = t->changed.items[t->next_to_ask++];
         if (!i->needs_cause || i->question)
             continue;
-        i->question = ++t->last_question;
+        i->question = number;
         i->asked_ms = t->clock.now_ms;
         *ret = (struct incident_question){.number = i->question,
                                           .type = i->is_outage ? OBJECT_NODE : OBJECT_GROUP,
@@ -83,11 +83,8 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
     const int64_t now_ms = t->clock.now_ms;
     if (f->began_ago_ms > 0)
         steps_begin_earlier(i, now_ms - limit_time(f->began_ago_ms));
-    const int64_t end_ms = MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0);
-    if (f->ended_ago_ms > 0 && !incident_is_open(i) && end_ms < i->duration_ms) {
-        i->downtime_ms = MAX(i->downtime_ms - (i->duration_ms - end_ms), 0);
-        i->duration_ms = end_ms;
-    }
+    if (f->ended_ago_ms > 0 && !incident_is_open(i))
+        steps_end_earlier(i, MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0), true);
     for (const struct step_fact *s = f->steps; s && s < f->steps + f->step_count; s++)
         steps_add(t, i,
                   (struct incident_step){.kind = s->kind,
@@ -96,6 +93,8 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
                                          .node = (char *)s->node,
                                          .is_estimated = s->is_estimated},
                   "%s", s->text);
+    for (size_t k = 0; f->step_count > 0 && k < i->step_count; k++)
+        hide_group_secrets(t, i, i->steps[k].text);
 }
 
 static bool is_same_text(const char *a, const char *b)
@@ -224,7 +223,7 @@ static void record_fencing_event(struct incidents *t, const struct node *n,
         &properties);
 }
 
-static char *describe_fencing(const struct fencing_fact *f)
+static char *describe_fencing_fact(const struct fencing_fact *f)
 {
     const char *why = f->has_succeeded ? f->reason : f->error;
     const bool has_executor = f->has_succeeded && has_text(f->executor);
@@ -239,7 +238,7 @@ void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
     const struct node *n = model_node(t->model, f->node);
     if (!n || !t->resumed_in || !ledger_add_fencing(t, f->id))
         return;
-    _cleanup_free_ char *sentence = describe_fencing(f);
+    _cleanup_free_ char *sentence = describe_fencing_fact(f);
     if (!sentence) {
         model_fail(t->model);
         return;
@@ -248,13 +247,15 @@ void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
         struct incident *i = e->value;
         const int64_t duration_ms = limit_time(f->duration_ms);
-        if ((!incident_is_open(i) && i->id > 0) ||
+        const int64_t offset_ms = tracker_offset(t, i) - limit_time(f->ago_ms) - duration_ms;
+        /* The report may come after the incident's end. Its beginning is not certain until the cause is known. */
+        if ((!incident_is_open(i) && offset_ms > i->duration_ms) ||
+            (i->id > 0 && offset_ms + duration_ms < 0) ||
             !is_same_text(i->is_outage ? i->name : i->from, n->o.name))
             continue;
         steps_add(t, i,
                   (struct incident_step){.kind = STEP_FENCE,
-                                         .offset_ms = tracker_offset(t, i) - limit_time(f->ago_ms) -
-                                                      duration_ms,
+                                         .offset_ms = offset_ms,
                                          .duration_ms = duration_ms,
                                          .node = n->o.name},
                   "%s", sentence);

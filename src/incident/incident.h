@@ -104,13 +104,15 @@ void incidents_destroy(struct incidents *t); /* accepts NULL */
 
 void incidents_set_time(struct incidents *t, int64_t now_ms);
 /* Begins to record, before the first changes of the transaction. There has been a record until the given time: 0 if that is
- * unknown, INT64_MAX if another leader has kept it until now. The tracker ignores the changes of earlier transactions. */
+ * unknown, INT64_MAX if another leader has kept it until now. The tracker ignores the changes of earlier transactions.
+ * A further call only makes it repeat the questions that have no answer. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns);
 void incidents_observe(struct incidents *t, const struct buffer *changes);
 /* Ends the incidents of groups that another tool no longer wants online, which may change no state. */
 void incidents_review(struct incidents *t);
-/* Returns whether there is an incident whose cause the engine has not been asked for. */
-bool incidents_next_question(struct incidents *t, struct incident_question *ret);
+/* Returns whether there is an incident whose cause the engine has not been asked for. Its question gets the number, which is
+ * not 0. */
+bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret);
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact);
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *fact);
 /* Makes the events and rows. A question that has had no answer for half a minute gets the cause `unknown`. */

@@ -40,8 +40,7 @@ struct incidents {
     size_t next_to_ask;          /* index in `changed` for incidents_next_question() */
     struct map *resources;       /* id → struct resource_past */
     struct map *requests;        /* id of a group or node → struct known_request */
-    uint64_t last_question;
-    char *last_explained; /* id of the group whose incident got its cause last, or NULL */
+    char *last_explained;        /* id of the group whose incident got its cause last, or NULL */
     int64_t deadline_ms;
     struct ledger *ledger;
 };
@@ -62,6 +61,18 @@ static inline bool incident_is_open(const struct incident *i)
     return i && i->outcome == OUTCOME_ONGOING;
 }
 
+/* Returns whether the incident has ended with the group online. */
+static inline bool incident_has_recovered(const struct incident *i)
+{
+    return !incident_is_open(i) && i->outcome != OUTCOME_OFFLINE && i->outcome != OUTCOME_DELETED;
+}
+
+static inline const struct object *tracker_object(const struct incidents *t,
+                                                  const struct incident *i)
+{
+    return model_object(t->model, i->is_outage ? OBJECT_NODE : OBJECT_GROUP, i->object_id);
+}
+
 static inline int64_t tracker_offset(const struct incidents *t, const struct incident *i)
 {
     return t->clock.now_ms - i->began_ms;
@@ -69,7 +80,8 @@ static inline int64_t tracker_offset(const struct incidents *t, const struct inc
 
 /* observe.c: brings the incident up to date with the model, and ends it if the group or node is back. */
 void observe_outcome(struct incidents *t, struct incident *i);
-bool observe_is_over(const struct incidents *t, const struct incident *i, const struct group *g);
+/* Returns whether observe_outcome() would end this incident of a group. Accepts NULL. */
+bool observe_is_over(const struct incidents *t, const struct incident *i);
 void observe_forget_resources(struct incidents *t);
 
 /* cause.c */
@@ -78,6 +90,8 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
 /* request.c */
 /* Returns the request for this object that may have caused something just now, or NULL. Accepts an id of NULL. */
 const struct known_request *request_recent(const struct incidents *t, const char *id);
+/* Notes the answer to a request. Returns the latest incident of its object, or NULL. */
+struct incident *request_note_answer(struct incidents *t, uint64_t number);
 void request_forget_all(struct incidents *t);
 
 /* steps.c */
@@ -90,6 +104,8 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
 int64_t steps_last_end(const struct incident *i, enum step_kind kind);
 /* Moves the beginning of the incident back to this time of the tracker's clock, if that is earlier. */
 void steps_begin_earlier(struct incident *i, int64_t began_ms);
+/* Moves the end of a closed incident back to this offset, if that is earlier. */
+void steps_end_earlier(struct incident *i, int64_t offset_ms, bool was_down);
 /* Cuts off what lies before the beginning. */
 void steps_trim(struct incident *i);
 /* Returns a malloc'ed clause about the resource's last failure, or NULL if out of memory. */

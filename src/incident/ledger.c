@@ -24,6 +24,12 @@ struct ledger {
     bool is_changed;
 };
 
+static int64_t read_counter(const json_t *counters, size_t index)
+{
+    const int64_t number = json_integer_value(json_array_get(counters, index));
+    return MIN(MAX(number, 0), LATEST_NS);
+}
+
 int ledger_create(const struct model *m, struct ledger **ret)
 {
     json_auto_t *counters = NULL;
@@ -31,9 +37,8 @@ int ledger_create(const struct model *m, struct ledger **ret)
         model_parse_note(m, NOTE_COUNTERS, &counters) < 0 ? NULL : malloc(sizeof(*l));
     if (!l)
         return -ENOMEM;
-    *l = (struct ledger){.last_ids = {json_integer_value(json_array_get(counters, 0)),
-                                      json_integer_value(json_array_get(counters, 1))},
-                         .seen_ns = json_integer_value(json_array_get(counters, 2))};
+    *l = (struct ledger){.last_ids = {read_counter(counters, 0), read_counter(counters, 1)},
+                         .seen_ns = read_counter(counters, 2)};
     *ret = l;
     return 0;
 }

@@ -52,24 +52,46 @@ static bool is_being_restarted(const struct incidents *t, const struct group *g)
     return q && q->kind == COMMAND_RESTART_RESOURCE && q->ended_ms == INT64_MAX;
 }
 
+/* Returns whether a resource that is offline has stopped during the incident. One that was offline before does not keep its group
+ * from recovering. A new leader does not know which have stopped. */
+static bool has_lost_resource(const struct incidents *t, const struct incident *i,
+                              const struct group *g)
+{
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const struct resource_past *past = map_get(t->resources, r->o.id);
+        if (r->o.state == RESOURCE_OFFLINE && (past ? past->transaction : 0) >= i->transaction)
+            return true;
+    }
+    return false;
+}
+
 static enum incident_outcome outcome_of_group(const struct incidents *t, const struct incident *i,
                                               const struct group *g,
                                               const struct group_condition *c)
 {
-    if (g->o.state != GROUP_ONLINE)
-        return c->is_as_wanted && !c->is_all_wanted && !is_being_restarted(t, g) ? OUTCOME_OFFLINE
-                                                                                 : OUTCOME_ONGOING;
+    if (g->o.state != GROUP_ONLINE) {
+        if (!c->is_as_wanted || c->is_all_wanted || is_being_restarted(t, g))
+            return OUTCOME_ONGOING;
+        if (!c->has_online || has_lost_resource(t, i, g))
+            return OUTCOME_OFFLINE;
+    }
     if (i->promoted_from && c->promoted && strcmp(i->promoted_from, c->promoted->o.name) != 0)
         return OUTCOME_PROMOTED;
     if (!c->has_instances && i->from && g->owner && strcmp(i->from, g->owner->o.name) != 0)
         return OUTCOME_MOVED;
-    return steps_last_end(i, STEP_START) >= 0 || steps_last_end(i, STEP_PROMOTE) >= 0
+    return i->downtime_ms > 0 || steps_last_end(i, STEP_START) >= 0 ||
+                   steps_last_end(i, STEP_PROMOTE) >= 0
                ? OUTCOME_RESTARTED
                : OUTCOME_RECOVERED;
 }
 
-bool observe_is_over(const struct incidents *t, const struct incident *i, const struct group *g)
+bool observe_is_over(const struct incidents *t, const struct incident *i)
 {
+    const struct group *g =
+        incident_is_open(i) && !i->is_outage ? model_group(t->model, i->object_id) : NULL;
+    if (!g)
+        return false;
     const struct group_condition c = condition_of_group(g);
     return outcome_of_group(t, i, g, &c) != OUTCOME_ONGOING;
 }
@@ -84,15 +106,18 @@ static void observe_group(struct incidents *t, struct incident *i, const struct 
     if (i->outcome == OUTCOME_PROMOTED) {
         tracker_set_string(t, &i->from, i->promoted_from);
         tracker_set_string(t, &i->to, c.promoted->o.name);
-    } else if (g->o.state == GROUP_ONLINE && !c.has_instances) {
+    } else if (incident_has_recovered(i) && !c.has_instances) {
         tracker_set_string(t, &i->to, name_of_node(g->owner));
     }
+    /* Only a failure after the end continues the incident. */
+    const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
+    if (r && !incident_is_open(i))
+        i->failure_ns = r->failure_time_ns;
 }
 
 void observe_outcome(struct incidents *t, struct incident *i)
 {
-    const struct object *o =
-        model_object(t->model, i->is_outage ? OBJECT_NODE : OBJECT_GROUP, i->object_id);
+    const struct object *o = tracker_object(t, i);
     if (!incident_is_open(i))
         return;
     incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
@@ -114,7 +139,7 @@ void observe_outcome(struct incidents *t, struct incident *i)
 static bool has_failed_again(const struct incidents *t, const struct incident *i)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    return r && i->to && tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
+    return r && incident_has_recovered(i) && tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
            (r->o.state == RESOURCE_FAILED || (r->failure && r->failure_time_ns != i->failure_ns));
 }
 
@@ -323,7 +348,12 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
                                    const struct resource *r, struct resource_past *past)
 {
     struct incident *i = map_get(t->latest, r->group->o.id);
-    if (c->old_value.number == RESOURCE_ONLINE && r->group->o.state != GROUP_ONLINE) {
+    /* An instance is pending during its promotion, which disturbs nothing. */
+    const bool is_being_promoted = r->is_instance && !r->is_promoted &&
+                                   c->new_value.number == RESOURCE_ONLINE_PENDING &&
+                                   c->actor.reason != REASON_FAILURE;
+    if (c->old_value.number == RESOURCE_ONLINE && r->group->o.state != GROUP_ONLINE &&
+        !is_being_promoted) {
         i = disturb_group(t, r->group, c->node_id);
         if (i && (c->new_value.number == RESOURCE_FAILED || c->actor.reason == REASON_FAILURE))
             add_loss_step(t, i, c, past);
@@ -349,7 +379,8 @@ static void observe_resource_role(struct incidents *t, const struct change *c,
                                                                  : t->clock.now_ms;
     const struct incident_step step = step_of_resource(
         t, i, c, r->is_promoted ? STEP_PROMOTE : STEP_DEMOTE, MAX(began_ms, i->began_ms));
-    if (!r->is_promoted && !i->promoted_from)
+    /* If one report has the whole switch, the model already shows the next promoted instance. */
+    if (!r->is_promoted && (!i->promoted_from || (i->transaction == t->transaction && i->id == 0)))
         tracker_set_string(t, &i->promoted_from, step.node);
     steps_add(t, i, step, r->is_promoted ? "%s was promoted" : "%s is no longer promoted", c->name);
 }
@@ -459,7 +490,8 @@ static void observe_change(struct incidents *t, const struct change *c)
     if (c->kind == CHANGE_GROUP_STATE || c->kind == CHANGE_GROUP_OWNER_NODE)
         ledger_mark_seen(t->ledger, c->time_ns);
     struct incident *i = map_get(t->latest, is_resource ? c->parent_id : c->object_id);
-    if (incident_is_open(i))
+    /* The commit forgets the incident of a deleted object. */
+    if (incident_is_open(i) || (i && !tracker_object(t, i)))
         tracker_touch(t, i);
 }
 

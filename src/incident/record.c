@@ -9,10 +9,6 @@
 #include "base/text.h"
 #include "model/json_text.h"
 
-/* No time of a sound note is larger, so sums of them cannot overflow. */
-#define LONGEST_MS (INT64_C(1) << 40)
-#define LATEST_NS (INT64_C(7) << 60)
-
 static const char *const cause_names[] = {
     "unknown",     "request",       "resource-failed", "node-lost", "fenced",     "standby",
     "quorum-lost", "configuration", "attribute",       "time",      "dependency", "rebalance",
@@ -162,7 +158,7 @@ int64_t incident_offset(const struct incident *i, const struct incident_clock *c
     const int64_t offset = strcmp(i->clock, clock->name) == 0
                                ? clock->now_ms - i->began_ms
                                : i->duration_ms + (now_ns - i->updated_ns) / NS_PER_MS;
-    return MAX(offset, i->duration_ms);
+    return MIN(MAX(offset, i->duration_ms), LONGEST_MS);
 }
 
 void incident_advance(struct incident *i, int64_t offset_ms)

@@ -8,6 +8,9 @@
 
 #define INCIDENT_MAX_STEPS 50
 #define INCIDENT_TIME_SIZE 32
+/* No time of a sound note is larger, so sums of them cannot overflow. */
+#define LONGEST_MS (INT64_C(1) << 40)
+#define LATEST_NS (INT64_C(7) << 60)
 
 enum incident_outcome {
     OUTCOME_ONGOING,

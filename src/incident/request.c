@@ -107,17 +107,15 @@ static struct map_entry *find_unanswered(const struct incidents *t, uint64_t num
     return e && ((struct known_request *)e->value)->ended_ms == INT64_MAX ? e : NULL;
 }
 
-void incidents_end_request(struct incidents *t, uint64_t number)
+struct incident *request_note_answer(struct incidents *t, uint64_t number)
 {
     struct map_entry *e = find_unanswered(t, number);
     struct incident *i = e ? map_get(t->latest, e->key) : NULL;
     if (e)
         ((struct known_request *)e->value)->ended_ms = t->clock.now_ms;
-    /* The group may now be offline as requested, although no state has changed. */
-    if (incident_is_open(i))
-        list_append_once(&t->changed, i);
     while ((e = map_first(t->requests)) && !request_recent(t, e->key))
         known_request_free(map_remove(t->requests, e->key));
+    return i;
 }
 
 const struct known_request *request_recent(const struct incidents *t, const char *id)

@@ -96,6 +96,18 @@ void steps_begin_earlier(struct incident *i, int64_t began_ms)
         i->steps[k].offset_ms += by_ms;
 }
 
+void steps_end_earlier(struct incident *i, int64_t offset_ms, bool was_down)
+{
+    const int64_t by_ms = MAX(i->duration_ms - offset_ms, 0);
+    i->duration_ms -= by_ms;
+    if (was_down)
+        i->downtime_ms = MAX(i->downtime_ms - by_ms, 0);
+    for (struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++) {
+        s->offset_ms = MIN(s->offset_ms, i->duration_ms);
+        s->duration_ms = MIN(s->duration_ms, i->duration_ms - s->offset_ms);
+    }
+}
+
 void steps_trim(struct incident *i)
 {
     for (size_t k = i->step_count; k > 0; k--) {

@@ -83,7 +83,8 @@ static void commit_incident(struct incidents *t, struct incident *i)
         record_incident_event(t, i, CHANGE_INCIDENT_BEGAN);
     }
     if (i->is_announced && !i->needs_cause && !incident_is_open(i) &&
-        (!i->is_repeated || i->is_replaced || !i->to || t->clock.now_ms >= incident_deadline(i))) {
+        (!i->is_repeated || i->is_replaced || !incident_has_recovered(i) ||
+         t->clock.now_ms >= incident_deadline(i))) {
         i->is_announced = false;
         i->has_ended = true;
         record_incident_event(t, i, CHANGE_INCIDENT_ENDED);
@@ -128,7 +129,7 @@ void incidents_commit(struct incidents *t)
     for (size_t k = 0; k < t->changed.count; k++) {
         struct incident *i = t->changed.items[k];
         commit_incident(t, i);
-        if (i->outcome == OUTCOME_DELETED && i->has_ended && !i->is_replaced) {
+        if (i->has_ended && !i->is_replaced && !tracker_object(t, i)) {
             map_remove(t->latest, i->object_id);
             i->is_replaced = true;
         }
@@ -150,12 +151,17 @@ void incidents_set_time(struct incidents *t, int64_t now_ms)
 
 void incidents_review(struct incidents *t)
 {
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
-        struct incident *i = e->value;
-        const struct group *g = i->is_outage ? NULL : model_group(t->model, i->object_id);
-        if (incident_is_open(i) && g && observe_is_over(t, i, g))
-            tracker_touch(t, i);
-    }
+    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
+        if (observe_is_over(t, e->value))
+            tracker_touch(t, e->value);
+}
+
+/* The group may now be offline as requested, although no state has changed. Without memory its next change ends the incident. */
+void incidents_end_request(struct incidents *t, uint64_t number)
+{
+    struct incident *i = request_note_answer(t, number);
+    if (observe_is_over(t, i))
+        list_append_once(&t->changed, i);
 }
 
 /* ---- the beginning of a leader's term ---- */
@@ -163,15 +169,12 @@ void incidents_review(struct incidents *t)
 /* Ends an incident at the time when an older release saw its group or node come back. */
 static void end_unseen(struct incidents *t, struct incident *i, int64_t offset_ms)
 {
-    const struct object *o =
-        model_object(t->model, i->is_outage ? OBJECT_NODE : OBJECT_GROUP, i->object_id);
+    const struct object *o = tracker_object(t, i);
+    const bool was_down = i->is_down;
     const int64_t ago_ms = o ? (model_time(t->model) - o->state_ns) / NS_PER_MS : 0;
     observe_outcome(t, i);
-    const int64_t late_ms = MIN(MAX(ago_ms, 0), i->duration_ms - offset_ms);
-    if (incident_is_open(i))
-        return;
-    i->duration_ms -= late_ms;
-    i->downtime_ms = MAX(i->downtime_ms - late_ms, 0);
+    if (!incident_is_open(i))
+        steps_end_earlier(i, MAX(i->duration_ms - ago_ms, offset_ms), was_down);
 }
 
 static void resume_incident(struct incidents *t, struct incident *i, int64_t gap_began_ns)
@@ -195,10 +198,22 @@ static void resume_incident(struct incidents *t, struct incident *i, int64_t gap
               "there is no record of this time");
 }
 
+static void repeat_questions(struct incidents *t)
+{
+    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
+        struct incident *i = e->value;
+        i->question = 0;
+        if (i->needs_cause)
+            tracker_touch(t, i);
+    }
+}
+
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns)
 {
-    if (t->resumed_in)
+    if (t->resumed_in) {
+        repeat_questions(t);
         return;
+    }
     const int64_t gap_began_ns = ledger_add_gap(t, recorded_until_ns);
     t->resumed_in = t->transaction;
     t->resumed_after_gap = gap_began_ns > 0;

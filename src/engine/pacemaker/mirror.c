@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/log.h"
 #include "base/macro.h"
@@ -363,7 +364,8 @@ static void mirror_resource_state(struct mirror *c, const json_t *o)
 {
     const struct resource *r = model_resource(c->m, reported_text(o, "id"));
     uint32_t state = reported_state(OBJECT_RESOURCE, o);
-    int64_t failed_ns = json_integer_value(json_object_get(o, "failure_time")) * 1000000000;
+    const int64_t failed_s = json_integer_value(json_object_get(o, "failure_time"));
+    const int64_t failed_ns = MIN(MAX(failed_s, 0), INT64_MAX / NS_PER_S) * NS_PER_S;
     if (!r || state == NO_STATE)
         return;
     _cleanup_free_ char *cause = explain_simulated_failure(c, r, o, failed_ns);

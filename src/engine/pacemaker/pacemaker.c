@@ -84,15 +84,17 @@ static void pending_request_free(struct pending_request *p)
     free(p);
 }
 
-static void send_adapter_command(struct pacemaker *p, json_t *command)
+/* Sends a command, whose reference it takes. Logs an error, and returns it as -errno. */
+static int send_adapter_command(struct pacemaker *p, json_t *command)
 {
     _cleanup_(buffer_fini) struct buffer line = {0};
-    char *text = command ? json_dumps(command, JSON_COMPACT) : NULL;
+    _cleanup_free_ char *text = command ? json_dumps(command, JSON_COMPACT) : NULL;
     json_decref(command);
-    if (!text || buffer_append(&line, text, strlen(text)) < 0 ||
-        buffer_append(&line, "\n", 1) < 0 || adapter_send(p->adapter, &line) < 0)
+    const int r =
+        !text || buffer_printf(&line, "%s\n", text) < 0 ? -ENOMEM : adapter_send(p->adapter, &line);
+    if (r < 0)
         log_warning("adapter_not_told command=%s", log_quote(text ? text : ""));
-    free(text);
+    return r;
 }
 
 /* ---- transactions ---- */
@@ -185,8 +187,10 @@ static void begin_to_record(struct pacemaker *p)
     p->adapter_leads = true;
     incidents_resume(p->recorder.tracker, p->options->recorded_until_ns);
     forecast_record_outdated(m, p->options->node_name, "it is being computed");
-    send_adapter_command(
-        p, json_pack("{s:s, s:b, s:o*}", "command", "lead", "leads", true, "memory", memory));
+    json_t *lead =
+        json_pack("{s:s, s:b, s:o*}", "command", "lead", "leads", true, "memory", memory);
+    if (send_adapter_command(p, lead) == -ENOMEM)
+        model_fail(m);
 }
 
 static bool has_change_of_kind(const struct buffer *changes, enum change_kind kind)

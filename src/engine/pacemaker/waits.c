@@ -92,6 +92,8 @@ bool waits_take_answer(struct adapter_waits *all, const struct engine_host *host
         return false;
     if (code || !(*at)->preview)
         end_wait(at, host, code, reported_text(answer, "reason"));
+    else if (!json_is_object(json_object_get(answer, "result")))
+        end_wait(at, host, ERR_CAN_NOT_COMPLETE, "");
     else if (json_text_append(json_object_get(answer, "result"), &result) < 0 ||
              buffer_append(&result, "", 1) < 0)
         end_wait(at, host, ERR_NOT_ENOUGH_MEMORY, "");
