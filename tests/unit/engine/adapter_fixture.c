@@ -84,10 +84,18 @@ void report_and_wait(struct engine_fixture *f, const char *line)
     await_count(f, &quorum_count, before + (strstr(line, "quorate") ? 2 : 1));
 }
 
+/* Skips the commands for incidents, which the scenarios in ../incident check. */
+static void read_command(char *line, int size)
+{
+    do
+        assert_non_null(fgets(line, size, command_lines));
+    while (strstr(line, "\"command\":\"lead\"") || strstr(line, "\"command\":\"why\""));
+}
+
 void expect_command(const char *expected)
 {
     char line[256];
-    assert_non_null(fgets(line, sizeof(line), command_lines));
+    read_command(line, sizeof(line));
     line[strcspn(line, "\n")] = '\0';
     for (char *at = line; (at = strchr(at, '"'));)
         *at = '\'';
@@ -97,7 +105,7 @@ void expect_command(const char *expected)
 void expect_command_with(const char *part)
 {
     char line[2048];
-    assert_non_null(fgets(line, sizeof(line), command_lines));
+    read_command(line, sizeof(line));
     if (!strstr(line, part))
         fail_msg("the engine sent %s instead of %s", line, part);
 }
@@ -122,11 +130,19 @@ void start(struct engine_fixture *f, bool follows)
     assert_int_equal(f->engine->methods->start(f->engine, &f->options), 0);
 }
 
+static void expect_lead(void)
+{
+    char line[64];
+    assert_non_null(fgets(line, sizeof(line), command_lines));
+    assert_string_equal(line, "{\"command\":\"lead\",\"leads\":true}\n");
+}
+
 void start_leading(struct engine_fixture *f)
 {
     start(f, false);
     report_and_wait(f, WHOLE PART SITE);
     assert_int_equal(ready_count, 1);
+    expect_lead();
     assert_string_equal(model_cluster(f->model)->o.name, "prod");
     assert_string_equal(model_cluster(f->model)->o.id, "c-1");
 }

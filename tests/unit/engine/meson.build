@@ -21,7 +21,7 @@ foreach name, needs : {
     suite: name == 'histories' ? ['unit', 'long'] : 'unit', timeout: 120)
 endforeach
 
-engine_stage = executable('stage', 'stage.c',
+engine_stage = executable('stage', 'stage.c', '../incident/history.c',
   link_args: '-Wl,--wrap=sd_id128_get_boot,--wrap=links_start,--wrap=agent_runner_create,'
     + '--wrap=agent_runner_destroy,--wrap=agent_runner_shut_down,--wrap=agent_overtake,--wrap=agent_describe_watch,--wrap=agent_start',
   dependencies: [engine_dep, support_dep, frozen_clock_dep, log_record_dep, no_memory_dep])

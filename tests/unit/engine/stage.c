@@ -7,11 +7,13 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "engine/embedded/internal.h"
+#include "model/json_text.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
 #include "support/no_memory.h"
 #include "support/test.h"
 #include "support/wrap.h"
+#include "unit/incident/history.h"
 
 #define NAME_SIZE 24
 #define MAX_WORDS 12
@@ -27,7 +29,7 @@ static struct stage {
     struct engine_action *actions;
     uint64_t last_request;
     uint8_t boots;
-    bool is_broken, is_shutting_down;
+    bool is_broken, is_shutting_down, shows_incidents;
     unsigned failing_allocation, readies;
     char report[REPORT_SIZE];
 
@@ -152,6 +154,8 @@ static void report_change(const struct change *c)
     else if (c->kind == CHANGE_RESOURCE_DELETED || c->kind == CHANGE_GROUP_DELETED)
         report("%s is deleted by %s on %s (%s)", c->name, c->actor.program, c->actor.node,
                change_reason_name(c->actor.reason));
+    else if (the.shows_incidents)
+        history_report_event(c, report);
 }
 
 static void note_row(const struct stored_object *row)
@@ -175,7 +179,8 @@ static void on_store(void *context, struct model_output *out, struct engine_acti
         report_change(&c);
     }
     for (size_t i = 0; i < out->stored_count; i++)
-        note_row(&out->stored[i]);
+        if (!history_take_row(&out->stored[i]))
+            note_row(&out->stored[i]);
     model_output_fini(out);
     while (*end)
         end = &(*end)->next;
@@ -355,8 +360,33 @@ static void create_objects(char *const *names, bool is_set)
     }
 }
 
+static void on_previewed(struct engine_preview *p, uint32_t code, const char *text)
+{
+    json_auto_t *preview = NULL;
+    const json_t *a;
+    size_t i;
+    (void)p;
+    assert_true(code == 0 && json_text_parse(text, strlen(text), NULL, &preview) == 0);
+    json_array_foreach(json_object_get(preview, "actions"), i, a)
+        report("would %s %s%s", json_string_value(json_object_get(a, "action")),
+               json_string_value(json_object_get(a, "resource")),
+               json_is_true(json_object_get(a, "unasked")) ? ", unasked" : "");
+}
+
+static void preview(struct model_command in)
+{
+    in.object_type = in.kind == COMMAND_ONLINE_GROUP || in.kind == COMMAND_OFFLINE_GROUP ||
+                             in.kind == COMMAND_MOVE_GROUP
+                         ? OBJECT_GROUP
+                         : OBJECT_RESOURCE;
+    const uint32_t code = the.engine->methods->preview(
+        the.engine, &in, &(struct engine_preview){.done = on_previewed});
+    if (code != ENGINE_ANSWERS_LATER)
+        report("!%s", code_name(code));
+}
+
 /* Plays a request that has only objects as arguments. Returns whether there is such a request. */
-static bool play_plain_request(char *const *words)
+static bool play_plain_request(char *const *words, void (*play)(struct model_command in))
 {
     static const struct {
         const char *word;
@@ -367,6 +397,7 @@ static bool play_plain_request(char *const *words)
                     {"delete", COMMAND_DELETE_RESOURCE, COMMAND_DESTROY_GROUP, 0},
                     {"force-delete", COMMAND_DELETE_RESOURCE, COMMAND_NONE, 1},
                     {"fail", COMMAND_FAIL_RESOURCE, COMMAND_NONE, 0},
+                    {"clean-up", COMMAND_CLEAN_UP_RESOURCE, COMMAND_NONE, 0},
                     {"restart", COMMAND_RESTART_RESOURCE, COMMAND_NONE, 0},
                     {"move", COMMAND_NONE, COMMAND_MOVE_GROUP, 0},
                     {"cancel-move", COMMAND_NONE, COMMAND_CANCEL_MOVE, 0},
@@ -381,11 +412,18 @@ static bool play_plain_request(char *const *words)
     for (size_t i = 0; i < ARRAY_SIZE(requests); i++) {
         if (strcmp(words[0], requests[i].word) != 0)
             continue;
-        ask((struct model_command){
-            .kind = is_group_name(words[1]) ? requests[i].for_group : requests[i].for_resource,
-            .object_id = strcmp(words[1], "Core") == 0 ? "Cluster Group" : words[1],
-            .parent_id = words[2],
-            .number = requests[i].number});
+        /* The service names groups and resources by their ids. */
+        const struct resource *r = model_resource(the.model, words[1]);
+        const struct group *g =
+            model_group(the.model, strcmp(words[1], "Core") == 0 ? "Cluster Group" : words[1]);
+        const bool is_group = is_group_name(words[1]);
+        play((struct model_command){.kind =
+                                        is_group ? requests[i].for_group : requests[i].for_resource,
+                                    .object_id = is_group && g    ? g->o.id
+                                                 : !is_group && r ? r->o.id
+                                                                  : words[1],
+                                    .parent_id = words[2],
+                                    .number = requests[i].number});
         return true;
     }
     return false;
@@ -539,7 +577,13 @@ static const char *stage_play(const char *step, unsigned failing_allocation)
         restart_service(words[0][0] == 'b');
     else if (strcmp(words[0], "mirror") == 0)
         start_on_a_mirror();
-    else if (!play_plain_request(words))
+    else if (strcmp(words[0], "incidents") == 0)
+        the.shows_incidents = true;
+    else if (strcmp(words[0], "history") == 0)
+        history_report(the.model, "state", false, report);
+    else if (strcmp(words[0], "preview") == 0)
+        assert_true(play_plain_request(words + 1, preview));
+    else if (!play_plain_request(words, ask))
         play_event(words, rest);
     perform_stored_actions();
     if (failing_allocation)
@@ -554,6 +598,7 @@ static void stage_open(void)
     assert_true(loop || sd_event_new(&loop) >= 0);
     /* Each scenario begins at midnight, 1,000 seconds after the machine's start. */
     clock_freeze_system(946684800 * NS_PER_S, 1000 * NS_PER_S);
+    history_clear();
     the = (struct stage){
         .model = model_create(),
         .options = {
