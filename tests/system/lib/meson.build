@@ -2,6 +2,7 @@
 # build: AddressSanitizer does not know that a cancelled thread has left its functions.
 foreach suffix, api : api_test_deps
   foreach name, suites : {
+    'answers': ['system'],
     'arguments': ['system'],
     'cluster': ['system'],
     'controls': ['system'],
@@ -21,3 +22,5 @@ foreach suffix, api : api_test_deps
       env: {'GLIBC_TUNABLES': 'glibc.malloc.tcache_count=0'}) # then mallinfo2() is exact
   endforeach
 endforeach
+test('lib-archive', files('test_archive.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 120)

@@ -20,3 +20,5 @@ test('replication-damage', files('test_damage.py'), args: meson.project_build_ro
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-upgrade', files('test_upgrade.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, clusportd_next, journal_dump, net_group], suite: 'plain', timeout: 300)
+test('replication-incidents', files('test_incidents.py'), args: meson.project_build_root(),
+  depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)

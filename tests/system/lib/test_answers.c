@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: MIT */
+#include "support/cluster.h"
+
+/* The functions that say what would happen and what has happened, on one machine. */
+
+#define MS 1000000LL
+
+static void assert_contains(LPSTR json, const char *part)
+{
+    if (!strstr(json, part))
+        fail_msg("%s is not in %s", part, json);
+    LocalFree(json);
+}
+
+static LPSTR get_incidents(CLUSPORT_INCIDENT_FILTER filter)
+{
+    LPSTR json = NULL;
+    filter.cbSize = sizeof(filter);
+    assert_ok(ClusportGetIncidents(cluster, &filter, &json));
+    return json;
+}
+
+/* `expected` has the ids, which are single digits. */
+static void assert_ids(CLUSPORT_INCIDENT_FILTER filter, const char *expected)
+{
+    static const char start[] = "{\"id\":";
+    char ids[16] = "";
+    LPSTR json = get_incidents(filter);
+    for (const char *at = json; (at = strstr(at, start)); at++)
+        strncat(ids, at + strlen(start), 1);
+    assert_string_equal(ids, expected);
+    assert_int_equal(strstr(json, "\"steps\"") != NULL,
+                     *expected && (filter.dwFlags & CLUSPORT_INCIDENTS_STEPS));
+    LocalFree(json);
+}
+
+static void make_incident(HRESOURCE resource)
+{
+    online_and_wait(resource);
+    offline_and_wait(resource);
+}
+
+static void filters_select_incidents(void **state)
+{
+    static const struct {
+        CLUSPORT_INCIDENT_FILTER filter;
+        const char *ids;
+    } cases[] = {
+        {{.dwFlags = 0}, "123"},
+        {{.dwFlags = CLUSPORT_INCIDENTS_STEPS}, "123"},
+        {{.dwFlags = CLUSPORT_INCIDENTS_NODES}, ""},
+        {{.dwFlags = CLUSPORT_INCIDENTS_SAME_CAUSE, .ullId = 2}, "2"},
+        {{.ullId = 2}, "2"},
+        {{.ullId = 4}, ""},
+        {{.ullId = ~0ULL}, ""},
+        {{.dwNewest = 2}, "23"},
+        {{.pszName = L"SHOP"}, "13"}, /* the group's new name */
+        {{.pszName = L"web", .dwNewest = 1}, "3"},
+        {{.pszName = L"we"}, ""},
+        {{.pszName = L"K\u00c4SE"}, "2"}, /* a resource of a deleted group */
+        {{.pszName = L"node1"}, "123"},
+        {{.pszName = L"db", .ullId = 1}, ""},
+        {{.llSince = MS, .llUntil = INT64_MAX}, "123"},
+        {{.llSince = INT64_MAX}, ""},
+        {{.llUntil = 1}, ""},
+    };
+    HGROUP web_group, db_group = make_group(L"db");
+    HRESOURCE web = make_with_group(L"web", DUMMY, &web_group);
+    HRESOURCE db = make_resource(db_group, L"K\u00e4se", DUMMY);
+    make_incident(web);
+    make_incident(db);
+    make_incident(web);
+    remove_with_group(db, db_group);
+    assert_ok(SetClusterGroupName(web_group, L"shop"));
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+        assert_ids(cases[i].filter, cases[i].ids);
+}
+
+static void a_reason_outlasts_the_connection(void **state)
+{
+    WCHAR longest[1002] = {0};
+    HGROUP group;
+    HRESOURCE resource = make_with_group(L"web", DUMMY, &group);
+    assert_ok(ClusportSetRequestReason(cluster, L"kernel update"));
+    for (size_t i = 0; i < 1001; i++)
+        longest[i] = L'x';
+    assert_int_equal(ClusportSetRequestReason(cluster, longest), ERROR_INVALID_PARAMETER);
+    service_restart(service);
+    assert_int_equal(GetClusterGroupState(group, NULL, NULL), ClusterGroupOffline);
+    make_incident(resource);
+    assert_contains(get_incidents((CLUSPORT_INCIDENT_FILTER){.ullId = 1}),
+                    "\"reason\":\"kernel update\"");
+    assert_ok(ClusportSetRequestReason(cluster, longest + 1));
+    assert_ok(ClusportSetRequestReason(cluster, NULL));
+    make_incident(resource);
+    assert_contains(get_incidents((CLUSPORT_INCIDENT_FILTER){.ullId = 2}), "\"reason\":null");
+}
+
+static void one_machine_answers_what_would_happen(void **state)
+{
+    HGROUP group;
+    HRESOURCE resource = make_with_group(L"web", DUMMY, &group);
+    LPSTR json = NULL;
+    online_and_wait(resource);
+    assert_ok(ClusportGetForecast(cluster, 1000, &json));
+    assert_contains(json, "there is no other node");
+    const ULONGLONG before = last_revision();
+    assert_ok(ClusportPreviewRequest(group, ClusportRequestOffline, NULL, &json));
+    assert_contains(json, "{\"action\":\"stop\",\"resource\":\"web\",\"group\":\"web\",\"from\":"
+                          "\"node1\",\"to\":null,\"unasked\":false}");
+    assert_int_equal(last_revision(), before);
+    assert_int_equal(ClusportPreviewRequest(group, ClusportRequestMove, NULL, &json),
+                     ERROR_HOST_NODE_NOT_AVAILABLE);
+    assert_int_equal(ClusportPreviewRequest(resource, ClusportRequestMove, NULL, &json),
+                     ERROR_INVALID_PARAMETER);
+    assert_int_equal(ClusportPreviewRequest(cluster, ClusportRequestOffline, NULL, &json),
+                     ERROR_INVALID_HANDLE);
+    assert_int_equal(ClusportSetMaintenanceMode(cluster, TRUE), ERROR_NOT_SUPPORTED);
+    CLUSPORT_INCIDENT_FILTER filter = {.cbSize = sizeof(filter), .dwFlags = 8};
+    assert_int_equal(ClusportGetIncidents(cluster, &filter, &json), ERROR_INVALID_PARAMETER);
+    filter = (CLUSPORT_INCIDENT_FILTER){.cbSize = sizeof(filter) - 1};
+    assert_int_equal(ClusportGetIncidents(cluster, &filter, &json), ERROR_INVALID_PARAMETER);
+    offline_and_wait(resource);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        OWN_CLUSTER_TEST(filters_select_incidents, cluster_setup),
+        OWN_CLUSTER_TEST(a_reason_outlasts_the_connection, cluster_setup),
+        OWN_CLUSTER_TEST(one_machine_answers_what_would_happen, cluster_setup),
+    };
+    return cmocka_run_group_tests_name("answers", tests, NULL, NULL);
+}
