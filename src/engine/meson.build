@@ -3,7 +3,7 @@ engine_lib = static_library('engine',
   'embedded/commands.c', 'embedded/embedded.c', 'embedded/failover.c', 'embedded/link_filter.c', 'embedded/links.c', 'embedded/order.c',
   'embedded/preview.c', 'embedded/restart.c',
   'pacemaker/adapter.c', 'pacemaker/causes.c', 'pacemaker/local_watch.c', 'pacemaker/mirror.c', 'pacemaker/pacemaker.c',
-  'pacemaker/properties.c', 'pacemaker/request.c', 'pacemaker/waits.c',
+  'pacemaker/pending.c', 'pacemaker/properties.c', 'pacemaker/recording.c', 'pacemaker/request.c', 'pacemaker/waits.c',
   include_directories: include_dir,
   dependencies: [systemd_dep, jansson_dep, mnl_dep])
 engine_dep = declare_dependency(link_with: engine_lib,

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
+#include "base/error.h"
+#include "base/log.h"
+#include "engine/pacemaker/causes.h"
+#include "engine/pacemaker/internal.h"
+#include "engine/transaction.h"
+#include "model/forecast.h"
+
+/* Runs the engine's transactions, and records forecasts and incidents in them. */
+
+int send_adapter_command(struct pacemaker *p, json_t *command)
+{
+    _cleanup_(buffer_fini) struct buffer line = {0};
+    _cleanup_free_ char *text = command ? json_dumps(command, JSON_COMPACT) : NULL;
+    json_decref(command);
+    const int r =
+        !text || buffer_printf(&line, "%s\n", text) < 0 ? -ENOMEM : adapter_send(p->adapter, &line);
+    if (r < 0)
+        log_warning("adapter_not_told command=%s", log_quote(text ? text : ""));
+    return r;
+}
+
+/* ---- transactions ---- */
+
+void pacemaker_begin(struct pacemaker *p, const struct change_actor *actor,
+                     struct model_output *out)
+{
+    engine_begin(p->options, actor, out);
+    recorder_begin(&p->recorder);
+}
+
+void pacemaker_end(struct pacemaker *p, struct model_output *out)
+{
+    recorder_end(&p->recorder, out);
+    p->model_is_broken = !engine_end(p->options, out, NULL);
+}
+
+uint32_t apply_in_transaction(struct pacemaker *p, const struct change_actor *actor,
+                              const struct model_command *in)
+{
+    struct model_output out = {0};
+    if (p->model_is_broken)
+        return ERR_NOT_ENOUGH_MEMORY;
+    pacemaker_begin(p, actor, &out);
+    uint32_t code = model_apply(p->options->model, in);
+    pacemaker_end(p, &out);
+    return p->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : code;
+}
+
+void apply_observation(void *engine, const struct model_command *in)
+{
+    struct pacemaker *p = engine;
+    const struct change_actor actor = engine_actor(p->options, REASON_ENGINE);
+    uint32_t code = apply_in_transaction(p, &actor, in);
+    if (code && !p->model_is_broken)
+        log_warning("report_refused kind=%s name=%s error=%s", command_name(in->kind),
+                    log_quote(in->name), log_quote(error_sentence(code)));
+}
+
+void record_while_leading(struct pacemaker *p,
+                          void (*record)(struct pacemaker *p, const json_t *line),
+                          const json_t *line)
+{
+    const struct change_actor actor = engine_actor(p->options, REASON_ENGINE);
+    struct model_output out = {0};
+    if (!p->recorder.tracker || p->awaits_whole_report || p->model_is_broken)
+        return;
+    pacemaker_begin(p, &actor, &out);
+    if (record)
+        record(p, line);
+    pacemaker_end(p, &out);
+}
+
+/* ---- forecasts and incidents ---- */
+
+void record_forecast(struct pacemaker *p, const json_t *line)
+{
+    forecast_record_report(p->options->model, p->options->node_name, line);
+}
+
+void record_lost_forecast(struct pacemaker *p, _unused_ const json_t *line)
+{
+    forecast_record_outdated(p->options->model, p->options->node_name,
+                             "the leading node has lost its connection to Pacemaker");
+}
+
+void record_cause(struct pacemaker *p, const json_t *line)
+{
+    causes_apply_cause(p->recorder.tracker, line);
+}
+
+void record_fencing(struct pacemaker *p, const json_t *line)
+{
+    causes_apply_fencing(p->recorder.tracker, line);
+}
+
+static void on_incident_question(void *engine, const struct incident_question *q)
+{
+    send_adapter_command(engine, causes_encode_question(q));
+}
+
+static void on_recorder_due(void *engine)
+{
+    record_while_leading(engine, NULL, NULL);
+}
+
+void begin_to_record(struct pacemaker *p)
+{
+    struct model *m = p->options->model;
+    json_t *memory = NULL;
+    if (p->adapter_leads)
+        return;
+    if (!p->recorder.tracker || forecast_read_memory(m, &memory) < 0) {
+        model_fail(m);
+        return;
+    }
+    p->adapter_leads = true;
+    incidents_resume(p->recorder.tracker, p->options->recorded_until_ns);
+    forecast_record_outdated(m, p->options->node_name, "it is being computed");
+    json_t *lead =
+        json_pack("{s:s, s:b, s:o*}", "command", "lead", "leads", true, "memory", memory);
+    if (send_adapter_command(p, lead) == -ENOMEM)
+        model_fail(m);
+}
+
+int open_pacemaker_recorder(struct pacemaker *p)
+{
+    p->recorder.ask = on_incident_question;
+    p->recorder.due = on_recorder_due;
+    p->recorder.context = p;
+    return recorder_open(&p->recorder, p->options);
+}
