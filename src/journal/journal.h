@@ -145,9 +145,10 @@ int journal_close_alone(struct journal *j);
 int journal_load_protocol(struct journal *j, journal_each_row each, void *context);
 #define JOURNAL_NOTE_TYPE 101    /* journal_load() loads these rows after the objects */
 #define JOURNAL_ARCHIVE_TYPE 102 /* only journal_scan_archive() reads these */
-/* Calls each() for the rows of the archive from the key `last` down to `first`, until a result is not 0. It skips damaged rows.
- * Returns that result, 0 or -errno. */
+/* Calls each() for the rows of the archive from the key `last` down to `first`, until a result is not 0. It skips damaged rows,
+ * and those that is_wanted() rejects, which may be NULL and sees rows before they are checked. Returns that result, 0 or -errno. */
 int journal_scan_archive(struct journal *j, const char *first, const char *last,
-                         journal_each_row each, void *context);
+                         bool (*is_wanted)(void *context, const char *json), journal_each_row each,
+                         void *context);
 
 #endif

@@ -190,7 +190,8 @@ int journal_salvage_objects(struct journal *j, const struct journal_salvage *to)
 }
 
 int journal_scan_archive(struct journal *j, const char *first, const char *last,
-                         journal_each_row each, void *context)
+                         bool (*is_wanted)(void *context, const char *json), journal_each_row each,
+                         void *context)
 {
     sqlite3_stmt *s = j->statements[STATEMENT_SCAN_ARCHIVE];
     int result = SQLITE_DONE;
@@ -200,11 +201,14 @@ int journal_scan_archive(struct journal *j, const char *first, const char *last,
     if (r == 0)
         r = journal_bind_text(j, STATEMENT_SCAN_ARCHIVE, 3, last);
     while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
+        const bool is_text = sqlite3_column_type(s, COLUMN_JSON) == SQLITE_TEXT;
+        const char *json = is_text ? (const char *)sqlite3_column_text(s, COLUMN_JSON) : NULL;
+        if (json && is_wanted && !is_wanted(context, json))
+            continue;
         r = check_row(j, s, &(uint64_t){0});
         if (r == 0)
             r = each(context, (enum object_type)JOURNAL_ARCHIVE_TYPE,
-                     (const char *)sqlite3_column_text(s, COLUMN_KEY),
-                     (const char *)sqlite3_column_text(s, COLUMN_JSON),
+                     (const char *)sqlite3_column_text(s, COLUMN_KEY), json,
                      (size_t)sqlite3_column_bytes(s, COLUMN_JSON));
         else if (r == -EUCLEAN)
             r = 0;

@@ -44,13 +44,19 @@ static void append_incident(struct buffer *out, const char *json, size_t size, u
 
 /* ---- on the reader's thread ---- */
 
+static bool is_index_row_wanted(void *context, const char *json)
+{
+    struct incident_search *s = context;
+    return archive_matches(&s->filter, json, &s->matches[s->count].is_open);
+}
+
 static int on_index_row(void *context, _unused_ enum object_type type, const char *key,
-                        const char *json, _unused_ size_t size)
+                        _unused_ const char *json, _unused_ size_t size)
 {
     struct incident_search *s = context;
     struct incident_match *m = &s->matches[s->count];
     const char *id = strrchr(key, ' ');
-    if (!id || !archive_matches(&s->filter, json, &m->is_open))
+    if (!id)
         return 0;
     m->id = strtoll(id, NULL, 10);
     return ++s->count == s->max_count;
@@ -73,11 +79,11 @@ static int search_archive(struct journal_reader_job *job, struct journal *j)
     char first_key[ARCHIVE_KEY_SIZE], last_key[ARCHIVE_KEY_SIZE];
     archive_row_key(is_outage, true, is_by_id ? a->id : 0, first_key);
     archive_row_key(is_outage, true, is_by_id ? MIN(a->id, last) : last, last_key);
-    int r = journal_scan_archive(j, first_key, last_key, on_index_row, s);
+    int r = journal_scan_archive(j, first_key, last_key, is_index_row_wanted, on_index_row, s);
     for (; r >= 0 && s->read_count < s->count && job->records.size < PAGE_SIZE_BYTES;
          s->read_count++) {
         archive_row_key(is_outage, false, s->matches[s->read_count].id, first_key);
-        r = journal_scan_archive(j, first_key, first_key, on_incident_row, s);
+        r = journal_scan_archive(j, first_key, first_key, NULL, on_incident_row, s);
         s->matches[s->read_count].end = job->records.size;
     }
     return MIN(r, 0);
