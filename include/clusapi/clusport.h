@@ -245,7 +245,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  *         "remedy": "clusport resource cleanup app"}]}]}
  * "state" is "current", "outdated" (the cluster has changed since) or "unknown" (there are no groups then); "detail" says why.
  * "node" is the node whose loss is assumed. With "promoted" it has the group's promoted instance, and "would_run_on" is the
- * node of the next one. "would_stop" names other groups that would have to make room. A group is "at_risk" if it would run
+ * node of the next one. "would_stop" names the groups on other nodes that would stop. A group is "at_risk" if it would run
  * nowhere, unless its private property SingleNode is 1. "warnings" have the form of reasons, and put no group at risk. "node",
  * "time" and "remedy" of a reason may be null. On a "single_machine" no group has another node, and the event group.at-risk
  * does not occur.

@@ -88,7 +88,7 @@ class GroupForecast:
     at_risk: bool  #: it would run nowhere, and is not marked as SingleNode
     single_node: bool
     summary: str
-    would_stop: tuple[str, ...]  #: other groups that would have to make room
+    would_stop: tuple[str, ...]  #: groups on other nodes that the same loss would stop
     reasons: tuple[Obstacle, ...]
 
 

@@ -35,6 +35,15 @@ static bool has_true_field(const json_t *object, const char *key)
 
 /* ---- reasons and their remedies ---- */
 
+static bool has_reason_of_kind(const json_t *group, const char *kind)
+{
+    const json_t *reasons = json_object_get(group, "reasons");
+    for (size_t i = 0; i < json_array_size(reasons); i++)
+        if (strcmp(json_text_field(json_array_get(reasons, i), "kind"), kind) == 0)
+            return true;
+    return false;
+}
+
 /* Returns a malloc'ed, printable "node2: app failed twice on Dec 3". */
 static char *describe_risk_reason(const json_t *reason)
 {
@@ -119,12 +128,9 @@ static void print_group_forecast(const struct cli *cli, const json_t *group, int
     fputs(is_at_risk ? COLOR_END(cli) : "", stdout);
     free(fate);
 
-    char *others = join_texts(json_object_get(group, "would_stop"), ", ");
-    if (*others)
-        print_sentence(others, printf("%*sthese would STOP to make room: ", indent, ""),
-                       indent + 2);
-    free(others);
-    if (is_at_risk || !has_true_field(group, "single_node"))
+    /* The reason on a single machine only repeats the summary. */
+    if (!has_reason_of_kind(group, "no-other-node") &&
+        (is_at_risk || !has_true_field(group, "single_node")))
         print_risk_reasons(json_object_get(group, "reasons"), indent, "");
 }
 
@@ -164,13 +170,28 @@ static void print_verdict(const json_t *groups)
                (at_risk ? at_risk : counted) == 1 ? "its" : "their");
 }
 
+static void print_other_stops(const json_t *by_node)
+{
+    const char *node;
+    const json_t *groups;
+    json_object_foreach((json_t *)by_node, node, groups)
+    {
+        char *names = join_texts(groups, ", ");
+        char *text = formatted_text("if %s fails, groups on other nodes STOP too: %s", node, names);
+        print_sentence(text, 0, 2);
+        free(text);
+        free(names);
+    }
+}
+
+/* Only constraints limit a group on purpose. For other reasons the mark would hide a real risk. */
 static void print_single_node_hint(const json_t *groups)
 {
     const json_t *group;
     size_t i;
     json_array_foreach(groups, i, group)
     {
-        if (!has_true_field(group, "at_risk"))
+        if (!has_true_field(group, "at_risk") || !has_reason_of_kind(group, "constraint"))
             continue;
         puts("A group that is limited to one node on purpose does not count after:");
         const char *name = json_text_field(group, "name");
@@ -211,6 +232,7 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
     if (json_array_size(groups) > 0)
         print_forecast_table(cli, groups);
     print_risk_reasons(json_object_get(forecast, "warnings"), 0, "warning: ");
+    print_other_stops(json_object_get(forecast, "other_stops"));
     if (json_array_size(groups) > 0) {
         print_verdict(groups);
     } else if (only) {
@@ -223,7 +245,9 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
     }
 
     if (is_single_machine)
-        puts("\nThis cluster is one machine: there is no other node.");
+        puts(count_groups_at_risk(groups) > 0
+                 ? "\nThis cluster is one machine."
+                 : "\nThis cluster is one machine: there is no other node.");
     else
         puts("\nThis predicts placement, and not that a start succeeds.");
     if (!is_single_machine)
@@ -232,6 +256,26 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
 }
 
 /* ---- the command ---- */
+
+/* Returns an object from each node to the groups that its loss would stop elsewhere. With `only`, it has the nodes whose loss
+ * concerns that group. */
+static json_t *list_other_stops(const json_t *groups, const char *only)
+{
+    json_t *by_node = or_exit(json_object());
+    const json_t *group;
+    size_t i;
+    json_array_foreach(groups, i, group)
+    {
+        json_t *names = json_object_get(group, "would_stop");
+        bool is_shown = !only || strcmp(json_text_field(group, "name"), only) == 0;
+        for (size_t k = 0; k < json_array_size(names) && !is_shown; k++)
+            is_shown = json_is_string(json_array_get(names, k)) &&
+                       strcmp(json_string_value(json_array_get(names, k)), only) == 0;
+        if (is_shown && json_array_size(names) > 0)
+            json_object_set(by_node, json_text_field(group, "node"), names);
+    }
+    return by_node;
+}
 
 static void keep_forecast_of(json_t *forecast, const char *group)
 {
@@ -247,6 +291,8 @@ static json_t *read_check(HCLUSTER cluster, const char *only, DWORD timeout_ms, 
     json_t *forecast = fetch_forecast(cluster, timeout_ms, ret_error);
     if (!forecast)
         return NULL;
+    json_object_set_new(forecast, "other_stops",
+                        list_other_stops(json_object_get(forecast, "groups"), only));
     if (only)
         keep_forecast_of(forecast, only);
     DWORD ignored;

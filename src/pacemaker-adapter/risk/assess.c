@@ -204,9 +204,10 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
     const struct cib_resource *missing = find_missing_member(o, g);
     const bool lacks_quorum = missing && o->no_quorum && needs_quorum(a);
     char *summary = NULL;
-    for (guint i = 0; missing && i < g->members->len; i++) {
+    for (guint i = 0; i < g->members->len; i++) {
         const struct cib_resource *r = g->members->pdata[i];
-        if (!r->managed)
+        /* A second transition would start what ran on a node in maintenance, but nothing makes Pacemaker compute one. */
+        if (!r->managed && (missing || r->owner->maintenance))
             reason_add_unmanaged(reasons, &a->view, r);
     }
     if (json_array_size(reasons) > 0)

@@ -89,12 +89,25 @@ static bool can_use_device(const struct device_search *s, const struct obstacle_
     return is_usable;
 }
 
+static bool can_execute(const struct device_search *s, const struct cib_node *n)
+{
+    return n->kind == CIB_NODE_MEMBER && n->online && n != s->lost && n != s->target;
+}
+
+static bool has_other_member(const struct device_search *s)
+{
+    const struct cluster_state *state = s->view->state;
+    for (const struct cib_node *n = state->nodes; n < state->nodes + state->node_count; n++)
+        if (can_execute(s, n))
+            return true;
+    return false;
+}
+
 static bool has_executor(const struct device_search *s, const struct obstacle_need *device)
 {
     const struct cluster_state *state = s->view->state;
     for (const struct cib_node *n = state->nodes; n < state->nodes + state->node_count; n++)
-        if (n->kind == CIB_NODE_MEMBER && n->online && n != s->lost && n != s->target &&
-            can_use_device(s, device, n))
+        if (can_execute(s, n) && can_use_device(s, device, n))
             return true;
     return false;
 }
@@ -183,8 +196,9 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
     if (has_way_to_fence(&s))
         return true;
     reason_add(reasons, (struct risk_reason){.kind = "fencing"},
-               json_array_size(details) > 0 ? "no working fence device is left for %s"
-                                            : "no fence device is configured for %s",
+               !has_other_member(&s)          ? "no other node is left to fence %s"
+               : json_array_size(details) > 0 ? "no working fence device is left for %s"
+                                              : "no fence device is configured for %s",
                target->name);
     for (size_t i = 0; i < json_array_size(details); i++)
         json_set_text(json_array_get(details, i), "kind", "fencing");

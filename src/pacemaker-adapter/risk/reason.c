@@ -96,6 +96,23 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
         reason_add(reasons, reason, "%s failed %d times", name, (int)count);
 }
 
+/* Adds what a rule reads, because changing that may be the better remedy. */
+static void describe_rule_inputs(const xmlNode *rule, const struct cib_node *n, GString *text)
+{
+    CIB_FOREACH (part, rule, NULL) {
+        const char *attribute =
+            cib_is(part, "expression") ? cib_attribute(part, "attribute") : NULL;
+        const char *end = cib_is(part, "date_expression") ? cib_attribute(part, "end") : NULL;
+        const char *value = cib_node_attribute(n, attribute);
+        if (cib_is(part, "rule"))
+            describe_rule_inputs(part, n, text);
+        else if (attribute && *attribute != '#')
+            g_string_append_printf(text, "; %s is %s", attribute, value ? value : "not set");
+        else if (end && !cib_attribute(part, "start") && !cib_has(rule, "boolean-op", "or"))
+            g_string_append_printf(text, "; until %s", end);
+    }
+}
+
 static void add_ban(json_t *reasons, const struct risk_view *view, const struct cib_resource *r,
                     const struct cib_node *n, const char *id)
 {
@@ -110,23 +127,46 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
                *user = json_field_text(origin, "user");
     g_autofree char *remedy = command_to_delete(view, "rsc_location", id);
     struct risk_reason reason = {.kind = "constraint", .node = n, .remedy = remedy};
+    g_autoptr(GString) remarks = g_string_new(NULL);
+    describe_rule_inputs(ban, n, remarks);
+    if (cib_attribute(ban, "rsc-pattern") || cib_first(ban, "resource_set"))
+        g_string_append(remarks, "; it may ban other resources too");
+    if (remarks->len > 0)
+        g_string_append_c(g_string_overwrite(remarks, 0, " ("), ')');
     if (cib_first(ban, "rule") && !g_str_has_prefix(id, "cli-ban-")) {
-        reason_add(reasons, reason, "%s is banned by the rule of %s", name, id);
+        reason_add(reasons, reason, "%s is banned by the rule of %s%s", name, id, remarks->str);
         return;
     }
     reason.time = json_integer_value(json_object_get(origin, "time"));
-    if (*user)
-        reason_add(reasons, reason, "%s was banned by %s", name, user);
-    else
-        reason_add(reasons, reason, "%s was banned by the constraint %s", name, id);
+    reason_add(reasons, reason, "%s was banned%s by %s%s", name, remarks->str,
+               *user ? "" : "the constraint ", *user ? user : id);
+}
+
+static bool has_transient_attribute(const struct cib_node *n, const char *name)
+{
+    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), NULL) {
+        CIB_FOREACH (pair, set, "nvpair") {
+            if (cib_has(pair, "name", name))
+                return true;
+        }
+    }
+    return false;
+}
+
+static char *command_to_end_pause(const struct cib_node *n)
+{
+    if (n->on_fail == ON_FAIL_STANDBY && n->failed_resource)
+        return g_strdup_printf("crm_resource --cleanup --node %s", shell_escaped(n->name));
+    if (n->standby && has_transient_attribute(n, "standby"))
+        return g_strdup_printf("crm_attribute --node %s --name standby --lifetime reboot --delete",
+                               shell_escaped(n->name));
+    return g_strdup_printf("clusport node resume %s", shell_escaped_name(n->name));
 }
 
 static void add_pause(json_t *reasons, const struct cib_node *n)
 {
     const char *failed = n->on_fail == ON_FAIL_STANDBY ? n->failed_resource : NULL;
-    g_autofree char *remedy =
-        failed ? g_strdup_printf("crm_resource --cleanup --node %s", shell_escaped(n->name))
-               : g_strdup_printf("clusport node resume %s", shell_escaped_name(n->name));
+    g_autofree char *remedy = command_to_end_pause(n);
     const struct risk_reason reason = {.kind = "standby", .node = n, .remedy = remedy};
     if (failed)
         reason_add(reasons, reason, "the node is in standby, because %s failed", failed);
@@ -144,17 +184,6 @@ static void add_advice(json_t *reasons, struct risk_reason reason, const char *s
         reason_add(reasons, reason, "%s%s", subject, text + strlen("it"));
     else if (text)
         reason_add(reasons, reason, "%s", text);
-}
-
-static bool has_transient_attribute(const struct cib_node *n, const char *name)
-{
-    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), NULL) {
-        CIB_FOREACH (pair, set, "nvpair") {
-            if (cib_has(pair, "name", name))
-                return true;
-        }
-    }
-    return false;
 }
 
 static void add_bad_health(json_t *reasons, const struct cib_node *n, const char *attribute)

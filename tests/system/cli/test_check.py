@@ -12,8 +12,8 @@ from scripted_adapter import PacemakerTest, fate, group, resource
 
 REASONS = [{"kind": "failures", "node": "node2", "text": "app failed twice", "time": "2020-12-03T23:30:00.000Z",
             "remedy": "clusport resource cleanup app"},
-           {"kind": "standby", "node": "node3", "text": "in \x1b[2Jstandby", "time": None, "remedy": None}]
-FATES = [fate("db", "node2", "node3", would_stop=["batch"]),
+           {"kind": "constraint", "node": "node3", "text": "in \x1b[2Jstandby", "time": None, "remedy": None}]
+FATES = [fate("db", "node2", "node3", would_stop=["web"]),
          fate("web", "node1", None, summary="app can run nowhere else", reasons=REASONS)]
 WARNING = {"kind": "fencing", "node": None, "text": "fencing is off", "time": None, "remedy": "pcs stonith"}
 
@@ -41,15 +41,16 @@ class Pacemaker(PacemakerTest):
         self.assertEqual((code, errors), (3, ""))
         self.assertEqual(re.sub(r"warning: .* run clusportd.*\n", "", text).split("\n\n")[0], r"""GROUP  ON     IF THAT NODE FAILS
 db     node2  moves to node3
-              these would STOP to make room: batch
 web    node1  STAYS DOWN: app can run nowhere else
               node2: app failed twice on 2020-12-04    clusport resource cleanup app
               node3: in \u001b[2Jstandby
 warning: fencing is off    pcs stonith
+if node2 fails, groups on other nodes STOP too: web
 1 of 2 groups would not survive the loss of its node""")
         for hint in "predicts placement", "clusport group set web SingleNode=1\n", "Deaths of pg are only reported":
             self.assertIn(hint, text)
         self.assertEqual([(g["name"], g["would_run_on"]) for g in self.json("check", "DB")["groups"]], [("db", "node3")])
+        self.assertIn("if node2 fails, groups on other nodes STOP too: web\n", outcome("check", "web")[1])
         self.assertIn("group 'idle' has no node to lose", self.done("check", "idle"))
         self.assertIn("did you mean 'web'?", self.refused(1, "check", "wbe"))
 

@@ -72,11 +72,21 @@ class Risks(unittest.TestCase):
              "node3 | the node is down", "node3 | app was banned by the constraint no3 | pcs constraint delete no3"),
             (APP + ONLY_2 + "constraints(ruled(old app $past))", "node2"),
             (APP + "constraints(ruled(night app $future))", None,
-             *(f"node{n} | app is banned by the rule of night | pcs constraint delete night" for n in (2, 3))),
+             *(f"node{n} | app is banned by the rule of night (until 2101-01-01) | pcs constraint delete night" for n in (2, 3))),
+            (APP + "constraints(rsc_location(gw rsc=app rule(r score=-INFINITY expression(e attribute=ping operation=lt value=1)))) "
+             "transient(1 ping=1) transient(2,3 ping=0)", None,
+             *(f"node{n} | app is banned by the rule of gw (ping is 0) | pcs constraint delete gw" for n in (2, 3))),
+            (APP + ONLY_2 + "transient(2 standby=on)", None,
+             "node2 | the node is paused (standby) | crm_attribute --node node2 --name standby --lifetime reboot --delete",
+             "node3 | app was banned by the constraint no3 | pcs constraint delete no3"),
             (APP + "constraints(rsc_ticket(t rsc=app ticket=site))", None,
              "app: needs the ticket 'site', which is not granted to this cluster"),
             (APP + ONLY_2 + "options(shutdown-lock=true) $fencing", "node2"),
         ])
+
+    def test_a_node_in_maintenance_keeps_its_groups(self):
+        group = forecast(APP + "permanent(1 maintenance=true) $fencing")["app"]
+        self.assertEqual((group["would_run_on"], group["reasons"][0]["kind"]), (None, "maintenance"))
 
     def test_commands_fit_the_installed_editor(self):
         for editor, remedy in (CRM, "crm configure delete no"), (CIBADMIN, """cibadmin --delete --scope constraints --xml-text '<rsc_location id="no"/>'"""):
@@ -111,6 +121,7 @@ class Risks(unittest.TestCase):
              "fencing level 1 of node1 needs gone, which cannot fence it"),
             (FENCED + device() + levels("target-pattern=node.* devices=gone", "target-pattern=node.* devices=power"), "node2"),
         ])
+        self.assertIn("no other node is left to fence node1", reasons(forecast(FENCED + device() + "node(2,3 off)")["app"]))
 
     def test_remote_and_guest_nodes(self):
         self.check([(FAR, "node2"), (FAR + "$fencing", "node2"), (GUEST, "guest"), (GUEST + "$fencing", "guest")])
