@@ -102,7 +102,7 @@ class Previews(PreviewNodes):
     nodes = ["node1", "node2"]
 
     def test_partner_gives_way(self):
-        self.arrange(primitive("main", DUMMY, meta={"resource-stickiness": 5000}) + primitive("partner", DUMMY),
+        self.arrange(primitive("main", DUMMY, meta={"resource-stickiness": 5000}) + primitive("partner", DUMMY, meta={"critical": "false"}),
                      location("main", "node1", 1), location("partner", "node1"),
                      '<rsc_colocation id="apart" rsc="partner" with-rsc="main" score="-INFINITY"/>')
         self.expect("group move main --node node2 --wait", "partner")

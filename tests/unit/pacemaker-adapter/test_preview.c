@@ -12,6 +12,8 @@
 #define APART "<rsc_colocation id='apart' rsc='app' with-rsc='db' score='-INFINITY'/>"
 #define DB_THEN_APP "<rsc_order id='order' first='db' then='app'/>"
 #define STICKY_DB DUMMY("db", OPTION("resource-stickiness", "100"))
+/* In newer versions of Pacemaker a critical resource keeps its partner away from its only node. */
+#define YIELDING_APP DUMMY("app", OPTION("critical", "false"))
 #define PAIR "<group id='pair'>" DB APP "</group>"
 #define CLONE(options) "<clone id='all'>" options DB "</clone>"
 #define POWER "<primitive id='power' class='stonith' type='fence_dummy'/>"
@@ -45,7 +47,7 @@ static void previews_list_the_net_actions(void **state)
     static const struct {
         const char *resources, *constraints, *request, *actions;
     } cases[] = {
-        {STICKY_DB APP, LIKES("db", "node1") ONLY_ON_2("app") APART,
+        {STICKY_DB YIELDING_APP, LIKES("db", "node1") ONLY_ON_2("app") APART,
          "'command':'move','group':'group:db','node':'node2'",
          "move db/db node1>node2, stop app/app node2>!"},
         {STICKY_DB APP, LIKES("db", "node1") ONLY_ON_2("app") DB_THEN_APP,
