@@ -30,6 +30,7 @@ struct risk_watch {
         outdated_ms; /* times of the last change, and of the first that is not covered */
     bool is_shown_outdated;
     bool has_failed;     /* the last forecast is unknown */
+    bool is_hurried;     /* the last forecast began right after a change */
     json_t *outside;     /* facts outside the CIB as they were last seen */
     json_t *votes;       /* votes on which the last forecast rests */
     int64_t valid_until; /* time at which a date or an expiring failure outdates the forecast */
@@ -171,6 +172,7 @@ static void start_job(struct risk_watch *w, enum risk_task task)
         task == RISK_ASSESS && (now >= w->outdated_ms + PATIENCE_MS || risk_is_costly(s));
     move_requests(w->job.requests, w->waiting);
     if (task == RISK_ASSESS) {
+        w->is_hurried = now < w->changed_ms + QUIET_MS;
         w->valid_until = s->valid_until;
         memory_merge_bans(w->memory, NULL, w->snapshot->tree);
     }
@@ -188,7 +190,7 @@ static gboolean on_risk_timer(void *watch)
         return G_SOURCE_REMOVE;
     const int64_t now = adapter_now_ms();
     if (w->covered == w->changes)
-        start_job(w, w->has_failed ? RISK_ASSESS : RISK_READ_VOTES);
+        start_job(w, w->has_failed || w->is_hurried ? RISK_ASSESS : RISK_READ_VOTES);
     else if (now >= w->outdated_ms + PATIENCE_MS ||
              (now >= w->changed_ms + QUIET_MS && is_at_rest(w->snapshot->state)))
         start_job(w, RISK_ASSESS);
@@ -205,6 +207,8 @@ static int64_t find_delay_ms(const struct risk_watch *w)
     const struct cluster_state *s = w->snapshot->state;
     if (w->covered != w->changes)
         return MAX((now < quiet || !s || is_at_rest(s) ? MIN(quiet, overdue) : overdue) - now, 0);
+    if (w->is_hurried)
+        return MAX(quiet - now, 0); /* otherwise a quiet cluster would stay "not at rest" */
     if (json_array_size(w->waiting) > 0)
         return 0; /* the votes are read again, because Corosync announces no change of its settings */
     return w->has_failed ? RETRY_MS : votes_change_silently(w->votes) ? VOTES_MS : -1;
