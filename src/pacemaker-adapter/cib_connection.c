@@ -195,13 +195,31 @@ static int reread_cib(struct cib_connection *c)
     return 0;
 }
 
-static void read_author(struct cluster_snapshot *snapshot, const xmlNode *message)
+/* The answer comes between the patches, so it describes the last change that was announced. The author is completed in its
+ * place, because others keep a reference to it. */
+static void on_user_read(xmlNode *message, int call, int result, xmlNode *output, void *unused)
+{
+    json_t *author = the_connection->snapshot->external.author;
+    const char *user = result == 0 ? cib_attribute(output, "update-user") : NULL;
+    (void)message, (void)call, (void)unused;
+    if (author && user)
+        json_set_text(author, "user", user);
+}
+
+/* Pacemaker 3 announces a change without its user, who is only in the attributes of <cib>. No report waits for them. */
+static void read_author(struct cib_connection *c, const xmlNode *message)
 {
     json_t *author = author_of_change(message);
     if (!author)
         return;
-    json_decref(snapshot->external.author);
-    snapshot->external.author = author;
+    json_decref(c->snapshot->external.author);
+    c->snapshot->external.author = author;
+    if (json_object_get(author, "user"))
+        return;
+    const int call = c->cib->cmds->query(c->cib, NULL, NULL, cib_no_children);
+    if (call > 0)
+        c->cib->cmds->register_callback(c->cib, call, READ_SECONDS, FALSE, NULL, "on_user_read",
+                                        on_user_read);
 }
 
 /* Notes the nodes whose history the patch changes. A node that has come back has its old history until Pacemaker has probed
@@ -233,7 +251,7 @@ static void on_cib_patch(const char *event, xmlNode *message)
     /* A refused change is announced too, with its patch. */
     if (!c->snapshot->tree || !patch || cib_number(cib_attribute(message, "cib_rc"), 0) != 0)
         return;
-    read_author(c->snapshot, message);
+    read_author(c, message);
     c->events.patch(c->events.context, patch);
     note_heard_nodes(c, patch);
     if (c->snapshot->state && !cib_state_touch(c->snapshot->state, patch))

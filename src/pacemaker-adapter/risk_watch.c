@@ -268,7 +268,7 @@ void risk_watch_reread(struct risk_watch *w)
 /* The report that follows the patch comes first, so only risk_watch_state() sends anything. */
 void risk_watch_patch(struct risk_watch *w, const xmlNode *patch)
 {
-    patch_note_bans(w->memory, patch, json_field_text(w->snapshot->external.author, "user"),
+    patch_note_bans(w->memory, patch, w->snapshot->external.author,
                     g_get_real_time() / G_USEC_PER_SEC);
     if (w->leads && patch_concerns_scheduler(patch, w->snapshot->tree))
         note_change(w);

@@ -88,7 +88,7 @@ static bool is_foreign_ban(const xmlNode *c)
            (cib_number(cib_attribute(c, "score"), 0) < 0 || cib_id_has_prefix(c, "cli-ban-"));
 }
 
-void patch_note_bans(json_t *memory, const xmlNode *patch, const char *user, int64_t now)
+void patch_note_bans(json_t *memory, const xmlNode *patch, json_t *author, int64_t now)
 {
     static const char prefix[] = CONSTRAINTS_PATH "/rsc_location[@id='";
     json_t *bans = remembered_bans(memory);
@@ -98,7 +98,7 @@ void patch_note_bans(json_t *memory, const xmlNode *patch, const char *user, int
         const xmlNode *c = cib_first(result ? result : change, "rsc_location");
         if (is_foreign_ban(c)) {
             json_set_value(bans, cib_attribute(c, "id"),
-                           json_pack("{s:s, s:I}", "user", user, "time", (json_int_t)now));
+                           json_pack("{s:O*, s:I}", "author", author, "time", (json_int_t)now));
         } else if (cib_has(change, "operation", "delete") && path &&
                    g_str_has_prefix(path, prefix)) {
             const char *start = path + strlen(prefix), *end = start + strcspn(start, "'");

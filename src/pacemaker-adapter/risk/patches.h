@@ -14,10 +14,10 @@
  * attribute with each monitor operation, and an idle cluster is to cost nothing. */
 bool patch_concerns_scheduler(const xmlNode *patch, const xmlNode *cib);
 
-/* The CIB does not say who created a ban, or when. The memory does: {"constraints": {ID: {"user": NAME, "time": SECONDS}}}. */
+/* The CIB does not say who created a ban, or when. The memory does: {"constraints": {ID: {"author": AUTHOR, "time": SECONDS}}}. */
 
-/* Notes the bans that the patch creates and deletes. `user` may be "". */
-void patch_note_bans(json_t *memory, const xmlNode *patch, const char *user, int64_t now);
+/* Notes the bans that the patch creates and deletes. It keeps a reference to `author` (author.h), which may be NULL. */
+void patch_note_bans(json_t *memory, const xmlNode *patch, json_t *author, int64_t now);
 /* Adds what another adapter remembers, and forgets the constraints that `cib` lacks. Both may be NULL. */
 void memory_merge_bans(json_t *memory, const json_t *other, const xmlNode *cib);
 

@@ -192,6 +192,8 @@ static int cib_subscribe(cib_t *cib, const char *event, void (*patch)(const char
 static int cib_read(cib_t *cib, const char *section, xmlNode **ret, int options)
 {
     PRE(!section);
+    if (options == cib_no_children)
+        return CALL_INT("[s]", "cib_query_top");
     if (!(options & cib_sync_call))
         return CALL_INT("[s]", "cib_query");
     xmlDoc *doc =

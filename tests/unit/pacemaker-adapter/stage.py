@@ -442,6 +442,10 @@ class Stage:
         code = 0 if is_held else self.query_code
         return self.reply(code, None if code else text_of(self.cib), is_held)
 
+    def on_cib_query_top(self):
+        """A CIB without a user gives no answer, which would come between the events of a burst."""
+        return self.reply(0, text_of(ET.Element("cib", self.cib.attrib))) if self.cib.get("update-user") else ENXIO
+
     def on_cib_query_now(self, seconds):
         self.note(f"reads the whole CIB, for at most {seconds} s")
         return None if "cib" in self.down else text_of(self.cib)

@@ -99,11 +99,13 @@ static void test_authors_of_bans_reach_the_next_leader(void **state)
     xmlDoc *cib = parse_facts(FACTS_CIB);
     xmlDoc *patch = parse_facts("<diff><change><rsc_location id='kept' score='-1'/></change>"
                                 "<change><rsc_location id='gone' score='-1'/></change></diff>");
-    json_auto_t *first = json_object(), *next = json_object();
-    json_auto_t *expected =
-        json_loads("{\"constraints\":{\"kept\":{\"user\":\"ann\",\"time\":7}}}", 0, NULL);
+    json_auto_t *first = json_object(), *next = json_object(), *author = json_object();
+    json_auto_t *expected = json_loads(
+        "{\"constraints\":{\"kept\":{\"author\":{\"user\":\"ann\"},\"time\":7}}}", 0, NULL);
     (void)state;
-    patch_note_bans(first, xmlDocGetRootElement(patch), "ann", 7);
+    patch_note_bans(first, xmlDocGetRootElement(patch), author, 7);
+    /* Pacemaker 3 names the user only afterwards. */
+    json_object_set_new(author, "user", json_string("ann"));
     memory_merge_bans(next, first, xmlDocGetRootElement(cib));
     assert_true(json_equal(next, expected));
     xmlFreeDoc(patch);
