@@ -56,8 +56,8 @@ static char *command_to_allow(const struct risk_view *view, const char *resource
     g_autofree char *id = g_strdup_printf("%s-on-%s", resource, n->name);
     g_strcanon(id, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "-.", '_');
     if (view->editor == RISK_EDITOR_PCS)
-        return g_strdup_printf("pcs constraint location add %s %s %s 0", id,
-                               shell_escaped(resource), shell_escaped(n->name));
+        return g_strdup_printf("pcs constraint location %s prefers %s=0", shell_escaped(resource),
+                               shell_escaped(n->name));
     if (view->editor == RISK_EDITOR_CRM)
         return g_strdup_printf("crm configure location %s %s 0: %s", id, shell_escaped(resource),
                                shell_escaped(n->name));
