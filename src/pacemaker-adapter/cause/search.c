@@ -56,6 +56,10 @@ static void list_candidates(struct search *s, const struct timeline *t)
     int64_t next_input_time = s->goal->end.time;
     bool precedes_input = true;
     for (uint64_t position = s->goal->end.position; e; e = timeline_get(t, --position)) {
+        if (e->is_incomplete) {
+            precedes_input = precedes_input || e->is_input;
+            continue;
+        }
         const bool is_barrier = e->is_gap || ends_earlier_action(e, s->goal);
         if (precedes_input)
             add_candidate(s, position, next_input_time, false);

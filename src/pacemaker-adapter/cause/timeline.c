@@ -12,6 +12,7 @@
 #define SEGMENT_ENTRIES 256
 #define MAX_ENTRIES 4096
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
+#define MAX_REWRITE_MS 5000
 
 enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1 };
 
@@ -78,8 +79,20 @@ static void note_operation(struct timeline_entry *e, const xmlNode *record, cons
     e->is_input = e->is_input || has_failed;
 }
 
+/* Up to 2.1.6 "in_ccm" is a boolean, later the time since when it is true. */
+static bool is_shown_as_member(const xmlNode *cib, const char *node)
+{
+    CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
+        const char *in_ccm = cib_attribute(state, "in_ccm");
+        if (node && cib_has(state, "id", node))
+            return cib_true(in_ccm, false) || cib_number(in_ccm, 0) > 0;
+    }
+    return false;
+}
+
 /* A node's whole history is written anew after an election. It has only old results, so it is skipped. */
-static void note_history_change(struct timeline_entry *e, const xmlNode *change, const char *path)
+static void note_history_change(struct timeline_entry *e, const xmlNode *cib, const xmlNode *change,
+                                const char *path)
 {
     g_autofree char *node = find_id_in_path(path, "/node_state[@id='");
     g_autofree char *resource = find_id_in_path(path, "/lrm_resource[@id='");
@@ -90,6 +103,9 @@ static void note_history_change(struct timeline_entry *e, const xmlNode *change,
     }
     if (resource && cib_has(change, "operation", "delete"))
         e->is_input = e->is_erasure = true;
+    else if (cib_has(change, "operation", "delete") && !e->wiped_node &&
+             is_shown_as_member(cib, node))
+        e->wiped_node = g_steal_pointer(&node);
 }
 
 /* Most patches also change counters of <cib>, and notes for debugging in <node_state>. */
@@ -165,6 +181,7 @@ static void drop_first_segment(struct timeline *t)
         t->bytes -= strlen(e->text);
         g_free(e->text);
         g_free(e->version);
+        g_free(e->wiped_node);
         json_decref(e->author);
         g_array_unref(e->operations);
     } while (t->first <= t->last && !t->ring[t->first % MAX_ENTRIES].is_whole);
@@ -206,6 +223,23 @@ void timeline_add_cib(struct timeline *t, const xmlNode *cib, int64_t time)
     keep_whole_cib(t, cib);
 }
 
+/* After an election the DC deletes the history of each node, and writes it anew. The scheduler never runs in between. */
+static void note_rewritten_history(struct timeline *t, const char *path)
+{
+    g_autofree char *node = find_id_in_path(path, "/node_state[@id='");
+    const int64_t since_ms = timeline_get(t, t->last)->at_ms - MAX_REWRITE_MS;
+    for (uint64_t n = t->last - 1; node && n >= t->first; n--) {
+        const struct timeline_entry *e = timeline_get(t, n);
+        if (e->is_gap || e->at_ms < since_ms)
+            return;
+        if (g_strcmp0(e->wiped_node, node) != 0)
+            continue;
+        for (; n < t->last; n++)
+            t->ring[n % MAX_ENTRIES].is_incomplete = true;
+        return;
+    }
+}
+
 void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *patch,
                         json_t *author, int64_t time)
 {
@@ -224,9 +258,11 @@ void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *p
         if (!path)
             continue;
         if (g_str_has_prefix(path, "/cib/status/") && strstr(path, "']/lrm"))
-            note_history_change(e, change, path);
+            note_history_change(e, cib, change, path);
         else
             e->is_input = e->is_input || !changes_only_bookkeeping(change);
+        if (cib_first(change, "lrm"))
+            note_rewritten_history(t, path);
         if (g_str_has_prefix(path, "/cib/configuration") && !e->author)
             e->author = json_incref(author);
     }
