@@ -73,7 +73,8 @@ class Causes(Nodes):
         self.assertEqual(incident["cause"], cause, incident)
         self.assertRegex(incident["summary"], pattern)
         if cause != "dependency":
-            self.assertEqual(incident["planned"], cause in ("request", "standby", "configuration"))
+            is_asked_for = cause in ("request", "standby", "configuration") or "out of standby" in incident["summary"]
+            self.assertEqual(incident["planned"], is_asked_for)
         return incident
 
     def ended(self, name, node="node1"):
@@ -144,7 +145,7 @@ class Long(Causes):
                      sed '/app-home/s/node2/node1/; /other-home/s/"100"/"200"/' | cibadmin -R -o constraints -p""")
         self.expect("app", "configuration", "constraint app-home was changed")
         self.tool("crm_resource -r app --meta -p target-role -v Stopped")
-        self.expect("app", "configuration", "target-role of app was set to Stopped")
+        self.expect("app", "configuration", "app was stopped.*target-role=Stopped")
         self.tool("crm_attribute -n stop-all-resources -v true")
         self.expect("other", "configuration", "option stop-all-resources")
 

@@ -154,6 +154,21 @@ static bool may_show_value(const xmlNode *pair)
            g_strv_contains(names, attribute_or_empty(pair, "name"));
 }
 
+static void add_disabling(struct comparison *c, const xmlNode *old, const xmlNode *new)
+{
+    const char *role = cib_attribute(new, "value");
+    json_t *answer = cause_answer_create(choose_edit_kind(c, CAUSE_CONFIGURATION), "%s was stopped",
+                                         obstacle_element_name(scope_find_resource(new)));
+    cause_answer_set_author(answer, c->author);
+    cause_answer_set(answer, "summary", "%s (target-role=%s)", json_field_text(answer, "summary"),
+                     role);
+    /* This is how "crm_resource --restart" begins. Other tools and people write "Stopped". */
+    if (strcmp(role, "stopped") == 0 &&
+        strcmp(json_field_text(c->author, "program"), "crm_resource") == 0)
+        json_set_value(answer, "may_restart", json_true());
+    add_edit(c, answer, old, new);
+}
+
 static void add_option_edit(struct comparison *c, const xmlNode *old, const xmlNode *new)
 {
     const xmlNode *pair = new ? new : old;
@@ -161,6 +176,11 @@ static void add_option_edit(struct comparison *c, const xmlNode *old, const xmlN
     const struct cib_node *n = find_enclosing_node(c, pair);
     if (n && !cib_is(pair->parent, "utilization")) {
         add_attribute_edit(c, n, old, new);
+        return;
+    }
+    if (may_show_value(new) && scope_find_resource(new) && cib_has(new, "name", "target-role") &&
+        g_ascii_strcasecmp(cib_attribute(new, "value"), "Stopped") == 0) {
+        add_disabling(c, old, new);
         return;
     }
     g_autofree char *subject = name_option(pair, n);

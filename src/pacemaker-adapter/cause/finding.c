@@ -43,6 +43,8 @@ void finding_add_return(struct comparison *c, const struct cib_node *n, const ch
 {
     json_t *answer = cause_answer_create(CAUSE_REBALANCE, "%s %s", n->name, what);
     json_set_text(answer, "node", n->id);
+    /* Only the end of a standby has an author, and somebody has asked for that. */
+    json_set_value(answer, "planned", json_boolean(c->author));
     cause_answer_set_author(answer, c->author);
     scope_add_located(c->after, finding_add(c, answer)->groups);
 }

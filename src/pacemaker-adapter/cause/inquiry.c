@@ -76,6 +76,49 @@ static struct inquiry_result conclude_directly(const struct comparison *c, const
                                    .outage = find_direct_finding(c, group)->outage};
 }
 
+/* ---- the first operation ---- */
+
+/* Returns the moment before the first operation of a transition. All groups that it disturbs share that moment. */
+static struct moment find_transition_start(const struct timeline *t, uint64_t number,
+                                           const char *transition)
+{
+    uint64_t first = number;
+    for (uint64_t n = number - 1; transition && timeline_get(t, n); n--) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
+        {
+            if (g_strcmp0(o->transition, transition) == 0)
+                first = n;
+        }
+    }
+    return (struct moment){first - 1, timeline_get(t, first)->time};
+}
+
+/* Finds the group's first operation among those that the report covers, and sets the goal from it. Returns the comparison if
+ * that was a failure, otherwise NULL. */
+static const struct comparison *find_first_operation(const struct recollection *past,
+                                                     struct inquiry_cache *cache,
+                                                     const struct disturbance *d,
+                                                     struct search_goal *goal, bool *ret_is_found)
+{
+    for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
+        {
+            if (!g_hash_table_contains(d->members, o->resource))
+                continue;
+            if (o->kind != TIMELINE_FAILURE) {
+                goal->kind = o->kind;
+                goal->end = find_transition_start(past->timeline, n, o->transition);
+                *ret_is_found = true;
+                return NULL;
+            }
+            const struct comparison *c = compare_entry(past, cache, n);
+            if (find_direct_finding(c, d->group)) /* Pacemaker ignores some failures */
+                return c;
+        }
+    }
+    return NULL;
+}
+
 /* ---- dependencies ---- */
 
 static GHashTable *list_affected_groups(const struct scope *s, const struct verdict *v,
@@ -101,6 +144,33 @@ static const char *find_group_name(const struct scope *s, const char *group)
     return group;
 }
 
+/* An agent withdraws its promotion score after a failure. Returns the failure with which the disturbance of the group had begun
+ * before the comparison, or NULL. The result belongs to `cache`. */
+static const struct finding *find_earlier_failure(const struct comparison *c,
+                                                  struct inquiry_cache *cache, const char *group)
+{
+    const struct disturbances *all = c->past->disturbances;
+    const struct disturbance *d = disturbances_find(all, disturbances_find_group_id(all, group));
+    struct search_goal goal;
+    bool has_operation;
+    if (!d || d->position > c->to.position || (d->is_over && d->ended_ms < c->at_ms))
+        return NULL;
+    return find_direct_finding(find_first_operation(c->past, cache, d, &goal, &has_operation),
+                               group);
+}
+
+/* Adds what the first cause says to the answer for a dependent group. */
+static void add_root_cause(json_t *answer, const json_t *root)
+{
+    json_set_value(answer, "planned", json_incref(json_object_get(root, "planned")));
+    json_set_text(answer, "key", json_field_text(root, "key"));
+    if (json_object_get(root, "by"))
+        json_set_text(answer, "by", json_field_text(root, "by"));
+    if (!cause_answer_is(root, CAUSE_REQUEST))
+        cause_answer_set(answer, "summary", "%s: %s", json_field_text(answer, "summary"),
+                         json_field_text(root, "summary"));
+}
+
 /* Takes `answer`, and adds what is known about the other group and the first cause. */
 static json_t *complete_dependency(const struct comparison *c, json_t *answer, struct tie tie)
 {
@@ -110,13 +180,12 @@ static json_t *complete_dependency(const struct comparison *c, json_t *answer, s
         json_set_text(answer, "group", id);
     if (!root)
         return answer;
-    json_set_value(answer, "planned", json_incref(json_object_get(root->answer, "planned")));
-    json_set_text(answer, "key", json_field_text(root->answer, "key"));
-    if (json_object_get(root->answer, "by"))
-        json_set_text(answer, "by", json_field_text(root->answer, "by"));
-    if (!cause_answer_is(root->answer, CAUSE_REQUEST))
-        cause_answer_set(answer, "summary", "%s: %s", json_field_text(answer, "summary"),
-                         json_field_text(root->answer, "summary"));
+    struct inquiry_cache cache = {0};
+    const struct finding *failure = !c->author && cause_answer_is(root->answer, CAUSE_ATTRIBUTE)
+                                        ? find_earlier_failure(c, &cache, tie.root)
+                                        : NULL;
+    add_root_cause(answer, (failure ? failure : root)->answer);
+    comparison_destroy(cache.comparison);
     return answer;
 }
 
@@ -247,47 +316,6 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
     if (is_sole_difference && find_direct_finding(c, NULL))
         return conclude_directly(c, NULL);
     return give_up_inquiry("no change explains it");
-}
-
-/* Returns the moment before the first operation of a transition. All groups that it disturbs share that moment. */
-static struct moment find_transition_start(const struct timeline *t, uint64_t number,
-                                           const char *transition)
-{
-    uint64_t first = number;
-    for (uint64_t n = number - 1; transition && timeline_get(t, n); n--) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
-        {
-            if (g_strcmp0(o->transition, transition) == 0)
-                first = n;
-        }
-    }
-    return (struct moment){first - 1, timeline_get(t, first)->time};
-}
-
-/* Finds the group's first operation among those that the report covers, and sets the goal from it. Returns the comparison if
- * that was a failure, otherwise NULL. */
-static const struct comparison *find_first_operation(const struct recollection *past,
-                                                     struct inquiry_cache *cache,
-                                                     const struct disturbance *d,
-                                                     struct search_goal *goal, bool *ret_is_found)
-{
-    for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
-        {
-            if (!g_hash_table_contains(d->members, o->resource))
-                continue;
-            if (o->kind != TIMELINE_FAILURE) {
-                goal->kind = o->kind;
-                goal->end = find_transition_start(past->timeline, n, o->transition);
-                *ret_is_found = true;
-                return NULL;
-            }
-            const struct comparison *c = compare_entry(past, cache, n);
-            if (find_direct_finding(c, d->group)) /* Pacemaker ignores some failures */
-                return c;
-        }
-    }
-    return NULL;
 }
 
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,

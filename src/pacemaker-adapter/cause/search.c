@@ -38,11 +38,12 @@ static void add_candidate(struct search *s, uint64_t position, int64_t time, boo
         g_array_append_val(s->candidates, c);
 }
 
-static bool ends_earlier_action(const struct timeline_entry *e, const struct search_goal *goal)
+/* A disturbance has no stop if its node was fenced, so a start shows it too. */
+static bool has_earlier_action(const struct timeline_entry *e, const struct search_goal *goal)
 {
     TIMELINE_FOREACH_OPERATION(o, e)
     {
-        if (o->kind == goal->kind && !o->is_pending &&
+        if ((o->kind == TIMELINE_START || (o->kind == goal->kind && !o->is_pending)) &&
             g_hash_table_contains(goal->resources, o->resource))
             return true;
     }
@@ -60,7 +61,7 @@ static void list_candidates(struct search *s, const struct timeline *t)
             precedes_input = precedes_input || e->is_input;
             continue;
         }
-        const bool is_barrier = e->is_gap || ends_earlier_action(e, s->goal);
+        const bool is_barrier = e->is_gap || has_earlier_action(e, s->goal);
         if (precedes_input)
             add_candidate(s, position, next_input_time, false);
         if (precedes_input || e->is_input || is_barrier || position == timeline_first(t))
