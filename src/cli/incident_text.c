@@ -124,13 +124,12 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps)
 
 /* ---- steps ---- */
 
-static void add_timeline_row(json_t *rows, int64_t at_ms, int64_t duration_ms, const char *text,
-                             const char *mark)
+static void add_timeline_row(json_t *rows, int64_t at_ms, int64_t duration_ms, const char *text)
 {
     json_t *took = duration_ms > 0 ? json_take_text(duration_text(duration_ms)) : json_string("");
     json_array_append_new(
-        rows, or_exit(json_pack("{s:o, s:o, s:s+}", "time", json_take_text(local_clock_text(at_ms)),
-                                "took", took, "text", text, mark)));
+        rows, or_exit(json_pack("{s:o, s:o, s:s}", "time", json_take_text(local_clock_text(at_ms)),
+                                "took", took, "text", text)));
 }
 
 static void add_wait_row(json_t *rows, const json_t *incident, int64_t from_ms, int64_t to_ms)
@@ -140,7 +139,7 @@ static void add_wait_row(json_t *rows, const json_t *incident, int64_t from_ms, 
                             json_number_field(incident, "steps_left_out") == 0;
     if (to_ms - from_ms >= SHORTEST_WAIT_MS)
         add_timeline_row(rows, incident_began_ms(incident) + from_ms, to_ms - from_ms,
-                         is_waiting ? "(waiting)" : "(between the steps)", "");
+                         is_waiting ? "(waiting)" : "(between the steps)");
 }
 
 static const char *mark_of_step(const json_t *step)
@@ -150,11 +149,36 @@ static const char *mark_of_step(const json_t *step)
     return json_is_true(json_object_get(step, "estimated")) ? " (estimated)" : "";
 }
 
+static bool has_several_nodes(const json_t *incident)
+{
+    const char *first = json_text_field(incident, "from");
+    const json_t *step;
+    size_t i;
+    json_array_foreach(json_object_get(incident, "steps"), i, step)
+    {
+        const char *node = json_text_field(step, "node");
+        if (*node && strcmp(node, first) != 0)
+            return true;
+    }
+    return false;
+}
+
+/* Returns the malloc'ed text of a step, with the node of a stop or start. The name of an instance already has it. */
+static char *describe_step(const json_t *step, bool needs_node)
+{
+    const char *kind = json_text_field(step, "kind"), *node = json_text_field(step, "node");
+    const bool has_node = needs_node && *node && !strchr(json_text_field(step, "resource"), '@') &&
+                          (strcmp(kind, "stop") == 0 || strcmp(kind, "start") == 0);
+    return formatted_text("%s%s%s%s", json_text_field(step, "text"), has_node ? " on " : "",
+                          has_node ? node : "", mark_of_step(step));
+}
+
 json_t *incident_timeline(const json_t *incident)
 {
     const int64_t began_ms = incident_began_ms(incident);
     json_t *rows = or_exit(json_array());
     const json_t *step;
+    const bool needs_nodes = has_several_nodes(incident);
     int64_t covered_ms = 0; /* end of the latest step so far; steps may overlap */
     size_t i;
     json_array_foreach(json_object_get(incident, "steps"), i, step)
@@ -162,8 +186,9 @@ json_t *incident_timeline(const json_t *incident)
         const int64_t offset_ms = json_number_field(step, "offset_ms");
         const int64_t duration_ms = json_number_field(step, "duration_ms");
         add_wait_row(rows, incident, covered_ms, offset_ms);
-        add_timeline_row(rows, began_ms + offset_ms, duration_ms, json_text_field(step, "text"),
-                         mark_of_step(step));
+        char *text = describe_step(step, needs_nodes);
+        add_timeline_row(rows, began_ms + offset_ms, duration_ms, text);
+        free(text);
         covered_ms = MAX(covered_ms, offset_ms + duration_ms);
     }
     if (json_array_size(rows) > 0)

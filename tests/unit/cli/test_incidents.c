@@ -113,12 +113,24 @@ static void test_timeline_accounts_for_all_time(void **state)
                 "12:00:10.500|10 s|(waiting)");
 }
 
+static void test_timeline_of_a_move_names_the_nodes(void **state)
+{
+    (void)state;
+    assert_rows(incident_timeline,
+                "{'began': '2020-07-01T10:00:00Z', 'from': 'n1', 'steps': ["
+                " {'kind': 'stop', 'node': 'n1', 'text': 'a stopped'},"
+                " {'kind': 'start', 'node': 'n2', 'resource': 'b@n2', 'text': 'b@n2 started'}]}",
+                "12:00:00.000||a stopped on n1\n"
+                "12:00:00.000||b@n2 started");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_durations_for_people),
         cmocka_unit_test(test_rows_of_one_cause_stand_together),
         cmocka_unit_test(test_timeline_accounts_for_all_time),
+        cmocka_unit_test(test_timeline_of_a_move_names_the_nodes),
     };
     setenv("TZ", "Europe/Berlin", 1);
     tzset();
