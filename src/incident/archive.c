@@ -152,8 +152,13 @@ static int advise_on_open(const struct model *m, struct incident *i)
     const char *state = r->o.state == RESOURCE_ONLINE_PENDING    ? "starting"
                         : r->o.state == RESOURCE_OFFLINE_PENDING ? "stopping"
                                                                  : "not running";
+    const char *remedy = i->advice;
+    if (!remedy && r->o.state == RESOURCE_FAILED && !r->restarts)
+        remedy = model_cluster(m)->is_mirror
+                     ? "When the reason is gone, 'clusport resource cleanup' lets it try again."
+                     : "When the reason is gone, 'clusport resource online' lets it try again.";
     char *advice = text_format("%s: %s%s%s", r->o.name, r->o.detail ? r->o.detail : state,
-                               i->advice ? ". " : "", i->advice ? i->advice : "");
+                               remedy ? ". " : "", remedy ? remedy : "");
     if (!advice)
         return -ENOMEM;
     free(i->advice);

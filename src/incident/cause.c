@@ -14,6 +14,11 @@ static bool has_text(const char *s)
     return s && *s;
 }
 
+static bool is_same_text(const char *a, const char *b)
+{
+    return a && b && strcmp(a, b) == 0;
+}
+
 static int64_t limit_time(int64_t ms)
 {
     return MIN(MAX(ms, 0), LONGEST_AGO_MS);
@@ -50,19 +55,32 @@ static const struct known_request *find_causing_request(const struct incidents *
                                                         const struct incident *i,
                                                         const struct cause_fact *f)
 {
-    const struct known_request *q =
-        request_recent(t, f->cause == CAUSE_STANDBY ? f->node_id : i->object_id);
+    const bool is_for_node = f->cause == CAUSE_STANDBY || f->cause == CAUSE_REBALANCE;
+    const struct known_request *q = request_recent(t, is_for_node ? f->node_id : i->object_id);
     if (q && f->cause == CAUSE_RESOURCE_FAILED)
         return q->kind == COMMAND_FAIL_RESOURCE && q->began_ms >= i->began_ms - QUIET_MS / 4 ? q
                                                                                              : NULL;
-    return f->is_own && (f->cause == CAUSE_REQUEST || f->cause == CAUSE_STANDBY) ? q : NULL;
+    if (q && (q->kind == COMMAND_RESUME_NODE) != (f->cause == CAUSE_REBALANCE))
+        return NULL;
+    return f->is_own && (f->cause == CAUSE_REQUEST || is_for_node) ? q : NULL;
+}
+
+/* Returns a malloc'ed clause about the failure that is the cause, or NULL if out of memory. The recovery can fail too before the
+ * engine answers. A crash loop is described by its latest failure. */
+static char *describe_causing_failure(const struct incident *i, const struct resource *r)
+{
+    for (size_t k = 0; !i->is_repeated && k < i->step_count; k++)
+        if (i->steps[k].kind == STEP_FAIL && i->steps[k].text &&
+            is_same_text(i->steps[k].resource, r->o.name))
+            return strdup(i->steps[k].text);
+    return steps_describe_failure(r);
 }
 
 static void set_summary(struct incidents *t, struct incident *i, const struct cause_fact *f,
                         const struct known_request *q)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    _cleanup_free_ char *failure = r && r->failure ? steps_describe_failure(r) : NULL;
+    _cleanup_free_ char *failure = r && r->failure ? describe_causing_failure(i, r) : NULL;
     _cleanup_free_ char *summary = text_format("%s%s",
                                                failure                ? failure
                                                : q                    ? q->summary
@@ -85,7 +103,11 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
         steps_begin_earlier(i, now_ms - limit_time(f->began_ago_ms));
     if (f->ended_ago_ms > 0 && !incident_is_open(i))
         steps_end_earlier(i, MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0), true);
-    for (const struct step_fact *s = f->steps; s && s < f->steps + f->step_count; s++)
+    /* The estimate of when a resource failed is of no use if its loss was seen. */
+    const bool has_seen_loss = i->resource_id && steps_last_end(i, STEP_NOTICE) >= 0;
+    for (const struct step_fact *s = f->steps; s && s < f->steps + f->step_count; s++) {
+        if (has_seen_loss && s->is_estimated)
+            continue;
         steps_add(t, i,
                   (struct incident_step){.kind = s->kind,
                                          .offset_ms = tracker_offset(t, i) - limit_time(s->ago_ms),
@@ -93,13 +115,24 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
                                          .node = (char *)s->node,
                                          .is_estimated = s->is_estimated},
                   "%s", s->text);
+    }
     for (size_t k = 0; f->step_count > 0 && k < i->step_count; k++)
         hide_group_secrets(t, i, i->steps[k].text);
 }
 
-static bool is_same_text(const char *a, const char *b)
+/* A fencing on request can be over before the groups of its node are seen to be down. */
+static void take_earlier_fencings(struct incidents *t, struct incident *i, const char *node_id)
 {
-    return a && b && strcmp(a, b) == 0;
+    const struct incident *outage = node_id ? map_get(t->latest, node_id) : NULL;
+    if (!outage || !is_same_text(outage->name, i->from) || steps_last_end(i, STEP_FENCE) >= 0)
+        return;
+    for (size_t k = 0; k < outage->step_count; k++) {
+        struct incident_step step = outage->steps[k];
+        step.offset_ms += outage->began_ms - i->began_ms;
+        if (step.kind == STEP_FENCE && step.text &&
+            (incident_is_open(i) || step.offset_ms <= i->duration_ms))
+            steps_add(t, i, step, "%s", step.text);
+    }
 }
 
 /* Returns whether `other`, the latest incident of the group on which i depends, is the one that has caused i. Either may have
@@ -164,6 +197,7 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
     archive_make_room(t->model, i->is_outage, i->id);
     i->cause = f->cause;
     i->is_planned = f->is_planned;
+    i->may_restart = f->may_restart;
     tracker_set_string(t, &i->by, q ? q->user : f->by);
     tracker_set_string(t, &i->reason, q ? q->reason : NULL);
     tracker_set_string(t, &i->key, f->key);
@@ -173,6 +207,8 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
         tracker_set_string(t, &i->other_group_id, f->group_id);
     set_summary(t, i, f, q);
     take_times(t, i, f);
+    if (!i->is_outage && (f->cause == CAUSE_FENCED || f->cause == CAUSE_NODE_LOST))
+        take_earlier_fencings(t, i, f->node_id);
     if (q && f->cause != CAUSE_RESOURCE_FAILED)
         steps_add(t, i, (struct incident_step){.kind = STEP_REQUEST}, "%s", q->summary);
     steps_trim(i);

@@ -18,6 +18,9 @@ struct resource_past {
     bool has_stayed_active; /* it is OnlinePending, and was Online before */
     char *loss;             /* what it has lost while it is still online, or NULL */
     int64_t loss_ms;
+    char *node;    /* name of its node at its last change of state, or NULL */
+    char *failure; /* its last failure that is a step, or NULL */
+    int64_t failure_ns;
 };
 
 /* The last request for a group or node. */

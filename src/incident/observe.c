@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "incident/internal.h"
 
@@ -157,6 +158,17 @@ static void continue_incident(struct incidents *t, struct incident *i)
     free(TAKE_PTR(i->to));
 }
 
+/* Another tool restarts a group by taking it offline, which has ended the incident, and then bringing it online. */
+static void continue_restart(struct incidents *t, struct incident *i)
+{
+    if (!i->may_restart || i->outcome != OUTCOME_OFFLINE ||
+        tracker_offset(t, i) - i->duration_ms >= QUIET_MS)
+        return;
+    i->may_restart = i->has_ended = false;
+    i->is_down = i->is_row_outdated = true;
+    i->outcome = OUTCOME_ONGOING;
+}
+
 static struct incident *create_incident(struct incidents *t, const struct object *o)
 {
     _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
@@ -241,8 +253,11 @@ static struct resource_past *past_of_resource(struct incidents *t, const char *i
 
 static void resource_past_free(struct resource_past *past)
 {
-    if (past)
-        free(past->loss);
+    if (!past)
+        return;
+    free(past->loss);
+    free(past->node);
+    free(past->failure);
     free(past);
 }
 
@@ -282,9 +297,17 @@ static struct incident_step step_of_resource(const struct incidents *t, const st
                                   .node = (char *)name_of_node(model_node(t->model, c->node_id))};
 }
 
-static void add_failure_step(struct incidents *t, struct incident *i, const struct resource *r,
-                             struct incident_step step)
+static bool is_failure_recorded(const struct resource *r, const struct resource_past *past)
 {
+    return r->failure && past->failure && r->failure_time_ns == past->failure_ns &&
+           strcmp(r->failure, past->failure) == 0;
+}
+
+static void add_failure_step(struct incidents *t, struct incident *i, const struct resource *r,
+                             struct resource_past *past, struct incident_step step)
+{
+    tracker_set_string(t, &past->failure, r->failure);
+    past->failure_ns = r->failure_time_ns;
     _cleanup_free_ char *text = steps_describe_failure(r);
     if (text)
         steps_add(t, i, step, "%s", text);
@@ -310,12 +333,15 @@ static void add_state_step(struct incidents *t, struct incident *i, const struct
     /* A short start or stop may end before Pacemaker has shown it. */
     const bool has_failed =
         to == RESOURCE_FAILED || (from == RESOURCE_ONLINE && c->actor.reason == REASON_FAILURE);
-    if (has_failed) {
-        add_failure_step(t, i, r, step);
+    /* Pacemaker shows a resource as failed again when it has stopped it. */
+    if (has_failed && !(was_stopping && is_failure_recorded(r, past))) {
+        add_failure_step(t, i, r, past, step);
     } else if (was_stopping || (from == RESOURCE_ONLINE && to == RESOURCE_OFFLINE)) {
         step.kind = STEP_STOP;
+        step.node = was_stopping && past->node ? past->node : step.node; /* it may have moved on */
         steps_add(t, i, step, "%s stopped", c->name);
-    } else if (from == RESOURCE_FAILED && to == RESOURCE_ONLINE_PENDING) {
+    } else if (from == RESOURCE_FAILED && to == RESOURCE_ONLINE_PENDING &&
+               !model_cluster(t->model)->is_mirror) {
         steps_add(t, i, step_of_resource(t, i, c, STEP_WAIT, MAX(past->changed_ms, i->began_ms)),
                   "%s was cleaned up, and waited for its restart", c->name);
     }
@@ -348,18 +374,25 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
                                    const struct resource *r, struct resource_past *past)
 {
     struct incident *i = map_get(t->latest, r->group->o.id);
+    const struct node *node = model_node(t->model, c->node_id);
     /* An instance is pending during its promotion, which disturbs nothing. */
-    const bool is_being_promoted = r->is_instance && !r->is_promoted &&
-                                   c->new_value.number == RESOURCE_ONLINE_PENDING &&
-                                   c->actor.reason != REASON_FAILURE;
+    const bool is_being_promoted =
+        r->is_instance && !r->is_promoted && c->new_value.number == RESOURCE_ONLINE_PENDING &&
+        c->actor.reason != REASON_FAILURE && !(node && node->o.state == NODE_DOWN);
     if (c->old_value.number == RESOURCE_ONLINE && r->group->o.state != GROUP_ONLINE &&
         !is_being_promoted) {
         i = disturb_group(t, r->group, c->node_id);
+        /* An instance keeps its role until it is demoted, or its node is fenced. */
+        if (i && r->is_promoted && !i->promoted_from)
+            tracker_set_string(t, &i->promoted_from, name_of_node(node));
         if (i && (c->new_value.number == RESOURCE_FAILED || c->actor.reason == REASON_FAILURE))
             add_loss_step(t, i, c, past);
     }
+    if (i && c->old_value.number == RESOURCE_OFFLINE && r->want_online)
+        continue_restart(t, i);
     if (incident_is_open(i))
         add_state_step(t, i, c, r, past);
+    tracker_set_string(t, &past->node, name_of_node(node));
     free(TAKE_PTR(past->loss));
     past->has_stayed_active =
         c->old_value.number == RESOURCE_ONLINE && c->new_value.number == RESOURCE_ONLINE_PENDING;
@@ -386,9 +419,15 @@ static void observe_resource_role(struct incidents *t, const struct change *c,
 }
 
 /* A new detail of a pending resource says that it no longer waits. That of an online one may be a loss. */
-static void observe_resource_detail(struct incidents *t, const struct resource *r,
-                                    struct resource_past *past)
+static void observe_resource_detail(struct incidents *t, const struct change *c,
+                                    const struct resource *r, struct resource_past *past)
 {
+    struct incident *i = map_get(t->latest, r->group->o.id);
+    /* After a failed stop the resource is pending until its node is fenced. Pacemaker dates failures in whole seconds. */
+    if (incident_is_open(i) && r->o.state == RESOURCE_OFFLINE_PENDING && r->failure &&
+        r->failure_time_ns > i->began_ns - NS_PER_S && !is_failure_recorded(r, past))
+        add_failure_step(t, i, r, past,
+                         step_of_resource(t, i, c, STEP_FAIL, MAX(past->changed_ms, i->began_ms)));
     if (r->o.state != RESOURCE_ONLINE) {
         if (r->o.state != RESOURCE_FAILED)
             past->changed_ms = t->clock.now_ms;
@@ -411,7 +450,7 @@ static void observe_resource(struct incidents *t, const struct change *c)
     else if (c->kind == CHANGE_RESOURCE_ROLE)
         observe_resource_role(t, c, r, past);
     else if (c->kind == CHANGE_RESOURCE_COMMON_PROPERTY)
-        observe_resource_detail(t, r, past);
+        observe_resource_detail(t, c, r, past);
 }
 
 /* ---- groups and nodes ---- */

@@ -60,6 +60,7 @@ struct incident {
     int64_t asked_ms;
     uint64_t transaction; /* the transaction in which it began, or began again */
     char *note;           /* key of its note, or NULL if it has none */
+    bool may_restart;     /* see struct cause_fact */
     bool has_ended;       /* incident.ended has been sent */
     bool is_row_outdated; /* what the index has of it has changed */
     bool is_replaced;     /* a newer incident of its object has begun */

@@ -33,6 +33,8 @@ static const char *verb_of_request(enum command_kind kind)
         return "deleted";
     case COMMAND_PAUSE_NODE:
         return "drained";
+    case COMMAND_RESUME_NODE:
+        return "resumed";
     case COMMAND_EVICT_NODE:
         return "evicted";
     case COMMAND_SET_COMMON_PROPERTIES:

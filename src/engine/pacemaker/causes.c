@@ -34,6 +34,8 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
     const struct cause_fact fact = {.cause = incident_cause_of_name(reported_text(report, "cause")),
                                     .is_planned = json_is_true(json_object_get(report, "planned")),
                                     .is_own = json_is_true(json_object_get(report, "own")),
+                                    .may_restart =
+                                        json_is_true(json_object_get(report, "may_restart")),
                                     .summary = reported_text(report, "summary"),
                                     .addition = reported_text(report, "addition"),
                                     .advice = reported_text(report, "advice"),

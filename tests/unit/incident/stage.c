@@ -213,6 +213,7 @@ static void play_request(bool is_preview, char *rest)
                     {"offline", COMMAND_OFFLINE_GROUP, OBJECT_GROUP},
                     {"restart", COMMAND_RESTART_RESOURCE, OBJECT_RESOURCE},
                     {"drain", COMMAND_PAUSE_NODE, OBJECT_NODE},
+                    {"resume", COMMAND_RESUME_NODE, OBJECT_NODE},
                     {"await-forecast", COMMAND_AWAIT_FORECAST, OBJECT_CLUSTER}};
     static struct engine_preview preview = {.done = on_previewed};
     const char *word = strsep(&rest, " "), *object = strsep(&rest, " ");
@@ -223,7 +224,7 @@ static void play_request(bool is_preview, char *rest)
         .kind = requests[i].kind,
         .object_type = requests[i].type,
         .object_id = object,
-        .number = requests[i].type == OBJECT_NODE ? NODE_DRAIN_ALL : 0,
+        .number = requests[i].kind == COMMAND_PAUSE_NODE ? NODE_DRAIN_ALL : 0,
         .detail = rest,
         .actor = {.node = "node1", .program = "test", .reason = REASON_REQUEST}};
     const uint32_t code = is_preview
