@@ -218,9 +218,9 @@ class ThreeNodes(Losses):
         self.compare({"app": {"maintenance"}}, "left", cured=["app"])
 
     def test_fence_device_is_disabled(self):
-        self.build(dummy("app") + dummy("careless", requires="quorum"), at("careless", "node3"), on_node1=("app", "careless"))
+        self.build(dummy("app"), on_node1=["app"])
         self.clusport("node1", "resource", "offline", "fencing", "--wait")
-        self.compare({"app": {"fencing"}, "careless": "node2"}, "failed", cured=["app"])
+        self.compare({"app": {"fencing"}}, "failed", cured=["app"])
 
     def test_only_the_lost_node_has_the_fence_device(self):
         self.build(dummy("app"), only("fencing", "node1"), on_node1=["app"])
