@@ -16,6 +16,7 @@
 #include <jansson.h>
 
 #include "base/macro.h"
+#include "cli/answer.h"
 #include "cli/cli.h"
 #include "cli/cluster_status.h"
 #include "cli/commands.h"
@@ -23,6 +24,7 @@
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/event.h"
+#include "cli/incident_text.h"
 #include "cli/known_names.h"
 #include "cli/names.h"
 #include "cli/object.h"
@@ -42,7 +44,8 @@
 #define RETRY_MS 1000 /* pause after the cluster could not be read */
 #define MAX_EVENTS 200
 #define OLD_EVENTS 50 /* number of changes before the start that are shown too */
-#define EVENTS_ONCE 10
+#define MAX_INCIDENTS 50
+#define LINES_ONCE 10 /* number of incidents, and of events, that -1 prints */
 #define STATE_WIDTH 14
 #define TYPE_WIDTH 24
 
@@ -164,7 +167,9 @@ struct top {
     struct cli *cli;
     HCHANGE port;
     json_t *status;
-    char *degraded; /* the line about online resources with a problem, or NULL */
+    char *degraded;    /* the line about online resources with a problem, or NULL */
+    json_t *incidents; /* rows of incident_rows(), or NULL if they cannot be read */
+    bool shows_events; /* single events take the place of the incidents */
     struct known_names names;
     struct event events[MAX_EVENTS]; /* the latest events, in a ring */
     size_t event_count;              /* number of all events since the start */
@@ -369,6 +374,70 @@ static void add_events(const struct top *t, struct picture *p, size_t max)
         add_line(p, t->events[i % MAX_EVENTS].color, t->events[i % MAX_EVENTS].text);
 }
 
+/* ---- incidents ---- */
+
+/* Returns the rows of the newest incidents, or NULL. All ongoing ones come last, however old they are, so they stay in view. */
+static json_t *read_incident_rows(HCLUSTER cluster)
+{
+    const CLUSPORT_INCIDENT_FILTER newest = {.cbSize = sizeof(newest), .dwNewest = MAX_INCIDENTS};
+    const CLUSPORT_INCIDENT_FILTER endless = {
+        .cbSize = sizeof(endless), .llSince = INT64_MAX / 2, .dwNewest = MAX_INCIDENTS};
+    DWORD error;
+    json_auto_t *history = fetch_history(cluster, newest, NULL, &error);
+    json_auto_t *ongoing = history ? fetch_incidents(cluster, endless, NULL, &error) : NULL;
+    if (!ongoing)
+        return NULL;
+    json_auto_t *ended = or_exit(json_array());
+    json_t *each;
+    size_t i;
+    json_array_foreach(json_object_get(history, "incidents"), i, each)
+    {
+        if (*json_text_field(each, "ended"))
+            json_array_append(ended, each);
+    }
+    json_t *rows = incident_rows(ended, json_object_get(history, "gaps"));
+    json_auto_t *ongoing_rows = incident_rows(ongoing, NULL);
+    json_array_foreach(ongoing_rows, i, each)
+    {
+        /* The downtime so far would be wrong a second later. */
+        json_object_del(each, "down");
+        json_object_set_new(each, "is_ongoing", json_true());
+        json_array_append(rows, each);
+    }
+    return rows;
+}
+
+static int widest_incident_field(const json_t *rows, size_t first, const char *key)
+{
+    int widest = 0;
+    for (size_t i = first; i < json_array_size(rows); i++)
+        widest = MAX(widest, text_width(json_text_field(json_array_get(rows, i), key)));
+    return widest;
+}
+
+/* Adds the last `max` incidents, with the columns of `clusport history`. */
+static void add_incidents(const struct top *t, struct picture *p, size_t max)
+{
+    static const char *const columns[] = {"when", "group", "what", "down"};
+    const size_t count = json_array_size(t->incidents), first = count - MIN(count, max);
+    if (count == 0 && max > 0)
+        add_line(p, "", t->incidents ? "none is recorded" : "they cannot be read");
+    for (size_t i = first; i < count; i++) {
+        const json_t *row = json_array_get(t->incidents, i);
+        const char *color =
+            json_object_get(row, "is_ongoing") ? color_of_state(t->cli, "Failed") : "";
+        begin_line(p);
+        for (size_t k = 0; k < ARRAY_SIZE(columns); k++) {
+            const int width =
+                MIN(widest_incident_field(t->incidents, first, columns[k]), p->width / 4);
+            if (width > 0)
+                put_cell(p, color, json_text_field(row, columns[k]), width);
+        }
+        picture_put(p, color, json_text_field(row, "why"), p->width);
+        end_line(p);
+    }
+}
+
 /* ---- events ---- */
 
 /* Returns a malloc'ed line such as "12:30:05 resource web: Offline → Online". */
@@ -438,6 +507,8 @@ static bool refresh_top_status(struct top *t, DWORD *ret_error)
     if (status) {
         free(t->degraded);
         t->degraded = describe_degraded(cluster, status);
+        json_decref(t->incidents);
+        t->incidents = read_incident_rows(cluster);
     }
     CloseCluster(cluster);
     if (!status)
@@ -499,7 +570,7 @@ static void take_terminal(void)
     write_all(text, sizeof(text) - 1);
 }
 
-/* Draws the head, the visible part of the tree, the events in the remaining lines, and the keys. */
+/* Draws the head, the visible part of the tree, the incidents or events in the remaining lines, and the keys. */
 static void draw_screen(struct top *t)
 {
     struct winsize size = {0};
@@ -516,14 +587,19 @@ static void draw_screen(struct top *t)
     size_t length;
     FILE *out = or_exit(open_memstream(&screen, &length));
     snprintf(keys, sizeof(keys),
-             t->page < tree.count ? "q quit   ↑ ↓ PgUp PgDn scroll: %zu-%zu of %zu" : "q quit",
-             t->scrolled + 1, t->scrolled + t->page, tree.count);
+             t->page < tree.count ? "q quit   e %s   ↑ ↓ PgUp PgDn scroll: %zu-%zu of %zu"
+                                  : "q quit   e %s",
+             t->shows_events ? "incidents" : "events", t->scrolled + 1, t->scrolled + t->page,
+             tree.count);
     for (size_t i = 0; i < t->page; i++) {
         p.lines = or_exit(reallocarray(p.lines, p.count + 1, sizeof(*p.lines)));
         p.lines[p.count++] = or_exit(strdup(tree.lines[t->scrolled + i]));
     }
-    add_line(&p, "", "EVENTS");
-    add_events(t, &p, left - t->page);
+    add_line(&p, "", t->shows_events ? "EVENTS" : "INCIDENTS");
+    if (t->shows_events)
+        add_events(t, &p, left - t->page);
+    else
+        add_incidents(t, &p, left - t->page);
     while (p.count + 1 < rows)
         add_line(&p, "", "");
     add_line(&p, "", keys);
@@ -548,6 +624,8 @@ static bool take_keys(struct top *t)
         size_t by = 0;
         if (*key == 'q')
             return false;
+        if (*key == 'e')
+            t->shows_events = !t->shows_events;
         if (*key != '\033' || (key[1] != '[' && key[1] != 'O'))
             continue;
         key += 2;
@@ -611,8 +689,10 @@ static int print_once(struct top *t)
     take_events(t);
     add_head(t, &p);
     add_tree(t, &p);
+    add_line(&p, "", "INCIDENTS");
+    add_incidents(t, &p, LINES_ONCE);
     add_line(&p, "", "EVENTS");
-    add_events(t, &p, EVENTS_ONCE);
+    add_events(t, &p, LINES_ONCE);
     for (size_t i = 0; i < p.count; i++)
         puts(p.lines[i]);
     picture_clear(&p);
@@ -672,6 +752,7 @@ static int verb_top(struct cli *cli, int argc, char **argv)
         free(t.events[i].text);
     known_names_fini(&t.names);
     json_decref(t.status);
+    json_decref(t.incidents);
     free(t.away_reason);
     free(t.degraded);
     return exit_code;
@@ -682,7 +763,8 @@ const struct command command_top = {
     .arguments = "[-1]",
     .summary = "the cluster live on the terminal",
     .help = "Shows nodes, groups and their resources, why something has failed and what\n"
-            "happens next, and events as they happen. q quits; arrows, PgUp and PgDn scroll.\n"
-            "-1   prints the whole picture once",
+            "happens next, and the latest incidents. e shows single events in their place,\n"
+            "q quits; arrows, PgUp and PgDn scroll.\n"
+            "-1   prints the whole picture once, with incidents and events",
     .run = verb_top,
 };

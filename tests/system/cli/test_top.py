@@ -23,6 +23,7 @@ from handles import Handles
 from harness import BUILD, CLUSPORT, LIMIT, main, until
 
 WIDE = "データベース"
+KEYS = "q quit   e events"
 
 
 def is_asleep(process):
@@ -116,7 +117,8 @@ class Top(CommandTest):
         lines = t.shows("  live ", "Offline", "ocf:heartbeat:Dummy")
         self.assertIn("cluster testcluster, with quorum", lines[0])
         self.assertEqual(lines[1], "nothing has failed")
-        self.assertEqual(lines[-1], "q quit")
+        self.assertEqual(lines[-1], KEYS)
+        t.press(b"e")
         self.done("resource", "set", "live", "--common", "RestartAction=0")
         self.done("resource", "online", "live", "--wait")
         t.shows("  live ", "Online", "ocf:heartbeat:Dummy")
@@ -129,16 +131,36 @@ class Top(CommandTest):
         opened, kept = handles.count()
         self.assertTrue(opened > 3 and kept <= 1, (opened, kept))
 
+    def test_incidents(self):
+        """The ongoing incident is the older one. Later changes displace neither."""
+        self.do(f"resource set {self.dummy('broken')} --common RestartAction=0", "resource online broken --wait", "resource fail broken",
+                "group create patched", "resource create tool --group patched --type ocf:heartbeat:Dummy", "group online patched --wait")
+        self.addCleanup(self.do, "group delete patched --recursive")
+        t = self.terminal(40, 120)
+        t.shows("incidents", "ONGOING")
+        self.done("group", "offline", "patched", "--wait", "--reason", "new \033[2J kernel")
+        for number in range(12):
+            self.done("registry", "set", "noise", "n", str(number))
+        lines = t.shows("patched", " offline ", "planned: ")
+        self.assertEqual(t.color_of("incidents", "ONGOING"), "red")
+        once = self.done("top", "-1").splitlines()
+        for shown in [line for line in lines[:-1] if line], once[:once.index("EVENTS")]:
+            self.assertRegex("\n".join(shown[-2:]), r'^\w+ +\d+ [\d:]+  patched +offline .* m?s +planned: .*"new \\u001b\[2J kernel"\)\n'
+                                                    r".* incidents +ONGOING +.*broken")
+        for shown, hidden in ("EVENTS", "INCIDENTS"), ("INCIDENTS", "EVENTS"):
+            t.press(b"e")
+            self.assertNotIn(hidden, t.shows(shown))
+
     def test_resize(self):
         t = self.terminal()
         t.shows("node1", "Up")
         self.assertEqual(len(t.lines), 24)
         t.resize(40, 120)
-        t.until(lambda lines: lines[39] == "q quit" and lines[23] != "q quit")
+        t.until(lambda lines: lines[39] == KEYS and lines[23] != KEYS)
         t.resize(5, 20)
-        t.until(lambda lines: lines[4].startswith("q quit") and lines[:4] == ["cluster testcluster…", "nothing has failed", "NODE        STATE", "EVENTS"])
+        t.until(lambda lines: lines[4].startswith("q quit") and lines[:4] == ["cluster testcluster…", "nothing has failed", "NODE        STATE", "INCIDENTS"])
         t = self.terminal(command=("sh", "-c", f"stty rows 0 cols 0; exec {CLUSPORT} top"))
-        t.until(lambda lines: lines[23] == "q quit")
+        t.until(lambda lines: lines[23] == KEYS)
 
     def test_widths(self):
         """A name gets the room that it needs, as far as the other columns leave it."""
@@ -155,6 +177,7 @@ class Top(CommandTest):
         self.dummy("x" * 200)
         t = self.terminal()
         t.shows("xxx…", "Offline")
+        t.press(b"e")
         self.done("resource", "set", WIDE, "fake=\033[2Jevil\u202e")
         t.shows("\\u001b[2Jevil\\u202e")
         t.shows(WIDE, "Offline")
@@ -245,6 +268,8 @@ class Top(CommandTest):
 
         count(0, 51)
         t = self.terminal(220, 40)
+        t.shows("INCIDENTS")
+        t.press(b"e")
         assert_events(1, 51)
         t.process.send_signal(signal.SIGSTOP)  # so it draws only once more
         count(52, 202)
@@ -263,6 +288,7 @@ class Top(CommandTest):
         self.assertLess(t.output.count(b"NOT ANSWER"), 3 + time.monotonic() - began, "it tries more than once a second")
         self.dummy("afterwards")
         t.shows("  afterwards ", "Offline")
+        t.press(b"e")
         t.shows("resource-gained afterwards")
         t.press(b"q")
         self.assertEqual(t.end(), 0)
@@ -277,7 +303,9 @@ class Top(CommandTest):
         """The failed group comes first, its reason is wrapped, and failures are red."""
         detail = self.fail_for_a_reason()
         t = self.terminal(24, 60)
-        lines = t.shows("q quit")
+        t.shows(KEYS)
+        t.press(b"e")
+        lines = t.shows("q quit   e incidents")
         self.assertEqual(lines[:7], ["cluster testcluster, with quorum", "1 FAILED: bad", "NODE              STATE", "node1             Up",
                                      "GROUP, RESOURCE   STATE           OWNER, TYPE", "the_picture       Failed          node1",
                                      "  bad             Failed          Generic Application"])
