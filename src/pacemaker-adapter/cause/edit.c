@@ -25,12 +25,24 @@ static enum cause_kind choose_edit_kind(const struct comparison *c, enum cause_k
                                                                             : otherwise;
 }
 
+/* Until it has stopped, each resource of a deleted group or clone is a group of its own. */
+static void add_orphans(const struct scope *after, const xmlNode *removed, GHashTable *groups)
+{
+    if (cib_is(removed, "primitive"))
+        scope_add_named(after, cib_attribute(removed, "id"), groups);
+    CIB_FOREACH (child, removed, NULL) {
+        add_orphans(after, child, groups);
+    }
+}
+
 /* Takes `answer`. */
 static void add_edit(struct comparison *c, json_t *answer, const xmlNode *old, const xmlNode *new)
 {
     struct finding *f = finding_add(c, answer);
     scope_add_configured(c->before, old, f->groups);
     scope_add_configured(c->after, new, f->groups);
+    if (!new)
+        add_orphans(c->after, old, f->groups);
 }
 
 static void add_plain_edit(struct comparison *c, const xmlNode *old, const xmlNode *new,

@@ -135,7 +135,9 @@ void findings_add_second_copies(struct comparison *c)
 {
     SCOPE_FOREACH_RESOURCE(r, c->after)
     {
-        if (r->node_count < 2 || r->pending_operation || count_active_nodes(c->before, r->name) > 1)
+        /* The instances of a deleted clone become one orphan on several nodes. */
+        if (r->node_count < 2 || r->pending_operation || r->orphan ||
+            count_active_nodes(c->before, r->name) > 1)
             continue;
         json_t *answer =
             cause_answer_create(CAUSE_RESOURCE_FAILED, "%s was found running on both %s and %s",

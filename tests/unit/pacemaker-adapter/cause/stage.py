@@ -84,13 +84,14 @@ class CauseStage(base.Stage):
         entry.set("transition-magic", f"{entry.get('op-status')}:{entry.get('rc-code')};{entry.get('transition-key')}")
         history[:] = [*(each for each in history if each.get("id") != entry.get("id")), entry]
 
-    def do_react(self):
+    def do_react(self, ends=True):
         operations, status = self.simulate(self.cib)
         self.transition += 1
         for resource, operation, node in operations:
             if self.cib.find(f"status/node_state[@uname='{node}'][@in_ccm='false']") is None:
                 self.apply(lambda cib, r=resource, o=operation, n=node: self.record(cib, r, n, "pending", o + "=p"))
-        self.apply(lambda cib: self.replace_status(cib, status))
+        if ends:
+            self.apply(lambda cib: self.replace_status(cib, status))
 
     def do_fail(self, resource, node, operation="monitor", count=1):
         call = 1 + max(int(each.get("call-id")) for each in self.cib.iterfind(f"status/node_state[@id='{node}']//lrm_rsc_op"))
