@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: MIT
 # Alerts for Prometheus: list this file under rule_files in prometheus.yml.
+#
+# increase() misses what a new series has counted before its first sample. So the rules for counters that come with a new object
+# have a second part: the series is above the limit, did not exist before the window, and is younger than its target.
 groups:
   - name: clusport
     rules:
@@ -47,7 +50,13 @@ groups:
           summary: "Resource {{ $labels.resource }} of group {{ $labels.group }} failed"
           description: "`clusport status` says why."
       - alert: ClusterResourceRestartsOften
-        expr: increase(clusport_resource_failures_total[1h]) > 3 and clusport_resource_failures_total
+        expr: |
+          (
+            increase(clusport_resource_failures_total[1h]) > 3
+            or last_over_time(clusport_resource_failures_total[1h]) > 3
+              unless last_over_time(clusport_resource_failures_total[1d] offset 1h)
+              unless count_over_time(clusport_resource_failures_total[1h]) >= on (job, instance) group_left count_over_time(clusport_up[1h])
+          ) and clusport_resource_failures_total
         labels: {severity: warning}
         annotations:
           summary: 'Resource {{ $labels.resource }} failed {{ printf "%.0f" $value }} times within an hour'
@@ -72,7 +81,51 @@ groups:
           summary: "It is unknown on {{ $labels.instance }} whether the groups would fail over"
           description: "`clusport check` says why the answer is outdated or missing."
       - alert: ClusterEventsLost
-        expr: increase(clusport_port_lost_total[10m]) > 0
+        expr: |
+          increase(clusport_port_lost_total[10m]) > 0
+          or last_over_time(clusport_port_lost_total[10m]) > 0
+            unless last_over_time(clusport_port_lost_total[1d] offset 10m)
+            unless count_over_time(clusport_port_lost_total[10m]) >= on (job, instance) group_left count_over_time(clusport_up[10m])
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.program }} (process {{ $labels.pid }}) on {{ $labels.instance }} was too slow and lost events"
+  # Each node counts these for the whole cluster, so `max without (instance)` raises one alert for all nodes of a job.
+  - name: clusport-incidents
+    rules:
+      - alert: ClusterGroupIncident
+        expr: |
+          max without (instance, planned) (
+            increase(clusport_group_incidents_total{planned="false"}[10m]) > 0
+            or last_over_time(clusport_group_incidents_total{planned="false"}[10m]) > 0
+              unless last_over_time(clusport_group_incidents_total{planned="false"}[1d] offset 10m)
+              unless count_over_time(clusport_group_incidents_total{planned="false"}[10m]) >= on (job, instance) group_left count_over_time(clusport_up[10m])
+            or clusport_group_in_incident{planned="false"} == 1
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} has an unplanned incident, or had one in the last 10 minutes"
+          description: "`clusport why` with the group's name tells the cause and the downtime."
+      - alert: ClusterGroupDowntimeHigh
+        expr: max without (instance, planned) (increase(clusport_group_downtime_seconds_total{planned="false"}[1h])) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} had more than 5 minutes of unplanned downtime within an hour"
+          description: "`clusport history --since 1h` lists the incidents."
+      - alert: ClusterNodeFenced
+        expr: max without (instance) (increase(clusport_node_fencings_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} was fenced"
+          description: "`clusport why` with the node's name tells the cause."
+      - alert: ClusterFencingFailed
+        expr: |
+          max without (instance) (
+            increase(clusport_node_fencing_failures_total[30m]) > 0
+            or last_over_time(clusport_node_fencing_failures_total[30m]) > 0
+              unless last_over_time(clusport_node_fencing_failures_total[1d] offset 30m)
+              unless count_over_time(clusport_node_fencing_failures_total[30m]) >= on (job, instance) group_left count_over_time(clusport_up[30m])
+          )
+        labels: {severity: critical}
+        annotations:
+          summary: "An attempt to fence node {{ $labels.node }} failed in the last 30 minutes"
+          description: "Its groups start nowhere else until it is fenced. Check the fence device; `clusport why` with the node's name shows the error."

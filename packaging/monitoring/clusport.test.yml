@@ -62,3 +62,97 @@ tests:
             exp_annotations:
               summary: "It is unknown on a whether the groups would fail over"
               description: "`clusport check` says why the answer is outdated or missing."
+  - name: counters whose first sample is above 0
+    interval: 1m
+    input_series:
+      - {series: 'clusport_up{instance="a"}', values: '1+0x90'}
+      - {series: 'clusport_port_lost_total{instance="a",program="new",pid="7"}', values: '_x20 5000+0x70'}
+      - {series: 'clusport_port_lost_total{instance="a",program="before-prometheus",pid="8"}', values: '9+0x90'}
+      - {series: 'clusport_port_lost_total{instance="a",program="back-after-a-gap",pid="9"}', values: '9+0x4 stale _x15 9+0x70'}
+      - {series: 'clusport_port_lost_total{instance="a",program="later",pid="10"}', values: '0+0x40 3+0x50'}
+      - {series: 'clusport_resource_failures_total{instance="a",resource="new"}', values: '_x20 5+0x70'}
+      - {series: 'clusport_resource_failures_total{instance="a",resource="old"}', values: '5+0x90'}
+      - {series: 'clusport_resource_failures_total{instance="a",resource="deleted"}', values: '0 9 9 stale'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ClusterEventsLost, exp_alerts: []}
+      - eval_time: 22m
+        alertname: ClusterEventsLost
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, program: new, pid: "7"}
+            exp_annotations: {summary: "new (process 7) on a was too slow and lost events"}
+      - eval_time: 42m
+        alertname: ClusterEventsLost
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, program: later, pid: "10"}
+            exp_annotations: {summary: "later (process 10) on a was too slow and lost events"}
+      - eval_time: 22m
+        alertname: ClusterResourceRestartsOften
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, resource: new}
+            exp_annotations: {summary: "Resource new failed 5 times within an hour"}
+      - {eval_time: 85m, alertname: ClusterResourceRestartsOften, exp_alerts: []}
+  - name: incidents, seen by two nodes of which one restarts
+    interval: 1m
+    input_series:
+      - {series: 'clusport_up{job="shop",instance="a"}', values: '1+0x90'}
+      - {series: 'clusport_up{job="shop",instance="b"}', values: '1+0x90'}
+      - {series: 'clusport_group_incidents_total{job="shop",instance="a",group="web",planned="false"}', values: '0+0x4 1+0x85'}
+      - {series: 'clusport_group_incidents_total{job="shop",instance="b",group="web",planned="false"}', values: '7+0x4 8+0x14 0+0x70'}
+      - {series: 'clusport_group_incidents_total{job="shop",instance="a",group="mail",planned="true"}', values: '0+1x90'}
+      - {series: 'clusport_group_incidents_total{job="shop",instance="a",group="new",planned="false"}', values: '_x40 1+0x50'}
+      - {series: 'clusport_group_in_incident{job="shop",instance="a",group="web",planned="false"}', values: '0+0x4 1+0x12 0+0x70'}
+      - {series: 'clusport_group_downtime_seconds_total{job="shop",instance="a",group="web",planned="false"}', values: '0+0x4 60+60x12 780+0x70'}
+      - {series: 'clusport_group_downtime_seconds_total{job="shop",instance="b",group="web",planned="false"}', values: '0+0x4 60+60x12 0+0x70'}
+      - {series: 'clusport_group_downtime_seconds_total{job="shop",instance="a",group="mail",planned="true"}', values: '0+60x90'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ClusterGroupIncident, exp_alerts: []}
+      - eval_time: 5m
+        alertname: ClusterGroupIncident
+        exp_alerts: &incident
+          - exp_labels: {severity: warning, job: shop, group: web}
+            exp_annotations:
+              summary: "Group web has an unplanned incident, or had one in the last 10 minutes"
+              description: "`clusport why` with the group's name tells the cause and the downtime."
+      - {eval_time: 17m, alertname: ClusterGroupIncident, exp_alerts: *incident}
+      - {eval_time: 22m, alertname: ClusterGroupIncident, exp_alerts: []}
+      - eval_time: 41m
+        alertname: ClusterGroupIncident
+        exp_alerts:
+          - exp_labels: {severity: warning, job: shop, group: new}
+            exp_annotations:
+              summary: "Group new has an unplanned incident, or had one in the last 10 minutes"
+              description: "`clusport why` with the group's name tells the cause and the downtime."
+      - {eval_time: 8m, alertname: ClusterGroupDowntimeHigh, exp_alerts: []}
+      - eval_time: 11m
+        alertname: ClusterGroupDowntimeHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, job: shop, group: web}
+            exp_annotations:
+              summary: "Group web had more than 5 minutes of unplanned downtime within an hour"
+              description: "`clusport history --since 1h` lists the incidents."
+      - {eval_time: 80m, alertname: ClusterGroupDowntimeHigh, exp_alerts: []}
+  - name: fencing, seen by two nodes
+    interval: 1m
+    input_series:
+      - {series: 'clusport_node_fencing_failures_total{instance="a",node="node3"}', values: '0 0 2+0x40'}
+      - {series: 'clusport_node_fencing_failures_total{instance="b",node="node3"}', values: '0 0 2+0x40'}
+      - {series: 'clusport_node_fencing_failures_total{instance="a",node="node2"}', values: '0+0x42'}
+      - {series: 'clusport_node_fencings_total{instance="a",node="node3"}', values: '0+0x4 1+0x37'}
+      - {series: 'clusport_node_fencings_total{instance="b",node="node3"}', values: '0+0x4 1+0x37'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ClusterFencingFailed
+        exp_alerts:
+          - exp_labels: {severity: critical, node: node3}
+            exp_annotations:
+              summary: "An attempt to fence node node3 failed in the last 30 minutes"
+              description: "Its groups start nowhere else until it is fenced. Check the fence device; `clusport why` with the node's name shows the error."
+      - {eval_time: 35m, alertname: ClusterFencingFailed, exp_alerts: []}
+      - {eval_time: 4m, alertname: ClusterNodeFenced, exp_alerts: []}
+      - eval_time: 5m
+        alertname: ClusterNodeFenced
+        exp_alerts:
+          - exp_labels: {severity: warning, node: node3}
+            exp_annotations:
+              summary: "Node node3 was fenced"
+              description: "`clusport why` with the node's name tells the cause."
