@@ -8,6 +8,7 @@ cli_sources = command_sources + files(
   'commands/status_summary.c', 'commands/watch_alert.c', 'commands/watch_hook.c', 'commands/watch_position.c',
   'commands/watch_stored_events.c', 'commands/why_lookup.c', 'serve/metrics.c')
 cli_sources += files(microhttpd_dep.found() ? 'serve/serve.c' : 'serve/serve_left_out.c')
+cli_sources += files('serve/metrics_cluster.c', 'serve/metrics_events.c', 'serve/metrics_format.c', 'serve/metrics_incidents.c')
 cli_page = custom_target('page.h', input: 'serve/page.html', output: 'page.h',
   command: [files('serve/embed-page'), '@INPUT@', '@OUTPUT@'])
 

@@ -318,12 +318,14 @@ static enum MHD_Result on_http_request(void *unused, struct MHD_Connection *conn
         return send_events(connection);
     if (strcmp(path, "/metrics") == 0) {
         const char *accept = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept");
+        const char *timeout = MHD_lookup_connection_value(connection, MHD_HEADER_KIND,
+                                                          "X-Prometheus-Scrape-Timeout-Seconds");
         bool is_openmetrics = accept && strstr(accept, "application/openmetrics-text");
         return send_http_text(connection, MHD_HTTP_OK,
                               is_openmetrics
                                   ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                                   : "text/plain; version=0.0.4; charset=utf-8",
-                              metrics_text(is_openmetrics));
+                              metrics_text(is_openmetrics, timeout));
     }
     return send_http_error(connection, MHD_HTTP_NOT_FOUND,
                            "there is no such page; use /, /status, /events or /metrics");

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_SERVE_METRICS_EVENTS_H
+#define CLI_SERVE_METRICS_EVENTS_H
+
+#include <jansson.h>
+
+#include "cli/cli.h"
+#include "cli/serve/metrics_format.h"
+
+/* A thread counts the cluster's events from the start of the program. Any thread may write the counters. */
+
+/* Starts the thread, which runs until the descriptor `end` is readable. Returns whether it runs. */
+bool metrics_events_start(const struct cli *cli, int end);
+void metrics_events_stop(void); /* waits for the thread */
+
+void metrics_put_events(const struct metrics_page *p);
+/* The rows are those of cluster_status(). */
+void metrics_put_failures(const struct metrics_page *p, const json_t *resource_rows);
+void metrics_put_fencings(const struct metrics_page *p, const json_t *node_rows);
+
+#endif

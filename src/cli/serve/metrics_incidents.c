@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/serve/metrics_incidents.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/macro.h"
+#include "base/map.h"
+#include "cli/answer.h"
+#include "cli/event.h"
+#include "cli/text.h"
+
+/* Events supply the counts, so a scrape asks only for the ongoing incidents. A crash loop begins and ends several times with one
+ * id, and each end has its whole downtime. So each group remembers how much of its last incident is counted. */
+
+/* A crash loop continues within a minute. The rest allows for the clock of another machine. */
+#define MAY_CONTINUE_NS (600 * NS_PER_S)
+
+static const char *const planned_labels[] = {"false", "true"};
+/* A cause of a later release counts as the first one. */
+static const char *const causes[] = {"unknown",   "request", "resource-failed", "node-lost",
+                                     "fenced",    "standby", "quorum-lost",     "configuration",
+                                     "attribute", "time",    "dependency",      "rebalance"};
+
+struct incident_counters {
+    int64_t incidents;
+    int64_t downtime_ms; /* downtime that events have reported */
+    int64_t
+        shown_ms; /* highest downtime that a scrape has shown, with that of an ongoing incident */
+};
+
+struct group_tally {
+    char *name; /* name in the last scrape, or NULL */
+    int64_t last_id, last_downtime_ms;
+    struct incident_counters by_planned[2];
+};
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards the variables below */
+static struct map *tallies; /* by the id of the group; NULL until metrics_incidents_begin() */
+static int64_t cause_counts[ARRAY_SIZE(causes)][2];
+
+static bool is_incident_planned(const json_t *incident)
+{
+    return json_is_true(json_object_get(incident, "planned"));
+}
+
+/* Returns the incidents that last, or have ended within this time. Returns NULL if the service does not tell. */
+static json_t *fetch_recent_incidents(HCLUSTER cluster, int64_t within_ns)
+{
+    DWORD error;
+    const CLUSPORT_INCIDENT_FILTER filter = {.llSince =
+                                                 MAX(clock_now_ns(CLOCK_REALTIME) - within_ns, 0)};
+    return fetch_incidents(cluster, filter, NULL, &error);
+}
+
+/* ---- counting ---- */
+
+static struct group_tally *ensure_group_tally(const char *group_id)
+{
+    struct group_tally *t = map_get(tallies, group_id);
+    if (t)
+        return t;
+    t = or_exit(calloc(1, sizeof(*t)));
+    if (map_put(tallies, group_id, t) < 0)
+        or_exit(NULL);
+    return t;
+}
+
+static void forget_group_tally(const char *group_id)
+{
+    struct group_tally *t = map_remove(tallies, group_id);
+    if (t)
+        free(t->name);
+    free(t);
+}
+
+static int64_t uncounted_downtime_ms(const struct group_tally *t, const json_t *incident)
+{
+    const int64_t id = json_number_field(incident, "id");
+    const int64_t downtime_ms = json_number_field(incident, "downtime_ms");
+    if (id == t->last_id)
+        return MAX(downtime_ms - t->last_downtime_ms, 0);
+    return id > t->last_id ? downtime_ms : 0;
+}
+
+void metrics_incidents_begin(HCLUSTER cluster)
+{
+    json_t *incidents = fetch_recent_incidents(cluster, MAY_CONTINUE_NS), *incident;
+    size_t i;
+    pthread_mutex_lock(&lock);
+    if (!tallies)
+        tallies = or_exit(map_create());
+    for (struct map_entry *e = map_first(tallies); e; e = map_next(tallies, e)) {
+        struct group_tally *t = e->value;
+        t->last_id = 0; /* a new history may use the ids again */
+        for (size_t planned = 0; planned < 2; planned++) {
+            struct incident_counters *c = &t->by_planned[planned];
+            c->downtime_ms = MAX(c->downtime_ms, c->shown_ms);
+        }
+    }
+    json_array_foreach(incidents, i, incident)
+    {
+        struct group_tally *t = ensure_group_tally(json_text_field(incident, "group_id"));
+        t->last_id = json_number_field(incident, "id");
+        t->last_downtime_ms = json_number_field(incident, "downtime_ms");
+    }
+    pthread_mutex_unlock(&lock);
+    json_decref(incidents);
+}
+
+static size_t index_of_cause(const char *cause)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
+        if (strcmp(causes[i], cause) == 0)
+            return i;
+    return 0;
+}
+
+static void count_incident_facts(struct group_tally *t, const json_t *incident)
+{
+    const bool is_planned = is_incident_planned(incident);
+    const int64_t id = json_number_field(incident, "id");
+    if (id > t->last_id) {
+        t->last_id = id;
+        t->last_downtime_ms = 0;
+        t->by_planned[is_planned].incidents++;
+        cause_counts[index_of_cause(json_text_field(incident, "cause"))][is_planned]++;
+    }
+    const int64_t more_ms = uncounted_downtime_ms(t, incident);
+    t->last_downtime_ms += more_ms;
+    t->by_planned[is_planned].downtime_ms += more_ms;
+}
+
+void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n)
+{
+    const bool has_begun = strcmp(n->pszKind, "incident.began") == 0;
+    const bool has_ended = strcmp(n->pszKind, "incident.ended") == 0;
+    const bool is_deleted = strcmp(n->pszKind, "group.deleted") == 0;
+    if (!has_begun && !has_ended && !is_deleted)
+        return;
+    json_t *event = event_to_json(n, NULL);
+    const json_t *incident = json_object_get(event, "new");
+    const char *group_id = json_text_field(event, "id");
+    pthread_mutex_lock(&lock);
+    /* An incident may end after the deletion of its group, and must not count again then. */
+    if (has_begun || (has_ended && map_get(tallies, group_id)))
+        count_incident_facts(ensure_group_tally(group_id), incident);
+    if (is_deleted || strcmp(json_text_field(incident, "outcome"), "deleted") == 0)
+        forget_group_tally(group_id);
+    pthread_mutex_unlock(&lock);
+    json_decref(event);
+}
+
+/* ---- writing ---- */
+
+/* Returns the ongoing incidents by the ids of their groups, or NULL if the service does not tell. */
+static json_t *fetch_ongoing_incidents(HCLUSTER cluster)
+{
+    json_t *incidents = fetch_recent_incidents(cluster, 0), *incident;
+    json_t *by_group = incidents ? or_exit(json_object()) : NULL;
+    size_t i;
+    json_array_foreach(incidents, i, incident)
+    {
+        if (json_is_null(json_object_get(incident, "ended")))
+            json_object_set(by_group, json_text_field(incident, "group_id"), incident);
+    }
+    json_decref(incidents);
+    return by_group;
+}
+
+/* Brings a group's counters up to date for a scrape. `ongoing` is its incident, or NULL. */
+static void update_group_tally(struct group_tally *t, const char *name, const json_t *ongoing)
+{
+    if (!t->name || strcmp(t->name, name) != 0) {
+        /* Another name is a new series for Prometheus, in which old incidents would look new. */
+        if (t->name)
+            memset(t->by_planned, 0, sizeof(t->by_planned));
+        free(t->name);
+        t->name = or_exit(strdup(name));
+    }
+    for (size_t planned = 0; planned < 2; planned++) {
+        struct incident_counters *c = &t->by_planned[planned];
+        int64_t downtime_ms = c->downtime_ms;
+        if (ongoing && is_incident_planned(ongoing) == planned)
+            downtime_ms += uncounted_downtime_ms(t, ongoing);
+        /* An incident is no longer ongoing a moment before its last event is counted. */
+        c->shown_ms = MAX(c->shown_ms, downtime_ms);
+    }
+}
+
+static double read_incident_count(const struct incident_counters *c)
+{
+    return (double)c->incidents;
+}
+
+static double read_downtime_seconds(const struct incident_counters *c)
+{
+    return (double)c->shown_ms / 1000;
+}
+
+static void put_group_counter(const struct metrics_page *p, const json_t *rows, const char *metric,
+                              double (*read)(const struct incident_counters *), const char *help)
+{
+    size_t i;
+    json_t *row;
+    metrics_put_header(p, metric, "counter", help);
+    json_array_foreach(rows, i, row)
+    {
+        const struct group_tally *t = tallies ? map_get(tallies, json_text_field(row, "id")) : NULL;
+        for (size_t planned = 0; planned < 2; planned++)
+            metrics_put_sample(p, metric, t ? read(&t->by_planned[planned]) : 0, "group",
+                               json_text_field(row, "name"), "planned", planned_labels[planned],
+                               NULL);
+    }
+}
+
+static void put_cause_counter(const struct metrics_page *p)
+{
+    metrics_put_header(p, "clusport_incidents_total", "counter",
+                       "Incidents of all groups, by their cause.");
+    for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
+        for (size_t planned = 0; planned < 2; planned++)
+            metrics_put_sample(p, "clusport_incidents_total", (double)cause_counts[i][planned],
+                               "cause", causes[i], "planned", planned_labels[planned], NULL);
+}
+
+static void put_ongoing_incidents(const struct metrics_page *p, const json_t *rows,
+                                  const json_t *ongoing)
+{
+    size_t i;
+    json_t *row;
+    metrics_put_header(p, "clusport_group_in_incident", "gauge",
+                       "Whether the group has an ongoing incident.");
+    json_array_foreach(rows, i, row)
+    {
+        const json_t *incident = json_object_get(ongoing, json_text_field(row, "id"));
+        for (size_t planned = 0; planned < 2; planned++)
+            metrics_put_sample(p, "clusport_group_in_incident",
+                               incident && is_incident_planned(incident) == planned, "group",
+                               json_text_field(row, "name"), "planned", planned_labels[planned],
+                               NULL);
+    }
+}
+
+void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const json_t *group_rows,
+                           bool is_stale)
+{
+    json_t *ongoing = is_stale ? NULL : fetch_ongoing_incidents(cluster), *row;
+    size_t i;
+    if (ongoing)
+        put_ongoing_incidents(p, group_rows, ongoing);
+    pthread_mutex_lock(&lock);
+    json_array_foreach(group_rows, i, row)
+    {
+        const char *id = json_text_field(row, "id");
+        const json_t *incident = json_object_get(ongoing, id);
+        if (tallies && (incident || map_get(tallies, id)))
+            update_group_tally(ensure_group_tally(id), json_text_field(row, "name"), incident);
+    }
+    put_cause_counter(p);
+    put_group_counter(p, group_rows, "clusport_group_incidents_total", read_incident_count,
+                      "Incidents of the group. A crash loop counts once.");
+    put_group_counter(p, group_rows, "clusport_group_downtime_seconds_total", read_downtime_seconds,
+                      "How long the group was down in its incidents, including an ongoing one.");
+    pthread_mutex_unlock(&lock);
+    json_decref(ongoing);
+}

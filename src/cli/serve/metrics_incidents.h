@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_SERVE_METRICS_INCIDENTS_H
+#define CLI_SERVE_METRICS_INCIDENTS_H
+
+#include <clusport.h>
+#include <jansson.h>
+
+#include "cli/serve/metrics_format.h"
+
+/* These functions count incidents and downtime from the start of the program. Any thread may call them. */
+
+/* Reads the incidents that may still continue, so that only their further downtime counts. Call it before the first event of a
+ * port, and when the cluster has a new history. */
+void metrics_incidents_begin(HCLUSTER cluster);
+void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events of all kinds */
+/* The rows are those of cluster_status(). With `is_stale` it is unknown which incidents last, and only counters are written. */
+void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const json_t *group_rows,
+                           bool is_stale);
+
+#endif
