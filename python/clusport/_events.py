@@ -31,6 +31,8 @@ _WITH_IDS = {"node.group-gained", "node.group-lost", "group.owner-node", "group.
 _REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced", "node.fencing-failed"}
 _BOOLEANS = {"at_risk", "planned"}  # a property list has no booleans
 
+CLUSTER_NAME_KEY = "(cluster)"  # has the cluster's own name among the names by id
+
 Change = Union[None, Value, dict[str, Value]]
 
 
@@ -60,6 +62,7 @@ class Event:
     initial: bool  #: the event is no change, but the state at the beginning of the watch
     lost: range  #: the revisions of lost changes
     uid: Optional[int] = None  #: the local user who requested the change; None for other changes
+    cluster: str = ""  #: the name of the cluster
 
     def __str__(self) -> str:
         clock = self.time.astimezone().strftime("%H:%M:%S") if self.time else "-"
@@ -107,7 +110,7 @@ def to_event(n: Any, names: Mapping[str, str]) -> Event:
         revision=n.revision, time=datetime.fromtimestamp(n.time / 1e9, timezone.utc) if is_change else None,
         reason=n.reason.decode(), detail=n.detail, program=n.program, initial=bool(n.initial),
         lost=range(n.lost_first, n.lost_last + 1) if n.lost_count else range(0),
-        uid=n.uid if is_by_user else None)
+        uid=n.uid if is_by_user else None, cluster=names.get(CLUSTER_NAME_KEY, ""))
 
 
 def kinds() -> list[str]:

@@ -17,11 +17,11 @@ from . import _api
 from . import _cluster, _objects  # for annotations only, which typing.get_type_hints() evaluates
 from ._api import lib
 from ._errors import Error, check_code
-from ._events import Event, to_event
+from ._events import CLUSTER_NAME_KEY, Event, to_event
 
-# Events have groups and nodes by name. The port itself delivers their new names, in order with all other events.
+# Events have the cluster, groups and nodes by name. The port itself delivers their new names, in order with all other events.
 _NAMES_KEY = 1
-_NAMES = b"node.added,node.deleted,group.added,group.deleted,group.common-property"
+_NAMES = b"cluster.rename,node.added,node.deleted,group.added,group.deleted,group.common-property"
 
 
 def create_port(cluster: int, filters: Sequence[tuple[bytes, Optional[int], int]], options: _api.Options,
@@ -38,7 +38,7 @@ def create_port(cluster: int, filters: Sequence[tuple[bytes, Optional[int], int]
 def snapshot(cluster: int, wanted: bytes, handle: Optional[int] = None) -> tuple[list[Event], dict[str, str]]:
     """Returns the current objects, all at one revision, and the names of all groups and nodes by their ids."""
     options = _api.Options(size=sizeof(_api.Options), snapshot=1)
-    filters = [(b"node.*,group.*", None, _NAMES_KEY), (wanted, handle, 0)]
+    filters = [(b"cluster.*,node.*,group.*", None, _NAMES_KEY), (wanted, handle, 0)]
     port = create_port(cluster, filters, options, "cannot read the cluster")
     found, names = [], {}
     try:
@@ -48,7 +48,7 @@ def snapshot(cluster: int, wanted: bytes, handle: Optional[int] = None) -> tuple
                 lib.ClusportFreeNotification(n)
                 break
             found.append(n)
-            names[n.contents.id] = n.contents.name
+            names[CLUSTER_NAME_KEY if n.contents.object == b"cluster" else n.contents.id] = n.contents.name
         return [to_event(n.contents, names) for n in found if n.contents.key != _NAMES_KEY], names
     finally:
         for n in found:
@@ -138,6 +138,8 @@ class Watch(Iterator[Event]):
             try:
                 if n.contents.kind in (b"group.deleted", b"node.deleted"):
                     self._names.pop(n.contents.id, None)
+                elif n.contents.kind == b"cluster.rename":
+                    self._names[CLUSTER_NAME_KEY] = n.contents.name
                 elif n.contents.id and n.contents.object in (b"group", b"node"):
                     self._names[n.contents.id] = n.contents.name
                 if n.contents.key != _NAMES_KEY or not n.contents.revision:

@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/known_names.h"
 #include "cli/names.h"
 #include "cli/properties.h"
 #include "cli/quantity.h"
@@ -185,6 +186,9 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
                               (json_int_t)n->ullLostLast, "count", (json_int_t)n->ullLostCount)));
     if (*n->pszHistory)
         json_object_set_new(event, "history", json_string(n->pszHistory));
+    json_t *cluster = json_object_get(names, CLUSTER_NAME_KEY);
+    if (cluster)
+        json_object_set(event, "cluster", cluster);
     return event;
 }
 

@@ -23,11 +23,18 @@ static void remember_event_name(json_t *by_id, const CLUSPORT_NOTIFICATION *n)
     free(id);
 }
 
+static void remember_cluster_name(json_t *by_id, const CLUSPORT_NOTIFICATION *n)
+{
+    if (json_object_set_new(by_id, CLUSTER_NAME_KEY, json_wide(n->pszName)) < 0)
+        or_exit(NULL);
+}
+
 /* Returns the names of the present objects by their ids, and sets the revision of that state. */
 static json_t *read_present_names(HCLUSTER cluster, ULONGLONG *revision)
 {
     CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
-    CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = "node.*,group.*,resource.*"};
+    CLUSPORT_FILTER filter = {.cbSize = sizeof(filter),
+                              .pszKinds = "cluster.*,node.*,group.*,resource.*"};
     CLUSPORT_NOTIFICATION *n;
     HCHANGE port;
     json_t *by_id = or_exit(json_object());
@@ -35,6 +42,8 @@ static json_t *read_present_names(HCLUSTER cluster, ULONGLONG *revision)
         return by_id;
     for (bool initial = true; initial && ClusportGetNotification(port, 0, &n) == ERROR_SUCCESS;) {
         initial = n->fInitial;
+        if (initial && strcmp(n->pszObject, "cluster") == 0)
+            remember_cluster_name(by_id, n);
         if (has_known_name(n)) {
             remember_event_name(by_id, n);
             *revision = n->ullRevision;
@@ -102,6 +111,8 @@ static void forget_deleted_names(struct known_names *k, const CLUSPORT_NOTIFICAT
 void known_names_learn(struct known_names *k, const CLUSPORT_NOTIFICATION *n)
 {
     forget_deleted_names(k, n);
+    if (strcmp(n->pszKind, "cluster.rename") == 0)
+        remember_cluster_name(k->by_id, n);
     if (!has_known_name(n))
         return;
     remember_event_name(k->by_id, n);

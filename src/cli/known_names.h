@@ -7,6 +7,8 @@
 #include <clusport.h>
 #include <jansson.h>
 
+#define CLUSTER_NAME_KEY "(cluster)" /* key of the cluster's own name, which is no object's id */
+
 /* This table maps the ids in events to the names of groups, resources and nodes. It does not grow with objects that come and
  * go. */
 struct known_names {

@@ -120,6 +120,7 @@ static int parse_watch_options(struct cli *cli, int argc, char **argv, struct wa
                                      {.name = "--exec", .text = &run},
                                      {.name = "--pipe", .text = &pipe},
                                      {.name = "--limit", .duration_ms = &o->hook.limit_ms},
+                                     {.name = "--retry", .duration_ms = &o->hook.retry_ms},
                                      {.name = "--position", .text = &o->position},
                                      {.name = "--once-per-cluster", .text = &o->reader},
                                      {0}};
@@ -140,6 +141,8 @@ static int parse_watch_options(struct cli *cli, int argc, char **argv, struct wa
         return cli_usage(cli, "--exec and --pipe cannot be combined");
     if (o->hook.limit_ms == 0 || o->hook.limit_ms > INT32_MAX)
         return cli_usage(cli, "--limit must be longer than 0 and at most 24 days");
+    if (o->hook.retry_ms > 0 && !run)
+        return cli_usage(cli, "--retry needs --exec");
     o->hook.command = run ? run : pipe;
     o->hook.is_pipe = pipe != NULL;
     o->port.fSnapshot = is_initial;
@@ -224,13 +227,11 @@ static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const js
     return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
 }
 
-/* Handles the event, and blocks termination signals until that is done and the position is saved. */
-static int handle_watched_event(struct cli *cli, struct watch_arguments *o,
-                                const CLUSPORT_NOTIFICATION *n, const json_t *names, HCHANGE port,
-                                struct position *position)
+/* Makes one attempt to handle the event, and blocks termination signals until that is done and the position is saved. */
+static int attempt_watched_event(struct cli *cli, struct watch_arguments *o,
+                                 const CLUSPORT_NOTIFICATION *n, const json_t *names, HCHANGE port,
+                                 struct position *position, struct hook_attempts *attempts)
 {
-    if (!position_owns(cli, position, n->ullRevision))
-        return position->is_lost ? EXIT_ERROR : EXIT_DONE;
     sigset_t ending, before;
     sigemptyset(&ending);
     sigaddset(&ending, SIGINT);
@@ -241,16 +242,32 @@ static int handle_watched_event(struct cli *cli, struct watch_arguments *o,
     if (o->hook.command || cli->json) {
         json_t *event = event_to_json(n, names);
         event_add_user(event, n, o->actors.is_elsewhere);
-        exit_code =
-            o->hook.command ? hook_run(cli, &o->hook, event) : print_line(cli, json_incref(event));
+        exit_code = o->hook.command ? hook_run(cli, &o->hook, event, attempts)
+                                    : print_line(cli, json_incref(event));
         json_decref(event);
     } else {
         exit_code = print_event(cli, n, names, &o->actors);
     }
-    if (exit_code == EXIT_DONE)
+    if (exit_code == EXIT_DONE && attempts->delay_ms == 0)
         exit_code = position_save(cli, position, port);
     sigprocmask(SIG_SETMASK, &before, NULL);
     return exit_code;
+}
+
+/* Handles the event, in as many attempts as the hook asks for. Between them the position is still before the event. So a signal
+ * may end the watch at once, and another node may take the event over. */
+static int handle_watched_event(struct cli *cli, struct watch_arguments *o,
+                                const CLUSPORT_NOTIFICATION *n, const json_t *names, HCHANGE port,
+                                struct position *position)
+{
+    struct hook_attempts attempts = {0};
+    while (position_owns(cli, position, n->ullRevision)) {
+        const int exit_code = attempt_watched_event(cli, o, n, names, port, position, &attempts);
+        if (exit_code != EXIT_DONE || attempts.delay_ms == 0)
+            return exit_code;
+        Sleep(attempts.delay_ms);
+    }
+    return position->is_lost ? EXIT_ERROR : EXIT_DONE;
 }
 
 /* Gets the next notification. If none comes for a while, it saves the position, which includes the changes that the filters
@@ -429,7 +446,7 @@ const struct command command_watch = {
                  "                      [--since REVISION|TIME | --initial] [--count N]\n"
                  "                      [--timeout DURATION] [--position FILE]\n"
                  "                      [--exec COMMAND | --pipe COMMAND] [--limit DURATION]\n"
-                 "                      [--once-per-cluster NAME]\n"
+                 "                      [--retry DURATION] [--once-per-cluster NAME]\n"
                  "       clusport watch --kinds",
     .summary = "prints what happens, as it happens",
     .help = "--filter KIND    only these, such as resource.state, 'group.*'; may be repeated\n"
@@ -450,6 +467,8 @@ const struct command command_watch = {
             "--pipe COMMAND   starts it once; it reads one event per line, and prints a line\n"
             "                 when it has handled the event\n"
             "--limit T        the longest time that COMMAND may take for an event (60s)\n"
+            "--retry T        runs the COMMAND of --exec again while it ends with exit code\n"
+            "                 75, with a growing delay; gives the event up after this time\n"
             "--position FILE  saves the last handled event there, and continues after it at\n"
             "                 the next start: each event is delivered at least once\n"
             "--once-per-cluster NAME\n"

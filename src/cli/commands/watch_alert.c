@@ -177,14 +177,41 @@ static void set_resource_alert(const struct alert *a, const json_t *event)
     setenv("CRM_alert_exec_time", "0", 1);
 }
 
+static const char *fencing_fact_or(const json_t *event, const char *key, const char *otherwise)
+{
+    const char *text = json_text_field(json_object_get(event, "new"), key);
+    return *text ? text : otherwise;
+}
+
+/* Agents search the description for the action and the result, so it has Pacemaker's form. The task is the same for all
+ * actions. Events have no number for an error, so each failure has Pacemaker's generic one. */
+static void set_fencing_alert(const json_t *event, bool has_succeeded)
+{
+    const char *node = json_text_field(event, "name");
+    char *description = formatted_text(
+        "Operation %s of %s by %s for %s@%s: %s (ref=%lld)",
+        fencing_fact_or(event, "action", "fence"), node,
+        fencing_fact_or(event, "executor", "the cluster"),
+        fencing_fact_or(event, "client", "a client"), fencing_fact_or(event, "origin", "a node"),
+        has_succeeded ? "OK" : fencing_fact_or(event, "error", "error"),
+        (long long)json_number_field(event, "revision"));
+    setenv("CRM_alert_kind", "fencing", 1);
+    setenv("CRM_alert_node", node, 1);
+    setenv("CRM_alert_task", "st_notify_fence", 1);
+    setenv("CRM_alert_desc", description, 1);
+    setenv("CRM_alert_rc", has_succeeded ? "0" : "-201", 1);
+    free(description);
+}
+
 void alert_set_variables(const struct alert *a, const json_t *event)
 {
-    const char *to = json_text_field(event, "new");
-    const bool is_up = strcmp(to, "Up") == 0;
+    const char *kind = json_text_field(event, "kind"), *to = json_text_field(event, "new");
+    const bool is_up = strcmp(to, "Up") == 0, is_fenced = strcmp(kind, "node.fenced") == 0;
     if (a->task) {
         set_resource_alert(a, event);
-    } else if (strcmp(json_text_field(event, "kind"), "node.state") == 0 &&
-               (is_up || strcmp(to, "Down") == 0)) {
+    } else if (is_fenced || strcmp(kind, "node.fencing-failed") == 0) {
+        set_fencing_alert(event, is_fenced);
+    } else if (strcmp(kind, "node.state") == 0 && (is_up || strcmp(to, "Down") == 0)) {
         setenv("CRM_alert_kind", "node", 1);
         setenv("CRM_alert_node", json_text_field(event, "name"), 1);
         setenv("CRM_alert_nodeid", json_text_field(event, "id"), 1);

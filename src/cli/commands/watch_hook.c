@@ -12,16 +12,21 @@
 #include <sys/mman.h>
 #include <sys/pidfd.h>
 #include <sys/wait.h>
+#include <sysexits.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/macro.h"
+#include "cli/commands/watch_program.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
+#include "cli/quantity.h"
 #include "cli/text.h"
 
-#define GRACE_MS 5000 /* time between SIGTERM and SIGKILL */
-#define TRIES 3       /* attempts per event with --pipe */
+#define GRACE_MS 5000        /* time between SIGTERM and SIGKILL */
+#define TRIES 3              /* attempts per event with --pipe */
+#define FIRST_DELAY_MS 1000u /* delay of --retry, which doubles with each attempt */
+#define LONGEST_DELAY_MS 30000u
 /* Linux starts no program with a longer variable. Its name counts too. */
 #define MAX_VARIABLE_SIZE (128u << 10)
 
@@ -77,10 +82,18 @@ static void set_hook_environment(const struct hook *h, const json_t *event)
     static const struct {
         const char *variable, *key;
     } all[] = {
-        {"CLUSPORT_KIND", "kind"}, {"CLUSPORT_NAME", "name"},         {"CLUSPORT_ID", "id"},
-        {"CLUSPORT_TYPE", "type"}, {"CLUSPORT_GROUP", "group"},       {"CLUSPORT_OWNER", "owner"},
-        {"CLUSPORT_OLD", "old"},   {"CLUSPORT_NEW", "new"},           {"CLUSPORT_DETAIL", "detail"},
-        {"CLUSPORT_TIME", "time"}, {"CLUSPORT_REVISION", "revision"},
+        {"CLUSPORT_KIND", "kind"},
+        {"CLUSPORT_NAME", "name"},
+        {"CLUSPORT_ID", "id"},
+        {"CLUSPORT_TYPE", "type"},
+        {"CLUSPORT_GROUP", "group"},
+        {"CLUSPORT_OWNER", "owner"},
+        {"CLUSPORT_OLD", "old"},
+        {"CLUSPORT_NEW", "new"},
+        {"CLUSPORT_DETAIL", "detail"},
+        {"CLUSPORT_TIME", "time"},
+        {"CLUSPORT_REVISION", "revision"},
+        {"CLUSPORT_CLUSTER_NAME", "cluster"},
     };
     for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
         setenv_json(all[i].variable, json_object_get(event, all[i].key));
@@ -170,10 +183,34 @@ static void report_hook_exit(struct cli *cli, const struct hook *h, const json_t
     free(summary);
 }
 
-static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, const char *text)
+/* Sets the delay before the next attempt, or gives the event up. The last attempt is at the end of the time of --retry. Only
+ * the first delay is reported, so that a long outage does not fill the log. */
+static void plan_next_attempt(struct cli *cli, const struct hook *h, const json_t *event,
+                              struct hook_attempts *attempts)
+{
+    const DWORD left_ms = deadline_left(&attempts->give_up);
+    const DWORD doubled_ms = FIRST_DELAY_MS << MIN(attempts->count - 1, 16u);
+    char *summary = event_summary(event), *duration = duration_text(h->retry_ms);
+    attempts->delay_ms = MIN(MIN(doubled_ms, LONGEST_DELAY_MS), left_ms);
+    if (left_ms == 0)
+        cli_fail(cli, 0, "gave up %s: '%s' still ended with exit code %d after %s", summary,
+                 h->command, EX_TEMPFAIL, duration);
+    else if (attempts->count == 1)
+        cli_note(cli, "'%s' ended with exit code %d at %s; retrying for up to %s", h->command,
+                 EX_TEMPFAIL, summary, duration);
+    free(duration);
+    free(summary);
+}
+
+static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, const char *text,
+                         struct hook_attempts *attempts)
 {
     int input = memory_file_with(text), status = 0;
-    alert_read_event(&h->alert, event);
+    attempts->delay_ms = 0;
+    if (attempts->count++ == 0) {
+        attempts->give_up = deadline_after(h->retry_ms);
+        alert_read_event(&h->alert, event);
+    }
     pid_t pid = hook_spawn(h, input, -1, event);
     close(input);
     if (pid < 0)
@@ -182,11 +219,15 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, c
         cli_fail(cli, 0, "'%s' takes longer than %u ms", h->command, (unsigned)h->limit_ms);
         hook_terminate(pid, &status);
         report_hook_exit(cli, h, event, status);
-    } else if (WIFEXITED(status) && (WEXITSTATUS(status) == 126 || WEXITSTATUS(status) == 127)) {
-        return cli_fail(cli, 0, "'%s' cannot be run", h->command); /* sh has printed the reason */
-    } else if (status != 0) {
-        report_hook_exit(cli, h, event, status);
+        return EXIT_DONE;
     }
+    const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    if ((code == 126 || code == 127) && command_lacks_program(h->command))
+        return cli_fail(cli, 0, "'%s' cannot be run", h->command); /* sh has printed the reason */
+    if (code == EX_TEMPFAIL && h->retry_ms > 0)
+        plan_next_attempt(cli, h, event, attempts);
+    else if (status != 0)
+        report_hook_exit(cli, h, event, status);
     return EXIT_DONE;
 }
 
@@ -273,11 +314,11 @@ static int hook_run_pipe(struct cli *cli, struct hook *h, const json_t *event, c
     return exit_code;
 }
 
-int hook_run(struct cli *cli, struct hook *h, const json_t *event)
+int hook_run(struct cli *cli, struct hook *h, const json_t *event, struct hook_attempts *attempts)
 {
     char *text = or_exit(json_dumps(event, JSON_COMPACT));
-    int exit_code =
-        h->is_pipe ? hook_run_pipe(cli, h, event, text) : hook_run_exec(cli, h, event, text);
+    int exit_code = h->is_pipe ? hook_run_pipe(cli, h, event, text)
+                               : hook_run_exec(cli, h, event, text, attempts);
     free(text);
     return exit_code;
 }

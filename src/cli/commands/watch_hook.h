@@ -9,6 +9,7 @@
 
 #include "cli/cli.h"
 #include "cli/commands/watch_alert.h"
+#include "cli/deadline.h"
 
 /* A hook is a program of the user's to which `watch` passes each event instead of printing it. */
 
@@ -16,13 +17,22 @@ struct hook {
     const char *command;    /* command for sh; NULL if events are printed */
     bool is_pipe;           /* one process gets all events; otherwise each event starts one */
     DWORD limit_ms;         /* time limit for one event */
+    DWORD retry_ms;         /* time for which --exec repeats an event; 0 without --retry */
     int pid, input, output; /* process of --pipe and its pipes; pid is 0 if none runs */
     struct alert alert;
 };
 
-/* Passes the event to the hook and waits until it is handled. Returns EXIT_DONE, also if the hook reports a failure. Any
- * other exit code means that the event is not handled and the error is printed. */
-int hook_run(struct cli *cli, struct hook *h, const json_t *event);
+/* The attempts to deliver one event. It is zeroed before the first. */
+struct hook_attempts {
+    unsigned count;
+    struct deadline give_up;
+    DWORD delay_ms; /* time until the next attempt; 0 if none follows */
+};
+
+/* Passes the event to the hook and waits for its answer. Returns EXIT_DONE, also if the hook reports a failure; the event is
+ * then handled unless `attempts` has a delay. Any other exit code means that the event is not handled and the error is
+ * printed. */
+int hook_run(struct cli *cli, struct hook *h, const json_t *event, struct hook_attempts *attempts);
 void hook_end(struct hook *h); /* ends the process of --pipe */
 
 #endif

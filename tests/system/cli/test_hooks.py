@@ -144,13 +144,62 @@ class Hooks(CommandTest):
 
         before = lines_of(self.position)
         self.make_groups(["not dealt with"])
-        for program in "/no/such/program", self.log:  # the log is no program
+        scripts = [write(f"{self.folder}/script{i}", f"#!{line}\n") for i, line in enumerate(("/bin/sh\r", "/usr/bin/env no-such-shell"))]
+        for script in scripts:
+            os.chmod(script, 0o755)
+        for program in ("/no/such/program", self.log, self.folder, "no-such-program -v", "A='b c' exec '/no/such program' >/dev/null",
+                        "$HOME/no-such-program", "bash /no/such/script", *scripts):  # the log is no program
             watch = self.watch("--filter", "group.added", "--exec", program)
-            self.assertIn("cannot be run", self.ended(watch, 1))
+            self.assertIn("cannot be run", self.ended(watch, 1), program)
             self.assertEqual(lines_of(self.position), before)
 
         watch = self.watch("--filter", "group.added", "--pipe", "true")
         self.assertIn("it must print a line for each event", self.ended(watch, 1))
+
+    def test_a_hook_that_lacks_a_tool_fails_as_any_other(self):
+        script = write_script(f"{self.folder}/a hook", "no-such-tool")
+        for command, code in ((f"'{script}' now", 127), (f"A=b exec sh '{script}'", 127), (f"echo | {self.log}", 126), ("exit 127", 127),
+                              ("if :; then no-such-tool; fi", 127), ("f() { no-such-tool; }; f", 127), ("a=b; no-such-tool", 127),
+                              (f"PATH={self.folder} 'a hook'", 127), ("/no/such/$CLUSPORT_KIND", 127)):
+            result = run("watch", "--since", "0", "--count", "2", "--exec", command)
+            self.assertEqual((result.returncode, result.stderr.count(f"ended with exit code {code} at")), (0, 2), result.stderr)
+
+    def test_retry(self):
+        since = str(self.revision())
+        self.make_groups(["third time", "never", "fails", "at once"])
+        watch = "watch", "--since", since, "--filter", "group.added"
+        hook = f"""echo "$CLUSPORT_NAME $(wc -l)" >> {self.log}
+                   case $CLUSPORT_NAME in never) exit 75;; fails) exit 1;; third*) [ $(wc -l < {self.log}) = 3 ] || exit 75;; esac"""
+        code, _, errors = outcome(*watch, "--count", "1", "--retry", "1h", "--exec", hook)
+        self.assertEqual((code, lines_of(self.log), errors.count("retrying for up to 1 h")), (0, ["third time 1"] * 3, 1), errors)
+        for retry, said in (("--retry", "300ms"), "gave up group.added never"), ((), "exit code 75 at group.added never"):
+            write(self.log, "\n\n")
+            code, _, errors = outcome(*watch, "--count", "4", *retry, "--exec", hook)
+            self.assertEqual((code, list(dict.fromkeys(lines_of(self.log)[3:]))), (0, ["never 1", "fails 1", "at once 1"]))
+            self.assertEqual(lines_of(self.log).count("fails 1"), 1)
+            self.assertIn(said, errors)
+        self.assertIn("--retry needs --exec", self.refused(2, *watch, "--retry", "1s", "--pipe", "cat"))
+
+    def test_an_event_that_waits_for_a_retry_outlasts_the_watch(self):
+        for name, place in ("in a file", ("--position", self.position)), ("in the cluster", ("--once-per-cluster", "retries")):
+            watch = "watch", *place, "--since", str(self.revision()), "--filter", "group.added", "--retry", "1h", "--count", "1", "--exec"
+            first = self.spawn(*watch, "exit 75")
+            self.make_groups([name])
+            self.assertIn("retrying", first.stderr.readline())
+            first.terminate()
+            self.ended(first, -signal.SIGTERM)
+            self.assertEqual(self.done(*watch, 'echo "$CLUSPORT_NAME"'), name + "\n")
+
+    def test_events_have_the_name_of_the_cluster(self):
+        name = self.json("cluster", "show")["name"]
+        watch = self.watch("--filter", "group.added,cluster.rename", "--count", "2", "--exec", f'echo "$CLUSPORT_CLUSTER_NAME" >> {self.log}')
+        self.assertEqual({event["cluster"] for event in self.history()}, {name})
+        self.make_groups(["before the new name"])
+        until(lambda: lines_of(self.log))
+        self.done("cluster", "rename", "shop")
+        self.addCleanup(self.done, "cluster", "rename", name)
+        self.ended(watch)
+        self.assertEqual(lines_of(self.log), [name, "shop"])
 
     def test_variables(self):
         self.dummy("known type")
