@@ -70,6 +70,8 @@ zstd_dep = dependency('libzstd', required: has_tests)
 xxhash_dep = dependency('libxxhash', version: '>=0.8', required: has_tests)
 mnl_dep = dependency('libmnl', required: has_tests)
 microhttpd_dep = dependency('libmicrohttpd', version: '>=0.9.53', required: has_tests)
+gnutls_dep = dependency('gnutls', version: '>=3.6', required: has_tests)
+crypt_dep = cc.find_library('crypt', has_headers: 'crypt.h', required: has_tests)
 unistring_dep = cc.find_library('unistring', has_headers: 'uninorm.h', required: has_tests)
 xml_dep = dependency('libxml-2.0', required: has_tests)
 gssapi_dep = dependency('krb5-gssapi', required: has_tests)
@@ -84,6 +86,7 @@ service_libraries = {
   'libmnl': mnl_dep.found(),
 }
 cli_libraries = {'jansson 2.11': jansson_dep.found(), 'libunistring': unistring_dep.found()}
+serve_libraries = cli_libraries + {'libmicrohttpd 0.9.53': microhttpd_dep.found()}
 pacemaker_libraries = service_libraries + {
   'libxml-2.0': xml_dep.found(),
   'pacemaker-cib 2.1.5': dependency('pacemaker-cib', version: '>=2.1.5', required: false).found(),
@@ -102,7 +105,8 @@ builds = {}
 foreach part, needs : {
   'clusportd': service_libraries,
   'clusport': cli_libraries,
-  'clusport serve': cli_libraries + {'libmicrohttpd 0.9.53': microhttpd_dep.found()},
+  'clusport serve': serve_libraries,
+  'TLS and passwords of clusport serve': serve_libraries + {'gnutls 3.6': gnutls_dep.found(), 'libcrypt': crypt_dep.found()},
   'clusport-pacemaker': pacemaker_libraries,
   'Kerberos module': kerberos_libraries,
   'clusport-remote': service_libraries + kerberos_libraries,

@@ -1,22 +1,38 @@
 cli_sources = command_sources + files(
   'actor.c', 'answer.c', 'cluster_status.c', 'connection.c', 'deadline.c', 'diagnostics.c', 'disk_users.c', 'enums.c', 'event.c',
-  'group_details.c', 'host.c', 'incident_text.c', 'known_names.c', 'last_error.c', 'listing.c', 'look_alike.c', 'names.c', 'object.c',
+  'event_selection.c', 'group_details.c', 'host.c', 'incident_text.c', 'known_names.c', 'last_error.c', 'listing.c', 'look_alike.c', 'names.c', 'object.c',
   'object_verbs.c', 'options.c', 'outages.c', 'output.c', 'overtaken.c', 'properties.c', 'property_scope.c', 'quantity.c',
   'reasons.c', 'registry_value.c', 'request_options.c', 'resource_details.c', 'risks.c', 'suggest.c', 'text.c', 'times.c',
   'type_definition.c', 'utf8.c', 'waiting.c',
-  'commands/check_recovery.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
+  'commands/check_answer.c', 'commands/check_recovery.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
   'commands/status_summary.c', 'commands/watch_alert.c', 'commands/watch_hook.c', 'commands/watch_position.c', 'commands/watch_program.c',
-  'commands/watch_stored_events.c', 'commands/why_lookup.c', 'serve/metrics.c')
-cli_sources += files(microhttpd_dep.found() ? 'serve/serve.c' : 'serve/serve_left_out.c')
-cli_sources += files('serve/metrics_cluster.c', 'serve/metrics_events.c', 'serve/metrics_format.c', 'serve/metrics_incidents.c')
-cli_page = custom_target('page.h', input: 'serve/page.html', output: 'page.h',
-  command: [files('serve/embed-page'), '@INPUT@', '@OUTPUT@'])
+  'commands/watch_stored_events.c', 'commands/why_lookup.c')
+cli_sources += files('serve/metrics.c', 'serve/metrics_cluster.c', 'serve/metrics_events.c', 'serve/metrics_format.c',
+  'serve/metrics_incidents.c')
+cli_page = custom_target('page.h', input: 'serve/page.html', output: 'page.h', depfile: 'page.h.d',
+  command: [files('serve/embed-page'), '@INPUT@', '@OUTPUT@', '@DEPFILE@'])
+cli_openapi = custom_target('openapi.h', input: '../change/kinds.def', output: 'openapi.h',
+  command: [files('serve/describe-api'), '@INPUT@', meson.project_version(), '@OUTPUT@'])
 
 cli_dependencies = [clusapi_dep, base_dep, jansson_dep, microhttpd_dep, unistring_dep, threads_dep]
+if builds['clusport serve']
+  cli_sources += files('serve/connections.c', 'serve/documents.c', 'serve/events.c', 'serve/listener.c', 'serve/query.c',
+    'serve/rebinding.c', 'serve/response.c', 'serve/routes.c', 'serve/serve.c', 'serve/shared_names.c', 'serve/stream.c',
+    'serve/target.c')
+  if builds['TLS and passwords of clusport serve']
+    cli_sources += files('serve/credentials_file.c', 'serve/passwords.c', 'serve/tls.c')
+    cli_dependencies += [gnutls_dep, crypt_dep]
+  else
+    cli_sources += files('serve/tls_left_out.c')
+  endif
+else
+  cli_sources += files('serve/serve_left_out.c')
+endif
 cli_arguments = ['-DVERSION="@0@"'.format(meson.project_version()), '-Wno-unused-parameter'] # all commands have one form
 
 # Apart from main.c, so that tests can call it.
-cli_lib = static_library('cli', cli_sources, cli_page, release_source, c_args: cli_arguments, dependencies: cli_dependencies)
+cli_lib = static_library('cli', cli_sources, cli_page, cli_openapi, release_source, c_args: cli_arguments,
+  dependencies: cli_dependencies)
 clusport = executable('clusport', 'main.c', c_args: cli_arguments, link_with: cli_lib, dependencies: cli_dependencies,
   install: true, install_rpath: own_rpath)
 

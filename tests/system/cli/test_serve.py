@@ -6,6 +6,7 @@ import http.client
 import json
 import os
 import re
+import resource
 import signal
 import socket
 import subprocess
@@ -28,9 +29,10 @@ class UnixConnection(http.client.HTTPConnection):
 
 
 class Gateway:
-    def __init__(self, test, *options, env=None):
+    def __init__(self, test, *options, env=None, max_files=None):
         listen = options or ("--listen", "127.0.0.1:0")
-        self.process = test.spawn("serve", *listen, stderr=None, env=env)
+        limit = max_files and (lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (max_files, max_files)))
+        self.process = test.spawn("serve", *listen, stderr=None, env=env, preexec_fn=limit)
         self.url = self.process.stdout.readline().strip()
         self.port = int(re.fullmatch(r"http://127\.0\.0\.1:(\d+)/", self.url)[1]) if not options else None
 
@@ -273,8 +275,8 @@ class Serve(CommandTest):
 
     def test_page_and_headers(self):
         gateway = Gateway(self)
-        with gateway.open("/") as response, open(os.path.join(SOURCE, "src/cli/serve/page.html"), "rb") as page:
-            self.assertEqual(response.read(), page.read())
+        with gateway.open("/") as response:
+            self.assertRegex(response.read().decode(), r"(?s)^<!DOCTYPE html>.*<script.*</html>\n$")
             self.assertEqual([response.getheader(name) for name in ("Content-Type", "Cache-Control", "X-Content-Type-Options", "Allow")],
                              ["text/html; charset=utf-8", "no-store", "nosniff", None])
             self.assertIn("default-src 'none'", response.getheader("Content-Security-Policy"))
@@ -315,7 +317,7 @@ class Serve(CommandTest):
                 self.assertEqual(response.status, status)
 
     def test_readers_are_limited_and_get_a_heartbeat(self):
-        gateway = Gateway(self)
+        gateway = Gateway(self, max_files=490)  # room for 100 readers
         silent = socket.create_connection(("127.0.0.1", gateway.port), LIMIT)
         self.addCleanup(silent.close)
         streams = [gateway.open("/events?filter=quorum.state") for _ in range(100)]

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/check_answer.h"
+
+#include <string.h>
+
+#include "cli/answer.h"
+#include "cli/cluster_status.h"
+#include "cli/commands/check_recovery.h"
+#include "cli/text.h"
+
+/* Returns an object from each node to the groups that its loss would stop elsewhere. With `only`, it has the nodes whose loss
+ * concerns that group. */
+static json_t *list_other_stops(const json_t *groups, const char *only)
+{
+    json_t *by_node = or_exit(json_object());
+    const json_t *group;
+    size_t i;
+    json_array_foreach(groups, i, group)
+    {
+        json_t *names = json_object_get(group, "would_stop");
+        bool is_shown = !only || strcmp(json_text_field(group, "name"), only) == 0;
+        for (size_t k = 0; k < json_array_size(names) && !is_shown; k++)
+            is_shown = json_is_string(json_array_get(names, k)) &&
+                       strcmp(json_string_value(json_array_get(names, k)), only) == 0;
+        if (is_shown && json_array_size(names) > 0)
+            json_object_set(by_node, json_text_field(group, "node"), names);
+    }
+    return by_node;
+}
+
+static void keep_forecast_of(json_t *forecast, const char *group)
+{
+    json_t *groups = json_object_get(forecast, "groups");
+    for (size_t i = json_array_size(groups); i > 0; i--)
+        if (strcmp(json_text_field(json_array_get(groups, i - 1), "name"), group) != 0)
+            json_array_remove(groups, i - 1);
+}
+
+json_t *read_check(HCLUSTER cluster, const char *only, DWORD timeout_ms, DWORD *ret_error)
+{
+    json_t *forecast = fetch_forecast(cluster, timeout_ms, ret_error);
+    if (!forecast)
+        return NULL;
+    json_object_set_new(forecast, "other_stops",
+                        list_other_stops(json_object_get(forecast, "groups"), only));
+    if (only)
+        keep_forecast_of(forecast, only);
+    DWORD ignored;
+    json_t *status = json_is_true(json_object_get(forecast, "single_machine"))
+                         ? NULL
+                         : cluster_status(cluster, &ignored);
+    json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
+    json_object_update(whole, forecast);
+    json_object_set_new(whole, "only_reported", resources_without_recovery(cluster, status, only));
+    json_decref(status);
+    json_decref(forecast);
+    return whole;
+}

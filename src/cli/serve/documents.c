@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/serve/documents.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include <clusport.h>
+
+#include "base/clock.h"
+#include "base/macro.h"
+#include "cli/cluster_status.h"
+#include "cli/commands/check_answer.h"
+#include "cli/quantity.h"
+#include "cli/serve/metrics.h"
+#include "cli/serve/query.h"
+#include "cli/serve/response.h"
+#include "cli/text.h"
+#include "cli/times.h"
+#include "cli/utf8.h"
+#include "openapi.h" /* generated from the table of kinds */
+
+#define MAX_WAIT_S 30 /* the server cannot end while a request waits */
+
+/* Sends the document, or the error if it is NULL, and closes the cluster. */
+static enum MHD_Result send_and_close(struct MHD_Connection *connection, HCLUSTER cluster,
+                                      json_t *document, DWORD error)
+{
+    const enum MHD_Result result = document ? send_http_json(connection, MHD_HTTP_OK, document)
+                                            : send_http_unavailable(connection, error);
+    CloseCluster(cluster);
+    return result;
+}
+
+enum MHD_Result send_status(struct MHD_Connection *connection)
+{
+    HCLUSTER cluster = OpenCluster(NULL);
+    DWORD error = cluster ? ERROR_SUCCESS : GetLastError();
+    json_t *status = cluster ? cluster_status(cluster, &error) : NULL;
+    return send_and_close(connection, cluster, status, error);
+}
+
+enum MHD_Result send_metrics(struct MHD_Connection *connection)
+{
+    const char *accept = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept");
+    bool is_openmetrics = accept && strstr(accept, "application/openmetrics-text");
+    const char *timeout = MHD_lookup_connection_value(connection, MHD_HEADER_KIND,
+                                                      "X-Prometheus-Scrape-Timeout-Seconds");
+    return send_http_text(connection, MHD_HTTP_OK,
+                          is_openmetrics
+                              ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
+                              : "text/plain; version=0.0.4; charset=utf-8",
+                          metrics_text(is_openmetrics, timeout));
+}
+
+enum MHD_Result send_api_status(struct MHD_Connection *connection)
+{
+    char *why = query_read(connection, (struct query_parameter[]){{0}});
+    return why ? query_refuse(connection, why) : send_status(connection);
+}
+
+enum MHD_Result send_api_check(struct MHD_Connection *connection)
+{
+    const char *wait = NULL;
+    double wait_ms = 0;
+    char *why = query_read(connection, (struct query_parameter[]){{"wait", .text = &wait}, {0}});
+    if (!why && wait && (!parse_long_duration(wait, &wait_ms) || wait_ms > MAX_WAIT_S * 1000))
+        why = formatted_text("'wait' must be a duration of at most %ds", MAX_WAIT_S);
+    if (why)
+        return query_refuse(connection, why);
+    HCLUSTER cluster = OpenCluster(NULL);
+    DWORD error = cluster ? ERROR_SUCCESS : GetLastError();
+    json_t *check = cluster ? read_check(cluster, NULL, (DWORD)wait_ms, &error) : NULL;
+    return send_and_close(connection, cluster, check, error);
+}
+
+/* Reads a time as nanoseconds, with `fraction_ns` after the start of its second. A missing one leaves *ret unchanged. */
+static bool parse_incident_time(const char *text, LONGLONG fraction_ns, LONGLONG *ret)
+{
+    time_t at;
+    if (!text)
+        return true;
+    if (!parse_point_in_time(text, time(NULL), &at))
+        return false;
+    *ret = MIN(MAX((int64_t)at, 0), INT64_MAX / NS_PER_S - 1) * NS_PER_S + fraction_ns;
+    return true;
+}
+
+static bool parse_positive_number(const char *text, uint64_t *ret)
+{
+    return !text || (parse_unsigned(text, ret) && *ret > 0 && *ret <= INT64_MAX);
+}
+
+/* Returns NULL, or a malloc'ed message for the client. */
+static char *read_incident_query(struct MHD_Connection *connection,
+                                 CLUSPORT_INCIDENT_FILTER *filter, const char **ret_name)
+{
+    const char *id = NULL, *since = NULL, *until = NULL, *limit = NULL;
+    bool has_steps = true, are_outages = false;
+    uint64_t number = 0, newest = 0;
+    const struct query_parameter parameters[] = {
+        {"name", .text = ret_name},        {"id", .text = &id},
+        {"since", .text = &since},         {"until", .text = &until},
+        {"limit", .text = &limit},         {"steps", .flag = &has_steps},
+        {"outages", .flag = &are_outages}, {0}};
+    char *why = query_read(connection, parameters);
+    if (why)
+        return why;
+    if (!parse_positive_number(id, &number) || !parse_positive_number(limit, &newest))
+        return or_exit(strdup("'id' and 'limit' must be numbers above 0"));
+    if (!parse_incident_time(since, 0, &filter->llSince) ||
+        !parse_incident_time(until, NS_PER_S - 1, &filter->llUntil))
+        return or_exit(strdup("each of 'since' and 'until' must be " QUERY_TIME_EXAMPLES));
+    if (until && filter->llUntil < filter->llSince)
+        return or_exit(strdup("'until' is before 'since'"));
+    filter->ullId = number;
+    filter->dwNewest = (DWORD)MIN(newest, UINT32_MAX);
+    filter->dwFlags =
+        (has_steps ? CLUSPORT_INCIDENTS_STEPS : 0) | (are_outages ? CLUSPORT_INCIDENTS_NODES : 0);
+    return NULL;
+}
+
+enum MHD_Result send_api_incidents(struct MHD_Connection *connection)
+{
+    CLUSPORT_INCIDENT_FILTER filter = {.cbSize = sizeof(filter)};
+    const char *name = NULL;
+    char *why = read_incident_query(connection, &filter, &name), *answer = NULL;
+    if (why)
+        return query_refuse(connection, why);
+    _cleanup_free_ WCHAR *wide = wide_from_text(name);
+    filter.pszName = wide;
+    HCLUSTER cluster = OpenCluster(NULL);
+    const DWORD error = cluster ? ClusportGetIncidents(cluster, &filter, &answer) : GetLastError();
+    if (error != ERROR_SUCCESS)
+        return send_and_close(connection, cluster, NULL, error);
+    CloseCluster(cluster);
+    /* The library's object is passed on as text: parsed, 10,000 incidents would take ten times the memory. */
+    char *text = join_two("{\"version\":1,", answer + (*answer == '{'), "\n");
+    LocalFree(answer);
+    return send_http_text(connection, MHD_HTTP_OK, "application/json", text);
+}
+
+enum MHD_Result send_api_description(struct MHD_Connection *connection)
+{
+    return send_http_response(
+        connection, MHD_HTTP_OK, "application/json",
+        MHD_create_response_from_buffer(sizeof(openapi), (void *)openapi, MHD_RESPMEM_PERSISTENT));
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_SERVE_LISTENER_H
+#define CLI_SERVE_LISTENER_H
+
+#include <stdbool.h>
+
+#include "cli/cli.h"
+#include "cli/serve/routes.h"
+
+/* A listener accepts connections at one address or path, and gives each a thread. */
+struct http_listener {
+    const char *where; /* the value of --listen */
+    enum transport transport;
+    bool is_beyond_loopback;
+    char *url;
+    struct MHD_Daemon *daemon;
+};
+
+/* Starts to listen at l->where. `has_tls` applies only to an address. Returns false after printing the error. */
+bool listener_start(struct cli *cli, struct http_listener *l, bool has_tls, int max_connections);
+/* Waits for the end of all requests. It accepts a listener that has not started. */
+void listener_stop(struct http_listener *l);
+
+#endif

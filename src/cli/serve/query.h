@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_SERVE_QUERY_H
+#define CLI_SERVE_QUERY_H
+
+#include <stdbool.h>
+
+#include "cli/options.h"
+#include "cli/serve/mhd.h"
+
+/* These functions read the parameters of a request. Values belong to the connection. */
+
+/* A parameter has a name and a place for its value. Exactly one of the pointers to places is set. */
+struct query_parameter {
+    const char *name;
+    const char **text;
+    bool *flag;              /* takes 0, 1, false or true */
+    struct value_list *list; /* for a parameter that may be repeated */
+};
+
+/* Fills the places. `parameters` ends with an entry without a name. Returns NULL, or a malloc'ed message for the client. */
+char *query_read(struct MHD_Connection *connection, const struct query_parameter *parameters);
+/* Answers with 400, and frees the message. */
+enum MHD_Result query_refuse(struct MHD_Connection *connection, char *why);
+
+#define QUERY_TIME_EXAMPLES "a time such as 2026-12-24T18:00:00Z or 2h"
+
+#endif

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_SERVE_STREAM_H
+#define CLI_SERVE_STREAM_H
+
+#include <stdbool.h>
+
+#include <clusport.h>
+
+#include "cli/options.h"
+#include "cli/serve/mhd.h"
+
+/* A stream sends the events of one port as server-sent events. Unread events wait in the service's journal, so a reader that
+ * stalls delays no other. */
+
+struct stream_request {
+    bool is_api;       /* the form of /api/v1/events, and not that of /events */
+    const char *kinds; /* NULL for all */
+    struct value_list objects;
+    bool is_initial;
+    ULONGLONG since;            /* unless is_initial */
+    CLUSPORT_SERVICE_INFO info; /* the history of `since`, and its last revision */
+};
+
+/* Sets what applies to all streams, before the first one. They end when the descriptor `end` is readable. */
+void streams_configure(int max_readers, int end, bool is_cluster_elsewhere);
+/* Takes one of the limited places for a reader. Returns false if none is free. */
+bool stream_take_place(void);
+void stream_leave_place(void);
+/* Creates the response, which then owns the cluster and the place. Returns ERROR_SUCCESS or the error of the port. */
+DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster,
+                             const struct stream_request *request, struct MHD_Response **ret);
+
+#define STREAM_RETRY "retry: 1000\n" /* milliseconds until a client connects again */
+
+#endif
