@@ -1,4 +1,5 @@
-units = ['clusportd.service', 'clusportd.socket', 'clusport-hook@.service', 'clusport-serve.service']
+units = ['clusportd.service', 'clusportd.socket', 'clusport-hook@.service', 'clusport-notify@.service',
+  'clusport-serve.service']
 if builds['clusport-remote']
   units += ['clusport-remote.service', 'clusport-remote.socket', 'clusport-remote-mapper.socket']
   install_data('clusport-remote.sysusers', rename: 'clusport-remote.conf', install_dir: prefix / 'lib/sysusers.d')
@@ -10,6 +11,7 @@ foreach unit : units
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
 
+install_data('clusport-notify', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
 install_data('clusport.sysusers', rename: 'clusport.conf', install_dir: prefix / 'lib/sysusers.d')
 
 meson.add_install_script('after-install', skip_if_destdir: true)

@@ -74,6 +74,9 @@ Requires:       iputils
 Requires:       kmod
 Requires:       psmisc
 Requires:       resource-agents
+# clusport-notify needs these for HTTPS and for mail. rpm finds its interpreter automatically.
+Recommends:     ca-certificates
+Suggests:       /usr/sbin/sendmail
 Suggests:       %{name}-pacemaker
 Suggests:       %{name}-remote
 %{?systemd_requires}
@@ -201,8 +204,8 @@ LD_LIBRARY_PATH=%{buildroot}%{_libdir} %{buildroot}%{_bindir}/clusport --version
 if [ "$1" -eq 0 ]; then
     # Removal stops no resource. The first xargs takes the quotes off the options.
     sed -n 's/^CLUSPORTD_OPTIONS=//p' /etc/default/clusportd /etc/sysconfig/clusportd 2>/dev/null | xargs | xargs %{_sbindir}/clusportd --what-runs || :
-    [ ! -d /run/systemd/system ] || systemctl stop 'clusport-hook@*' || :
-    find /etc/systemd/system -type l -name 'clusport-hook@*.service' -delete 2>/dev/null || :
+    [ ! -d /run/systemd/system ] || systemctl stop 'clusport-hook@*' 'clusport-notify@*' || :
+    find /etc/systemd/system -type l \( -name 'clusport-hook@*.service' -o -name 'clusport-notify@*.service' \) -delete 2>/dev/null || :
 fi
 %if 0%{?suse_version}
 %service_del_preun %{units}
@@ -273,6 +276,7 @@ fi
 
 %files
 %doc README.md CHANGELOG.md
+%{_bindir}/clusport-notify
 %{_sbindir}/clusportd
 %dir %{ocf_root}
 %dir %{ocf_root}/resource.d
@@ -280,9 +284,11 @@ fi
 %{_unitdir}/clusportd.service
 %{_unitdir}/clusportd.socket
 %{_unitdir}/clusport-hook@.service
+%{_unitdir}/clusport-notify@.service
 %{_unitdir}/clusport-serve.service
 %{_sysusersdir}/clusport.conf
 %{_datadir}/clusport/
+%{_mandir}/man8/clusport-notify.8*
 %{_mandir}/man8/clusportd.8*
 
 %files cli

@@ -3,7 +3,8 @@
 if has_adapter and has_corosync
   foreach name, tests : {'cluster': 'Cluster', 'harmless': 'Short', 'one_history': 'TwoNodes.test_node_is_fenced',
       'requests': 'Requests', 'watch': 'Watch.test_own_groups_are_recovered_and_others_reported',
-      'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short'}
+      'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short',
+      'on_call': 'Short'}
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump], suite: 'plain',

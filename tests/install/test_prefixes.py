@@ -21,7 +21,8 @@ cd /
 man --where clusport-watch | grep ^$PREFIX/
 crm_resource --show-metadata ocf:clusport:group | grep 'resource-agent name'
 getent group clusport-admin clusport-read
-systemctl enable --now clusportd clusport-hook@none
+clusport-notify --help | grep WEBHOOK
+systemctl enable --now clusportd clusport-hook@none clusport-notify@webhook
 clusport wait --for service --timeout 30s
 clusport version | grep library
 readlink /proc/$(systemctl show --property=MainPID --value clusportd)/exe | grep ^$PREFIX/

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: MIT
+"""A receiver for the webhook of clusport-notify."""
+
+import http.server
+import json
+import os
+import threading
+
+from harness import CLUSPORT, SOURCE, until
+
+NOTIFY = f"{SOURCE}/packaging/clusport-notify"
+SECRET = "s3cret-key"
+
+
+def notify_environment(environment, *folders):
+    """Returns an environment in which clusport-notify finds the build's clusport, and uses no proxy."""
+    return {**environment, "PATH": ":".join([*folders, os.path.dirname(CLUSPORT), environment["PATH"]]), "no_proxy": "*"}
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body, status = json.loads(self.rfile.read(int(self.headers["Content-Length"]))), self.server.status
+        assert (self.path, self.headers["Content-Type"]) == (f"/hooks/{SECRET}", "application/json")
+        (self.server.messages if status == 200 else self.server.refused).append(body["text"])
+        self.send_response(status)
+        self.send_header("Location", self.path)
+        self.end_headers()
+
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+class Webhook(http.server.HTTPServer):
+    """Has a port on loopback, which refuses connections until start()."""
+
+    def __init__(self, test):
+        super().__init__(("127.0.0.1", 0), Handler, bind_and_activate=False)
+        self.server_bind()
+        self.test, self.status, self.messages, self.refused = test, 200, [], []
+        self.url = f"http://127.0.0.1:{self.server_port}/hooks/{SECRET}"
+        test.addCleanup(self.server_close)
+
+    def start(self):
+        self.server_activate()
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+        self.test.addCleanup(self.shutdown)
+
+    def await_messages(self, count):
+        until(lambda: len(self.messages) >= count, lambda: f"{count} messages: {self.messages}")
+        return self.messages
