@@ -70,8 +70,10 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
     if (is_forced)
         cause_answer_set(answer, "summary", "%s (constraint %s)",
                          json_field_text(answer, "summary"), id);
-    /* crm_resource leaves these behind, and administrators forget them. */
-    if (is_forced && resource && g_str_has_prefix(id, "cli-"))
+    /* crm_resource leaves these behind, and administrators forget them. "pcs resource move" writes with
+     * cibadmin, and removes its own. */
+    if (is_forced && resource && g_str_has_prefix(id, "cli-") &&
+        strcmp(json_field_text(c->author, "program"), "crm_resource") == 0)
         cause_answer_set(
             answer, "advice",
             "Constraint %s stays until 'crm_resource --clear --resource %s' removes it.", id,
