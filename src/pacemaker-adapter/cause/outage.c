@@ -126,7 +126,8 @@ static json_t *explain_outage(const struct followed_node *f,
             CAUSE_FENCED, "%s was fenced because its attribute terminate was set", n->name);
     if ((n->stopping || f->is_stopping) && !n->unclean)
         return cause_answer_create(CAUSE_STANDBY, "%s was shut down", n->name);
-    if (is_after_gap && !n->unclean)
+    /* A Pacemaker that has just started takes all nodes for unclean that it has not seen yet. */
+    if (is_after_gap && !(n->unclean && cib_has(n->state, "expected", "member")))
         return cause_answer_create(CAUSE_UNKNOWN, "%s went down while Pacemaker did not answer",
                                    n->name);
     if (n->kind != CIB_NODE_MEMBER)
