@@ -1,112 +1,28 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The page of `clusport serve` in a browser: test_page.py BUILD [--picture FILE.PNG [WIDTH]]
+"""The page of `clusport serve` in a browser: test_page.py BUILD [TEST...]
 
-With --picture it makes the picture that docs/FIRST-STEPS.md shows, of a cluster with a failed resource."""
+page_picture.py makes the picture that docs/FIRST-STEPS.md shows."""
 
 import base64
-import fcntl
+import contextlib
+import http.server
 import json
-import os
-import select
 import signal
+import socket
 import subprocess
-import sys
-import tempfile
+import threading
 import unittest
 
+from browser import Browser
 from commands import run
 from files import write_script
-from harness import CLUSPORT, LIMIT, main
+from harness import CLUSPORT, LIMIT, main, until
+from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
 from service import Service
 
 HOSTILE = "<img src=x onerror=alert(1)>"
-
-
-class Browser:
-    """Chromium's own protocol: JSON texts that end with a zero byte, in at 3 and out at 4."""
-
-    def __init__(self):
-        self.profile = tempfile.TemporaryDirectory(prefix="clusport-browser-", ignore_cleanup_errors=True)
-        (its_in, ours_out), (ours_in, its_out) = os.pipe(), os.pipe()
-        high = [fcntl.fcntl(fd, fcntl.F_DUPFD, 10) for fd in (its_in, its_out)]
-        self.process = subprocess.Popen(
-            ["bash", "-c", f'exec chromium "$@" 3<&{high[0]} 4>&{high[1]}', "bash", "--headless=new", "--no-sandbox",
-             "--disable-gpu", "--hide-scrollbars", "--remote-debugging-pipe", f"--user-data-dir={self.profile.name}"],
-            pass_fds=high, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        for fd in (its_in, its_out, *high):
-            os.close(fd)
-        self.pipe, self.out, self.buffer, self.count, self.session = ours_in, ours_out, b"", 0, None
-        target = self.call("Target.createTarget", url="about:blank")["targetId"]
-        self.session = self.call("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
-        self.call("Page.enable")
-
-    def read(self):
-        while b"\0" not in self.buffer:
-            if not select.select([self.pipe], [], [], LIMIT)[0]:
-                raise TimeoutError("the browser does not answer")
-            data = os.read(self.pipe, 1 << 16)
-            if not data:
-                raise EOFError("the browser ended")
-            self.buffer += data
-        message, self.buffer = self.buffer.split(b"\0", 1)
-        return json.loads(message)
-
-    def call(self, method, **parameters):
-        self.count += 1
-        message = {"id": self.count, "method": method, "params": parameters}
-        if self.session:
-            message["sessionId"] = self.session
-        os.write(self.out, json.dumps(message).encode() + b"\0")
-        while (answer := self.read()).get("id") != self.count:
-            if answer.get("method") == "Page.javascriptDialogOpening":
-                raise AssertionError("the page ran a script that a name contains")
-        if "error" in answer:
-            raise RuntimeError(f"{method}: {answer['error']}")
-        return answer["result"]
-
-    def run(self, script):
-        answer = self.call("Runtime.evaluate", expression=script, awaitPromise=True, returnByValue=True)
-        if "exceptionDetails" in answer:
-            raise AssertionError(answer["exceptionDetails"])
-        return answer["result"].get("value")
-
-    def open(self, url, width, height=900):
-        self.resize(width, height)
-        self.call("Page.navigate", url=url)
-
-    def resize(self, width, height=900):
-        self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1,
-                  mobile=width < 500)
-
-    def wait_for(self, condition):
-        """Returns what the condition, JavaScript, is once it is true."""
-        value = self.run("""new Promise(done => {
-            const look = () => { const value = %s; if (value) done(value); };
-            new MutationObserver(look).observe(document, {subtree: true, childList: true, characterData: true,
-                                                          attributes: true});
-            setTimeout(() => done(null), %d);
-            look();
-        })""" % (condition, LIMIT * 500))
-        if value is None:
-            raise AssertionError(f"{condition} did not become true; the page shows:\n" + self.run("document.body.innerText"))
-        return value
-
-    def wait_for_text(self, id, text):
-        return self.wait_for("(t => t.includes(%s) && t)(document.getElementById(%s)?.innerText ?? '')"
-                             % (json.dumps(text), json.dumps(id)))
-
-    def picture(self, file):
-        with open(file, "wb") as out:
-            out.write(base64.b64decode(self.call("Page.captureScreenshot", format="png")["data"]))
-
-    def end(self):
-        self.session = None
-        self.call("Browser.close")
-        self.process.wait(LIMIT)
-        os.close(self.pipe)
-        os.close(self.out)
-        self.profile.cleanup()
+MINUTE_MS = 60_000
 
 
 def serve(listen="127.0.0.1:0"):
@@ -126,6 +42,38 @@ def done(*arguments):
         raise AssertionError(f"{arguments}: {result.stdout}{result.stderr}")
 
 
+class Proxy(http.server.ThreadingHTTPServer):
+    """Has the page at /cluster/, behind a password. `paths` are the requests that it has passed on."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            if self.headers["Authorization"] != "Basic " + base64.b64encode(b"anna:secret").decode():
+                self.send_response(401)
+                self.send_header("WWW-Authenticate", 'Basic realm="cluster"')
+                self.end_headers()
+            elif not self.path.startswith("/cluster/"):
+                self.send_error(404)
+            else:
+                self.server.paths.append(self.path.removeprefix("/cluster"))
+                with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.server.port)) as inner:
+                    inner.sendall(f"GET {self.path.removeprefix('/cluster')} HTTP/1.0\r\nHost: localhost\r\n\r\n".encode())
+                    while data := inner.recv(65536):
+                        self.wfile.write(data)
+
+        def log_message(self, *_):
+            pass
+
+    def __init__(self, url):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.port, self.paths = int(url.split(":")[2].rstrip("/")), []
+        self.url = f"http://anna:secret@127.0.0.1:{self.server_port}/cluster/"
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def end(self):
+        self.shutdown()
+        self.server_close()
+
+
 class Page(unittest.TestCase):
     def setUp(self):
         self.service = Service()
@@ -138,6 +86,7 @@ class Page(unittest.TestCase):
         self.browser.open(self.url, 1200)
         self.browser.wait_for_text("cluster", "testcluster")
         self.browser.run("window.isSamePage = true")
+        self.browser.click("#events summary")
 
     def tearDown(self):
         self.assertTrue(self.browser.run("window.isSamePage"), "the page was loaded again")
@@ -153,11 +102,55 @@ class Page(unittest.TestCase):
         self.browser.wait_for_text("summary", "1 problem")
         self.browser.wait_for_text("event-list", "Online gave exit code 1")
 
+    def test_a_failure_is_not_buried(self):
+        """A start that fails is no incident. Other changes push its events beyond the first revisions that the page reads."""
+        done("group", "create", "web")
+        done("resource", "create", "server", "--group", "web", "--type", "Generic Script",
+             "ScriptFilepath=" + write_script(f"{self.service.folder}/agent", "[ $1 != Online ]"))
+        done("resource", "set", "server", "--common", "RestartAction=0")
+        run("group", "online", "web", "--wait")
+        for number in range(510):
+            done("registry", "set", "noise", "n", str(number))
+        self.browser.open(self.url + "?again", 1200)
+        self.browser.wait_for("location.search && document.querySelector('#problem-list li')")
+        self.browser.run("window.isSamePage = true")
+        self.browser.wait_for_text("no-incidents", "The problems above have no incident")
+        self.browser.wait_for("/Since \\d+.\\d\\d.\\d\\d \\(/.test($('problem-list').innerText)")
+        self.assertEqual(self.browser.run("$('event-list').children.length"), 0)
+        self.browser.click("#events summary")
+        self.browser.wait_for_text("event-list", "Online gave exit code 1")
+
+    def test_stretches(self):
+        """A bar has ten characters here, for the times 0 to 9. Each is the first letter of its look, in capitals for Online."""
+        def incident(begin, end, outcome, **more):
+            return {"time": {"from": begin, "to": end}, "outcome": outcome, "planned": outcome == "offline", "downtime_ms": 1, "count": 1, **more}
+
+        stop = incident(2, 3, "offline")
+        for expected, state, changes_from, given in (
+                ("OOOOOOOOOO", "Online", 0, {}),
+                ("??????OOOO", "Online", 6, {}),
+                ("???ooOOOOO", "Online", 0, {"changes": [{"time": 3, "old": None}, {"time": 5, "old": "Offline"}]}),
+                ("OOOggOOOOO", "Online", 0, {"gaps": [{"from": 3, "to": 5}]}),
+                ("??dOOOOOOO", "Online", 8, {"incidents": [incident(2, 3, "moved")]}),
+                ("??pooooooo", "Offline", 8, {"incidents": [stop]}),
+                ("??p?????OO", "Online", 8, {"incidents": [stop]}),
+                ("??p??poooo", "Offline", 8, {"incidents": [stop, incident(5, 6, "offline")]}),
+                ("OOpoooOOOO", "Online", 0, {"incidents": [stop], "changes": [{"time": 2, "old": "Online"}, {"time": 6, "old": "Offline"}]}),
+                ("OOOOdddddd", "Offline", 0, {"incidents": [incident(4, 99, "ongoing")], "changes": [{"time": 5, "old": "Online"}]})):
+            known = {"state": state, "changesFrom": changes_from, "incidents": [], "changes": [], "gaps": [], **given}
+            layers = self.browser.run(f"layersOf(stretchesOf({json.dumps(known)}), {{from: 0, to: 10}})")
+            looks = [["?", *(look for look, runs in layers if any(left < x < right for left, right in runs))][-1] for x in range(50, 1000, 100)]
+            self.assertEqual("".join("O" if look == "online" else look[0] for look in looks), expected, known)
+
     def test_names_are_text(self):
         done("group", "create", HOSTILE)
         done("resource", "create", HOSTILE + "<script>alert(2)</script>", "--group", HOSTILE, "--type", "ocf:heartbeat:Dummy")
         self.browser.wait_for_text("group-list", HOSTILE + "<script>alert(2)</script>")
         self.browser.wait_for_text("event-list", HOSTILE)
+        done("group", "online", HOSTILE, "--wait")
+        done("group", "offline", HOSTILE, "--wait", "--reason", HOSTILE + "!")
+        self.browser.click("#incident-list a")
+        self.browser.wait_for_text("incident-body", HOSTILE + "!")
         self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
         self.assertEqual(self.browser.run("document.scripts.length"), 1)
 
@@ -171,6 +164,7 @@ class Page(unittest.TestCase):
     def test_it_goes_on_after_an_interruption(self):
         self.service.end(signal.SIGTERM)
         self.browser.wait_for_text("connection", "The cluster service does not answer")
+        self.browser.wait_for_text("node-list", "Up?")
         self.service.start()
         self.browser.wait_for("document.getElementById('connection').innerText === ''")
         end(self.gateway)
@@ -181,35 +175,140 @@ class Page(unittest.TestCase):
         self.browser.wait_for_text("event-list", "meanwhile")
 
 
-def make_picture(file, width=1100):
-    service = Service()
-    service.start("shop", "berlin-1")
-    gateway, url = serve()
-    browser = Browser()
-    try:
-        broken = write_script(f"{service.folder}/agent", "[ $1 != Online ]")
-        for group, resources in {"web": ["address", "server"], "database": ["disk", "postgresql"]}.items():
-            done("group", "create", group)
-            for name in resources:
-                done("resource", "create", name, "--group", group, "--type", "Generic Application", "CommandLine=sleep 1000")
-            done("group", "online", group, "--wait")
-        done("group", "create", "mail")
-        done("resource", "create", "queue", "--group", "mail", "--type", "Generic Script", f"ScriptFilepath={broken}")
-        run("group", "online", "mail", "--wait", "--timeout", "30s")
-        browser.open(url, width, 680)
-        browser.wait_for_text("event-list", "Online gave exit code 1")
-        browser.wait_for_text("problem-list", "Online gave exit code 1")
-        browser.picture(file)
-        for group in ("web", "database"):
-            done("group", "offline", group, "--wait")
-    finally:
-        browser.end()
-        end(gateway)
-        service.close()
+class ClusterInBrowser(PacemakerTest):
+    """Shows a scripted cluster, through a proxy."""
+
+    def setUp(self):
+        super().setUp()
+        self.lock = threading.Lock()
+        self.browser = Browser()
+        self.addCleanup(self.browser.end)
+
+    def send(self, **report):
+        """A long report is no single write, and the adapter's thread sends too."""
+        with self.lock:
+            super().send(**report)
+
+    def open(self, fragment="", width=1200):
+        gateway, url = serve()
+        self.addCleanup(end, gateway)
+        self.proxy = Proxy(url)
+        self.addCleanup(self.proxy.end)
+        self.browser.open(self.proxy.url + fragment, width)
+        self.browser.wait_for("document.querySelector('#node-list .is-online') && $('timeline-note').innerText !== 'Reading the past …'")
+
+    def wait_for_incident(self, number):
+        until(lambda: self.service.run("why", str(number)).returncode == 0)
+
+
+class Cluster(ClusterInBrowser):
+    def report_groups(self, names, state, node):
+        self.report(groups=[group(name, state, node) for name in names], resources=[resource(f"{name}-r", name, state, node) for name in names])
+
+    def wait_for_look(self, name, minutes_ago, look):
+        """Waits until the hour's bar of a group or node shows the look at that time."""
+        self.browser.wait_for("""(lane => {
+            lane.scrollIntoView({block: "center"});
+            const r = lane.querySelector(".is-unknown").getBoundingClientRect();
+            return document.elementsFromPoint(r.right - r.width * %f, r.y + 5).find(e => e.matches(".layer")).matches(".is-%s");
+        })([...document.querySelectorAll("li.lane")].find(e => e.querySelector("b").innerText === "%s"))""" % (minutes_ago / 60, look, name))
+
+    def test_a_lost_node(self):
+        names = "web", "db"
+        self.start(groups=[group(name, owner="2") for name in names], resources=[resource(f"{name}-r", name, node="2") for name in names])
+        self.open("#range=hour")
+        lost = {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "2", "key": "loss", "began_ago_ms": 8000,
+                "steps": [{"kind": "notice", "text": "Corosync noticed it", "ago_ms": 8000, "duration_ms": 3000, "estimated": True}]}
+        self.causes = dict.fromkeys(["2", *map(guid, names)], lost)
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        self.report_groups(names, "Offline", "2")
+        self.browser.wait_for_text("summary", "3 problems")
+        self.assertRegex(self.browser.wait_for_text("problem-list", "Open outage 1"),
+                         r"(?s)^node2 Node.*Also affected: \w+ \(ongoing\), \w+ \(ongoing\)\s+Since .*Also affected: web-r \(Offline\), group db")
+        self.report_groups(names, "Online", "3")
+        self.browser.wait_for_text("problem-list", "web (node2 → node3)")
+
+        # Ten minutes pass.
+        self.browser.run(f"now = () => Date.now() + {10 * MINUTE_MS}; showAll()")
+        for name, minutes_ago, look in ("web", 5, "online"), ("web", 10, "down"), ("web", 30, "unknown"), ("node2", 5, "down"), ("node1", 5, "online"):
+            self.wait_for_look(name, minutes_ago, look)
+
+        self.browser.click("#group-list .mark")
+        self.assertRegex(self.browser.wait_for_text("incident-body", "Corosync noticed it"), r"(?s)\(estimated\)\s+3\.0 s.*\(waiting\).*hit 1 other group")
+        notice, wait = self.browser.run("[...document.querySelectorAll('.span')].slice(0, 2).map(e => e.getBoundingClientRect().toJSON())")
+        self.assertAlmostEqual(notice["right"], wait["left"], delta=1)
+        self.assertGreater(wait["width"], notice["width"])
+        address, title = self.browser.run("[location.hash, $('incident-title').innerText]")
+        self.browser.run("history.back()")
+        self.browser.wait_for("!$('incident').open")
+        self.browser.open(self.proxy.url + "?shared" + address, 360)
+        self.browser.wait_for("location.search")
+        self.browser.wait_for_text("incident-title", title)
+        self.assertTrue(self.browser.run("$('incident').scrollWidth <= $('incident').clientWidth && document.documentElement.scrollWidth <= 360"))
+        for fragment, text in ("outage=1", "hit 2 groups"), ("incident=99", "no such incident"), ("outage=<b>", "no such outage"):
+            self.browser.run(f"location.hash = '{fragment}'")
+            self.browser.wait_for_text("incident-body", text)
+
+    def test_keys(self):
+        self.start(groups=[group("web"), group("db")], resources=[resource("web-r", "web"), resource("db-r", "db")])
+        self.report(groups=[group("web", "Offline", wanted=False)], resources=[resource("web-r", "web", "Offline", wanted=False)])
+        self.wait_for_incident(1)
+        self.open("#range=hour")
+        self.browser.run(f"now = () => Date.now() + {10 * MINUTE_MS}; showAll()")
+        self.wait_for_look("web", 5, "offline")
+        self.browser.press("/", 191)
+        self.browser.call("Input.insertText", text="WEB-R")
+        self.browser.wait_for("$('group-list').children.length === 1 && $('node-list').children.length === 0")
+        for _ in range(5):  # the four ranges come first
+            self.browser.press("Tab", 9)
+        self.browser.run(f"now = () => Date.now() + {20 * MINUTE_MS}; showAll()")  # the focus survives a new bar
+        self.browser.press("Enter", 13)
+        self.browser.wait_for_text("incident-title", "web: offline")
+        self.browser.press("Escape", 27)
+        self.browser.wait_for("!$('incident').open")
+        until(lambda: self.browser.run("location.hash === '#range=hour&search=WEB-R' && document.activeElement.matches('.mark')"))
+
+    def test_risks_maintenance_and_quorum(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.open()
+        self.forecast(groups=[fate("web", "1", None, summary="page can run nowhere else", reasons=[
+            {"kind": "failures", "node": "2", "text": "page failed twice", "remedy": "clusport resource cleanup page"}])])
+        self.assertRegex(self.browser.wait_for_text("risk-list", "clusport resource cleanup page"), r"(?s)loss of node1.*node2: page failed twice")
+        self.assertIn("1 group at risk", self.browser.text("summary"))
+        self.assertIn("at risk", self.browser.text("group-list"))
+        self.assertEqual(self.browser.text("maintenance"), "")
+        self.report(settings={"maintenance-mode": "true"})
+        self.browser.wait_for_text("maintenance", "Maintenance mode")
+        self.report(quorate=False)
+        self.browser.wait_for_text("group-list", "Online?")
+        self.browser.run(f"location.hash = 'range=hour'; now = () => Date.now() + {10 * MINUTE_MS}")
+        self.wait_for_look("web", 5, "gap")
+
+    def fill(self):
+        """Makes 500 groups with 1,000 resources and 10,000 incidents."""
+        names = [f"g{i:03}" for i in range(500)]
+        self.start(groups=[group(name) for name in names], resources=[resource(kind + name[1:], name) for name in names for kind in "ab"])
+        for count in range(500, 10001, 500):
+            for state, of_group in ("Offline", "PartialOnline"), ("Online", "Online"):
+                self.report(groups=[group(name, of_group) for name in names], resources=[resource(f"a{name[1:]}", name, state) for name in names])
+            self.wait_for_incident(count)
+
+    def test_a_large_cluster(self):
+        self.fill()
+        self.open("#range=month")
+        self.browser.wait_for_text("incident-totals", "10,000 incidents")
+        self.assertLess(self.browser.run("document.querySelectorAll('*').length"), 2000)
+        self.browser.click("#group-list > .more button")
+        self.browser.wait_for("document.querySelectorAll('#group-list > .lane').length === 70")
+        self.report(groups=[group("g499", "Failed")], resources=[resource("b499", "g499", "Failed")])
+        self.browser.wait_for_text("incident-list", "ongoing")
+        self.assertTrue(self.browser.text("group-list").startswith("g499"))
+        self.browser.run("location.hash = 'search=b321'")
+        self.browser.wait_for("$('group-list').children.length === 1 && $('group-list').innerText.startsWith('g321')")
+        # The month has been read once. Later requests ask for the time since then.
+        times = sorted(path.split("since=")[1][:10] for path in self.proxy.paths if "/incidents?" in path and "outages" not in path)
+        self.assertEqual(times.count(times[0]), 1, times)
 
 
 if __name__ == "__main__":
-    if sys.argv[2:3] == ["--picture"]:
-        make_picture(sys.argv[3], *map(int, sys.argv[4:]))
-    else:
-        main()
+    main()

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: MIT */
+
+/* This file reads from `clusport serve`. */
+
+let clockOffset = 0;
+
+/* Returns the server's time, because the record has that one and the browser's clock may be wrong. */
+function now() {
+    return Date.now() + clockOffset;
+}
+
+/* The header has whole seconds and is some time under way, so a small difference means nothing. */
+function learnClock(response) {
+    const offset = Date.parse(response.headers.get("Date")) - Date.now();
+    clockOffset = Math.abs(offset) > 5 * SECOND ? offset : 0;
+}
+
+/* A proxy may have the page at any path. fetch() refuses a relative address if that of the page has a password. */
+function apiAddress(route, parameters) {
+    const query = Object.entries(parameters).map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join("&");
+    return `${location.origin}${location.pathname.replace(/\/?$/, "/")}api/v1/${route}${query && "?"}${query}`;
+}
+
+const timeParameter = ms => new Date(ms).toISOString();
+
+async function request(route, parameters, signal) {
+    let response;
+    try {
+        response = await fetch(apiAddress(route, parameters), {signal});
+    } catch (error) {
+        throw new Error(error.name === "TimeoutError" ? "The cluster service does not answer."
+            : "No connection to clusport serve.");
+    }
+    if (response.ok)
+        return response;
+    if (response.status === 401)
+        throw new Error("The password is no longer accepted; load the page again.");
+    const refusal = await response.json().catch(() => null);
+    if (!refusal?.error)
+        throw new Error(`No connection to clusport serve (HTTP ${response.status}).`); // a proxy has answered
+    const message = response.status === 503 ? `The cluster service does not answer: ${refusal.error}.` : `${refusal.error}.`;
+    throw Object.assign(new Error(message), {isGone: response.status === 410, next: refusal.next});
+}
+
+async function readJson(route, parameters = {}, timeout = MINUTE) {
+    const response = await request(route, parameters, AbortSignal.timeout(timeout));
+    if (route === "status")
+        learnClock(response);
+    return response.json();
+}
+
+/* Returns "incidents" and "gaps". `kind` is "incident", or "outage" for those of nodes. Times become numbers. */
+async function readIncidents(kind, parameters) {
+    const answer = await readJson("incidents", kind === "outage" ? {...parameters, outages: 1} : parameters);
+    const timesOf = each => ({from: each.began ? Date.parse(each.began) : 0, to: each.ended ? Date.parse(each.ended) : Infinity});
+    return {
+        incidents: answer.incidents.map(i => ({...i, kind, name: i.group ?? i.node, time: timesOf(i)})),
+        gaps: (answer.gaps ?? []).map(timesOf),
+    };
+}
+
+function parseMessage(text) {
+    const field = name => text.split("\n").find(line => line.startsWith(`${name}: `))?.slice(name.length + 2);
+    return {
+        type: field("event") ?? (field("data") ? "change" : "bookmark"),
+        revision: parseInt(field("id")), // the id is REVISION@HISTORY; NaN without one
+        data: JSON.parse(field("data") ?? "null"),
+    };
+}
+
+/* Passes server-sent events to `take` until that returns true. Unlike EventSource it also passes those that have only an id,
+ * which tell how far the stream has come. */
+async function readStream(parameters, signal, take) {
+    const response = await request("events", parameters, signal);
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    for (let rest = "";;) {
+        const {value, done} = await reader.read();
+        if (done)
+            throw new Error("The stream of events has ended.");
+        const texts = (rest + value).split("\n\n");
+        rest = texts.pop();
+        if (texts.some(text => take(parseMessage(text))))
+            return reader.cancel();
+    }
+}
+
+/* Passes the stored events up to a revision to `take`, until that returns true. It gets null in place of events that are no
+ * longer stored. */
+async function readStoredEvents(parameters, lastRevision, signal, take) {
+    for (let since = parameters.since; since !== null;) {
+        const start = {...parameters, since};
+        since = null;
+        await readStream(start, signal, ({type, data, revision}) => {
+            if (type === "lost")
+                since = data.lost?.last ?? null;
+            const hasEnough = type === "change" && revision <= lastRevision && take(data) === true;
+            return hasEnough || since !== null || revision >= lastRevision;
+        }).catch(error => {
+            if (!error.next)
+                throw error;
+            since = error.next;
+        });
+        if (since !== null)
+            take(null);
+    }
+}

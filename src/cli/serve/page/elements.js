@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: MIT */
+
+/* This file creates elements, and has the view that the address selects. Data from the cluster is always text, never HTML. */
+
+const $ = id => document.getElementById(id);
+
+/* ---- the view: #range=week&search=web&incident=17 ---- */
+
+const RANGES = new Map([["hour", HOUR], ["day", DAY], ["week", 7 * DAY], ["month", 30 * DAY]]);
+const view = {range: "day", words: []};
+const addressParameters = () => new URLSearchParams(location.hash.slice(1));
+
+function readView() {
+    const parameters = addressParameters();
+    view.range = RANGES.has(parameters.get("range")) ? parameters.get("range") : "day";
+    view.words = (parameters.get("search") ?? "").toLowerCase().split(/\s+/).filter(Boolean);
+}
+
+/* Returns the address of this view with some changes. It has no incident or outage unless the changes name one. */
+function addressWith(changes) {
+    const parameters = addressParameters();
+    for (const [name, value] of Object.entries({incident: null, outage: null, ...changes})) {
+        if (value)
+            parameters.set(name, value);
+        else
+            parameters.delete(name);
+    }
+    return `#${parameters.toString() || "range=" + view.range}`; // an empty fragment would scroll to the top
+}
+
+/* Returns whether the strings have all words of the search. */
+function isWanted(...strings) {
+    const all = view.words.length ? strings.join("\n").toLowerCase() : "";
+    return view.words.every(word => all.includes(word));
+}
+
+/* ---- elements ---- */
+
+const STATE_LOOKS = {
+    good: ["✓", "Online", "Up"],
+    bad: ["✕", "Failed", "Down", "Unavailable", "Unreachable", "Partitioned", "No quorum", "Warning"],
+    off: ["○", "Offline"],
+    busy: ["…"], // any other state
+};
+const lookOf = state => Object.keys(STATE_LOOKS).find(look => STATE_LOOKS[look].includes(state)) || "busy";
+const isBad = object => lookOf(object.state) === "bad";
+
+function element(tag, look, ...content) {
+    const e = document.createElement(tag);
+    e.className = look;
+    e.append(...content.filter(Boolean));
+    return e;
+}
+
+const nameOf = object => element("bdi", "name", object.name);
+const weak = (...content) => element("span", "weak", ...content);
+
+/* Lets the focus pass to the element with the same key when draw() replaces this one. */
+function withKey(key, e) {
+    e.dataset.key = key;
+    return e;
+}
+
+const findByKey = (parent, key) => parent.querySelector(`[data-key="${CSS.escape(key)}"]`);
+
+function link(changes, look, ...content) {
+    const a = withKey(JSON.stringify(changes), element("a", look, ...content));
+    a.href = addressWith(changes);
+    return a;
+}
+
+function stateOf(state, isOld = false) {
+    const look = isOld ? "busy" : lookOf(state), symbol = element("span", "", STATE_LOOKS[look][0] + " ");
+    symbol.ariaHidden = "true";
+    return element("span", "state " + look, symbol, isOld ? `${state}?` : state);
+}
+
+function timeOf(ms, toText = timeText) {
+    const time = element("time", "", toText(ms));
+    time.dateTime = new Date(ms).toISOString();
+    time.title = fullTimeText(ms);
+    return time;
+}
+
+function setText(id, text) {
+    if ($(id).textContent !== text)
+        $(id).textContent = text;
+}
+
+/* ---- lists ---- */
+
+const drawnFrom = new WeakMap();
+
+/* Fills an element with one child for each item. Unchanged children stay, so that the user's selection and focus survive. */
+function draw(id, items, toElement) {
+    const parent = $(id), address = addressWith({});
+    const focusKey = parent.contains(document.activeElement) && document.activeElement.dataset.key;
+    const unused = new Map([...parent.children].map(child => [drawnFrom.get(child), child]));
+    const children = items.map(item => {
+        const source = address + JSON.stringify(item);
+        const child = unused.get(source) ?? (item.hiddenCount ? moreElement(item) : toElement(item));
+        unused.delete(source);
+        drawnFrom.set(child, source);
+        return child;
+    });
+    const kept = new Set(children);
+    [...parent.children].filter(child => !kept.has(child)).forEach(child => child.remove());
+    children.forEach((child, index) => {
+        if (parent.children[index] !== child)
+            parent.insertBefore(child, parent.children[index] ?? null);
+    });
+    if (focusKey && !parent.contains(document.activeElement))
+        findByKey(parent, focusKey)?.focus({preventScroll: true});
+}
+
+const MORE = 50;
+const extraCounts = new Map(); // number of further items that the user has asked for, by the name of the list
+
+/* Returns the first items of a list, converted, and an item for moreElement() if there are others. */
+function firstOf(list, items, count, convert = item => item) {
+    const shown = items.slice(0, count + (extraCounts.get(list) ?? 0)).map(convert);
+    return shown.length < items.length ? [...shown, {list, hiddenCount: items.length - shown.length}] : shown;
+}
+
+function moreElement({list, hiddenCount}) {
+    const text = hiddenCount > MORE ? `Show ${MORE} more of ${hiddenCount.toLocaleString("en")}` : `Show ${hiddenCount} more`;
+    const button = withKey(`more ${list}`, element("button", "", text));
+    button.onclick = () => {
+        extraCounts.set(list, (extraCounts.get(list) ?? 0) + MORE);
+        document.dispatchEvent(new Event("redraw"));
+    };
+    return element("li", "more", button);
+}
+
+function groupBy(items, keyOf) {
+    const lists = new Map();
+    for (const item of items) {
+        const key = keyOf(item);
+        if (!lists.has(key))
+            lists.set(key, []);
+        lists.get(key).push(item);
+    }
+    return lists;
+}

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: MIT */
+
+/* This file shows the list of incidents, and one incident with its steps. The outage of a node is shown in the same way. */
+
+const SHORTEST_WAIT = 100; // a shorter time between two steps gets no row
+const LOOK_OF_STEP = {fail: "down", fence: "down", notice: "partial", wait: "partial", start: "online", promote: "online", gap: "gap"};
+
+const incidentLink = (i, look, ...content) => link({[i.kind]: i.id}, look, ...content);
+const ongoingOf = incidents => incidents?.find(i => !i.ended);
+const symbolOf = i => i.planned ? "◇" : "▼";
+const downtimeOf = i => durationText(i.downtime_ms) + (i.has_gap ? "?" : "");
+const whyOf = i => (i.planned ? "planned: " : "") + withLocalTimes(i.summary ?? "") + (i.reason ? ` (“${i.reason}”)` : "");
+
+function whatOf(i) {
+    if (i.kind === "outage")
+        return i.ended ? "node was down" : "node is down";
+    const way = i.from && i.to && i.from !== i.to && `${i.from} → ${i.to}`;
+    const outcome = way && {moved: way, promoted: `promoted: ${way}`}[i.outcome] || i.outcome;
+    return outcome + (i.count > 1 ? ` (${i.count}×)` : "");
+}
+
+/* Returns whether an outage has caused an incident. */
+const isHitBy = (outage, i) => i.from === outage.name && ["node-lost", "fenced", "standby"].includes(i.cause) &&
+    i.time.to >= outage.time.from && i.time.from <= outage.time.to;
+
+/* ---- the list ---- */
+
+function incidentElement(i) {
+    return element("li", "", incidentLink(i, "entry",
+        element("span", "", element("span", i.planned ? "off" : "bad", symbolOf(i)), " ", timeOf(i.time.from, momentText)),
+        element("b", "", nameOf(i)),
+        element("span", i.ended ? "" : "state bad", whatOf(i)),
+        weak(i.downtime_ms ? `${downtimeOf(i)} down` : "not down"),
+        element("span", "name", whyOf(i))));
+}
+
+function showIncidents({incidents, outages, record}, hasProblems) {
+    const wanted = [...incidents, ...outages]
+        .filter(i => isWanted(i.name, i.from, i.to, i.summary, i.cause, i.outcome, i.reason, i.by))
+        .sort((a, b) => !b.ended - !a.ended || b.time.from - a.time.from);
+    const ofGroups = wanted.filter(i => i.kind === "incident"), outageCount = wanted.length - ofGroups.length;
+    draw("incident-list", firstOf("incidents", wanted, 15), incidentElement);
+    setText("incident-totals", wanted.length === 0 ? "" : `Last ${view.range}: ${countText(ofGroups.length, "incident")}, ` +
+        `${ofGroups.filter(i => !i.planned).length.toLocaleString("en")} unplanned` +
+        (outageCount ? `; ${countText(outageCount, "node outage")}` : ""));
+    setText("no-incidents",
+        record.errors.incidents ? `✕ The incidents cannot be read. ${record.errors.incidents}`
+        : !record.hasIncidents ? "Reading the incidents …"
+        : wanted.length ? ""
+        : view.words.length ? `No incident of the last ${view.range} matches the search.`
+        : hasProblems ? `The problems above have no incident in the last ${view.range}: only the interruption of a running ` +
+            "group is one. The single events tell more."
+        : `No incident is recorded for the last ${view.range}.`);
+}
+
+/* ---- one incident ---- */
+
+/* Returns the steps, and the waits between them. Steps may overlap. */
+function stepsWithWaits(i) {
+    const text = i.count > 1 || i.steps_left_out ? "(between the steps)" : "(waiting)", rows = [];
+    let covered = 0;
+    const waitUntil = offset => {
+        if (offset - covered >= SHORTEST_WAIT)
+            rows.push({kind: "between", offset_ms: covered, duration_ms: offset - covered, text});
+    };
+    for (const step of i.steps) {
+        waitUntil(step.offset_ms);
+        rows.push(step);
+        covered = Math.max(covered, step.offset_ms + step.duration_ms);
+    }
+    waitUntil(i.duration_ms);
+    return rows;
+}
+
+function waterfallElement(i) {
+    const steps = stepsWithWaits(i), total = Math.max(1, ...steps.map(step => step.offset_ms + step.duration_ms));
+    return element("ol", "rows", ...steps.map(step => {
+        const look = step.kind === "between" ? "offline" : LOOK_OF_STEP[step.kind] ?? "planned";
+        const span = element("span", `span is-${look}`);
+        span.style.left = `min(${100 * Math.max(0, step.offset_ms) / total}%, 100% - 4px)`;
+        span.style.width = `${100 * step.duration_ms / total}%`;
+        const notes = [step.node && !step.text.includes(step.node) && `on ${step.node}`, step.estimated && "(estimated)"];
+        return element("li", "step",
+            timeOf(i.time.from + step.offset_ms, stepTimeText),
+            element("span", step.kind === "between" ? "off" : "",
+                element("bdi", "", withLocalTimes(step.text)), " ", weak(notes.filter(Boolean).join(" "))),
+            element("span", "weak took", step.duration_ms > 0 && durationText(step.duration_ms)),
+            element("span", "track", span));
+    }));
+}
+
+function factsElement(i) {
+    const facts = {
+        Began: fullTimeText(i.time.from),
+        Ended: i.ended ? timeText(i.time.to) : "not yet",
+        Down: downtimeOf(i) + (i.ended ? "" : " so far"),
+        Cause: i.cause,
+        By: i.by,
+    };
+    return element("dl", "facts", ...Object.entries(facts).map(([name, value]) =>
+        value && element("div", "", element("dt", "weak", name), element("dd", "", value))));
+}
+
+function incidentBody({incident: i, related, earlier, later}) {
+    return [
+        element("p", "name", whyOf(i)),
+        factsElement(i),
+        i.has_gap && element("p", "busy", "A part of this time has no record, so the downtime is uncertain."),
+        i.advice && element("p", "card risk", element("b", "", "What to do: "), withLocalTimes(i.advice)),
+        i.caused_by && element("p", "", "It followed from ", link({incident: i.caused_by}, "", `incident ${i.caused_by}`), "."),
+        element("div", "", element("h3", "", "Steps"), waterfallElement(i),
+            i.steps_left_out > 0 && element("p", "weak", `${countText(i.steps_left_out, "more step")} not kept`)),
+        related.length > 0 && element("div", "",
+            element("h3", "", `The same cause hit ${countText(related.length, i.kind === "outage" ? "group" : "other group")}`),
+            element("ol", "rows", ...related.slice(0, MORE).map(incidentElement))),
+        element("p", "row",
+            element("span", "", earlier && incidentLink(earlier, "", `← Earlier ${i.kind} of `, nameOf(i))),
+            element("span", "", later && incidentLink(later, "", `Later ${i.kind} of `, nameOf(i), " →"))),
+    ].filter(Boolean);
+}
+
+async function readWithRelated(kind, id) {
+    const [incident] = /^[1-9]\d*$/.test(id) ? (await readIncidents(kind, {id})).incidents : [];
+    if (!incident)
+        throw new Error(`The cluster has no such ${kind}. It keeps the newest 10,000.`);
+    const until = Math.min(incident.time.to + MINUTE, incident.time.from + HOUR);
+    const {incidents} = await readIncidents("incident",
+        {since: timeParameter(incident.time.from - MINUTE), until: timeParameter(until), steps: 0});
+    const related = incidents.filter(i =>
+        kind === "outage" ? isHitBy(incident, i) : i.cause_id === incident.cause_id && i.id !== incident.id);
+    return {incident, related};
+}
+
+let opened = null; // what the dialog shows: `kind` and `id`, and `incident` and `related` or `error` once they are read
+
+/* Opens the incident that the address names, or closes the dialog. It is read again only while it can have changed. */
+async function updateOpenIncident(record) {
+    const parameters = addressParameters(), kind = ["incident", "outage"].find(name => parameters.has(name));
+    if (!kind) {
+        opened = null;
+        $("incident").close();
+        return;
+    }
+    const id = parameters.get(kind);
+    if (opened?.kind !== kind || opened.id !== id)
+        opened = {kind, id};
+    const mine = opened, newest = record?.incidents[kind].get(Number(id)) ?? mine.incident;
+    if (!mine.isReading && (!mine.incident?.ended || newest.ended !== mine.incident.ended)) {
+        mine.isReading = true;
+        showOpenIncident(record);
+        Object.assign(mine, await readWithRelated(kind, id).catch(error => ({error: error.message})), {isReading: false});
+    }
+    showOpenIncident(record);
+}
+
+function showOpenIncident(record) {
+    if (!opened)
+        return;
+    const {kind, id, incident, related, error} = opened;
+    setText("incident-title", `${kind === "outage" ? "Outage" : "Incident"} ${id}` +
+        (incident ? ` · ${incident.name}: ${whatOf(incident)}` : ""));
+    if (incident) {
+        const own = (record?.since(kind, 0) ?? []).filter(i => (i.group_id ?? i.name) === (incident.group_id ?? incident.name));
+        const earlier = own.filter(i => i.id < incident.id).at(-1), later = own.find(i => i.id > incident.id);
+        const parts = incidentBody({incident, related, earlier, later});
+        draw("incident-body", parts.map((part, index) => ({index, markup: part.outerHTML})), ({index}) => parts[index]);
+    } else {
+        draw("incident-body", [error ?? "Reading …"], text => element("p", "", text));
+    }
+    if (!$("incident").open)
+        $("incident").showModal();
+}

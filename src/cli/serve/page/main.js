@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: MIT */
+
+/* This file keeps the page current. The status decides whether the connection works, independently of the events. */
+
+const PAUSE = 200, RETRY = 2 * SECOND, CHECK = 10 * SECOND;
+const REST = 5; // the pause after a refresh is this many times its duration, so a large cluster leaves the CPU idle
+
+let lastStatus = null, record = null, isConnected = false;
+let lastAnswer = null, lastTrusted = null; // times of the last status, and of the last one with quorum
+let forecast = {check: null, source: "", time: 0};
+
+/* ---- drawing ---- */
+
+/* Returns all that the parts of the page show, for the time that is chosen. */
+function describeCluster() {
+    const period = {from: now() - RANGES.get(view.range), to: now()};
+    const incidents = record.since("incident", period.from), isStale = lastStatus.stale || !isConnected;
+    const lastKnown = lastTrusted ?? (Date.parse(record.events.at(-1)?.time) || 0);
+    return {
+        status: lastStatus, record, period, incidents, isStale,
+        outages: record.since("outage", period.from),
+        gaps: isStale ? [...record.gaps, {from: lastKnown, to: Infinity}] : record.gaps,
+        incidentsOf: groupBy(incidents, i => i.group_id),
+        resourcesOf: groupBy(lastStatus.resources, r => r.group),
+    };
+}
+
+function showAll() {
+    if (!record)
+        return;
+    const cluster = describeCluster(), problems = problemsOf(cluster);
+    showSummary(lastStatus, problems.length, isConnected);
+    showProblems(problems, cluster);
+    showRisks(lastStatus, forecast.check);
+    showTimeline(cluster);
+    showIncidents(cluster, problems.length > 0);
+    showEvents(cluster);
+    showOpenIncident(record);
+}
+
+/* ---- reading ---- */
+
+let timer = 0, pause = PAUSE, idlePause = RETRY, isReading = false, isDue = false;
+
+function refreshIn(ms) {
+    clearTimeout(timer);
+    timer = setTimeout(refresh, ms);
+}
+
+/* Any number of events lead to one refresh. A few more follow it, because outages and forecasts arrive without an event. */
+function refreshSoon() {
+    if (!isDue && !isReading)
+        refreshIn(pause);
+    isDue = true;
+    idlePause = SECOND;
+}
+
+/* Starts a new record if the present one does not cover the chosen time, or belongs to another history. */
+function updateRecord(mustStartOver) {
+    const length = RANGES.get(view.range);
+    if (mustStartOver || !record || record.isObsolete || record.length < length) {
+        record?.close();
+        record = new ClusterRecord(length, lastStatus.revision, refreshSoon, showAll);
+    }
+    record.update();
+}
+
+/* The reasons are read when the status shows other risks, and otherwise seldom. The status has the risks without them. */
+async function updateForecast(status) {
+    const source = JSON.stringify([status.forecast, status.maintenance, status.groups.map(g => g.risk)]);
+    if (!status.forecast || (source === forecast.source && now() - forecast.time < CHECK))
+        return;
+    const check = await readJson("check", {}, 5 * SECOND).catch(() => null);
+    forecast = {check, source, time: check ? now() : 0};
+}
+
+async function refresh() {
+    const began = performance.now();
+    isReading = true;
+    isDue = false;
+    try {
+        const status = await readJson("status", {}, 5 * SECOND);
+        const isOther = status.revision < lastStatus?.revision || status.cluster !== lastStatus?.cluster;
+        await updateForecast(status);
+        lastStatus = status;
+        lastAnswer = now();
+        lastTrusted = status.stale ? lastTrusted : lastAnswer;
+        isConnected = true;
+        updateRecord(isOther);
+        updateOpenIncident(record);
+        setText("connection", "");
+    } catch (error) {
+        isConnected = false;
+        idlePause = RETRY;
+        document.title = "✕ No connection – ClusPort";
+        setText("connection", `✕ ${error.message} ` +
+            (lastAnswer ? `This was the state at ${timeText(lastAnswer)}. ` : "") + "The page reconnects automatically.");
+    }
+    isReading = false;
+    pause = Math.min(Math.max(PAUSE, REST * (performance.now() - began)), RETRY);
+    refreshIn(isDue ? pause : idlePause);
+    idlePause = Math.min(2 * idlePause, CHECK);
+    showAll();
+}
+
+/* ---- the user ---- */
+
+function followAddress() {
+    readView();
+    $("search").value = addressParameters().get("search") ?? "";
+    if (isConnected && record.length < RANGES.get(view.range))
+        updateRecord(true);
+    updateOpenIncident(record);
+    showAll();
+}
+
+let opener = null; // the link that has opened the dialog; it may have been drawn again when that closes
+
+function closeIncident() {
+    if (opened)
+        location.hash = addressWith({});
+    if (opener)
+        findByKey($(opener.list), opener.key)?.focus();
+    opener = null;
+}
+
+document.querySelector("main").onclick = ({target}) => {
+    const a = target.closest("ul[id] a, ol[id] a");
+    opener = a && {list: a.closest("[id]").id, key: a.dataset.key};
+};
+$("search").oninput = () => {
+    history.replaceState(null, "", addressWith({search: $("search").value}));
+    readView();
+    showAll();
+};
+document.onkeydown = event => {
+    if (event.key === "/" && event.target !== $("search") && !opened) {
+        event.preventDefault();
+        $("search").focus();
+    }
+};
+$("close").onclick = () => $("incident").close();
+$("incident").onclose = closeIncident;
+$("events").ontoggle = window.onresize = showAll;
+document.addEventListener("redraw", showAll);
+window.onhashchange = followAddress;
+
+showLegend();
+followAddress();
+refresh();

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: MIT */
+
+/* The record is what the page knows of the past. It is read once for the time that is shown, and then only extended. */
+
+const STATE_KINDS = ["node.added", "node.state", "group.added", "group.state", "network.state", "netinterface.state"];
+const EVENT_KINDS = "quorum.state,cluster.*,node.*,group.*,resource.*,network.*,netinterface.*,incident.*";
+const MAX_EVENTS = 100;
+/* An incident is stored when its cause is known, which can take half a minute. For an outage no event tells that. */
+const OVERLAP = {incident: 10 * SECOND, outage: MINUTE};
+
+class ClusterRecord {
+    incidents = {incident: new Map(), outage: new Map()}; // by id
+    gaps = [];
+    hasIncidents = false;
+    changes = new Map(); // changes of state by the object's id, oldest first
+    changesFrom = Infinity; // time from which `changes` is complete
+    events = []; // the latest ones, oldest first
+    hasEvents = false;
+    errors = {incidents: "", changes: ""};
+    isObsolete = false; // the cluster has another history now, or events were lost
+
+    #abort = new AbortController();
+    #running = new Set();
+    #unreadFrom;
+    #firstRevision;
+    #lastRevision;
+    #history = null;
+
+    /* Changes up to the revision are read from the journal, and later ones as they happen. `onEvent` is called when the cluster
+     * has changed, and `onRead` when the record has more. */
+    constructor(length, revision, onEvent, onRead) {
+        Object.assign(this, {length, onEvent, onRead});
+        this.#firstRevision = this.#lastRevision = revision;
+        this.#unreadFrom = {incident: now() - length, outage: now() - length};
+    }
+
+    close() {
+        this.#abort.abort();
+    }
+
+    /* Reads what is new or still missing. A part that fails is tried again by the next call. */
+    update() {
+        this.#runOnce("live", () => this.#follow());
+        this.#runOnce("incidents", () => this.#readNewIncidents());
+        if (this.changesFrom === Infinity)
+            this.#runOnce("changes", () => this.#readStoredChanges());
+        if (!this.hasEvents)
+            this.#runOnce("events", () => this.#readLatestEvents());
+    }
+
+    /* Returns the incidents or outages of which a part lies after a time, oldest first. */
+    since(kind, from) {
+        return [...this.incidents[kind].values()].filter(i => i.time.to >= from).sort((a, b) => a.time.from - b.time.from);
+    }
+
+    async #runOnce(name, read) {
+        if (this.#running.has(name))
+            return;
+        this.#running.add(name);
+        this.errors[name] = await read().then(() => "", error => error.message);
+        this.#running.delete(name);
+        this.onRead();
+    }
+
+    async #readNewIncidents() {
+        for (const [kind, known] of Object.entries(this.incidents)) {
+            const from = this.#unreadFrom[kind];
+            this.#unreadFrom[kind] = now() - OVERLAP[kind];
+            const answer = await readIncidents(kind, {since: timeParameter(from), steps: 0}).catch(error => {
+                this.#unreadFrom[kind] = Math.min(from, this.#unreadFrom[kind]);
+                throw error;
+            });
+            for (const i of answer.incidents)
+                known.set(i.id, i);
+            for (const i of known.values())
+                if (i.time.to < now() - this.length)
+                    known.delete(i.id);
+            this.gaps = [...this.gaps.filter(gap => !answer.gaps.some(other => other.from === gap.from)), ...answer.gaps];
+        }
+        this.hasIncidents = true;
+    }
+
+    /* Returns the time of the journal's oldest change. Before it, the lack of an event proves nothing. */
+    async #readJournalBegin() {
+        let time = now();
+        await readStoredEvents({since: 0}, this.#firstRevision, this.#abort.signal, e => {
+            time = e ? Date.parse(e.time) : time;
+            return e !== null;
+        });
+        return time;
+    }
+
+    async #readStoredChanges() {
+        const begin = await this.#readJournalBegin(), stored = [];
+        let from = Math.max(begin, now() - this.length), hasLost = false;
+        const parameters = {filter: STATE_KINDS.join(), since: from === begin ? 0 : timeParameter(from)};
+        await readStoredEvents(parameters, this.#firstRevision, this.#abort.signal, e => {
+            if (e && hasLost)
+                from = Date.parse(e.time);
+            hasLost = !e && stored.length > 0; // a loss before the journal's begin is expected
+            if (e)
+                stored.push(changeOfEvent(e));
+        });
+        this.changes = groupBy([...stored, ...[...this.changes.values()].flat()], change => change.id);
+        this.changesFrom = hasLost ? now() : from;
+    }
+
+    /* Looks further and further back, because any number of other changes may follow the last event of interest. */
+    async #readLatestEvents() {
+        const older = [];
+        for (let last = this.#firstRevision, count = 500; last > 0 && older.length < MAX_EVENTS; last -= count, count *= 4) {
+            const found = [];
+            await readStoredEvents({filter: EVENT_KINDS, since: Math.max(0, last - count)}, last, this.#abort.signal, e => {
+                if (e && found.push(e) > MAX_EVENTS)
+                    found.shift();
+            });
+            older.unshift(...found);
+        }
+        this.events = [...older, ...this.events].slice(-MAX_EVENTS);
+        this.hasEvents = true;
+    }
+
+    async #follow() {
+        const since = this.#lastRevision + (this.#history ? `@${this.#history}` : "");
+        await readStream({filter: EVENT_KINDS, since}, this.#abort.signal, ({type, data, revision}) => {
+            this.#lastRevision = revision || this.#lastRevision;
+            if (type === "begin")
+                this.#history = data.history;
+            if (type === "change")
+                this.#addEvent(data);
+            if (!["begin", "bookmark", "caught-up", "lost"].includes(type))
+                this.onEvent();
+            return type === "lost";
+        }).catch(error => {
+            if (!error.isGone)
+                throw error;
+        });
+        this.isObsolete = true;
+        this.onEvent();
+    }
+
+    #addEvent(e) {
+        if (this.events.push(e) > MAX_EVENTS)
+            this.events.shift();
+        if (STATE_KINDS.includes(e.kind)) {
+            const kept = (this.changes.get(e.id) ?? []).filter(change => change.time >= now() - this.length);
+            this.changes.set(e.id, [...kept, changeOfEvent(e)]);
+        }
+        /* The cluster may date an incident back. */
+        if (e.kind.startsWith("incident."))
+            this.#unreadFrom.incident = Math.min(this.#unreadFrom.incident, Date.parse(e.new.ended ?? e.new.began) - SECOND);
+    }
+}
+
+/* `old` is null if the object has been added. */
+function changeOfEvent(e) {
+    return {id: e.id, time: Date.parse(e.time), old: e.kind.endsWith(".added") ? null : e.old};
+}
