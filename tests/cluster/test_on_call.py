@@ -60,7 +60,7 @@ class Short(Nodes):
         self.make_whole()
         self.notify("node3")
         self.inside("node1", "crm_resource", "--fail", "--resource", "marker", "--node", "node1")
-        began, ended, marker = webhook.await_messages(3)[:3]
+        began, ended, marker, _ = webhook.await_messages(4)[:4]
         self.assertRegex(began, "incidents of 2 groups began: node3 was lost")
         self.assertRegex(ended, r"incidents of 2 groups ended after up to [\d.]+ (s|min) of downtime: node3 was lost")
         self.assertRegex(marker, "incident of marker began")

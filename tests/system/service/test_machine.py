@@ -9,8 +9,9 @@ import subprocess
 
 import machine
 from commands import CliTest, run
-from files import read, write_script
+from files import read, write, write_script
 from harness import BUILD, CLUSPORT, CLUSPORTD, SOURCE, main, until
+from webhook import NOTIFY, Webhook
 
 OVERRIDE = f"""[Service]
 ExecStart=
@@ -141,6 +142,24 @@ class Life(CliTest):
                 file.write("\n")
         m.shut_down()
         self.assertEqual(read(seen).splitlines(), ["begin one", "end one", "begin two", "end two"])
+
+    def test_one_line_and_one_command_for_a_webhook(self):
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        webhook = Webhook(self)
+        webhook.start()
+        unit = read(f"{BUILD}/packaging/clusport-notify@.service").replace("/usr/bin/clusport-notify", NOTIFY)
+        machine.write_unit("clusport-notify@.service", f"{unit}[Service]\nEnvironment=PATH={os.path.dirname(CLUSPORT)} no_proxy=*\n")
+        write("/etc/default/clusport-notify", f"WEBHOOK={webhook.url}\n")
+        m = boot("clusportd")
+        m.start("clusport-notify@webhook")
+        until(lambda: run("ports").stdout.count("incident.began") == 2)
+        self.do("group create paged", "resource create pager --group paged --type ocf:heartbeat:Dummy", "group online paged --wait",
+                "resource fail pager")
+        began, ended = webhook.await_messages(2)
+        self.assertIn("incident of paged began", began)
+        self.assertIn("incident of paged ended after", ended)
+        self.done("group", "delete", "paged", "--recursive")
+        m.shut_down()
 
     def test_life(self):
         m = self.run_unit("g", "slow")
