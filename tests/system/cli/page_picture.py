@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 """Makes the picture that docs/FIRST-STEPS.md shows: page_picture.py BUILD
 
-A real service lives through a scripted day, in which libfaketime sets its clock. The picture is BUILD/page.png."""
+A real service lives through a scripted day, in which libfaketime sets its clock. The picture is BUILD/page.png.
+`convert BUILD/page.png +dither -colors 255 -strip PNG8:docs/page.png` makes it small."""
 
 import glob
 import os
@@ -62,9 +63,9 @@ class Picture(ClusterInBrowser):
                   executor="node1", origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=9800)
         for name, node in ("database", "3"), ("web", "1"):
             self.change(name, "Offline", "OnlinePending", "Online", node=node)
-        self.forecast(groups=[fate("web", "1", None, summary="nginx can run nowhere else", reasons=[
-            {"kind": "down", "node": "2", "text": "it is down"},
-            {"kind": "failures", "node": "3", "text": "nginx failed twice", "remedy": "clusport resource cleanup nginx"}])])
+        self.forecast(groups=[fate("web", "node1", None, summary="nginx can run nowhere else", reasons=[
+            {"kind": "down", "node": "node2", "text": "it is down"},
+            {"kind": "failures", "node": "node3", "text": "nginx failed twice", "remedy": "clusport resource cleanup nginx"}])])
         self.go_back(0)
 
     def test_picture(self):

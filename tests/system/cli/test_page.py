@@ -8,6 +8,7 @@ import base64
 import contextlib
 import http.server
 import json
+import os
 import signal
 import socket
 import subprocess
@@ -119,6 +120,27 @@ class Page(unittest.TestCase):
         self.assertEqual(self.browser.run("$('event-list').children.length"), 0)
         self.browser.click("#events summary")
         self.browser.wait_for_text("event-list", "Online gave exit code 1")
+
+    def test_a_short_journal_and_another_history(self):
+        self.service.options = "--keep-changes", "5"
+        self.service.restart(signal.SIGTERM)
+        backup = f"{self.service.folder}/backup"
+        os.mkdir(backup, 0o700)
+        done("backup", backup)
+        done("group", "create", "web")
+        done("resource", "create", "app", "--group", "web", "--type", "ocf:heartbeat:Dummy")
+        for verb in "online", "offline":
+            done("group", verb, "web", "--wait")
+        for number in range(20):
+            done("registry", "set", "noise", "n", str(number))
+        self.service.restart(signal.SIGTERM)
+        self.assertNotIn("incident.", run("watch", "--since", "0", "--timeout", "0").stdout)
+        self.browser.open(self.url + "?again", 1200)
+        self.browser.wait_for("location.search && document.querySelector('#group-list .mark') && $('timeline-note').innerText === ''")
+        self.browser.run("window.isSamePage = true")
+        self.assertEqual(self.browser.run("document.querySelectorAll('#group-list .is-online').length"), 0)
+        done("backup", "--restore", backup)
+        self.browser.wait_for_text("no-incidents", "No incident is recorded")
 
     def test_stretches(self):
         """A bar has ten characters here, for the times 0 to 9. Each is the first letter of its look, in capitals for Online."""
@@ -259,6 +281,7 @@ class Cluster(ClusterInBrowser):
         self.browser.press("/", 191)
         self.browser.call("Input.insertText", text="WEB-R")
         self.browser.wait_for("$('group-list').children.length === 1 && $('node-list').children.length === 0")
+        self.assertIn("offline", self.browser.text("incident-list"))
         for _ in range(5):  # the four ranges come first
             self.browser.press("Tab", 9)
         self.browser.run(f"now = () => Date.now() + {20 * MINUTE_MS}; showAll()")  # the focus survives a new bar
@@ -271,8 +294,8 @@ class Cluster(ClusterInBrowser):
     def test_risks_maintenance_and_quorum(self):
         self.start(groups=[group("web")], resources=[resource("page", "web")])
         self.open()
-        self.forecast(groups=[fate("web", "1", None, summary="page can run nowhere else", reasons=[
-            {"kind": "failures", "node": "2", "text": "page failed twice", "remedy": "clusport resource cleanup page"}])])
+        self.forecast(groups=[fate("web", "node1", None, summary="page can run nowhere else", reasons=[
+            {"kind": "failures", "node": "node2", "text": "page failed twice", "remedy": "clusport resource cleanup page"}])])
         self.assertRegex(self.browser.wait_for_text("risk-list", "clusport resource cleanup page"), r"(?s)loss of node1.*node2: page failed twice")
         self.assertIn("1 group at risk", self.browser.text("summary"))
         self.assertIn("at risk", self.browser.text("group-list"))
@@ -281,13 +304,15 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for_text("maintenance", "Maintenance mode")
         self.report(quorate=False)
         self.browser.wait_for_text("group-list", "Online?")
+        self.assertIn("Last seen with quorum at", self.browser.text("problem-list"))
         self.browser.run(f"location.hash = 'range=hour'; now = () => Date.now() + {10 * MINUTE_MS}")
         self.wait_for_look("web", 5, "gap")
 
     def fill(self):
         """Makes 500 groups with 1,000 resources and 10,000 incidents."""
         names = [f"g{i:03}" for i in range(500)]
-        self.start(groups=[group(name) for name in names], resources=[resource(kind + name[1:], name) for name in names for kind in "ab"])
+        self.start()
+        self.report(groups=[group(name) for name in names], resources=[resource(kind + name[1:], name) for name in names for kind in "ab"])
         for count in range(500, 10001, 500):
             for state, of_group in ("Offline", "PartialOnline"), ("Online", "Online"):
                 self.report(groups=[group(name, of_group) for name in names], resources=[resource(f"a{name[1:]}", name, state) for name in names])

@@ -30,13 +30,14 @@ function incidentElement(i) {
         element("span", "", element("span", i.planned ? "off" : "bad", symbolOf(i)), " ", timeOf(i.time.from, momentText)),
         element("b", "", nameOf(i)),
         element("span", i.ended ? "" : "state bad", whatOf(i)),
-        weak(i.downtime_ms ? `${downtimeOf(i)} down` : "not down"),
+        weak(i.ended && (i.downtime_ms > 0 || i.has_gap) && `${downtimeOf(i)} down`),
         element("span", "name", whyOf(i))));
 }
 
-function showIncidents({incidents, outages, record}, hasProblems) {
+function showIncidents({status, incidents, outages, record}, hasProblems) {
+    const wantedGroups = new Set(status.resources.filter(r => isWanted(r.name)).map(r => r.group));
     const wanted = [...incidents, ...outages]
-        .filter(i => isWanted(i.name, i.from, i.to, i.summary, i.cause, i.outcome, i.reason, i.by))
+        .filter(i => wantedGroups.has(i.group) || isWanted(i.name, i.from, i.to, i.summary, i.cause, i.outcome, i.reason, i.by))
         .sort((a, b) => !b.ended - !a.ended || b.time.from - a.time.from);
     const ofGroups = wanted.filter(i => i.kind === "incident"), outageCount = wanted.length - ofGroups.length;
     draw("incident-list", firstOf("incidents", wanted, 15), incidentElement);

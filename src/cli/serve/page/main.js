@@ -17,7 +17,7 @@ function describeCluster() {
     const incidents = record.since("incident", period.from), isStale = lastStatus.stale || !isConnected;
     const lastKnown = lastTrusted ?? (Date.parse(record.events.at(-1)?.time) || 0);
     return {
-        status: lastStatus, record, period, incidents, isStale,
+        status: lastStatus, record, period, incidents, isStale, lastTrusted,
         outages: record.since("outage", period.from),
         gaps: isStale ? [...record.gaps, {from: lastKnown, to: Infinity}] : record.gaps,
         incidentsOf: groupBy(incidents, i => i.group_id),

@@ -59,15 +59,17 @@ function affectedBy(p, incident, {status, incidents, resourcesOf}) {
 }
 
 /* Returns since when a problem exists, as far as the record tells. */
-function sinceOf(p, group, incident, {record, period}) {
+function sinceOf(p, group, incident, {record, period, lastTrusted}) {
+    if (p.kind === "Cluster")
+        return p.state === "No quorum" && lastTrusted ? `Last seen with quorum at ${timeText(lastTrusted)}` : "";
     const agoText = time => now() - time < MINUTE ? "less than a minute" : durationText(now() - time - (now() - time) % MINUTE);
     const time = incident?.time.from ?? record.changes.get(p.id)?.at(-1)?.time ??
         (Date.parse(record.events.filter(e => e.id === p.id && e.kind === "resource.state").at(-1)?.time) ||
             record.changes.get(group?.id)?.at(-1)?.time);
     if (time)
         return `Since ${timeText(time)} (${agoText(time)})`;
-    const isOlder = p.kind !== "Cluster" && record.changesFrom < Infinity;
-    return isOlder ? `Since before ${momentText(Math.max(record.changesFrom, period.from - period.from % HOUR + HOUR))}` : "";
+    const nextHour = Math.ceil(period.from / HOUR) * HOUR; // keeps the text steady
+    return record.changesFrom < Infinity ? `Since before ${momentText(Math.max(record.changesFrom, nextHour))}` : "";
 }
 
 function describeProblem(p, cluster) {

@@ -89,7 +89,7 @@ function byUrgency(objects, isDisturbed = () => false) {
 }
 
 function showTimeline({status, record, period, gaps, incidents, outages, resourcesOf, incidentsOf, isStale}) {
-    const width = $("node-axis").clientWidth, outagesOf = groupBy(outages, outage => outage.name);
+    const width = Math.max($("node-axis").clientWidth, 1), outagesOf = groupBy(outages, outage => outage.name);
     const laneOf = (object, own = [], resources) => {
         const stretches = stretchesOf({state: object.state, incidents: own, changes: record.changes.get(object.id) ?? [],
             changesFrom: record.changesFrom, gaps});
@@ -110,6 +110,8 @@ function showTimeline({status, record, period, gaps, incidents, outages, resourc
     draw("ranges", [...RANGES.keys()], rangeElement);
     for (const id of ["node-axis", "group-axis"])
         draw(id, ticksOf(period, width), tickElement);
+    draw("node-states", firstOf("node states", byUrgency(status.nodes), 8, ({name, state}) => ({name, state, isStale})),
+        n => chipElement(n, n.isStale));
     draw("node-list", firstOf("nodes", nodes, 16, n => laneOf(n, outagesOf.get(n.name))), laneElement);
     draw("network-list",
         firstOf("networks", status.networks.filter(n => isWanted(n.name, n.state)), 8, n => ({...n, type: "network", isStale})),
