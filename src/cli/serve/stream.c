@@ -2,6 +2,7 @@
 #include "cli/serve/stream.h"
 
 #include <poll.h>
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -149,7 +150,7 @@ static char *handle_stream_notification(struct stream *s, const CLUSPORT_NOTIFIC
 {
     if (n->fInitial)
         s->head = n->ullRevision;
-    if (is_loss(n)) {
+    if (is_loss(n) && n->dwKey == KEY_OF_READER) {
         /* A client of /events connects again, and `begin` names the new history. */
         s->has_ended = s->is_api || *n->pszHistory;
         return s->is_api || !*n->pszHistory ? format_event(s, n) : NULL;
@@ -242,7 +243,13 @@ static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *r
                                       .pszHistory = request->info.szHistory};
     CLUSPORT_SERVICE_INFO now = request->info;
     HCHANGE port;
+    /* A snapshot is large, and the service makes only one at a time anyway. */
+    static pthread_mutex_t snapshot_lock = PTHREAD_MUTEX_INITIALIZER;
+    if (request->is_initial)
+        pthread_mutex_lock(&snapshot_lock);
     DWORD error = ClusportCreatePort(cluster, filters, ARRAY_SIZE(filters), &options, &port);
+    if (request->is_initial)
+        pthread_mutex_unlock(&snapshot_lock);
     if (error != ERROR_SUCCESS)
         return error;
     /* The port of a snapshot does not tell its history, and that may have been replaced just now. */
