@@ -6,13 +6,13 @@ import http.client
 import json
 import os
 import re
-import resource
 import signal
 import socket
 import subprocess
 import time
 
 from commands import CommandTest
+from gateway import Gateway, next_event
 from handles import Handles
 from harness import LIMIT, SOURCE, main, until
 
@@ -26,49 +26,6 @@ class UnixConnection(http.client.HTTPConnection):
         self.sock = socket.socket(socket.AF_UNIX)
         self.sock.settimeout(self.timeout)
         self.sock.connect(self.path)
-
-
-class Gateway:
-    def __init__(self, test, *options, env=None, max_files=None):
-        listen = options or ("--listen", "127.0.0.1:0")
-        limit = max_files and (lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (max_files, max_files)))
-        self.process = test.spawn("serve", *listen, stderr=None, env=env, preexec_fn=limit)
-        self.url = self.process.stdout.readline().strip()
-        self.port = int(re.fullmatch(r"http://127\.0\.0\.1:(\d+)/", self.url)[1]) if not options else None
-
-    def open(self, path, method="GET", **headers):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=LIMIT)
-        connection.request(method, path, headers={name.replace("_", "-"): value for name, value in headers.items()})
-        return connection.getresponse()
-
-    def get(self, path, **headers):
-        with self.open(path, **headers) as response:
-            return response.status, response.read().decode()
-
-    def metrics(self):
-        """{'name{labels}': value}"""
-        lines = self.get("/metrics")[1].splitlines()
-        return {line.rpartition(" ")[0]: float(line.rpartition(" ")[2]) for line in lines if line[0] != "#"}
-
-    def end(self):
-        self.process.send_signal(signal.SIGTERM)
-        return self.process.wait(10)
-
-
-def next_event(stream):
-    """(id, type, data) of the next one that has data."""
-    fields = {}
-    while True:
-        line = stream.readline().decode()
-        if not line:
-            raise EOFError("the stream ended")
-        if line == "\n":
-            if "data" in fields:
-                return fields.get("id"), fields.get("event"), json.loads(fields["data"])
-            fields = {}
-        elif line[0] != ":":
-            name, _, value = line.rstrip("\n").partition(": ")
-            fields[name] = value
 
 
 class Serve(CommandTest):
