@@ -16,6 +16,8 @@ check-cluster check-release check-page check-wine bench-agents bench-crowd bench
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
 CHECK_COMMAND = $(BUILD_SETTINGS) tools/check $(BUILD)
+# These measures are scripts in bench/; the others are part of one program.
+BENCH_SCRIPTS = growth incidents readers
 
 # ---- The usual targets ----
 
@@ -55,13 +57,11 @@ deb:             ## Debian packages into ./build-deb
 	@tools/deb build-deb
 
 bench: build-tests ## how fast it is, beside Redis, NATS, D-Bus and etcd; BENCH="delivery durable" for some only
-ifneq ($(strip $(BENCH)),growth)
+ifneq ($(filter-out $(BENCH_SCRIPTS),$(or $(BENCH),all)),)
 	@tools/setup bench
-	@$(BUILD)/bench/bench --folder $(BUILD) --json $(BUILD)/bench.json $(filter-out growth,$(BENCH))
+	@$(BUILD)/bench/bench --folder $(BUILD) --json $(BUILD)/bench.json $(filter-out $(BENCH_SCRIPTS),$(BENCH))
 endif
-ifneq ($(filter growth,$(or $(BENCH),growth)),)
-	@bench/growth.py $(BUILD)
-endif
+	@for measure in $(filter $(BENCH_SCRIPTS),$(or $(BENCH),$(BENCH_SCRIPTS))); do bench/$$measure.py $(BUILD) || exit; done
 
 clean:           ## remove what was built
 	rm -rf build build-*
@@ -99,6 +99,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_check.py $(abspath $(BUILD))
 	@tests/cluster/test_preview.py $(abspath $(BUILD))
 	@tests/cluster/test_why.py $(abspath $(BUILD))
+	@tests/cluster/test_on_call.py $(abspath $(BUILD)) Minute
 	@tests/cluster/test_shown.py $(abspath $(BUILD))
 	@tests/cluster/test_remote.py $(abspath $(BUILD))
 	@tests/cluster/test_lab
