@@ -3,7 +3,7 @@
 """Makes the picture that docs/FIRST-STEPS.md shows: page_picture.py BUILD
 
 A real service lives through a scripted day, in which libfaketime sets its clock. The picture is BUILD/page.png.
-`convert BUILD/page.png +dither -colors 255 -strip PNG8:docs/page.png` makes it small."""
+`pngquant --nofs --force -o docs/page.png BUILD/page.png` makes it small."""
 
 import glob
 import os
