@@ -23,6 +23,7 @@
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/event.h"
+#include "cli/event_selection.h"
 #include "cli/known_names.h"
 #include "cli/names.h"
 #include "cli/options.h"
@@ -32,7 +33,6 @@
 #include "cli/suggest.h"
 #include "cli/text.h"
 #include "cli/times.h"
-#include "cli/utf8.h"
 
 #define EVENT_INDENT 17 /* column where an event's kind begins */
 #define HOOK_LIMIT_MS 60000
@@ -69,16 +69,6 @@ static int list_kinds(struct cli *cli)
         return print_list(cli, "kinds", kinds, NULL);
     json_decref(kinds);
     return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
-}
-
-static bool is_object_type(const char *spec)
-{
-    CLUSPORT_KIND kind;
-    size_t length = strcspn(spec, "/");
-    for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
-        if (strlen(kind.pszObject) == length && strncmp(kind.pszObject, spec, length) == 0)
-            return true;
-    return false;
 }
 
 /* Reads a revision or a time. The revision for a time is looked up when the cluster is open. */
@@ -130,7 +120,7 @@ static int parse_watch_options(struct cli *cli, int argc, char **argv, struct wa
     if (argc > 1)
         return cli_bad_argument(cli, argv[1]);
     for (int i = 0; i < o->objects.count; i++)
-        if (!is_object_type(o->objects.items[i]))
+        if (!selection_has_object_type(o->objects.items[i]))
             return cli_usage(cli, "--object is TYPE or TYPE/NAME, like resource/disk, not '%s'",
                              o->objects.items[i]);
     if (since && parse_since(cli, since, o) != EXIT_DONE)
@@ -152,28 +142,6 @@ static int parse_watch_options(struct cli *cli, int argc, char **argv, struct wa
         return cli_usage(cli, "--once-per-cluster needs --exec or --pipe, and cannot be combined "
                               "with --position or --initial");
     return EXIT_DONE;
-}
-
-/* Returns whether --object selects the event. It compares the name and id in the event, because a deleted object can no
- * longer be opened. */
-static bool is_event_selected(const struct watch_arguments *o, const CLUSPORT_NOTIFICATION *n)
-{
-    if (o->objects.count == 0 || !n->ullRevision)
-        return true;
-    bool found = false;
-    for (int i = 0; i < o->objects.count && !found; i++) {
-        size_t length = strcspn(o->objects.items[i], "/");
-        if (strlen(n->pszObject) != length ||
-            strncmp(n->pszObject, o->objects.items[i], length) != 0)
-            continue;
-        if (!o->objects.items[i][length])
-            return true;
-        WCHAR *name = wide_from_text(o->objects.items[i] + length + 1);
-        found = lstrcmpiW(name, n->pszName) == 0 ||
-                (*n->pszObjectId && lstrcmpiW(name, n->pszObjectId) == 0);
-        free(name);
-    }
-    return found;
 }
 
 /* Returns a printable copy of the text, and frees the text. */
@@ -316,7 +284,7 @@ static int handle_port_events(struct cli *cli, struct watch_arguments *o, HCHANG
             break;
         }
         known_names_learn(&names, n);
-        if (is_event_selected(o, n)) {
+        if (selection_matches_event(&o->objects, n)) {
             exit_code = handle_watched_event(cli, o, n, names.by_id, port, position);
             seen++;
         }
@@ -366,23 +334,6 @@ static int watch_with_new_port(struct cli *cli, struct watch_arguments *o,
     return exit_code;
 }
 
-static bool has_unknown_kind(const char *kinds)
-{
-    CLUSPORT_KIND kind;
-    char *copy = or_exit(strdup(kinds)), *rest = copy, *one;
-    bool missing = false;
-    while (!missing && (one = strsep(&rest, ","))) {
-        size_t length = strlen(one);
-        bool prefix = length > 0 && one[length - 1] == '*';
-        missing = true;
-        for (DWORD i = 0; missing && ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
-            missing = prefix ? strncmp(kind.pszName, one, length - 1) != 0
-                             : strcmp(kind.pszName, one) != 0;
-    }
-    free(copy);
-    return missing;
-}
-
 /* Refuses an unknown kind. It suggests "resource.state" for "state", and "group.*" for "group". */
 static int refuse_kind(const struct cli *cli, const char *given)
 {
@@ -412,7 +363,7 @@ static int verb_watch(struct cli *cli, int argc, char **argv)
         return list_kinds(cli);
 
     for (int i = 0; i < o.kinds.count; i++)
-        if (has_unknown_kind(o.kinds.items[i]))
+        if (!selection_has_known_kinds(o.kinds.items[i]))
             return refuse_kind(cli, o.kinds.items[i]);
     char *all = o.kinds.count ? or_exit(strdup(o.kinds.items[0])) : NULL;
     for (int i = 1; i < o.kinds.count; i++) {
