@@ -37,6 +37,7 @@ BuildRequires:  gcc
 BuildRequires:  libunistring-devel
 BuildRequires:  meson >= 0.61
 BuildRequires:  pkgconfig(glib-2.0)
+BuildRequires:  pkgconfig(gnutls) >= 3.6
 BuildRequires:  pkgconfig(jansson) >= 2.11
 BuildRequires:  pkgconfig(krb5)
 BuildRequires:  pkgconfig(krb5-gssapi)
@@ -47,6 +48,7 @@ BuildRequires:  pkgconfig(libmicrohttpd) >= 0.9.53
 BuildRequires:  pkgconfig(libmnl)
 BuildRequires:  pkgconfig(libquorum)
 BuildRequires:  pkgconfig(libsystemd) >= 247
+BuildRequires:  pkgconfig(libxcrypt)
 BuildRequires:  pkgconfig(libxml-2.0)
 BuildRequires:  pkgconfig(libxxhash) >= 0.8
 BuildRequires:  pkgconfig(libzstd)
