@@ -131,7 +131,7 @@ enum MHD_Result send_api_incidents(struct MHD_Connection *connection)
     filter.pszName = wide;
     HCLUSTER cluster = OpenCluster(NULL);
     const DWORD error = cluster ? ClusportGetIncidents(cluster, &filter, &answer) : GetLastError();
-    if (error != ERROR_SUCCESS)
+    if (!answer)
         return send_and_close(connection, cluster, NULL, error);
     CloseCluster(cluster);
     /* The library's object is passed on as text: parsed, 10,000 incidents would take ten times the memory. */
