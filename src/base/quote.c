@@ -40,12 +40,27 @@ static bool is_control_character(uint32_t c)
            (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
 }
 
+static size_t printable_ascii_length(const char *text)
+{
+    size_t length = 0;
+    while (text[length] >= ' ' && text[length] < 0x7f)
+        length++;
+    return length;
+}
+
 size_t quote_for_terminal(char *out, size_t size, const char *text, const char *keep)
 {
     struct quoted q = begin_quoted(out, size);
     for (const char *end = text + strlen(text); text < end;) {
         char escape[16];
         uint32_t c = 0;
+        const size_t plain = printable_ascii_length(text);
+        const size_t fitting = q.length < size ? MIN(plain, size - q.length - 1) : 0;
+        put_quoted(&q, text, fitting);
+        q.length += plain - fitting;
+        text += plain;
+        if (text == end)
+            break;
         const size_t length = utf8_decode(text, (size_t)(end - text), &c);
         if (length == 0)
             put_quoted(&q, escape, (size_t)sprintf(escape, "\\x%02x", (unsigned char)*text));

@@ -41,15 +41,22 @@ json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD
     return take_field(parse_answer(r, answer, ret_error), "actions");
 }
 
+DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
+                         char **ret)
+{
+    WCHAR *wide = wide_from_text(name);
+    filter.cbSize = sizeof(filter);
+    filter.pszName = wide;
+    const DWORD r = ClusportGetIncidents(cluster, &filter, ret);
+    free(wide);
+    return r;
+}
+
 json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                       DWORD *ret_error)
 {
     char *answer = NULL;
-    WCHAR *wide = wide_from_text(name);
-    filter.cbSize = sizeof(filter);
-    filter.pszName = wide;
-    const DWORD r = ClusportGetIncidents(cluster, &filter, &answer);
-    free(wide);
+    const DWORD r = fetch_history_text(cluster, filter, name, &answer);
     return parse_answer(r, answer, ret_error);
 }
 

@@ -14,6 +14,9 @@ json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD
 /* Returns the object with "incidents" and "gaps". `name` may be NULL; it takes the place of filter.pszName. */
 json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                       DWORD *ret_error);
+/* Sets *ret to the same object as a string, for LocalFree(). Returns a Win32 code. */
+DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
+                         char **ret);
 /* Works as fetch_history(), and returns only the array of incidents. */
 json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                         DWORD *ret_error);

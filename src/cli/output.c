@@ -101,6 +101,11 @@ static char *field_text(const json_t *object, const char *key)
 
 int text_width(const char *text)
 {
+    size_t ascii = 0;
+    while (text[ascii] > 0 && text[ascii] < 0x7f)
+        ascii++;
+    if (!text[ascii])
+        return (int)ascii;
     WCHAR *w = wide_from_text(text);
     int width = wcswidth(w, wcslen(w));
     free(w);

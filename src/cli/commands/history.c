@@ -45,9 +45,6 @@ static int print_history(struct cli *cli, json_t *history, const char *name, boo
 {
     json_t *incidents = json_object_get(history, "incidents"),
            *gaps = json_object_get(history, "gaps");
-    if (cli->json)
-        return print_object(
-            cli, json_pack("{s:i, s:O, s:O*}", "version", 1, "incidents", incidents, "gaps", gaps));
     if (json_array_size(incidents) + json_array_size(gaps) > 0)
         print_list(cli, "incidents", incident_rows(incidents, gaps),
                    (struct column[]){{"ID", "id"},
@@ -66,6 +63,26 @@ static int print_history(struct cli *cli, json_t *history, const char *name, boo
         free(text);
     }
     return EXIT_DONE;
+}
+
+/* Prints the library's JSON on one line. Parsing and indenting the steps would take several times as long as the search. */
+static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, const char *name)
+{
+    static const char empty[] = "{\"incidents\":[]";
+    char *answer = NULL;
+    const DWORD error = fetch_history_text(cli->cluster, filter, name, &answer);
+    if (error != ERROR_SUCCESS)
+        return cli_fail_new_call(cli, error, "cannot read the history");
+    int exit_code =
+        name && strncmp(answer, empty, strlen(empty)) == 0 ? check_history_name(cli, name) : 0;
+    if (exit_code == 0) {
+        char *safe = escape_controls(answer + 1, "");
+        fputs("{\"version\":1,", stdout);
+        exit_code = puts(safe) < 0 || fflush(stdout) != 0 ? EXIT_ERROR : EXIT_DONE;
+        free(safe);
+    }
+    LocalFree(answer);
+    return exit_code;
 }
 
 /* Reads the value of an option as the start of a second, in nanoseconds. Returns 0 or an exit code. */
@@ -117,6 +134,8 @@ static int verb_history(struct cli *cli, int argc, char **argv)
         return exit_code;
 
     const char *name = argc == 2 ? argv[1] : NULL;
+    if (cli->json)
+        return print_history_json(cli, filter, name);
     DWORD error = ERROR_SUCCESS;
     json_t *history = fetch_history(cli->cluster, filter, name, &error);
     if (!history)
