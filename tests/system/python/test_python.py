@@ -222,6 +222,7 @@ class Python(CommandTest):
         self.assertIn("Online on node1 {'fake': '1'}\npage Online", outputs[0])
         self.assertRegex(outputs[1], "- group.* shop: Online\n")
         self.assertRegex(outputs[2], r"\d+ .* resource.state page: OfflinePending → Offline")
+        self.assertRegex(outputs[3], r"request \d+ kernel update\n$")
 
         self.assertEqual(watcher.stdout.readline().strip(), "page Offline OnlinePending")
         watcher.send_signal(signal.SIGINT)
