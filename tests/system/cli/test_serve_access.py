@@ -172,8 +172,8 @@ class Access(CommandTest):
         gateway = Gateway(self, max_files=490)  # room for 161 connections
         stream = self.enterContext(gateway.open("/api/v1/events?filter=group.added"))
         idle = []
-        for _ in range(10):
-            idle += [self.enterContext(gateway.connect()) for _ in range(20)]
+        for _ in range(40):
+            idle += [self.enterContext(gateway.connect()) for _ in range(5)]
             self.assertEqual(gateway.get("/api/v1/openapi.json")[0], 200)
         self.assertEqual([idle[0].recv(1), idle[-1].recv(1)], [b"", b""])
         self.do("group create crowded")
