@@ -75,7 +75,7 @@ CLUSAPI_FUNCTION DWORD WINAPI GetNodeClusterState(LPCWSTR lpszNodeName, LPDWORD 
  *
  * Any other name is that of a cluster or node on another machine, and may end with ":PORT". The library finds it in
  * /etc/clusport/clusters or in DNS, logs in with the thread's Kerberos ticket, and continues on another node when one
- * fails. docs/REMOTE-PROGRAMS.md describes that.
+ * fails. docs/REMOTE.md describes that.
  *
  * Returns NULL on failure, and ClusportGetReason() of clusport.h says why. RPC_S_SERVER_UNAVAILABLE: the name is
  * unknown, or the service or a KDC does not answer. ERROR_ACCESS_DENIED: this user may not use the cluster or has no

@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 /* Our own library's fragments are sealed with ChaCha20-Poly1305 (RFC 8439), under keys from the Kerberos login.
- * docs/DESIGN.md gives the reason.
+ * docs/internals/DESIGN.md gives the reason.
  *
  * Each direction has a key, and `label` is its text below. PRF is gss_pseudo_random() with 32 bytes of output:
  *

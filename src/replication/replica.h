@@ -9,7 +9,7 @@
 
 /* Keeps a journal the same on all nodes of a cluster. This is the protocol, without I/O. Events of Corosync and the
  * disk go in; messages, writes and committed entries come out. tests/long/model-checking/replica.pml is its checked model,
- * and docs/REPLICATION.md explains it.
+ * and docs/internals/REPLICATION.md explains it.
  *
  * One node, the primary, makes the entries. An entry is committed when it is on disk at a majority of the voters, by
  * acknowledgements of the current epoch. */

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Stands in for Corosync between the services of a test (tests/support/net_group.c), and behaves as Corosync was seen to
-(docs/REPLICATION.md), at its worst.
+(docs/internals/REPLICATION.md), at its worst.
 
 A "side" is a set of nodes that reach each other: its members get the same messages in the same order. After a cut both sides
 continue with the old membership until tell() says who is left, and deliver what the other one never gets."""

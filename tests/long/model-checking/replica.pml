@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * How the journal is kept the same on all nodes: the protocol of src/replication/replica.c, as a model. docs/REPLICATION.md
+ * How the journal is kept the same on all nodes: the protocol of src/replication/replica.c, as a model. docs/internals/REPLICATION.md
  * explains the protocol, and test_model runs the checks.
  *
  * One process, every step atomic. A "side" is a set of nodes that Corosync takes along together: all its members deliver
