@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# For Fedora, RHEL 9 and 10, openSUSE and SLE 15 SP5 or later. `make rpm` builds it; see docs/DISTRIBUTIONS.md.
+# For Fedora, RHEL 9 and 10, openSUSE and SLE 15 SP5 or later. `make rpm` builds it; see docs/INSTALL.md.
 
 %if 0%{?suse_version}
 %global library libclusapi0

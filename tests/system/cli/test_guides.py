@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The commands of docs/from-*.md work, in the order of the page."""
+"""The commands of the guides for users of crm_mon and of Windows work, in the order of the page."""
 
 import re
 
@@ -10,9 +10,13 @@ from harness import SOURCE, main
 
 
 def commands_of(page):
-    """Returns the commands in `...` and in code blocks."""
+    """Returns the commands in `...` and in code blocks. "PAGE#HEADING" selects one section of the page."""
+    name, _, heading = page.partition("#")
+    text = read(f"{SOURCE}/docs/{name}")
+    if heading:
+        text = text.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     command = r"((?:\w+=\S+ )*clusport [^`\n]+)"
-    return re.findall(rf"(?m)(?<!`)`{command}`|^{command}$", read(f"{SOURCE}/docs/{page}"))
+    return re.findall(rf"(?m)(?<!`)`{command}`|^{command}$", text)
 
 
 class Guides(CliTest):
@@ -39,7 +43,7 @@ class Guides(CliTest):
     def test_from_crm_mon(self):
         self.do("group create web", "group online web", f"resource create page --group web {DUMMY}", "resource online page --wait")
         write_script(f"{self.service.folder}/agent.sh", 'echo "$CRM_alert_rsc $CRM_alert_task" >> "$CRM_alert_recipient"')
-        self.run_page("from-crm_mon.md", 9)
+        self.run_page("PACEMAKER.md#Coming from crm_mon", 9)
         self.assertIn("page start", read(f"{self.service.folder}/alerts.log"))
 
     def test_from_windows(self):

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""The Python package against a real service, its types, and the examples of docs/PYTHON.md."""
+"""The Python package against a real service, its types, and the examples of python/README.md."""
 
 import asyncio
 import os
@@ -209,7 +209,7 @@ class Python(CommandTest):
         asyncio.run(scenario())
 
     def test_examples(self):
-        watch, *others = code_blocks("docs/PYTHON.md", "python")
+        watch, *others = code_blocks("python/README.md", "python")
         watcher = self.start(watch)
         self.await_port(watcher)
         self.resources.append("page")
