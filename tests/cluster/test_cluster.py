@@ -58,7 +58,7 @@ class Site(Nodes):
                            "echo app; ip -brief address | grep -o 10.0.0.100; true").split()
 
     def readme_program(self, node):
-        """The loop that the README begins with, as it stands there. It waits when this returns."""
+        """Starts the README's program. It waits when this returns."""
         program = compile_example(code_blocks("README.md", "c")[0], f"{FOLDER}/readme-{node}-{self._testMethodName}")
         process = self.spawn([node], "stdbuf", "-oL", program)
         until(lambda: "resource.state" in self.clusport(node, "ports"))

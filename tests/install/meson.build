@@ -11,7 +11,7 @@ test('demo', files('test_demo.py'), args: meson.project_build_root(),
 
 test('readme', files('test_readme.py'),
   args: meson.project_build_root(), env: {'CC': ' '.join(example_cc)},
-  depends: [clusport, clusportd, clusapi_lib], suite: 'plain', timeout: 120)
+  depends: [clusport, clusportd, clusapi_lib, shipped_agents], suite: 'plain', timeout: 120)
 
 test('readme-for_real', files('test_for_real.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, clusapi_lib], suite: 'plain', timeout: 120)

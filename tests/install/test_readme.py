@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The README's program and the cluster without root of docs/FIRST-STEPS.md work as they are printed."""
+"""The README's program, and the commands of docs/FIRST-STEPS.md that need no root, work as they are printed."""
 
 import subprocess
 import tempfile
@@ -25,22 +25,31 @@ class Readme(unittest.TestCase):
         self.assertEqual(result.returncode, 1)
         self.assertIn("does clusportd run?", result.stderr)
 
-    def test_cluster_without_root(self):
-        """With this build's programs and a folder of the test's own; jobs end with the shell."""
-        lines = self.block("docs/FIRST-STEPS.md", "sh", "clusportd --state")
-        self.assertTrue(lines.startswith("PATH=$PATH:/usr/sbin"))  # not in the PATH of an ordinary user
-        lines = lines.replace("\nclusportd ", f"\nclusportd --types {SOURCE}/agents/types --networks '' ")
-        hook = self.block("docs/FIRST-STEPS.md", "sh", "--exec").rstrip()
-        lines += (f"{hook} --count 1 &\nhook=$!\nuntil [ -s ~/seen ]; do :; done\n"
-                  "clusport resource fail page\nwait $hook\n"
-                  # The example in C, with no language set.
-                  "LC_ALL=C ~/program >~/printed &\nuntil clusport ports | grep -q program; do :; done\n"
-                  "clusport resource create Büro --group web --type ocf:heartbeat:Dummy\nclusport resource online Büro\n"
-                  "until grep -q 'Büro changed its state (key 7)' ~/printed; do :; done\n")
-        said = shell(f"export HOME={self.folder} PATH={BUILD}/src/cli:{BUILD}/src/service:$PATH\n"
-                     f"trap 'kill $(jobs -p) || :; wait' EXIT\n{lines}")
-        self.assertIn("\npage online\n", said)
-        self.assertIn("\npage failed: ", said)
+    def run_without_root(self, lines):
+        """Runs the lines on the private cluster of the first steps, with this build's programs. Returns their output."""
+        start = self.block("docs/FIRST-STEPS.md", "sh", "clusportd --state")
+        self.assertTrue(start.startswith("PATH=$PATH:/usr/sbin"))  # not in the PATH of an ordinary user
+        start = start.replace("\nclusportd ", f"\nclusportd --types {SOURCE}/agents/types --networks '' "
+                                              f"--ocf-path {BUILD}/agents:/usr/lib/ocf/resource.d ")
+        return shell(f"cd {self.folder}; export HOME=$PWD PATH={BUILD}/src/cli:{BUILD}/src/service:$PATH\n"
+                     f"trap 'kill $(jobs -p) || :; wait' EXIT\n{start}{lines}")
+
+    def test_first_steps(self):
+        create, fail, hook = (self.block("docs/FIRST-STEPS.md", "sh", word) for word in ("CommandLine", "resource fail", "--exec"))
+        create = create.replace(" 8000", " 0")  # any free port
+        said = self.run_without_root(f"{create}{hook.rstrip()} --count 1 &\nhook=$!\nuntil [ -s ~/seen ]; do :; done\n"
+                                     f"{fail}wait $hook\nclusport group offline mine --wait\n")
+        self.assertIn("app failed: ", said)
+        self.assertIn("(incident 1)", said)
+
+    def test_program(self):
+        """The program also prints names outside ASCII when no locale is set."""
+        commands = self.block("README.md", "sh", "./program &").split("./program &\n")[1]
+        said = self.run_without_root("LC_ALL=C ./program >printed &\nuntil [ -s printed ]; do :; done\n"
+                                     f"{commands}clusport resource create Büro --group test --type ocf:heartbeat:Dummy\n"
+                                     "clusport resource online Büro\nuntil grep -q 'Büro changed its state (key 7)' printed; do :; done\n"
+                                     "clusport group offline test --wait\ncat printed\n")
+        self.assertIn("\nWatching cluster demo\njob changed its state (key 7)\n", said)
 
 
 if __name__ == "__main__":

@@ -72,6 +72,7 @@ class Packages(CliTest):
         shell("clusport resource create after --group g --type ocf:heartbeat:Dummy; clusport resource online after --wait")
         last = json.loads(shell("clusport status --format json"))["revision"]
         self.assertEqual(self.read_revisions(watch, last), list(range(1, last + 1)))
+        self.assertRegex(example.stdout.readline(), "^Watching cluster ")
         self.assertEqual(example.stdout.readline(), "after changed its state (key 7)\n")
 
         link = "/etc/systemd/system/multi-user.target.wants/clusport-hook@page.service"

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Makes the picture that docs/FIRST-STEPS.md shows: page_picture.py BUILD
+"""Makes the picture that README.md shows: page_picture.py BUILD
 
 A real service lives through a scripted day, in which libfaketime sets its clock. The picture is BUILD/page.png.
 `pngquant --nofs --force -o docs/page.png BUILD/page.png` makes it small."""

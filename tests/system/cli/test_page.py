@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """The page of `clusport serve` in a browser: test_page.py BUILD [TEST...]
 
-page_picture.py makes the picture that docs/FIRST-STEPS.md shows."""
+page_picture.py makes the picture that README.md shows."""
 
 import base64
 import contextlib
