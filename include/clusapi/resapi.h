@@ -9,7 +9,7 @@
  * cluster function that it calls.
  *
  * The functions for Windows services and for resource DLLs are missing, because resources are OCF agents and systemd
- * units. docs/COMPATIBILITY.md lists their names. */
+ * units. docs/internals/API-COVERAGE.md lists their names. */
 
 #include "clusapi.h"
 

@@ -93,8 +93,8 @@ class Windows(CommandTest):
         self.assertEqual((said, program.returncode), ("0 failed\n", 0))
 
     def test_function_for_go(self):
-        """Follows docs/WINE.md, whose commands do nothing if Wine has the DLL."""
-        section = read(f"{SOURCE}/docs/WINE.md").split("## Programs in Go")[1]
+        """Follows docs/WINDOWS-PROGRAMS.md, whose commands do nothing if Wine has the DLL."""
+        section = read(f"{SOURCE}/docs/WINDOWS-PROGRAMS.md").split("## Programs in Go")[1]
         subprocess.run(["sh", "-ec", re.search(r"```sh\n(.*?)```", section, re.S)[1]], check=True)
         program = self.start("imports", "bcryptprimitives.dll")
         said, _ = program.communicate("ProcessPrng")

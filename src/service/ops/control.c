@@ -176,7 +176,7 @@ static uint32_t get_checkpoints(struct control *c)
     return control_append_text(c, "");
 }
 
-/* docs/COMPATIBILITY.md gives the reason for each of these codes. */
+/* docs/internals/API-COVERAGE.md gives the reason for each of these codes. */
 static uint32_t not_implemented(struct control *c)
 {
     (void)c;

@@ -47,7 +47,7 @@ class Guides(CliTest):
         self.assertIn("page start", read(f"{self.service.folder}/alerts.log"))
 
     def test_from_windows(self):
-        self.run_page("from-windows.md", 30)
+        self.run_page("WINDOWS-PROGRAMS.md#Scripts", 30)
 
 
 if __name__ == "__main__":
