@@ -32,7 +32,7 @@ dl_dep = cc.has_function('dlopen') ? declare_dependency() : cc.find_library('dl'
 rt_dep = cc.has_function('timer_create') ? declare_dependency() : cc.find_library('rt')
 systemd_dep = meson.is_subproject() ? disabler() : dependency('libsystemd', version: '>=247', required: has_tests, disabler: true)
 
-# Older libraries and musl lack some functions: docs/INSTALL.md lists them. The compiler takes a header from
+# Older libraries and musl lack some functions (tests/compat/portability/README.md). The compiler takes a header from
 # src/base/missing only if the system has none of that name.
 if not cc.has_header('sys/pidfd.h')
   add_project_arguments('-idirafter', meson.current_source_dir() / 'src/base/missing', language: 'c')
