@@ -299,7 +299,7 @@ fi
 %dir %{_datadir}/bash-completion/completions
 %{_datadir}/bash-completion/completions/clusport
 %{_mandir}/man1/clusport*.1*
-%{_mandir}/man7/clusport-events.7*
+%{_mandir}/man7/clusport-*.7*
 
 %files pacemaker
 %dir %{_libexecdir}/clusport
