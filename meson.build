@@ -1,5 +1,5 @@
 project('clusport', 'c',
-  version: '0.2.0',
+  version: files('VERSION'),
   license: 'MIT',
   meson_version: '>=0.61.0',
   default_options: ['c_std=gnu11', 'cpp_std=gnu++17', 'warning_level=2',

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # For Fedora, RHEL 9 and 10, openSUSE and SLE 15 SP5 or later. `make rpm` builds it; see docs/INSTALL.md.
+# tools/rpm defines package_version and adds the changelog, both from the file VERSION.
 
 %if 0%{?suse_version}
 %global library libclusapi0
@@ -27,7 +28,7 @@
 %global remote_units clusport-remote.service clusport-remote.socket clusport-remote-mapper.socket
 
 Name:           clusport
-Version:        0.2.0
+Version:        %{package_version}
 Release:        %{?package_release}%{!?package_release:1}%{?dist}
 Summary:        Cluster service that tells programs what happens
 License:        MIT
@@ -344,7 +345,3 @@ fi
 %endif
 %{_datadir}/selinux/packages/targeted/clusport.cil
 %endif
-
-%changelog
-* Fri Dec 25 2026 The ClusPort authors <maintainers@clusport.invalid> - 0.2.0-1
-- CHANGELOG.md lists the changes.

@@ -3,7 +3,6 @@
 """pip installs the Python package from a folder and from a git repository. $VERSION is the project's."""
 
 import os
-import re
 import shutil
 import subprocess
 import tempfile
@@ -25,7 +24,9 @@ class Pip(unittest.TestCase):
         self.folder = tempfile.mkdtemp(prefix="clusport-pip-")
         self.addCleanup(shutil.rmtree, self.folder)
         self.clone = f"{self.folder}/clone"
-        shutil.copytree(f"{SOURCE}/python", f"{self.clone}/python", ignore=shutil.ignore_patterns("__pycache__", "build", "*.egg-info"))
+        shutil.copytree(f"{SOURCE}/python", f"{self.clone}/python", symlinks=True,
+                        ignore=shutil.ignore_patterns("__pycache__", "build", "*.egg-info"))
+        shutil.copy(f"{SOURCE}/VERSION", self.clone)
         self.python = f"{self.folder}/venv/bin/python"
         self.succeed("/usr/bin/python3", "-m", "venv", "--system-site-packages", "--without-pip", f"{self.folder}/venv")
 
@@ -56,10 +57,6 @@ class Pip(unittest.TestCase):
         for folder, said in ("/nowhere", "cannot open shared object file"), (self.folder, "undefined symbol"):
             result = run("/usr/bin/python3", "-c", "import clusport", PYTHONPATH=f"{self.clone}/python", LD_LIBRARY_PATH=folder)
             self.assertRegex(result.stdout, rf"ImportError: .*{said}.* libclusapi0 .*, or `sudo make install`")
-
-    def test_debian_has_the_same_version(self):
-        with open(f"{SOURCE}/packaging/debian/changelog", encoding="utf-8") as changelog:
-            self.assertEqual(re.match(r"clusport \((.*?)\)", changelog.readline())[1], VERSION)
 
 
 if __name__ == "__main__":

@@ -69,10 +69,9 @@ class Pages(unittest.TestCase):
             self.assertEqual([line for line in explanation.splitlines() if len(line) > 80], [], name)
 
     def test_versions(self):
-        version = re.search(r"version: '([\d.]+)'", read(f"{SOURCE}/meson.build")).group(1)
+        version = read(f"{SOURCE}/VERSION").strip()
         self.assertIn(f"library: {version}\n", run("version").stdout)
         self.assertEqual(re.search(r"^## (?!\[?Unreleased)\[?([\d.]+)", read(f"{SOURCE}/CHANGELOG.md"), re.M).group(1), version)
-        self.assertTrue(read(f"{SOURCE}/packaging/debian/changelog").startswith(f"clusport ({version}) "))
 
 
 if __name__ == "__main__":

@@ -24,6 +24,7 @@ foreach name, suites : {
     'users': ['system'],
   }
   program = executable('test_notify_' + name, 'test_' + name + '.c', link_with: notify_states,
+    c_args: name == 'clusport' ? lib_args : [],
     dependencies: [api_test_deps[''], name == 'no_room' ? sqlite_dep : []])
   library_tests += {'notify-' + name: program}
   test('notify-' + name, program,

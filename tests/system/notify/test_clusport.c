@@ -392,7 +392,7 @@ static void test_service_info(void **state)
     ULONGLONG revision = last_revision();
     assert_int_equal(info.dwPid, service_pid(service));
     assert_string_equal(info.szVersion, ClusportVersion());
-    assert_string_equal(ClusportVersion(), "0.2.0");
+    assert_string_equal(ClusportVersion(), VERSION);
     assert_wide_equal(info.szClusterName, L"testcluster");
     assert_wide_equal(info.szNodeName, L"node1");
     assert_true(info.ullFirstRevision == 1);
