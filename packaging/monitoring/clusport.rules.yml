@@ -18,15 +18,15 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} gives no metrics of the cluster any more"
-          description: "The machine is down, or `clusport serve` does not run there."
+          summary: "{{ $labels.instance }} no longer reports cluster metrics"
+          description: "The machine is down, or `clusport serve` is not running there."
       - alert: ClusterWithoutQuorum
         expr: clusport_quorate == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no quorum"
-          description: "The node cannot reach enough others; `clusport status` lists them."
+          description: "The node cannot reach enough other nodes; `clusport status` lists them."
       - alert: ClusterInMaintenance
         expr: clusport_maintenance == 1
         for: 1h
@@ -41,7 +41,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is down"
       - alert: ClusterResourceFailed
-        # What had failed when its service went away has not recovered by that.
+        # A failed resource has not recovered merely because its service has gone away.
         expr: |
           clusport_resource_state{state="Failed"} == 1
           or last_over_time(clusport_resource_state{state="Failed"}[1d]) == 1 and on (instance) (clusport_up == 0 or clusport_stale == 1)
@@ -65,7 +65,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Group {{ $labels.group }} is to be online, and is not"
+          summary: "Group {{ $labels.group }} should be online but is not"
       - alert: ClusterGroupAtRisk
         expr: clusport_group_at_risk == 1
         for: 5m
@@ -104,7 +104,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} has an unplanned incident, or had one in the last 10 minutes"
-          description: "`clusport why` with the group's name tells the cause and the downtime."
+          description: "`clusport why` with the group's name shows the cause and the downtime."
       - alert: ClusterGroupDowntimeHigh
         expr: max without (instance, planned) (increase(clusport_group_downtime_seconds_total{planned="false"}[1h])) > 300
         labels: {severity: warning}
@@ -116,7 +116,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} was fenced"
-          description: "`clusport why` with the node's name tells the cause."
+          description: "`clusport why` with the node's name shows the cause."
       - alert: ClusterFencingFailed
         expr: |
           max without (instance) (
@@ -128,4 +128,4 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "An attempt to fence node {{ $labels.node }} failed in the last 30 minutes"
-          description: "Its groups start nowhere else until it is fenced. Check the fence device; `clusport why` with the node's name shows the error."
+          description: "Its groups cannot start elsewhere until it is fenced. Check the fence device; `clusport why` with the node's name shows the error."

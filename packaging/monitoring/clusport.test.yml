@@ -37,7 +37,7 @@ tests:
         alertname: ClusterGroupNotOnline
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, group: web}
-            exp_annotations: {summary: "Group web is to be online, and is not"}
+            exp_annotations: {summary: "Group web should be online but is not"}
   - interval: 1m
     input_series:
       - series: 'clusport_group_at_risk{instance="a",group="web"}'
@@ -112,7 +112,7 @@ tests:
           - exp_labels: {severity: warning, job: shop, group: web}
             exp_annotations:
               summary: "Group web has an unplanned incident, or had one in the last 10 minutes"
-              description: "`clusport why` with the group's name tells the cause and the downtime."
+              description: "`clusport why` with the group's name shows the cause and the downtime."
       - {eval_time: 17m, alertname: ClusterGroupIncident, exp_alerts: *incident}
       - {eval_time: 22m, alertname: ClusterGroupIncident, exp_alerts: []}
       - eval_time: 41m
@@ -121,7 +121,7 @@ tests:
           - exp_labels: {severity: warning, job: shop, group: new}
             exp_annotations:
               summary: "Group new has an unplanned incident, or had one in the last 10 minutes"
-              description: "`clusport why` with the group's name tells the cause and the downtime."
+              description: "`clusport why` with the group's name shows the cause and the downtime."
       - {eval_time: 8m, alertname: ClusterGroupDowntimeHigh, exp_alerts: []}
       - eval_time: 11m
         alertname: ClusterGroupDowntimeHigh
@@ -146,7 +146,7 @@ tests:
           - exp_labels: {severity: critical, node: node3}
             exp_annotations:
               summary: "An attempt to fence node node3 failed in the last 30 minutes"
-              description: "Its groups start nowhere else until it is fenced. Check the fence device; `clusport why` with the node's name shows the error."
+              description: "Its groups cannot start elsewhere until it is fenced. Check the fence device; `clusport why` with the node's name shows the error."
       - {eval_time: 35m, alertname: ClusterFencingFailed, exp_alerts: []}
       - {eval_time: 4m, alertname: ClusterNodeFenced, exp_alerts: []}
       - eval_time: 5m
@@ -155,4 +155,4 @@ tests:
           - exp_labels: {severity: warning, node: node3}
             exp_annotations:
               summary: "Node node3 was fenced"
-              description: "`clusport why` with the node's name tells the cause."
+              description: "`clusport why` with the node's name shows the cause."

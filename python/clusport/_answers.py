@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Incidents and forecasts, made from the library's answers in JSON."""
+"""Incidents and forecasts, built from the library's JSON replies."""
 
 # Annotations are evaluated here, because typing.get_type_hints() would look their names up in `clusport`.
 import json
@@ -33,7 +33,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Incident:
-    """A time in which a group was not fully online, or changed its node. clusport-history(1) describes the fields."""
+    """A period in which a group was not fully online, or changed its node. clusport-history(1) describes the fields."""
 
     __module__ = "clusport"
 
@@ -94,7 +94,7 @@ class GroupForecast:
 
 @dataclass(frozen=True)
 class Forecast:
-    """The answer of Cluster.check(). It predicts placement, and not that a start succeeds."""
+    """The answer of Cluster.check(). It predicts placement, not whether a start would succeed."""
 
     __module__ = "clusport"
 

@@ -135,7 +135,7 @@ def _load() -> ctypes.CDLL:
     except (OSError, AttributeError) as error:  # there is no library, or an old one without one of the functions
         raise ImportError(f"{error}. Install the library of the same ClusPort as this package: the package libclusapi0 "
                           "(libclusapi on Red Hat's systems), or `sudo make install` in the source. "
-                          "LD_LIBRARY_PATH can name its folder") from None
+                          "LD_LIBRARY_PATH can name its directory") from None
     return library
 
 
@@ -143,7 +143,7 @@ lib = _load()
 
 
 def why(code: int) -> str:
-    """Returns the reason why this thread's last call failed, or else the sentence for the error code."""
+    """Returns the reason why this thread's last call failed, or else the message for the error code."""
     reason = lib.ClusportGetReason().decode()
     if reason:
         return str(reason)

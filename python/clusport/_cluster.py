@@ -106,21 +106,21 @@ class Cluster:
                       nodes=infos("node"), groups=infos("group"), resources=infos("resource"))
 
     def check(self, timeout: float = 10) -> Forecast:
-        """Tells where each running group would run after the loss of its node. It waits up to `timeout` seconds for a current
+        """Predicts where each running group would run after the loss of its node. It waits up to `timeout` seconds for a current
         answer; Forecast.state says whether it is one."""
         return read_forecast(self._handle, timeout)
 
     def history(self, name: Optional[str] = None, *, since: Optional[datetime] = None,
                 until: Optional[datetime] = None) -> list[Incident]:
-        """Returns the incidents, oldest first: all, or those of a group, resource or node, which need no longer exist."""
+        """Returns the incidents, oldest first: all, or those of a group, resource or node, even a deleted one."""
         return read_incidents(self._handle, name, since, until)
 
     @contextmanager
     def reason(self, text: str) -> Iterator[None]:
-        """Says why the requests in a `with` block are made, and the history keeps that. It applies to all requests of
-        this process to this cluster meanwhile, also to those of other threads."""
+        """Records a reason in the history for the requests in a `with` block. It applies to all requests of
+        this process to this cluster during the block, including those of other threads."""
         before = self._reason
-        check_code(lib.ClusportSetRequestReason(self._handle, text), "cannot give the reason")
+        check_code(lib.ClusportSetRequestReason(self._handle, text), "cannot set the reason")
         self._reason = text
         try:
             yield
@@ -164,7 +164,7 @@ class Cluster:
         return resource
 
     def wait(self, name: str, state: str, timeout: Optional[float] = None) -> None:
-        """Waits until the object with that name is in that state, or was. It looks for a resource, a group, then a node."""
+        """Waits until the object with that name is or has been in that state. The name is looked up as a resource, a group, then a node."""
         for objects in (self.resources, self.groups):
             if name in objects:
                 return objects[name].wait(state, timeout)
@@ -215,17 +215,17 @@ class Cluster:
 
 def watch(filter: str = "*", *, objects: Sequence[_Object] = (), since: Optional[int] = None, initial: bool = False,
           timeout: Optional[float] = None, socket: Optional[str] = None, cluster: Optional[str] = None) -> Watch:
-    """Returns every change from now on, in order, also across restarts of the service.
+    """Returns every change from now on, in order, even across restarts of the service.
 
-    filter   kinds with commas between them: "resource.state", "group.*"; see kinds()
+    filter   comma-separated kinds: "resource.state", "group.*"; see kinds()
     objects  only the changes of these objects, like [cluster.groups["web"]]
-    since    begin with the change after this revision, like the last event's of an earlier run
+    since    begin with the change after this revision, such as the last one that an earlier run saw
     initial  begin with the current state of all objects, as events whose `initial` is true
     timeout  seconds without an event after which the loop ends; with None it never does
-    socket   the service's socket; the default is CLUSPORT_SOCKET, or the usual one
-    cluster  the name of a cluster or node, also on another machine; the default is CLUSPORT_CLUSTER
+    socket   the service's socket; the default is CLUSPORT_SOCKET, or the standard socket
+    cluster  the name of a cluster or node, local or remote; the default is CLUSPORT_CLUSTER
 
-    Without a connection, as after the end of a Kerberos ticket, it waits silently, and misses nothing. To notice that,
+    Without a connection, as after a Kerberos ticket has expired, it waits silently, and misses nothing. To notice that,
     use Cluster.watch(), and call Cluster.status() when Watch.next() times out: it raises Error with the reason.
     """
     with Cluster(socket, name=cluster) as opened:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Events, made from the library's notifications."""
+"""Events, built from the library's notifications."""
 
 # Annotations are evaluated here, because typing.get_type_hints(Event) would look their names up in `clusport`.
 from collections.abc import Mapping
@@ -27,7 +27,7 @@ STATES["quorum"] = STATES["resource"]
 _WITH_IDS = {"node.group-gained", "node.group-lost", "group.owner-node", "group.preferred-owners",
              "resource.owner-group"}
 
-# The values of these kinds are facts for programs, which the event's detail tells to people.
+# The values of these kinds are facts for programs, which the event's detail describes for people.
 _REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced", "node.fencing-failed"}
 _BOOLEANS = {"at_risk", "planned"}  # a property list has no booleans
 

@@ -18,7 +18,7 @@ from ._events import STATES, Event
 from ._values import Value
 from ._watch import snapshot
 
-_CHECK_AGAIN = 0.1  # seconds between reads of a state, because a check that confirms it makes no event
+_CHECK_AGAIN = 0.1  # seconds between reads of a state, because a check that confirms it produces no event
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ def to_info(event: Event, stale: bool) -> Info:
 
 
 class _Object:
-    """A group, resource or node by its name or id. Each attribute asks the service."""
+    """A group, resource or node by its name or id. Each attribute access queries the service."""
 
     _kind: ClassVar[str]
 
@@ -145,7 +145,7 @@ class Node(_Object):
                        _api.ERROR_IO_PENDING)
 
     def resume(self) -> None:
-        """Ends pause()."""
+        """Resumes a paused node."""
         with self._opened() as handle:
             check_code(lib.ResumeClusterNode(handle), f"cannot resume node '{self.name}'")
 
@@ -190,7 +190,7 @@ class _Configured(_Object):
         return self._get(_api.GET_COMMON)
 
     def set(self, properties: Mapping[str, Optional[Value]]) -> None:
-        """Changes private properties, all or none. None sets the default. A running resource gets them at its next start."""
+        """Changes private properties, atomically. None restores the default. A running resource gets them at its next start."""
         self._set(properties, _api.PRIVATE_FORMATS, _api.SET_PRIVATE)
 
     def set_common(self, properties: Mapping[str, Optional[Value]]) -> None:
@@ -205,7 +205,7 @@ class _Configured(_Object):
 
 
 class Group(_Configured):
-    """Resources that are on one node together."""
+    """Resources that run together on one node."""
 
     _kind = "group"
     _code = _api.GROUP_CODE
@@ -223,7 +223,7 @@ class Group(_Configured):
     def online(self, *, wait: bool = False, timeout: Optional[float] = None) -> None:
         """Starts the resources. With `wait` it returns when they run, and raises Error if one fails, or Timeout."""
         if wait and not self.resources:
-            raise Error(f"group '{self.name}' has no resources, so it cannot be online; create_resource() makes one")
+            raise Error(f"group '{self.name}' has no resources, so it cannot be online; create one with create_resource()")
         self._request(lambda handle: int(lib.OnlineClusterGroup(handle, None)), "start", "Online", wait, timeout)
 
     def offline(self, *, wait: bool = False, timeout: Optional[float] = None) -> None:
@@ -254,7 +254,7 @@ class Group(_Configured):
 
 
 class Resource(_Configured):
-    """A thing that the cluster keeps running: a service, a disk, an address, ..."""
+    """A resource that the cluster keeps running: a service, a disk, an address, ..."""
 
     _kind = "resource"
 
@@ -300,7 +300,7 @@ _T = TypeVar("_T", bound=_Object)
 
 
 class _Objects(Mapping[str, _T], Generic[_T]):
-    """Objects by name, as the cluster has them now."""
+    """Objects by name, as they currently exist in the cluster."""
 
     def __init__(self, cluster: _cluster.Cluster, kind: type[_T]) -> None:
         self._cluster, self._type = cluster, kind

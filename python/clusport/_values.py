@@ -17,7 +17,7 @@ _REG_SZ, _REG_EXPAND_SZ, _REG_BINARY, _REG_DWORD, _REG_MULTI_SZ, _REG_QWORD = 1,
 
 
 def wide(text: str) -> bytes:
-    """Returns a WCHAR text with its NUL."""
+    """Returns a WCHAR string with its NUL."""
     return (text + "\0").encode("utf-32-le")
 
 
@@ -84,9 +84,9 @@ def _entry(syntax: int, data: bytes) -> bytes:
 
 
 def _to_entry(name: str, value: Optional[Value], form: Optional[int]) -> bytes:
-    if value is None:  # an empty text sets the default
+    if value is None:  # an empty string sets the default
         return _entry(_TEXT, b"")
-    if form is None:  # the service knows no format, and the agent takes a text
+    if form is None:  # the service knows no format, and the agent takes a string
         form = _LIST if isinstance(value, list) else 0x3
     try:
         if form in _SIZES and not isinstance(value, (list, bytes)):

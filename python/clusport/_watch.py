@@ -60,7 +60,7 @@ _STORED_STEP, _STORED_PATIENCE = 0.02, 30  # seconds: step and limit of the wait
 
 
 class Watch(Iterator[Event]):
-    """The events that watch() returns. After a loop has left, another one can continue."""
+    """The events that watch() returns. After one loop exits, another can continue."""
 
     def __init__(self, cluster: _cluster.Cluster, filter: str, objects: Sequence[_objects._Object], since: Optional[int],
                  initial: bool, timeout: Optional[float]) -> None:

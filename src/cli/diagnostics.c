@@ -80,7 +80,7 @@ int cli_usage(const struct cli *cli, const char *format, ...)
 int cli_bad_argument(const struct cli *cli, const char *argument)
 {
     return cli_usage(cli,
-                     *argument == '-' ? "'%s' is not understood, or its value is missing or wrong"
+                     *argument == '-' ? "'%s' is not understood, or its value is missing or invalid"
                                       : "'%s' is not understood; names with blanks need quotes",
                      argument);
 }

@@ -69,7 +69,7 @@ static void warn_of_folder(const struct cli *cli, const char *folder)
         free(user);
     }
     if (*users)
-        cli_note(cli, "these programs use %s, and are ended when it is unmounted: %s", folder,
+        cli_note(cli, "these programs use %s, and are terminated when it is unmounted: %s", folder,
                  users);
     free(users);
 }

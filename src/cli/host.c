@@ -96,7 +96,7 @@ static bool forward_host_socket(const struct cli *cli, const char *host, char **
     int input[2], output[2];
     pid_t pid = -1;
     if (!mkdtemp(folder) || pipe2(input, O_CLOEXEC) < 0 || pipe2(output, O_CLOEXEC) < 0)
-        cli_fail(cli, 0, "cannot make '%s': %s", folder, strerror(errno));
+        cli_fail(cli, 0, "cannot create '%s': %s", folder, strerror(errno));
     else if ((pid = start_ssh_forwarding(cli, folder, host, input[0], output[1])) < 0)
         cli_fail(cli, 0, "cannot start ssh: %s", strerror(errno));
     char *path = join_two(folder, "/", "service");

@@ -65,7 +65,7 @@ void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
         char *other_look = name_appearance(other);
         if (strcmp(look, other_look) == 0 && strcmp(name, other) != 0)
             cli_note(cli,
-                     "'%s' looks like '%s', which exists too: they differ only in blanks, or in "
+                     "'%s' looks like '%s', which exists too: they differ only in spaces, or in "
                      "letters that look the same",
                      name, other);
         free(other_look);

@@ -37,17 +37,17 @@ static void print_help(void)
         printf("  %-10s %s\n", commands[i]->name, commands[i]->summary);
     puts("\n"
          "Options:\n"
-         "  --cluster NAME       the cluster with this name, or of this node, from any\n"
+         "  --cluster NAME       the cluster or node with this name, from any\n"
          "                       machine with a Kerberos ticket ($CLUSPORT_CLUSTER)\n"
-         "  --host [USER@]HOST   the cluster of another machine, by ssh; several\n"
+         "  --host [USER@]HOST   the cluster of another machine, over ssh; several\n"
          "                       nodes as in node1,node2,node3\n"
          "  --socket PATH        the service's socket (default: $CLUSPORT_SOCKET, then\n"
          "                       /run/clusport/clusport.sock); with --host, on HOST\n"
-         "  --format text|json   for people, or for programs; also after the command\n"
+         "  --format text|json   output format; may also follow the command\n"
          "  --help, --version\n"
          "\n"
-         "Exit codes: 0 done or true, 1 error, 2 usage, 3 false, 124 timed out.\n"
-         "`clusport help COMMAND` and clusport(1) say more.");
+         "Exit codes: 0 success or true, 1 error, 2 usage, 3 false, 124 timed out.\n"
+         "See `clusport help COMMAND` and clusport(1) for details.");
 }
 
 static void print_verb_usage(const struct command *command, const struct verb *verb)

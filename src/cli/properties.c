@@ -345,7 +345,7 @@ static char *put_number_entry(BYTE **list, DWORD *size, WORD format, const char 
             return complaint;
     }
     if (number > highest)
-        return formatted_text("'%s' does not fit '%s': the highest is %llu", text, name,
+        return formatted_text("'%s' does not fit '%s': the maximum is %llu", text, name,
                               (unsigned long long)highest);
     number = negative ? 0 - number : number;
     put_list_entry(list, size, 0x00010000u | format, &number, bytes);
@@ -433,7 +433,7 @@ static BYTE *properties_from_arguments(char **pairs, int count, bool are_common,
         char *equals = strchr(pairs[i], '=');
         if (!equals || equals == pairs[i]) {
             free(list);
-            *ret_complaint = join_two("a property is NAME=VALUE, not '", pairs[i], "'");
+            *ret_complaint = join_two("a property must be NAME=VALUE, not '", pairs[i], "'");
             return NULL;
         }
         char *name = or_exit(strndup(pairs[i], (size_t)(equals - pairs[i])));
@@ -441,7 +441,7 @@ static BYTE *properties_from_arguments(char **pairs, int count, bool are_common,
             if (strncasecmp(pairs[k], pairs[i], strlen(name) + 1) != 0)
                 continue;
             *ret_complaint = join_two(
-                "'", name, "' is given twice; put the texts of a list into one value: NAME='A B'");
+                "'", name, "' is given twice; put all list items into one value: NAME='A B'");
             free(name);
             free(list);
             return NULL;

@@ -203,12 +203,11 @@ char *read_common_time(const char *name, const char *text, uint64_t *ret)
     }
     if (!parse_time_span(text, p->unit_ms, &ms))
         return formatted_text(
-            "'%s' does not fit '%s', which is a time like 30s, 5m or 1h; a number "
-            "alone counts in %s",
+            "'%s' does not fit '%s', which is a time like 30s, 5m or 1h; a plain number is in %s",
             text, name, p->unit);
     const double units = ms / p->unit_ms;
     if (units >= UINT32_MAX)
-        return formatted_text("'%s' does not fit '%s': it is too long; the highest is %" PRIu32
+        return formatted_text("'%s' does not fit '%s': it is too long; the maximum is %" PRIu32
                               " %s",
                               text, name, UINT32_MAX - 1, p->unit);
     *ret = (uint64_t)(units + ROUNDING);

@@ -46,7 +46,7 @@ int send_request_reason(struct cli *cli)
     if (r == RPC_S_PROCNUM_OUT_OF_RANGE)
         cli_note(cli, "warning: the service is too old to keep --reason");
     else if (r != ERROR_SUCCESS)
-        return cli_fail(cli, r, "cannot give the reason");
+        return cli_fail(cli, r, "cannot set the reason");
     return 0;
 }
 
@@ -110,9 +110,9 @@ static int report_missing_preview(struct cli *cli, const struct cli_object *o, D
     const char *outcome = cli->request.is_dry_run ? "" : "; nothing was changed";
     if (error == RPC_S_PROCNUM_OUT_OF_RANGE)
         return cli_fail(cli, ERROR_SUCCESS,
-                        "the service is too old to tell what a request would do%s", outcome);
+                        "the service is too old to predict what a request would do%s", outcome);
     if (error == ERROR_CAN_NOT_COMPLETE)
-        return cli_fail(cli, error, "cannot tell what the request would do%s", outcome);
+        return cli_fail(cli, error, "cannot predict what the request would do%s", outcome);
     return cli_fail(cli, error, "cannot %s %s '%s'", cli->verb->name, object_type_word(o->type),
                     o->name);
 }

@@ -175,7 +175,7 @@ char *check_type_properties(struct cli *cli, const char *type, char **pairs, int
     for (int i = 0; properties && !complaint && i < count; i++) {
         size_t length = strcspn(pairs[i], "=");
         if (!pairs[i][length])
-            complaint = formatted_text("a property is NAME=VALUE, not '%s'", pairs[i]);
+            complaint = formatted_text("a property must be NAME=VALUE, not '%s'", pairs[i]);
         if (complaint || find_type_property(definition, pairs[i]))
             continue;
         char *name = or_exit(strndup(pairs[i], length));

@@ -70,9 +70,9 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
     const struct option options[] = {{.name = "--restore", .is_given = &restores},
                                      {.name = "--force", .is_given = &is_forced},
                                      {0}};
-    int exit_code = cli_take_name(cli, &argc, argv, options, 0, "FOLDER", &folder);
+    int exit_code = cli_take_name(cli, &argc, argv, options, 0, "DIR", &folder);
     if (exit_code == 0 && !*folder)
-        exit_code = cli_usage(cli, "FOLDER must not be an empty text");
+        exit_code = cli_usage(cli, "DIR must not be empty");
     if (exit_code == 0 && is_forced && !restores)
         exit_code = cli_usage(cli, "--force needs --restore");
     if (exit_code == 0)
@@ -86,7 +86,7 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
                         "with --host NODE");
     const bool is_elsewhere = cli_is_elsewhere(cli);
     if (is_elsewhere && *folder != '/')
-        return cli_usage(cli, "FOLDER is on the cluster's node, so it must begin with '/'");
+        return cli_usage(cli, "DIR is on the cluster's node, so it must begin with '/'");
     char *path = is_elsewhere ? or_exit(strdup(folder)) : absolute_backup_path(folder);
     WCHAR *wide = wide_from_text(path);
     CLUSPORT_SERVICE_INFO before = {.cbSize = sizeof(before)};
@@ -100,7 +100,7 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
                                        : print_done(cli, "saved", file);
     char *node = answering_node(cli);
     if (node && error != ERROR_ACCESS_DENIED)
-        cli_note(cli, "the folder is on the node %s", node);
+        cli_note(cli, "the directory is on the node %s", node);
     free(node);
     if (error == ERROR_SUCCESS && restores)
         wait_for_restored_service(cli, before.szHistory);
@@ -114,14 +114,13 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
 
 const struct command command_backup = {
     .name = "backup",
-    .arguments = "[--restore [--force]] FOLDER",
-    .summary = "saves everything that the cluster stores, or restores it",
-    .help = "The backup is the file clusport.db in FOLDER, on the service's machine. It\n"
-            "contains passwords, so only root may have write access to FOLDER.\n"
+    .arguments = "[--restore [--force]] DIR",
+    .summary = "back up or restore the cluster database",
+    .help = "The backup is the file clusport.db in DIR, on the service's machine. It\n"
+            "contains passwords, so only root may have write access to DIR.\n"
             "\n"
-            "--restore  takes the service's resources offline, and restarts the service with\n"
+            "--restore  take the service's resources offline, and restart the service from\n"
             "           the backup\n"
-            "--force    on a Pacemaker cluster: restores even while clusportd runs on other\n"
-            "           nodes",
+            "--force    on Pacemaker, restore even while clusportd runs on other nodes",
     .run = verb_backup,
 };

@@ -309,13 +309,13 @@ static int verb_check(struct cli *cli, int argc, char **argv)
 const struct command command_check = {
     .name = "check",
     .arguments = "[GROUP] [--timeout DURATION]",
-    .summary = "would it fail over now?",
-    .help = "Tells for each running group where it would run after the loss of its node, or\n"
-            "why nowhere, with the command that removes each obstacle. It predicts placement,\n"
-            "and not that a start succeeds. The exit code is 0 if all would survive, 3 if\n"
-            "not, and 1 if the answer is outdated or unknown. A group that is limited to one\n"
-            "node on purpose does not count after `clusport group set GROUP SingleNode=1`.\n"
+    .summary = "check whether each group would survive the loss of its node",
+    .help = "Shows where each running group would run after the loss of its node. If it could\n"
+            "run nowhere, lists each obstacle with the command that removes it. This predicts\n"
+            "placement, not whether a start would succeed. The exit code is 0 if all groups\n"
+            "would survive, 3 if not, and 1 if the forecast is outdated or unknown. To exempt\n"
+            "a group that is meant for one node: `clusport group set GROUP SingleNode=1`.\n"
             "\n"
-            "--timeout  the longest wait for a current answer (default: 10s)",
+            "--timeout  how long to wait for a current forecast (default: 10s)",
     .run = verb_check,
 };

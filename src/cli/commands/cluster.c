@@ -165,14 +165,14 @@ static const struct verb verbs[] = {
 
 const struct command command_cluster = {
     .name = "cluster",
-    .summary = "settings of the cluster as a whole",
-    .help = "maintenance: while it is on, Pacemaker starts, stops and monitors no resource.\n"
+    .summary = "show and change cluster-wide settings",
+    .help = "maintenance: while on, Pacemaker does not start, stop or monitor any resource.\n"
             "\n"
-            "WatchResources=NAMES  these resources or groups, 'all' or 'none', are\n"
-            "                      recovered as soon as something that they rely on is\n"
-            "                      gone. By default all on one machine, and on Pacemaker\n"
-            "                      the groups that were made through ClusPort\n"
-            "--common              accepts only the properties that Windows clusters have\n"
-            "--reason              says why; `clusport history` shows it",
+            "WatchResources=NAMES  resources or groups (or 'all' or 'none') to recover as\n"
+            "                      soon as something they rely on disappears. Default: all\n"
+            "                      on a single machine; on Pacemaker, the groups created\n"
+            "                      through ClusPort\n"
+            "--common              accept only the properties that Windows clusters have\n"
+            "--reason              record a reason, which `clusport history` shows",
     .verbs = verbs,
 };

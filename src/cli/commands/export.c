@@ -164,8 +164,7 @@ static int export_group(struct script *s, const char *name, bool is_implied)
     char *kind = pacemaker_kind(o.group);
     if (kind) {
         free(kind);
-        cli_note(s->cli,
-                 "left out: '%s' was configured by Pacemaker's tools; cibadmin --query has it",
+        cli_note(s->cli, "left out: '%s' was configured by Pacemaker's tools; see cibadmin --query",
                  name);
         return EXIT_FALSE;
     }
@@ -204,11 +203,10 @@ static void export_order(struct script *s, const char *name, const json_t *expor
     json_t *before = group_provider_groups(o.group), *sets = group_provider_sets(o.group), *one,
            *other;
     size_t i, k;
-    json_array_foreach(sets, i, one)
-        cli_note(cli,
-                 "left out of '%s': it starts after the set of groups '%s', which only a program "
-                 "can make",
-                 name, json_string_value(one));
+    json_array_foreach(sets, i, one) cli_note(cli,
+                                              "left out of '%s': it starts after the set of groups "
+                                              "'%s', which can only be created through the API",
+                                              name, json_string_value(one));
     json_decref(sets);
     json_array_foreach(before, i, one)
     {
@@ -274,7 +272,8 @@ static void note_omitted_sets(struct cli *cli)
          sets && ClusterGroupSetEnum(sets, i, wide, &size) == ERROR_SUCCESS;
          i++, size = ARRAY_SIZE(wide)) {
         char *name = text_from_wide(wide);
-        cli_note(cli, "left out: the set of groups '%s', which only a program can make", name);
+        cli_note(cli, "left out: the set of groups '%s', which can only be created through the API",
+                 name);
         free(name);
     }
     if (sets)
@@ -323,12 +322,12 @@ static int verb_export(struct cli *cli, int argc, char **argv)
 const struct command command_export = {
     .name = "export",
     .arguments = "[GROUP...]",
-    .summary = "prints a script that creates or updates groups, here or elsewhere",
+    .summary = "print a script that creates or updates groups",
     .help = "clusport export web > web.sh; CLUSPORT_CLUSTER=other sh web.sh\n"
-            "Without GROUP it exports all groups. The script names what differs from the\n"
-            "defaults. A second run sets that again, and resets nothing. The script starts\n"
-            "nothing: `clusport group online` does that. A warning names the secrets in it.\n"
-            "Groups that Pacemaker's own tools have configured are left out and named on\n"
-            "standard error.",
+            "Without GROUP, all groups are exported. The script sets only what differs from\n"
+            "the defaults; a second run sets it again and resets nothing. It starts nothing:\n"
+            "use `clusport group online`. A warning lists any secrets in the script.\n"
+            "Groups configured with Pacemaker's own tools are skipped and listed on standard\n"
+            "error.",
     .run = verb_export,
 };

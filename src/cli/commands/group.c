@@ -147,7 +147,7 @@ static int empty_group(struct cli *cli, const struct cli_object *o)
         const char *id = json_string_value(json_object_get(properties, "Pacemaker.id"));
         const int exit_code =
             cli_fail(cli, ERROR_SUCCESS,
-                     "'%s' runs on several nodes, and is deleted by Pacemaker's tools: pcs "
+                     "'%s' runs on several nodes, so delete it with Pacemaker's tools: pcs "
                      "resource delete %s",
                      o->name, shell_word(id ? id : o->name));
         json_decref(properties);
@@ -181,7 +181,7 @@ static int verb_group_delete(struct cli *cli, int argc, char **argv)
                         ? preview_request(cli, &o, ClusportRequestDelete, NULL)
                         : REQUEST_GOES_ON;
     if (exit_code == EXIT_DONE && !recursive && has_any_resource(&o))
-        cli_note(cli, "without --recursive a group with resources is not deleted");
+        cli_note(cli, "deleting a group with resources needs --recursive");
     if (exit_code != REQUEST_GOES_ON)
         return exit_code;
     exit_code = recursive ? empty_group(cli, &o) : EXIT_DONE;
@@ -277,24 +277,23 @@ static const struct verb verbs[] = {
 
 const struct command command_group = {
     .name = "group",
-    .summary = "groups of resources that start, stop and move together",
-    .help = "owners: the group prefers these nodes, the first one most.\n"
-            "set: changes the properties that `clusport group show` calls common, such as\n"
-            "Priority. With SingleNode=1 `clusport check` accepts that the group is limited\n"
-            "to one node.\n"
-            "depend: GROUP starts after EARLIER-GROUP, and starts it too. It stays online\n"
-            "when EARLIER-GROUP stops.\n"
-            "start and stop are other words for online and offline.\n"
+    .summary = "manage groups of resources that start, stop and move together",
+    .help = "owners: set the group's preferred nodes, most preferred first.\n"
+            "set: change the common properties that `clusport group show` lists, such as\n"
+            "Priority. SingleNode=1 exempts a group meant for one node from `clusport check`.\n"
+            "depend: start GROUP after EARLIER-GROUP. Starting GROUP starts both; GROUP stays\n"
+            "online when EARLIER-GROUP stops.\n"
+            "start and stop are aliases for online and offline.\n"
             "\n"
-            "--recursive  takes the group offline and deletes its resources first\n"
-            "--or-update  accepts a group or dependency that exists\n"
-            "--force      omits the warning about a name that looks like another\n"
-            "--wait       returns when the group has reached the state (exit code 124 after\n"
-            "             the timeout, 3 if it has failed and has no restart left, or a\n"
-            "             later request has overtaken this one)\n"
-            "--reason     says why; `clusport history` shows it\n"
-            "--dry-run    lists what would start, stop and move, and changes nothing\n"
-            "--safe       refuses a request that would stop something that was not named",
+            "--recursive  take the group offline and delete its resources first\n"
+            "--or-update  accept an existing group or dependency\n"
+            "--force      do not warn about a name that looks like an existing one\n"
+            "--wait       wait until the group reaches the state (exit code 124 on timeout,\n"
+            "             3 if it has failed with no restarts left, or if a later request\n"
+            "             has overtaken this one)\n"
+            "--reason     record a reason, which `clusport history` shows\n"
+            "--dry-run    list what would start, stop and move, without changing anything\n"
+            "--safe       refuse a request that would also stop something else",
     .verbs = verbs,
     .object_type = CLI_GROUP,
 };

@@ -151,10 +151,10 @@ static int verb_history(struct cli *cli, int argc, char **argv)
 const struct command command_history = {
     .name = "history",
     .arguments = "[NAME] [--since TIME] [--until TIME]",
-    .summary = "when did it fail over, and why?",
-    .help = "Lists the incidents, oldest first: each time that a group stopped being fully\n"
-            "online, or changed its node or its promoted instance. NAME is a group, resource\n"
-            "or node, which need no longer exist. `clusport why ID` explains one incident.\n"
+    .summary = "list failovers and outages, with their causes",
+    .help = "Lists incidents, oldest first. An incident begins when a group stops being fully\n"
+            "online, or changes its node or its promoted instance. NAME is a group, resource\n"
+            "or node, even a deleted one. `clusport why ID` explains one incident.\n"
             "\n"
             "--since, --until  a time such as 30d, '2h ago', 18:00, 'yesterday 18:00' or\n"
             "                  '2026-12-24 18:00'",

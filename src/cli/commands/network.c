@@ -83,6 +83,6 @@ static const struct verb verbs[] = {
 
 const struct command command_network = {
     .name = "network",
-    .summary = "networks and the nodes' interfaces in them",
+    .summary = "show networks and their interfaces",
     .verbs = verbs,
 };

@@ -99,7 +99,7 @@ static int verb_node_pause(struct cli *cli, int argc, char **argv)
     if ((cli->request.is_dry_run || cli->request.is_safe) && !drain)
         return cli_usage(cli, "%s needs --drain", cli->request.is_safe ? "--safe" : "--dry-run");
     if (target_name && strcmp(name, target_name) == 0)
-        return cli_usage(cli, "--to names another node, not '%s' itself", name);
+        return cli_usage(cli, "--to must name another node, not '%s' itself", name);
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, name);
     if (!o.handle)
         return EXIT_ERROR;
@@ -153,15 +153,15 @@ static const struct verb verbs[] = {
 
 const struct command command_node = {
     .name = "node",
-    .summary = "the cluster's nodes",
-    .help = "A paused node starts no resources. Running ones stay online, or with --drain\n"
-            "move to other nodes: to the node of --to if they can run there.\n"
-            "--wait returns when all groups have left and run elsewhere (exit code 124 after\n"
-            "the timeout, 3 if a group runs nowhere).\n"
+    .summary = "show, pause, resume and evict nodes",
+    .help = "A paused node starts no resources. Running ones stay online or, with --drain,\n"
+            "move to other nodes, preferably to the one given with --to.\n"
+            "--wait waits until all groups have left and run elsewhere (exit code 124 on\n"
+            "timeout, 3 if a group runs nowhere).\n"
             "An evicted node leaves the cluster permanently.\n"
             "\n"
-            "--reason   says why; `clusport history` shows it\n"
-            "--dry-run  lists what a drain would start, stop and move, and changes nothing\n"
-            "--safe     refuses a drain that would leave something stopped",
+            "--reason   record a reason, which `clusport history` shows\n"
+            "--dry-run  list what a drain would start, stop and move, without doing it\n"
+            "--safe     refuse a drain that would leave something stopped",
     .verbs = verbs,
 };

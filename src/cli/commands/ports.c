@@ -58,7 +58,7 @@ static int verb_ports(struct cli *cli, int argc, char **argv)
 const struct command command_ports = {
     .name = "ports",
     .arguments = "",
-    .summary = "the notification ports of all programs on a node",
+    .summary = "list the notification ports of all programs on a node",
     .help = "WAITING is the number of threads that wait on the port. POSITION is the last\n"
             "revision that it has passed, and LAG the number of changes since then. VERSION 3\n"
             "is a port of clusport.h. Each process keeps its own counters.",

@@ -28,7 +28,7 @@ static int verb_recover(struct cli *cli, int argc, char **argv)
     /* A name or a list leads to any node that answers, and the choice of the node decides which changes are lost. */
     if (is_reached_by_tcp(cli->cluster) || cli_has_several_hosts(cli))
         return cli_fail(cli, ERROR_SUCCESS,
-                        "a recovery concerns one node; run it on that node, or with --host NODE");
+                        "recovery applies to one node; run it on that node, or with --host NODE");
     char *loss = NULL;
     DWORD r = ClusportRecover(
         cli->cluster, (done ? CLUSPORT_RECOVER_DO : 0) | (joins ? CLUSPORT_RECOVER_JOIN : 0),
@@ -43,18 +43,19 @@ static int verb_recover(struct cli *cli, int argc, char **argv)
         free(safe);
     }
     LocalFree(loss);
-    return done || exit_code != EXIT_DONE ? exit_code
-                                          : cli_fail(cli, 0, "nothing was done; --yes does it");
+    return done || exit_code != EXIT_DONE
+               ? exit_code
+               : cli_fail(cli, 0, "nothing was done; add --yes to proceed");
 }
 
 const struct command command_recover = {
     .name = "recover",
     .arguments = "[--join] [--yes]",
-    .summary = "continues without nodes that are permanently lost",
-    .help = "Use it when the status of a cluster says that it waits for other nodes. Without\n"
-            "--yes it only prints what would be lost.\n"
+    .summary = "continue without nodes that are permanently lost",
+    .help = "Use this when `clusport status` says that the node is waiting for other nodes.\n"
+            "Without --yes, it only prints what would be lost.\n"
             "\n"
-            "--join  this node sets its own journal aside, and takes that of the others\n"
-            "--yes   performs the recovery",
+            "--join  set this node's journal aside and adopt the cluster's\n"
+            "--yes   perform the recovery",
     .run = verb_recover,
 };

@@ -221,7 +221,7 @@ static const struct verb verbs[] = {
 
 const struct command command_registry = {
     .name = "registry",
-    .summary = "the cluster's registry: keys and values that every node shares",
-    .help = "KEY is a path from the root with '\\' between its parts; '' is the root.",
+    .summary = "read and change the keys and values that all nodes share",
+    .help = "KEY is a path from the root, with '\\' as the separator; '' is the root.",
     .verbs = verbs,
 };

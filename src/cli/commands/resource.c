@@ -338,7 +338,8 @@ static int verb_resource_delete(struct cli *cli, int argc, char **argv)
                             ? preview_request(cli, &o, ClusportRequestDelete, NULL)
                             : REQUEST_GOES_ON;
     if (verdict == EXIT_DONE && is_online)
-        cli_note(cli, "an online resource is not deleted; first: clusport resource offline %s",
+        cli_note(cli,
+                 "an online resource cannot be deleted; first run: clusport resource offline %s",
                  shell_name(name, ""));
     if (verdict != REQUEST_GOES_ON)
         return verdict;
@@ -499,7 +500,7 @@ static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
     return r == ERROR_SUCCESS
                ? print_done_as(cli, on ? "in maintenance" : "maintained no more", argv[1],
                                on ? "is in maintenance" : "is no longer in maintenance")
-               : cli_fail(cli, r, "cannot change the maintenance of '%s'", argv[1]);
+               : cli_fail(cli, r, "cannot change the maintenance mode of '%s'", argv[1]);
 }
 
 static const struct verb verbs[] = {
@@ -526,35 +527,35 @@ static const struct verb verbs[] = {
 
 const struct command command_resource = {
     .name = "resource",
-    .summary = "resources, which the cluster keeps running",
+    .summary = "manage resources",
     .help = "TYPE is a defined type (\"Physical Disk\", \"Generic Application\", ...) or the name\n"
             "of any installed agent (ocf:heartbeat:Dummy, systemd:nginx). `clusport type show\n"
-            "TYPE` lists its properties; others are refused without --unchecked. Blanks\n"
-            "separate the texts of a list.\n"
+            "TYPE` lists its properties; others are refused without --unchecked. Separate\n"
+            "list items with spaces.\n"
             "\n"
-            "--secret PROPERTY  asks for the value, or reads a line of standard input: every\n"
-            "                   user can read the arguments of a program\n"
-            "--common           selects the properties of all types, such as RestartDelay. It\n"
-            "                   is needed only if the name could mean a private property\n"
-            "--or-update        accepts a resource or dependency that exists, sets the given\n"
-            "                   properties, and leaves the others as they are\n"
-            "--force            omits the warning about a name that looks like another;\n"
-            "                   or deletes a resource that could not be stopped\n"
-            "--wait             returns when the resource has reached the state (exit code\n"
-            "                   124 after the timeout, 3 if it has failed and has no\n"
-            "                   restart left, or a later request has overtaken this one)\n"
-            "--reason           says why; `clusport history` shows it\n"
-            "--dry-run          lists what would start, stop and move, and changes nothing\n"
-            "--safe             refuses a request that would stop something not named\n"
+            "--secret PROPERTY  prompt for the value, or read a line from standard input;\n"
+            "                   command-line arguments are visible to all users\n"
+            "--common           select the properties of all types, such as RestartDelay;\n"
+            "                   needed only if the name could mean a private property\n"
+            "--or-update        accept an existing resource or dependency, set the given\n"
+            "                   properties, and leave the others unchanged\n"
+            "--force            do not warn about a name that looks like an existing one;\n"
+            "                   with delete, delete a resource that could not be stopped\n"
+            "--wait             wait until the resource reaches the state (exit code 124 on\n"
+            "                   timeout, 3 if it has failed with no restarts left, or if a\n"
+            "                   later request has overtaken this one)\n"
+            "--reason           record a reason, which `clusport history` shows\n"
+            "--dry-run          list what would start, stop and move, without doing it\n"
+            "--safe             refuse a request that would also stop something else\n"
             "\n"
-            "depend: the resource needs PROVIDER too. EXPRESSION replaces all dependencies:\n"
-            "with '([ip1] or [ip2])' one of the two is enough.\n"
-            "owners: the resource, and so its group, runs only on these nodes.\n"
-            "cleanup: forgets the fail counts that `show` lists, so that the resource may run\n"
+            "depend: add a dependency on PROVIDER. EXPRESSION replaces all dependencies:\n"
+            "with '([ip1] or [ip2])', either one is enough.\n"
+            "owners: restrict the resource, and thus its group, to these nodes.\n"
+            "cleanup: clear the fail counts that `show` lists, so that the resource may run\n"
             "on those nodes again.\n"
-            "maintenance: the resource stays online and is not checked, for example while its\n"
-            "package is upgraded.\n"
-            "start and stop are other words for online and offline.",
+            "maintenance: keep the resource online without monitoring it, for example while\n"
+            "its package is upgraded.\n"
+            "start and stop are aliases for online and offline.",
     .verbs = verbs,
     .object_type = CLI_RESOURCE,
 };

@@ -233,7 +233,7 @@ static int verb_status(struct cli *cli, int argc, char **argv)
 const struct command command_status = {
     .name = "status",
     .arguments = "[NAME] [--state DIR]",
-    .summary = "the cluster at a glance",
+    .summary = "show the state of the cluster",
     .help = "Begins with the number of resources in each state, and with the problems. Then\n"
             "it shows all objects at one revision, or only the one with this NAME and those\n"
             "that belong to it. Without quorum the states are the last known ones, and are\n"

@@ -730,7 +730,7 @@ static int verb_top(struct cli *cli, int argc, char **argv)
     if (cli->json)
         return cli_usage(cli, "top has no JSON format; use `clusport status --format json`");
     if (!once && (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)))
-        return cli_usage(cli, "top needs a terminal; -1 prints the picture once");
+        return cli_usage(cli, "top needs a terminal; -1 prints the view once");
 
     /* The library's threads inherit the mask, so only this thread receives signals. */
     sigset_t all, before;
@@ -761,10 +761,10 @@ static int verb_top(struct cli *cli, int argc, char **argv)
 const struct command command_top = {
     .name = "top",
     .arguments = "[-1]",
-    .summary = "the cluster live on the terminal",
+    .summary = "show the cluster live in the terminal",
     .help = "Shows nodes, groups and their resources, why something has failed and what\n"
-            "happens next, and the latest incidents. e shows single events in their place,\n"
-            "q quits; arrows, PgUp and PgDn scroll.\n"
-            "-1   prints the whole picture once, with incidents and events",
+            "happens next, and the latest incidents. Press e to switch between incidents and\n"
+            "events, q to quit, and the arrow keys, PgUp or PgDn to scroll.\n"
+            "-1   print the full view once, with incidents and events",
     .run = verb_top,
 };

@@ -96,6 +96,6 @@ static const struct verb verbs[] = {
 
 const struct command command_type = {
     .name = "type",
-    .summary = "types of resources and their properties; installed agents are types",
+    .summary = "show resource types, including installed agents, and properties",
     .verbs = verbs,
 };

@@ -47,9 +47,9 @@ static int verb_version(struct cli *cli, int argc, char **argv)
 const struct command command_version = {
     .name = "version",
     .arguments = "",
-    .summary = "versions of this program, the library and the running service",
-    .help = "Each commit is that of the source. oldest_service is the oldest service that\n"
-            "the library works with, and oldest_library the oldest library that the service\n"
-            "works with.",
+    .summary = "show the versions of this program, the library and the service",
+    .help = "Each commit identifies the source of that build. oldest_service is the oldest\n"
+            "service that the library works with, and oldest_library the oldest library that\n"
+            "the service works with.",
     .run = verb_version,
 };

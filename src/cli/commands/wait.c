@@ -178,9 +178,9 @@ const struct command command_wait = {
     .name = "wait",
     .arguments = "--for state=STATE|exists|deleted resource|group|node NAME [--timeout DURATION]\n"
                  "       clusport wait --for service [--timeout DURATION]",
-    .summary = "waits until a condition is true",
-    .help = "Checks every change, so that a short-lived state counts too. Exit codes: 0 the\n"
-            "condition is true, 3 it cannot become true (the object does not exist), 124 the\n"
-            "timeout has expired.",
+    .summary = "wait until a condition is true",
+    .help = "Checks every change, so even a short-lived state counts. The exit code is 0 if\n"
+            "the condition is true, 3 if it cannot become true (the object does not exist),\n"
+            "and 124 on timeout.",
     .run = verb_wait,
 };

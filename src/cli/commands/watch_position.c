@@ -162,16 +162,17 @@ int position_open(struct cli *cli, struct position *p, const char *path, CLUSPOR
         return cli_fail(cli, 0, "cannot read '%s': %s", path, strerror(errno));
     p->is_new = size == 0;
     if (p->is_new && has_existed) /* scripts prepare the file with touch or mktemp */
-        cli_note(cli,
-                 "'%s' is empty, so this is a first start; if it has lost a position, events since "
-                 "then may be skipped",
-                 path);
+        cli_note(
+            cli,
+            "'%s' is empty, so this is a first start; if a saved position was lost, events since "
+            "then may be skipped",
+            path);
     if (p->is_new)
         return EXIT_DONE;
     if (!parse_position(decode_position_text(text, (size_t)size), &p->at))
         return cli_fail(cli, 0,
                         "'%s' holds no position; write the revision of the last handled event into "
-                        "it, as a number alone",
+                        "it, as a plain number",
                         path);
     *port = (CLUSPORT_OPTIONS){.cbSize = sizeof(*port),
                                .fSince = TRUE,

@@ -140,10 +140,10 @@ static int verb_why(struct cli *cli, int argc, char **argv)
 const struct command command_why = {
     .name = "why",
     .arguments = "[NAME|ID]",
-    .summary = "the cause and the steps of an incident",
+    .summary = "explain the cause and the steps of an incident",
     .help = "Explains the latest incident of a group or resource, the incident with this ID,\n"
             "or the latest of all: its cause, its steps with their times, the other groups\n"
-            "that the cause hit, and what is left to do. For a node it tells why that was\n"
-            "lost or fenced. `clusport history` lists the incidents.",
+            "affected, and what is left to do. For a node, it explains why the node was lost\n"
+            "or fenced. `clusport history` lists the incidents.",
     .run = verb_why,
 };

@@ -141,7 +141,7 @@ class ByName(CliTest):
         self.assertIn("must begin with '/'", self.refused(2, *SHOP, "backup", os.path.relpath(folder)))
         saved = run(*SHOP, "backup", folder)
         self.assertEqual((saved.returncode, os.listdir(folder)), (0, ["clusport.db"]), saved.stderr)
-        self.assertIn("the folder is on the node node2", saved.stderr)
+        self.assertIn("the directory is on the node node2", saved.stderr)
         self.assertIn("run it there, or with --host", self.refused(1, *SHOP, "backup", "--restore", folder))
         self.assertIn("run it on that node", self.refused(1, *SHOP, "recover", "--yes"))
 

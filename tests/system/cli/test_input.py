@@ -80,7 +80,7 @@ class Input(CommandTest):
         create = ("resource", "create", "x", "--group", self.group, "--type")
         for kind, meant in {"IP": "IP Address", "physical disc": "Physical Disk", "nginx": "ocf:heartbeat:nginx", "ocf:heartbeat:ngnix": "ocf:heartbeat:nginx"}.items():
             self.assertIn(f"did you mean '{meant}'?", self.refused(1, *create, kind))
-        self.assertIn("a property is NAME=VALUE, not '10.0.0.1'", self.refused(2, *create, "IP Address", "10.0.0.1"))
+        self.assertIn("a property must be NAME=VALUE, not '10.0.0.1'", self.refused(2, *create, "IP Address", "10.0.0.1"))
 
     def test_habits_of_other_tools(self):
         self.dummy("typed")

@@ -25,7 +25,7 @@ status --json | status: '--json' is not understood; did you mean '--format json'
 group online -x | group: '-x' is not understood$
 group create a --force=yes | group: '--force=yes' is not understood; did you mean '--force'?$
 group delete | group: GROUP is missing
-group list -x | group: '-x' is not understood, or its value is missing or wrong
+group list -x | group: '-x' is not understood, or its value is missing or invalid
 group rename | group: the name is missing
 group rename a | group: NEW-NAME is missing
 group rename a b c | group: 'c' is not understood
@@ -56,8 +56,8 @@ cluster unset Color | cluster: there is no property 'Color'
 cluster set WatchResources=ON | cluster: WatchResources takes names
 cluster set WatchResources=false | cluster: WatchResources takes names
 cluster unset --common a --b=1 | cluster: '--b=1' is not understood
-cluster set --common a | cluster: a property is NAME=VALUE, not 'a'
-group set g =1 | group: a property is NAME=VALUE, not '=1'
+cluster set --common a | cluster: a property must be NAME=VALUE, not 'a'
+group set g =1 | group: a property must be NAME=VALUE, not '=1'
 group set g Priority=1 Description=x priority=2 | group: 'priority' is given twice
 resource set r fak=1 | resource: ocf:heartbeat:Dummy has no property 'fak'; it has state, fake, and the common
 node pause node1 --drain --timeout x | node: --timeout: 'x' is not
@@ -325,7 +325,7 @@ class Messages(CliTest):
         create = "resource", "create", "f", "--group", "g", "--type", "Formats"
         for pair, message in {"Count=x": "which is a whole number", "Count=5m": "which is a whole number", "Bytes=00": "is binary",
                               "List='a": "a closing quote is missing", "Pin=": "needs Pin=VALUE (digits)",
-                              "Signed=4294967296": "the highest is 4294967295"}.items():
+                              "Signed=4294967296": "the maximum is 4294967295"}.items():
             self.assertIn(message, self.refused(2, *create, pair, *(["Pin=1"] if pair != "Pin=" else [])))
         since = str(self.revision())
         self.done(*create, "Pin=1", "Big=18446744073709551615", "Signed=-5", "Count=0x10", "List=a 'b c'", "Path=%HOME%")

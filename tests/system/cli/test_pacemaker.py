@@ -278,7 +278,7 @@ class Pacemaker(PacemakerTest):
         code, script, notes = outcome("export")
         self.assertEqual((code, notes.replace("clusport: export: left out", "").splitlines()),
                          (0, [" of 'web': Pacemaker.priority=5", " of 'page': Pacemaker.target-role=Started",
-                              ": 'dbs' was configured by Pacemaker's tools; cibadmin --query has it", " of 'web': it starts after 'dbs'"]))
+                              ": 'dbs' was configured by Pacemaker's tools; see cibadmin --query", " of 'web': it starts after 'dbs'"]))
         self.assertNotRegex(script, "dbs|Pacemaker|unchecked")
         self.refused(1, "export", "dbs")
         self.assertIs(self.json("status")["maintenance"], True)
@@ -381,7 +381,7 @@ class Absent(CliTest):
         until(lambda: "node2 and node3" in self.json("status")["journals"]["away"])
         self.assertRegex(self.done("status"), r"\naway: .*node2 and node3.*\n\nJOURNAL +STATE +BEHIND\n(?s:.*)node3 +absent")
         code, loss, errors = outcome("recover")
-        self.assertEqual((code, errors), (1, "clusport: recover: nothing was done; --yes does it\n"))
+        self.assertEqual((code, errors), (1, "clusport: recover: nothing was done; add --yes to proceed\n"))
         code, text, _ = outcome("recover", "--format", "json")
         self.assertEqual((code, json.loads(text)), (1, {"done": False, "loss": loss[:-1]}))
         self.assertIn("nothing was done: ", self.refused(1, "recover", "--join", "--yes"))

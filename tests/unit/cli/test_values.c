@@ -148,7 +148,7 @@ static void test_times_of_properties_are_read(void **state)
         {"RestartDelay", "4294967295ms", "it is too long"},
         {"RestartDelay", "1.5ms", "steps of 1 ms"},
         {"AddEvictDelay", "2.0", "2"},
-        {"AddEvictDelay", "soon", "a number alone counts in s"},
+        {"AddEvictDelay", "soon", "a plain number is in s"},
         {"Priority", "5s", "which is a whole number"}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
