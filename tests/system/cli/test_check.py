@@ -105,7 +105,7 @@ if node2 fails, groups on other nodes STOP too: web
         harmful, harmless = [action("stop", "pg", "db", True)], [action("stop", "app", "web", False)]
         for self.actions, options, code, message in (
                 (harmful, [], 0, "warning: this will also stop 'pg' of group 'db'"), (harmless, ["--safe"], 0, ""), (None, [], 0, ""),
-                (None, ["--safe"], 1, "cannot predict what the request would do"), (None, ["--dry-run"], 1, "cannot tell")):
+                (None, ["--safe"], 1, "cannot predict what the request would do"), (None, ["--dry-run"], 1, "cannot predict")):
             self.requests.clear()
             result = run("group", "offline", "web", *options)
             self.assertEqual((result.returncode, len(self.requests), bool(result.stderr)), (code, 1 - code, bool(message)), result.stderr)
@@ -142,7 +142,7 @@ class OneMachine(CommandTest):
                          [("stop", "base"), ("stop", "top")])
         self.assertEqual(self.do("resource online base --dry-run"), "nothing would start, stop or move\n")
         self.assertIn("an online resource cannot be deleted", run("resource", "delete", "top", "--dry-run").stderr)
-        self.assertIn("without --recursive", run("group", "delete", self.group, "--dry-run").stderr)
+        self.assertIn("needs --recursive", run("group", "delete", self.group, "--dry-run").stderr)
         self.assertEqual(self.revision(), before)
 
 

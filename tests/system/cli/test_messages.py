@@ -209,7 +209,7 @@ class Messages(CliTest):
         overview, of_group = self.done("--help"), self.done("group", "--help")
         self.assertEqual((outcome()[:2], self.done("help"), self.done("-h")), ((2, overview), overview, overview))
         self.assertEqual((self.done("help", "group"), self.do("--format text group list -h")), (of_group, of_group))
-        self.assertRegex(of_group, r"^Usage: clusport group list\n       clusport group show GROUP\n(?s:.*)\n\ngroups of .*\n\nowners: "
+        self.assertRegex(of_group, r"^Usage: clusport group list\n       clusport group show GROUP\n(?s:.*)\n\nmanage groups of .*\n\nowners: "
                                    r"(?s:.*)\n\nclusport-group\(1\) says more.\n$")
         self.assertNotIn("says more", self.done("help", "version"))
         self.assertEqual(self.done("--version"), self.do("-- version"))
