@@ -140,7 +140,7 @@ const struct command command_serve = {
     .arguments = "[--listen ADDRESS:PORT | --listen PATH]...\n"
                  "                      [--tls-cert FILE --tls-key FILE] [--client-ca FILE]\n"
                  "                      [--passwords FILE]",
-    .summary = "a web page, and metrics for Prometheus",
+    .summary = "serve a web page, an HTTP API and Prometheus metrics",
     .help = "ANYONE WHO CAN CONNECT CAN READ THE CLUSTER'S STATE AND EVENTS, unless\n"
             "--passwords or --client-ca is given. So it listens only on this machine, unless\n"
             "--listen says otherwise. It cannot change the cluster.\n"

@@ -14,7 +14,7 @@ static int refuse_to_serve(struct cli *cli, int argc, char **argv)
 const struct command command_serve = {
     .name = "serve",
     .arguments = "",
-    .summary = "a web page, and metrics for Prometheus (not in this build)",
+    .summary = "serve a web page and Prometheus metrics (not in this build)",
     .help = "This build was made without libmicrohttpd.",
     .run = refuse_to_serve,
 };
