@@ -318,8 +318,8 @@ fi
 
 %files -n %{library}
 %license LICENSE
-%{_libdir}/libclusapi*.so.0*
-%{_libdir}/libresutils*.so.0*
+%{_libdir}/libclusapi*.so.*
+%{_libdir}/libresutils*.so.*
 
 %files -n %{library}-kerberos
 %dir %{_libdir}/clusport
