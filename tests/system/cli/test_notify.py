@@ -8,6 +8,7 @@ import glob
 import os
 import runpy
 import subprocess
+import tempfile
 import unittest
 
 from commands import run
@@ -59,6 +60,19 @@ class Rules(unittest.TestCase):
         self.assertEqual(lines[:3] + lines[21:], [
             "Cluster prod: incident of g49 still open: node2 was lost", "g49 (incident 49): began 2026-12-24 18:00:00 UTC",
             "g0 (incident 0): began 2026-12-24 18:00:00 UTC, down for 3 min, moved", "and 30 more groups", "Details: clusport why 49"])
+
+    def test_the_configuration_as_people_write_it(self):
+        def recipients(text, encoding="utf-8"):
+            with tempfile.NamedTemporaryFile(buffering=0) as file:
+                file.write(text.encode(encoding))
+                return self.program["split_recipients"](self.program["read_settings"](file.name, "mail").receiver)
+        for text in ("MAIL=root,o'b+c@example.org\r\n", ' export MAIL = "root; o\'b+c@example.org" # the team\n#MAIL=x',
+                     "MAIL=x\nMAIL=root o'b+c@example.org,\t# the team"):
+            for encoding in "utf-8", "utf-8-sig", "utf-16":
+                self.assertEqual(recipients(text, encoding), ["root", "o'b+c@example.org"], (text, encoding))
+        for value in "", " # nobody", "On Call <a@example.org>", "“a@example.org”", "mailto:a@example.org", "a@":
+            with self.assertRaisesRegex(self.program["Failure"], "needs a line such as MAIL=", msg=value):
+                recipients("MAIL=" + value)
 
 
 class Delivery(PacemakerTest):
@@ -140,13 +154,16 @@ class Delivery(PacemakerTest):
         self.start_groups("web")
         self.webhook.start()
 
-        def attempt(*options):
-            result = subprocess.run([NOTIFY, "webhook", "--config", self.config, *options], input='{"kind": "port.lost"}',
+        def attempt(*options, channel="webhook"):
+            result = subprocess.run([NOTIFY, channel, "--config", self.config, *options], input='{"kind": "port.lost"}',
                                     capture_output=True, text=True, timeout=LIMIT, env=self.environment)
             self.assertNotIn(SECRET, result.stdout + result.stderr)
             return result.returncode
         for self.webhook.status, code in (200, 0), (302, 75), (400, 1), (404, 75), (429, 75), (503, 75):
             self.assertEqual((attempt("--event", "now"), attempt("--test")), (code, min(code, 1)), self.webhook.status)
+        for status, code in (65, 1), (67, 1), (69, 75):
+            write_script(f"{self.folder}/sendmail", f"exit {status}")
+            self.assertEqual(attempt("--event", "now", channel="mail"), code, status)
         for line in "", f"WEBHOOK=ftp://{SECRET}", f"WEBHOOK={self.webhook.url} x", f"WEBHOOK={self.webhook.url}\nQUIET=0":
             write(self.config, line)
             self.assertEqual((attempt("--event", "now"), attempt()), (75, 1), line)
