@@ -152,6 +152,8 @@ class Page(unittest.TestCase):
                 ("OOOOOOOOOO", "Online", 0, {}),
                 ("??????OOOO", "Online", 6, {}),
                 ("???ooOOOOO", "Online", 0, {"changes": [{"time": 3, "old": None}, {"time": 5, "old": "Offline"}]}),
+                ("???OOddOOO", "Up", 0, {"changes": [{"time": t, "old": old} for t, old in ((1, None), (3, "Down"), (5, "Up"), (7, "Down"))]}),
+                ("???ddddddd", "Down", 0, {"changes": [{"time": 3, "old": None}]}),
                 ("OOOggOOOOO", "Online", 0, {"gaps": [{"from": 3, "to": 5}]}),
                 ("??dOOOOOOO", "Online", 8, {"incidents": [incident(2, 3, "moved")]}),
                 ("??pooooooo", "Offline", 8, {"incidents": [stop]}),

@@ -28,10 +28,12 @@ function lookOfIncident(incident) {
 function stretchesOf({state, incidents, changes, changesFrom, gaps}) {
     const stretches = gaps.map(gap => ({...gap, look: "gap"}));
     const known = changes.filter(change => change.time >= changesFrom);
-    let from = changesFrom;
+    let from = changesFrom, isJustAdded = false;
     for (const change of [...known, {time: Infinity, old: state}]) {
-        if (change.old)
+        const isBeforeFirstJoin = isJustAdded && change.old === "Down" && change.time < Infinity; // that is no outage
+        if (change.old && !isBeforeFirstJoin)
             stretches.push({from, to: change.time, look: barLookOf(change.old)});
+        isJustAdded = !change.old;
         from = change.time;
     }
     /* Before the changes only incidents tell. Each stop is one, but a start is not. */
