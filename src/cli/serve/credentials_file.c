@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -11,6 +12,7 @@
 #include "cli/text.h"
 
 #define MAX_FILE_SIZE (4 << 20)
+#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
 char *read_credentials_file(const char *path)
 {
@@ -23,5 +25,11 @@ char *read_credentials_file(const char *path)
         return NULL;
     }
     _cleanup_free_ char *text = or_exit(calloc(1, (size_t)st.st_size + 1));
-    return read(fd, text, (size_t)st.st_size) < 0 ? NULL : TAKE_PTR(text);
+    if (read(fd, text, (size_t)st.st_size) < 0)
+        return NULL;
+    /* The mark of an editor would become a part of the first user's name. */
+    const size_t mark = strlen(BYTE_ORDER_MARK);
+    if (strncmp(text, BYTE_ORDER_MARK, mark) == 0)
+        memmove(text, text + mark, strlen(text + mark) + 1);
+    return TAKE_PTR(text);
 }

@@ -16,7 +16,6 @@
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"
 #include "cli/text.h"
-#include "cli/times.h"
 #include "cli/utf8.h"
 #include "openapi.h" /* generated from the table of kinds */
 
@@ -80,7 +79,7 @@ static bool parse_incident_time(const char *text, LONGLONG fraction_ns, LONGLONG
     time_t at;
     if (!text)
         return true;
-    if (!parse_point_in_time(text, time(NULL), &at))
+    if (!query_parse_time(text, time(NULL), &at))
         return false;
     *ret = MIN(MAX((int64_t)at, 0), INT64_MAX / NS_PER_S - 1) * NS_PER_S + fraction_ns;
     return true;

@@ -16,7 +16,6 @@
 #include "cli/serve/response.h"
 #include "cli/serve/stream.h"
 #include "cli/text.h"
-#include "cli/times.h"
 
 #define EVENT_STREAM "text/event-stream"
 #define NO_SUCH_KIND "there is no such kind of event; `clusport watch --kinds` lists them"
@@ -103,7 +102,7 @@ static char *parse_stream_since(const char *text, struct start *start)
     if (parse_unsigned(text, &start->revision) || parse_event_id(text, start))
         return NULL;
     start->kind = START_AT_TIME;
-    if (!parse_point_in_time(text, now, &start->time))
+    if (!query_parse_time(text, now, &start->time))
         return or_exit(
             strdup("'since' must be an event's id, a revision, or " QUERY_TIME_EXAMPLES));
     return start->time > now ? or_exit(strdup("'since' is in the future")) : NULL;

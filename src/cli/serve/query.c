@@ -4,9 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/macro.h"
 #include "base/text.h"
 #include "cli/serve/response.h"
 #include "cli/text.h"
+#include "cli/times.h"
 
 struct query {
     const struct query_parameter *parameters;
@@ -62,6 +64,17 @@ char *query_read(struct MHD_Connection *connection, const struct query_parameter
     struct query q = {.parameters = parameters};
     MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, on_query_parameter, &q);
     return q.why;
+}
+
+bool query_parse_time(const char *value, time_t now, time_t *ret)
+{
+    if (parse_point_in_time(value, now, ret))
+        return true;
+    _cleanup_free_ char *text = or_exit(strdup(value));
+    char *space = strrchr(text, ' ');
+    if (space)
+        *space = '+';
+    return space && parse_point_in_time(text, now, ret);
 }
 
 enum MHD_Result query_refuse(struct MHD_Connection *connection, char *why)

@@ -3,6 +3,7 @@
 #define CLI_SERVE_QUERY_H
 
 #include <stdbool.h>
+#include <time.h>
 
 #include "cli/options.h"
 #include "cli/serve/mhd.h"
@@ -19,6 +20,8 @@ struct query_parameter {
 
 /* Fills the places. `parameters` ends with an entry without a name. Returns NULL, or a malloc'ed message for the client. */
 char *query_read(struct MHD_Connection *connection, const struct query_parameter *parameters);
+/* Reads a point in time. It also takes a zone such as +01:00 whose sign was not encoded, and so has become a space. */
+bool query_parse_time(const char *value, time_t now, time_t *ret);
 /* Answers with 400, and frees the message. */
 enum MHD_Result query_refuse(struct MHD_Connection *connection, char *why);
 

@@ -97,7 +97,7 @@ class OneMachine(CliTest):
         self.assertEqual(self.api.events("since=0"), self.history())
         self.assertEqual(self.api.events("initial=1"), self.lines("watch", "--initial", "--timeout", "0"))
         for query, ids in {"name=APP": [1, 2], "name=other": [], "id=1": [1], "limit=1": [2], "since=1d": [1, 2], "until=1d": [],
-                           "since=9999-01-01T00:00:00.000Z": [], "outages=1": []}.items():
+                           "since=9999-01-01T00:00:00.000Z": [], "since=2020-01-01T00:00:00+01:00": [1, 2], "outages=1": []}.items():
             self.assertEqual([incident["id"] for incident in self.api.ask("incidents?" + query)["incidents"]], ids, query)
         self.assertEqual(["steps" in self.api.ask(f"incidents?steps={flag}")["incidents"][0] for flag in (0, 1)], [False, True])
 
@@ -120,7 +120,8 @@ class OneMachine(CliTest):
                 "filter=quorum.state": []}.items():
             self.assertEqual([f"{e['kind']} {e['name']}" for e in self.api.events(f"since={since}&{query}")], wanted, query)
         self.assertEqual(self.api.events("since=1h"), self.history())
-        self.assertEqual(self.api.events("since=2020-01-01T00:00:00.000Z"), self.history())
+        for zone in "Z", "+01:00", "%2B01:00", "-05:00":
+            self.assertEqual(self.api.events(f"since=2020-01-01T00:00:00.000{zone}"), self.history())
 
     def test_names_are_those_at_the_time_of_the_event(self):
         live = self.api.stream("filter=resource.added")

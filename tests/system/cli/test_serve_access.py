@@ -130,7 +130,8 @@ class Access(CommandTest):
 
     def test_passwords(self):
         file = pathlib.Path(self.path("passwords"))
-        file.write_text("# comment\n\nbob:" + output_of("openssl", "passwd", "-6", "b:é") + output_of("htpasswd", "-nbB", "ann", "secret"))
+        file.write_text("\ufeffbob:" + output_of("openssl", "passwd", "-6", "b:é") + "# comment\n\n" +
+                        output_of("htpasswd", "-nbB", "ann", "secret"))
         gateway = Gateway(self, *LISTEN, "--passwords", str(file), stderr=subprocess.DEVNULL)
         for path in "/", "/status", "/events", "/metrics", "/api/v1/events", "/api/v1/openapi.json", "/none":
             with gateway.open(path) as response:
