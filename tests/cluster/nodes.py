@@ -45,10 +45,15 @@ class Nodes(unittest.TestCase):
     """The nodes, and how tests ask them and do something to them."""
 
     nodes = NODES
+    lab_options = ()
+    # The lab begins with an old schema. Pacemaker 3 converts that in each run of the scheduler, which takes five times as long.
+    has_newest_schema = False
 
     @classmethod
     def setUpClass(cls):
-        lab("up", str(len(cls.nodes)), check=True)
+        lab("up", str(len(cls.nodes)), *cls.lab_options, check=True)
+        if cls.has_newest_schema:
+            lab("node1", "cibadmin", "--upgrade", "--force", check=True)
 
     @classmethod
     def tearDownClass(cls):

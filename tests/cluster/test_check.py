@@ -53,6 +53,8 @@ def after(name, other, kind="Mandatory"):
 class Losses(Nodes):
     """`expected` maps each group on node1 to the node on which it would run, or to the set of the kinds of its reasons."""
 
+    has_newest_schema = True
+
     def setUp(self):
         self.addCleanup(self.start_over)
 
@@ -260,12 +262,13 @@ class TwoNodes(Losses):
 
 class QuorumDevice(Losses):
     nodes = ["node1", "node2"]
+    lab_options = ("--qdevice",)
 
     @classmethod
     def setUpClass(cls):
         if not shutil.which("corosync-qnetd") or not shutil.which("corosync-qdevice"):
             raise unittest.SkipTest("corosync-qnetd or corosync-qdevice is missing; 'tools/setup cluster' installs them")
-        lab("up", "2", "--qdevice", check=True)
+        super().setUpClass()
 
     def test_device_votes(self):
         self.build(dummy("app"), on_node1=["app"])

@@ -32,6 +32,8 @@ def banning_rule(name, resource, *expressions):
 class Causes(Nodes):
     """node1 configures and answers, unless a test names another node."""
 
+    has_newest_schema = True
+
     def setUp(self):
         super().setUp()
         self.known = {}  # group → id of its last incident that a test has checked
