@@ -78,6 +78,14 @@ static struct cib_operation parse_history_entry(const xmlNode *xml)
     return o;
 }
 
+/* Times are whole seconds, and a start can fail on several nodes within one. */
+static bool is_latest_failure(const struct instance *i, const struct cib_operation *o)
+{
+    if (!i->failure || o->time != i->failure_time)
+        return o->time >= i->failure_time;
+    return o->transition >= i->failure_transition;
+}
+
 static bool is_probe(const struct cib_operation *o)
 {
     return strcmp(o->task, "monitor") == 0 && o->interval_ms == 0;
@@ -631,8 +639,9 @@ int cib_read_history(struct cib *c, struct machine *m, const xmlNode *history)
     note_response(&r);
     if (r.is_stranded && r.role != CIB_STOPPED)
         i->failed = true;
-    if (r.failed && r.failed->time >= i->failure_time) {
+    if (r.failed && is_latest_failure(i, r.failed)) {
         i->failure_time = r.failed->time;
+        i->failure_transition = r.failed->transition;
         i->failure = r.failed->xml;
         i->failure_machine = m;
     }

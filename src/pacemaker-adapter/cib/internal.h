@@ -53,7 +53,7 @@ struct instance {
     bool managed, blocked, failed, orphan;
     bool reconnects_later;  /* Pacemaker waits before it restores this connection */
     const xmlNode *failure; /* <lrm_rsc_op> of the last failure */
-    int64_t failure_time;
+    int64_t failure_time, failure_transition;
     struct machine *failure_machine;
     bool has_response; /* see struct cib_resource */
     enum on_fail on_fail;
