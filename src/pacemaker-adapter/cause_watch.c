@@ -40,6 +40,7 @@ struct cause_watch {
     struct inquiry_cache cache;
     struct forecast *forecast; /* NULL unless the scheduler runs */
     struct moment simulated;   /* the moment for which it runs */
+    int64_t deadline_ms;       /* that of the question for which it runs; 0 for a fencing */
     guint idle, cache_timer;
 };
 
@@ -63,20 +64,24 @@ static void on_verdict_simulated(struct forecast_result *result, void *watch)
 {
     struct cause_watch *w = watch;
     w->forecast = NULL;
-    g_ptr_array_add(w->cache.verdicts,
-                    verdict_create(w->simulated, result->printed, result->actions));
+    /* If the question's time is up, the next one may still get this verdict. */
+    if (result->printed || !w->deadline_ms || adapter_now_ms() < w->deadline_ms)
+        g_ptr_array_add(w->cache.verdicts,
+                        verdict_create(w->simulated, result->printed, result->actions));
     continue_soon(w);
 }
 
 /* Does nothing while the scheduler runs: the caller asks again afterwards. */
-static void request_verdict(struct cause_watch *w, struct moment moment, int64_t limit_ms)
+static void request_verdict(struct cause_watch *w, struct moment moment, int64_t deadline_ms)
 {
     if (w->forecast)
         return;
+    const int64_t limit_ms = deadline_ms ? deadline_ms - adapter_now_ms() : ANSWER_MS;
     xmlNode *cib = timeline_rebuild(w->past.timeline, moment.position);
     const struct forecast_options options = {
         .time = (time_t)moment.time, .limit_ms = (unsigned)MAX(limit_ms, 1), .only_decides = true};
     w->simulated = moment;
+    w->deadline_ms = deadline_ms;
     w->forecast = cib ? forecast_run(cib->doc, &options, on_verdict_simulated, w) : NULL;
     timeline_free_cib(cib);
     if (!w->forecast)
@@ -113,6 +118,13 @@ static json_t *describe_outage_now(const struct outage *o, int64_t shown_ms)
     return outage_describe(o, silence_ms, shown_ms, adapter_now_ms());
 }
 
+static json_t *describe_unseen(void)
+{
+    json_t *answer = cause_answer_create(CAUSE_UNKNOWN, "its beginning was not seen");
+    json_set_value(answer, "has_gap", json_true());
+    return answer;
+}
+
 /* Takes the result's answer, and returns it with its times. */
 static json_t *date_answer(struct inquiry_result result, const struct disturbance *d)
 {
@@ -127,6 +139,9 @@ static json_t *date_answer(struct inquiry_result result, const struct disturbanc
         json_array_foreach(json_object_get(answer, "steps"), i, step)
             json_set_value(step, "ago_ms", json_integer(ago_ms));
     }
+    if (json_object_get(answer, "own"))
+        json_set_value(answer, "decided_ago_ms",
+                       json_integer(adapter_now_ms() - result.decided_ms));
     if (d->ended_ms)
         json_set_value(answer, "ended_ago_ms", json_integer(adapter_now_ms() - d->ended_ms));
     return answer;
@@ -143,9 +158,8 @@ static void free_question(void *question)
 static bool try_to_answer(struct cause_watch *w, const struct question *q)
 {
     struct inquiry_result result = inquiry_explain(&w->past, &w->cache, q->disturbance);
-    const int64_t left_ms = q->deadline_ms - adapter_now_ms();
-    if (!result.answer && left_ms > 0) {
-        request_verdict(w, result.needed, left_ms);
+    if (!result.answer && adapter_now_ms() < q->deadline_ms) {
+        request_verdict(w, result.needed, q->deadline_ms);
         return false;
     }
     if (!result.answer)
@@ -161,9 +175,7 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     struct disturbance *d =
         disturbances_find(w->past.disturbances, json_field_text(command, "group"));
     if (!d) {
-        report_cause(w, number,
-                     o ? describe_outage_now(o, 0)
-                       : cause_answer_create(CAUSE_UNKNOWN, "its beginning was not seen"));
+        report_cause(w, number, o ? describe_outage_now(o, 0) : describe_unseen());
         return;
     }
     struct question *q = g_new(struct question, 1);
@@ -188,7 +200,7 @@ static bool try_to_report_fencing(struct cause_watch *w, struct past_fencing *f)
     if (f->moment.position) {
         const struct verdict *v = verdict_find(w->cache.verdicts, f->moment);
         if (!v) {
-            request_verdict(w, f->moment, ANSWER_MS);
+            request_verdict(w, f->moment, 0);
             return false;
         }
         json_set_text(f->report, "reason",

@@ -62,7 +62,9 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
     const char *node = cib_attribute(new, "node"), *resource = cib_attribute(new, "rsc");
     const int64_t score = cib_number(cib_attribute(new, "score"), 0);
     const enum cause_kind kind = choose_edit_kind(c, CAUSE_CONFIGURATION);
-    const bool is_forced = node && (score <= -CIB_INFINITY || score >= CIB_INFINITY);
+    /* A ban that goes to another node also opens the first one. */
+    const bool is_ban = score <= -CIB_INFINITY && node && (!old || cib_has(old, "node", node));
+    const bool is_forced = is_ban || (node && score >= CIB_INFINITY);
     json_t *answer =
         is_forced ? cause_answer_create(kind, "%s %s", score < 0 ? "banned from" : "moved to", node)
                   : cause_answer_create(kind, "constraint %s was %s", id, name_edit(old, new));

@@ -8,6 +8,7 @@
 
 #define MAX_NAMED_CHANGES 3
 #define MAX_HIDDEN_INPUTS 16
+#define MAX_WITHDRAWAL_MS 60000 /* a later change of a promotion score has its own reason */
 
 static const struct comparison *compare_moments(const struct recollection *past,
                                                 struct inquiry_cache *cache, struct moment from,
@@ -43,13 +44,61 @@ static const struct finding *find_direct_finding(const struct comparison *c, con
     return NULL;
 }
 
-/* One write can have several changes, and it is unknown which of them has decided. */
-static json_t *describe_findings(const struct comparison *c, const char *group)
+/* A finding without groups, such as an option of the cluster, can concern any. A group of NULL matches all. */
+static bool may_concern(const struct finding *f, const char *group)
+{
+    return !group || g_hash_table_size(f->groups) == 0 || g_hash_table_contains(f->groups, group);
+}
+
+/* A standby is enough to drive a group from its node. To other groups it may mean nothing, and its end to any. So if the same
+ * write has also changed the configuration, that names the kind of the cause. */
+static const struct finding *choose_leading_finding(const struct comparison *c, const char *group)
 {
     const struct finding *first = find_direct_finding(c, group);
     PRE(first);
+    if (group && !cause_answer_is(first->answer, CAUSE_REBALANCE))
+        return first;
+    for (guint i = 0; c->author && i < c->findings->len; i++) {
+        const struct finding *f = c->findings->pdata[i];
+        if (cause_answer_is(f->answer, CAUSE_CONFIGURATION) && may_concern(f, group))
+            return f;
+    }
+    return first;
+}
+
+static const char *find_group_name(const struct scope *s, const char *group)
+{
+    for (size_t i = 0; i < s->state->group_count; i++) {
+        const struct cib_group *g = &s->state->groups[i];
+        if (strcmp(g->id, group) == 0 && cib_plain_meta(g->xml, "clusapi-name"))
+            return cib_plain_meta(g->xml, "clusapi-name");
+    }
+    return group;
+}
+
+/* "banned from node2" does not say who was, so the edit of another group than the disturbed one gets its name. */
+static char *summarize_finding(const struct comparison *c, const struct finding *f, bool is_direct)
+{
+    g_autoptr(GList) groups = g_hash_table_get_keys(f->groups);
+    const char *summary = json_field_text(f->answer, "summary");
+    const bool is_edit = cause_answer_is(f->answer, CAUSE_CONFIGURATION) ||
+                         cause_answer_is(f->answer, CAUSE_REQUEST);
+    if (is_direct || !is_edit || !groups || groups->next)
+        return g_strdup(summary);
+    return g_strdup_printf("a change of %s: %s", find_group_name(c->after, groups->data), summary);
+}
+
+/* One write can have several changes, and it is unknown which of them has decided. */
+static json_t *describe_findings(const struct comparison *c, const char *group)
+{
+    const struct finding *first = choose_leading_finding(c, group);
     json_t *answer = json_must(json_deep_copy(first->answer));
+    g_autofree char *leading = summarize_finding(c, first, group);
     unsigned named = 1, others = 0;
+    json_set_text(answer, "summary", leading);
+    /* The service would name a request for this group, but this one was for something else. */
+    if (!group && cause_answer_is(answer, CAUSE_REQUEST))
+        json_object_del(answer, "own");
     if (!cause_answer_is(answer, CAUSE_CONFIGURATION) && !cause_answer_is(answer, CAUSE_ATTRIBUTE))
         return answer;
     for (guint i = 0; i < c->findings->len; i++) {
@@ -57,11 +106,12 @@ static json_t *describe_findings(const struct comparison *c, const char *group)
         PRE(f);
         if (f == first)
             continue;
-        if ((group && !g_hash_table_contains(f->groups, group)) || named++ >= MAX_NAMED_CHANGES)
+        g_autofree char *summary = summarize_finding(c, f, group);
+        if (!may_concern(f, group) || named++ >= MAX_NAMED_CHANGES)
             others++;
         else
             cause_answer_set(answer, "summary", "%s; %s", json_field_text(answer, "summary"),
-                             json_field_text(f->answer, "summary"));
+                             summary);
     }
     if (others > 0 && c->author)
         cause_answer_set(answer, "summary", "%s, with %u other %s",
@@ -73,6 +123,7 @@ static json_t *describe_findings(const struct comparison *c, const char *group)
 static struct inquiry_result conclude_directly(const struct comparison *c, const char *group)
 {
     return (struct inquiry_result){.answer = describe_findings(c, group),
+                                   .decided_ms = c->at_ms,
                                    .outage = find_direct_finding(c, group)->outage};
 }
 
@@ -134,16 +185,6 @@ static GHashTable *list_affected_groups(const struct scope *s, const struct verd
     return groups;
 }
 
-static const char *find_group_name(const struct scope *s, const char *group)
-{
-    for (size_t i = 0; i < s->state->group_count; i++) {
-        const struct cib_group *g = &s->state->groups[i];
-        if (strcmp(g->id, group) == 0 && cib_plain_meta(g->xml, "clusapi-name"))
-            return cib_plain_meta(g->xml, "clusapi-name");
-    }
-    return group;
-}
-
 /* An agent withdraws its promotion score after a failure. Returns the failure with which the disturbance of the group had begun
  * before the comparison, or NULL. The result belongs to `cache`. */
 static const struct finding *find_earlier_failure(const struct comparison *c,
@@ -153,7 +194,8 @@ static const struct finding *find_earlier_failure(const struct comparison *c,
     const struct disturbance *d = disturbances_find(all, disturbances_find_group_id(all, group));
     struct search_goal goal;
     bool has_operation;
-    if (!d || d->position > c->to.position || (d->is_over && d->ended_ms < c->at_ms))
+    if (!d || d->position > c->to.position || (d->is_over && d->ended_ms < c->at_ms) ||
+        c->at_ms - d->began_ms > MAX_WITHDRAWAL_MS)
         return NULL;
     return find_direct_finding(find_first_operation(c->past, cache, d, &goal, &has_operation),
                                group);
@@ -224,6 +266,9 @@ static json_t *explain_by_rival(const struct comparison *c, const struct verdict
     g_autoptr(GHashTable) placed = list_affected_groups(c->after, v, TIMELINE_START);
     g_autoptr(GList) groups = g_hash_table_get_keys(roots);
     const char *rival = NULL;
+    for (guint i = 0; i < c->findings->len; i++)
+        if (may_concern(c->findings->pdata[i], group))
+            return NULL;
     for (const GList *g = groups; g; g = g->next) {
         if (!g_hash_table_contains(placed, g->data) ||
             (needs_capacity && !scope_needs_capacity(c->after, g->data)))
@@ -249,6 +294,12 @@ static json_t *explain_by_dependency(const struct comparison *c, const struct ve
     const bool is_return = first && cause_answer_is(first->answer, CAUSE_REBALANCE);
     g_autoptr(GHashTable) affected = list_affected_groups(
         c->after, v, is_return ? TIMELINE_STOP : TIMELINE_STOP | TIMELINE_START);
+    /* With on-fail=block nothing is done to the failed group, but those that need it stop. */
+    if (first && cause_answer_is(first->answer, CAUSE_RESOURCE_FAILED)) {
+        g_autoptr(GList) failed = g_hash_table_get_keys(first->groups);
+        for (const GList *g = failed; g; g = g->next)
+            g_hash_table_add(affected, g->data);
+    }
     g_autoptr(GHashTable) roots = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GList) groups = g_hash_table_get_keys(affected);
     for (const GList *g = groups; g; g = g->next) {
@@ -318,6 +369,16 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
     return give_up_inquiry("no change explains it");
 }
 
+/* While the CIB stays as it is, several rules can turn and failures expire. */
+static bool has_several_dates(const struct recollection *past, struct inquiry_cache *cache,
+                              struct search_result found)
+{
+    const struct comparison *c = found.before.position == found.after.position
+                                     ? compare_moments(past, cache, found.before, found.after)
+                                     : NULL;
+    return c && c->findings->len > 1;
+}
+
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
                                       const struct disturbance *d)
 {
@@ -330,10 +391,13 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
         return (struct inquiry_result){.answer = json_must(json_deep_copy(d->outage->answer)),
                                        .outage = d->outage};
 
-    const struct search_result found = search_turning_point(past->timeline, cache->verdicts, &goal);
+    struct search_result found = search_turning_point(past->timeline, cache->verdicts, &goal);
+    if (found.outcome == SEARCH_FOUND && has_several_dates(past, cache, found))
+        found = search_turning_second(cache->verdicts, &goal, found);
     if (found.outcome == SEARCH_NEEDS_VERDICT)
         return (struct inquiry_result){.needed = found.after};
     if (found.outcome == SEARCH_FOUND)
         return explain_turning_point(past, cache, d, found, goal.end.position);
-    return give_up_inquiry("no change explains it");
+    return give_up_inquiry(found.outcome == SEARCH_UNANSWERED ? "the scheduler gave no answer"
+                                                              : "no change explains it");
 }

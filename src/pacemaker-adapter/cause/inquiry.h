@@ -17,6 +17,7 @@ struct inquiry_result {
     json_t *answer; /* NULL if the verdict for `needed` must first be in the cache */
     struct outage
         *outage; /* the outage that the answer describes, or NULL; valid until the next inquiry */
+    int64_t decided_ms; /* when the change that the answer describes arrived, or 0 */
     struct moment needed;
 };
 

@@ -248,7 +248,11 @@ struct fencing_facts outages_end_fencing(struct outages *all, const char *node, 
 struct outage *outages_find(const struct outages *all, const char *id)
 {
     const struct followed_node *f = g_hash_table_lookup(all->nodes, id);
-    return f ? f->outage : NULL;
+    struct outage *o = f ? f->outage : NULL;
+    /* A fencing on request may have been reported after the node's return, or have had no effect. */
+    const bool is_void =
+        o && !o->ended_ms && !f->is_down && adapter_now_ms() - o->began_ms >= MAX_FENCING_MS;
+    return is_void ? NULL : o;
 }
 
 int64_t outages_find_return(const struct outages *all, const char *id)

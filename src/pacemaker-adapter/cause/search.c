@@ -71,18 +71,22 @@ static void list_candidates(struct search *s, const struct timeline *t)
     }
 }
 
-/* Returns whether the scheduler wants the action at a candidate. Without a verdict the search is interrupted. */
-static bool is_wanted_at(struct search *s, guint index)
+/* Returns whether the scheduler wants the action at a moment. Without a verdict the search is interrupted. */
+static bool is_wanted_then(struct search *s, struct moment moment)
 {
-    const struct moment moment = candidate_at(s, index)->moment;
     const struct verdict *v = verdict_find(s->verdicts, moment);
     if (v && v->is_known)
         return verdict_has_action(v, s->goal->resources, s->goal->kind);
     if (!s->is_interrupted)
-        s->result = (struct search_result){.outcome = v ? SEARCH_FAILED : SEARCH_NEEDS_VERDICT,
+        s->result = (struct search_result){.outcome = v ? SEARCH_UNANSWERED : SEARCH_NEEDS_VERDICT,
                                            .after = moment};
     s->is_interrupted = true;
     return false;
+}
+
+static bool is_wanted_at(struct search *s, guint index)
+{
+    return is_wanted_then(s, candidate_at(s, index)->moment);
 }
 
 static bool find_latest_wanted(struct search *s, guint *ret)
@@ -136,4 +140,17 @@ struct search_result search_turning_point(const struct timeline *t, const GPtrAr
         return s.result;
     return (struct search_result){SEARCH_FOUND, candidate_at(&s, unwanted)->moment,
                                   candidate_at(&s, wanted)->moment};
+}
+
+struct search_result search_turning_second(const GPtrArray *verdicts,
+                                           const struct search_goal *goal,
+                                           struct search_result found)
+{
+    struct search s = {.verdicts = verdicts, .goal = goal};
+    while (!s.is_interrupted && found.after.time - found.before.time > 1) {
+        const struct moment middle = {found.after.position,
+                                      (found.before.time + found.after.time) / 2};
+        *(is_wanted_then(&s, middle) ? &found.after : &found.before) = middle;
+    }
+    return s.is_interrupted ? s.result : found;
 }

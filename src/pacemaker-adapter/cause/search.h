@@ -15,6 +15,7 @@ struct search_goal {
 enum search_outcome {
     SEARCH_FOUND,         /* the scheduler does not want it `before`, and wants it `after` */
     SEARCH_NEEDS_VERDICT, /* search again when the verdict for `after` is in the list */
+    SEARCH_UNANSWERED,    /* the scheduler has given no verdict for `after` */
     SEARCH_FAILED,
 };
 
@@ -25,5 +26,9 @@ struct search_result {
 
 struct search_result search_turning_point(const struct timeline *t, const GPtrArray *verdicts,
                                           const struct search_goal *goal);
+/* Narrows a result whose moments differ only in time down to one second. */
+struct search_result search_turning_second(const GPtrArray *verdicts,
+                                           const struct search_goal *goal,
+                                           struct search_result found);
 
 #endif
