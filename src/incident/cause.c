@@ -56,7 +56,8 @@ static const struct known_request *find_causing_request(const struct incidents *
                                                         const struct cause_fact *f)
 {
     const bool is_for_node = f->cause == CAUSE_STANDBY || f->cause == CAUSE_REBALANCE;
-    const struct known_request *q = request_recent(t, is_for_node ? f->node_id : i->object_id);
+    const struct known_request *q = request_before(t, is_for_node ? f->node_id : i->object_id,
+                                                   t->clock.now_ms - limit_time(f->decided_ago_ms));
     if (q && f->cause == CAUSE_RESOURCE_FAILED)
         return q->kind == COMMAND_FAIL_RESOURCE && q->began_ms >= i->began_ms - QUIET_MS / 4 ? q
                                                                                              : NULL;
@@ -206,6 +207,8 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
     if (f->cause == CAUSE_DEPENDENCY)
         tracker_set_string(t, &i->other_group_id, f->group_id);
     set_summary(t, i, f, q);
+    if (f->has_gap)
+        steps_add_first_gap(t, i);
     take_times(t, i, f);
     if (!i->is_outage && (f->cause == CAUSE_FENCED || f->cause == CAUSE_NODE_LOST))
         take_earlier_fencings(t, i, f->node_id);

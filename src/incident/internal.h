@@ -4,9 +4,9 @@
 
 #include "incident/record.h"
 
-/* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c begins and ends
- * incidents; cause.c takes the engine's facts; request.c remembers requests; steps.c adds steps; ledger.c keeps the counters and
- * the times without a record. */
+/* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes;
+ * begin.c begins incidents; outcome.c ends them; cause.c takes the engine's facts; request.c remembers requests; steps.c adds
+ * steps; ledger.c keeps the counters and the times without a record. */
 
 #define QUIET_MS 60000 /* a failure within this time after a recovery continues the incident */
 
@@ -28,7 +28,16 @@ struct known_request {
     uint64_t number;
     enum command_kind kind;
     char *summary, *user, *reason;
-    int64_t began_ms, ended_ms; /* `ended_ms` is INT64_MAX until it is answered */
+    int64_t began_ms, ended_ms;    /* `ended_ms` is INT64_MAX until it is answered */
+    struct known_request *earlier; /* the one before it, which has no earlier one; or NULL */
+};
+
+struct group_condition {
+    bool has_instances;
+    bool has_online;
+    bool is_as_wanted; /* each resource is online or offline, as it is wanted */
+    bool is_all_wanted;
+    const struct node *promoted; /* node of the promoted instance, if that is online */
 };
 
 struct incidents {
@@ -81,11 +90,28 @@ static inline int64_t tracker_offset(const struct incidents *t, const struct inc
     return t->clock.now_ms - i->began_ms;
 }
 
-/* observe.c: brings the incident up to date with the model, and ends it if the group or node is back. */
-void observe_outcome(struct incidents *t, struct incident *i);
-/* Returns whether observe_outcome() would end this incident of a group. Accepts NULL. */
-bool observe_is_over(const struct incidents *t, const struct incident *i);
+static inline const char *name_of_node(const struct node *n)
+{
+    return n ? n->o.name : NULL;
+}
+
+/* observe.c */
 void observe_forget_resources(struct incidents *t);
+
+/* begin.c */
+/* These return the open incident of a group or node, and begin one if there is none. They return NULL if out of memory. */
+struct incident *begin_incident(struct incidents *t, const struct object *o);
+struct incident *begin_group_incident(struct incidents *t, const struct group *g,
+                                      const char *node_id);
+/* Opens the incident again if another tool has taken the group offline only to restart it. */
+void begin_after_restart(struct incidents *t, struct incident *i);
+
+/* outcome.c */
+struct group_condition outcome_read_condition(const struct group *g);
+/* Brings the incident up to date with the model, and ends it if the group or node is back. */
+void outcome_update(struct incidents *t, struct incident *i);
+/* Returns whether outcome_update() would end this incident of a group. Accepts NULL. */
+bool outcome_is_reached(const struct incidents *t, const struct incident *i);
 
 /* cause.c */
 void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f);
@@ -93,6 +119,9 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
 /* request.c */
 /* Returns the request for this object that may have caused something just now, or NULL. Accepts an id of NULL. */
 const struct known_request *request_recent(const struct incidents *t, const char *id);
+/* The same for a change at that time, since which another request may have come. */
+const struct known_request *request_before(const struct incidents *t, const char *id,
+                                           int64_t changed_ms);
 /* Notes the answer to a request. Returns the latest incident of its object, or NULL. */
 struct incident *request_note_answer(struct incidents *t, uint64_t number);
 void request_forget_all(struct incidents *t);
@@ -103,6 +132,8 @@ void tracker_set_string(struct incidents *t, char **s, const char *value);
 /* Adds a copy of the step, whose text is the formatted one. */
 void steps_add(struct incidents *t, struct incident *i, struct incident_step step,
                const char *format, ...) _printf_(4, 5);
+/* Notes that the beginning has no record, unless the incident has a gap already. */
+void steps_add_first_gap(struct incidents *t, struct incident *i);
 /* Returns the offset at which the last step of this kind ended, or -1. */
 int64_t steps_last_end(const struct incident *i, enum step_kind kind);
 /* Moves the beginning of the incident back to this time of the tracker's clock, if that is earlier. */

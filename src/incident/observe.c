@@ -5,236 +5,14 @@
 #include "base/text.h"
 #include "incident/internal.h"
 
-/* Reads the changes of a transaction: they begin incidents and add steps. The model says when an incident ends. */
+/* Reads the changes of a transaction: they begin incidents and add steps. */
 
-/* ---- the state of a group ---- */
-
-struct group_condition {
-    bool has_instances;
-    bool has_online;
-    bool is_as_wanted; /* each resource is online or offline, as it is wanted */
-    bool is_all_wanted;
-    const struct node *promoted; /* node of the promoted instance, if that is online */
-};
-
-static struct group_condition condition_of_group(const struct group *g)
-{
-    struct group_condition c = {.is_as_wanted = true, .is_all_wanted = g->resources.count > 0};
-    for (size_t k = 0; k < g->resources.count; k++) {
-        const struct resource *r = g->resources.items[k];
-        const bool is_online = r->o.state == RESOURCE_ONLINE;
-        c.has_instances |= r->is_instance;
-        c.has_online |= is_online;
-        c.is_as_wanted &= is_online || (r->o.state == RESOURCE_OFFLINE && !r->want_online);
-        c.is_all_wanted &= r->want_online;
-        /* Pacemaker may stop an unwanted resource a moment later. */
-        c.is_as_wanted &= !is_online || r->want_online;
-        if (r->is_promoted && is_online)
-            c.promoted = resource_node(r);
-    }
-    return c;
-}
-
-static const char *name_of_node(const struct node *n)
-{
-    return n ? n->o.name : NULL;
-}
-
-/* A clone serves its clients as long as one instance runs, or the promoted one if it has had one. */
-static bool is_group_down(const struct incident *i, const struct group_condition *c)
-{
-    return !c->has_instances || !c->has_online || (i->promoted_from && !c->promoted);
-}
-
-/* Pacemaker restarts a resource by asking for it to be offline for a moment. */
-static bool is_being_restarted(const struct incidents *t, const struct group *g)
-{
-    const struct known_request *q = request_recent(t, g->o.id);
-    return q && q->kind == COMMAND_RESTART_RESOURCE && q->ended_ms == INT64_MAX;
-}
-
-/* Returns whether a resource that is offline has stopped during the incident. One that was offline before does not keep its group
- * from recovering. A new leader does not know which have stopped. */
-static bool has_lost_resource(const struct incidents *t, const struct incident *i,
-                              const struct group *g)
-{
-    for (size_t k = 0; k < g->resources.count; k++) {
-        const struct resource *r = g->resources.items[k];
-        const struct resource_past *past = map_get(t->resources, r->o.id);
-        if (r->o.state == RESOURCE_OFFLINE && (past ? past->transaction : 0) >= i->transaction)
-            return true;
-    }
-    return false;
-}
-
-static enum incident_outcome outcome_of_group(const struct incidents *t, const struct incident *i,
-                                              const struct group *g,
-                                              const struct group_condition *c)
-{
-    if (g->o.state != GROUP_ONLINE) {
-        if (!c->is_as_wanted || c->is_all_wanted || is_being_restarted(t, g))
-            return OUTCOME_ONGOING;
-        if (!c->has_online || has_lost_resource(t, i, g))
-            return OUTCOME_OFFLINE;
-    }
-    if (i->promoted_from && c->promoted && strcmp(i->promoted_from, c->promoted->o.name) != 0)
-        return OUTCOME_PROMOTED;
-    if (!c->has_instances && i->from && g->owner && strcmp(i->from, g->owner->o.name) != 0)
-        return OUTCOME_MOVED;
-    return i->downtime_ms > 0 || steps_last_end(i, STEP_START) >= 0 ||
-                   steps_last_end(i, STEP_PROMOTE) >= 0
-               ? OUTCOME_RESTARTED
-               : OUTCOME_RECOVERED;
-}
-
-bool observe_is_over(const struct incidents *t, const struct incident *i)
-{
-    const struct group *g =
-        incident_is_open(i) && !i->is_outage ? model_group(t->model, i->object_id) : NULL;
-    if (!g)
-        return false;
-    const struct group_condition c = condition_of_group(g);
-    return outcome_of_group(t, i, g, &c) != OUTCOME_ONGOING;
-}
-
-static void observe_group(struct incidents *t, struct incident *i, const struct group *g)
-{
-    const struct group_condition c = condition_of_group(g);
-    i->outcome = outcome_of_group(t, i, g, &c);
-    i->is_down = is_group_down(i, &c);
-    if (i->transaction == t->transaction && !i->is_repeated)
-        i->began_down = i->is_down || i->outcome == OUTCOME_PROMOTED;
-    if (i->outcome == OUTCOME_PROMOTED) {
-        tracker_set_string(t, &i->from, i->promoted_from);
-        tracker_set_string(t, &i->to, c.promoted->o.name);
-    } else if (incident_has_recovered(i) && !c.has_instances) {
-        tracker_set_string(t, &i->to, name_of_node(g->owner));
-    }
-    /* Only a failure after the end continues the incident. */
-    const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    if (r && !incident_is_open(i))
-        i->failure_ns = r->failure_time_ns;
-}
-
-void observe_outcome(struct incidents *t, struct incident *i)
-{
-    const struct object *o = tracker_object(t, i);
-    if (!incident_is_open(i))
-        return;
-    incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
-    i->updated_ns = model_time(t->model);
-    if (o && strcmp(o->name, i->name) != 0)
-        tracker_set_string(t, &i->name, o->name);
-    if (!o)
-        i->outcome = OUTCOME_DELETED;
-    else if (!i->is_outage)
-        observe_group(t, i, (const struct group *)o);
-    else if (o->state == NODE_UP || o->state == NODE_PAUSED)
-        i->outcome = OUTCOME_RECOVERED;
-    i->is_down = i->is_down && incident_is_open(i);
-}
-
-/* ---- beginnings ---- */
-
-/* Returns whether the resource that caused the last incident has failed again, soon after its recovery. */
-static bool has_failed_again(const struct incidents *t, const struct incident *i)
-{
-    const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    return r && incident_has_recovered(i) && tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
-           (r->o.state == RESOURCE_FAILED || (r->failure && r->failure_time_ns != i->failure_ns));
-}
-
-static void continue_incident(struct incidents *t, struct incident *i)
-{
-    /* If the cause is still awaited, programs have not seen it end. */
-    i->is_repeated = i->id > 0;
-    i->needs_cause = true;
-    i->question = i->is_repeated ? 0 : i->question;
-    i->failure_ns = 0;
-    i->has_ended = false;
-    i->is_row_outdated = true;
-    i->outcome = OUTCOME_ONGOING;
-    i->transaction = t->transaction;
-    free(TAKE_PTR(i->to));
-}
-
-/* Another tool restarts a group by taking it offline, which has ended the incident, and then bringing it online. */
-static void continue_restart(struct incidents *t, struct incident *i)
-{
-    if (!i->may_restart || i->outcome != OUTCOME_OFFLINE ||
-        tracker_offset(t, i) - i->duration_ms >= QUIET_MS)
-        return;
-    i->may_restart = i->has_ended = false;
-    i->is_down = i->is_row_outdated = true;
-    i->outcome = OUTCOME_ONGOING;
-}
-
-static struct incident *create_incident(struct incidents *t, const struct object *o)
-{
-    _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
-    if (!i)
-        return NULL;
-    *i = (struct incident){.is_outage = o->type == OBJECT_NODE,
-                           .name = strdup(o->name),
-                           .object_id = strdup(o->id),
-                           .began_ns = model_time(t->model),
-                           .has_gap = t->resumed_after_gap && t->transaction == t->resumed_in,
-                           .count = 1,
-                           .clock = strdup(t->clock.name),
-                           .began_ms = t->clock.now_ms,
-                           .is_down = o->type == OBJECT_NODE,
-                           .began_down = o->type == OBJECT_NODE,
-                           .needs_cause = true,
-                           .transaction = t->transaction};
-    if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
-        return NULL;
-    if (i->has_gap)
-        steps_add(t, i, (struct incident_step){.kind = STEP_GAP},
-                  "it may have begun earlier, in a time without a record");
-    return TAKE_PTR(i);
-}
-
-/* Returns the open incident of a group or node, and begins one if there is none. Returns NULL if out of memory. */
-static struct incident *begin_incident(struct incidents *t, const struct object *o)
-{
-    struct incident *i = map_get(t->latest, o->id);
-    if (i && !incident_is_open(i) && (i->id == 0 || has_failed_again(t, i)))
-        continue_incident(t, i);
-    if (i && !incident_is_open(i)) {
-        map_remove(t->latest, o->id);
-        i->is_replaced = true;
-        i->needs_cause = false;
-        if (list_append_once(&t->changed, i) < 0) {
-            incident_free(i);
-            model_fail(t->model);
-        }
-    }
-    if (!map_get(t->latest, o->id))
-        i = create_incident(t, o);
-    if (i)
-        tracker_touch(t, i);
-    else
-        model_fail(t->model);
-    return i;
-}
+/* ---- resources ---- */
 
 static bool is_fence_device(const struct resource *r)
 {
     return strncmp(r->resource_type->agent, "stonith:", 8) == 0;
 }
-
-static struct incident *disturb_group(struct incidents *t, const struct group *g,
-                                      const char *node_id)
-{
-    struct incident *i = begin_incident(t, &g->o);
-    if (i && !i->from) {
-        tracker_set_string(t, &i->from, name_of_node(model_node(t->model, node_id)));
-        tracker_set_string(t, &i->promoted_from, name_of_node(condition_of_group(g).promoted));
-    }
-    return i;
-}
-
-/* ---- resources ---- */
 
 static struct resource_past *past_of_resource(struct incidents *t, const char *id)
 {
@@ -363,7 +141,7 @@ static void add_loss_step(struct incidents *t, struct incident *i, const struct 
         incident_advance(i, MAX(past->loss_ms - i->began_ms, i->duration_ms));
         i->is_down = i->began_down;
     } else {
-        i->began_down = !condition_of_group(model_group(t->model, i->object_id)).has_instances;
+        i->began_down = !outcome_read_condition(model_group(t->model, i->object_id)).has_instances;
         steps_begin_earlier(i, past->loss_ms);
     }
     steps_add(t, i, step_of_resource(t, i, c, STEP_NOTICE, past->loss_ms), "%s: %s", c->name,
@@ -381,7 +159,7 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
         c->actor.reason != REASON_FAILURE && !(node && node->o.state == NODE_DOWN);
     if (c->old_value.number == RESOURCE_ONLINE && r->group->o.state != GROUP_ONLINE &&
         !is_being_promoted) {
-        i = disturb_group(t, r->group, c->node_id);
+        i = begin_group_incident(t, r->group, c->node_id);
         /* An instance keeps its role until it is demoted, or its node is fenced. */
         if (i && r->is_promoted && !i->promoted_from)
             tracker_set_string(t, &i->promoted_from, name_of_node(node));
@@ -389,7 +167,7 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
             add_loss_step(t, i, c, past);
     }
     if (i && c->old_value.number == RESOURCE_OFFLINE && r->want_online)
-        continue_restart(t, i);
+        begin_after_restart(t, i);
     if (incident_is_open(i))
         add_state_step(t, i, c, r, past);
     tracker_set_string(t, &past->node, name_of_node(node));
@@ -404,7 +182,7 @@ static void observe_resource_role(struct incidents *t, const struct change *c,
                                   const struct resource *r, const struct resource_past *past)
 {
     struct incident *i = r->is_promoted ? map_get(t->latest, r->group->o.id)
-                                        : disturb_group(t, r->group, c->node_id);
+                                        : begin_group_incident(t, r->group, c->node_id);
     if (!incident_is_open(i))
         return;
     const int64_t began_ms = past->transaction == t->transaction ? past->step_began_ms
@@ -474,10 +252,10 @@ static void observe_owner(struct incidents *t, const struct change *c)
     _cleanup_free_ char *from = strndup(c->old_value.data, c->old_value.size);
     struct incident *i = map_get(t->latest, c->object_id);
     tracker_check(t, from ? 0 : -ENOMEM);
-    if (!g || !from || !*from || condition_of_group(g).has_instances)
+    if (!g || !from || !*from || outcome_read_condition(g).has_instances)
         return;
     if (!incident_is_open(i) && g->owner && has_moved_unseen(t, g)) {
-        i = disturb_group(t, g, from);
+        i = begin_group_incident(t, g, from);
         if (i && !i->has_gap)
             steps_add(t, i,
                       (struct incident_step){.kind = STEP_GAP, .offset_ms = tracker_offset(t, i)},

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "incident/internal.h"
 
-/* Remembers the last request for each group and node, because the engine says only that a request is the cause. The next leader
+/* Remembers the last two requests for each group and node, because the engine says only that a request is the cause. The next leader
  * does not know them. */
 
 #define RECENT_MS 60000 /* Pacemaker may carry out a request after it has been answered */
@@ -60,6 +60,7 @@ static void known_request_free(struct known_request *q)
 {
     if (!q)
         return;
+    known_request_free(q->earlier);
     free(q->summary);
     free(q->user);
     free(q->reason);
@@ -91,7 +92,11 @@ int incidents_note_request(struct incidents *t, uint64_t number, const struct mo
                                 .reason = strdup(in->detail ? in->detail : ""),
                                 .began_ms = t->clock.now_ms,
                                 .ended_ms = INT64_MAX};
-    known_request_free(map_remove(t->requests, subject->id));
+    q->earlier = map_remove(t->requests, subject->id);
+    if (q->earlier) {
+        known_request_free(TAKE_PTR(q->earlier->earlier));
+        q->earlier->ended_ms = MIN(q->earlier->ended_ms, q->began_ms);
+    }
     const int r =
         q->summary && q->user && q->reason ? map_put(t->requests, subject->id, q) : -ENOMEM;
     if (r < 0)
@@ -124,6 +129,15 @@ const struct known_request *request_recent(const struct incidents *t, const char
 {
     const struct known_request *q = id ? map_get(t->requests, id) : NULL;
     return q && t->clock.now_ms - RECENT_MS <= q->ended_ms ? q : NULL;
+}
+
+const struct known_request *request_before(const struct incidents *t, const char *id,
+                                           int64_t changed_ms)
+{
+    const struct known_request *q = request_recent(t, id);
+    while (q && q->began_ms > changed_ms)
+        q = q->earlier;
+    return q && changed_ms - RECENT_MS <= q->ended_ms ? q : NULL;
 }
 
 void request_forget_all(struct incidents *t)

@@ -75,6 +75,14 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
     tracker_touch(t, i);
 }
 
+void steps_add_first_gap(struct incidents *t, struct incident *i)
+{
+    if (!i->has_gap)
+        steps_add(t, i, (struct incident_step){.kind = STEP_GAP},
+                  "it may have begun earlier, in a time without a record");
+    i->has_gap = true;
+}
+
 int64_t steps_last_end(const struct incident *i, enum step_kind kind)
 {
     int64_t end = -1;

@@ -76,7 +76,7 @@ static void store_note(struct incidents *t, struct incident *i)
 static void commit_incident(struct incidents *t, struct incident *i)
 {
     const bool was_open = incident_is_open(i);
-    observe_outcome(t, i);
+    outcome_update(t, i);
     const bool begins = !i->is_announced && !i->needs_cause && !i->has_ended;
     if (begins) {
         i->is_announced = true;
@@ -152,7 +152,7 @@ void incidents_set_time(struct incidents *t, int64_t now_ms)
 void incidents_review(struct incidents *t)
 {
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
-        if (observe_is_over(t, e->value))
+        if (outcome_is_reached(t, e->value))
             tracker_touch(t, e->value);
 }
 
@@ -160,7 +160,7 @@ void incidents_review(struct incidents *t)
 void incidents_end_request(struct incidents *t, uint64_t number)
 {
     struct incident *i = request_note_answer(t, number);
-    if (observe_is_over(t, i))
+    if (outcome_is_reached(t, i))
         list_append_once(&t->changed, i);
 }
 
@@ -172,7 +172,7 @@ static void end_unseen(struct incidents *t, struct incident *i, int64_t offset_m
     const struct object *o = tracker_object(t, i);
     const bool was_down = i->is_down;
     const int64_t ago_ms = o ? (model_time(t->model) - o->state_ns) / NS_PER_MS : 0;
-    observe_outcome(t, i);
+    outcome_update(t, i);
     if (!incident_is_open(i))
         steps_end_earlier(i, MAX(i->duration_ms - ago_ms, offset_ms), was_down);
 }

@@ -125,7 +125,7 @@ class Short(Causes):
 class Long(Causes):
     def test_requests(self):
         self.own_group("shop", "till", DUMMY)
-        self.clusport("node1", "group", "online", "shop")
+        self.clusport("node1", "group", "online", "shop", "--wait")
         self.known["shop"] = max((each["id"] for each in self.history("shop")), default=0)
         self.clusport("node1", "group", "move", "shop", "--node", self.others(self.owner("node1", "shop"))[0])
         self.expect("shop", "request", "moved")
@@ -250,7 +250,12 @@ class Long(Causes):
         until(lambda: "NOT running" in lab("node1", "crm_resource", "-r", "alone", "--locate", stdout=subprocess.PIPE,
                                            stderr=subprocess.STDOUT).stdout, "the stop of alone")
         self.make_whole()
-        self.expect("alone", "quorum-lost", "quorum")
+        # The other two were off, so only node1 knows the cause. Any of the three may lead now.
+        incident = until(lambda: self.history("alone"), "an incident of alone")[0]
+        if incident["cause"] == "unknown" and self.status("node1")["journals"]["leader"] != "node1":
+            self.assertTrue(incident["has_gap"], incident)
+        else:
+            self.expect("alone", "quorum-lost", "quorum")
 
     def test_the_leader_is_cut_off_during_an_incident(self):
         leader = self.status("node1")["journals"]["leader"]

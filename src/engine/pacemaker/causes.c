@@ -36,6 +36,7 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
                                     .is_own = json_is_true(json_object_get(report, "own")),
                                     .may_restart =
                                         json_is_true(json_object_get(report, "may_restart")),
+                                    .has_gap = json_is_true(json_object_get(report, "has_gap")),
                                     .summary = reported_text(report, "summary"),
                                     .addition = reported_text(report, "addition"),
                                     .advice = reported_text(report, "advice"),
@@ -46,6 +47,7 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
                                     .node_id = reported_text(report, "node"),
                                     .began_ago_ms = reported_number(report, "began_ago_ms"),
                                     .ended_ago_ms = reported_number(report, "ended_ago_ms"),
+                                    .decided_ago_ms = reported_number(report, "decided_ago_ms"),
                                     .steps = steps,
                                     .step_count = step_count};
     incidents_explain(t, (uint64_t)reported_number(report, "question"), &fact);

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: MIT */
+#include "incident/internal.h"
+
+/* Begins incidents, or continues those that had ended. */
+
+/* Returns whether the resource that caused the last incident has failed again, soon after its recovery. */
+static bool has_failed_again(const struct incidents *t, const struct incident *i)
+{
+    const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
+    return r && incident_has_recovered(i) && tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
+           (r->o.state == RESOURCE_FAILED || (r->failure && r->failure_time_ns != i->failure_ns));
+}
+
+static void continue_incident(struct incidents *t, struct incident *i)
+{
+    /* If the cause is still awaited, programs have not seen it end. */
+    i->is_repeated = i->id > 0;
+    i->needs_cause = true;
+    i->question = i->is_repeated ? 0 : i->question;
+    i->failure_ns = 0;
+    i->has_ended = false;
+    i->is_row_outdated = true;
+    i->outcome = OUTCOME_ONGOING;
+    i->transaction = t->transaction;
+    free(TAKE_PTR(i->to));
+}
+
+/* Another tool restarts a group by taking it offline, which has ended the incident, and then bringing it online. */
+void begin_after_restart(struct incidents *t, struct incident *i)
+{
+    if (!i->may_restart || i->outcome != OUTCOME_OFFLINE ||
+        tracker_offset(t, i) - i->duration_ms >= QUIET_MS)
+        return;
+    i->may_restart = i->has_ended = false;
+    i->is_down = i->is_row_outdated = true;
+    i->outcome = OUTCOME_ONGOING;
+}
+
+static struct incident *create_incident(struct incidents *t, const struct object *o)
+{
+    _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
+    if (!i)
+        return NULL;
+    *i = (struct incident){.is_outage = o->type == OBJECT_NODE,
+                           .name = strdup(o->name),
+                           .object_id = strdup(o->id),
+                           .began_ns = model_time(t->model),
+                           .count = 1,
+                           .clock = strdup(t->clock.name),
+                           .began_ms = t->clock.now_ms,
+                           .is_down = o->type == OBJECT_NODE,
+                           .began_down = o->type == OBJECT_NODE,
+                           .needs_cause = true,
+                           .transaction = t->transaction};
+    if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
+        return NULL;
+    if (t->resumed_after_gap && t->transaction == t->resumed_in)
+        steps_add_first_gap(t, i);
+    return TAKE_PTR(i);
+}
+
+struct incident *begin_incident(struct incidents *t, const struct object *o)
+{
+    struct incident *i = map_get(t->latest, o->id);
+    if (i && !incident_is_open(i) && (i->id == 0 || has_failed_again(t, i)))
+        continue_incident(t, i);
+    if (i && !incident_is_open(i)) {
+        map_remove(t->latest, o->id);
+        i->is_replaced = true;
+        i->needs_cause = false;
+        if (list_append_once(&t->changed, i) < 0) {
+            incident_free(i);
+            model_fail(t->model);
+        }
+    }
+    if (!map_get(t->latest, o->id))
+        i = create_incident(t, o);
+    if (i)
+        tracker_touch(t, i);
+    else
+        model_fail(t->model);
+    return i;
+}
+
+struct incident *begin_group_incident(struct incidents *t, const struct group *g,
+                                      const char *node_id)
+{
+    struct incident *i = begin_incident(t, &g->o);
+    if (i && !i->from) {
+        tracker_set_string(t, &i->from, name_of_node(model_node(t->model, node_id)));
+        tracker_set_string(t, &i->promoted_from, name_of_node(outcome_read_condition(g).promoted));
+    }
+    return i;
+}
