@@ -60,7 +60,7 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
         return;
     }
     i->steps = steps;
-    /* What the engine adds afterwards has led to the steps of the same time. */
+    /* The engine reports these kinds later, but they have led to the other steps of the same time. */
     const bool goes_first = step.kind == STEP_REQUEST || step.kind == STEP_NOTICE;
     size_t at = i->step_count++;
     for (; at > 0 && steps[at - 1].offset_ms + goes_first > step.offset_ms; at--)

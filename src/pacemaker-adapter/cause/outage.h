@@ -18,7 +18,7 @@ struct outage {
     int64_t fencing_ms;    /* when its first fencing began; 0 if none has */
 };
 
-/* What is known about a fencing besides the fencer's event. */
+/* These facts about a fencing are missing from the fencer's event. */
 struct fencing_facts {
     int64_t began_ms;  /* 0 if unknown */
     uint64_t position; /* a CIB from which the scheduler has concluded it; 0 if there is none */

@@ -10,7 +10,7 @@ struct moment {
     int64_t time; /* seconds since 1970 */
 };
 
-/* What the scheduler would do at a moment. */
+/* A verdict says what the scheduler would do at a moment. */
 struct verdict {
     struct moment moment;
     bool is_known;       /* false if the scheduler gave no answer */

@@ -49,7 +49,7 @@ static void explain_promotion(const struct risk_view *after, const struct cib_re
                    attribute);
 }
 
-/* What depends on the places of other resources counts only if nothing else rules out the node. */
+/* An obstacle that depends on the places of other resources counts only if nothing else rules out the node. */
 static void explain_one_node(const struct risk_view *after, const GArray *needs,
                              const struct cib_node *n, json_t *reasons)
 {
