@@ -1,14 +1,14 @@
-# Real Pacemaker nodes. `make check-cluster` has the long tests too. They wait longer than
-# all others, so they start first.
+# Real Pacemaker nodes. `make check-cluster` has the long tests too. These wait longer than all other tests, so the first set
+# starts first. The second one starts last, because its tests run Pacemaker's scheduler and need a share of the CPUs.
 if has_adapter and has_corosync
-  foreach name, tests : {'cluster': 'Cluster', 'harmless': 'Short', 'one_history': 'TwoNodes.test_node_is_fenced',
-      'requests': 'Requests', 'watch': 'Watch.test_own_groups_are_recovered_and_others_reported',
-      'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short',
-      'on_call': 'Short'}
+  first = {'cluster': 'Cluster', 'harmless': 'Short', 'one_history': 'TwoNodes.test_node_is_fenced',
+    'requests': 'Requests', 'watch': 'Watch.test_own_groups_are_recovered_and_others_reported'}
+  last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short'}
+  foreach name, tests : first + last
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump], suite: 'plain',
-      timeout: 300, priority: 2)
+      timeout: 300, priority: name in first ? 2 : -1)
   endforeach
 endif
 
