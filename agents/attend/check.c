@@ -69,7 +69,7 @@ int check_command_run(int64_t limit_ms, char *const files[])
     else if (is_cancelled)
         printf("was cancelled\n");
     else
-        printf("did not end within %lld ms%s%s\n", (long long)limit_ms, *output.last ? ": " : "",
+        printf("did not finish within %lld ms%s%s\n", (long long)limit_ms, *output.last ? ": " : "",
                output.last);
     return has_ended || is_cancelled ? EXIT_FAILURE : CHECK_TIMED_OUT;
 }

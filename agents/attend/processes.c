@@ -70,13 +70,13 @@ static void store_pid(const char *path)
     snprintf(new, sizeof(new), "%s.new", path);
     int fd = open(new, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
     if (fd < 0 || !proc_read_stat(getpid(), &own) || !proc_read_stat(getppid(), &parent))
-        exit_cannot_run("the process id could not be stored: %s", strerror(errno));
+        exit_cannot_run("the process ID could not be stored: %s", strerror(errno));
     int size = snprintf(line, sizeof(line), "%d %" PRIu64 " %d %" PRIu64, getpid(), own.start_ticks,
                         getppid(), parent.start_ticks);
     memset(line + size, ' ', sizeof(line) - (size_t)size);
     line[sizeof(line) - 1] = '\n';
     if (write(fd, line, sizeof(line)) != sizeof(line) || rename(new, path) < 0)
-        exit_cannot_run("the process id could not be stored: %s", strerror(errno));
+        exit_cannot_run("the process ID could not be stored: %s", strerror(errno));
 }
 
 static void become_user(const char *name)
@@ -85,7 +85,7 @@ static void become_user(const char *name)
     if (!u)
         exit_cannot_run("there is no user %s", name);
     if (initgroups(u->pw_name, u->pw_gid) < 0 || setgid(u->pw_gid) < 0 || setuid(u->pw_uid) < 0)
-        exit_cannot_run("cannot become the user %s: %s", name, strerror(errno));
+        exit_cannot_run("cannot switch to user %s: %s", name, strerror(errno));
     setenv("HOME", u->pw_dir, 1);
     setenv("USER", u->pw_name, 1);
     setenv("LOGNAME", u->pw_name, 1);
@@ -103,14 +103,14 @@ static void set_environment(const char *extra)
     *kept = NULL;
     unsetenv("LC_ALL"); /* it would override LANG */
     if (shell_words_split(extra, &words) < 0)
-        exit_cannot_run("a quote is open in the environment");
+        exit_cannot_run("the environment has an unterminated quote");
     for (size_t at = 0, size; at < words.size; at += size) {
         char *word = (char *)words.data + at, *equals = strchr(word, '=');
         size = strlen(word) + 1;
         if (!equals || equals == word)
-            exit_cannot_run(
-                "a word of the environment is not NAME=value; a value with blanks is quoted: "
-                "'NAME=two words'");
+            exit_cannot_run("an entry of the environment is not NAME=value; quote a value that "
+                            "contains spaces: "
+                            "'NAME=two words'");
         *equals = '\0';
         if (setenv(word, equals + 1, 1) < 0)
             exit_cannot_run("environment: %s", strerror(errno));

@@ -11,13 +11,13 @@
 static const char *ocf_exit_code_meaning(int exit_code)
 {
     static const char *const meanings[] = {
-        [AGENT_GENERIC] = "the agent reported an error and did not say which",
+        [AGENT_GENERIC] = "the agent reported an unspecified error",
         [AGENT_ARGUMENTS] = "a parameter is wrong",
-        [AGENT_UNIMPLEMENTED] = "the agent cannot do this",
-        [AGENT_PERMISSION] = "something is not permitted",
+        [AGENT_UNIMPLEMENTED] = "the agent does not support this operation",
+        [AGENT_PERMISSION] = "the agent has insufficient privileges",
         [AGENT_NOT_INSTALLED] = "a program or file that it needs is missing",
         [AGENT_NOT_CONFIGURED] = "a parameter is missing or wrong",
-        [AGENT_NOT_RUNNING] = "the agent found that it does not run",
+        [AGENT_NOT_RUNNING] = "the agent reports that it is not running",
     };
     return exit_code >= 0 && exit_code < (int)ARRAY_SIZE(meanings) ? meanings[exit_code] : NULL;
 }

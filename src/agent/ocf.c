@@ -73,7 +73,7 @@ static char *find_program_obstacle(const char *path)
     _cleanup_free_ char *why = NULL;
 
     if (access(path, X_OK) < 0)
-        return text_format("%s is not executable; to change that: chmod +x %s", path,
+        return text_format("%s is not executable; to fix that: chmod +x %s", path,
                            shell_escaped(path));
     return safe_path_check(path, &why) == -EPERM
                ? text_format("%s is not run: %s", path, why ? why : "")
@@ -178,7 +178,7 @@ static void describe_exit(struct ocf_operation *p, const siginfo_t *info, const 
         (o->kind == OPERATION_STOP || strncmp(o->spec, "clusport:", 9) == 0);
     default_reason_from_log(o, output, ret);
     if (info->si_code != CLD_EXITED)
-        snprintf(ret, OUTPUT_LINE_SIZE, "%s was ended by signal %d", o->name, info->si_status);
+        snprintf(ret, OUTPUT_LINE_SIZE, "%s was terminated by signal %d", o->name, info->si_status);
     else if (!ret[0])
         default_reason_explain(o, info->si_status, ret);
 }
@@ -189,7 +189,7 @@ static void explain_dead_start(const struct operation *o, const char *output,
 {
     char line[OUTPUT_LINE_SIZE];
     output_explain(output, o->resource_name, o->name, false, line);
-    snprintf(ret, OUTPUT_LINE_SIZE, "its program has ended at once%s%.400s", line[0] ? ": " : "",
+    snprintf(ret, OUTPUT_LINE_SIZE, "its program exited immediately%s%.400s", line[0] ? ": " : "",
              line);
 }
 
@@ -359,8 +359,8 @@ static void watch_for_dead_start(struct ocf_operation *p)
 /* Explains why the system did not run the agent. */
 static const char *spawn_error(int error)
 {
-    return error == ENOENT    ? "the interpreter that its first line names is missing"
-           : error == ENOEXEC ? "it has no first line that names its interpreter"
+    return error == ENOENT    ? "the interpreter in its #! line is missing"
+           : error == ENOEXEC ? "it has no #! line"
                               : strerror(error);
 }
 

@@ -196,8 +196,8 @@ static void operation_finish(struct operation *o, int exit_code, const char *det
         return;
     }
     if (o->has_timed_out) {
-        snprintf(said, sizeof(said), "%s did not end within %" PRIu32 " ms%s%.*s", o->name,
-                 o->timeout_ms, *detail ? "; it said last: " : "", DETAIL_SIZE / 2, detail);
+        snprintf(said, sizeof(said), "%s did not finish within %" PRIu32 " ms%s%.*s", o->name,
+                 o->timeout_ms, *detail ? "; last output: " : "", DETAIL_SIZE / 2, detail);
         text_make_utf8(said);
         exit_code = AGENT_TIMED_OUT;
     } else {

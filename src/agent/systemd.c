@@ -81,8 +81,8 @@ static bool is_systemd_unreachable(const sd_bus_error *e)
 static void retry_without_answer(struct operation *o, const char *detail)
 {
     o->lacks_systemd = !getenv("DBUS_SYSTEM_BUS_ADDRESS") && sd_booted() == 0;
-    operation_retry(o, o->lacks_systemd ? "systemd does not run on this machine, and units need it"
-                                        : detail);
+    operation_retry(
+        o, o->lacks_systemd ? "systemd is not running on this machine, and units need it" : detail);
 }
 
 /* Handles an error of a call. A start that may have reached systemd fails, so that a stop follows. All other
@@ -172,7 +172,7 @@ static int on_started_unit(sd_bus_message *m, void *userdata, sd_bus_error *erro
         return 0;
     }
     snprintf(detail, sizeof(detail), "%s is %s after its start: %s", u->unit, state,
-             condition[0] ? condition : "it has ended already");
+             condition[0] ? condition : "it has already exited");
     operation_done(&u->o, AGENT_GENERIC, detail);
     return 0;
 }
@@ -290,7 +290,7 @@ static int on_job_created(sd_bus_message *m, void *userdata, sd_bus_error *error
     if (sd_bus_message_read(m, "o", &job) >= 0)
         u->job = strdup(job);
     if (!u->job)
-        operation_done(&u->o, AGENT_GENERIC, "systemd's answer was not understood");
+        operation_done(&u->o, AGENT_GENERIC, "systemd's reply cannot be parsed");
     return 0;
 }
 
@@ -348,7 +348,7 @@ static int on_active_state(sd_bus_message *m, void *userdata, sd_bus_error *erro
     else if (sd_bus_message_read(m, "v", "s", &state) >= 0)
         report_unit_state(u, state);
     else
-        operation_done(&u->o, AGENT_GENERIC, "systemd's answer was not understood");
+        operation_done(&u->o, AGENT_GENERIC, "systemd's reply cannot be parsed");
     return 0;
 }
 
@@ -372,7 +372,7 @@ static int on_unit_loaded(sd_bus_message *m, void *userdata, sd_bus_error *error
                                      "ss", SYSTEMD_UNIT, "ActiveState");
     }
     if (r < 0)
-        operation_done(&u->o, AGENT_GENERIC, "systemd's answer was not understood");
+        operation_done(&u->o, AGENT_GENERIC, "systemd's reply cannot be parsed");
     return 0;
 }
 

@@ -52,7 +52,7 @@ static int read_tail_entry(struct journal *j, sqlite3_stmt *s, uint64_t number,
         return -ENOMEM;
     return ret->number == number && journal_has_checksum(s, 3, journal_checksum_entry(ret))
                ? 0
-               : journal_note_damage(j, "entry %" PRIu64 " is not as it was stored", number);
+               : journal_note_damage(j, "entry %" PRIu64 " is corrupt", number);
 }
 
 int journal_read_tail(struct journal *j,

@@ -468,14 +468,14 @@ static char *describe_open_error(const struct journal *j, const char *path, int 
             read_only ? "%s: permission denied; while the service is stopped, only root and "
                         "the service's user can read its state"
                       : "%s: permission denied; the user of the service must own the "
-                        "state folder and be able to write to it",
+                        "state directory and be able to write to it",
             path);
     case ENOENT:
-        return text_format("%s: there is no such file or folder", path);
+        return text_format("%s: no such file or directory", path);
     case ENODATA:
         return text_format("%s: the journal is empty; start the service first", path);
     case EBUSY:
-        return text_format("%s: another process uses the journal; is the service running already?",
+        return text_format("%s: another process uses the journal; is the service already running?",
                            path);
     case EUCLEAN:
         return text_format("%s is damaged: %s", path, journal_damage(j));
@@ -484,8 +484,8 @@ static char *describe_open_error(const struct journal *j, const char *path, int 
                            "over, remove %s-lock too",
                            path, path);
     case EMEDIUMTYPE:
-        return text_format("%s: a database, but not a ClusPort journal; name another state folder",
-                           path);
+        return text_format(
+            "%s: a database, but not a ClusPort journal; specify another state directory", path);
     case EPROTONOSUPPORT:
         return text_format("%s: the journal has schema %d, this version knows %d; run the version "
                            "that wrote it, or a later one",

@@ -136,7 +136,7 @@ int journal_find_sound_changes(struct journal *j, uint64_t *ret_first)
         if (r < 0)
             return r;
         if (count == 0)
-            return journal_note_damage(j, "its last change is not as it was stored");
+            return journal_note_damage(j, "its last change is corrupt");
         if (j->skipped > 0)
             first = j->skipped + 1;
         from = change_peek_revision(records.data) + count;

@@ -77,9 +77,8 @@ static int note_damaged_row(struct journal *j, sqlite3_stmt *s)
     const char *json = (const char *)sqlite3_column_text(s, COLUMN_JSON);
     const char *name = json ? strstr(json, before_name) : NULL;
     name = name ? name + strlen(before_name) : "";
-    return journal_note_damage(j, "the %s '%.*s' (key %.100s) is not as it was stored",
-                               *type ? type : "object", (int)MIN(strcspn(name, "\""), (size_t)100),
-                               name, key ? key : "");
+    return journal_note_damage(j, "the %s '%.*s' (key %.100s) is corrupt", *type ? type : "object",
+                               (int)MIN(strcspn(name, "\""), (size_t)100), name, key ? key : "");
 }
 
 /* Computes the checksum of the current row. Returns -EUCLEAN if the row has another one. */
@@ -275,7 +274,7 @@ static int read_seal(struct journal *j, struct journal_span *span, struct journa
     return reader_u64(&in) == checksum_seal(span, seal) && !in.failed
                ? 0
                : journal_note_damage(j, "its history, its last revision or its place in the "
-                                        "cluster is not as it was stored");
+                                        "cluster is corrupt");
 }
 
 static int read_revisions(struct journal *j, struct journal_span *span)

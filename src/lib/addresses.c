@@ -168,9 +168,10 @@ static uint32_t read_clusters_line(char *line, unsigned number, const struct hos
     for (; word; word = strtok_r(NULL, separators, &rest)) {
         struct host_and_port node;
         if (!host_and_port_parse(word, cluster->port, &node)) {
-            reason_printf("%s, line %u: '%s' is no host name or address; write a node as 'node1', "
-                          "'10.0.0.1:12588' or '[2001:db8::1]:12588'",
-                          clusters_file_path(), number, word);
+            reason_printf(
+                "%s, line %u: '%s' is not a host name or address; write a node as 'node1', "
+                "'10.0.0.1:12588' or '[2001:db8::1]:12588'",
+                clusters_file_path(), number, word);
             return ERR_RPC_S_SERVER_UNAVAILABLE;
         }
         if (address_list_add_host(nodes, &node, cluster->host) < 0)
@@ -194,7 +195,7 @@ uint32_t clusters_file_read(const struct host_and_port *cluster, struct address_
     char *line = (char *)text.data;
     INVARIANT(line);
     if (strlen(line) + 1 < text.size) {
-        reason_printf("%s is UTF-16 or no text; save it as UTF-8", clusters_file_path());
+        reason_printf("%s is UTF-16 or not a text file; save it as UTF-8", clusters_file_path());
         return ERR_RPC_S_SERVER_UNAVAILABLE;
     }
     text_make_utf8(line);

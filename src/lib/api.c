@@ -118,6 +118,6 @@ DWORD api_copy_two_texts(const char *first, LPWSTR first_buffer, LPDWORD first_c
 
 DWORD api_refuse_large_value(void)
 {
-    reason_set("a value has at most 1 MiB, with texts in UTF-16");
+    reason_set("a value has at most 1 MiB, with strings in UTF-16");
     return ERROR_INVALID_PARAMETER;
 }

@@ -18,7 +18,7 @@ static const struct {
     {&cmrp_op_AddResourceNode, ERR_OBJECT_IN_LIST, ERR_OBJECT_ALREADY_EXISTS,
      "the node is already a possible owner"},
     {&private_op_JoinGroupSet, ERR_OBJECT_IN_LIST, ERR_ALREADY_EXISTS,
-     "the group is in a set already"},
+     "the group is already in a set"},
     {&cmrp_op_DeleteKey, ERR_DIR_NOT_EMPTY, ERR_ACCESS_DENIED, "it has subkeys; delete them first"},
 };
 

@@ -49,7 +49,7 @@ static void emit_risk(struct model *m, const struct group *g, const json_t *entr
         : *next      ? text_format("after the loss of %s it would run on %s", node, next)
         : is_at_risk ? text_format("it would not survive the loss of %s: %s", node,
                                    forecast_text(entry, "summary"))
-                     : strdup("it is limited to one node on purpose");
+                     : strdup("it is deliberately limited to one node");
     struct change c = {.kind = CHANGE_GROUP_AT_RISK, .detail = check_memory(m, detail)};
     check_result(m, property_set_dword(&values, "at_risk", is_at_risk));
     if (*node)
@@ -175,7 +175,7 @@ json_t *forecast_describe(const struct model *m, const char *leader, const char 
     int r = model_parse_note(m, NOTE_STATE, &note);
     const char *state = forecast_text(note, "state"), *detail = forecast_text(note, "detail");
     if (!doubt && leader && !text_equal(leader, forecast_text(note, "leader")))
-        doubt = "the leading node has computed no forecast yet, or runs an older release";
+        doubt = "the leader has not computed a forecast yet, or runs an older release";
     if (is_single) {
         state = "current";
     } else if (doubt || !note) {

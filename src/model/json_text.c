@@ -102,7 +102,7 @@ static char *json_read_text(struct json_parser *p)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     if (!json_parser_take(p, '"'))
-        return json_parser_fail(p, "a text in quotes is expected");
+        return json_parser_fail(p, "a quoted string is expected");
     for (;;) {
         const char *from = p->at;
         while (p->at < p->end && (unsigned char)*p->at >= 0x20 && *p->at != '"' && *p->at != '\\')
@@ -111,11 +111,11 @@ static char *json_read_text(struct json_parser *p)
             return json_parser_fail(p, "the text is not UTF-8");
         buffer_append(&out, from, (size_t)(p->at - from));
         if (p->at == p->end || (unsigned char)*p->at < 0x20)
-            return json_parser_fail(p, "a text does not end in its line");
+            return json_parser_fail(p, "a string is not terminated on its line");
         if (*p->at++ == '"')
             break;
         if (!json_read_escape(p, &out))
-            return json_parser_fail(p, "there is no such escape sequence");
+            return json_parser_fail(p, "invalid escape sequence");
     }
     buffer_append(&out, "", 1);
     return buffer_failed(&out) ? NULL : (char *)buffer_take(&out, &(size_t){0});
@@ -287,7 +287,7 @@ static int json_parse_text(const char *text, size_t size, bool is_file,
     else
         root = json_read_value(&p);
     if (root && (json_parser_peek(&p) || p.at < p.end))
-        json_parser_fail(&p, "there is more text after the end");
+        json_parser_fail(&p, "unexpected text after the value");
     if (p.mistake) {
         unsigned line = 1;
         for (const char *c = p.start; c < p.at; c++)

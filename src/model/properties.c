@@ -208,7 +208,7 @@ static char *describe_wait(const struct resource *r)
                                starts ? "online" : "offline");
     }
     return text_format("%s%s%s",
-                       starts ? "its start has not ended yet" : "its agent has not ended yet",
+                       starts ? "its start has not ended yet" : "its agent is still running",
                        r->progress ? ": " : "", text_or_empty(r->progress));
 }
 
@@ -260,7 +260,7 @@ static char *describe_absence(const struct model *m, const struct resource *r)
     return strdup(m->cluster->is_mirror
                       ? "the reason is unknown; if it stays offline, 'crm_simulate "
                         "--live-check --show-scores' shows how Pacemaker decides"
-                      : "its start has not begun yet");
+                      : "waiting to start");
 }
 
 static char *describe_state(const struct model *m, const struct object *o)

@@ -47,7 +47,7 @@ static bool complain_of_range(const struct object *o, const struct property *p, 
         (p->number == 0 && ranges[r].takes_zero) ||
         p->number == schema_find(o->type, p->name)->number)
         return false;
-    *ret = text_format("%s is %" PRIu64 ", but Windows takes only %" PRIu64 " to %" PRIu64,
+    *ret = text_format("%s is %" PRIu64 ", but Windows accepts only %" PRIu64 " to %" PRIu64,
                        ranges[r].name, p->number, ranges[r].min, ranges[r].max);
     return true;
 }
@@ -136,8 +136,7 @@ static bool complain_of_content(const struct object *o, const struct property *p
     if (needs_address ? is_address(p->data) : is_netmask(p->data))
         return false;
     *ret = text_format("%s: '%s' is not %s", p->name, (char *)p->data,
-                       needs_address ? "an IP address"
-                                     : "a netmask; it must be like 24 or 255.255.255.0");
+                       needs_address ? "an IP address" : "a netmask, such as 24 or 255.255.255.0");
     return true;
 }
 

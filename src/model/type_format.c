@@ -285,11 +285,11 @@ static const char *wrong_default(uint32_t format, const json_t *value)
                                                                 : "a whole number without quotes";
     case PROPERTY_SZ:
     case PROPERTY_EXPAND_SZ:
-        return json_is_string(value) ? NULL : "a text in quotes";
+        return json_is_string(value) ? NULL : "a quoted string";
     case PROPERTY_MULTI_SZ:
-        return is_list_of_texts(value) ? NULL : "a list of texts in quotes: [...]";
+        return is_list_of_texts(value) ? NULL : "a list of quoted strings: [...]";
     case PROPERTY_BINARY:
-        return "left out, because the format is binary";
+        return "omitted, because the format is binary";
     default: /* the format is the mistake */
         return NULL;
     }
@@ -300,7 +300,7 @@ static const char *wrong_kind(enum field_kind kind, const json_t *object, const 
 {
     switch (kind) {
     case TEXT:
-        return json_is_string(value) ? NULL : "a text in quotes";
+        return json_is_string(value) ? NULL : "a quoted string";
     case NUMBER:
         if (!json_is_integer(value))
             return "a whole number without quotes";

@@ -54,7 +54,7 @@ static char *describe_fencing_outcome(const stonith_event_t *e)
     if (e->result == 0 && is_manual_fencing(e))
         return g_strdup("a person confirmed that it is off");
     if (e->result == 0)
-        return g_strdup_printf("fenced by %s, asked by %s", by, asked);
+        return g_strdup_printf("fenced by %s, requested by %s", by, asked);
     return g_strdup_printf(FAILED "%s", describe_fencing_error(e->result));
 }
 

@@ -65,7 +65,7 @@ static void on_recovery_step_exit(GPid pid, gint status, gpointer context)
                     log_quote(reason));
     if (s->ended) {
         g_autofree char *unclear = g_strdup_printf(
-            "left to the monitor, because a check ended with %d instead of 7", code);
+            "left to the monitor, because a check exited with %d instead of 7", code);
         step_count--;
         s->ended(s->context, outcome, outcome == RECOVERY_UNCLEAR ? unclear : reason);
     }

@@ -295,7 +295,7 @@ static void run_next_tool(struct adapter_request *r)
 {
     if (r->plan.evicts && is_evicting(r)) {
         answer_request(r, ERR_SHARING_VIOLATION,
-                       "a node is being evicted; try again when that has ended");
+                       "a node is being evicted; try again when that has finished");
         return;
     }
     const char *cleaned = next_cleanup(r);
@@ -557,7 +557,7 @@ static void advance_request(struct adapter_request *r)
     if (e->code)
         answer_request(r, e->code, e->reason);
     else if (!r->runner->snapshot->tree)
-        answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended during the request");
+        answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker exited during the request");
     else if (json_array_size(r->plan.tools) > 0)
         run_next_tool(r);
     else if (r->cleaned)
@@ -626,7 +626,7 @@ static gboolean on_turn(gpointer context)
     if (r->runner->snapshot->tree)
         plan_and_advance(r);
     else
-        answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended during the request");
+        answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker exited during the request");
     return G_SOURCE_REMOVE;
 }
 
@@ -695,16 +695,17 @@ void request_runner_state_changed(struct request_runner *runner)
     for (struct adapter_request *r = runner->newest, *next; r; r = next) {
         next = r->next;
         if (r->wait == WAIT_ARRIVAL && !snapshot->tree)
-            answer_request(r, ERR_RPC_S_CALL_FAILED,
-                           "Pacemaker ended before the group had arrived");
+            answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker exited before the group had moved");
         else if (r->wait == WAIT_ARRIVAL)
             check_move(r, false);
         else if (r->wait == WAIT_STOP && !snapshot->tree)
-            answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended before all had stopped");
+            answer_request(r, ERR_RPC_S_CALL_FAILED,
+                           "Pacemaker exited before all resources had stopped");
         else if (r->wait == WAIT_STOP)
             check_stop(r);
         else if (r->wait == WAIT_EVICTION && !snapshot->tree)
-            answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker ended before the node was gone");
+            answer_request(r, ERR_RPC_S_CALL_FAILED,
+                           "Pacemaker exited before the node was removed");
         else if (r->wait == WAIT_EVICTION)
             check_eviction(r);
         else if (r->wait == WAIT_RECOVERY || r->wait == WAIT_CLEANUP) {

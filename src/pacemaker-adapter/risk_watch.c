@@ -15,7 +15,7 @@
 #define VOTES_MS 10000 /* votes that change silently are read this often */
 #define RETRY_MS 60000 /* a forecast that has failed is tried again after this time */
 
-#define NOT_AT_REST "the cluster was not at rest when this was computed"
+#define NOT_AT_REST "the cluster had not settled when this was computed"
 
 struct risk_watch {
     const struct cluster_snapshot *snapshot;

@@ -53,7 +53,7 @@ const char *stored_parameter_flaw(const char *name, const char *value)
         g_str_has_prefix(name, "CRM_meta_"))
         return "Pacemaker uses this name itself";
     if (g_ascii_strcasecmp(value, "#default") == 0)
-        return "Pacemaker takes the value #default for none; unset it instead";
+        return "Pacemaker treats the value #default as unset; unset it instead";
     if (sizeof("OCF_RESKEY_=") + strlen(name) + strlen(value) > MAX_VARIABLE_SIZE)
         return "its name and value must be shorter than 128 KiB";
     return NULL;

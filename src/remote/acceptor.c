@@ -9,7 +9,7 @@
 #include "remote/log_limit.h"
 
 #define NO_KEY_REFUSAL                                                                             \
-    "the node has no usable keytab; its administrator finds the cause in the log of "              \
+    "the node has no usable keytab; its administrator can find the cause in the log of "           \
     "clusport-remote"
 
 /* SPNEGO renumbers the error codes of Kerberos, so causes are known by their texts. The first match counts. */
@@ -23,7 +23,7 @@ static const struct login_failure {
     {"Ticket expired", "ticket_expired",
      "the ticket has expired by the node's clock; get a new one with kinit"},
     {"ticket is likely out of date", "old_ticket",
-     "the ticket was made for an older key of the node; get a new one with kinit"},
+     "the ticket was issued for an older key of the node; get a new one with kinit"},
     {"keytab is likely out of date", "old_keytab",
      "the node's keytab lacks the newest key of this name; export the key again"},
     {"not found in keytab", "unknown_service_name",
@@ -34,7 +34,7 @@ static const struct login_failure {
     {"decrypt", "wrong_key",
      "the key in the node's keytab differs from that of the KDC; export the key again"},
     {"", "bad_token",
-     "the client's token is not one of Kerberos for DCE/RPC; NTLM is not accepted"},
+     "the client's token is not a Kerberos token for DCE/RPC; NTLM is not accepted"},
 };
 
 /* A replay cache would cost a file and prevent nothing: the third leg answers a random number of this login. */

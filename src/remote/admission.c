@@ -96,7 +96,7 @@ static void on_service_ready(struct stream *s, bool has_input)
         if (c->state == REMOTE_ADMITTING)
             admission_refuse(
                 c, KERBEROS_FAULT_UNAVAILABLE,
-                "clusportd has closed the connection: it is stopping, or has too many");
+                "clusportd has closed the connection: it is stopping, or has too many connections");
         else
             remote_connection_enter(c, REMOTE_CLOSING);
     }
@@ -235,7 +235,7 @@ static int handle_speak_for_result(struct remote_connection *c, const struct pdu
         admission_refuse(c, NCA_ACCESS_DENIED, "%s", UNKNOWN_ACCOUNT);
     else
         admission_refuse(c, KERBEROS_FAULT_UNAVAILABLE,
-                         "clusportd has no room for another connection of this user (error %u)",
+                         "clusportd cannot accept another connection from this user (error %u)",
                          a.result);
     return 0;
 }
@@ -253,7 +253,7 @@ int admission_handle_answer(struct remote_connection *c, const uint8_t *fragment
         return 0;
     case PDU_FAULT:
         admission_refuse(c, KERBEROS_FAULT_UNAVAILABLE,
-                         "clusportd is short of memory, or older than clusport-remote; restart it "
+                         "clusportd is out of memory, or older than clusport-remote; restart it "
                          "after an upgrade");
         return 0;
     case PDU_RESPONSE:

@@ -118,7 +118,7 @@ static void handle_whole_fragments(struct remote_connection *c, struct stream *s
         log_quote(r == -EPROTO    ? "the client does not send little-endian data"
                   : r != -EBADMSG ? strerror(-r)
                   : s == &c->client
-                      ? "the client has sent something that is not DCE/RPC, or not in its order"
+                      ? "the client has sent something that is not DCE/RPC, or is out of sequence"
                       : "clusportd has sent something unexpected"));
     if (c->state != REMOTE_CLOSING)
         c->state = REMOTE_ENDED;

@@ -15,7 +15,7 @@
     16                     /* fewer than STREAM_BATCH, so that logins end faster than they begin */
 #define PAUSE_USEC 100000u /* a listener stays readable while a connection cannot be accepted */
 #define MAPPER_FD_NAME "mapper"
-#define WITHOUT_MAPPER "clients must be given the port; those of ClusPort know it"
+#define WITHOUT_MAPPER "clients must be given the port; ClusPort's own clients know it"
 
 /* A client that has vanished or does not read must not keep its handles. The kernel gives it up after 90 seconds. */
 #define KEEPALIVE_IDLE_S 60
@@ -187,7 +187,7 @@ static int listen_by_options(struct remote *remote)
             log_quote(r == -EADDRINUSE
                           ? "ss -ltnp shows which program has it; stop that, or give another --port"
                           : "--address must be an IP address of this machine, and --port one that "
-                            "this user may have"));
+                            "this user may bind"));
         return r;
     }
     r = o->mapper_port != 0 ? listen_at_port(remote, o->mapper_port, REMOTE_MAPPING) : 0;

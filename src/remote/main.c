@@ -43,9 +43,10 @@ static int handle_remote_signals(struct remote *remote)
 static int serve_remote_users(struct remote *remote)
 {
     if (geteuid() == 0)
-        log_warning("runs_as_root advice=%s",
-                    log_quote("this program reads what strangers send; start it by "
-                              "clusport-remote.socket, or as the user clusport-remote"));
+        log_warning(
+            "runs_as_root advice=%s",
+            log_quote("this program reads input from unauthenticated clients; start it through "
+                      "clusport-remote.socket, or as the user clusport-remote"));
     acceptor_check_keytab(&remote->acceptor);
     sd_event_set_watchdog(remote->loop, 1);
     log_info("ready version=%s port=%u max_connections=%zu", VERSION, remote->port,

@@ -31,7 +31,7 @@ int relay_to_service(struct remote_connection *c, uint8_t *fragment, const struc
     const int size = unseal_fragment(&c->seal, fragment, h->fragment_size);
     if (size < 0) {
         log_limited("call_refused client=%s user=%s reason=%s", c->peer, log_quote(c->user),
-                    log_quote("a fragment is not sealed, or was changed or repeated on its way"));
+                    log_quote("a fragment is not sealed, or was modified or replayed in transit"));
         /* The fault is not sealed: if this repeats a call, it must not pass for the word that the call was not made. */
         pdu_fault_encode(&c->client.output, h->call_id, 0, NCA_ACCESS_DENIED);
         remote_connection_enter(c, REMOTE_CLOSING);

@@ -79,7 +79,8 @@ static uint32_t check_service(const struct rpc_transport *t, const struct rpc_cl
 
     if (error == ERR_ACCESS_DENIED && o->refusal)
         snprintf(o->refusal, RPC_REFUSAL_SIZE,
-                 "the service at %s is run by %s; only one of root or of your own user is trusted",
+                 "the service at %s is run by %s; only a service run by root or by your own user "
+                 "is trusted",
                  o->path, service->name);
     principal_unref(service);
     return error;

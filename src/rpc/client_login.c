@@ -240,8 +240,9 @@ static uint32_t exchange_login_leg(struct client_connection *c, const struct rpc
         return fail_login(o, ERR_RPC_S_SERVER_UNAVAILABLE,
                           "is not clusport-remote; check the port");
     default:
-        return fail_login(o, ERR_RPC_S_SERVER_UNAVAILABLE,
-                          "ended the connection during the login; see its log of clusport-remote");
+        return fail_login(
+            o, ERR_RPC_S_SERVER_UNAVAILABLE,
+            "closed the connection during the login; see the log of clusport-remote there");
     }
 }
 
@@ -281,7 +282,7 @@ static uint32_t read_admission(struct client_connection *c, const struct rpc_cli
         t->kerberos->unseal(t->login, c->input.data, h->fragment_size) < REMOTE_FAULT_TEXT_OFFSET ||
         pdu_header_decode(c->input.data, h) < 0 || pdu_stub_decode(c->input.data, h, &fault) < 0)
         return fail_login(o, ERR_RPC_S_SERVER_UNAVAILABLE,
-                          "did not finish the login; see its log of clusport-remote");
+                          "did not finish the login; see the log of clusport-remote there");
     const char *text = (const char *)c->input.data + REMOTE_FAULT_TEXT_OFFSET;
     client_copy_foreign_text(text, strnlen(text, h->fragment_size - REMOTE_FAULT_TEXT_OFFSET), said,
                              sizeof(said));

@@ -59,8 +59,8 @@ static int check_backup_folder(struct backup *b)
     if (r < 0)
         return r;
     if (access(lock, F_OK) == 0) {
-        b->reason =
-            text_format("'%s' is the folder of a cluster service; name another one", b->folder);
+        b->reason = text_format(
+            "'%s' is the state directory of a cluster service; specify another one", b->folder);
         return -EINVAL;
     }
     r = safe_path_check_directory(b->folder, &who);
@@ -142,7 +142,7 @@ static int load_backup(struct backup *b, const char *from, const char *to, struc
     int r = journal_backup(from, to, &made);
     _cleanup_free_ char *damage = made.damage;
     if (r == 0 && made.lost > 0) {
-        damage = text_format("change %" PRIu64 " is not as it was stored", made.lost);
+        damage = text_format("change %" PRIu64 " is corrupt", made.lost);
         r = -EUCLEAN;
     }
     if (r == 0)
@@ -257,8 +257,8 @@ OPERATION(BackupClusterDatabase)
 PRIVATE_OPERATION(Restore)
 {
     if (r->service->is_restoring) {
-        request_explain(r, "a backup is being restored already; the service starts again with it "
-                           "when all that it runs is offline");
+        request_explain(r, "a backup is already being restored; the service restarts with it when "
+                           "all its resources are offline");
         return ERR_SHARING_VIOLATION;
     }
     uint32_t code = backup_submit(r, a->path, a->is_forced, run_restore, on_restore_done);

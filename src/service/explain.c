@@ -217,7 +217,7 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
                           "'clusport resource maintenance NAME on' stops the checks of a resource");
         break;
     case ERR_CANT_EVICT_ACTIVE_NODE:
-        buffer_printf(b, "this cluster has only one node, and ends when that is removed");
+        buffer_printf(b, "this cluster has only one node, and cannot exist without it");
         break;
     case ERR_SHARING_PAUSED:
         explain_paused(b, m);
@@ -274,11 +274,10 @@ char *explain_no_room(enum journal_room room, const char *state_dir)
 {
     char process[64];
     if (room == JOURNAL_DISK_IS_FULL)
-        return text_format("the disk with %s is full; make room there", state_dir);
+        return text_format("the disk with %s is full; free some space there", state_dir);
     _cleanup_free_ char *path = text_format("%s/" STATE_JOURNAL, state_dir);
     describe_process(path ? journal_find_reader(path) : 0, process);
-    return text_format(
-        "%s reads the journal in %s in one long transaction, and the log beside it has "
-        "become too large; end that process",
-        process, state_dir);
+    return text_format("%s reads the journal in %s in one long transaction, and its write-ahead "
+                       "log has grown too large; stop that process",
+                       process, state_dir);
 }

@@ -15,7 +15,7 @@ static char *explain_registry_limit(const struct model_command *in, uint32_t cod
                            "and a value's name at most %u",
                            MAX_KEY_NAME, MAX_KEY_PATH, MAX_PATH_DEPTH, MAX_VALUE_NAME);
     if (code == ERR_INVALID_PARAMETER && in->kind != COMMAND_EXECUTE_BATCH && in->size > MAX_VALUE)
-        return text_format("a value has at most %u MiB, with texts in UTF-16", MIB(MAX_VALUE));
+        return text_format("a value has at most %u MiB, with strings in UTF-16", MIB(MAX_VALUE));
     if (code == ERR_NOT_ENOUGH_QUOTA && in->kind == COMMAND_EXECUTE_BATCH)
         return text_format("a batch has at most %u commands and changes at most %u MiB, and the "
                            "registry has at most %u MiB",
@@ -32,7 +32,7 @@ static char *explain_quota(enum command_kind kind)
     case COMMAND_SET_COMMON_PROPERTIES:
     case COMMAND_SET_PRIVATE_PROPERTIES:
         return text_format("an object has at most %u %s properties, of at most %u MiB together, "
-                           "with texts in UTF-16",
+                           "with strings in UTF-16",
                            PROPERTY_LIST_MAX,
                            kind == COMMAND_SET_COMMON_PROPERTIES ? "common" : "private",
                            MIB(MAX_LIST));
@@ -63,7 +63,7 @@ char *explain_limit(const struct model_command *in, uint32_t code)
     case ERR_NOT_ENOUGH_QUOTA:
         return explain_quota(kind);
     case ERR_FILENAME_EXCED_RANGE:
-        return text_format("a name has at most %u characters, counted in units of UTF-16",
+        return text_format("a name has at most %u characters, counted in UTF-16 code units",
                            MAX_NAME);
     case ERR_INVALID_NAME:
         return text_format("a name must not be empty or have a control character");

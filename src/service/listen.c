@@ -152,7 +152,7 @@ int listen_open(const char *path, struct listen_file *ret_made, char **ret_error
             *ret_made = (struct listen_file){0};
             return SD_LISTEN_FDS_START;
         }
-        *ret_error = text_format("systemd hands over another socket than %s; ListenStream= of "
+        *ret_error = text_format("systemd passes a socket other than %s; ListenStream= of "
                                  "clusportd.socket and --socket must be the same",
                                  path);
         return -EINVAL;

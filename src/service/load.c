@@ -34,7 +34,7 @@ static int read_last_time(struct journal *j, int64_t *ret_ns, char **ret_damage)
     int r = journal_read(j, revision, 1, &record, &count);
     if (r == 0 && revision > 0 &&
         (count == 0 || change_decode(record.data, record.size, &last) < 0)) {
-        *ret_damage = strdup("its last change is not as it was stored");
+        *ret_damage = strdup("its last change is corrupt");
         return -EUCLEAN;
     }
     *ret_ns = last.time_ns;
@@ -129,6 +129,5 @@ void load_log_damaged_change(uint64_t revision)
 {
     log_warning(
         "change_damaged revision=%" PRIu64 " consequence=%s", revision,
-        log_quote(
-            "programs that read this far back are told that events are lost; check the disk"));
+        log_quote("programs that read this far back are notified of lost events; check the disk"));
 }

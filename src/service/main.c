@@ -92,7 +92,7 @@ static void on_pipeline_stopped(void *context, int error)
 {
     struct service *s = context;
     if (error == -EUCLEAN && s->options->use_pacemaker) {
-        give_up_damaged_journal(s, "a part of it is not as it was stored");
+        give_up_damaged_journal(s, "a part of it is corrupt");
         sd_event_exit(s->loop, EXIT_SUCCESS);
         return;
     }
@@ -153,19 +153,19 @@ static void stop_or_shut_down(void *context, bool machine_shuts_down)
 {
     struct service *s = context;
     if (s->has_restored_journal) { /* the restore ends the service when all is offline */
-        sd_notify(0, "STOPPING=1\nSTATUS=A backup is restored; resources are taken offline.");
+        sd_notify(0, "STOPPING=1\nSTATUS=Restoring a backup; taking resources offline.");
         if (s->shutdown)
             shutdown_hold(s->shutdown);
         return;
     }
     if (!machine_shuts_down) {
-        sd_notify(0, "STOPPING=1\nSTATUS=The node leaves; applications stay as they are.");
+        sd_notify(0, "STOPPING=1\nSTATUS=Leaving the cluster; applications keep running.");
         pipeline_stop(s->pipeline);
         return;
     }
     log_info("machine_shuts_down consequence=%s",
              log_quote("resources are taken offline, and come back with the machine"));
-    sd_notify(0, "STOPPING=1\nSTATUS=The machine shuts down; resources are taken offline.");
+    sd_notify(0, "STOPPING=1\nSTATUS=The machine is shutting down; taking resources offline.");
     if (s->shutdown)
         shutdown_hold(s->shutdown);
     pipeline_shut_down(s->pipeline);
@@ -256,9 +256,10 @@ static int read_access_rules(struct service *s)
     const char *missing;
     if (access_rules_read(&s->access, s->options, &missing) == 0)
         return 0;
-    _cleanup_free_ char *text = text_format("there is no group %s; make it, or name another with "
-                                            "--admin-group or --read-group",
-                                            missing);
+    _cleanup_free_ char *text =
+        text_format("there is no group %s; create it, or specify another with "
+                    "--admin-group or --read-group",
+                    missing);
     return report_start_error(text, -ENOENT);
 }
 
@@ -419,7 +420,7 @@ static int start_again(int socket, char *argv[])
         (socket == SD_LISTEN_FDS_START ? fcntl(socket, F_SETFD, 0)
                                        : dup2(socket, SD_LISTEN_FDS_START)) < 0 ||
         execv("/proc/self/exe", argv) < 0)
-        return report_start_error("the service cannot start again", -errno);
+        return report_start_error("the service cannot restart", -errno);
     return 0;
 }
 

@@ -82,10 +82,11 @@ static void commit_failed(struct pipeline *p, struct batch *lost, int result)
             "journal_damaged state_dir=%s consequence=%s", log_quote(p->options.engine.state_dir),
             log_quote("changes are refused; stop the service, and run 'clusportd --recover'"));
     else if (!p->refusal)
-        log_error("commit_failed error=%s state_dir=%s consequence=%s",
-                  log_quote(strerror(-result)), log_quote(p->options.engine.state_dir),
-                  log_quote("changes are refused until the disk works again; make room there or "
-                            "repair it"));
+        log_error(
+            "commit_failed error=%s state_dir=%s consequence=%s", log_quote(strerror(-result)),
+            log_quote(p->options.engine.state_dir),
+            log_quote("changes are refused until the disk works again; free some space there or "
+                      "repair it"));
     batch_answer(lost, error);
     batch_fini(lost);
     if (was_test)
@@ -163,7 +164,7 @@ static void refuse_changes(struct pipeline *p)
     if (!p->refusal)
         log_error("no_room reason=%s consequence=%s",
                   log_quote(p->refusal_reason ? p->refusal_reason : ""),
-                  log_quote("changes of programs are refused until then; applications are "
+                  log_quote("changes by programs are refused until then; applications are "
                             "monitored and restarted as always"));
     p->refusal = ERR_DISK_FULL;
     schedule_disk_retry(p);
@@ -396,7 +397,7 @@ static void hide_new_secrets(struct pipeline *p)
     if (p->phase != PHASE_RUNNING || p->is_shutting_down || !model_has_new_secrets(p->model))
         return;
     log_info("secrets_hidden consequence=%s",
-             log_quote("the service starts again, so that stored events hide them too"));
+             log_quote("the service restarts, so that stored events hide them too"));
     p->options.restart(p->options.context, false);
 }
 
@@ -438,7 +439,7 @@ static void on_engine_store(void *context, struct model_output *out, struct engi
     if (is_failing(p)) { /* the next engine starts from the durable state */
         engine_actions_free(actions);
     } else if (batch_add(&p->open, out, actions) < 0) {
-        log_error("memory_short consequence=%s", log_quote("the last changes are undone"));
+        log_error("memory_short consequence=%s", log_quote("the last changes are rolled back"));
         pipeline_fail(p, ERR_NOT_ENOUGH_MEMORY);
     }
     model_output_fini(out);
@@ -446,7 +447,7 @@ static void on_engine_store(void *context, struct model_output *out, struct engi
 
 static void on_engine_failed(void *context)
 {
-    log_error("memory_short consequence=%s", log_quote("the last changes are undone"));
+    log_error("memory_short consequence=%s", log_quote("the last changes are rolled back"));
     pipeline_fail(context, ERR_NOT_ENOUGH_MEMORY);
 }
 
@@ -553,8 +554,8 @@ static void on_replication_ended(void *context, int error, enum replication_end 
     if (error != -EUCLEAN)
         log_error("commit_unknown error=%s state_dir=%s consequence=%s",
                   log_quote(strerror(-error)), log_quote(p->options.engine.state_dir),
-                  log_quote("the disk did not confirm the last changes; the service ends, and its "
-                            "next start finds out whether they are there"));
+                  log_quote("the disk did not confirm the last changes; the service exits, and its "
+                            "next start determines whether they were stored"));
     p->options.stopped(p->options.context, error);
 }
 

@@ -25,10 +25,11 @@ bool recover_helps_with(int error)
 char *recover_advice(const struct options *o)
 {
     const bool is_default = strcmp(o->state_dir, DEFAULT_STATE_DIR) == 0;
-    return text_format("applications are left running. To continue in a new history with what is "
-                       "sound, run: clusportd --recover%s%s; to restore a backup, do that first, "
-                       "start the service, and run: clusport backup --restore FOLDER",
-                       is_default ? "" : " --state ", is_default ? "" : shell_word(o->state_dir));
+    return text_format(
+        "applications are left running. To continue in a new history with the intact data, run: "
+        "clusportd --recover%s%s; to restore a backup, do that first, "
+        "start the service, and run: clusport backup --restore DIRECTORY",
+        is_default ? "" : " --state ", is_default ? "" : shell_word(o->state_dir));
 }
 
 /* Prints a line that may have bytes of the damaged file. */
@@ -63,7 +64,7 @@ static int find_damage(const char *path, char **ret_error)
     if (r == 0)
         r = journal_check_all(j, &lost);
     if (r == 0 && lost > 0) {
-        damage = text_format("change %" PRIu64 " is not as it was stored", lost);
+        damage = text_format("change %" PRIu64 " is corrupt", lost);
         r = -EUCLEAN;
     }
     if (r == 0)
@@ -83,7 +84,7 @@ static int on_sound_object(void *batch, enum object_type type, const char *key, 
 
 static int on_damaged_object(_unused_ void *batch, const char *damage)
 {
-    print_recovery_line(stdout, "given up: %s", damage);
+    print_recovery_line(stdout, "discarded: %s", damage);
     return 0;
 }
 
@@ -112,7 +113,7 @@ static int drop_dependent_objects(struct journal *j)
         if (r == 0 && !model_cluster(m))
             r = -EBADMSG;
         if (d) {
-            print_recovery_line(stdout, "given up: the %s needs an object that is missing",
+            print_recovery_line(stdout, "discarded: the %s needs an object that is missing",
                                 d->name);
             r = journal_batch_put(&b, d->type, d->key, NULL, 0);
         }
@@ -185,7 +186,8 @@ static int make_recovered_journal(const char *path, const char *new, char **ret_
         return r;
     r = salvage_journal(path, j);
     if (recover_helps_with(r)) {
-        puts("given up: all objects and changes, because the cluster's own objects cannot be read");
+        puts(
+            "discarded: all objects and changes, because the cluster's own objects cannot be read");
         journal_close(TAKE_PTR(j));
         r = create_empty_journal(new, &j, ret_error);
     } else if (r == 0 && journal_last_revision(j) > 0) {

@@ -56,7 +56,7 @@ static int print_running_resource(struct running_list *l, const struct resource 
         return result;
     if (result != BY_HAND_NOTHING)
         print_running_line(
-            l, "These resources keep running without clusportd. To end them, run in this order:",
+            l, "These resources keep running without clusportd. To stop them, run in this order:",
             result == BY_HAND_COMMAND ? (const char *)command.data : "", r,
             result == BY_HAND_COMMAND
                 ? ""

@@ -68,15 +68,14 @@ int state_folder_open(const char *path, char **ret_error)
         r = -errno;
     if (r == -ENOTEMPTY)
         *ret_error = text_format(
-            "%s holds other things; name a folder for the cluster alone with --state", path);
+            "%s contains other files; specify a dedicated directory with --state", path);
     else if (r == -EPERM && why)
         *ret_error =
-            text_format("others would decide what runs here: %s; give another --state", why);
+            text_format("other users could control what runs here: %s; give another --state", why);
     else if (r == -EPERM)
-        *ret_error =
-            text_format("%s belongs to another user, or others can write to it, so they would "
-                        "decide what runs here; give another --state",
-                        path);
+        *ret_error = text_format("%s belongs to another user, or others can write to it, so they "
+                                 "could control what runs here; give another --state",
+                                 path);
     else if (r < 0)
         *ret_error = text_format("%s cannot be used: %s; run as root, or give another --state",
                                  path, strerror(-r));

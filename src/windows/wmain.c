@@ -43,7 +43,7 @@ int main(int argc, char **argv, char **environment)
           **wide_environment = convert_arguments(environment);
 
     if (!wide_argv || !wide_environment) {
-        fputs("no memory for the arguments\n", stderr);
+        fputs("out of memory for the arguments\n", stderr);
         return 1;
     }
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)

@@ -29,7 +29,7 @@ void embedded_explain_incident(void *engine, const struct incident_question *q)
     if (m->occasion == OCCASION_SHUTDOWN || m->occasion == OCCASION_START) {
         const bool is_planned = m->occasion == OCCASION_SHUTDOWN;
         snprintf(summary, sizeof(summary),
-                 is_planned ? "%s was shut down" : "%s started again without a clean shutdown",
+                 is_planned ? "%s was shut down" : "%s restarted without a clean shutdown",
                  m->options->node_name);
         fact = (struct cause_fact){.cause = is_planned ? CAUSE_STANDBY : CAUSE_NODE_LOST,
                                    .is_planned = is_planned,

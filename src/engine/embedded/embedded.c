@@ -409,8 +409,8 @@ static int embedded_start(struct engine *e, const struct engine_options *options
     m->options = options;
     if (cluster && cluster->is_mirror) {
         log_error("wrong_state_folder state_dir=%s reason=%s", log_quote(options->state_dir),
-                  log_quote("it holds what was seen of a Pacemaker cluster; give --state another "
-                            "one, or use --engine pacemaker"));
+                  log_quote("it holds the state of a Pacemaker cluster; give another --state, or "
+                            "use --engine pacemaker"));
         return -EEXIST;
     }
     m->agents = (struct agent_options){.ocf_path = options->ocf_path,

@@ -329,7 +329,7 @@ static uint32_t kerberos_finish_login(struct kerberos_login *l, uint8_t *bind_ac
         return ERR_ACCESS_DENIED;
     }
     if (!(flags & GSS_C_MUTUAL_FLAG) || seal_begin(&l->seal, flags, SEAL_AS_CLIENT) < 0) {
-        snprintf(reason, KERBEROS_REASON_SIZE, "its kind of key cannot seal a connection");
+        snprintf(reason, KERBEROS_REASON_SIZE, "its key type cannot encrypt a connection");
         return ERR_ACCESS_DENIED;
     }
     return 0;

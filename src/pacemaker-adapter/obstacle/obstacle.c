@@ -10,10 +10,15 @@ enum { OCF_INVALID_PARAMETER = 2, OCF_NOT_INSTALLED = 5, OCF_NOT_CONFIGURED = 6 
 
 const char *obstacle_exit_text(int result)
 {
-    static const char *const texts[] = {
-        [1] = "error",         [2] = "wrong parameters", [3] = "the agent cannot do this",
-        [4] = "no permission", [5] = "not installed",    [6] = "not configured",
-        [7] = "not running",   [8] = "promoted",         [9] = "failed while promoted"};
+    static const char *const texts[] = {[1] = "error",
+                                        [2] = "wrong parameters",
+                                        [3] = "the agent does not support this operation",
+                                        [4] = "no permission",
+                                        [5] = "not installed",
+                                        [6] = "not configured",
+                                        [7] = "not running",
+                                        [8] = "promoted",
+                                        [9] = "failed while promoted"};
     return result > 0 && result < (int)ARRAY_SIZE(texts) ? texts[result] : "error";
 }
 
@@ -283,8 +288,8 @@ static struct obstacle find_too_many_instances(const struct obstacle_search *s)
     if (count == 0 || count < cib_number(limit, 1))
         return (struct obstacle){0};
     return (struct obstacle){.kind = OBSTACLE_CAPACITY,
-                             .subject = is_bundle ? "room for replicas (replicas-per-host)"
-                                                  : "room for instances (clone-node-max)"};
+                             .subject = is_bundle ? "capacity for replicas (replicas-per-host)"
+                                                  : "capacity for instances (clone-node-max)"};
 }
 
 struct obstacle obstacle_find(const struct obstacle_search *s)

@@ -291,7 +291,7 @@ void plan_destroy(struct plan *p)
         return;
     if (!plan_is_anchor(gone)) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s was not made through ClusPort; 'pcs resource delete %s' deletes it",
+                        "%s was not created through ClusPort; 'pcs resource delete %s' deletes it",
                         g->group->id, shell_escaped(g->group->id));
         return;
     }
@@ -413,7 +413,7 @@ void plan_set_dependencies(struct plan *p)
     if (!group) {
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
-            "its group was not made through ClusPort; 'pcs constraint order' ties resources");
+            "its group was not created through ClusPort; 'pcs constraint order' ties resources");
         return;
     }
     json_auto_t *stay = json_object();
@@ -453,7 +453,7 @@ void plan_rename(struct plan *p)
     plan_check_text(p, "the name", plan_text(p, "name"));
     if (n && plan_is_multiple(plan_outermost(n)) && n != plan_outermost(n))
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s runs on several nodes, and its names are made from their names",
+                        "%s runs on several nodes, and its names are derived from theirs",
                         cib_attribute(n, "id"));
     if (!p->edit.code)
         cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "clusapi-name",
@@ -467,7 +467,7 @@ static void check_restart_action(struct plan *p, const xmlNode *n)
     const json_t *action = json_object_get(json_object_get(p->in, "meta"), "clusapi-RestartAction");
     if (json_is_string(action) && strcmp(json_string_value(action), "2") != 0 && !plan_anchor_of(n))
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "the group of %s was not made through ClusPort; on-fail=stop in its "
+                        "the group of %s was not created through ClusPort; on-fail=stop in its "
                         "monitor keeps it stopped after a failure. Add that with pcs or crmsh",
                         cib_attribute(n, "id"));
 }
@@ -489,7 +489,7 @@ void plan_set(struct plan *p)
     if (!cib_is(n, "primitive") &&
         (json_object_get(p->in, "parameters") || json_object_get(p->in, "operations"))) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s is a %s; set parameters and times of its resources",
+                        "%s is a %s; set parameters and timeouts on its resources",
                         cib_attribute(n, "id"), (const char *)n->name);
         return;
     }

@@ -61,7 +61,7 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
     case OBSTACLE_PAUSED:
         return text_format("%s is paused; resume it first", name);
     case OBSTACLE_MAINTENANCE:
-        return text_format("%s is in maintenance; end that first", name);
+        return text_format("%s is in maintenance; turn that off first", name);
     case OBSTACLE_HEALTH:
         return text_format("%s is in bad health (%s)", name, subject);
     case OBSTACLE_CONSTRAINT:
@@ -288,19 +288,20 @@ static void refuse_return(struct plan *p, const char *group, const char *from, c
     const char *partner = find_partner(p, group);
     if (location_score(p, group, to) > location_score(p, group, from))
         cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
-                        "%s would go back at once, because it prefers %s; 'pcs constraint "
+                        "%s would move back immediately, because it prefers %s; 'pcs constraint "
                         "location' changes that",
                         group, to);
     else if (partner)
         cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
-                        "%s would go to %s at once, because of its colocation with %s; 'pcs "
+                        "%s would go to %s immediately, because of its colocation with %s; 'pcs "
                         "constraint colocation' shows it",
                         group, to, partner);
     else
-        cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
-                        "%s would go to %s at once, because nothing keeps it on %s; 'pcs resource "
-                        "meta %s resource-stickiness=1' does",
-                        group, to, from, shell_escaped(group));
+        cib_edit_refuse(
+            &p->edit, ERR_NODE_CANT_HOST_RESOURCE,
+            "%s would go to %s immediately, because nothing keeps it on %s; 'pcs resource "
+            "meta %s resource-stickiness=1' does",
+            group, to, from, shell_escaped(group));
 }
 
 /* `now` is where the group would run, or "". */

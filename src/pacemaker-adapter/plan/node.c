@@ -71,7 +71,7 @@ static bool can_drain(struct plan *p, const struct cib_node *node)
             continue;
         if (plan_is_managed(p, r) && !has_other)
             cib_edit_refuse(&p->edit, ERR_HOST_NODE_NOT_AVAILABLE,
-                            "no other node is up and takes groups, so %s would stop", r->name);
+                            "no other node is up and accepts groups, so %s would stop", r->name);
     }
     return !p->edit.code;
 }

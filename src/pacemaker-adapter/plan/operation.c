@@ -166,7 +166,7 @@ void plan_put_operations(struct plan *p, xmlNode *primitive)
         if (!json_is_integer(value) || ms < 0 || ms > UINT32_MAX ||
             (!is_interval && strcmp(name, "start") != 0 && strcmp(name, "stop") != 0 &&
              strcmp(name, "monitor") != 0))
-            cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "wrong operation or time: %s", name);
+            cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "invalid operation or time: %s", name);
         set_operation(p, primitive, is_interval ? "monitor" : name,
                       is_interval ? "interval" : "timeout", ms);
     }

@@ -187,7 +187,7 @@ static void refuse_instance(struct plan *p, uint32_t code, const char *name, con
                   shell_escaped(id), shell_escaped(node))
             : g_strdup_printf("'pcs resource ban %s %s' keeps it away from one node",
                               shell_escaped(id), shell_escaped(node));
-    cib_edit_refuse(&p->edit, code, "%s is part of %s, which is switched as a whole. %s", name,
+    cib_edit_refuse(&p->edit, code, "%s is part of %s, which starts and stops as a whole. %s", name,
                     whole, advice);
 }
 
@@ -233,7 +233,7 @@ static void refuse_orphan(struct plan *p, const struct cib_resource *r)
     if (r->failed)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s is no longer configured; 'crm_resource --cleanup --resource %s' makes "
-                        "Pacemaker look at it again",
+                        "Pacemaker probe it again",
                         r->id, shell_escaped(r->id));
     else if (reason)
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED, "Pacemaker leaves %s alone: %s", r->id,

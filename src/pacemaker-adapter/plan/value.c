@@ -19,7 +19,7 @@ void plan_check_text(struct plan *p, const char *what, const char *text)
 static const char *text_of_option(struct plan *p, const char *name, const json_t *value)
 {
     if (!json_is_string(value) && !json_is_null(value))
-        cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "%s is not a text", name);
+        cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "%s is not a string", name);
     return json_string_value(value);
 }
 

@@ -30,7 +30,7 @@ char *text_of_failure(const struct cib_resource *r)
         return g_strdup("");
     const char *where = r->failed_node ? r->failed_node->name : "";
     if (failure_is_simulated(r))
-        return g_strdup_printf("made to fail on %s by a request", where);
+        return g_strdup_printf("failure simulated on %s", where);
     if (r->failed_status == 2)
         return g_strdup_printf("%s on %s timed out%s%s", r->failed_operation, where,
                                *r->failed_reason ? ": " : "", r->failed_reason);

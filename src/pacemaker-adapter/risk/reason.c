@@ -290,7 +290,7 @@ void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
         reason.time = r->failed_time;
         remedy = command_to_clean_up(r, r->owner);
         reason.remedy = remedy;
-        reason_add(reasons, reason, "%s is blocked since it failed", name);
+        reason_add(reasons, reason, "%s has been blocked since it failed", name);
     } else {
         if (r->owner && r->owner->maintenance)
             reason.kind = "maintenance";

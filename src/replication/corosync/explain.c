@@ -90,18 +90,17 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     _cleanup_(buffer_fini) struct buffer missing = {0};
     const enum participation participation = c->membership.participation;
     if (participation == NODE_OUT_OUTDATED)
-        return text_format(
-            "the other nodes have a newer version of ClusPort and write what this one "
-            "cannot read; install the newer version here too");
+        return text_format("the other nodes have a newer version of ClusPort and write data that "
+                           "this node cannot read; install the newer version here too");
     if (participation == NODE_OUT_AHEAD)
         return text_format(
             "this node's journal has changes that the cluster's lacks; 'clusport recover "
             "--join' sets it aside and takes the cluster's");
     if (participation != NODE_TAKES_PART)
-        return text_format("the disk of this node cannot store the cluster's journal; make room "
-                           "there or repair it");
+        return text_format("the disk of this node cannot store the cluster's journal; free some "
+                           "space there or repair it");
     if (!c->replica || c->membership.member_count == 0)
-        return text_format("Corosync does not run on this node; start the cluster, for example "
+        return text_format("Corosync is not running on this node; start the cluster, for example "
                            "with 'pcs cluster start'");
     replica_get_info(c->replica, &info);
     if (info.is_foreign)
@@ -113,25 +112,24 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
             "status' there says what it waits for",
             configured_node_name(c, info.elder));
     if (has_majority_here(c, &info))
-        return text_format("the nodes are agreeing on who leads");
+        return text_format("the nodes are electing a leader");
     list_missing_voters(c, &info, &missing);
     if (buffer_failed(&missing))
         return NULL;
     if (info.misses_journal && !*missing.data)
         return text_format(
             "the journals of all nodes were damaged, or are new; restore a backup, or "
-            "'clusport recover' begins an empty one");
+            "'clusport recover' creates an empty one");
     const char *names = (const char *)missing.data;
     if (info.misses_journal)
         return text_format(
             "this node waits for %s, because the cluster's journal is there; %s", names,
             advise_on_missing_nodes(
-                c, "start clusportd there, or 'clusport recover' begins without it"));
+                c, "start clusportd there, or 'clusport recover' starts without it"));
     if (info.voter_count == 0)
-        return text_format(
-            "this node waits for %s, because a majority of the configured nodes must be "
-            "there at the first start; %s",
-            names, CHECK_OTHER_NODES);
+        return text_format("this node waits for %s, because a majority of the configured nodes "
+                           "must be present at the first start; %s",
+                           names, CHECK_OTHER_NODES);
     if (info.awaits_fencing)
         return text_format(
             "this node waits for %s to come back or to be fenced; if it is switched off, "
@@ -139,7 +137,7 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
             names, shell_escaped(names));
     return text_format(
         "this node waits for %s, because a majority of the nodes that have the "
-        "cluster's journal must be there; %s",
+        "cluster's journal must be present; %s",
         names,
         advise_on_missing_nodes(
             c, "if they are permanently lost, 'clusport recover' continues without them"));
@@ -259,8 +257,8 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                                 "cluster's; there is nothing to do");
             return ERR_INVALID_STATE;
         }
-        buffer_printf(text, "This node sets its journal aside and takes the cluster's. What "
-                            "only this node knew is lost.");
+        buffer_printf(text, "This node sets its journal aside and takes the cluster's. Changes "
+                            "that only this node has are lost.");
         if (flags & RECOVER_DO_IT)
             c->host.ended(c->host.context, 0, END_AND_START_EMPTY);
         return ERR_SUCCESS;
@@ -268,7 +266,7 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
     if (c->leader.leadership != LEADER_MISSING || !c->replica || has_running_job(c)) {
         buffer_printf(text, "%s",
                       c->leader.leadership == LEADER_MISSING
-                          ? "Corosync does not run, or the disk is busy"
+                          ? "Corosync is not running, or the disk is busy"
                           : "the cluster has a leader; there is nothing to "
                             "recover");
         return ERR_INVALID_STATE;
@@ -300,7 +298,7 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                   journal_last_revision(c->options.journal),
                   missing.size > 1 ? (const char *)missing.data : "the nodes");
     if (may_have_majority_elsewhere(c))
-        buffer_printf(text, " Make sure that they are switched off: if only the network is cut, "
+        buffer_printf(text, " Make sure that they are switched off: if only the network is down, "
                             "they may be working, and this splits the cluster.");
     int e = flags & RECOVER_DO_IT ? corosync_begin_history(c->options.journal,
                                                            channel_self(c->channel), info.promised)
@@ -317,7 +315,7 @@ uint32_t corosync_restore(struct replication *r, struct journal *restored, bool 
 {
     struct corosync_replication *c = corosync_of(r);
     if (!c->replica || c->membership.member_count == 0) {
-        buffer_printf(text, "Corosync does not run on this node; start the cluster first");
+        buffer_printf(text, "Corosync is not running on this node; start the cluster first");
         return ERR_CLUSTER_NODE_NOT_READY;
     }
     if (c->membership.member_count > 1 && !is_forced) {

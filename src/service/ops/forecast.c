@@ -52,7 +52,7 @@ static int add_journal_warnings(const struct request *r, json_t *forecast)
                 json_object_get(forecast, "warnings"),
                 json_pack("{s:s, s:s, s:s, s:n, s:n}", "kind", "journal", "node", node, "text",
                           "without this node too few nodes run clusportd, so ClusPort would "
-                          "record no events and take no requests; Pacemaker does not need it",
+                          "record no events and accept no requests; Pacemaker does not need it",
                           "time", "remedy"));
     }
     return result;
@@ -113,14 +113,14 @@ static void on_forecast_wait_gone(_unused_ struct rpc_call *call, void *data)
 
 static int on_forecast_timeout(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *data)
 {
-    answer_forecast_wait(data, "the cluster has not come to rest, or its leader does not answer");
+    answer_forecast_wait(data, "the cluster has not settled, or its leader does not answer");
     return 0;
 }
 
 static void answer_asked_waits(struct service *s, uint32_t code, const char *reason)
 {
     const char *doubt = !code                           ? NULL
-                        : code == ERR_INVALID_PARAMETER ? "the leading node runs an older release"
+                        : code == ERR_INVALID_PARAMETER ? "the leader runs an older release"
                         : reason                        ? reason
                                                         : error_sentence(code);
     for (struct forecast_wait *w = s->forecast_waits, *next; w; w = next) {

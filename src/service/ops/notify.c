@@ -205,7 +205,7 @@ OPERATION(AddNotifyV2)
     if (code)
         return code;
     if (a->object.kind == RPC_CONTEXT_GROUP_SET) {
-        request_explain(r, "sets of groups have no events");
+        request_explain(r, "group sets have no events");
         return ERR_CALL_NOT_IMPLEMENTED;
     }
     struct handle_payload *t = payload_of(&a->object);

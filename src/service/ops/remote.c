@@ -8,8 +8,8 @@
 #include "service/request.h"
 
 /* Users of other machines. clusport-remote has authenticated them, and names them with SpeakFor. The service decides their
- * access itself, by the groups of the local account with that name: clusport-remote reads what strangers send, so an
- * attacker may control it.
+ * access itself, by the groups of the local account with that name: clusport-remote reads what unauthenticated clients send,
+ * so an attacker may control it.
  *
  * The system's databases may ask a directory on the network, so threads look the groups up. */
 

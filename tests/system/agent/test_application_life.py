@@ -78,7 +78,7 @@ class ApplicationLife(CommandTest):
         self.await_state("online", "proxy")
         os.killpg(self.main_process("web"), signal.SIGSTOP)
         self.done("resource", "set", "web", "--common", "DeadlockTimeout=4s")
-        self.assertIn("did not end within ", self.failure("web"))
+        self.assertIn("did not finish within ", self.failure("web"))
         until(lambda: not processes("gunicorn|8000/check"))
 
     def test_a_database_is_checked_as_its_user(self):
@@ -242,7 +242,7 @@ def bill():
         self.done("resource", "online", "app", *WAIT)
         main = self.main_process("app")
         os.kill(int(subprocess.check_output(["ps", "-o", "ppid=", "-p", str(main)])), signal.SIGKILL)
-        until(lambda: "nothing attends" in self.done("status", "app"))
+        until(lambda: "is unsupervised" in self.done("status", "app"))
         os.kill(main, signal.SIGKILL)
         until(lambda: not processes("^sleep 1005"))
 

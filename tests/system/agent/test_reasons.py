@@ -45,14 +45,14 @@ class Reasons(CommandTest):
         with open(trace, "w", encoding="ascii") as file:
             subprocess.run([sys.executable, "-c", 'def f(): raise ValueError("no port")\nf()'], stderr=file, check=False)
         self.create("broken", "Generic Application", f"CommandLine=sh -c 'cat {trace} >&2; exit 1'")
-        self.assertIn("ended at once with exit code 1: ValueError: no port;", self.refused(3, "resource", "online", "broken", "--wait"))
+        self.assertIn("ended immediately with exit code 1: ValueError: no port;", self.refused(3, "resource", "online", "broken", "--wait"))
         script = write_script(f"{self.service.folder}/script", "[ $1 != Online ] || { echo 'no port' >&2; exit 4; }")
         self.create("script", "Generic Script", f"ScriptFilepath={script}")
         self.assertIn("Online gave exit code 4: no port;", self.refused(3, "resource", "online", "script", "--wait"))
         # The service may be starting the old file, which is busy then.
         os.replace(write_script(script + ".new", "[ $1 != Online ] || { echo 'waiting for the database'; exec sleep 100; }"), script)
         self.done("resource", "set", "script", "--common", "PendingTimeout=1s")
-        self.assertIn("start did not end within 1000 ms; it said last: waiting for the database;",
+        self.assertIn("start did not finish within 1000 ms; last output: waiting for the database;",
                       self.refused(3, "resource", "online", "script", "--wait"))
 
     def test_output_without_a_log_daemon(self):
@@ -61,12 +61,12 @@ class Reasons(CommandTest):
                     "Environment=LANG=de_DE.UTF-8", "StopSignal=sigint")
         self.done("resource", "online", "printer", "--wait")
         self.assertRegex(self.service.read_log(), r"(?m)^printer\[\d+\]: de_DE.UTF-8 . Büro$")
-        self.assertIn("that of clusportd", self.done("type", "show", "Generic Application"))
+        self.assertIn("the log of clusportd", self.done("type", "show", "Generic Application"))
 
     def test_units_without_systemd(self):
         self.create("unit", "systemd:nginx")
         # A package can have made the folder by which systemd is known.
-        self.assertRegex(self.refused(3, "resource", "online", "unit", "--wait"), "systemd does not (run on this machine|answer)")
+        self.assertRegex(self.refused(3, "resource", "online", "unit", "--wait"), "systemd (is not running on this machine|does not answer)")
         self.done("resource", "offline", "unit", "--wait", "--timeout", "30s")
 
     def test_a_job_may_end(self):

@@ -60,7 +60,7 @@ class Damage(CliTest):
         self.assertIn("is not damaged", self.recover().stdout)
         flip_text(self.journal, "sleep 4711")
         self.assertRegex(self.try_start(), r"is damaged: the resource 'app' .*clusportd --recover --state .*backup --restore")
-        self.assertRegex(self.recover().stdout, r"given up: the resource 'app' .*\ngiven up: the resource user .*\nkept: ")
+        self.assertRegex(self.recover().stdout, r"discarded: the resource 'app' .*\ndiscarded: the resource user .*\nkept: ")
         self.assertIsNone(self.try_start())
         self.assertEqual(self.names("resource"), {"other"})
         self.assertIn("lost", self.history()[0]["kind"])

@@ -59,7 +59,7 @@ class Kept(CliTest):
         journal.close()
         flip_text(self.service.journal, "to-be-damaged")
         result = subprocess.run([CLUSPORTD, "--state", self.service.state, "--recover"], capture_output=True, text=True, timeout=LIMIT)
-        self.assertIn("given up", result.stdout)
+        self.assertIn("discarded", result.stdout)
         self.service.start()
         self.assert_continues()
 

@@ -218,7 +218,7 @@ class Calls(RemoteTest):
         before = descriptors(node)
         for answer, code, text in ((response(struct.pack("<I", 5)), DENIED, "does not know the account"),
                                    (response(struct.pack("<I", 87)), DENIED, "does not know the account"),
-                                   (response(struct.pack("<I", 8)), UNAVAILABLE, "no room for another connection of this user (error 8)"),
+                                   (response(struct.pack("<I", 8)), UNAVAILABLE, "cannot accept another connection from this user (error 8)"),
                                    (pdu(BIND_NAK, bytes(2)), DENIED, "does not know the account"),
                                    (pdu(FAULT, bytes(16)), UNAVAILABLE, "older than clusport-remote"), (b"", UNAVAILABLE, "has closed the connection")):
             for way in WAYS[:2]:
@@ -405,7 +405,7 @@ class Calls(RemoteTest):
                 fault = self.refusal(c.receive)
                 self.assertEqual((fault.code, fault.is_sealed), (DENIED, False))
                 self.assert_closed(c)
-        self.node.wait_for_log("call_refused .*alice.*not sealed, or was changed")
+        self.node.wait_for_log("call_refused .*alice.*not sealed, or was modified")
         self.assertNotIn("forged", self.node.clusport("group", "list"))
 
     def test_token_must_be_inside_its_fragment(self):
@@ -413,7 +413,7 @@ class Calls(RemoteTest):
         body = struct.pack("<IHH", 0, 0, GET_CLUSTER_NAME) + struct.pack("<BBBBI", c.kind, c.level, 0, 0, c.id) + bytes(8)
         c.send(c.sealer().seal(pdu(REQUEST, body, token_size=8) + bytes(OwnCipher.TOKEN_SIZE - 8), 24))
         self.assertEqual(self.refusal(c.receive).code, DENIED)
-        self.node.wait_for_log("call_refused .*alice.*not sealed, or was changed")
+        self.node.wait_for_log("call_refused .*alice.*not sealed, or was modified")
 
     def test_cancel_and_orphaned(self):
         c = self.connect().log_in()

@@ -135,7 +135,7 @@ class Keytabs(Test):
         change_key(keytab + ".new")
         os.rename(keytab + ".new", keytab)
         closed = REALM.write("closed.conf", REALM.configuration().replace("kdc = 127.0.0.1", "kdc = 127.0.0.1:8889"))
-        self.assertIn("made for an older key", status(node.host, KRB5CCNAME=cache, KRB5_CONFIG=closed))
+        self.assertIn("issued for an older key", status(node.host, KRB5CCNAME=cache, KRB5_CONFIG=closed))
         self.assertIn(service, run("klist", cache))  # other nodes may still accept it
         self.assert_opens(node.host, KRB5CCNAME=cache)
 

@@ -79,7 +79,7 @@ static void folder_with_other_things_is_left_alone(void **state)
     close(open(file, O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
     assert_return_code(chmod(folder, 01777), errno);
     const char *const args[] = {"--state", folder, "--socket", socket, NULL};
-    expect_refused_start(args, 1, "holds other things");
+    expect_refused_start(args, 1, "contains other files");
     assert_int_equal(mode_of(folder), 01777);
     unlink(file);
     assert_return_code(rmdir(folder), errno);

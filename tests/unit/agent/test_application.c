@@ -44,7 +44,7 @@ static bool stop_in_time(struct agent_fixture *f, uint32_t limit_ms)
 {
     assert_int_equal(begin(f, OPERATION_STOP, type, limit_ms), 0);
     await_result(f);
-    if (f->exit_code == AGENT_TIMED_OUT || strstr(f->detail, "does not die"))
+    if (f->exit_code == AGENT_TIMED_OUT || strstr(f->detail, "cannot be killed"))
         return false;
     assert_int_equal(f->exit_code, AGENT_OK);
     return true;
@@ -116,7 +116,7 @@ static void test_application_leaves_nothing_behind(void **state)
              "sh -c 'setsid sleep 600 & echo $! >%s.new; mv %s.new %s; exit 5'", path, path, path);
     set(f, "CommandLine", command);
     assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the command ended at once with exit code 5");
+    assert_string_equal(f->detail, "the command ended immediately with exit code 5");
     assert_true(is_gone(read_pid_at(path)));
 }
 
@@ -196,7 +196,7 @@ static void test_application_of_a_user(void **state)
     set(f, "CommandLine", "echo \"$(id -un) $USER $HOME $A\"; exit 4");
     property_set_multi(&f->properties, "Environment", "A=two\nlines", 12);
     assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the command ended at once with exit code 4: lines");
+    assert_string_equal(f->detail, "the command ended immediately with exit code 4: lines");
     property_set_multi(&f->properties, "Environment", "A=1\0reboot", 11);
     assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
     assert_non_null(strstr(f->detail, "is not NAME=value"));
@@ -206,8 +206,8 @@ static void test_application_of_a_user(void **state)
     assert_non_null(strstr(f->detail, "there is no signal INTT"));
     set(f, "StopSignal", "TERM");
     assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
-    assert_string_equal(f->detail,
-                        "the command ended at once with exit code 4: daemon daemon /usr/sbin 1");
+    assert_string_equal(
+        f->detail, "the command ended immediately with exit code 4: daemon daemon /usr/sbin 1");
 }
 
 static void test_application_that_nothing_attends(void **state)
@@ -275,7 +275,7 @@ static void test_application_that_ignores_sigterm(void **state)
         is_stopped = stop_in_time(f, limit_ms);
         assert_true(is_gone(pid));
     }
-    assert_non_null(strstr(f->detail, "did not end in time after SIGTERM and was killed"));
+    assert_non_null(strstr(f->detail, "did not exit in time after SIGTERM and was killed"));
 }
 
 static void test_application_that_cannot_run(void **state)
@@ -285,11 +285,12 @@ static void test_application_that_cannot_run(void **state)
     EXPECT_RUN(f, OPERATION_START, type, AGENT_NOT_CONFIGURED, "no command line is set");
     set(f, "CommandLine", "/no/such/program");
     assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
-    assert_non_null(strstr(f->detail, "the command ended at once with exit code 127: "));
+    assert_non_null(strstr(f->detail, "the command ended immediately with exit code 127: "));
     assert_non_null(strstr(f->detail, "/no/such/program: "));
     set(f, "CommandLine", "sh -c 'echo \"port 80 is in use\" >&2; exit 3'");
     assert_int_equal(start_until_noticed(f), AGENT_GENERIC);
-    assert_string_equal(f->detail, "the command ended at once with exit code 3: port 80 is in use");
+    assert_string_equal(f->detail,
+                        "the command ended immediately with exit code 3: port 80 is in use");
     set(f, "CurrentDirectory", "/no/such/folder");
     assert_int_equal(run(f, OPERATION_START, type), AGENT_NOT_INSTALLED);
     assert_int_equal(run(f, OPERATION_PROBE, type), AGENT_NOT_RUNNING);

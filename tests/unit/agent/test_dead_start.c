@@ -196,7 +196,7 @@ static void test_runner_ends_the_start(void **state)
     clock_run_ms(3 * LOOK_MS);
     await_result(f);
     assert_int_equal(f->exit_code, AGENT_GENERIC);
-    assert_string_equal(f->detail, "its program has ended at once: the server refuses");
+    assert_string_equal(f->detail, "its program exited immediately: the server refuses");
     assert_non_null(strstr(
         log_take(), "info: agent_start_in_vain resource=\"Resource one\" agent=heartbeat:redis\n"));
     assert_int_equal(begin(f, OPERATION_STOP, type, 60000), 0);

@@ -11,8 +11,8 @@ static void test_what_stock_agents_miss(void **state)
         {"heartbeat:Filesystem", "directory", "X is not mounted"},
         {"pacemaker:Dummy", "state", "X is gone"}};
     static const char *const meanings[] = {
-        "0 and no reason", "1: the agent reported an error and did not say which",
-        "2: a parameter is wrong", "3: the agent cannot do this", "4: something is not permitted"};
+        "0 and no reason", "1: the agent reported an unspecified error", "2: a parameter is wrong",
+        "3: the agent does not support this operation", "4: the agent has insufficient privileges"};
     char reason[OUTPUT_LINE_SIZE];
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -34,7 +34,8 @@ static void test_reasons_of_silent_agents(void **state)
     char reason[OUTPUT_LINE_SIZE];
     (void)state;
     default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
-    assert_string_equal(reason, "monitor gave exit code 7: the agent found that it does not run");
+    assert_string_equal(reason,
+                        "monitor gave exit code 7: the agent reports that it is not running");
     default_reason_explain(&o, 8, reason);
     assert_string_equal(reason, "monitor gave exit code 8 and no reason");
     snprintf(reason, sizeof(reason), "[findif] failed");

@@ -29,7 +29,7 @@ class ExitCodes(unittest.TestCase):
     def test_other_machines_may_have_it(self):
         for code, said, agent, parameters in (
                 (INSTALLED, "no network interface none0", "ip-address", {"ip": "127.1.2.3", "nic": "none0"}),
-                (INSTALLED, "no folder", "generic-application", {"command_line": "true", "directory": "{folder}/none"}),
+                (INSTALLED, "no directory", "generic-application", {"command_line": "true", "directory": "{folder}/none"}),
                 (PERMISSION, "no user", "generic-application", {"command_line": "true", "user": "nobody-here"}),
                 (INSTALLED, "no script", "generic-script", {"script": "{folder}/none"}),
                 (INSTALLED, "no disk", "physical-disk", {"device": "LABEL=none-here", "directory": "{folder}", "fstype": "ext4"})):

@@ -199,7 +199,7 @@ static void test_silent_failure_is_explained(void **state)
     EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_NOT_CONFIGURED,
                "start gave exit code 6: a parameter is missing or wrong");
     act(f, "signal");
-    EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_GENERIC, "start was ended by signal 9");
+    EXPECT_RUN(f, OPERATION_START, TALKER, AGENT_GENERIC, "start was terminated by signal 9");
 }
 
 /* The agent waits there until open_gate(). */

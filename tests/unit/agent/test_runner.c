@@ -107,7 +107,7 @@ static void test_late_agent_is_asked_to_end_and_then_killed(void **state)
     clock_run_ms(GRACE_MS);
     await_result(f);
     assert_int_equal(f->exit_code, AGENT_TIMED_OUT);
-    assert_string_equal(f->detail, "stop did not end within 7100 ms; it said last: with ***");
+    assert_string_equal(f->detail, "stop did not finish within 7100 ms; last output: with ***");
     assert_int_equal(waitpid(-1, NULL, WNOHANG), -1); /* the agent is reaped */
     assert_int_equal(count_scratch_files(f, "operation-*"), 0);
 }
@@ -133,7 +133,7 @@ static void test_limit_of_a_check_is_that_of_the_metadata(void **state)
     clock_run_ms(1000);
     f->pass_time = NULL;
     await_result(f);
-    assert_string_equal(f->detail, "monitor did not end within 1000 ms");
+    assert_string_equal(f->detail, "monitor did not finish within 1000 ms");
 }
 
 /* An agent is asked for its metadata once. An answer counts only if the agent succeeds in time. */
@@ -289,11 +289,10 @@ static void test_agent_that_cannot_be_run(void **state)
     _cleanup_free_ char *path = text_format("%s/ocf/own/a", f->folder);
     install_own_agent(f, "own/a", "#!/no/such/shell\n");
     run_in_vain(f, OPERATION_START, OWN);
-    assert_non_null(
-        strstr(f->detail, "own/a: the interpreter that its first line names is missing"));
+    assert_non_null(strstr(f->detail, "own/a: the interpreter in its #! line is missing"));
     install_own_agent(f, "own/a", "exit 0\n");
     run_in_vain(f, OPERATION_START, OWN);
-    assert_non_null(strstr(f->detail, "own/a: it has no first line that names its interpreter"));
+    assert_non_null(strstr(f->detail, "own/a: it has no #! line"));
     assert_return_code(chmod(path, 0644), errno);
     run_in_vain(f, OPERATION_START, OWN);
     assert_non_null(strstr(f->detail, "is not executable"));

@@ -206,14 +206,14 @@ static void test_physical_disk(void **state)
     assert_int_equal(waitpid(user, NULL, WNOHANG), 0);
     set(f, "EndProcesses", "true");
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
-    assert_non_null(strstr(f->detail, "and were ended: sleep ("));
+    assert_non_null(strstr(f->detail, "and were terminated: sleep ("));
     assert_int_equal(waitpid(user, NULL, 0), user);
 
     /* After a start that mounted nothing, all programs of the machine are on the file system of the folder. */
     set(f, "FSType", "xfs");
     set(f, "EndProcesses", "false");
     assert_int_equal(run(f, OPERATION_START, type), AGENT_GENERIC);
-    assert_non_null(strstr(f->detail, "is ext4; to say so: FSType=ext4"));
+    assert_non_null(strstr(f->detail, "is ext4; set FSType=ext4"));
     EXPECT_RUN(f, OPERATION_STOP, type, AGENT_OK, "");
     set(f, "FSType", "ext4");
     set(f, "EndProcesses", "true");
@@ -297,9 +297,9 @@ static void stop_beside_user_of(struct agent_fixture *f, const char *other_folde
     assert_false(has_other_ended);
     assert_int_equal(code, AGENT_OK);
     assert_int_equal(waitpid(user, NULL, 0), user);
-    snprintf(expected, sizeof(expected), "and were ended: sleep (%d)", (int)user);
-    assert_non_null(strstr(f->detail, "and were ended: "));
-    assert_string_equal(strstr(f->detail, "and were ended: "), expected);
+    snprintf(expected, sizeof(expected), "and were terminated: sleep (%d)", (int)user);
+    assert_non_null(strstr(f->detail, "and were terminated: "));
+    assert_string_equal(strstr(f->detail, "and were terminated: "), expected);
 }
 
 static void test_folder_with_a_blank(void **state)
@@ -423,7 +423,7 @@ static void test_ip_address(void **state)
     set(f, "Address", "192.0.2.7/24");
     EXPECT_RUN(f, OPERATION_START, type, AGENT_GENERIC,
                "no network of this machine includes 192.0.2.7; with Device and "
-               "SubnetMask it starts all the same");
+               "SubnetMask it starts anyway");
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
     set(f, "Device", "clus0");
     set(f, "Address", "192.0.2.700");

@@ -33,7 +33,7 @@ static void test_unit_that_does_not_run(void **state)
 
     manager->active_state = "inactive";
     EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
-               "web.service is inactive after its start: it has ended already");
+               "web.service is inactive after its start: it has already exited");
     manager->active_state = "failed";
     manager->trigger = -1;
     EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
@@ -294,7 +294,7 @@ static void test_machine_without_systemd(void **state)
     assert_int_equal(run(f, OPERATION_STOP, UNIT), AGENT_OK);
     assert_int_equal(run(f, OPERATION_PROBE, UNIT), AGENT_NOT_RUNNING);
     assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_NOT_RUN);
-    assert_non_null(strstr(f->detail, "systemd does not run on this machine"));
+    assert_non_null(strstr(f->detail, "systemd is not running on this machine"));
 }
 
 #define ORDER_FILE "/run/systemd/system/web.service.d/50-clusport.conf"
@@ -393,7 +393,7 @@ static void test_job_without_end(void **state)
         clock_run_ms(100);
         assert_int_equal(f->exit_code, AGENT_TIMED_OUT);
     }
-    assert_string_equal(f->detail, "stop did not end within 300 ms");
+    assert_string_equal(f->detail, "stop did not finish within 300 ms");
     begin_job(f, OPERATION_STOP, 100);
     begin_job(f, OPERATION_STOP, 200);
     begin_job(f, OPERATION_STOP, 100);

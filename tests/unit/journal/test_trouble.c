@@ -145,7 +145,7 @@ static void test_one_writer(void **state)
 {
     const struct scratch *s = *state;
     struct journal *j = open_journal(s->path, NULL);
-    assert_refused(s->path, &writing, -EBUSY, "running already");
+    assert_refused(s->path, &writing, -EBUSY, "already running");
     assert_int_equal(commit_changes(j, 1, 1), 0);
     journal_close(j);
     journal_close(open_journal(s->path, NULL));
@@ -159,8 +159,8 @@ static void test_files_that_are_no_journal(void **state)
     _cleanup_free_ char *other = text_format("%s/other.db", s->folder);
     _cleanup_free_ char *empty = text_format("%s/empty.db", s->folder);
 
-    assert_refused(missing, &writing, -ENOENT, "no such file or folder");
-    assert_refused(s->path, &reading, -ENOENT, "no such file or folder");
+    assert_refused(missing, &writing, -ENOENT, "no such file or directory");
+    assert_refused(s->path, &reading, -ENOENT, "no such file or directory");
 
     FILE *f = fopen(text, "we");
     for (int i = 0; i < 1000; i++)

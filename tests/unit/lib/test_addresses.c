@@ -171,7 +171,7 @@ static void test_the_file_of_clusters(_unused_ void **state)
         {"\r\n\n\rshop\nshop a", NULL, ", line 4: write the cluster's name and its nodes"},
         {"shop: a", NULL, ", line 1: write"},
         {"shop=a", NULL, ", line 1: write"},
-        {"#\nshop a b\xe4", NULL, ", line 2: 'b?' is no host name"},
+        {"#\nshop a b\xe4", NULL, ", line 2: 'b?' is not a host name"},
     };
     static char large[(1u << 20) + 2048];
     const char *nodes;

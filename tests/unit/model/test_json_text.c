@@ -97,7 +97,7 @@ static const char *refusal(const char *text, size_t size)
 
 static void test_each_mistake_has_its_reason(void **state)
 {
-    static const char escape[] = "there is no such escape sequence",
+    static const char escape[] = "invalid escape sequence",
                       utf16[] = "the text is UTF-16; save it as UTF-8";
     static const char *const cases[][2] = {
         {"[\"\\ud800\\udc00 \\udbff\\udfff \\ud7ff\\ue000\", 0.5, 9, true]", ""},
@@ -115,7 +115,7 @@ static void test_each_mistake_has_its_reason(void **state)
         {"[E]", "a value is expected"},
         {"[1 // no file\n]", "',' or ']' is expected"},
         {"{\"a\":1 2}", "',' or '}' is expected"},
-        {"{a\":1}", "a text in quotes is expected"},
+        {"{a\":1}", "a quoted string is expected"},
         {"[0.0000000000000000000000000000000000000000000000000000000000001]", ""},
         {"[0.00000000000000000000000000000000000000000000000000000000000001]",
          "a number is malformed or too large"},

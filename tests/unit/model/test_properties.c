@@ -165,7 +165,7 @@ static void a_resource_that_waits_says_for_what(void **state)
     model_record_wanted(f->m, &model_resource(f->m, "a")->o, true);
     model_record_wanted(f->m, &model_resource(f->m, "b")->o, true);
     fixture_end(f, 0);
-    expect_status(f, "a", "its start has not begun yet");
+    expect_status(f, "a", "waiting to start");
     expect_status(f, "b", "waits until 'a' is online");
     record_state(f, "a", RESOURCE_ONLINE_PENDING);
     record_state(f, "b", RESOURCE_ONLINE_PENDING);
@@ -179,15 +179,15 @@ static void a_resource_that_waits_says_for_what(void **state)
     record_state(f, "a", RESOURCE_OFFLINE_PENDING);
     record_state(f, "b", RESOURCE_OFFLINE_PENDING);
     expect_status(f, "a", "waits until 'b' is offline");
-    expect_status(f, "b", "its agent has not ended yet");
+    expect_status(f, "b", "its agent is still running");
     record_state(f, "b", RESOURCE_FAILED);
-    expect_status(f, "a", "its agent has not ended yet");
+    expect_status(f, "a", "its agent is still running");
     record_state(f, "b", RESOURCE_OFFLINE);
-    expect_status(f, "a", "its agent has not ended yet");
+    expect_status(f, "a", "its agent is still running");
     RECORD(f, model_record_failure(f->m, model_resource(f->m, "a"), "it is broken", 1000 * MS));
     expect_status(
         f, "a",
-        "its agent has not ended yet; last failure at 1970-01-01 00:00:01 UTC: it is broken");
+        "its agent is still running; last failure at 1970-01-01 00:00:01 UTC: it is broken");
 }
 
 /* The values that a type has marked as secret, whatever their format. */

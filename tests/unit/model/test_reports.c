@@ -183,7 +183,7 @@ static void test_a_resource_says_why_it_does_not_run(void **state)
     }
     assert_int_equal(create_resource(f, "x", "slow"), 0);
     STEP(f, 0, NODE_SEEN, .object_id = "2", .name = "n2", .number = NODE_DOWN);
-    assert_string_equal(read_only(f, a, "ResourceSpecificStatus"), "its start has not begun yet");
+    assert_string_equal(read_only(f, a, "ResourceSpecificStatus"), "waiting to start");
     record_state(f, "slow", RESOURCE_ONLINE_PENDING);
     assert_string_equal(read_only(f, a, "ResourceSpecificStatus"),
                         "waits until group 'x' is online");

@@ -456,9 +456,9 @@ static void test_documented_values(void **state)
     assert_string_equal(complaint(f, a, (struct property)TEXT_PROPERTY("A", "x")),
                         "A: 'x' is not an IP address");
     assert_string_equal(complaint(f, a, (struct property)TEXT_PROPERTY("M", "x")),
-                        "M: 'x' is not a netmask; it must be like 24 or 255.255.255.0");
+                        "M: 'x' is not a netmask, such as 24 or 255.255.255.0");
     assert_string_equal(complaint(f, g, (struct property)DWORD_PROPERTY("Priority", 3001)),
-                        "Priority is 3001, but Windows takes only 0 to 3000");
+                        "Priority is 3001, but Windows accepts only 0 to 3000");
     assert_string_equal(complaint(f, a, (struct property)DEFAULT_PROPERTY("Priority")), "");
     assert_string_equal(complaint(f, a, (struct property)DWORD_PROPERTY("Priority", 3001)), "");
     SET(f, 0, SET_COMMON_PROPERTIES, GROUP, "web", DWORD_PROPERTY("Priority", 3001));

@@ -30,7 +30,7 @@ static void each_mistake_is_explained(void **state)
         {"{\"name\":\"A\",\"class\":\"storage\",\"check_level\":10,\"properties\":[],"
          "\"parameters\":{}}",
          ""},
-        {"{\"name\":1}", "\"name\" must be a text in quotes\n"},
+        {"{\"name\":1}", "\"name\" must be a quoted string\n"},
         {"{\"check_level\":\"10\"}", "\"check_level\" must be a whole number without quotes\n"},
         {"{\"properties\":{}}", "\"properties\" must be a list: [...]\n"},
         {"{\"parameters\":[]}", "\"parameters\" must be an object: {...}\n"},
@@ -61,10 +61,9 @@ static void each_mistake_is_explained(void **state)
         {PROPERTY("dword", "\"8080\""),
          "\"default\" must be a whole number from 0 to 4294967295, without quotes\n"},
         {PROPERTY("long", "1.5"), "\"default\" must be a whole number without quotes\n"},
-        {PROPERTY("sz", "80"), "\"default\" must be a text in quotes\n"},
-        {PROPERTY("multi-sz", "[1]"), "\"default\" must be a list of texts in quotes: [...]\n"},
-        {PROPERTY("binary", "\"\""),
-         "\"default\" must be left out, because the format is binary\n"},
+        {PROPERTY("sz", "80"), "\"default\" must be a quoted string\n"},
+        {PROPERTY("multi-sz", "[1]"), "\"default\" must be a list of quoted strings: [...]\n"},
+        {PROPERTY("binary", "\"\""), "\"default\" must be omitted, because the format is binary\n"},
         {"{\"properties\":[{\"name\":\"P\",\"format\":\"sz\"},{\"name\":\"p\",\"format\":\"sz\"}]}",
          "the property \"p\" occurs twice\n"},
     };

@@ -105,14 +105,14 @@ static void test_no_recovery_is_suggested_beside_a_majority(void **state)
 static void test_why_there_is_no_leader(void **state)
 {
     static const char *const cases[][2] = {
-        {"VVv", "the nodes are agreeing"},
-        {"MMm", "the nodes are agreeing"},
+        {"VVv", "the nodes are electing"},
+        {"MMm", "the nodes are electing"},
         {"VVvv", "this node waits for c and d, because a majority of the nodes that have"},
         {"VFvvMm",
          "this node waits for b's former journal, c and d, because a majority of the nodes"},
         {"Vv", "this node waits for b, because a majority of the nodes"},
         {"MMmm", "this node waits for c and d, because a majority of the configured"},
-        {"vvv", "Corosync does not run"}};
+        {"vvv", "Corosync is not running"}};
     static const char *const absences[] = {
         [NODE_OUT_UNTIL_RETRY] = "the disk of this node",
         [NODE_REJOINS] = "the disk of this node",
@@ -134,7 +134,7 @@ static void test_why_there_is_no_leader(void **state)
     info.is_foreign = true;
     assert_reason("this node's journal belongs to another history");
     c.replica = NULL;
-    assert_reason("Corosync does not run");
+    assert_reason("Corosync is not running");
     for (size_t i = NODE_OUT_UNTIL_RETRY; i < ARRAY_SIZE(absences); i++) {
         c.membership.participation = (enum participation)i;
         assert_reason(absences[i]);
@@ -171,7 +171,7 @@ static void test_description(void **state)
         "{'name':'e','state':'catching up','behind':0},"
         "{'name':'f','state':'other history','behind':0},{'name':'g','state':'absent'}]}");
     set_nodes("V");
-    assert_description("{'leader':'','away':'the nodes are agreeing on who leads','format':1,"
+    assert_description("{'leader':'','away':'the nodes are electing a leader','format':1,"
                        "'nodes':[{'name':'a','state':'voter','behind':0}]}");
     c.replica = NULL;
     c.leader.leadership = LEADER_EXPECTED;
@@ -237,11 +237,11 @@ static void test_recovery(void **state)
     assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED, "the cluster has another history");
     c.jobs.job.kind = JOB_WRITE;
     assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED,
-                    "Corosync does not run, or the disk is busy");
+                    "Corosync is not running, or the disk is busy");
     c.jobs.job.kind = JOB_NONE;
     c.replica = NULL;
     assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED,
-                    "Corosync does not run, or the disk is busy");
+                    "Corosync is not running, or the disk is busy");
     assert_recovery(DO_IT | JOIN, ERR_INVALID_STATE, NOT_ENDED, "the nodes have not agreed");
     c.membership.participation = NODE_OUT_AHEAD;
     assert_recovery(DO_IT | JOIN, ERR_SUCCESS, END_AND_START_EMPTY,

@@ -505,7 +505,7 @@ static void a_refused_copy_is_requested_again(void **state)
     }
     assert_false(n->r->methods->leave(n->r));
     AWAIT(!n->group);
-    assert_away(n, "Corosync does not run");
+    assert_away(n, "Corosync is not running");
 }
 
 /* A node that returns gets only what it lacks, and does not restart for it. */
@@ -630,7 +630,7 @@ static void a_node_without_corosync_says_so(void **state)
     n->lacks_corosync = true;
     node_start(n);
     n->r->methods->fenced(n->r, 2, true);
-    assert_away(n, "Corosync does not run");
+    assert_away(n, "Corosync is not running");
     n->lacks_corosync = false;
     nodes_await_leader();
 }

@@ -188,8 +188,8 @@ static void test_answers_of_the_node(_unused_ void **state)
         uint32_t error;
         const char *reason;
     } cases[] = {
-        {"", 0, GONE, "ended the connection during the login;"},
-        {"a", 0, GONE, "ended the connection during the login;"},
+        {"", 0, GONE, "closed the connection during the login;"},
+        {"a", 0, GONE, "closed the connection during the login;"},
         {"x", 0, GONE, "is not clusport-remote;"},
         {"A", 0, GONE, "is not clusport-remote;"},
         {"n", 0, DENIED, "refuses the login: too late"},
