@@ -8,22 +8,22 @@
  *
  * These rules hold for every function:
  *   Errors       A function that returns DWORD or LONG returns ERROR_SUCCESS or an error code. After a failure a
- *                handle is NULL, a state is -1 and a BOOL is FALSE, and GetLastError() says why. Beside the errors
+ *                handle is NULL, a state is -1 and a BOOL is FALSE, and GetLastError() says why. Besides the errors
  *                that its comment names, each function may return ERROR_INVALID_HANDLE (the handle is closed, of
- *                another kind, or never was one), ERROR_INVALID_PARAMETER (a NULL that is not allowed, or a text of
+ *                another kind, or never was one), ERROR_INVALID_PARAMETER (a NULL that is not allowed, or a string of
  *                more than 65,535 WCHARs), ERROR_ACCESS_DENIED, ERROR_NOT_ENOUGH_MEMORY, ERROR_NO_UNICODE_TRANSLATION
- *                (an invalid text), ERROR_TOO_MANY_OPEN_FILES (no descriptor is left), RPC_S_SERVER_UNAVAILABLE (the
+ *                (an invalid string), ERROR_TOO_MANY_OPEN_FILES (no descriptor is left), RPC_S_SERVER_UNAVAILABLE (the
  *                service does not answer), RPC_S_CALL_FAILED and ERROR_TIMEOUT. After the last two the request may
- *                have been carried out, and only its answer is unknown. After any other error nothing has changed.
+ *                have been executed, and only its answer is unknown. After any other error nothing has changed.
  *   Blocking     A function that asks the cluster waits for the answer, and reconnects if the connection has broken.
- *                It waits 60 seconds, or as many as the variable CLUSPORT_CALL_TIMEOUT says. Opening an enumeration
+ *                It waits 60 seconds, or as many as the environment variable CLUSPORT_CALL_TIMEOUT sets. Opening an enumeration
  *                asks the cluster; counting, stepping and closing do not.
  *   Threads      Any thread may call any function at any time, also with the same handle. If a thread closes a handle
  *                that another one is using, that call ends cleanly. pthread_cancel() takes effect when a thread begins
  *                a call, not within it: to end a wait in GetClusterNotify, close the port. Sleep can be cancelled.
  *   fork()       The child has no handles: its parent's give ERROR_INVALID_HANDLE. It opens the cluster again, and so
  *                does a program after daemon(). The parent's connections stay open as long as the child has their
- *                descriptors: until it ends, or calls exec or closefrom(3).
+ *                descriptors: until it exits, or calls exec or closefrom(3).
  *   closefrom()  A program may close all descriptors: its handles and ports continue to work. It must then call
  *                ClusportGetFd or GetNotifyEventHandle again. It is safer to close them before the first port exists.
  *                A port's thread checks each descriptor and then uses it. If the program closes and reuses the number
@@ -34,9 +34,9 @@
  *                and must still be closed. CloseHandle closes any handle. Two handles in one call must belong to the
  *                same cluster and the same user, or the result is ERROR_INVALID_HANDLE. Cluster handles share their
  *                connections.
- *   Names        An object is named by its name or its id, ignoring case. The caller keeps the texts that it passes.
- *   Texts        "text+cch" means a buffer of WCHARs and a pointer to its size. The size is the buffer's capacity with
- *                the NUL before the call, and the text's length without the NUL after it. With a NULL buffer the
+ *   Names        An object is named by its name or its id, ignoring case. The caller owns the strings that it passes.
+ *   Strings      "text+cch" means a buffer of WCHARs and a pointer to its size. The size is the buffer's capacity with
+ *                the NUL before the call, and the string's length without the NUL after it. With a NULL buffer the
  *                function sets the length and succeeds. With a buffer that is too small it returns ERROR_MORE_DATA,
  *                the length without the NUL, and the part that fits. Both may be NULL; a buffer without its size is
  *                ERROR_INVALID_PARAMETER.
@@ -59,7 +59,7 @@ CLUSAPI_BEGIN
 
 /* ==== cluster ==== */
 
-/* Tells whether a node's cluster service is installed, configured and running. It needs no cluster handle.
+/* Reports whether a node's cluster service is installed, configured and running. It needs no cluster handle.
  *   lpszNodeName     NULL for this machine; then the function succeeds even if no service runs
  *   pdwClusterState  out: NODE_CLUSTER_STATE
  * For another node it asks the local service, and then that node itself, as OpenCluster does. RPC_S_SERVER_UNAVAILABLE
@@ -70,7 +70,7 @@ CLUSAPI_FUNCTION DWORD WINAPI GetNodeClusterState(LPCWSTR lpszNodeName, LPDWORD 
  *
  * The service of this machine has these names: NULL, "", ".", "localhost", the machine's short or full name, each of
  * its addresses, and the names of its node and cluster. Its socket is the one in CLUSPORT_SOCKET if that is set; of
- * several, separated by colons, the first that answers counts. If CLUSPORT_CLUSTER is set, NULL and "" stand for its
+ * several, separated by colons, the first that answers is used. If CLUSPORT_CLUSTER is set, NULL and "" stand for its
  * value.
  *
  * Any other name is that of a cluster or node on another machine, and may end with ":PORT". The library finds it in
@@ -80,7 +80,7 @@ CLUSAPI_FUNCTION DWORD WINAPI GetNodeClusterState(LPCWSTR lpszNodeName, LPDWORD 
  * Returns NULL on failure, and ClusportGetReason() of clusport.h says why. RPC_S_SERVER_UNAVAILABLE: the name is
  * unknown, or the service or a KDC does not answer. ERROR_ACCESS_DENIED: this user may not use the cluster or has no
  * ticket for it; or the local service runs as neither root nor the program's user, and is not trusted. Differs: a
- * local handle too survives a restart of the service. 3.1.4.2.1. */
+ * local handle also survives a restart of the service. 3.1.4.2.1. */
 CLUSAPI_FUNCTION HCLUSTER WINAPI OpenCluster(LPCWSTR lpszClusterName);
 
 /* Closes a cluster handle, and always returns TRUE. Ports that have registered it for HANDLE_CLOSE get that event. */
@@ -93,7 +93,7 @@ CLUSAPI_FUNCTION DWORD WINAPI SetClusterName(HCLUSTER hCluster, LPCWSTR lpszNewC
 /* Returns the cluster's name (text+cch) and version.
  *   lpClusterInfo  in: dwVersionInfoSize, the size of CLUSTERVERSIONINFO or of its older form CLUSTERVERSIONINFO_NT4;
  *                  out: the other members. May be NULL
- * ERROR_MORE_DATA (the version is set anyway), ERROR_INVALID_PARAMETER (another size). */
+ * ERROR_MORE_DATA (the version is set anyway), ERROR_INVALID_PARAMETER (any other size). */
 CLUSAPI_FUNCTION DWORD WINAPI GetClusterInformation(HCLUSTER hCluster, LPWSTR lpszClusterName,
                                                     LPDWORD lpcchClusterName,
                                                     LPCLUSTERVERSIONINFO lpClusterInfo);
@@ -107,7 +107,7 @@ CLUSAPI_FUNCTION DWORD WINAPI GetClusterQuorumResource(HCLUSTER hCluster, LPWSTR
                                                        LPDWORD lpcchDeviceName,
                                                        LPDWORD lpdwMaxQuorumLogSize);
 
-/* Makes a resource the quorum resource. Differs: the resource only gets this title, and need not be online. A
+/* Makes a resource the quorum resource. Differs: the resource only gets this designation, and need not be online. A
  * Pacemaker cluster returns ERROR_CALL_NOT_IMPLEMENTED, because the votes of Corosync decide.
  *   lpszDeviceName, dwMaxQuoLogSize  have no effect
  * ERROR_NOT_QUORUM_CAPABLE (its type lacks CLUS_CHAR_QUORUM), ERROR_DEPENDENCY_NOT_ALLOWED (it depends on another
@@ -116,13 +116,13 @@ CLUSAPI_FUNCTION DWORD WINAPI SetClusterQuorumResource(HRESOURCE hResource, LPCW
                                                        DWORD dwMaxQuoLogSize);
 
 /* Sends a control code (CLUSCTL_CLUSTER_*) to the cluster. This comment applies to all *Control functions.
- *   hHostNode                    the node that carries it out, a handle of the same cluster; NULL for the object's
+ *   hHostNode                    the node that executes it, a handle of the same cluster; NULL for the object's
  *                                owner, or the node that is asked. With one node it makes no difference
  *   dwControlCode                a code for the function's own kind of object
- *   lpInBuffer, nInBufferSize    in: the input and its size in bytes, with a text's NUL; NULL and 0 for none. More
+ *   lpInBuffer, nInBufferSize    in: the input and its size in bytes, with a string's NUL; NULL and 0 for none. More
  *                                than 16 MiB (as UTF-16) is ERROR_INVALID_PARAMETER
  *   lpOutBuffer, nOutBufferSize  out: the output, and the capacity in bytes; NULL and 0 ask for the size
- *   lpBytesReturned              out: the output's size in bytes, with a text's NUL. After ERROR_MORE_DATA it is the
+ *   lpBytesReturned              out: the output's size in bytes, with a string's NUL. After ERROR_MORE_DATA it is the
  *                                needed size, and after other errors 0. May be NULL
  * ERROR_INVALID_FUNCTION: the code is unknown, or for another kind of object. ERROR_MORE_DATA: lpOutBuffer is too
  * small, and unchanged.
@@ -137,20 +137,20 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterControl(HCLUSTER hCluster, HNODE hHostNode,
                                              DWORD nInBufferSize, LPVOID lpOutBuffer,
                                              DWORD nOutBufferSize, LPDWORD lpBytesReturned);
 
-/* Writes all that the cluster stores, with its history, to the file "clusport.db" in a folder of the program's node.
+/* Writes all that the cluster stores, with its history, to the file "clusport.db" in a directory of the program's node.
  * The backup is a consistent snapshot, and replaces an earlier one only when it is complete. It contains the cluster's
  * passwords.
- *   lpszPathName  absolute path of a folder to which only root, or the service's user, can write
+ *   lpszPathName  absolute path of a directory to which only root, or the service's user, can write
  * ERROR_BAD_PATHNAME (the path is relative), ERROR_FILE_NOT_FOUND, ERROR_DIRECTORY (it is a file), ERROR_ACCESS_DENIED
  * (other users can write there), ERROR_DISK_FULL. After ERROR_TIMEOUT the backup continues. Differs: since 2008
  * Windows refuses this function and the next one, and backs up by VSS. */
 CLUSAPI_FUNCTION DWORD WINAPI BackupClusterDatabase(HCLUSTER hCluster, LPCWSTR lpszPathName);
 
-/* Replaces what the cluster of this machine stores by a backup. When the function returns, the backup is verified. The
+/* Replaces what the cluster of this machine stores with a backup. When the function returns, the backup is verified. The
  * service of this node then takes all its resources offline and restarts, and brings online what was online in the
- * backup. That begins another history: open handles and ports continue with it after some seconds, and ports report a
- * loss. The old journal stays in the state folder, as "set-aside-TIME.db".
- *   lpszPathName           the folder of a backup
+ * backup. That begins a new history: open handles and ports continue with it after a few seconds, and ports report a
+ * loss. The old journal stays in the state directory, as "set-aside-TIME.db".
+ *   lpszPathName           the directory of a backup
  *   bForce                 on a Pacemaker cluster, restores even while the services of other nodes run. Their journals
  *                          are not used until "clusport recover --join" runs there. Pacemaker's own configuration and
  *                          the applications are not affected
@@ -162,10 +162,10 @@ CLUSAPI_FUNCTION DWORD WINAPI RestoreClusterDatabase(LPCWSTR lpszPathName, BOOL 
 
 /* ==== enumeration ====
  *
- * Open takes a snapshot of the objects, and Enum returns its entries by number. This comment applies to the
+ * Open takes a snapshot of the objects, and Enum returns its entries by index. This comment applies to the
  * enumerations of all kinds of objects.
  *   dwType    for Open: CLUSTER_ENUM_* flags, or those of the object's own enum
- *   dwIndex   counts from 0; any order is allowed
+ *   dwIndex   zero-based; any order is allowed
  *   lpdwType  out: the one flag to which the entry belongs
  *   lpszName  text+cch: the entry's name, also for a node
  * Open returns NULL on failure. ClusterOpenEnum refuses unknown flags with ERROR_INVALID_PARAMETER, and the others
@@ -200,7 +200,7 @@ CLUSAPI_FUNCTION DWORD WINAPI GetClusterNodeId(HNODE hNode, LPWSTR lpszNodeId, L
 /* Returns a new handle to the object's cluster, which the caller closes with CloseCluster. So do all GetClusterFrom*
  * functions. */
 CLUSAPI_FUNCTION HCLUSTER WINAPI GetClusterFromNode(HNODE hNode);
-/* These pause and resume a node. A paused node keeps its groups and takes no new ones. Pausing twice succeeds.
+/* These pause and resume a node. A paused node keeps its groups and accepts no new ones. Pausing twice succeeds.
  * ERROR_CLUSTER_NODE_NOT_PAUSED (there is nothing to resume), ERROR_CLUSTER_NODE_DOWN. 3.1.4.2.70, .71. */
 CLUSAPI_FUNCTION DWORD WINAPI PauseClusterNode(HNODE hNode);
 CLUSAPI_FUNCTION DWORD WINAPI ResumeClusterNode(HNODE hNode);
@@ -214,7 +214,7 @@ CLUSAPI_FUNCTION HNODE WINAPI OpenClusterNodeById(HCLUSTER hCluster, DWORD nodeI
  * in standby, so resources that can run nowhere else stop. With one node no group can leave. */
 CLUSAPI_FUNCTION DWORD WINAPI PauseClusterNodeEx(HNODE hNode, BOOL bDrainNode, DWORD dwPauseFlags,
                                                  HNODE hNodeDrainTarget);
-/* Resumes a node, and says which groups come back.
+/* Resumes a node, and specifies which groups fail back.
  *   dwResumeFlagsReserved  has no effect
  * ERROR_INVALID_PARAMETER (an unknown type), and the errors of ResumeClusterNode. Differs: the type has no effect.
  * With one node no group has left, and on a Pacemaker cluster the groups' preferences decide. */
@@ -229,7 +229,7 @@ ResumeClusterNodeEx(HNODE hNode, CLUSTER_NODE_RESUME_FAILBACK_TYPE eResumeFailba
  * node of Pacemaker), ERROR_GEN_FAILURE (pcs failed). ClusportGetReason() says what to do. After ERROR_TIMEOUT the
  * eviction continues. 3.1.4.2.72. */
 CLUSAPI_FUNCTION DWORD WINAPI EvictClusterNode(HNODE hNode);
-/* Works like EvictClusterNode, and tells whether the node was cleaned up.
+/* Works like EvictClusterNode, and reports whether the node was cleaned up.
  *   dwTimeOut         has no effect, because the clean-up comes before the node leaves
  *   phrCleanupStatus  out, may be NULL: S_OK, or a failure after ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP
  * ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP: the node has left but still has its configuration, for example because it is
@@ -252,7 +252,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterNodeCloseEnum(HNODEENUM hNodeEnum);
 
 /* Creates an empty, offline group on the node that is asked. Returns NULL on failure: ERROR_OBJECT_ALREADY_EXISTS (the
  * name is taken, or is another group's id), ERROR_INVALID_NAME (it is empty, or has control characters),
- * ERROR_FILENAME_EXCED_RANGE (it has more than 256 units of UTF-16), ERROR_NOT_ENOUGH_QUOTA (the cluster has 16,384
+ * ERROR_FILENAME_EXCED_RANGE (it has more than 256 UTF-16 code units), ERROR_NOT_ENOUGH_QUOTA (the cluster has 16,384
  * objects: nodes, groups, resources, their types, networks and interfaces). These rules hold for the names of all
  * objects. 3.1.4.2.43. */
 CLUSAPI_FUNCTION HGROUP WINAPI CreateClusterGroup(HCLUSTER hCluster, LPCWSTR lpszGroupName);
@@ -267,13 +267,13 @@ CLUSAPI_FUNCTION HCLUSTER WINAPI GetClusterFromGroup(HGROUP hGroup);
 CLUSAPI_FUNCTION CLUSTER_GROUP_STATE WINAPI GetClusterGroupState(HGROUP hGroup, LPWSTR lpszNodeName,
                                                                  LPDWORD lpcchNodeName);
 /* Renames a group. The rules of CreateClusterGroup hold, but a name that is taken gives ERROR_ALREADY_EXISTS. The
- * group's own name is allowed, also in another case. 3.1.4.2.47. */
+ * group's own name is allowed, also with different case. 3.1.4.2.47. */
 CLUSAPI_FUNCTION DWORD WINAPI SetClusterGroupName(HGROUP hGroup, LPCWSTR lpszGroupName);
 /* Brings all resources of a group online, on hDestinationNode or, if that is NULL, on its current node.
  * ERROR_IO_PENDING, ERROR_INVALID_STATE (a resource is pending), ERROR_HOST_NODE_NOT_AVAILABLE (its node is down, or
  * it cannot move to the destination), ERROR_SHARING_PAUSED (the node is paused). 3.1.4.2.50. */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterGroup(HGROUP hGroup, HNODE hDestinationNode);
-/* Takes a group offline, moves it, and brings the resources online that were online before. With a NULL node the
+/* Takes a group offline, moves it, and brings online the resources that were online before. With a NULL node the
  * cluster chooses one. A move to the current node succeeds and does nothing. ERROR_INVALID_STATE (the group is
  * pending), ERROR_HOST_NODE_NOT_AVAILABLE (no node can take it; with one node that is always the result for NULL).
  * 3.1.4.2.52, .53. */
@@ -298,7 +298,7 @@ CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterGroupEx(HGROUP hGroup, DWORD dwOffli
 CLUSAPI_FUNCTION DWORD WINAPI MoveClusterGroupEx(HGROUP hGroup, HNODE hDestinationNode,
                                                  DWORD dwMoveFlags, PBYTE lpInBuffer,
                                                  DWORD cbInBufferSize);
-/* Cancels a move that has not ended. Resources that were online come online on the node that has the group by then.
+/* Cancels a move that is in progress. Resources that were online come online on the node that has the group by then.
  *   dwCancelFlags_RESERVED  must be 0, or the result is ERROR_INVALID_PARAMETER
  * ERROR_INVALID_STATE: the group is not moving, as always with one node. */
 CLUSAPI_FUNCTION DWORD WINAPI CancelClusterGroupOperation(HGROUP hGroup,
@@ -390,7 +390,7 @@ CLUSAPI_FUNCTION BOOL WINAPI CanResourceBeDependent(HRESOURCE hResource,
  * 3.1.4.2.110. */
 CLUSAPI_FUNCTION DWORD WINAPI GetClusterResourceDependencyExpression(
     HRESOURCE hResource, LPWSTR lpszDependencyExpression, LPDWORD lpcchDependencyExpression);
-/* Sets the resource's dependencies by an expression of names or ids; "" removes all. Of the resources that "or" joins,
+/* Sets the resource's dependencies from an expression of names or ids; "" removes all. Of the resources that "or" joins,
  * one is enough. An "and" is not allowed within an "or". ERROR_INVALID_PARAMETER (the expression is malformed, or
  * names a resource of another group), ERROR_RESOURCE_NOT_FOUND, and the errors of AddClusterResourceDependency.
  * 3.1.4.2.109. */
@@ -398,7 +398,7 @@ CLUSAPI_FUNCTION DWORD WINAPI
 SetClusterResourceDependencyExpression(HRESOURCE hResource, LPCWSTR lpszDependencyExpression);
 /* These add a node to the possible owners of a resource, and remove one. The resource does not run on other nodes, and
  * its group does not fail over to them. ERROR_OBJECT_ALREADY_EXISTS (the node is a possible owner),
- * ERROR_CLUSTER_NODE_NOT_FOUND (it is none, or has left the cluster), ERROR_INVALID_STATE (the resource is on that
+ * ERROR_CLUSTER_NODE_NOT_FOUND (it is not one, or has left the cluster), ERROR_INVALID_STATE (the resource is on that
  * node, and not offline). 3.1.4.2.23, .24. */
 CLUSAPI_FUNCTION DWORD WINAPI AddClusterResourceNode(HRESOURCE hResource, HNODE hNode);
 CLUSAPI_FUNCTION DWORD WINAPI RemoveClusterResourceNode(HRESOURCE hResource, HNODE hNode);
@@ -446,14 +446,14 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterResourceTypeControl(HCLUSTER hCluster,
                                                          LPDWORD lpBytesReturned);
 /* Creates a resource type, which stays until it is deleted.
  *   lpszResourceTypeName  1 to 256 characters; ERROR_ALREADY_EXISTS if it is taken
- *   lpszDisplayName       a name for people; NULL takes the type's name
+ *   lpszDisplayName       a human-readable name; NULL uses the type's name
  *   lpszResourceTypeDll   Differs: the type's agent, "ocf:PROVIDER:AGENT" or "systemd:UNIT"
- *   dw*PollInterval       in milliseconds; 0 takes the default, 5000 for LooksAlive and 60000 for IsAlive
+ *   dw*PollInterval       in milliseconds; 0 selects the default, 5000 for LooksAlive and 60000 for IsAlive
  * ERROR_INVALID_PARAMETER (the name or agent is NULL or empty), ERROR_NOT_ENOUGH_QUOTA (see CreateClusterGroup). */
 CLUSAPI_FUNCTION DWORD WINAPI CreateClusterResourceType(
     HCLUSTER hCluster, LPCWSTR lpszResourceTypeName, LPCWSTR lpszDisplayName,
     LPCWSTR lpszResourceTypeDll, DWORD dwLooksAlivePollInterval, DWORD dwIsAlivePollInterval);
-/* Deletes a resource type. A type with a definition file returns at the service's next start.
+/* Deletes a resource type. A type with a definition file reappears when the service next starts.
  * ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, ERROR_DIR_NOT_EMPTY (resources of this type exist). */
 CLUSAPI_FUNCTION DWORD WINAPI DeleteClusterResourceType(HCLUSTER hCluster,
                                                         LPCWSTR lpszResourceTypeName);
@@ -523,12 +523,12 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterNetInterfaceControl(HNETINTERFACE hNetInter
 /* ==== cluster registry ====
  *
  * The registry has keys and values that all nodes share. The name of a key is a path with '\', relative to the given
- * key, ignoring case. Data is bytes; texts in it have the program's WCHARs, and their NUL counts ([MS-CMRP] 3.1.4.2.29
+ * key, ignoring case. Data is bytes; strings in it have the program's WCHARs, and their NUL counts ([MS-CMRP] 3.1.4.2.29
  * to .41). The handle of a deleted key gives ERROR_KEY_DELETED.
  *
- * Differs: samDesired and the security of keys decide nothing. A user who may change the cluster may change all keys,
+ * Differs: samDesired and the security of keys have no effect. A user who may change the cluster may change all keys,
  * and one who may read it may read all; ERROR_ACCESS_DENIED comes when a key is used. All keys and values together
- * take at most 32 MiB, and more is ERROR_NOT_ENOUGH_QUOTA. Each counts with about 256 bytes and twice its key's path.
+ * take at most 32 MiB, and more is ERROR_NOT_ENOUGH_QUOTA. Each counts as about 256 bytes and twice its key's path.
  *
  * As on Windows, the root has the value ClusterName and the keys Groups\ID, Resources\ID, ResourceTypes\NAME,
  * Nodes\ID, Networks\ID and NetworkInterfaces\ID. Their values are the object's common properties, and those of their
@@ -555,7 +555,7 @@ CLUSAPI_FUNCTION HKEY WINAPI GetClusterNetInterfaceKey(HNETINTERFACE hNetInterfa
  *   phkResult             out: the key
  *   lpdwDisposition       out: REG_CREATED_NEW_KEY or REG_OPENED_EXISTING_KEY; may be NULL
  * ERROR_INVALID_NAME: a part of the path is empty or longer than 255, or the whole path from the root is longer than
- * 32,767 units of UTF-16 or deeper than 512. */
+ * 32,767 UTF-16 code units or deeper than 512. */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegCreateKey(HKEY hKey, LPCWSTR lpszSubKey, DWORD dwOptions,
                                                  REGSAM samDesired,
                                                  LPSECURITY_ATTRIBUTES lpSecurityAttributes,
@@ -567,14 +567,14 @@ CLUSAPI_FUNCTION LONG WINAPI ClusterRegOpenKey(HKEY hKey, LPCWSTR lpszSubKey, RE
  * (the name is ""). */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegDeleteKey(HKEY hKey, LPCWSTR lpszSubKey);
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegCloseKey(HKEY hKey);
-/* Returns the name (text+cch) of a subkey by its number, which counts from 0. ERROR_NO_MORE_ITEMS, ERROR_MORE_DATA.
+/* Returns the name (text+cch) of a subkey by its zero-based index. ERROR_NO_MORE_ITEMS, ERROR_MORE_DATA.
  *   hKey               NULL stands for the root of the cluster that OpenCluster(NULL) opens
  *   lpftLastWriteTime  out, may be NULL: when the key or one of its values was last written */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegEnumKey(HKEY hKey, DWORD dwIndex, LPWSTR lpszName,
                                                LPDWORD lpcchName, PFILETIME lpftLastWriteTime);
 /* Sets a value to cbData bytes. Its type is REG_* or any other number. ERROR_INVALID_NAME (the name is longer than
  * 16,383). ERROR_INVALID_PARAMETER: the data has more than 1 MiB (as UTF-16); or, with 32-bit WCHARs, the type is one
- * for texts, and the data is no text or its size no multiple of four. Programs with 16-bit WCHARs may set any data:
+ * for strings, and the data is not a string or its size not a multiple of four. Programs with 16-bit WCHARs may set any data:
  * other programs then get an unpaired surrogate as U+FFFD, and an odd last byte as a WCHAR. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusterRegSetValue(HKEY hKey, LPCWSTR lpszValueName, DWORD dwType,
                                                  const BYTE *lpData, DWORD cbData);
@@ -588,12 +588,12 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterRegDeleteValue(HKEY hKey, LPCWSTR lpszValue
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegQueryValue(HKEY hKey, LPCWSTR lpszValueName,
                                                   LPDWORD lpdwValueType, LPBYTE lpData,
                                                   LPDWORD lpcbData);
-/* Reads a value by its number, which counts from 0: its name (text+cch), and the rest as ClusterRegQueryValue does.
+/* Reads a value by its zero-based index: its name (text+cch), and the rest as ClusterRegQueryValue does.
  * ERROR_NO_MORE_ITEMS. ERROR_MORE_DATA if a buffer is too small; then both sizes are set. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusterRegEnumValue(HKEY hKey, DWORD dwIndex, LPWSTR lpszValueName,
                                                   LPDWORD lpcchValueName, LPDWORD lpdwType,
                                                   LPBYTE lpData, LPDWORD lpcbData);
-/* Returns facts about a key; each output may be NULL. They are the number of subkeys, the length of the longest
+/* Returns information about a key; each output may be NULL. They are the number of subkeys, the length of the longest
  * subkey's name, the number of values, the length of the longest value's name (both in WCHARs without the NUL), the
  * sizes of the largest data and of the key's security (in bytes), and when the key was last written. */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegQueryInfoKey(HKEY hKey, LPDWORD lpcSubKeys,
@@ -610,7 +610,7 @@ CLUSAPI_FUNCTION LONG WINAPI ClusterRegGetKeySecurity(HKEY hKey,
                                                       SECURITY_INFORMATION RequestedInformation,
                                                       PSECURITY_DESCRIPTOR pSecurityDescriptor,
                                                       LPDWORD lpcbSecurityDescriptor);
-/* Sets parts of the key's security. ERROR_INVALID_PARAMETER: the descriptor is no valid self-relative one, or has more
+/* Sets parts of the key's security. ERROR_INVALID_PARAMETER: the descriptor is not a valid self-relative one, or has more
  * than 64 KiB. The entries of its lists are not checked. */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegSetKeySecurity(HKEY hKey,
                                                       SECURITY_INFORMATION SecurityInformation,

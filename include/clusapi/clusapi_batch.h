@@ -38,18 +38,18 @@ typedef enum _CLUSTER_REG_COMMAND {
  * other. These commands change something:
  *
  *   CLUSREG_CREATE_KEY    opens the key wzName, and creates it and the keys above it if they are missing. The
- *                         following commands are about its values
+ *                         following commands apply to its values
  *   CLUSREG_SET_VALUE     gives the value wzName the type dwOptions and the data lpData, cbData
  *   CLUSREG_DELETE_VALUE  deletes that value, which may be missing
- *   CLUSREG_DELETE_KEY    deletes that key, which may be missing, with all keys below it. The next command about a
+ *   CLUSREG_DELETE_KEY    deletes that key, which may be missing, with all keys below it. The next command on a
  *                         value needs CLUSREG_CREATE_KEY before it
  *
  * Names of keys are relative to the batch's key. Values belong to that key until the first CLUSREG_CREATE_KEY.
  *
  * A batch may set or delete values that show the properties of an object, but only those of one key, and it must do
- * nothing else: otherwise the result is ERROR_ACCESS_DENIED. If such a batch is refused, no command's number is given.
+ * nothing else: otherwise the result is ERROR_ACCESS_DENIED. If such a batch is refused, no command number is returned.
  *
- * A batch is carried out only if all its conditions hold in the registry as it was before the batch:
+ * A batch is committed only if all its conditions hold in the registry as it was before the batch:
  *
  *   CLUSREG_CONDITION_EXISTS, _NOT_EXISTS          test a value
  *   CLUSREG_CONDITION_KEY_EXISTS, _KEY_NOT_EXISTS  test a key
@@ -71,20 +71,20 @@ CLUSAPI_FUNCTION LONG WINAPI ClusterRegCreateBatch(HKEY hKey, HREGBATCH *pHREGBA
  *   dwOptions       a value's type, REG_*
  *   lpData, cbData  a value of at most 1 MiB; commands without a value ignore them
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_NO_UNICODE_TRANSLATION, ERROR_NOT_ENOUGH_MEMORY (the batch can
- * then no longer be carried out). */
+ * then no longer be committed). */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegBatchAddCommand(HREGBATCH hRegBatch,
                                                        CLUSTER_REG_COMMAND dwCommand,
                                                        LPCWSTR wzName, DWORD dwOptions,
                                                        const void *lpData, DWORD cbData);
-/* Carries the batch out (bCommit) or drops it, and closes the handle in any case.
+/* Commits the batch (bCommit) or discards it, and closes the handle in any case.
  *   failedCommandNumber  out, may be NULL: the number of the refused command, from 0, or -1 if there is none
  * ERROR_INVALID_HANDLE, ERROR_INVALID_DATA (a condition does not hold), ERROR_KEY_DELETED (the batch's key),
  * ERROR_INVALID_PARAMETER (a value without a key, or CLUSREG_DELETE_KEY without a name), and the errors of
  * ClusterRegCreateKey, ClusterRegSetValue, ClusterRegDeleteKey and ClusterRegDeleteValue. */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegCloseBatch(HREGBATCH hRegBatch, BOOL bCommit,
                                                   INT *failedCommandNumber);
-/* Works like ClusterRegCloseBatch. The manual does not describe the flags: here 0 drops the batch, and any other value
- * carries it out. */
+/* Works like ClusterRegCloseBatch. The manual does not describe the flags: here 0 discards the batch, and any other value
+ * commits it. */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegCloseBatchEx(HREGBATCH hRegBatch, DWORD flags,
                                                     INT *failedCommandNumber);
 
@@ -92,13 +92,13 @@ CLUSAPI_FUNCTION LONG WINAPI ClusterRegCloseBatchEx(HREGBATCH hRegBatch, DWORD f
  *
  * A batch port gets each batch that has changed something at a key or below it, as one notification, in order, also
  * across a restart of the service. It does not report the changes of other functions; a port of
- * CreateClusterNotifyPort reports both. The commands describe what has changed, so that carrying them out elsewhere
+ * CreateClusterNotifyPort reports both. The commands describe what has changed, so that replaying them elsewhere
  * gives the same result. Commands that changed nothing are left out, and a deleted key has one command for each key
  * below it. */
 
 /* This is one command of a notification. Its pointers are valid until the notification is closed. */
 typedef struct _CLUSTER_BATCH_COMMAND {
-    /* Beside the commands above there is CLUSREG_VALUE_DELETED, which has the old value. It comes before
+    /* Besides the commands above there is CLUSREG_VALUE_DELETED, which has the old value. It comes before
      * CLUSREG_SET_VALUE and CLUSREG_DELETE_VALUE of a value that existed. */
     CLUSTER_REG_COMMAND Command;
     DWORD dwOptions;    /* the value's type, REG_* */
@@ -155,7 +155,7 @@ CLUSAPI_FUNCTION LONG WINAPI ClusterRegReadBatchAddCommand(HREGREADBATCH hRegRea
                                                            LPCWSTR wzValueName);
 /* Reads the values, and closes the batch's handle unless the result is ERROR_INVALID_PARAMETER.
  *   phRegReadBatchReply  out: the reply, which the caller closes with ClusterRegCloseReadBatchReply
- * A missing value is no error of the call. ERROR_INVALID_HANDLE, ERROR_KEY_DELETED (the batch's key),
+ * A missing value is not an error of the call. ERROR_INVALID_HANDLE, ERROR_KEY_DELETED (the batch's key),
  * ERROR_NOT_ENOUGH_QUOTA (more than 4,096 names, or 16 MiB), ERROR_NOT_ENOUGH_MEMORY. */
 CLUSAPI_FUNCTION LONG WINAPI ClusterRegCloseReadBatch(HREGREADBATCH hRegReadBatch,
                                                       HREGREADBATCHREPLY *phRegReadBatchReply);

@@ -13,8 +13,8 @@ CLUSAPI_BEGIN
  *
  * A group starts when the groups and sets that it depends on are online. Bringing it online brings them online too.
  * Until then its resources are ClusterResourceOnlinePending. Only the start waits: if a provider later goes offline or
- * fails, the dependent stays as it is. The start does not wait for a group that was taken offline on purpose, or that
- * Pacemaker has given up. Sets raise no events. */
+ * fails, the dependent stays as it is. The start does not wait for a group that was deliberately taken offline, or that
+ * Pacemaker has given up on. Sets raise no events. */
 
 /* Makes a group start after another one. All functions that add a dependency have these errors:
  * ERROR_CIRCULAR_DEPENDENCY (a group would start after itself), ERROR_DEPENDENCY_ALREADY_EXISTS,
@@ -23,13 +23,13 @@ CLUSAPI_FUNCTION DWORD WINAPI AddClusterGroupDependency(HGROUP hDependentGroup,
                                                         HGROUP hProviderGroup);
 /* Removes a group's dependency. All functions that remove one may return ERROR_DEPENDENCY_NOT_FOUND. */
 CLUSAPI_FUNCTION DWORD WINAPI RemoveClusterGroupDependency(HGROUP hGroup, HGROUP hDependsOn);
-/* Replaces all dependencies of a group by "[A] and [B]", with names of groups or sets; "" removes all.
+/* Replaces all dependencies of a group with "[A] and [B]", with names of groups or sets; "" removes all.
  * ERROR_INVALID_PARAMETER (another form; there is no "or"), ERROR_GROUP_NOT_FOUND, and the errors of
  * AddClusterGroupDependency. */
 CLUSAPI_FUNCTION DWORD WINAPI SetGroupDependencyExpression(HGROUP hGroup,
                                                            LPCWSTR lpszDependencyExpression);
 
-/* ==== sets of groups ====
+/* ==== group sets ====
  *
  * The dependents of a set wait until its groups are online. A set has these common properties:
  *   StartupCount    the number of its groups that must be online; 0xffffffff for all

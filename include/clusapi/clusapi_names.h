@@ -208,7 +208,7 @@ CLUSAPI_BEGIN
 #define CLUSREG_NAME_RES_DATA2 L"ResourceSpecificData2"
 #define CLUSREG_NAME_RES_STATUS L"ResourceSpecificStatus"
 
-/* ---- properties of types of resources ---- */
+/* ---- properties of resource types ---- */
 
 #define CLUSREG_NAME_RESTYPE_NAME L"Name"
 #define CLUSREG_NAME_RESTYPE_DESC L"Description"
@@ -256,7 +256,7 @@ CLUSAPI_BEGIN
 #define CLUSREG_NAME_NETIFACE_ADDRESS L"Address"
 #define CLUSREG_NAME_NETIFACE_DESC L"Description"
 
-/* ---- properties of sets of groups ---- */
+/* ---- properties of group sets ---- */
 
 #define CLUSREG_NAME_GROUPSET_NAME L"Name"
 #define CLUSREG_NAME_GROUPSET_STARTUP_SETTING L"StartupSetting"
@@ -277,7 +277,7 @@ CLUSAPI_BEGIN
 #define CLUSREG_NAME_AFFINITYRULE_GROUPS L"Groups"
 #define CLUSREG_NAME_AFFINITYRULE_ENABLED L"Enabled"
 
-/* ---- private properties of the types that are here ---- */
+/* ---- private properties of the supported types ---- */
 
 #define CLUSREG_NAME_PHYSDISK_DISKIDTYPE L"DiskIdType"
 #define CLUSREG_NAME_PHYSDISK_DISKSIGNATURE L"DiskSignature"

@@ -5,7 +5,7 @@
 /* This part of clusapi.h has the notification ports. The rules at the top of clusapi.h hold here too.
  *
  * A port is a set of registrations and a position in the cluster's one log of changes. It delivers the changes that a
- * registration matches from its creation on, in the log's order, and each to one caller. A change that matches several
+ * registration matches after its creation, in the log's order, and each to one caller. A change that matches several
  * registrations is delivered once for each ([MS-CMRP] 3.1.1.8). Nothing is dropped silently: a change that is no
  * longer stored is reported as CLUSTER_RECONNECT, or in version 2 as CLUSTER_LOST_NOTIFICATIONS. Differs: Windows
  * keeps a queue in the cluster service. Here an idle port costs nothing, and a port survives a restart of the service
@@ -211,7 +211,7 @@ typedef enum CLUSTER_CHANGE_SHARED_VOLUME_V2 {
     CLUSTER_CHANGE_SHARED_VOLUME_ALL_V2 = 0x00000007,
 } CLUSTER_CHANGE_SHARED_VOLUME_V2;
 
-/* These flags exist only by name: no event of these types ever comes. The spellings are the SDK's. */
+/* These flags are only declared: no event of these types is ever delivered. The spellings are the SDK's. */
 typedef enum CLUSTER_CHANGE_GROUPSET_V2 {
     CLUSTER_CHANGE_GROUPSET_DELETED_v2 = 0x00000001,
     CLUSTER_CHANGE_GROUPSET_COMMON_PROPERTY_V2 = 0x00000002,
@@ -275,7 +275,7 @@ CLUSAPI_FUNCTION HCHANGE WINAPI CreateClusterNotifyPort(HCHANGE hChange, HCLUSTE
  *                 below it. The caller keeps the handle
  *   dwNotifyKey   is returned with each event
  * The registration ends only when hObject or the port is closed. It follows the object through renames. Registering
- * twice delivers twice. ERROR_INVALID_HANDLE (either handle, or hObject has another type than the flags),
+ * twice delivers twice. ERROR_INVALID_HANDLE (either handle, or hObject's type does not match the flags),
  * ERROR_INVALID_PARAMETER (flags of several types), ERROR_NOT_ENOUGH_MEMORY. Differs: the flags of networks and
  * interfaces work, although Microsoft's page omits them. [MS-CMRP] 3.1.4.2.59 to .62, ApiAddNotifyNetwork,
  * ApiAddNotifyNetInterface. */
@@ -294,7 +294,7 @@ CLUSAPI_FUNCTION DWORD WINAPI RegisterClusterNotify(HCHANGE hChange, DWORD dwFil
  *                   arrive; the event handle signals their arrival
  * ERROR_SUCCESS consumes the event. ERROR_MORE_DATA: lpszName is too small, and the next call returns the event again.
  * *lpcchName is then the length without the NUL, so call with one more; the other outputs are set too. WAIT_TIMEOUT
- * changes no output. ERROR_INVALID_HANDLE: it is no port, or was closed during the wait. ERROR_INVALID_PARAMETER:
+ * changes no output. ERROR_INVALID_HANDLE: it is not a port, or was closed during the wait. ERROR_INVALID_PARAMETER:
  * lpdwNotifyKey or lpdwFilterType is NULL, or lpcchName is while lpszName is not.
  *
  * A loop that never sets *lpcchName again, as in Microsoft's sample, still gets all events. The port remembers the last
@@ -309,7 +309,7 @@ CLUSAPI_FUNCTION DWORD WINAPI GetClusterNotify(HCHANGE hChange, DWORD_PTR *lpdwN
                                                LPDWORD lpcchName, DWORD dwMilliseconds);
 
 /* Closes a port of either version, and drops its unread events. When it returns, all threads that waited on the port
- * have returned ERROR_INVALID_HANDLE. It always returns TRUE, also for NULL or another value that is no port. */
+ * have returned ERROR_INVALID_HANDLE. It always returns TRUE, also for NULL or another value that is not a port. */
 CLUSAPI_FUNCTION BOOL WINAPI CloseClusterNotifyPort(HCHANGE hChange);
 
 /* Works like CreateClusterNotifyPort, for version 2.
@@ -338,10 +338,10 @@ CLUSAPI_FUNCTION DWORD WINAPI RegisterClusterResourceTypeNotifyV2(HCHANGE hChang
 
 /* Waits for the next event of a version 2 port. Only hChange and lpdwNotifyKey are required.
  *   pFilterAndType     out: the object type and exactly one flag
- *   buffer             out: the event's data, if any: a DWORD state, a property list, a text, a MULTI_SZ or an id
- *   lpbBufferSize      in: the buffer's capacity; out: the data's size; in bytes, with a text's NUL
- *   lpszObjectId, ...  out: texts with their NUL, or "" where the event has none ([MS-CMRP] 3.1.4.2.138)
- *   lpcchObjectId ...  in: a text's capacity; out: its size; in WCHARs, with the NUL
+ *   buffer             out: the event's data, if any: a DWORD state, a property list, a string, a MULTI_SZ or an id
+ *   lpbBufferSize      in: the buffer's capacity; out: the data's size; in bytes, with a string's NUL
+ *   lpszObjectId, ...  out: strings with their NUL, or "" where the event has none ([MS-CMRP] 3.1.4.2.138)
+ *   lpcchObjectId ...  in: a string's capacity; out: its size; in WCHARs, with the NUL
  * A buffer without its size pointer is ERROR_INVALID_PARAMETER. A size pointer without its buffer gets the size, and
  * the event is consumed anyway: to ask for sizes first, pass buffers of size 0. ERROR_MORE_DATA: a buffer is too
  * small, and the event is kept. Each size that was too small is set to the needed one, and the others are unchanged.

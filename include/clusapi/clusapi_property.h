@@ -116,7 +116,7 @@ typedef struct GROUP_FAILURE_INFO_BUFFER {
 /* QUERY_ and SET_MAINTENANCE_MODE use these types; QUERY returns a CLUS_MAINTENANCE_MODE_INFO. An online resource in
  * this mode is not checked until the mode or its online state ends. Windows has the mode only for disks.
  * ERROR_INVALID_STATE (the resource is not online), ERROR_CLUSTER_INVALID_REQUEST (it is the quorum resource),
- * ERROR_CALL_NOT_IMPLEMENTED (another type than MaintenanceModeTypeDisableIsAliveCheck). */
+ * ERROR_CALL_NOT_IMPLEMENTED (a type other than MaintenanceModeTypeDisableIsAliveCheck). */
 typedef enum _MAINTENANCE_MODE_TYPE_ENUM {
     MaintenanceModeTypeDisableIsAliveCheck = 1,
     MaintenanceModeTypeOfflineResource = 2,
@@ -139,7 +139,7 @@ typedef struct _CLUS_MAINTENANCE_MODE_INFOEX {
  *
  * A property list has a DWORD count, and then for each property its name, its values and an end mark. A value list has
  * values and one end mark. An entry is a CLUSPROP_SYNTAX, a DWORD cbLength, the data, and zero bytes up to a multiple
- * of 4. cbLength is in bytes, without the padding and with a text's NUL. Texts are in the program's WCHARs. A property
+ * of 4. cbLength is in bytes, without the padding and with a string's NUL. Strings are in the program's WCHARs. A property
  * of format EXPAND_SZ is returned with a second value, EXPANDED_SZ, and is set with the first alone. [MS-CMRP]
  * 2.2.3.10. */
 
@@ -237,7 +237,7 @@ typedef enum CLUSTER_PROPERTY_SYNTAX {
 
 #define ALIGN_CLUSPROP(count) (((count) + 3) & ~3)
 
-/* These declare a member or variable that is one entry, with room for cb bytes or cch WCHARs. */
+/* These declare a member or variable that is one entry, with space for cb bytes or cch WCHARs. */
 #define CLUSPROP_BINARY_DECLARE(name, cb)                                                          \
     struct {                                                                                       \
         CLUSPROP_SYNTAX Syntax;                                                                    \
@@ -266,7 +266,7 @@ typedef struct CLUSPROP_VALUE {
 } CLUSPROP_VALUE, *PCLUSPROP_VALUE;
 
 /* Each of these structs begins like CLUSPROP_VALUE. Programs step over values by sizeof, so a value of variable length
- * takes no room in its struct. */
+ * takes no space in its struct. */
 #define CLUSPROP_STRUCT(name, member)                                                              \
     __extension__ typedef struct name {                                                            \
         CLUSPROP_SYNTAX Syntax;                                                                    \

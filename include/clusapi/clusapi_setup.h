@@ -9,7 +9,7 @@
 
 CLUSAPI_BEGIN
 
-/* ==== making and destroying clusters ==== */
+/* ==== creating and destroying clusters ==== */
 
 typedef enum _CLUSTER_SETUP_PHASE {
     ClusterSetupPhaseInitialize = 1,
@@ -139,7 +139,7 @@ typedef enum _CLUSTER_SHARED_VOLUME_SNAPSHOT_STATE {
 } CLUSTER_SHARED_VOLUME_SNAPSHOT_STATE,
     *PCLUSTER_SHARED_VOLUME_SNAPSHOT_STATE;
 
-/* Not built: there are no shared volumes. A file system that all nodes mount is a resource as any other. */
+/* Not built: there are no shared volumes. A file system that all nodes mount is an ordinary resource. */
 CLUSAPI_FUNCTION DWORD WINAPI AddResourceToClusterSharedVolumes(HRESOURCE hResource);
 CLUSAPI_FUNCTION DWORD WINAPI RemoveResourceFromClusterSharedVolumes(HRESOURCE hResource);
 CLUSAPI_FUNCTION DWORD WINAPI IsFileOnClusterSharedVolume(LPCWSTR lpszPathName,
@@ -147,7 +147,7 @@ CLUSAPI_FUNCTION DWORD WINAPI IsFileOnClusterSharedVolume(LPCWSTR lpszPathName,
 CLUSAPI_FUNCTION DWORD WINAPI ClusterSharedVolumeSetSnapshotState(
     GUID guidSnapshotSet, LPCWSTR lpszVolumeName, CLUSTER_SHARED_VOLUME_SNAPSHOT_STATE state);
 
-/* ==== what the cluster tells a resource DLL ==== */
+/* ==== notifications to a resource DLL ==== */
 
 typedef struct CLUS_STARTING_PARAMS {
     DWORD dwSize;

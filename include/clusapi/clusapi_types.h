@@ -15,7 +15,7 @@ CLUSAPI_BEGIN
 #define CLUSAPI_VERSION CLUSAPI_VERSION_WINDOWS8
 #endif
 
-/* ---- handles: opaque, checked at each use, of no meaning in another process ---- */
+/* ---- handles: opaque, checked at each use, meaningless in another process ---- */
 
 typedef struct _HCLUSTER *HCLUSTER;
 typedef struct _HNODE *HNODE;
@@ -66,7 +66,7 @@ typedef enum CLUSTER_QUORUM_TYPE { OperationalQuorum = 0, ModifyQuorum = 1 } CLU
 #define CLUSTER_GET_MAJOR_VERSION(_ver) ((_ver) >> 16)
 #define CLUSTER_GET_MINOR_VERSION(_ver) ((_ver)&0xFFFF)
 
-/* The texts are truncated to fit, with their NUL. */
+/* The strings are truncated to fit, with their NUL. */
 typedef struct CLUSTERVERSIONINFO_NT4 {
     DWORD dwVersionInfoSize;
     WORD MajorVersion;

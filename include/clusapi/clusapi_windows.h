@@ -4,11 +4,11 @@
 
 /* This part of clusapi.h has the Windows types, constants and functions that it needs; windows.h has the rest. Values
  * and layouts are those of Windows: DWORD has 32 bits, DWORD_PTR is as wide as a pointer, and WCHAR is the compiler's
- * wchar_t. wprintf() and its relatives print such a text with %ls. For them %s is a char *, and prints only the first
+ * wchar_t. wprintf() and its relatives print such a string with %ls. For them %s is a char *, and prints only the first
  * letter, unless the program includes windows.h.
  *
  * libclusapi exports all these functions. Any thread may call them, and they report a failure through the thread's
- * last error. Texts are in WCHARs; "cch" counts WCHARs, and "cb" bytes. Only the wide forms exist: lstrcmpi means
+ * last error. Strings are in WCHARs; "cch" counts WCHARs, and "cb" bytes. Only the wide forms exist: lstrcmpi means
  * lstrcmpiW, as in a program that was compiled with UNICODE. */
 
 #ifdef __cplusplus
@@ -103,7 +103,7 @@ __extension__ typedef union _ULARGE_INTEGER {
     ULONGLONG QuadPart;
 } ULARGE_INTEGER, *PULARGE_INTEGER;
 
-/* A file time counts steps of 100 ns since 1601-01-01 UTC. */
+/* A file time counts 100 ns intervals since 1601-01-01 UTC. */
 typedef struct _FILETIME {
     DWORD dwLowDateTime;
     DWORD dwHighDateTime;
@@ -163,7 +163,7 @@ typedef struct _SECURITY_DESCRIPTOR_RELATIVE {
 #define LOWORD(l) ((WORD)((DWORD_PTR)(l)&0xffff))
 #define HIWORD(l) ((WORD)(((DWORD_PTR)(l) >> 16) & 0xffff))
 
-/* A program that was compiled with another width of wchar_t than the library's fails to link here, and the error names
+/* A program that was compiled with a different width of wchar_t from the library's fails to link here, and the error names
  * its width. A translation unit that needs only constants and types, and is not linked with the library, defines
  * CLUSAPI_NO_WCHAR_CHECK. */
 #if __SIZEOF_WCHAR_T__ == 4
@@ -287,17 +287,17 @@ CLUSAPI_FUNCTION void WINAPI SetLastError(DWORD dwErrCode);
 #define SUBLANG_DEFAULT 0x01
 #define MAKELANGID(primary, sub) ((((WORD)(sub)) << 10) | (WORD)(primary))
 
-/* Writes the sentence for an error code that the headers declare, in English whatever dwLanguageId is.
+/* Writes the message for an error code that the headers declare, in English whatever dwLanguageId is.
  *   dwFlags    FROM_SYSTEM is required; ALLOCATE_BUFFER and IGNORE_INSERTS are allowed. With MAX_WIDTH_MASK the
- *              sentence ends in a space, and otherwise in CR LF
+ *              message ends in a space, and otherwise in CR LF
  *   lpSource   is ignored
- *   lpBuffer   out: the text with its NUL. With ALLOCATE_BUFFER it is the address of an LPWSTR, cast, and the caller
+ *   lpBuffer   out: the string with its NUL. With ALLOCATE_BUFFER it is the address of an LPWSTR, cast, and the caller
  *              frees the memory with LocalFree
  *   nSize      lpBuffer's capacity in WCHARs with the NUL; with ALLOCATE_BUFFER the minimum
- *   Arguments  is ignored, because the sentences have no inserts
- * Returns the text's length in WCHARs without the NUL, or 0: ERROR_MR_MID_NOT_FOUND (an unknown code),
+ *   Arguments  is ignored, because the messages have no inserts
+ * Returns the string's length in WCHARs without the NUL, or 0: ERROR_MR_MID_NOT_FOUND (an unknown code),
  * ERROR_INSUFFICIENT_BUFFER, ERROR_INVALID_PARAMETER (other flags, or lpBuffer is NULL), ERROR_NOT_ENOUGH_MEMORY.
- * Differs: there are only messages of the system, and their wording is ours. */
+ * Differs: there are only system messages, and their wording is ours. */
 CLUSAPI_FUNCTION DWORD WINAPI FormatMessageW(DWORD dwFlags, LPCVOID lpSource, DWORD dwMessageId,
                                              DWORD dwLanguageId, LPWSTR lpBuffer, DWORD nSize,
                                              va_list *Arguments);
@@ -307,16 +307,16 @@ CLUSAPI_FUNCTION DWORD WINAPI FormatMessageA(DWORD dwFlags, LPCVOID lpSource, DW
                                              va_list *Arguments);
 #define FormatMessage FormatMessageW
 
-/* ---- text ---- */
+/* ---- strings ---- */
 
-/* These compare texts code point by code point, and return <0, 0 or >0. NULL comes before all texts. lstrcmpiW ignores
+/* These compare strings code point by code point, and return <0, 0 or >0. NULL comes before all strings. lstrcmpiW ignores
  * case as the cluster does for names, by the simple upper case of C.UTF-8. Differs: Windows sorts by the user's
  * locale; equality is the same except for linguistic subtleties. */
 CLUSAPI_FUNCTION int WINAPI lstrcmpW(LPCWSTR lpString1, LPCWSTR lpString2);
 CLUSAPI_FUNCTION int WINAPI lstrcmpiW(LPCWSTR lpString1, LPCWSTR lpString2);
 /* Returns the length in WCHARs without the NUL, or 0 for NULL. */
 CLUSAPI_FUNCTION int WINAPI lstrlenW(LPCWSTR lpString);
-/* These copy a text with its NUL. The second copies at most iMaxLength WCHARs including the NUL, which it always
+/* These copy a string with its NUL. The second copies at most iMaxLength WCHARs including the NUL, which it always
  * writes. They return lpString1. If a pointer is NULL or iMaxLength < 1, they write nothing and return NULL. */
 CLUSAPI_FUNCTION LPWSTR WINAPI lstrcpyW(LPWSTR lpString1, LPCWSTR lpString2);
 CLUSAPI_FUNCTION LPWSTR WINAPI lstrcpynW(LPWSTR lpString1, LPCWSTR lpString2, int iMaxLength);
@@ -354,7 +354,7 @@ CLUSAPI_FUNCTION HLOCAL WINAPI LocalAlloc(UINT uFlags, SIZE_T uBytes);
 /* Resizes memory, perhaps to another address. With LMEM_ZEROINIT the added bytes are zero. On failure it returns NULL,
  * and the old memory is unchanged: the errors of LocalAlloc, or ERROR_INVALID_PARAMETER (hMem is NULL). */
 CLUSAPI_FUNCTION HLOCAL WINAPI LocalReAlloc(HLOCAL hMem, SIZE_T uBytes, UINT uFlags);
-/* Frees memory of LocalAlloc, malloc, or C++'s new[] of a plain type. Accepts NULL. Returns NULL. */
+/* Frees memory from LocalAlloc, malloc, or C++'s new[] of a plain type. Accepts NULL. Returns NULL. */
 CLUSAPI_FUNCTION HLOCAL WINAPI LocalFree(HLOCAL hMem);
 
 /* ---- threads and waiting ---- */
@@ -369,10 +369,10 @@ typedef PTHREAD_START_ROUTINE LPTHREAD_START_ROUTINE;
 
 /* Starts a thread, whose return value becomes its exit code.
  *   lpThreadAttributes  is ignored, because handles are not inherited
- *   dwStackSize         in bytes; 0, or less than the system's minimum, takes the system's default
+ *   dwStackSize         in bytes; 0, or less than the system's minimum, selects the system's default
  *   dwCreationFlags     must be 0, or the result is ERROR_NOT_SUPPORTED: a thread cannot start suspended
  *   lpThreadId          out, may be NULL: a number that no other running thread here has
- * Returns a handle, which the caller closes with CloseHandle; that does not end the thread. Returns NULL on failure:
+ * Returns a handle, which the caller closes with CloseHandle; that does not terminate the thread. Returns NULL on failure:
  * ERROR_INVALID_PARAMETER (no start routine), ERROR_NOT_ENOUGH_MEMORY (also for lack of descriptors: each thread has
  * one). */
 CLUSAPI_FUNCTION HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES lpThreadAttributes,
@@ -384,7 +384,7 @@ CLUSAPI_FUNCTION HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES lpThreadAttrib
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (lpExitCode is NULL). */
 CLUSAPI_FUNCTION BOOL WINAPI GetExitCodeThread(HANDLE hThread, LPDWORD lpExitCode);
 
-/* Waits until a thread has ended, or an event handle of GetNotifyEventHandle is signalled.
+/* Waits until a thread has exited, or an event handle of GetNotifyEventHandle is signalled.
  *   dwMilliseconds  0 checks without waiting, and INFINITE has no limit
  * Returns WAIT_OBJECT_0, WAIT_TIMEOUT, or WAIT_FAILED with ERROR_INVALID_HANDLE (also if the event's port was closed
  * before). Any number of threads may wait for one handle, and closing it meanwhile does not end their wait. */

@@ -31,11 +31,11 @@
 
 CLUSAPI_BEGIN
 
-/* Returns the library's version, like "0.2.0", as a static text. */
+/* Returns the library's version, such as "1.0.0", as a static string. */
 CLUSAPI_FUNCTION const char *WINAPI ClusportVersion(void);
 
-/* Returns why this thread's last call to the service failed, beyond its error code. The text is one line of UTF-8 for
- * people, such as "only root and members of the group wheel may change this cluster" or "the type 'Physical Disk' has
+/* Returns why this thread's last call to the service failed, beyond its error code. The reason is one human-readable line
+ * of UTF-8, such as "only root and members of the group wheel may change this cluster" or "the type 'Physical Disk' has
  * no property 'Devcie'; it has Device, Directory, FSType and Options". It is "" if the call succeeded or nothing more
  * is known. It is never NULL, and stays valid until the thread's next call. */
 CLUSAPI_FUNCTION const char *WINAPI ClusportGetReason(void);
@@ -50,7 +50,7 @@ typedef struct CLUSPORT_KIND {
     LONGLONG llFlag;
 } CLUSPORT_KIND;
 
-/* Returns a kind of change by its index, which counts from 0. ERROR_NO_MORE_ITEMS after the last one,
+/* Returns a kind of change by its zero-based index. ERROR_NO_MORE_ITEMS after the last one,
  * ERROR_INVALID_PARAMETER (pKind is NULL). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportEnumKinds(DWORD dwIndex, CLUSPORT_KIND *pKind);
 
@@ -58,7 +58,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportEnumKinds(DWORD dwIndex, CLUSPORT_KIND *pK
 
 typedef struct CLUSPORT_FILTER {
     DWORD cbSize;
-    /* The filter matches these kinds, with commas between them: "resource.state", "group.*", "*". NULL matches all. */
+    /* The filter matches these kinds, separated by commas: "resource.state", "group.*", "*". NULL matches all. */
     const char *pszKinds;
     /* The filter matches only changes of this object, or of all objects if it is NULL. It is a handle of any kind that
      * clusapi.h opens, and may be closed after the call. A key includes all keys below it. */
@@ -89,7 +89,7 @@ typedef struct CLUSPORT_OPTIONS {
  *   pOptions  NULL begins with the next change
  *   phPort    out: the port, which the caller closes with CloseClusterNotifyPort
  * ERROR_INVALID_HANDLE (hCluster, or a filter's object), ERROR_INVALID_PARAMETER (a name that matches no kind, fSince
- * with fSnapshot, a revision that lies ahead, a wrong cbSize), ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may
+ * with fSnapshot, a future revision, a wrong cbSize), ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may
  * wait for the service. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilters,
                                                  DWORD dwCount, const CLUSPORT_OPTIONS *pOptions,
@@ -104,7 +104,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetFd(HCHANGE hPort, int *pfd);
 typedef enum CLUSPORT_VALUE_KIND {
     ClusportValueNone = 0,
     ClusportValueNumber = 1,     /* the value is dwNumber */
-    ClusportValueText = 2,       /* a WCHAR text with its NUL */
+    ClusportValueText = 2,       /* a WCHAR string with its NUL */
     ClusportValueTextList = 3,   /* a MULTI_SZ of WCHARs */
     ClusportValueProperties = 4, /* a property list, as control codes return it */
     ClusportValueRegistry = 5, /* dwNumber is the REG_* type, and the data is as in the registry */
@@ -118,7 +118,7 @@ typedef struct CLUSPORT_VALUE {
     DWORD cbData;
 } CLUSPORT_VALUE;
 
-/* A notification has all that is known of one event. Only the pointers of its values may be NULL; a text that does not
+/* A notification holds everything known about one event. Only the pointers of its values may be NULL; a string that does not
  * apply is "". */
 typedef struct CLUSPORT_NOTIFICATION {
     DWORD cbSize;
@@ -135,7 +135,7 @@ typedef struct CLUSPORT_NOTIFICATION {
     ULONGLONG ullRevision;    /* 0 for the port's own events */
     ULONGLONG ullTransaction; /* revision of the transaction's first change */
     BOOL fLast;               /* this is the transaction's last change */
-    BOOL fInitial;            /* this is no change, but an object of the snapshot */
+    BOOL fInitial;            /* this is an object of the snapshot, not a change */
     LONGLONG llTime;          /* nanoseconds since 1970, by the clock of the changing node */
     const WCHAR *pszObjectId;
     const WCHAR *pszParentId; /* a resource's group, a group's node, a registry value's name */
@@ -160,11 +160,11 @@ typedef struct CLUSPORT_NOTIFICATION {
     ULONGLONG ullLostFirst;
     ULONGLONG ullLostLast;
     ULONGLONG ullLostCount;
-    /* For a state, including an initial one, this sentence for people gives the reason and says what happens next, such
+    /* For a state, including an initial one, this human-readable sentence gives the reason and says what happens next, such
      * as "exit code 1: port 80 is in use; next start at 12:30:05". It may be "". */
     const WCHAR *pszDetail;
     /* This is the name of the new history if "port.lost" comes because the cluster's state was replaced, and otherwise
-     * "". It is then unknown what was lost, so ullLostCount is 0. Read the state again, by a port with fSnapshot. */
+     * "". It is then unknown what was lost, so ullLostCount is 0. Read the state again, using a port with fSnapshot. */
     const char *pszHistory;
 } CLUSPORT_NOTIFICATION;
 
@@ -172,7 +172,7 @@ typedef struct CLUSPORT_NOTIFICATION {
  * GetClusterNotify or GetClusterNotifyV2, and always the losses.
  *   dwMilliseconds  the longest wait, as in GetClusterNotify; 0 does not wait, and INFINITE has no limit
  *   ppNotification  out: the notification, which the caller frees with ClusportFreeNotification()
- * WAIT_TIMEOUT, ERROR_INVALID_HANDLE (it is no port, or was closed during the wait), ERROR_INVALID_PARAMETER
+ * WAIT_TIMEOUT, ERROR_INVALID_HANDLE (it is not a port, or was closed during the wait), ERROR_INVALID_PARAMETER
  * (ppNotification is NULL), ERROR_NOT_ENOUGH_MEMORY (the next call returns the notification). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetNotification(HCHANGE hPort, DWORD dwMilliseconds,
                                                       CLUSPORT_NOTIFICATION **ppNotification);
@@ -185,7 +185,7 @@ typedef struct CLUSPORT_POSITION {
     char szHistory[32];    /* the history in which the revision counts */
 } CLUSPORT_POSITION;
 
-/* Returns the position of a port of any version, so that another port can continue there, by fSince, ullSince and
+/* Returns the position of a port of any version, so that another port can continue there, using fSince, ullSince and
  * pszHistory of CLUSPORT_OPTIONS. Call it when the delivered notifications are handled. ERROR_IO_PENDING: the port is
  * still delivering a snapshot, or the report of a new history; the position is known after a later call for a
  * notification. ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pPosition is NULL, or cbSize is wrong). */
@@ -194,8 +194,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 /* ---- resources ---- */
 
 /* Windows does not have these bits of a resource's read-only common property StatusInformation. */
-/* The resource is online, and a private property has another value than at its start. This bit is never set on a
- * Pacemaker cluster, which applies such a change automatically. */
+/* The resource is online, and a private property has changed since it started. This bit is never set on a
+ * Pacemaker cluster, which applies such a change automatically. It exists since 1.0. */
 #define CLUSPORT_STATUS_NEEDS_RESTART (1ull << 58)
 /* The resource is a promoted instance of a promotable clone. */
 #define CLUSPORT_STATUS_PROMOTED (1ull << 59)
@@ -215,7 +215,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 /* Describes a resource type as JSON, with "name", "agent" and "properties". That is an array of the private
  * properties, with "name", "format" ("sz", "dword", ...) and, where they are known, "required", "default", "secret"
  * and "description". If "properties" is missing, it is unknown which ones the agent takes. "mistakes" lists what is
- * wrong in the type's file, as texts for people.
+ * wrong in the type's file, as human-readable strings.
  *   lpszTypeName    a type's name, or an installed agent such as "ocf:heartbeat:Filesystem"
  *   lpszDefinition  UTF-8 with a NUL; may be NULL
  *   lpcbDefinition  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
@@ -230,13 +230,13 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeType(HCLUSTER hCluster, LPCWSTR lp
  * DeleteClusterResource. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
 
-/* ---- what would happen ----
+/* ---- forecasts and previews ----
  *
- * The functions from here to the next heading but two exist since version 1.0. An older service gives
+ * The functions for forecasts, previews, incidents and remedies exist since 1.0. An older service returns
  * RPC_S_PROCNUM_OUT_OF_RANGE. Their answers are JSON in UTF-8, which the caller frees with LocalFree(). Later releases may add
- * fields and kinds. Times are strings of RFC 3339 in UTC. */
+ * fields and kinds. Times are RFC 3339 strings in UTC. */
 
-/* Tells for each running group where it would run after the loss of its node. Pacemaker's scheduler decides that. It predicts
+/* Returns, for each running group, where it would run after the loss of its node. Pacemaker's scheduler decides that. It predicts
  * placement, and not that a start succeeds.
  *   {"state": "current", "detail": "", "single_machine": false, "warnings": [], "groups": [
  *     {"name": "web", "id": "GUID", "node": "node1", "promoted": false, "would_run_on": null, "at_risk": true,
@@ -264,20 +264,20 @@ typedef enum CLUSPORT_REQUEST {
     ClusportRequestDrain = 6, /* of a node */
 } CLUSPORT_REQUEST;
 
-/* Tells what a request would do now, and changes nothing. It needs the same access as the request.
+/* Returns what a request would do now, and changes nothing. It needs the same access as the request.
  *   {"actions": [{"action": "move", "resource": "app", "group": "web", "from": "node1", "to": "node2", "unasked": false}]}
  * "action" is "start", "stop", "move", "restart", "promote" or "demote". "from" and "to" may be null. An action is "unasked" if
  * it leaves something stopped, or without a promoted instance, that the request did not ask to stop.
  *   hObject    the group, resource or node
  *   dwRequest  CLUSPORT_REQUEST
- *   hNode      the node to which groups are to go, or NULL
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the request does not fit the object, or ppszPreview is NULL),
+ *   hNode      the destination of the groups, or NULL
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the request does not apply to the object, or ppszPreview is NULL),
  * ERROR_NOT_ENOUGH_MEMORY, ERROR_CAN_NOT_COMPLETE (the outcome cannot be computed), or the error with which the request
  * would be refused. ClusportGetReason() says more. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode,
                                                      LPSTR *ppszPreview);
 
-/* ---- what happened ---- */
+/* ---- incidents ---- */
 
 #define CLUSPORT_INCIDENTS_STEPS 1u /* each one has its "steps" */
 #define CLUSPORT_INCIDENTS_NODES 2u /* the outages of nodes, in place of the incidents of groups */
@@ -313,7 +313,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetIncidents(HCLUSTER hCluster,
                                                    const CLUSPORT_INCIDENT_FILTER *pFilter,
                                                    LPSTR *ppszIncidents);
 
-/* Says why the program makes its following requests. The incidents that they cause keep the string. It applies to all threads
+/* Sets the reason for the program's subsequent requests. The incidents that they cause keep the string. It applies to all threads
  * and handles of the program for this cluster, until the next call, or until the last of these handles is closed.
  *   lpszReason  at most 1,000 characters; NULL or "" gives no reason
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the string is too long), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
@@ -321,12 +321,12 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWST
 
 /* ---- remedies ---- */
 
-/* Forgets the failures of a resource on all nodes, so that it may run there again. A failed resource that is wanted online
+/* Clears the failures of a resource on all nodes, so that it may run there again. A failed resource that should be online
  * starts. The read-only property FailCounts has them, as strings "NODE=COUNT"; COUNT is a number or INFINITY.
  * ERROR_INVALID_HANDLE, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCleanUpResource(HRESOURCE hResource);
 
-/* Switches Pacemaker's maintenance mode, in which it starts, stops and monitors no resource. ERROR_INVALID_HANDLE,
+/* Enables or disables maintenance mode, in which Pacemaker starts, stops and monitors no resource. ERROR_INVALID_HANDLE,
  * ERROR_NOT_SUPPORTED (a single machine), or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSetMaintenanceMode(HCLUSTER hCluster, BOOL fOn);
 
@@ -335,12 +335,12 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetMaintenanceMode(HCLUSTER hCluster, BOOL
 /* Returns the revision of the last change that the program's node has. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRevision(HCLUSTER hCluster, ULONGLONG *pullRevision);
 
-/* Finds the revision after which a port has to begin, by ullSince of CLUSPORT_OPTIONS, to get all changes since a time. All
+/* Finds the revision after which a port must begin (ullSince of CLUSPORT_OPTIONS) to get all changes since a time. All
  * stored changes up to it are older. Later ones can be older too, if a clock was set back or changes are damaged.
  *   llTime        nanoseconds since 1970
  *   pullRevision  out: the revision; 0 if no stored change is known to be older
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pullRevision is NULL), or the service's error. A service from before this
- * function gives RPC_S_PROCNUM_OUT_OF_RANGE. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pullRevision is NULL), or the service's error. The function exists since 1.0;
+ * an older service returns RPC_S_PROCNUM_OUT_OF_RANGE. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportFindRevision(HCLUSTER hCluster, LONGLONG llTime,
                                                    ULONGLONG *pullRevision);
 
@@ -351,20 +351,20 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportFindRevision(HCLUSTER hCluster, LONGLONG l
  * ERROR_INVALID_HANDLE, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSync(HCLUSTER hCluster, ULONGLONG *pullRevision);
 
-/* Tells whether the program's node has quorum: it belongs to a majority of the cluster, and may act. Without quorum
- * the node carries out no request, and other nodes may have taken over. A cluster of one node always has quorum.
+/* Reports whether the program's node has quorum: it belongs to a majority of the cluster, and may act. Without quorum
+ * the node executes no requests, and other nodes may have taken over. A cluster of one node always has quorum.
  *
  * When the quorum changes, every port gets an event: "port.quorum-lost" or "port.quorum-regained" here,
  * CLUSTER_CHANGE_QUORUM_STATE with the cluster's name in version 1, and the same flag of QUORUM, with no id and an
  * empty buffer, in version 2. The last two do not say whether it was lost or regained; this function does. A port that
- * is created without quorum gets the event at once. The event comes before all unread changes, and has the state at
+ * is created without quorum gets the event immediately. The event comes before all unread changes, and has the state at
  * the time of its delivery. So a quorum that was lost and regained before the program read the port may give no event,
  * or only the last one. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetQuorum(HCLUSTER hCluster, BOOL *pfQuorate);
 
 /* Claims a named reader, which only one program in the whole cluster can have at a time. The cluster keeps the
- * reader's position. When the program or its node ends, the next program that claims it continues there. So each event
- * is handled at least once: the events since the last save come again.
+ * reader's position. When the program exits or its node goes down, the next program that claims it continues there. So each event
+ * is handled at least once: the events since the last save are delivered again.
  *   lpszName      any name; the first claim creates the reader
  *   ullSince      a new reader begins after this revision
  *   pullRevision  out: the last handled revision, for ullSince of CLUSPORT_OPTIONS
@@ -378,7 +378,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportClaimReader(HCLUSTER hCluster, LPCWSTR lps
  * errors are those of ClusportClaimReader(). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSaveReader(HCLUSTER hCluster, LPCWSTR lpszName,
                                                  ULONGLONG ullRevision);
-/* Releases a reader, so that other programs may claim it. The end of the program does the same. fForget deletes the
+/* Releases a reader, so that other programs may claim it. Exiting the program does the same. fForget deletes the
  * reader with its position. The errors are those of ClusportClaimReader(). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportEndReader(HCLUSTER hCluster, LPCWSTR lpszName, BOOL fForget);
 
@@ -418,14 +418,14 @@ typedef struct CLUSPORT_SERVICE_INFO {
     char szHistory[32]; /* the history in which revisions count; since 0.2.0 */
 } CLUSPORT_SERVICE_INFO;
 
-/* Describes the service behind the handle. Texts are truncated to fit. A service whose state was replaced has another
+/* Describes the service behind the handle. Strings are truncated to fit. A service whose state was replaced has a different
  * szHistory, in which earlier revisions mean nothing. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetServiceInfo(HCLUSTER hCluster,
                                                      CLUSPORT_SERVICE_INFO *pInfo);
 
 /* Returns the address and port of the node that the handle is connected to by TCP, as "10.0.0.2:12588" or
- * "[2001:db8::2]:12588". Without a connection the text is that of the last connection. It is "" if the handle uses a
- * socket of this machine. The function never waits, and exists since the version after 0.2.0.
+ * "[2001:db8::2]:12588". Without a connection the string is that of the last connection. It is "" if the handle uses a
+ * socket of this machine. The function never waits, and exists since release f1a4014b.
  *   lpszAddress  UTF-8 with a NUL; may be NULL
  *   lpcbAddress  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
  * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE,
@@ -441,13 +441,13 @@ typedef struct CLUSPORT_RELEASE {
 } CLUSPORT_RELEASE;
 
 /* Returns the release of the service behind the handle, or of the library itself if hCluster is NULL. A commit ends
- * with "-changed" if files differed from it. The function exists since the version after 0.2.0; an older service gives
+ * with "-changed" if files differed from it. The function exists since release f1a4014b; an older service returns
  * RPC_S_PROCNUM_OUT_OF_RANGE. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRelease(HCLUSTER hCluster, CLUSPORT_RELEASE *pRelease);
 
-/* Returns what the service watches for a running resource, in order to notice its death at once: "process 4711", "unit
+/* Returns what the service watches for a running resource, in order to detect its failure immediately: "process 4711", "unit
  * nginx.service", "address 10.0.0.5" or "mount /srv". On Pacemaker a remark in parentheses follows, which says whether the
- * resource is then recovered at once, or why not. The text is "" if the resource is only checked at its intervals, or does
+ * resource is then recovered immediately, or why not. The string is "" if the resource is only checked at its intervals, or does
  * not run. The function asks the service of the resource's node.
  *   lpszWatched  UTF-8 with a NUL; may be NULL
  *   lpcbWatched  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
@@ -458,7 +458,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeWatch(HRESOURCE hResource, LPSTR l
 
 /* Compares the journals of the cluster's nodes, as JSON:
  *   {"leader":"node1","away":"","nodes":[{"name":"node1","state":"voter","behind":0}]}
- * All changes go through the "leader". "away" is a sentence for people on why this node cannot continue and what to
+ * All changes go through the "leader". "away" is a human-readable sentence on why this node cannot continue and what to
  * do, or "" if it can. A node's "state" is "voter", "catching up", "absent" or "other history". "behind" is the number
  * of entries that it lacks, and is missing for an absent node. A cluster of one node has no "nodes".
  *   lpszStatus  UTF-8 with a NUL; may be NULL
@@ -475,7 +475,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetJournalStatus(HCLUSTER hCluster, LPSTR 
 /* Lets this node continue without the nodes that it waits for, when an administrator knows that they are permanently
  * lost. The cluster begins a new history. Changes that only those nodes have are lost.
  *   dwFlags   CLUSPORT_RECOVER_*
- *   ppszLoss  out: sentences for people, in UTF-8, on what is or would be lost; the caller frees them with LocalFree()
+ *   ppszLoss  out: human-readable sentences, in UTF-8, on what is or would be lost; the caller frees them with LocalFree()
  * ERROR_CALL_NOT_IMPLEMENTED (a cluster of one node), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszLoss is NULL,
  * or a flag is unknown), ERROR_NOT_ENOUGH_MEMORY, or the service's error. ClusportGetReason() says more. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportRecover(HCLUSTER hCluster, DWORD dwFlags, LPSTR *ppszLoss);

@@ -5,7 +5,7 @@
 #elif !defined(CLUSPORT_PROCESS_H)
 #define CLUSPORT_PROCESS_H
 
-/* The C library of Windows starts a thread with this function. The arguments are those of CreateThread. */
+/* The Windows C runtime starts a thread with this function. The arguments are those of CreateThread. */
 
 #include "windows.h"
 

@@ -22,7 +22,7 @@ CLUSAPI_BEGIN
  *   pszPropertyValue, pbPropertyValue  out: a copy of the value, which the caller frees with LocalFree
  *   pcbPropertyValueSize               out: the value's size in bytes
  *   the others                         out: the value
- * Outputs may be NULL: then the function only tells whether the property exists. ERROR_FILE_NOT_FOUND (it does not),
+ * Outputs may be NULL: then the function only reports whether the property exists. ERROR_FILE_NOT_FOUND (it does not),
  * ERROR_INVALID_DATA (it has another format, or the list is malformed). */
 
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilFindSzProperty(PVOID pPropertyList, DWORD cbPropertyListSize,
@@ -150,13 +150,13 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetResourceDependentIPAddressProps(
 /* ==== values in the cluster's registry ====
  *
  *   hkeyClusterKey, pszValueName  in: a key of clusapi.h and the value's name
- * The caller frees returned texts and data with LocalFree. */
+ * The caller frees returned strings and data with LocalFree. */
 
-/* Returns a text, or NULL on failure, and then GetLastError() says why: ERROR_INVALID_PARAMETER if the value is no
- * text. */
+/* Returns a string, or NULL on failure, and then GetLastError() says why: ERROR_INVALID_PARAMETER if the value is not a
+ * string. */
 CLUSAPI_FUNCTION LPWSTR WINAPI ResUtilGetSzValue(HKEY hkeyClusterKey, LPCWSTR pszValueName);
-/* These read a number, or give dwDefaultValue if the value is missing. ERROR_INVALID_PARAMETER (it is no number of 32,
- * or 64, bits). */
+/* These read a number, or give dwDefaultValue if the value is missing. ERROR_INVALID_PARAMETER (it is not a 32-bit
+ * or 64-bit number, respectively). */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetDwordValue(HKEY hkeyClusterKey, LPCWSTR pszValueName,
                                                    LPDWORD pdwOutValue, DWORD dwDefaultValue);
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetQwordValue(HKEY hkeyClusterKey, LPCWSTR pszValueName,
@@ -188,7 +188,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetBinaryValue(HKEY hkeyClusterKey, LPCWSTR
 
 /* ==== property tables ====
  *
- * A table lists properties with their formats and limits, and where each value lies in a struct of the program, its
+ * A table lists properties with their formats and limits, and where each value is stored in a struct of the program, its
  * parameter block. It ends with an item without a name. */
 
 #define RESUTIL_PROPITEM_READ_ONLY 0x00000001
@@ -221,7 +221,7 @@ __extension__ typedef struct RESUTIL_PROPERTY_ITEM {
     union {
         DWORD_PTR DefaultPtr;
         DWORD Default;
-        LPVOID lpDefault; /* a text, or data of `Minimum` bytes */
+        LPVOID lpDefault; /* a string, or data of `Minimum` bytes */
         PRESUTIL_LARGEINT_DATA LargeIntData;
         PRESUTIL_ULARGEINT_DATA ULargeIntData;
         PRESUTIL_FILETIME_DATA FileTimeData;
@@ -230,7 +230,7 @@ __extension__ typedef struct RESUTIL_PROPERTY_ITEM {
     DWORD Maximum;
     DWORD Flags; /* RESUTIL_PROPITEM_* */
     DWORD
-    Offset; /* place in the parameter block of a DWORD, LONG or LPWSTR; for BINARY and MULTI_SZ
+    Offset; /* offset in the parameter block of a DWORD, LONG or LPWSTR; for BINARY and MULTI_SZ
                    that of a pointer, which a DWORD with the size in bytes follows */
 } RESUTIL_PROPERTY_ITEM, *PRESUTIL_PROPERTY_ITEM;
 
@@ -246,7 +246,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilEnumProperties(const RESUTIL_PROPERTY_ITEM 
 /* Checks whether a property list may be set.
  *   Reserved                 must be NULL
  *   bAllowUnknownProperties  TRUE skips properties that are not in the table
- *   pOutParams               out, may be NULL: a parameter block that gets the values; its texts and data are freed
+ *   pOutParams               out, may be NULL: a parameter block that gets the values; its strings and data are freed
  *                            and replaced
  * After these errors nothing has changed: ERROR_INVALID_PARAMETER (a property is unknown, or out of its limits),
  * ERROR_INVALID_DATA (another format, or no list), ERROR_INSUFFICIENT_BUFFER (the list is longer than
@@ -262,7 +262,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetPropertyTable(HKEY hkeyClusterKey,
                                                       DWORD cbInPropertyListSize,
                                                       LPBYTE pOutParams);
 
-/* Fills a parameter block from the registry. A missing value gets its default. The block's texts and data are freed
+/* Fills a parameter block from the registry. A missing value gets its default. The block's strings and data are freed
  * and replaced.
  *   bCheckForRequiredProperties  with TRUE, a missing REQUIRED property is ERROR_FILE_NOT_FOUND
  *   pszNameOfPropInError         out, may be NULL: the name of the property that failed; it belongs to the table
@@ -270,7 +270,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetPropertyTable(HKEY hkeyClusterKey,
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetPropertiesToParameterBlock(
     HKEY hkeyClusterKey, const RESUTIL_PROPERTY_ITEM *pPropertyTable, LPBYTE pOutParams,
     BOOL bCheckForRequiredProperties, LPWSTR *pszNameOfPropInError);
-/* These make a property list from a parameter block, or from the registry.
+/* These build a property list from a parameter block, or from the registry.
  *   pcbOutPropertyListSize, cbOutPropertyListSize  in: the buffer's capacity in bytes
  *   pcbBytesReturned, pcbRequired                  as in ResUtilEnumProperties
  * ERROR_MORE_DATA, ERROR_BAD_ARGUMENTS (ResUtilGetProperties without a table). */
@@ -283,14 +283,14 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetProperties(HKEY hkeyClusterKey,
                                                    PVOID pOutPropertyList,
                                                    DWORD cbOutPropertyListSize,
                                                    LPDWORD pcbBytesReturned, LPDWORD pcbRequired);
-/* Copies a block. The new one has texts and data of its own. */
+/* Copies a block. The new one has strings and data of its own. */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilDupParameterBlock(LPBYTE pOutParams, const BYTE *pInParams,
                                                        const RESUTIL_PROPERTY_ITEM *pPropertyTable);
-/* Frees a block's texts and data, except those that pInParams has too. pInParams may be NULL. */
+/* Frees a block's strings and data, except those that pInParams has too. pInParams may be NULL. */
 CLUSAPI_FUNCTION void WINAPI ResUtilFreeParameterBlock(LPBYTE pOutParams, const BYTE *pInParams,
                                                        const RESUTIL_PROPERTY_ITEM *pPropertyTable);
 
-/* ==== small things ==== */
+/* ==== miscellaneous ==== */
 
 /* Returns a copy, which the caller frees with LocalFree, or NULL on failure, and then GetLastError() says why. */
 CLUSAPI_FUNCTION LPWSTR WINAPI ResUtilDupString(LPCWSTR pszInString);
@@ -307,13 +307,13 @@ typedef struct CLUS_WORKER {
 
 typedef DWORD(WINAPI *PWORKER_START_ROUTINE)(PCLUS_WORKER pWorker, LPVOID lpThreadParameter);
 
-/* Starts a thread, which must regularly ask ClusWorkerCheckTerminate whether it should end.
+/* Starts a thread, which must regularly ask ClusWorkerCheckTerminate whether it should exit.
  *   lpWorker  out: belongs to the program, and must exist until ClusWorkerTerminate has returned */
 CLUSAPI_FUNCTION DWORD WINAPI ClusWorkerCreate(PCLUS_WORKER lpWorker,
                                                PWORKER_START_ROUTINE lpStartAddress,
                                                PVOID lpParameter);
 CLUSAPI_FUNCTION BOOL WINAPI ClusWorkerCheckTerminate(PCLUS_WORKER lpWorker);
-/* Asks the thread to end, and waits until it has. A second call returns at once. */
+/* Asks the thread to exit, and waits until it has. A second call returns immediately. */
 CLUSAPI_FUNCTION void WINAPI ClusWorkerTerminate(PCLUS_WORKER lpWorker);
 
 /* ---- types of pointers to these functions ---- */

@@ -5,7 +5,7 @@
 #elif !defined(CLUSPORT_STRSAFE_H)
 #define CLUSPORT_STRSAFE_H
 
-/* These functions copy and format texts into buffers of a known size. */
+/* These functions copy and format strings into buffers of a known size. */
 
 #include "windows.h"
 
@@ -16,7 +16,7 @@
 CLUSAPI_BEGIN
 
 /* The first parameter is the buffer, and the second its capacity with the NUL: in WCHARs, or in bytes for the Cb
- * forms. The functions return S_OK. A text that does not fit is truncated and ends in a NUL, and the result is
+ * forms. The functions return S_OK. A string that does not fit is truncated and ends in a NUL, and the result is
  * STRSAFE_E_INSUFFICIENT_BUFFER. It is STRSAFE_E_INVALID_PARAMETER for a NULL, a capacity of 0 or above
  * STRSAFE_MAX_CCH, a buffer for Cat or Length without a NUL, or a wrong format. Formats are those of wprintf in
  * windows.h. */
@@ -29,9 +29,9 @@ CLUSAPI_FUNCTION HRESULT WINAPI StringCchPrintfW(LPWSTR pszDest, size_t cchDest,
                                                  ...);
 CLUSAPI_FUNCTION HRESULT WINAPI StringCchVPrintfW(LPWSTR pszDest, size_t cchDest, LPCWSTR pszFormat,
                                                   va_list argList);
-/* Measures a text.
+/* Measures a string.
  *   cchMax      the buffer's capacity
- *   pcchLength  out, may be NULL: the text's length without its NUL */
+ *   pcchLength  out, may be NULL: the string's length without its NUL */
 CLUSAPI_FUNCTION HRESULT WINAPI StringCchLengthW(LPCWSTR psz, size_t cchMax, size_t *pcchLength);
 
 CLUSAPI_END

@@ -5,7 +5,7 @@
 #elif !defined(CLUSPORT_TCHAR_H)
 #define CLUSPORT_TCHAR_H
 
-/* These names of text functions let a program be compiled for chars or WCHARs. Here they are always wide, as in a
+/* These names of string functions let a program be compiled for chars or WCHARs. Here they are always wide, as in a
  * program that was compiled with UNICODE.
  *
  * `pkg-config --libs clusapi` makes wmain, and so _tmain, work. It names a small archive beside the library, whose

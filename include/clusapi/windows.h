@@ -7,7 +7,7 @@
 #elif !defined(CLUSPORT_WINDOWS_H)
 #define CLUSPORT_WINDOWS_H
 
-/* This header has the parts of Win32 that programs use beside the cluster API, so that their source compiles
+/* This header has the parts of Win32 that programs use besides the cluster API, so that their source compiles
  * unchanged: the types, errors, memory and threads of clusapi_windows.h, and text output, events, critical sections
  * and some macros. A program that needs more of Win32 is compiled with the headers of mingw-w64 or Wine
  * (docs/WINDOWS-PROGRAMS.md). The rules of clusapi_windows.h hold for these functions too. */
@@ -40,7 +40,7 @@ CLUSAPI_BEGIN
  *   with I or z                   the size of a pointer
  *   %p                            16 digits, or 8
  *   %n                            is refused
- * The other conversions are those of printf. A NULL text is "(null)".
+ * The other conversions are those of printf. A NULL string is "(null)".
  *
  * The functions write UTF-8, whatever the locale is. Output of printf, std::cout or std::wcout may come before and
  * after theirs, which the C library's wide functions do not allow. They return the number of WCHARs written, or -1 if
@@ -48,7 +48,7 @@ CLUSAPI_BEGIN
 CLUSAPI_FUNCTION int clusport_wprintf(const WCHAR *format, ...);
 CLUSAPI_FUNCTION int clusport_fwprintf(FILE *file, const WCHAR *format, ...);
 CLUSAPI_FUNCTION int clusport_vfwprintf(FILE *file, const WCHAR *format, va_list arguments);
-/* These write into a buffer of `count` WCHARs. They also return -1 if the text does not fit, and the buffer then has
+/* These write into a buffer of `count` WCHARs. They also return -1 if the string does not fit, and the buffer then has
  * the part that fits. It always ends in a NUL, unless count is 0. */
 CLUSAPI_FUNCTION int clusport_swprintf(WCHAR *buffer, size_t count, const WCHAR *format, ...);
 CLUSAPI_FUNCTION int clusport_vswprintf(WCHAR *buffer, size_t count, const WCHAR *format,
@@ -82,7 +82,7 @@ using ::clusport_wprintf;
 #define wsprintfW(buffer, ...) clusport_swprintf(buffer, 1024, __VA_ARGS__)
 #define wsprintf wsprintfW
 
-/* ---- small text functions. Those with _s know the size of the buffer: ERANGE if it is too small ---- */
+/* ---- small string functions. Those with _s know the size of the buffer: ERANGE if it is too small ---- */
 
 static inline LPWSTR lstrcatW(LPWSTR lpString1, LPCWSTR lpString2)
 {
@@ -105,8 +105,7 @@ static inline int wcscat_s(WCHAR *to, size_t size, const WCHAR *from)
     const size_t length = (size_t)lstrlenW(to);
     return length < size ? wcscpy_s(to + length, size - length, from) : ERANGE;
 }
-#define _TRUNCATE                                                                                  \
-    ((size_t)-1) /* copies as much as fits; the result STRUNCATE says that it was not all */
+#define _TRUNCATE ((size_t)-1) /* copies as much as fits; the result STRUNCATE reports truncation */
 #define STRUNCATE 80
 static inline int wcsncpy_s(WCHAR *to, size_t size, const WCHAR *from, size_t count)
 {
@@ -164,7 +163,7 @@ CLUSAPI_BEGIN
  *   dwFlags                           with *_ERR_INVALID_CHARS malformed text is an error; otherwise it becomes U+FFFD
  *   cbMultiByte, cchWideChar          the input's size, or -1 if it ends in a NUL, which is converted too; the
  *                                     output's capacity, or 0 to ask for the needed size
- *   lpDefaultChar, lpUsedDefaultChar  must be NULL, as Windows demands for UTF-8
+ *   lpDefaultChar, lpUsedDefaultChar  must be NULL, as Windows requires for UTF-8
  * They return the number of WCHARs or bytes that were written, or with capacity 0 would be. They return 0 on failure:
  * ERROR_INSUFFICIENT_BUFFER, ERROR_NO_UNICODE_TRANSLATION, ERROR_INVALID_PARAMETER (also for another code page),
  * ERROR_NOT_ENOUGH_MEMORY. */
@@ -190,7 +189,7 @@ typedef DWORD LCID;
 #define CSTR_EQUAL 2
 #define CSTR_GREATER_THAN 3
 
-/* Compares two strings. Differs: the order is that of the code points, as with lstrcmpW, and not that of a language.
+/* Compares two strings (since 1.0). Differs: the order is by code point, as with lstrcmpW, and not by language.
  *   Locale                is ignored
  *   dwCmpFlags            NORM_IGNORECASE and LINGUISTIC_IGNORECASE ignore case; SORT_STRINGSORT has no effect
  *   cchCount1, cchCount2  the length in WCHARs, or a negative number if the string ends in a NUL
@@ -203,7 +202,7 @@ CLUSAPI_FUNCTION int WINAPI CompareStringW(LCID Locale, DWORD dwCmpFlags, LPCWST
     CompareStringW(LOCALE_INVARIANT, (ignore_case) ? NORM_IGNORECASE : 0, string1, count1,         \
                    string2, count2)
 
-/* ---- strings of COM ----
+/* ---- COM strings ----
  *
  * A BSTR points to WCHARs that end in a NUL, and may contain others. The UINT before them is their size in bytes,
  * without the last NUL. NULL counts as an empty string. */
@@ -310,7 +309,7 @@ CLUSAPI_FUNCTION void WINAPI DeleteCriticalSection(LPCRITICAL_SECTION lpCritical
 #define InterlockedExchangePointer InterlockedExchange
 #define InterlockedCompareExchangePointer InterlockedCompareExchange
 
-/* ---- memory of a heap, and global memory: that of LocalAlloc ---- */
+/* ---- heap memory and global memory: the same as LocalAlloc's ---- */
 
 #define GlobalAlloc LocalAlloc
 #define GlobalReAlloc LocalReAlloc
@@ -354,14 +353,14 @@ CLUSAPI_FUNCTION BOOL WINAPI FreeLibrary(HMODULE hLibModule);
 
 /* ---- time and the console ---- */
 
-/* These return the milliseconds since the machine started, including its sleep. The first starts over after 49.7 days. */
+/* These return the milliseconds since the machine started, including time suspended. The first wraps after 49.7 days. */
 CLUSAPI_FUNCTION DWORD WINAPI GetTickCount(void);
 CLUSAPI_FUNCTION ULONGLONG WINAPI GetTickCount64(void);
 
 /* These return the current time, in UTC or in the machine's time zone. */
 CLUSAPI_FUNCTION void WINAPI GetSystemTimeAsFileTime(LPFILETIME lpSystemTimeAsFileTime);
 CLUSAPI_FUNCTION void WINAPI GetLocalTime(LPSYSTEMTIME lpSystemTime);
-/* The first function splits a time into date and hour. The second converts it from UTC to the machine's time zone, by
+/* The first function splits a time into date and time of day. The second converts it from UTC to the machine's time zone, by
  * the offset of that day. They return FALSE on failure: ERROR_INVALID_PARAMETER (a NULL, or a time after the year
  * 30827). */
 CLUSAPI_FUNCTION BOOL WINAPI FileTimeToSystemTime(const FILETIME *lpFileTime,
@@ -382,16 +381,16 @@ static inline BOOL SetConsoleOutputCP(UINT wCodePageID)
 #define CTRL_SHUTDOWN_EVENT 6 /* SIGTERM */
 
 typedef BOOL(WINAPI *PHANDLER_ROUTINE)(DWORD CtrlType);
-/* Adds or removes a function that is called when a signal asks the program to end.
- *   HandlerRoutine  runs in a thread of its own. The last added one is called first. If it returns FALSE, the next one
- *                   is called, and after the last one the signal ends the program. With NULL, Add says whether SIGINT
+/* Adds or removes a function that is called when a signal asks the program to exit.
+ *   HandlerRoutine  runs in a thread of its own. The most recently added one is called first. If it returns FALSE, the next one
+ *                   is called, and after the last one the signal terminates the program. With NULL, Add says whether SIGINT
  *                   is ignored from now on
- * The first call takes over the signals. After CTRL_CLOSE_EVENT and CTRL_SHUTDOWN_EVENT the program ends even if the
+ * The first call takes over the signals. After CTRL_CLOSE_EVENT and CTRL_SHUTDOWN_EVENT the program exits even if the
  * function returns TRUE, as on Windows. Returns FALSE on failure: ERROR_INVALID_PARAMETER (the function to remove is
  * unknown), ERROR_NOT_ENOUGH_MEMORY. */
 CLUSAPI_FUNCTION BOOL WINAPI SetConsoleCtrlHandler(PHANDLER_ROUTINE HandlerRoutine, BOOL Add);
 
-/* ---- errors that the cluster functions do not return here, and programs know ---- */
+/* ---- errors that the cluster functions do not return here, but that programs use ---- */
 
 #define ERROR_OUTOFMEMORY 14
 #define ERROR_NOT_READY 21
@@ -495,7 +494,7 @@ CLUSAPI_FUNCTION BOOL WINAPI SetConsoleCtrlHandler(PHANDLER_ROUTINE HandlerRouti
     ((HRESULT)(error) <= 0 ? (HRESULT)(error)                                                      \
                            : MAKE_HRESULT(SEVERITY_ERROR, FACILITY_WIN32, (error)&0xffff))
 
-/* ---- small things ---- */
+/* ---- miscellaneous ---- */
 
 typedef void *HWND, *HGLOBAL;
 typedef int64_t LONG64, INT64;
@@ -548,7 +547,7 @@ typedef float SFLOAT;
 typedef double SDOUBLE, LDOUBLE;
 typedef void *PTR, *SQLHWND;
 
-/* ---- marks of parameters, which say nothing to the compiler here ---- */
+/* ---- parameter annotations, which the compiler ignores here ---- */
 
 #define IN
 #define OUT
