@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The packages on a machine of this test's own, with dpkg or rpm and a real systemd: test_packages.py OLD NEW (folders)."""
+"""The packages on a machine of this test's own, with apt or rpm and a real systemd: test_packages.py OLD NEW (folders)."""
 
 import glob
 import json
@@ -11,10 +11,10 @@ import unittest
 
 import machine
 from commands import CliTest
-from files import code_blocks, shell, write
-from harness import LIMIT
+from files import code_blocks, read, shell, write
+from harness import LIMIT, SOURCE
 
-OLD, NEW = sys.argv[1:3]
+OLD, NEW = map(os.path.abspath, sys.argv[1:3])  # apt takes a relative path for the name of a package.
 IS_RPM = bool(glob.glob(f"{NEW}/*.rpm"))
 
 
@@ -25,7 +25,8 @@ def package_files(folder):
 
 def install(folder):
     # The database of rpm is empty on Debian, so it cannot check dependencies.
-    return shell(("rpm --upgrade --nodeps " if IS_RPM else "dpkg --install ") + " ".join(package_files(folder)), 2 * LIMIT)
+    command = "rpm --upgrade --nodeps" if IS_RPM else "apt-get install --reinstall --yes --no-install-recommends --no-remove"
+    return shell(f"{command} {' '.join(package_files(folder))}", 5 * LIMIT)
 
 
 def remove(folder):
@@ -58,7 +59,7 @@ class Packages(CliTest):
         m.boot()
         shell("systemctl start clusportd; clusport group create g; "
               "clusport resource create app --group g --type 'Generic Application' CommandLine='sleep infinity'; "
-              "clusport group online g --wait")
+              "clusport group online g --wait; clusport registry create Shop; clusport registry set Shop Owner 'from before'")
         pid = shell("pgrep -x sleep")
         service = shell("systemctl show --property=MainPID --value clusportd")
         watch = self.spawn_program("clusport", "watch", "--since", "0", "--format", "json")
@@ -68,6 +69,9 @@ class Packages(CliTest):
         install(NEW)
         self.assertNotEqual(shell("systemctl show --property=MainPID --value clusportd"), service, "not restarted")
         self.assertEqual(shell("pgrep -x sleep"), pid, "the upgrade restarted the application")
+        versions = json.loads(shell("clusport version --format json"))
+        self.assertEqual({versions[part] for part in ("clusport", "library", "service")}, {read(f"{SOURCE}/VERSION").strip()})
+        self.assertIn("from before", shell("clusport registry get Shop Owner"))
         shell("""/usr/bin/python3 -c 'import clusport; assert clusport.Cluster().groups["g"].state == "Online"'""")
         shell("clusport resource create after --group g --type ocf:heartbeat:Dummy; clusport resource online after --wait")
         last = json.loads(shell("clusport status --format json"))["revision"]
