@@ -72,6 +72,20 @@ static char *choose_free_name(struct mirror *c, const struct object *self, enum 
     return chosen;
 }
 
+/* Returns the objects in a list of the report by their ids, or NULL if out of memory. */
+static struct map *index_reported(const struct mirror *c, const char *list)
+{
+    _cleanup_(map_destroyp) struct map *by_id = map_create();
+    const json_t *o;
+    size_t i;
+    bool failed = !by_id;
+    json_array_foreach(json_object_get(c->report, list), i, o) failed =
+        failed || map_put(by_id, reported_text(o, "id"), (void *)o) == -ENOMEM;
+    if (failed)
+        model_fail(c->m);
+    return failed ? NULL : TAKE_PTR(by_id);
+}
+
 /* ---- nodes and networks ---- */
 
 static void mirror_cluster(const struct mirror *c)
@@ -360,13 +374,12 @@ static void mirror_fail_counts(const struct mirror *c, const struct resource *r,
         model_record_fail_counts(c->m, r, counts.size > 0 ? (const char *)counts.data : "");
 }
 
-static void mirror_resource_state(struct mirror *c, const json_t *o)
+static void mirror_resource_state(struct mirror *c, const struct resource *r, const json_t *o)
 {
-    const struct resource *r = model_resource(c->m, reported_text(o, "id"));
     uint32_t state = reported_state(OBJECT_RESOURCE, o);
     const int64_t failed_s = json_integer_value(json_object_get(o, "failure_time"));
     const int64_t failed_ns = MIN(MAX(failed_s, 0), INT64_MAX / NS_PER_S) * NS_PER_S;
-    if (!r || state == NO_STATE)
+    if (state == NO_STATE)
         return;
     _cleanup_free_ char *cause = explain_simulated_failure(c, r, o, failed_ns);
     _cleanup_free_ char *detail = cause ? replace_reported_failure(c, o, cause) : NULL;
@@ -399,6 +412,40 @@ static void mirror_resource_state(struct mirror *c, const json_t *o)
         model_record_role(c->m, r, true, c->reason);
     model_record_instance(c->m, r, json_is_true(json_object_get(o, "instance")));
     model_record_node(c->m, r, node);
+}
+
+static bool is_reported_stopped(const json_t *o)
+{
+    return reported_state(OBJECT_RESOURCE, o) == RESOURCE_OFFLINE;
+}
+
+/* Shows the state of r if it is among the `waiting` ones, after those that must have changed before it. */
+static void mirror_state_in_turn(struct mirror *c, struct map *waiting, const struct resource *r)
+{
+    const json_t *o = r ? map_remove(waiting, r->o.id) : NULL;
+    if (!o)
+        return;
+    for (size_t i = 0; i < r->providers.count; i++) {
+        const struct resource *provider = r->providers.items[i];
+        if (!is_reported_stopped(map_get(waiting, provider->o.id)))
+            mirror_state_in_turn(c, waiting, provider);
+    }
+    for (size_t i = 0; is_reported_stopped(o) && i < r->dependents.count; i++)
+        mirror_state_in_turn(c, waiting, r->dependents.items[i]);
+    mirror_resource_state(c, r, o);
+}
+
+/* A report can cover several operations, and lists their resources in the order of the configuration. A provider has started
+ * or failed before its dependents changed, and has stopped after them. */
+static void mirror_resource_states(struct mirror *c)
+{
+    _cleanup_(map_destroyp) struct map *waiting = index_reported(c, "resources");
+    const json_t *o;
+    size_t i;
+    if (!waiting)
+        return;
+    json_array_foreach(json_object_get(c->report, "resources"), i, o)
+        mirror_state_in_turn(c, waiting, model_resource(c->m, reported_text(o, "id")));
 }
 
 /* Returns whether Pacemaker moved the group because of failures. A held group can only move for another reason. */
@@ -458,17 +505,10 @@ static void remove_named(const struct mirror *c, enum object_type type)
 /* Removes all objects of the type that the report does not name. */
 static void remove_others(const struct mirror *c, enum object_type type, const char *list)
 {
-    _cleanup_(map_destroyp) struct map *named = map_create();
+    _cleanup_(map_destroyp) struct map *named = index_reported(c, list);
     const struct map *objects = model_objects(c->m, type);
-    const json_t *o;
-    size_t i;
-    bool failed = !named;
-    json_array_foreach(json_object_get(c->report, list), i, o) failed =
-        failed || map_put(named, reported_text(o, "id"), (void *)o) == -ENOMEM;
-    if (failed) {
-        model_fail(c->m);
+    if (!named)
         return;
-    }
     for (struct map_entry *e = map_first(objects), *next; e; e = next) {
         next = map_next(objects, e);
         const struct object *present = e->value;
@@ -509,15 +549,16 @@ void mirror_apply(struct model *m, const json_t *report)
         {"resources", mirror_dependencies},
         {"groups", mirror_preferred_owners},
         {"resources", mirror_possible_owners},
-        {"resources", mirror_resource_state},
-        {"groups", mirror_group_state},
     };
+    static const struct mirror_step group_states = {"groups", mirror_group_state};
     static const struct mirror_step names[] = {{"groups", mirror_group},
                                                {"resources", mirror_resource}};
     struct mirror c = {.m = m, .report = report, .reason = mirror_reason(report)};
     mirror_cluster(&c);
     remove_gone(&c, OBJECT_RESOURCE, "resources");
     mirror_steps(&c, steps, ARRAY_SIZE(steps));
+    mirror_resource_states(&c);
+    mirror_steps(&c, &group_states, 1);
     remove_gone(&c, OBJECT_GROUP, "groups");
     remove_gone(&c, OBJECT_NETWORK_INTERFACE, "interfaces");
     remove_gone(&c, OBJECT_NETWORK, "networks");

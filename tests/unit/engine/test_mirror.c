@@ -48,6 +48,26 @@ static void a_failover_is_told_in_order(void **state)
            "node.group-gained n2 ->'g' failover", "group.state web Pending>Online failover");
 }
 
+#define BOTH_REPORT(of_group, first, second)                                                       \
+    "{" GROUP(of_group, "1") ",'resources':[" first "," second "]}"
+
+/* An adapter that was kept waiting reports several operations at once. */
+static void one_report_keeps_the_order_of_dependencies(void **state)
+{
+    struct fixture *f = *state;
+    show_cluster(f);
+    forget_log(f);
+    show(f, BOTH_REPORT("Offline", DISK("Offline", "1"), SITE("Offline", "1")));
+    EXPECT(f, "resource.state site Online>Offline engine",
+           "resource.state disk Online>Offline engine", "group.state web Online>Offline engine");
+    show(f, BOTH_REPORT("Online", SITE("Online", "1"), DISK("Online", "1")));
+    EXPECT(f, "resource.state disk Offline>Online engine",
+           "resource.state site Offline>Online engine", "group.state web Offline>Online engine");
+    show(f, BOTH_REPORT("Failed", SITE("Offline", "1"), DISK("Failed", "1")));
+    EXPECT(f, "resource.state disk Online>Failed failure",
+           "resource.state site Online>Offline engine", "group.state web Online>Failed failure");
+}
+
 /* A report of the disk and its group. */
 #define DISK_REPORT(reason, of_group, state, more)                                                 \
     "{'reason':'" reason                                                                           \
@@ -476,7 +496,7 @@ static void objects_come_and_go_in_order(void **state)
            "resource.added disk ->Offline admin", "group.resource-gained web ->'d' admin",
            "resource.dependencies site ''>'([disk])' admin", "resource.dependents disk >s admin",
            "group.preferred-owners web ->2 admin", "resource.possible-owners site 1,2>2 admin",
-           "resource.state site Offline>Online admin", "resource.state disk Offline>Online admin",
+           "resource.state disk Offline>Online admin", "resource.state site Offline>Online admin",
            "group.state web Offline>Online admin");
     show(f, "{'whole':true,'reason':'admin','nodes':[{'id':'1','name':'n1','state':'Up'}]}");
     EXPECT(f, "resource.dependencies site '([disk])'>'' admin", "resource.dependents disk s> admin",
@@ -603,6 +623,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         MIRROR_TEST(a_whole_report_makes_everything),
         MIRROR_TEST(a_failover_is_told_in_order),
+        MIRROR_TEST(one_report_keeps_the_order_of_dependencies),
         MIRROR_TEST(a_failure_is_told_once),
         MIRROR_TEST(a_loss_is_a_note_and_then_the_reason),
         MIRROR_TEST(a_promotion_is_an_event),
