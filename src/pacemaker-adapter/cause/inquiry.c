@@ -38,6 +38,7 @@ static const struct finding *find_direct_finding(const struct comparison *c, con
 {
     for (guint i = 0; c && i < c->findings->len; i++) {
         const struct finding *f = c->findings->pdata[i];
+        PRE(f);
         if (!group || g_hash_table_contains(f->groups, group))
             return f;
     }

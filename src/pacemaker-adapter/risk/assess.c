@@ -206,6 +206,7 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
     char *summary = NULL;
     for (guint i = 0; i < g->members->len; i++) {
         const struct cib_resource *r = g->members->pdata[i];
+        PRE(r);
         /* A second transition would start what ran on a node in maintenance, but nothing makes Pacemaker compute one. */
         if (!r->managed && (missing || r->owner->maintenance))
             reason_add_unmanaged(reasons, &a->view, r);
