@@ -19,6 +19,7 @@ IS_LONG = "CLUSPORT_LONG_RUN" in os.environ
 SECONDS = float(os.environ.get("CLUSPORT_SECONDS", 3600 if IS_LONG else 0))
 OBJECTS = 48 if IS_LONG else 480  # that come and go in a round
 THREADS = 16
+WARM_UP = 6  # rounds: `clusport serve` keeps the last 2,000 names for readers that are behind
 MAX_GROWTH = 1_000_000 if IS_LONG else 100_000  # bytes of a process: the names of all objects would be more
 PYTHON = """
 import clusport
@@ -144,7 +145,7 @@ class Growth(CliTest):
     def test_nothing_grows(self):
         self.start_all()
         samples, end, round_ = [], time.monotonic() + SECONDS, 0
-        while len(samples) < 3 or time.monotonic() < end:
+        while len(samples) < WARM_UP + 2 or time.monotonic() < end:
             self.let_objects_come_and_go(round_)
             if IS_LONG or not samples:
                 self.use_all_commands()
@@ -153,7 +154,7 @@ class Growth(CliTest):
             round_ += 1
             if IS_LONG and round_ % 50 == 1:
                 print(round_, *samples[-1], flush=True)
-        first, last = samples[len(samples) // 3], samples[-1]
+        first, last = samples[max(len(samples) // 3, WARM_UP - 1)], samples[-1]
         print(f"{round_} rounds, {round_ * OBJECTS} groups; the journal: {first[0]} -> {last[0]} bytes")
         for name in self.processes:
             print(f"{name}: {first[1][name]} -> {last[1][name]}")
