@@ -14,7 +14,8 @@ import subprocess
 import realm
 from case import RemoteTest
 from client import CMRP, KERBEROS, NDR32, REQUEST, SPNEGO, pdu
-from harness import BUILD, LIMIT, main, until
+from files import read
+from harness import BUILD, LIMIT, SOURCE, main, until
 
 realm.enter()
 
@@ -195,7 +196,8 @@ class Setup(RemoteTest):
             result = subprocess.run([self.node.program, *arguments], capture_output=True, text=True, timeout=LIMIT)
             return result.returncode, result.stdout + result.stderr
 
-        for arguments, status, text in ((["--help"], 0, "any program as root"), (["--version"], 0, "clusport-remote 0."),
+        version = read(f"{SOURCE}/VERSION").strip()
+        for arguments, status, text in ((["--help"], 0, "any program as root"), (["--version"], 0, f"clusport-remote {version}"),
                                         (["--port", "70000"], 2, "from 1 to 65535"), (["--login-timeout", "-1"], 2, "must be a number"),
                                         (["--log-level", "loud"], 2, "must be error"), (["--sign"], 2, "--help"), (["start"], 2, "unexpected"),
                                         (["--socket", "x" * 200], 2, "at most 107"), (["--address", "node1"], 1, "must be an IP address")):
