@@ -241,9 +241,7 @@ int journal_transact(struct journal *j, bool sync, journal_write_fn write, const
     }
     while (r == -ENOSPC && cow_reserve_release(sqlite3_db_filename(j->db, "main")))
         r = journal_run_transaction(j, write, what);
-    if (r == 0)
-        journal_check_log(j);
-    return r;
+    return r == 0 ? journal_check_log(j) : r;
 }
 
 static int journal_write_batch(struct journal *j, const void *what, struct journal_span *span)

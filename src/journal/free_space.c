@@ -87,13 +87,15 @@ int journal_release_reserve(struct journal *j)
     return r;
 }
 
-void journal_check_log(struct journal *j)
+int journal_check_log(struct journal *j)
 {
     sqlite3_file *log = sqlite_file_of(j, SQLITE_FCNTL_JOURNAL_POINTER);
     sqlite3_int64 size = 0;
-    if (j->room == JOURNAL_HAS_ROOM && log && log->pMethods->xFileSize(log, &size) == SQLITE_OK &&
-        size > MAX_LOG_SIZE)
-        j->room = JOURNAL_LOG_IS_HELD;
+    if (j->room != JOURNAL_HAS_ROOM || !log || log->pMethods->xFileSize(log, &size) != SQLITE_OK ||
+        size <= MAX_LOG_SIZE)
+        return 0;
+    j->room = JOURNAL_LOG_IS_HELD;
+    return journal_make_room(j); /* one large commit makes such a log without any reader */
 }
 
 enum journal_room journal_room(const struct journal *j)

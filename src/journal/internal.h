@@ -177,7 +177,7 @@ int journal_allocate(struct journal *j, uint64_t more);
 /* Uses the reserve, because the disk is full. From now on new changes replace the oldest. */
 void journal_use_reserve(struct journal *j);
 int journal_release_reserve(struct journal *j); /* called within a transaction */
-void journal_check_log(struct journal *j);      /* called after a commit */
+int journal_check_log(struct journal *j);       /* called after a commit */
 
 /* ---- seal.c ---- */
 

@@ -284,6 +284,15 @@ static void test_long_reader_cannot_fill_the_disk(void **state)
     assert_true(log_size(s) < 17 << 20);
 }
 
+static void test_large_commit_is_no_long_reader(void **state)
+{
+    struct scratch *s = *state;
+    struct journal *j = reopen_journal(s, &with_reserve);
+    assert_int_equal(commit_changes(j, 700, 100000), 0);
+    assert_int_equal(journal_room(j), JOURNAL_HAS_ROOM);
+    assert_true(log_size(s) < 17 << 20);
+}
+
 /* A long log needs more of an index than the first 32 KiB, which a start writes itself. */
 static void test_too_little_room_for_a_larger_index_is_an_error(void **state)
 {
@@ -351,6 +360,7 @@ int main(void)
         SCRATCH_TEST(test_too_little_room_for_a_larger_index_is_an_error),
         SCRATCH_TEST(test_spare_blocks_go_piece_by_piece),
         SCRATCH_TEST(test_long_reader_cannot_fill_the_disk),
+        SCRATCH_TEST(test_large_commit_is_no_long_reader),
         SCRATCH_TEST(test_spare_blocks_are_in_a_private_folder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
