@@ -19,7 +19,7 @@
 
 #define EVENT_STREAM "text/event-stream"
 #define NO_SUCH_KIND "there is no such kind of event; `clusport watch --kinds` lists them"
-#define TOO_MANY_READERS "too many programs read events here; close a page, or try again later"
+#define TOO_MANY_READERS "too many event streams are open; close a page, or try again later"
 
 /* Opens the cluster, and reads its history and last revision. *cluster may be set after a failure too. */
 static DWORD open_cluster_for_stream(HCLUSTER *cluster, struct stream_request *request)
@@ -149,7 +149,7 @@ static json_t *describe_gone_position(const struct stream_request *request, cons
                                       const char *what)
 {
     return or_exit(json_pack("{s:s+, s:s, s:s}", "error", what,
-                             "; begin again with initial=1 and without an id", "reason", reason,
+                             "; start over with initial=1 and without an id", "reason", reason,
                              "history", request->info.szHistory));
 }
 
@@ -191,7 +191,7 @@ static DWORD find_stream_start(HCLUSTER cluster, const struct start *start,
     if (start->history && strcmp(start->history, request->info.szHistory) != 0) {
         *ret_gone = describe_gone_position(
             request, "other-history",
-            "that id is of another history: the cluster was recreated, restored or recovered");
+            "that id belongs to another history: the cluster was recreated, restored or recovered");
         return ERROR_SUCCESS;
     }
     if (start->kind == START_AT_TIME &&

@@ -87,7 +87,7 @@ static char *check_password_file(const char *path)
     for (char *rest = text; take_password_line(&rest, &user, &hash); count++)
         if (!is_usable_hash(hash))
             return formatted_text("entry %d of '%s' is not USER:HASH with a hash that this system "
-                                  "knows; make it with `htpasswd -B` or `openssl passwd -6`",
+                                  "supports; create it with `htpasswd -B` or `openssl passwd -6`",
                                   count + 1, path);
     return count > 0 ? NULL : formatted_text("'%s' has no line USER:HASH", path);
 }

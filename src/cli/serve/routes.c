@@ -49,7 +49,7 @@ static enum MHD_Result send_route_after_login(struct MHD_Connection *connection,
                                "too many passwords are being checked; try again later");
     case LOGIN_UNAVAILABLE:
         return send_http_error(connection, MHD_HTTP_SERVICE_UNAVAILABLE,
-                               "the server cannot read its file of passwords");
+                               "the server cannot read its password file");
     default:
         return send_http_error(connection, MHD_HTTP_UNAUTHORIZED,
                                "the user or the password is missing or wrong");
@@ -72,7 +72,7 @@ enum MHD_Result routes_answer(struct MHD_Connection *connection, enum transport 
         return send_http_error(connection, MHD_HTTP_BAD_REQUEST, why);
     if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0)
         return send_http_error(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
-                               "this server only reads; use GET or HEAD");
+                               "this server is read-only; use GET or HEAD");
     if (has_large_body(connection))
         return send_http_error(connection, HTTP_CONTENT_TOO_LARGE, "a request needs no body");
     if (transport == TRANSPORT_TCP && target.needs_tls)

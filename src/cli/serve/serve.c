@@ -51,7 +51,7 @@ static int parse_serve_options(struct cli *cli, int argc, char **argv, struct se
     if (a->places.count > MAX_LISTENERS)
         return cli_usage(cli, "--listen is given more than %d times", MAX_LISTENERS);
     if (!a->tls.certificate != !a->tls.key)
-        return cli_usage(cli, "--tls-cert and --tls-key need each other");
+        return cli_usage(cli, "--tls-cert and --tls-key must be given together");
     if (a->tls.client_authority && !a->tls.certificate)
         return cli_usage(cli, "--client-ca needs --tls-cert and --tls-key");
     if (a->places.count == 0)
@@ -69,7 +69,7 @@ static void warn_about_open_listener(const struct cli *cli, const struct serve_a
                  a->tls.certificate ? "--passwords or --client-ca"
                                     : "--tls-cert and --tls-key with --passwords or --client-ca");
     else if (!a->tls.certificate)
-        cli_note(cli, "warning: passwords travel to %s unencrypted; use --tls-cert and --tls-key",
+        cli_note(cli, "warning: passwords are sent to %s unencrypted; use --tls-cert and --tls-key",
                  l->url);
 }
 
@@ -142,17 +142,17 @@ const struct command command_serve = {
                  "                      [--passwords FILE]",
     .summary = "serve a web page, an HTTP API and Prometheus metrics",
     .help = "ANYONE WHO CAN CONNECT CAN READ THE CLUSTER'S STATE AND EVENTS, unless\n"
-            "--passwords or --client-ca is given. So it listens only on this machine, unless\n"
-            "--listen says otherwise. It cannot change the cluster.\n"
+            "--passwords or --client-ca is given. The server therefore listens on loopback\n"
+            "by default. It cannot change the cluster.\n"
             "\n"
             "--listen     where to listen (default: " DEFAULT_LISTEN "); may be repeated. PATH\n"
             "             is a socket for programs of the same user or group\n"
             "--tls-cert   the server's certificate and its chain, as PEM\n"
             "--tls-key    the key of that certificate\n"
-            "--client-ca  clients need a certificate that one in this file has signed\n"
-            "--passwords  clients need a password; the file has lines USER:HASH, as\n"
+            "--client-ca  require a client certificate signed by a CA in this file\n"
+            "--passwords  require a password; the file has USER:HASH lines, as\n"
             "             `htpasswd -B` writes them\n"
-            "Changes of these files apply without a restart.\n"
+            "Changes to these files apply without a restart.\n"
             "\n"
             "/         a page that shows the cluster\n"
             "/api/v1/  status, check, incidents and events for programs; openapi.json\n"

@@ -51,7 +51,7 @@ const char *target_read(struct MHD_Connection *connection, const char *url, cons
     struct target t = {.path = url, .needs_tls = strncasecmp(url, "https://", 8) == 0};
     MHD_get_connection_values(connection, MHD_HEADER_KIND, on_request_header, &h);
     if (h.has_malformed_name)
-        return "the name of a header must not contain spaces";
+        return "a header name must not contain spaces";
     if (h.count > 1 || (h.count == 0 && strcmp(version, MHD_HTTP_VERSION_1_0) != 0))
         return "a request must have exactly one Host header";
     const char *rest = take_authority(h.value, &t);

@@ -161,7 +161,7 @@ class Access(CommandTest):
     def test_unusable_files_and_options(self):
         one, other, file = self.certificate("one"), self.certificate("other"), pathlib.Path(self.path("passwords"))
         for options, code, message in (
-                (["--tls-cert", one[0]], 2, "need each other"), (["--client-ca", one[0]], 2, "needs --tls-cert"),
+                (["--tls-cert", one[0]], 2, "must be given together"), (["--client-ca", one[0]], 2, "needs --tls-cert"),
                 (["--tls-cert", one[0], "--tls-key", other[1]], 1, "cannot use"), (["--tls-cert", one[0], "--tls-key", file], 1, "cannot read"),
                 (["--tls-cert", one[0], "--tls-key", one[1], "--client-ca", one[1]], 1, "no usable"), (["--passwords", file], 1, "cannot read")):
             self.assertIn(message, self.refused(code, "serve", *LISTEN, *options))
