@@ -2,10 +2,13 @@
 # SPDX-License-Identifier: MIT
 """Requests on real Pacemaker nodes change only what was asked: test_requests.py BUILD [TEST...]."""
 
+import os
 import subprocess
+from pathlib import Path
 
+from files import write_script
 from harness import CLUSPORT, LIMIT
-from nodes import Nodes, main, primitive
+from nodes import FOLDER, Nodes, main, primitive
 
 DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"'
 TEXTS = ["two\nlines\r", "a\tb", "value++", "value+=2", 'Müller & "Söhne" <x>', "bell\a", "#default", " \\n %41 '&<\" ü "]
@@ -51,21 +54,41 @@ class Requests(Nodes):
         self.assertIn(self.place("texts"), self.nodes)
 
     def test_later_requests_overtake(self):
-        self.create(primitive("slow", "ocf:pacemaker:Dummy", op_sleep=3), "primitive")
+        # The agent holds its stop, so the earlier request cannot finish while the later one is still in its preview.
+        hold = Path(FOLDER, "hold")
+        os.mkdir(f"{FOLDER}/agents/held")
+        write_script(f"{FOLDER}/agents/held/Dummy", 'while [ "$1" = stop ] && [ -e /run/lab/hold ]; do sleep 0.1; done\n'
+                     'exec /usr/lib/ocf/resource.d/pacemaker/Dummy "$@"')
+        self.create(primitive("slow", "ocf:held:Dummy").replace(
+            "<operations>", '<operations><op id="slow-stop" name="stop" interval="0" timeout="5min"/>'), "primitive")
+        self.addCleanup(hold.unlink, missing_ok=True)
         self.wait(self.nodes, "state=online", "group", "slow")
 
+        def send(node, *arguments):
+            return self.spawn([node], CLUSPORT, *arguments, "--wait", stderr=subprocess.STDOUT)
+
         def begin(*arguments):
-            waiter = self.spawn(["node1"], CLUSPORT, *arguments, "--wait", stderr=subprocess.STDOUT)
+            hold.touch()
+            waiter = send("node1", *arguments)
             self.wait(["node2"], "state=pending", "group", "slow")
             return waiter
 
         home = self.place("slow")
         move = begin("group", "move", "slow", "--node", self.others(home)[0])
-        self.clusport("node2", "group", "move", "slow", "--node", home, "--wait")
+        back = send("node2", "group", "move", "slow", "--node", home)
         self.assertIn(f"overtaken by a later request to move it to {home}", move.communicate(timeout=LIMIT)[0])
-        self.assertEqual(self.place("slow"), home)
+        hold.unlink()
+        said = back.communicate(timeout=LIMIT)[0]
+        self.assertEqual((back.returncode, self.place("slow")), (0, home), said)
+
+        # A request for offline waits for the restart's stop, so here it is the start that must not happen.
         restart = begin("resource", "restart", "slow")
-        self.clusport("node2", "resource", "offline", "slow", "--wait")
+        for node in self.nodes:
+            self.configure("constraints", f'<rsc_location id="not-{node}" rsc-pattern="^slow$" node="{node}" score="-INFINITY"/>')
+        offline = send("node2", "resource", "offline", "slow")
+        hold.unlink()
+        said = offline.communicate(timeout=LIMIT)[0]
+        self.assertEqual(offline.returncode, 0, said)
         said = restart.communicate(timeout=LIMIT)[0]
         self.assertEqual((restart.returncode, "overtaken by a later request to take it offline" in said), (3, True), said)
 
