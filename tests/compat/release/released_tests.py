@@ -11,6 +11,8 @@ import shutil
 import subprocess
 import tempfile
 
+from files import read, write
+
 # An upgrade replaces these parts together: today's paths in the build folder, and in the source folder.
 LIBRARY = ["src/lib/libclusapi.so.0", "src/lib/libclusapi-w16.so.0", "src/resutils/libresutils.so.0",
            "src/resutils/libresutils-w16.so.0"], []
@@ -28,6 +30,8 @@ SETS = {
     "Released programs and library with today's service": ([SERVICE], f"{C_PROGRAMS}|{WIRE}|python"),
     "Released scripts with everything of today": ([LIBRARY, SERVICE, TOOLS], SCRIPTS),
 }
+# Lines of released tests that would wait forever, and are left out. The 101st reader was refused, and now gets its stream.
+ENDLESS_LINES = {"tests/cli/test_serve.py": '        self.assertEqual(gateway.get("/events")[0], 503)\n'}
 
 FAILED_CASE = re.compile(r"^(?:\[  FAILED  \] (\w+)$|(?:FAIL|ERROR): (\w+) \()", re.M)
 NOISE = re.compile(r"\[ RUN |\[ +OK |\[=+\]|\[  PASSED|^\s*$")
@@ -40,13 +44,22 @@ def replacements(released, today, parts):
         yield from ((today.source_path(part), released.source_path(part)) for part in in_source)
 
 
+def copies_without_endless_lines(released, folder):
+    """Yields pairs of an edited copy in the folder, and the released test in whose place it comes."""
+    for name, line in ENDLESS_LINES.items():
+        original = released.source_path(name)
+        copy = shutil.copy(original, folder)
+        yield write(copy, read(copy).replace(line, "")), original
+
+
 def run_tests(released, today, parts, names):
     """Returns the results of released tests, as meson writes them."""
     logs = tempfile.mkdtemp(prefix="clusport-release-")
     command = ["meson", "test", "-C", released.build, "--no-rebuild", "--num-processes", str(os.cpu_count() * 4),
                "--timeout-multiplier", "4"]
     # The released build itself stays as it is: the mounts end with the test runner.
-    mounts = [(logs, released.path("meson-logs")), *replacements(released, today, parts)]
+    mounts = [(logs, released.path("meson-logs")), *replacements(released, today, parts),
+              *copies_without_endless_lines(released, logs)]
     script = "\n".join(["set -e", *(shlex.join(["mount", "--bind", new, old]) for new, old in mounts), 'exec "$@"'])
     # With today's PYTHONPATH the released tests would import today's helpers and today's package.
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
