@@ -49,7 +49,7 @@ def copies_without_endless_lines(released, folder):
     for name, line in ENDLESS_LINES.items():
         original = released.source_path(name)
         copy = shutil.copy(original, folder)
-        yield write(copy, read(copy).replace(line, "")), original
+        yield write(copy, read(copy).replace("\n" + line, "\n")), original
 
 
 def run_tests(released, today, parts, names):
