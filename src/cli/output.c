@@ -114,8 +114,11 @@ int text_width(const char *text)
 
 int terminal_width(void)
 {
+    static int is_terminal = -1; /* each row of a table asks; only the width can change */
     struct winsize size;
-    if (!isatty(STDOUT_FILENO))
+    if (is_terminal < 0)
+        is_terminal = isatty(STDOUT_FILENO);
+    if (!is_terminal)
         return INT_MAX;
     return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
 }

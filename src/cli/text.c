@@ -49,7 +49,9 @@ char *formatted_text(const char *format, ...)
 
 char *join_two(const char *a, const char *between, const char *b)
 {
-    return formatted_text("%s%s%s", a, between, b);
+    char *joined = or_exit(malloc(strlen(a) + strlen(between) + strlen(b) + 1));
+    stpcpy(stpcpy(stpcpy(joined, a), between), b);
+    return joined;
 }
 
 char *shortened_text(const char *text, size_t max_size)

@@ -53,7 +53,7 @@ static void put_index_name(struct buffer *index, const char *name)
 static void encode_index(const struct incident *i, struct buffer *index)
 {
     json_begin(index, '[');
-    json_put_number(index, i->began_ns / NS_PER_MS);
+    json_put_number(index, MAX(i->began_ns / NS_PER_MS, 0));
     json_put_number(index,
                     i->outcome == OUTCOME_ONGOING ? 0 : MAX(incident_end_ns(i) / NS_PER_MS, 1));
     json_put_number(index, i->cause_id);
@@ -72,16 +72,40 @@ static bool overlaps_filter(const struct archive_filter *f, int64_t began_ms, in
            (f->since_ms == 0 || ended_ms == 0 || ended_ms >= f->since_ms);
 }
 
-bool archive_matches(const struct archive_filter *f, const char *index, bool *ret_is_open)
+enum { INDEX_BEGAN, INDEX_ENDED, INDEX_CAUSE_ID, INDEX_NUMBERS };
+
+/* A search runs this 10,000 times, on text that has no NUL and may be damaged. */
+static void read_index_numbers(const char *index, size_t size, int64_t ret[INDEX_NUMBERS])
 {
-    int64_t numbers[3] = {0};
-    if (f->names[0] && !strstr(index, f->names[0]) && !(f->names[1] && strstr(index, f->names[1])))
+    for (size_t k = 0, at = 1; k < INDEX_NUMBERS; k++, at++) {
+        uint64_t number = 0;
+        for (; at < size && index[at] >= '0' && index[at] <= '9'; at++)
+            number = number * 10 + (uint64_t)(index[at] - '0');
+        ret[k] = (int64_t)number;
+    }
+}
+
+static bool has_index_name(const char *index, size_t size, const char *name)
+{
+    return name && memmem(index, size, name, strlen(name));
+}
+
+bool archive_matches(const struct archive_filter *f, const char *index, size_t size)
+{
+    int64_t numbers[INDEX_NUMBERS];
+    if (f->names[0] && !has_index_name(index, size, f->names[0]) &&
+        !has_index_name(index, size, f->names[1]))
         return false;
-    for (size_t k = 0; k < ARRAY_SIZE(numbers) && *index; k++)
-        numbers[k] = strtoll(index + 1, (char **)&index, 10);
-    *ret_is_open = numbers[1] == 0;
-    return overlaps_filter(f, numbers[0], numbers[1]) &&
-           (f->cause_id == 0 || f->cause_id == numbers[2]);
+    read_index_numbers(index, size, numbers);
+    return overlaps_filter(f, numbers[INDEX_BEGAN], numbers[INDEX_ENDED]) &&
+           (f->cause_id == 0 || f->cause_id == numbers[INDEX_CAUSE_ID]);
+}
+
+bool archive_is_open(const char *index, size_t size)
+{
+    int64_t numbers[INDEX_NUMBERS];
+    read_index_numbers(index, size, numbers);
+    return numbers[INDEX_ENDED] == 0;
 }
 
 /* ---- rows ---- */

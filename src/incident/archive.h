@@ -33,8 +33,9 @@ struct archive_filter {
 
 /* Returns a name in the malloc'ed form that the index has, or NULL if out of memory. */
 char *archive_encode_name(const char *name);
-/* Returns whether the incident of an index row matches, and sets *ret_is_open. Any thread may call it. */
-bool archive_matches(const struct archive_filter *f, const char *index, bool *ret_is_open);
+/* These read an index row, which need not end with a NUL. Any thread may call them. */
+bool archive_matches(const struct archive_filter *f, const char *index, size_t size);
+bool archive_is_open(const char *index, size_t size);
 /* Returns the size of an incident's JSON up to its steps. A closing brace makes that an object. */
 size_t archive_size_without_steps(const char *json, size_t size);
 

@@ -20,7 +20,10 @@
     STATEMENT(LOAD_OBJECTS, "SELECT type, key, json FROM object WHERE type BETWEEN ?1 AND ?2 "     \
                             "ORDER BY type, key")                                                  \
     STATEMENT(SCAN_ARCHIVE, "SELECT type, key, json, entry, checksum FROM object "                 \
-                            "WHERE type = ?1 AND key BETWEEN ?2 AND ?3 ORDER BY key DESC")         \
+                            "WHERE type = ?1 AND key BETWEEN ?2 AND ?3 AND is_wanted(?4, json) "   \
+                            "ORDER BY key DESC")                                                   \
+    STATEMENT(GET_ARCHIVE, "SELECT type, key, json, entry, checksum FROM object "                  \
+                           "WHERE type = ?1 AND key = ?2")                                         \
     STATEMENT(CHECK_OBJECTS, "SELECT type, key, json, entry, checksum FROM object")                \
     STATEMENT(CHECK_BACKWARDS, "SELECT type, key, json, entry, checksum FROM object "              \
                                "ORDER BY type DESC, key DESC")                                     \
@@ -179,6 +182,11 @@ void journal_use_reserve(struct journal *j);
 int journal_release_reserve(struct journal *j); /* called within a transaction */
 int journal_check_log(struct journal *j);       /* called after a commit */
 
+/* ---- archive.c ---- */
+
+/* Defines the SQL function of SCAN_ARCHIVE, which cannot be prepared without it. */
+int journal_define_archive_filter(struct journal *j);
+
 /* ---- seal.c ---- */
 
 uint64_t journal_checksum_bytes(const void *data, size_t size);
@@ -189,6 +197,10 @@ struct journal_entry;
 uint64_t journal_checksum_entry(const struct journal_entry *e);
 /* Returns whether a column has this checksum, or none: then a version without checksums has written the row. */
 bool journal_has_checksum(sqlite3_stmt *s, int column, uint64_t checksum);
+/* The columns of the statements whose rows journal_check_row() takes. */
+enum { COLUMN_TYPE, COLUMN_KEY, COLUMN_JSON, COLUMN_ENTRY, COLUMN_CHECKSUM };
+/* Computes the checksum of the current row. Returns -EUCLEAN if the row has another one. */
+int journal_check_row(struct journal *j, sqlite3_stmt *s, uint64_t *ret);
 /* Sets the text of journal_damage(). Returns -EUCLEAN. */
 int journal_note_damage(struct journal *j, const char *format, ...) _printf_(2, 3);
 /* Reads the span and the seal from the file, and checks them. */

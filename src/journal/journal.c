@@ -233,6 +233,9 @@ static int journal_read_schema(struct journal *j, int *ret)
 
 static int journal_prepare_statements(struct journal *j)
 {
+    int r = journal_define_archive_filter(j);
+    if (r < 0)
+        return r;
     for (size_t i = 0; i < (j->options.read_only ? READ_STATEMENT_COUNT : STATEMENT_COUNT); i++) {
         int result = sqlite3_prepare_v3(j->db, statement_sql[i], -1, SQLITE_PREPARE_PERSISTENT,
                                         &j->statements[i], NULL);

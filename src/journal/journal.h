@@ -144,11 +144,18 @@ int journal_close_alone(struct journal *j);
 #define JOURNAL_PROTOCOL_TYPES 100
 int journal_load_protocol(struct journal *j, journal_each_row each, void *context);
 #define JOURNAL_NOTE_TYPE 101    /* journal_load() loads these rows after the objects */
-#define JOURNAL_ARCHIVE_TYPE 102 /* only journal_scan_archive() reads these */
-/* Calls each() for the rows of the archive from the key `last` down to `first`, until a result is not 0. It skips damaged rows,
- * and those that is_wanted() rejects, which may be NULL and sees rows before they are checked. Returns that result, 0 or -errno. */
-int journal_scan_archive(struct journal *j, const char *first, const char *last,
-                         bool (*is_wanted)(void *context, const char *json), journal_each_row each,
-                         void *context);
+#define JOURNAL_ARCHIVE_TYPE 102 /* only the two functions below read these, and they skip damaged ones */
+
+struct journal_archive_scan {
+    const char *first, *last; /* keys */
+    /* Sees a row before it is checked. The text has no NUL. */
+    bool (*is_wanted)(void *context, const char *json, size_t size);
+    journal_each_row each;
+    void *context;
+};
+/* Calls each() for the wanted rows from `last` down to `first`, until a result is not 0. Returns that result, 0 or -errno. */
+int journal_scan_archive(struct journal *j, const struct journal_archive_scan *scan);
+/* Calls each() if the row exists. Within a scan it sees the same moment as the scan. Returns that result, 0 or -errno. */
+int journal_read_archive(struct journal *j, const char *key, journal_each_row each, void *context);
 
 #endif

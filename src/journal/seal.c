@@ -16,9 +16,6 @@
 /* The stored seal consists of these little-endian numbers. */
 enum { SEAL_FIRST, SEAL_LAST, SEAL_BYTES, SEAL_COMMITS, SEAL_OBJECTS, SEAL_CHECKSUM, SEAL_COUNT };
 
-/* The columns of CHECK_OBJECTS, CHECK_BACKWARDS and CHECK_DELETED. */
-enum { COLUMN_TYPE, COLUMN_KEY, COLUMN_JSON, COLUMN_ENTRY, COLUMN_CHECKSUM };
-
 /* ---- checksums ---- */
 
 uint64_t journal_checksum_bytes(const void *data, size_t size)
@@ -81,8 +78,7 @@ static int note_damaged_row(struct journal *j, sqlite3_stmt *s)
                                (int)MIN(strcspn(name, "\""), (size_t)100), name, key ? key : "");
 }
 
-/* Computes the checksum of the current row. Returns -EUCLEAN if the row has another one. */
-static int check_row(struct journal *j, sqlite3_stmt *s, uint64_t *ret)
+int journal_check_row(struct journal *j, sqlite3_stmt *s, uint64_t *ret)
 {
     /* One bit makes a text a blob with the same bytes, which no query by key would find. */
     const bool has_types = sqlite3_column_type(s, COLUMN_TYPE) == SQLITE_INTEGER &&
@@ -108,7 +104,7 @@ static int sum_rows(struct journal *j, enum statement statement, uint64_t *sum)
     int result = SQLITE_DONE, r = 0;
     while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
         uint64_t checksum = 0;
-        r = check_row(j, s, &checksum);
+        r = journal_check_row(j, s, &checksum);
         *sum += checksum;
     }
     if (r == 0)
@@ -162,7 +158,7 @@ static int salvage_rows(struct journal *j, enum statement statement,
     int result = SQLITE_DONE, r = 0;
     while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
         const int type = sqlite3_column_int(s, COLUMN_TYPE);
-        r = check_row(j, s, &(uint64_t){0});
+        r = journal_check_row(j, s, &(uint64_t){0});
         if (r == -EUCLEAN)
             r = to->damaged(to->context, j->damage);
         else if (r == 0 && type != JOURNAL_PROTOCOL_TYPES)
@@ -186,36 +182,6 @@ int journal_salvage_objects(struct journal *j, const struct journal_salvage *to)
     return r < 0 && r != -EUCLEAN
                ? r
                : to->damaged(to->context, "the objects in a part of the file cannot be read");
-}
-
-int journal_scan_archive(struct journal *j, const char *first, const char *last,
-                         bool (*is_wanted)(void *context, const char *json), journal_each_row each,
-                         void *context)
-{
-    sqlite3_stmt *s = j->statements[STATEMENT_SCAN_ARCHIVE];
-    int result = SQLITE_DONE;
-    int r = journal_bind_number(j, STATEMENT_SCAN_ARCHIVE, 1, JOURNAL_ARCHIVE_TYPE);
-    if (r == 0)
-        r = journal_bind_text(j, STATEMENT_SCAN_ARCHIVE, 2, first);
-    if (r == 0)
-        r = journal_bind_text(j, STATEMENT_SCAN_ARCHIVE, 3, last);
-    while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
-        const bool is_text = sqlite3_column_type(s, COLUMN_JSON) == SQLITE_TEXT;
-        const char *json = is_text ? (const char *)sqlite3_column_text(s, COLUMN_JSON) : NULL;
-        if (json && is_wanted && !is_wanted(context, json))
-            continue;
-        r = check_row(j, s, &(uint64_t){0});
-        if (r == 0)
-            r = each(context, (enum object_type)JOURNAL_ARCHIVE_TYPE,
-                     (const char *)sqlite3_column_text(s, COLUMN_KEY), json,
-                     (size_t)sqlite3_column_bytes(s, COLUMN_JSON));
-        else if (r == -EUCLEAN)
-            r = 0;
-    }
-    if (r == 0)
-        r = journal_errno(j->db, result);
-    sqlite3_reset(s);
-    return r;
 }
 
 /* ---- the seal ---- */

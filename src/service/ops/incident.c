@@ -28,7 +28,7 @@ struct incident_search {
         size_t end; /* end of its JSON in job.records */
     } matches[PAGE_COUNT];
     size_t count, max_count;
-    size_t read_count; /* number of the matches whose rows have been read */
+    struct journal *journal; /* only for the reader's thread */
 };
 
 static void append_incident(struct buffer *out, const char *json, size_t size, uint32_t flags)
@@ -44,22 +44,15 @@ static void append_incident(struct buffer *out, const char *json, size_t size, u
 
 /* ---- on the reader's thread ---- */
 
-static bool is_index_row_wanted(void *context, const char *json)
+static bool is_index_row_wanted(void *context, const char *json, size_t size)
 {
-    struct incident_search *s = context;
-    return archive_matches(&s->filter, json, &s->matches[s->count].is_open);
+    const struct incident_search *s = context;
+    return archive_matches(&s->filter, json, size);
 }
 
-static int on_index_row(void *context, _unused_ enum object_type type, const char *key,
-                        _unused_ const char *json, _unused_ size_t size)
+static bool is_page_full(const struct incident_search *s)
 {
-    struct incident_search *s = context;
-    struct incident_match *m = &s->matches[s->count];
-    const char *id = strrchr(key, ' ');
-    if (!id)
-        return 0;
-    m->id = strtoll(id, NULL, 10);
-    return ++s->count == s->max_count;
+    return s->count == s->max_count || s->job.records.size >= PAGE_SIZE_BYTES;
 }
 
 static int on_incident_row(void *context, _unused_ enum object_type type, _unused_ const char *key,
@@ -68,6 +61,22 @@ static int on_incident_row(void *context, _unused_ enum object_type type, _unuse
     struct incident_search *s = context;
     append_incident(&s->job.records, json, size, s->args->flags);
     return buffer_failed(&s->job.records) ? -ENOMEM : 0;
+}
+
+static int on_index_row(void *context, _unused_ enum object_type type, const char *key,
+                        const char *json, size_t size)
+{
+    struct incident_search *s = context;
+    char row_key[ARCHIVE_KEY_SIZE];
+    const char *digits = strrchr(key, ' ');
+    if (!digits)
+        return 0;
+    const int64_t id = strtoll(digits, NULL, 10);
+    archive_row_key(s->args->flags & OF_NODES, false, id, row_key);
+    int r = journal_read_archive(s->journal, row_key, on_incident_row, s);
+    s->matches[s->count++] =
+        (struct incident_match){id, archive_is_open(json, size), s->job.records.size};
+    return r < 0 ? r : is_page_full(s);
 }
 
 static int search_archive(struct journal_reader_job *job, struct journal *j)
@@ -79,13 +88,10 @@ static int search_archive(struct journal_reader_job *job, struct journal *j)
     char first_key[ARCHIVE_KEY_SIZE], last_key[ARCHIVE_KEY_SIZE];
     archive_row_key(is_outage, true, is_by_id ? a->id : 0, first_key);
     archive_row_key(is_outage, true, is_by_id ? MIN(a->id, last) : last, last_key);
-    int r = journal_scan_archive(j, first_key, last_key, is_index_row_wanted, on_index_row, s);
-    for (; r >= 0 && s->read_count < s->count && job->records.size < PAGE_SIZE_BYTES;
-         s->read_count++) {
-        archive_row_key(is_outage, false, s->matches[s->read_count].id, first_key);
-        r = journal_scan_archive(j, first_key, first_key, NULL, on_incident_row, s);
-        s->matches[s->read_count].end = job->records.size;
-    }
+    const struct journal_archive_scan scan = {first_key, last_key, is_index_row_wanted,
+                                              on_index_row, s};
+    s->journal = j;
+    const int r = journal_scan_archive(j, &scan);
     return MIN(r, 0);
 }
 
@@ -97,7 +103,7 @@ static int append_matches(const struct incident_search *s, struct buffer *out)
     const struct request *r = s->request;
     _cleanup_(buffer_fini) struct buffer open = {0};
     struct incident_clock clock = {0};
-    for (size_t i = 0, begin = 0; i < s->read_count; begin = s->matches[i++].end) {
+    for (size_t i = 0, begin = 0; i < s->count; begin = s->matches[i++].end) {
         const struct incident_match *m = &s->matches[i];
         if (m->is_open && !*clock.name)
             recorder_read_clock(r->service->options->state_dir, &clock);
@@ -127,8 +133,8 @@ static uint32_t set_found_incidents(const struct incident_search *s)
     if (append_matches(s, &incidents) < 0 ||
         archive_encode_gaps(request_model(r), &s->filter, &gaps) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    if (s->read_count < s->count || s->count == s->max_count)
-        a->next = s->matches[s->read_count - 1].id;
+    if (is_page_full(s))
+        a->next = s->matches[s->count - 1].id;
     const uint32_t code = request_set_bytes(r, incidents.data, incidents.size, &a->incidents);
     return code ? code : request_set_bytes(r, gaps.data, gaps.size, &a->gaps);
 }
@@ -165,7 +171,7 @@ PRIVATE_OPERATION(ReadIncidents)
                    .until_ms = a->until ? MAX(a->until / NS_PER_MS, 1) : 0},
         .max_count = a->max_count ? MIN(a->max_count, PAGE_COUNT) : PAGE_COUNT};
     uint32_t code = *a->name ? set_filter_name(r, a->name, &s->filter.names[0]) : ERR_SUCCESS;
-    if (!code && g)
+    if (!code && g && !text_equal(g->o.id, a->name))
         code = set_filter_name(r, g->o.id, &s->filter.names[1]);
     if (code)
         return code;
