@@ -212,6 +212,15 @@ class Long(Causes):
         self.tool("crm_resource -r base --cleanup; crm_resource -r top --ban -N node3")
         self.expect("top", "configuration", "banned from node3")
 
+    def test_a_cleanup_finds_a_dead_resource(self):
+        self.place("quiet", "node2", monitors=('interval="1h"',))
+        self.place("needy", "node3")
+        self.configure("constraints", '<rsc_order id="quiet-first" first="quiet" then="needy"/>')
+        self.crash("quiet", "node2")
+        self.tool("crm_resource -r quiet --refresh & crm_resource -r needy --meta -p priority -v 3; wait")
+        self.expect("quiet", "resource-failed", "found stopped on node2")
+        self.expect("needy", "dependency", "quiet .*quiet-first.*found stopped")
+
     def test_on_fail_standby(self):
         self.place("fragile", "node2", monitors=('interval="1s" on-fail="standby"',))
         self.place("neighbour", "node2")

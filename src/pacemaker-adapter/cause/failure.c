@@ -110,6 +110,50 @@ static void add_failed_operation(struct comparison *c, const struct timeline_ope
         scope_add_hosted(c->before, n->id, f->groups);
 }
 
+static bool was_running_on(const struct scope *s, const char *id, const struct cib_node *n)
+{
+    SCOPE_FOREACH_RESOURCE(r, s)
+    {
+        if (is_instance_of(r, id) && r->condition == CIB_ONLINE && !r->pending_operation &&
+            r->node_count == 1 && r->nodes[0] == n)
+            return true;
+    }
+    return false;
+}
+
+/* Returns whether the operation in an entry has erased a resource that ran before the comparison, and that a probe has then found
+ * stopped. Pacemaker does not count that as a failure. */
+static bool has_erased_dead_resource(const struct comparison *c, uint64_t number,
+                                     const struct timeline_operation *o)
+{
+    return o->kind == TIMELINE_ERASURE &&
+           was_running_on(c->before, o->resource, scope_find_node(c->before, o->node)) &&
+           timeline_find_probe(c->past->timeline, number, o);
+}
+
+bool comparison_precedes_death(const struct comparison *c, uint64_t end)
+{
+    for (uint64_t n = c ? c->to.position : end + 1; n <= end; n++) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(c->past->timeline, n))
+        {
+            if (has_erased_dead_resource(c, n, o))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* The scheduler takes the resource for stopped from the erasure on, so the finding belongs there. */
+static void add_dead_resource(struct comparison *c, const struct timeline_operation *o)
+{
+    const struct cib_node *n = scope_find_node(c->before, o->node);
+    const struct cib_resource *r = find_failed_instance(c->before, o->resource, n);
+    json_t *answer =
+        cause_answer_create(CAUSE_RESOURCE_FAILED, "%s was found stopped on %s after a cleanup",
+                            obstacle_resource_name(r), n->name);
+    scope_add_named(c->after, o->resource, finding_add(c, answer)->groups);
+}
+
 void findings_add_failed_operations(struct comparison *c)
 {
     if (c->from.position == c->to.position)
@@ -118,6 +162,8 @@ void findings_add_failed_operations(struct comparison *c)
     {
         if (o->has_failed)
             add_failed_operation(c, o);
+        else if (has_erased_dead_resource(c, c->to.position, o))
+            add_dead_resource(c, o);
     }
 }
 

@@ -138,7 +138,7 @@ static struct moment find_transition_start(const struct timeline *t, uint64_t nu
     for (uint64_t n = number - 1; transition && timeline_get(t, n); n--) {
         TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
         {
-            if (g_strcmp0(o->transition, transition) == 0)
+            if (o->kind != TIMELINE_ABSENCE && g_strcmp0(o->transition, transition) == 0)
                 first = n;
         }
     }
@@ -155,15 +155,17 @@ static const struct comparison *find_first_operation(const struct recollection *
     for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
         TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
         {
-            if (!g_hash_table_contains(d->members, o->resource))
+            if (!g_hash_table_contains(d->members, o->resource) || o->kind == TIMELINE_ERASURE)
                 continue;
-            if (o->kind != TIMELINE_FAILURE) {
+            if (o->kind == TIMELINE_STOP || o->kind == TIMELINE_START) {
                 goal->kind = o->kind;
                 goal->end = find_transition_start(past->timeline, n, o->transition);
                 *ret_is_found = true;
                 return NULL;
             }
-            const struct comparison *c = compare_entry(past, cache, n);
+            const uint64_t failure =
+                o->kind == TIMELINE_ABSENCE ? timeline_find_erasure(past->timeline, n, o) : n;
+            const struct comparison *c = failure ? compare_entry(past, cache, failure) : NULL;
             if (find_direct_finding(c, d->group)) /* Pacemaker ignores some failures */
                 return c;
         }
@@ -349,9 +351,11 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
                                                    const struct disturbance *d,
                                                    struct search_result found, uint64_t end)
 {
+    const bool is_cleanup = timeline_get(past->timeline, found.after.position)->is_erasure &&
+                            found.before.position < found.after.position;
     const struct comparison *c =
-        timeline_get(past->timeline, found.after.position)->is_erasure &&
-                found.before.position < found.after.position
+        is_cleanup && !comparison_precedes_death(
+                          compare_moments(past, cache, found.before, found.after), end)
             ? find_change_behind_cleanup(past, cache, d->group, found.after.position, end)
             : NULL;
     c = c ? c : compare_moments(past, cache, found.before, found.after);

@@ -13,6 +13,7 @@
 #define MAX_ENTRIES 4096
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 #define MAX_REWRITE_MS 5000
+#define MAX_PROBE_MS 600000 /* a probe waits for the running transition */
 
 enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1 };
 
@@ -39,16 +40,26 @@ static bool is_listed_word(const char *word, const char *const *words)
     return word && g_strv_contains(words, word);
 }
 
+static bool is_probe_record(const xmlNode *record)
+{
+    return cib_has(record, "operation", "monitor") && cib_has(record, "interval", "0");
+}
+
+static bool has_found_stopped(const xmlNode *record)
+{
+    return is_probe_record(record) && cib_has(record, "rc-code", "7") &&
+           cib_number(cib_attribute(record, "op-status"), STATUS_DONE) == STATUS_DONE;
+}
+
 static bool has_operation_failed(const xmlNode *record, int64_t expected)
 {
     const int64_t status = cib_number(cib_attribute(record, "op-status"), STATUS_DONE);
     const int64_t result = cib_number(cib_attribute(record, "rc-code"), expected);
-    const bool is_probe =
-        cib_has(record, "operation", "monitor") && cib_has(record, "interval", "0");
     if (status != STATUS_DONE)
         return status != STATUS_PENDING && status != STATUS_CANCELLED;
     /* A probe may find the resource running, stopped or promoted. */
-    return result != expected && !(is_probe && (result == 0 || result == 7 || result == 8));
+    return result != expected &&
+           !(is_probe_record(record) && (result == 0 || result == 7 || result == 8));
 }
 
 static void note_operation(struct timeline_entry *e, const xmlNode *record, const char *resource,
@@ -63,11 +74,13 @@ static void note_operation(struct timeline_entry *e, const xmlNode *record, cons
     const bool has_key = g_strv_length(parts) == 4;
     const bool has_failed = has_operation_failed(record, has_key ? cib_number(parts[2], 0) : 0);
     if (!resource || !node ||
-        !(has_failed || is_listed_word(name, stops) || is_listed_word(name, starts)))
+        !(has_failed || is_listed_word(name, stops) || is_listed_word(name, starts) ||
+          has_found_stopped(record)))
         return;
     const struct timeline_operation o = {
         .kind = is_listed_word(name, stops) ? TIMELINE_STOP
                 : has_failed                ? TIMELINE_FAILURE
+                : has_found_stopped(record) ? TIMELINE_ABSENCE
                                             : TIMELINE_START,
         .resource = g_strndup(resource, strcspn(resource, ":")),
         .node = g_strdup(node),
@@ -77,6 +90,15 @@ static void note_operation(struct timeline_entry *e, const xmlNode *record, cons
         .has_failed = has_failed};
     g_array_append_val(e->operations, o);
     e->is_input = e->is_input || has_failed;
+}
+
+static void note_erasure(struct timeline_entry *e, const char *resource, const char *node)
+{
+    const struct timeline_operation o = {.kind = TIMELINE_ERASURE,
+                                         .resource = g_strndup(resource, strcspn(resource, ":")),
+                                         .node = g_strdup(node)};
+    g_array_append_val(e->operations, o);
+    e->is_input = e->is_erasure = true;
 }
 
 /* Up to 2.1.6 "in_ccm" is a boolean, later the time since when it is true. */
@@ -101,8 +123,8 @@ static void note_history_change(struct timeline_entry *e, const xmlNode *cib, co
     CIB_FOREACH (record, created ? created : result ? result : change, "lrm_rsc_op") {
         note_operation(e, record, created ? cib_attribute(created, "id") : resource, node);
     }
-    if (resource && cib_has(change, "operation", "delete"))
-        e->is_input = e->is_erasure = true;
+    if (resource && node && cib_has(change, "operation", "delete"))
+        note_erasure(e, resource, node);
     else if (cib_has(change, "operation", "delete") && !e->wiped_node &&
              is_shown_as_member(cib, node))
         e->wiped_node = g_steal_pointer(&node);
@@ -281,6 +303,35 @@ uint64_t timeline_last(const struct timeline *t)
 const struct timeline_entry *timeline_get(const struct timeline *t, uint64_t number)
 {
     return number >= t->first && number <= t->last ? &t->ring[number % MAX_ENTRIES] : NULL;
+}
+
+static uint64_t find_neighbour(const struct timeline *t, uint64_t number, int64_t direction,
+                               const struct timeline_operation *o,
+                               enum timeline_operation_kind kind)
+{
+    const int64_t at_ms = timeline_get(t, number)->at_ms;
+    for (const struct timeline_entry *e; (e = timeline_get(t, number += (uint64_t)direction));) {
+        if (e->is_gap || llabs(e->at_ms - at_ms) > MAX_PROBE_MS)
+            return 0;
+        TIMELINE_FOREACH_OPERATION(other, e)
+        {
+            if (strcmp(other->resource, o->resource) == 0 && strcmp(other->node, o->node) == 0)
+                return other->kind == kind ? number : 0;
+        }
+    }
+    return 0;
+}
+
+uint64_t timeline_find_probe(const struct timeline *t, uint64_t number,
+                             const struct timeline_operation *erasure)
+{
+    return find_neighbour(t, number, 1, erasure, TIMELINE_ABSENCE);
+}
+
+uint64_t timeline_find_erasure(const struct timeline *t, uint64_t number,
+                               const struct timeline_operation *absence)
+{
+    return find_neighbour(t, number, -1, absence, TIMELINE_ERASURE);
 }
 
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position)

@@ -8,12 +8,14 @@
  * numbered from 1. A position is the CIB after the entry with that number. */
 
 enum timeline_operation_kind {
-    TIMELINE_STOP = 1,    /* stop, demote or migrate_to, whatever its result */
-    TIMELINE_START = 2,   /* start or promote */
-    TIMELINE_FAILURE = 4, /* another operation than a stop has failed */
+    TIMELINE_STOP = 1,     /* stop, demote or migrate_to, whatever its result */
+    TIMELINE_START = 2,    /* start or promote */
+    TIMELINE_FAILURE = 4,  /* another operation than a stop has failed */
+    TIMELINE_ERASURE = 8,  /* the history of the resource was erased, as a cleanup does */
+    TIMELINE_ABSENCE = 16, /* a probe has found the resource stopped */
 };
 
-/* An operation that has begun or ended. Probes and monitors are listed only if they fail. */
+/* An operation that has begun or ended. Probes and monitors that find the resource running are not listed. */
 struct timeline_operation {
     enum timeline_operation_kind kind;
     char *resource;   /* XML id, without the number of an instance */
@@ -59,6 +61,13 @@ uint64_t
 timeline_first(const struct timeline *t); /* oldest entry; above the last if there is none */
 uint64_t timeline_last(const struct timeline *t);
 const struct timeline_entry *timeline_get(const struct timeline *t, uint64_t number); /* or NULL */
+
+/* These link an erasure and the probe after it that has found the resource stopped. They take one of the two, which is in entry
+ * `number`, and return the entry of the other, or 0. */
+uint64_t timeline_find_probe(const struct timeline *t, uint64_t number,
+                             const struct timeline_operation *erasure);
+uint64_t timeline_find_erasure(const struct timeline *t, uint64_t number,
+                               const struct timeline_operation *absence);
 
 /* Returns the CIB at a position, or NULL if it is forgotten. The caller frees it with timeline_free_cib(). */
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position);
