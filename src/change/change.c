@@ -52,8 +52,8 @@ static_assert(CHANGE_KIND_COUNT <= UINT8_MAX, "a kind fits its byte");
 #define LAST_KIND_OF_D2F6A1E CHANGE_QUORUM_STATE
 #define KIND_FOR_D2F6A1E CHANGE_RESOURCE_TYPE_SPECIFIC
 
-/* Returns the kind of a change from both bytes of its head. For a kind that is newer than this program it returns one
- * that no reader asks for. */
+/* Returns the kind of a change from both bytes of its head. For a kind that is newer than this program it returns
+ * the stand-in, so that a port for all kinds still gets every revision. */
 static enum change_kind kind_of_head(uint8_t kind, uint8_t newer_kind)
 {
     const bool is_newer = kind == KIND_FOR_D2F6A1E && newer_kind > LAST_KIND_OF_D2F6A1E;

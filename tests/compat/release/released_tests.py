@@ -63,6 +63,9 @@ def run_tests(released, today, parts, names):
     script = "\n".join(["set -e", *(shlex.join(["mount", "--bind", new, old]) for new, old in mounts), 'exec "$@"'])
     # With today's PYTHONPATH the released tests would import today's helpers and today's package.
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
+    if LIBRARY not in parts:
+        kinds = re.findall(r"^KIND\(", read(released.source_path("src/change/kinds.def")), re.M)
+        environment["CLUSPORT_HISTORY_LAST_KIND"] = str(len(kinds))
     try:
         with subprocess.Popen(["unshare", "--mount", "sh", "-c", script, "sh", *command, *names], stdout=subprocess.PIPE,
                               text=True, env={**environment, "PYTHONDONTWRITEBYTECODE": "1"}) as process:

@@ -13,6 +13,8 @@ from .kinds import KINDS
 HEAD = struct.Struct("<IHBBQQqIIBBBBIIII7I")
 HEAD_SIZE = 128
 NEWER_KIND = 88  # the place of a kind that d2f6a1e does not know
+# A released library must report the kinds after its own last one as their stand-in, and only to filters that ask for that.
+LAST_KNOWN_KIND = int(os.environ.get("CLUSPORT_HISTORY_LAST_KIND", len(KINDS) - 1))
 DONE = 101  # SQLITE_DONE
 NUMBER, TEXT = 1, 2  # enum value_kind
 
@@ -37,7 +39,7 @@ def decode(data):
      new_number, old_size, new_size, *lengths) = HEAD.unpack_from(data)
     if size != len(data) or size % 64 or version != 1 or not 0 < number < len(KINDS):
         raise Malformed("size %d of %d, version %d, kind %d" % (size, len(data), version, number))
-    if 0 < data[NEWER_KIND] < len(KINDS):
+    if 0 < data[NEWER_KIND] <= LAST_KNOWN_KIND:
         number = data[NEWER_KIND]
     r = Record()
     r.revision, r.transaction, r.last, r.time, r.pid = revision, transaction, bool(flags & 1), time, pid
