@@ -137,9 +137,8 @@ static void add_wait_row(json_t *rows, const json_t *incident, int64_t from_ms, 
     /* The group of a crash loop runs between its failures. */
     const bool is_waiting = json_number_field(incident, "count") <= 1 &&
                             json_number_field(incident, "steps_left_out") == 0;
-    if (to_ms - from_ms >= SHORTEST_WAIT_MS)
-        add_timeline_row(rows, incident_began_ms(incident) + from_ms, to_ms - from_ms,
-                         is_waiting ? "(waiting)" : "(between the steps)");
+    if (is_waiting && to_ms - from_ms >= SHORTEST_WAIT_MS)
+        add_timeline_row(rows, incident_began_ms(incident) + from_ms, to_ms - from_ms, "(waiting)");
 }
 
 static const char *mark_of_step(const json_t *step)

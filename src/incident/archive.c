@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/json_write.h"
+#include "base/quote.h"
 #include "base/text.h"
 #include "model/json_text.h"
 
@@ -15,10 +16,12 @@ char *archive_note_key(bool is_outage, int64_t id)
     return text_format(NOTE_INCIDENT "%s %" PRId64, is_outage ? "outage" : "incident", id);
 }
 
-void archive_row_key(bool is_outage, bool is_index, int64_t id, char ret[ARCHIVE_KEY_SIZE])
+void archive_row_key(bool is_outage, enum archive_row row, int64_t id, char ret[ARCHIVE_KEY_SIZE])
 {
+    static const char *const words[] = {
+        [ARCHIVE_WHOLE] = "", [ARCHIVE_BRIEF] = "brief ", [ARCHIVE_INDEX] = "index "};
     snprintf(ret, ARCHIVE_KEY_SIZE, "%s %s%020" PRId64, is_outage ? "outage" : "incident",
-             is_index ? "index " : "", id);
+             words[row], id);
 }
 
 /* ---- the index ---- */
@@ -110,14 +113,13 @@ bool archive_is_open(const char *index, size_t size)
 
 /* ---- rows ---- */
 
-static void store_rows(struct model *m, bool is_outage, int64_t id, const struct buffer *json,
-                       const struct buffer *index)
+/* A `json` of NULL removes the row. */
+static void store_row(struct model *m, bool is_outage, enum archive_row row, int64_t id,
+                      const struct buffer *json)
 {
     char key[ARCHIVE_KEY_SIZE];
-    archive_row_key(is_outage, false, id, key);
+    archive_row_key(is_outage, row, id, key);
     model_record_archive_row(m, key, json);
-    archive_row_key(is_outage, true, id, key);
-    model_record_archive_row(m, key, index);
 }
 
 void archive_store(struct model *m, const struct incident *i, int64_t last_id)
@@ -127,22 +129,28 @@ void archive_store(struct model *m, const struct incident *i, int64_t last_id)
     if (i->id + ARCHIVE_KEEPS <= last_id)
         return;
     incident_encode(i, &json);
+    store_row(m, i->is_outage, ARCHIVE_WHOLE, i->id, &json);
+    archive_cut_steps(&json);
+    store_row(m, i->is_outage, ARCHIVE_BRIEF, i->id, &json);
     encode_index(i, &index);
-    store_rows(m, i->is_outage, i->id, &json, &index);
+    store_row(m, i->is_outage, ARCHIVE_INDEX, i->id, &index);
 }
 
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id)
 {
-    if (new_id > ARCHIVE_KEEPS)
-        store_rows(m, is_outage, new_id - ARCHIVE_KEEPS, NULL, NULL);
+    for (enum archive_row row = 0; new_id > ARCHIVE_KEEPS && row < ARCHIVE_ROW_COUNT; row++)
+        store_row(m, is_outage, row, new_id - ARCHIVE_KEEPS, NULL);
 }
 
-/* Within a string the quotes would be escaped. */
-size_t archive_size_without_steps(const char *json, size_t size)
+/* The steps are the last field. Within a string their quotes would be escaped. */
+void archive_cut_steps(struct buffer *json)
 {
     static const char steps[] = ",\"steps\":[";
-    const char *found = memmem(json, size, steps, strlen(steps));
-    return found ? (size_t)(found - json) : size - (size > 0);
+    uint8_t *found = json->size ? memmem(json->data, json->size, steps, strlen(steps)) : NULL;
+    if (!found)
+        return;
+    *found = '}';
+    json->size = (size_t)(found - json->data) + 1;
 }
 
 /* ---- what only the model has ---- */
@@ -166,6 +174,24 @@ static const struct resource *find_awaited_resource(const struct group *g)
     return found;
 }
 
+/* Returns what a person can do about the awaited resource as a malloc'ed text, which may be empty; or NULL if out of memory. */
+static char *describe_remedy(const struct model *m, const struct incident *i,
+                             const struct resource *r)
+{
+    if (i->advice)
+        return strdup(i->advice);
+    if (r->o.state == RESOURCE_FAILED && !r->restarts)
+        return text_format("When the reason is gone, 'clusport resource %s' lets it try again.",
+                           model_cluster(m)->is_mirror ? "cleanup" : "online");
+    if (r->o.state == RESOURCE_OFFLINE)
+        return strdup("");
+    if (i->cause == CAUSE_RESOURCE_FAILED && i->count > 1 && r->want_online)
+        return text_format("It keeps failing. Remove the reason that the steps name, or end the "
+                           "attempts with 'clusport group offline %s'.",
+                           shell_escaped_name(i->name));
+    return strdup(r->o.state == RESOURCE_FAILED ? "" : "Wait for that to finish.");
+}
+
 /* Replaces the advice by what the group waits for now. */
 static int advise_on_open(const struct model *m, struct incident *i)
 {
@@ -176,13 +202,10 @@ static int advise_on_open(const struct model *m, struct incident *i)
     const char *state = r->o.state == RESOURCE_ONLINE_PENDING    ? "starting"
                         : r->o.state == RESOURCE_OFFLINE_PENDING ? "stopping"
                                                                  : "not running";
-    const char *remedy = i->advice;
-    if (!remedy && r->o.state == RESOURCE_FAILED && !r->restarts)
-        remedy = model_cluster(m)->is_mirror
-                     ? "When the reason is gone, 'clusport resource cleanup' lets it try again."
-                     : "When the reason is gone, 'clusport resource online' lets it try again.";
-    char *advice = text_format("%s: %s%s%s", r->o.name, r->o.detail ? r->o.detail : state,
-                               remedy ? ". " : "", remedy ? remedy : "");
+    _cleanup_free_ char *remedy = describe_remedy(m, i, r);
+    char *advice = remedy ? text_format("%s: %s%s%s", r->o.name, r->o.detail ? r->o.detail : state,
+                                        *remedy ? ". " : "", remedy)
+                          : NULL;
     if (!advice)
         return -ENOMEM;
     free(i->advice);

@@ -4,12 +4,13 @@
 
 #include "incident/record.h"
 
-/* The stored form of incidents. Each has two rows of the type MODEL_ROW_ARCHIVE, which outlive the changes of their time:
+/* The stored form of incidents. Each has three rows of the type MODEL_ROW_ARCHIVE, which outlive the changes of their time:
  *
  *   "incident 00000000000000000017"        its JSON, as programs get it
+ *   "incident brief 00000000000000000017"  the same without the steps, because SQLite finds long rows slowly
  *   "incident index 00000000000000000017"  [began_ms, ended_ms or 0, cause_id, "name", ...], with the names in folded case
  *
- * Outages have the keys "outage ...". A search reads the short rows, and then only the matching long ones. */
+ * Outages have the keys "outage ...". A search reads the whole index, and then one row of each match. */
 
 #define ARCHIVE_KEEPS 10000
 #define ARCHIVE_KEY_SIZE 48
@@ -22,7 +23,9 @@ void archive_store(struct model *m, const struct incident *i, int64_t last_id);
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id);
 /* Returns the malloc'ed key of the note of an incident, or NULL if out of memory. */
 char *archive_note_key(bool is_outage, int64_t id);
-void archive_row_key(bool is_outage, bool is_index, int64_t id, char ret[ARCHIVE_KEY_SIZE]);
+
+enum archive_row { ARCHIVE_WHOLE, ARCHIVE_BRIEF, ARCHIVE_INDEX, ARCHIVE_ROW_COUNT };
+void archive_row_key(bool is_outage, enum archive_row row, int64_t id, char ret[ARCHIVE_KEY_SIZE]);
 
 struct archive_filter {
     /* An incident must have one of these names, from archive_encode_name(). The first is NULL for all incidents. */
@@ -36,8 +39,8 @@ char *archive_encode_name(const char *name);
 /* These read an index row, which need not end with a NUL. Any thread may call them. */
 bool archive_matches(const struct archive_filter *f, const char *index, size_t size);
 bool archive_is_open(const char *index, size_t size);
-/* Returns the size of an incident's JSON up to its steps. A closing brace makes that an object. */
-size_t archive_size_without_steps(const char *json, size_t size);
+/* Removes the steps from the JSON of one incident. */
+void archive_cut_steps(struct buffer *json);
 
 /* Appends the JSON of an open incident as it is now. Returns 0, -ENOENT if the model has no note of it, or -ENOMEM. */
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,

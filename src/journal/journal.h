@@ -143,8 +143,9 @@ int journal_close_alone(struct journal *j);
 /* Rows with types from this number on are no objects. Those of this type belong to the replication protocol. */
 #define JOURNAL_PROTOCOL_TYPES 100
 int journal_load_protocol(struct journal *j, journal_each_row each, void *context);
-#define JOURNAL_NOTE_TYPE 101    /* journal_load() loads these rows after the objects */
-#define JOURNAL_ARCHIVE_TYPE 102 /* only the two functions below read these, and they skip damaged ones */
+#define JOURNAL_NOTE_TYPE 101 /* journal_load() loads these rows after the objects */
+#define JOURNAL_ARCHIVE_TYPE                                                                       \
+    102 /* only the two functions below read these, and they skip damaged ones */
 
 struct journal_archive_scan {
     const char *first, *last; /* keys */

@@ -31,15 +31,10 @@ struct incident_search {
     struct journal *journal; /* only for the reader's thread */
 };
 
-static void append_incident(struct buffer *out, const char *json, size_t size, uint32_t flags)
+static int append_incident(struct buffer *out, const void *json, size_t size)
 {
-    if (flags & WITH_STEPS) {
-        buffer_append(out, json, size);
-    } else {
-        buffer_append(out, json, archive_size_without_steps(json, size));
-        buffer_append(out, "}", 1);
-    }
-    buffer_append(out, "\n", 1);
+    buffer_append(out, json, size);
+    return buffer_append(out, "\n", 1);
 }
 
 /* ---- on the reader's thread ---- */
@@ -59,8 +54,7 @@ static int on_incident_row(void *context, _unused_ enum object_type type, _unuse
                            const char *json, size_t size)
 {
     struct incident_search *s = context;
-    append_incident(&s->job.records, json, size, s->args->flags);
-    return buffer_failed(&s->job.records) ? -ENOMEM : 0;
+    return append_incident(&s->job.records, json, size);
 }
 
 static int on_index_row(void *context, _unused_ enum object_type type, const char *key,
@@ -72,7 +66,8 @@ static int on_index_row(void *context, _unused_ enum object_type type, const cha
     if (!digits)
         return 0;
     const int64_t id = strtoll(digits, NULL, 10);
-    archive_row_key(s->args->flags & OF_NODES, false, id, row_key);
+    archive_row_key(s->args->flags & OF_NODES,
+                    s->args->flags & WITH_STEPS ? ARCHIVE_WHOLE : ARCHIVE_BRIEF, id, row_key);
     int r = journal_read_archive(s->journal, row_key, on_incident_row, s);
     s->matches[s->count++] =
         (struct incident_match){id, archive_is_open(json, size), s->job.records.size};
@@ -86,8 +81,8 @@ static int search_archive(struct journal_reader_job *job, struct journal *j)
     const bool is_outage = a->flags & OF_NODES, is_by_id = a->id > 0 && !(a->flags & OF_SAME_CAUSE);
     const int64_t last = a->before > 0 ? a->before - 1 : INT64_MAX;
     char first_key[ARCHIVE_KEY_SIZE], last_key[ARCHIVE_KEY_SIZE];
-    archive_row_key(is_outage, true, is_by_id ? a->id : 0, first_key);
-    archive_row_key(is_outage, true, is_by_id ? MIN(a->id, last) : last, last_key);
+    archive_row_key(is_outage, ARCHIVE_INDEX, is_by_id ? a->id : 0, first_key);
+    archive_row_key(is_outage, ARCHIVE_INDEX, is_by_id ? MIN(a->id, last) : last, last_key);
     const struct journal_archive_scan scan = {first_key, last_key, is_index_row_wanted,
                                               on_index_row, s};
     s->journal = j;
@@ -112,8 +107,10 @@ static int append_matches(const struct incident_search *s, struct buffer *out)
             m->is_open ? archive_encode_open(request_model(r), s->args->flags & OF_NODES, m->id,
                                              &clock, clock_now_ns(CLOCK_REALTIME), &open)
                        : -ENOENT;
+        if (!(s->args->flags & WITH_STEPS))
+            archive_cut_steps(&open);
         if (result == 0)
-            append_incident(out, (const char *)open.data, open.size, s->args->flags);
+            append_incident(out, open.data, open.size);
         else if (result != -ENOENT)
             return result;
         else if (m->end > begin)

@@ -58,7 +58,10 @@ function showIncidents({status, incidents, outages, record}, hasProblems) {
 
 /* Returns the steps, and the waits between them. Steps may overlap. */
 function stepsWithWaits(i) {
-    const text = i.count > 1 || i.steps_left_out ? "(between the steps)" : "(waiting)", rows = [];
+    // The group of a crash loop runs between its failures, so those times are no waits.
+    if (i.count > 1 || i.steps_left_out)
+        return i.steps;
+    const text = "(waiting)", rows = [];
     let covered = 0;
     const waitUntil = offset => {
         if (offset - covered >= SHORTEST_WAIT)
