@@ -3,7 +3,8 @@ service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', '
   'ops/cluster.c', 'ops/control.c', 'ops/enum_ex.c', 'ops/forecast.c', 'ops/group.c', 'ops/group_set.c', 'ops/incident.c',
   'ops/journal.c', 'ops/network.c', 'ops/node.c',
   'ops/notify.c', 'ops/private.c', 'ops/reader.c', 'ops/registry.c', 'ops/remote.c', 'ops/resource.c', 'ops/resource_type.c',
-  'options.c', 'own_request.c', 'pipeline.c', 'pipeline_follow.c', 'pipeline_quorum.c', 'recover.c', 'request.c', 'ops/rpc_port.c',
+  'options.c', 'own_request.c', 'pipeline.c', 'pipeline_follow.c', 'pipeline_life.c', 'pipeline_quorum.c',
+  'recover.c', 'request.c', 'ops/rpc_port.c',
   'running.c', 'set_aside.c', 'shutdown.c', 'state_folder.c', 'status.c')
 service_args = ['-DVERSION="@0@"'.format(meson.project_version())]
 service_needs = [base_dep, worker_dep, change_dep, model_dep, journal_dep, feed_dep, port_dep,

@@ -23,7 +23,7 @@
 
 #define RETRY_ACCURACY_USEC 10000u
 
-static int storage_errno(uint32_t error)
+int pipeline_storage_errno(uint32_t error)
 {
     if (error == ERR_DISK_FULL)
         return -ENOSPC;
@@ -38,7 +38,7 @@ static bool is_failing(const struct pipeline *p)
 
 /* ---- the engine ---- */
 
-static int start_engine(struct pipeline *p)
+int pipeline_start_engine(struct pipeline *p)
 {
     int r = p->options.create_engine(&p->engine);
     if (r < 0)
@@ -47,7 +47,7 @@ static int start_engine(struct pipeline *p)
     return p->engine->methods->start(p->engine, &p->options.engine);
 }
 
-static void end_engine(struct pipeline *p)
+void pipeline_end_engine(struct pipeline *p)
 {
     if (p->engine)
         p->engine->methods->free(p->engine);
@@ -106,10 +106,10 @@ void pipeline_drop_open(struct pipeline *p, uint32_t error)
 /* Replaces the wrong model with what is on disk. The next engine starts after a test commit. */
 static void reload_after_failure(struct pipeline *p)
 {
-    end_engine(p);
+    pipeline_end_engine(p);
     pipeline_drop_open(p, p->error);
     if (p->phase == PHASE_STOPPING || p->is_shutting_down) {
-        p->options.stopped(p->options.context, storage_errno(p->error));
+        p->options.stopped(p->options.context, pipeline_storage_errno(p->error));
         return;
     }
     struct model *fresh = NULL;
@@ -139,7 +139,7 @@ static void resume_after_test_commit(struct pipeline *p)
 {
     p->phase = PHASE_RUNNING;
     p->error = ERR_SUCCESS;
-    int r = start_engine(p);
+    int r = pipeline_start_engine(p);
     if (r < 0) {
         log_error("engine_failed error=%s", log_quote(strerror(-r)));
         p->options.stopped(p->options.context, r);
@@ -636,67 +636,22 @@ void pipeline_reload(struct pipeline *p)
         p->engine->methods->reload(p->engine);
 }
 
-/* ---- start and end ---- */
+/* ---- the callbacks, for pipeline_life.c ---- */
 
-static void on_stop_durable(struct pipeline_wait *w, uint32_t error)
-{
-    struct pipeline *p = container_of(w, struct pipeline, stop_wait);
-    p->options.stopped(p->options.context, error ? storage_errno(error) : 0);
-}
-
-void pipeline_shut_down(struct pipeline *p)
-{
-    if (p->phase != PHASE_RUNNING || !p->engine->methods->shut_down) {
-        pipeline_stop(p);
-        return;
-    }
-    p->is_shutting_down = true; /* stop_if_at_rest() continues */
-    p->engine->methods->shut_down(p->engine);
-}
-
-void pipeline_stop(struct pipeline *p)
-{
-    const bool can_store =
-        p->replication->methods->leave(p->replication) && p->phase == PHASE_RUNNING;
-    p->phase = PHASE_STOPPING;
-    if (!can_store) {
-        p->options.stopped(p->options.context, 0);
-        return;
-    }
-    p->engine->methods->stop(p->engine);
-    pipeline_when_durable(p, &p->stop_wait);
-}
-
-static int pipeline_open_journal(struct pipeline *p, char **ret_error)
-{
-    struct journal_options options = {.keep_changes = p->options.keep_changes,
-                                      .keep_bytes = p->options.keep_bytes,
-                                      .reserve = true};
-    int r = journal_open(p->options.journal_path, &options, &p->journal, ret_error);
-    if (r < 0)
-        return r;
-    p->room = journal_room(p->journal);
-    p->history = journal_history(p->journal);
-    _cleanup_free_ char *damage = NULL;
-    r = load_model(p->journal, &p->model, &damage);
-    if (r == 0)
-        r = load_feed(p->journal, p->model, p->options.feed_size, &p->writer);
-    if (damage)
-        *ret_error = text_format("%s is damaged: %s", p->options.journal_path, damage);
-    else if (r < 0)
-        *ret_error = text_format("%s cannot be read: %s", p->options.journal_path, strerror(-r));
-    return r;
-}
-
-static int pipeline_open_feed(struct pipeline *p)
-{
-    feed_writer_begin_incarnation(p->writer);
-    return feed_open(feed_writer_fd(p->writer), -1, &p->feed);
-}
-
-static int pipeline_add_sources(struct pipeline *p)
+int pipeline_attach(struct pipeline *p)
 {
     sd_event *loop = p->options.loop;
+    p->options.engine.host = (struct engine_host){.store = on_engine_store,
+                                                  .fail = on_engine_failed,
+                                                  .ready = on_engine_ready,
+                                                  .explain = on_engine_explain,
+                                                  .answer = pipeline_answer,
+                                                  .quorum = on_engine_quorum,
+                                                  .fenced = on_engine_fenced,
+                                                  .tell_leader = on_engine_tell_leader,
+                                                  .available = on_engine_available,
+                                                  .context = p};
+    p->ready_wait.done = on_engine_caught_up;
     int r = sd_event_add_post(loop, &p->after_events, submit_batch, p);
     if (r >= 0) /* its first round commits what the engine's start stored */
         r = sd_event_add_defer(loop, &p->next_round, submit_batch, p);
@@ -708,98 +663,17 @@ static int pipeline_add_sources(struct pipeline *p)
     return r;
 }
 
-static int open_replication(struct pipeline *p, char **ret_error)
+struct replication_host pipeline_replication_host(struct pipeline *p)
 {
-    const struct replication_host host = {.context = p,
-                                          .execute = on_execute,
-                                          .stored = on_stored,
-                                          .load = on_load,
-                                          .lead = pipeline_lead,
-                                          .committed = pipeline_committed,
-                                          .away = pipeline_no_leader,
-                                          .gone = on_node_gone,
-                                          .met = on_node_met,
-                                          .serve = on_node_question,
-                                          .ended = on_replication_ended};
-    const struct replication_corosync_options options = {.loop = p->options.loop,
-                                                         .journal = p->journal,
-                                                         .journal_path = p->options.journal_path,
-                                                         .module = p->options.group_module,
-                                                         .has_lost_journal =
-                                                             p->options.has_lost_journal};
-    if (!p->options.is_replicated)
-        return replication_local_create(p->options.loop, p->journal, &host, &p->replication);
-    p->phase = PHASE_FOLLOWING;
-    p->options.engine.follows = true;
-    int r = model_cluster(p->model) ? 0 : pipeline_make_provisional_model(p);
-    if (r == 0)
-        r = replication_corosync_create(&options, &host, &p->replication, ret_error);
-    if (r == 0)
-        pipeline_check_state(p); /* programs can connect after the answer, or if no node leads */
-    return r;
-}
-
-int pipeline_create(const struct pipeline_options *options, struct pipeline **ret, char **ret_error)
-{
-    struct pipeline *p = calloc(1, sizeof(*p));
-    if (!p)
-        return -ENOMEM;
-    p->options = *options;
-    p->options.engine.loop = options->loop;
-    p->options.engine.host = (struct engine_host){.store = on_engine_store,
-                                                  .fail = on_engine_failed,
-                                                  .ready = on_engine_ready,
-                                                  .explain = on_engine_explain,
-                                                  .answer = pipeline_answer,
-                                                  .quorum = on_engine_quorum,
-                                                  .fenced = on_engine_fenced,
-                                                  .tell_leader = on_engine_tell_leader,
-                                                  .available = on_engine_available,
-                                                  .context = p};
-    p->has_quorum = true;
-    p->ready_wait.done = on_engine_caught_up;
-    p->stop_wait.done = on_stop_durable;
-    int r = pipeline_open_journal(p, ret_error);
-    if (r == 0)
-        r = pipeline_open_feed(p);
-    if (r == 0)
-        r = pipeline_add_sources(p);
-    if (r >= 0)
-        r = open_replication(p, ret_error);
-    if (r >= 0)
-        r = start_engine(p);
-    if (r < 0) {
-        pipeline_destroy(p);
-        return r;
-    }
-    *ret = p;
-    return 0;
-}
-
-void pipeline_destroy(struct pipeline *p)
-{
-    if (!p)
-        return;
-    p->phase = PHASE_STOPPING;
-    if (p->replication)
-        p->replication->methods->free(p->replication);
-    p->replication = NULL;
-    pipeline_end_syncs(p);
-    end_engine(p);
-    pipeline_drop_open(p, ERR_CLUSTER_NODE_SHUTTING_DOWN);
-    /* After END_SERVICE a batch is still in flight. The connections of its programs are closed. */
-    batch_answer(&p->in_flight, ERR_IO_DEVICE);
-    batch_fini(&p->in_flight);
-    sd_event_source_disable_unref(p->after_events);
-    sd_event_source_disable_unref(p->next_round);
-    sd_event_source_disable_unref(p->retry);
-    feed_unref(p->feed);
-    feed_writer_destroy(p->writer);
-    journal_close(p->journal);
-    model_destroy(p->model);
-    model_destroy(p->forming);
-    free(p->refusal_reason);
-    free(p->no_leader_text);
-    buffer_fini(&p->early_syncs);
-    free(p);
+    return (struct replication_host){.context = p,
+                                     .execute = on_execute,
+                                     .stored = on_stored,
+                                     .load = on_load,
+                                     .lead = pipeline_lead,
+                                     .committed = pipeline_committed,
+                                     .away = pipeline_no_leader,
+                                     .gone = on_node_gone,
+                                     .met = on_node_met,
+                                     .serve = on_node_question,
+                                     .ended = on_replication_ended};
 }

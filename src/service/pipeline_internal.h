@@ -7,7 +7,7 @@
 
 /* The files of the pipeline share these declarations. pipeline.c carries out requests and commits their changes,
  * pipeline_follow.c takes the commits of another node, and pipeline_quorum.c knows whether this node has the present state
- * of the cluster. */
+ * of the cluster. pipeline_life.c opens and closes the parts. */
 
 /*                out of memory, or a commit fails
  *   RUNNING ───────────────────────────────────────► FAILED    the model is wrong
@@ -80,6 +80,11 @@ struct pipeline {
 };
 
 /* pipeline.c */
+int pipeline_attach(struct pipeline *p); /* sets the callbacks of the engine and of the loop */
+struct replication_host pipeline_replication_host(struct pipeline *p);
+int pipeline_start_engine(struct pipeline *p);
+void pipeline_end_engine(struct pipeline *p);
+int pipeline_storage_errno(uint32_t error); /* converts the Win32 code of a failed commit */
 void pipeline_drop_open(struct pipeline *p, uint32_t error);
 void pipeline_accept_changes(struct pipeline *p);
 void pipeline_report_ready(struct pipeline *p);

@@ -4,16 +4,18 @@ test('replication-replica',
   suite: ['unit', 'long'], timeout: 300)
 
 journal_fixture = '../journal/fixture.c'
+simulated_nodes = {'sources': ['nodes.c', 'nodes_assert.c', journal_fixture], 'needs': frozen_clock_dep,
+  'wrap': ['journal_write', 'journal_copy_import', 'journal_test_disk', 'journal_room', 'journal_make_room',
+    'journal_batch_encode', 'journal_batch_decode', 'journal_load_protocol', 'journal_read_tail',
+    'worker_create']}
 replication_tests = {
   'channel': {},
   'copy': {'sources': journal_fixture},
   'explain': {'wrap': ['replica_get_info', 'journal_last_revision', 'channel_self', 'corosync_begin_history']},
   'follower': {'sources': 'steps.c', 'needs': no_memory_dep},
+  'leaving': simulated_nodes,
   'local': {'sources': journal_fixture, 'wrap': ['journal_commit', 'journal_test_disk', 'journal_room']},
-  'nodes': {'sources': ['nodes.c', journal_fixture], 'needs': frozen_clock_dep,
-    'wrap': ['journal_write', 'journal_copy_import', 'journal_test_disk', 'journal_room', 'journal_make_room',
-      'journal_batch_encode', 'journal_batch_decode', 'journal_load_protocol', 'journal_read_tail',
-      'worker_create']},
+  'nodes': simulated_nodes,
   'questions': {'needs': [frozen_clock_dep, no_memory_dep]},
   'requests': {'sources': journal_fixture, 'needs': no_memory_dep, 'wrap': ['journal_write']},
   'steps': {'sources': 'steps.c'},
