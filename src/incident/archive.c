@@ -189,7 +189,7 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
         return text_format("It keeps failing. Remove the reason that the steps name, or end the "
                            "attempts with 'clusport group offline %s'.",
                            shell_escaped_name(i->name));
-    return strdup(r->o.state == RESOURCE_FAILED ? "" : "Wait for that to finish.");
+    return strdup(r->o.state == RESOURCE_FAILED || r->o.detail ? "" : "Wait for that to finish.");
 }
 
 /* Replaces the advice by what the group waits for now. */
