@@ -18,10 +18,12 @@ KEPT, OF_WEB = 10000, 100
 RESOURCES, REPORTED_STEPS = 17, 16  # each resource stops and starts, which makes 50 steps in all
 ROUNDS = 31
 LINES = ("status", "why", "why web", "why 1", "history web", "history web --format json")
+OUTPUT = threading.Lock()  # two threads report
 
 
 def send(**report: Any) -> None:
-    print(json.dumps(report), flush=True)
+    with OUTPUT:
+        print(json.dumps(report), flush=True)
 
 
 def describe(group: str, state: str) -> "dict[str, Any]":
