@@ -133,7 +133,9 @@ static bool has_erased_dead_resource(const struct comparison *c, uint64_t number
 
 bool comparison_precedes_death(const struct comparison *c, uint64_t end)
 {
-    for (uint64_t n = c ? c->to.position : end + 1; n <= end; n++) {
+    if (!c)
+        return false;
+    for (uint64_t n = c->to.position; n <= end; n++) {
         TIMELINE_FOREACH_OPERATION(o, timeline_get(c->past->timeline, n))
         {
             if (has_erased_dead_resource(c, n, o))
