@@ -114,8 +114,8 @@ bool archive_is_open(const char *index, size_t size)
 /* ---- rows ---- */
 
 /* A `json` of NULL removes the row. */
-static void store_row(struct model *m, bool is_outage, enum archive_row row, int64_t id,
-                      const struct buffer *json)
+static void store_archive_row(struct model *m, bool is_outage, enum archive_row row, int64_t id,
+                              const struct buffer *json)
 {
     char key[ARCHIVE_KEY_SIZE];
     archive_row_key(is_outage, row, id, key);
@@ -129,17 +129,17 @@ void archive_store(struct model *m, const struct incident *i, int64_t last_id)
     if (i->id + ARCHIVE_KEEPS <= last_id)
         return;
     incident_encode(i, &json);
-    store_row(m, i->is_outage, ARCHIVE_WHOLE, i->id, &json);
+    store_archive_row(m, i->is_outage, ARCHIVE_WHOLE, i->id, &json);
     archive_cut_steps(&json);
-    store_row(m, i->is_outage, ARCHIVE_BRIEF, i->id, &json);
+    store_archive_row(m, i->is_outage, ARCHIVE_BRIEF, i->id, &json);
     encode_index(i, &index);
-    store_row(m, i->is_outage, ARCHIVE_INDEX, i->id, &index);
+    store_archive_row(m, i->is_outage, ARCHIVE_INDEX, i->id, &index);
 }
 
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id)
 {
     for (enum archive_row row = 0; new_id > ARCHIVE_KEEPS && row < ARCHIVE_ROW_COUNT; row++)
-        store_row(m, is_outage, row, new_id - ARCHIVE_KEEPS, NULL);
+        store_archive_row(m, is_outage, row, new_id - ARCHIVE_KEEPS, NULL);
 }
 
 /* The steps are the last field. Within a string their quotes would be escaped. */
