@@ -221,6 +221,18 @@ class Long(Causes):
         self.expect("quiet", "resource-failed", "found stopped on node2")
         self.expect("needy", "dependency", "quiet .*quiet-first.*found stopped")
 
+    def test_a_death_in_maintenance_mode(self):
+        self.place("kept", "node2", monitors=('interval="1h"',))
+        self.place("after", "node3")
+        self.configure("constraints", '<rsc_order id="kept-first" first="kept" then="after"/>')
+        self.addCleanup(self.tool, "crm_attribute -n maintenance-mode --delete")
+        self.tool("crm_attribute -n maintenance-mode -v true; crm_resource --wait")
+        self.crash("kept", "node2")
+        self.tool("crm_resource -r kept --refresh")
+        self.expect("kept", "resource-failed", "found stopped on node2")
+        self.tool("crm_attribute -n maintenance-mode -v false")
+        self.assertFalse(self.expect("after", "dependency", "kept .*kept-first")["planned"])
+
     def test_on_fail_standby(self):
         self.place("fragile", "node2", monitors=('interval="1s" on-fail="standby"',))
         self.place("neighbour", "node2")

@@ -33,8 +33,6 @@ struct comparison {
 /* Returns NULL if a moment is forgotten, or if a gap lies between the two. */
 struct comparison *comparison_create(const struct recollection *past, struct moment from,
                                      struct moment to);
-/* Returns whether a cleanup from the comparison up to the entry `end` has found a resource dead. Accepts NULL. */
-bool comparison_precedes_death(const struct comparison *c, uint64_t end);
 void comparison_destroy(struct comparison *c); /* accepts NULL */
 
 #endif

@@ -121,34 +121,13 @@ static bool was_running_on(const struct scope *s, const char *id, const struct c
     return false;
 }
 
-/* Returns whether the operation in an entry has erased a resource that ran before the comparison, and that a probe has then found
- * stopped. Pacemaker does not count that as a failure. */
-static bool has_erased_dead_resource(const struct comparison *c, uint64_t number,
-                                     const struct timeline_operation *o)
-{
-    return o->kind == TIMELINE_ERASURE &&
-           was_running_on(c->before, o->resource, scope_find_node(c->before, o->node)) &&
-           timeline_find_probe(c->past->timeline, number, o);
-}
-
-bool comparison_precedes_death(const struct comparison *c, uint64_t end)
-{
-    if (!c)
-        return false;
-    for (uint64_t n = c->to.position; n <= end; n++) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(c->past->timeline, n))
-        {
-            if (has_erased_dead_resource(c, n, o))
-                return true;
-        }
-    }
-    return false;
-}
-
-/* The scheduler takes the resource for stopped from the erasure on, so the finding belongs there. */
+/* Pacemaker counts no failure if a probe finds a resource dead. The scheduler takes the resource for stopped from the erasure
+ * on, so the finding belongs there. */
 static void add_dead_resource(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->before, o->node);
+    if (!n || !was_running_on(c->before, o->resource, n))
+        return;
     const struct cib_resource *r = find_failed_instance(c->before, o->resource, n);
     json_t *answer =
         cause_answer_create(CAUSE_RESOURCE_FAILED, "%s was found stopped on %s after a cleanup",
@@ -164,7 +143,7 @@ void findings_add_failed_operations(struct comparison *c)
     {
         if (o->has_failed)
             add_failed_operation(c, o);
-        else if (has_erased_dead_resource(c, c->to.position, o))
+        else if (timeline_find_proof_of_death(c->past->timeline, c->to.position, o))
             add_dead_resource(c, o);
     }
 }

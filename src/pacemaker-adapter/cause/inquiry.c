@@ -155,17 +155,16 @@ static const struct comparison *find_first_operation(const struct recollection *
     for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
         TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
         {
-            if (!g_hash_table_contains(d->members, o->resource) || o->kind == TIMELINE_ERASURE)
+            if (!g_hash_table_contains(d->members, o->resource) ||
+                o->kind & (TIMELINE_ERASURE | TIMELINE_ABSENCE))
                 continue;
-            if (o->kind == TIMELINE_STOP || o->kind == TIMELINE_START) {
+            if (o->kind != TIMELINE_FAILURE) {
                 goal->kind = o->kind;
                 goal->end = find_transition_start(past->timeline, n, o->transition);
                 *ret_is_found = true;
                 return NULL;
             }
-            const uint64_t failure =
-                o->kind == TIMELINE_ABSENCE ? timeline_find_erasure(past->timeline, n, o) : n;
-            const struct comparison *c = failure ? compare_entry(past, cache, failure) : NULL;
+            const struct comparison *c = compare_entry(past, cache, n);
             if (find_direct_finding(c, d->group)) /* Pacemaker ignores some failures */
                 return c;
         }
@@ -188,13 +187,19 @@ static GHashTable *list_affected_groups(const struct scope *s, const struct verd
     return groups;
 }
 
+static const struct disturbance *find_disturbance_of(const struct recollection *past,
+                                                     const char *group)
+{
+    return disturbances_find(past->disturbances,
+                             disturbances_find_group_id(past->disturbances, group));
+}
+
 /* An agent withdraws its promotion score after a failure. Returns the failure with which the disturbance of the group had begun
  * before the comparison, or NULL. The result belongs to `cache`. */
 static const struct finding *find_earlier_failure(const struct comparison *c,
                                                   struct inquiry_cache *cache, const char *group)
 {
-    const struct disturbances *all = c->past->disturbances;
-    const struct disturbance *d = disturbances_find(all, disturbances_find_group_id(all, group));
+    const struct disturbance *d = find_disturbance_of(c->past, group);
     struct search_goal goal;
     bool has_operation;
     if (!d || d->position > c->to.position || (d->is_over && d->ended_ms < c->at_ms) ||
@@ -216,18 +221,33 @@ static void add_root_cause(json_t *answer, const json_t *root)
                          json_field_text(root, "summary"));
 }
 
-/* Takes `answer`, and adds what is known about the other group and the first cause. */
-static json_t *complete_dependency(const struct comparison *c, json_t *answer, struct tie tie)
+static json_t *with_other_group(const struct comparison *c, json_t *answer, const char *group)
 {
-    const char *id = disturbances_find_group_id(c->past->disturbances, tie.group);
-    const struct finding *root = find_direct_finding(c, tie.root);
+    const char *id = disturbances_find_group_id(c->past->disturbances, group);
     if (id)
         json_set_text(answer, "group", id);
+    return answer;
+}
+
+static json_t *describe_tie(const struct comparison *c, struct tie tie)
+{
+    const char *name = find_group_name(c->after, tie.group);
+    json_t *answer = tie.constraint
+                         ? cause_answer_create(CAUSE_DEPENDENCY, "depends on %s (constraint %s)",
+                                               name, tie.constraint)
+                         : cause_answer_create(CAUSE_DEPENDENCY, "runs inside %s", name);
+    return with_other_group(c, answer, tie.group);
+}
+
+/* Takes `answer`, and adds what is known about the first cause, which has hit the group `first`. */
+static json_t *complete_dependency(const struct comparison *c, json_t *answer, const char *first)
+{
+    const struct finding *root = find_direct_finding(c, first);
     if (!root)
         return answer;
     struct inquiry_cache cache = {0};
     const struct finding *failure = !c->author && cause_answer_is(root->answer, CAUSE_ATTRIBUTE)
-                                        ? find_earlier_failure(c, &cache, tie.root)
+                                        ? find_earlier_failure(c, &cache, first)
                                         : NULL;
     add_root_cause(answer, (failure ? failure : root)->answer);
     comparison_destroy(cache.comparison);
@@ -238,8 +258,7 @@ static json_t *complete_dependency(const struct comparison *c, json_t *answer, s
 static bool was_disturbed_before(const struct recollection *past, const char *group,
                                  const struct disturbance *d)
 {
-    const struct disturbance *other = disturbances_find(
-        past->disturbances, disturbances_find_group_id(past->disturbances, group));
+    const struct disturbance *other = find_disturbance_of(past, group);
     return other && other->position <= d->position &&
            (!other->is_over || other->ended_ms >= d->began_ms);
 }
@@ -250,14 +269,7 @@ static json_t *explain_by_tie(const struct comparison *c, const char *group, GHa
     /* A new constraint exists only afterwards, and a failed guest node only before. */
     struct tie tie = scope_find_tie(c->after, group, affected, roots);
     tie = tie.group ? tie : scope_find_tie(c->before, group, affected, roots);
-    if (!tie.group)
-        return NULL;
-    const char *name = find_group_name(c->after, tie.group);
-    json_t *answer = tie.constraint
-                         ? cause_answer_create(CAUSE_DEPENDENCY, "depends on %s (constraint %s)",
-                                               name, tie.constraint)
-                         : cause_answer_create(CAUSE_DEPENDENCY, "runs inside %s", name);
-    return complete_dependency(c, answer, tie);
+    return tie.group ? complete_dependency(c, describe_tie(c, tie), tie.root) : NULL;
 }
 
 /* The scheduler also moves a group to free capacity, or to spread the load. The other group is named only if there is no
@@ -285,7 +297,7 @@ static json_t *explain_by_rival(const struct comparison *c, const struct verdict
     json_t *answer =
         cause_answer_create(CAUSE_DEPENDENCY, "gave way to %s%s", find_group_name(c->after, rival),
                             needs_capacity ? " for lack of capacity" : "");
-    return complete_dependency(c, answer, (struct tie){.group = rival, .root = rival});
+    return complete_dependency(c, with_other_group(c, answer, rival), rival);
 }
 
 /* Returns the answer if the cause has hit another group, which has dragged this one along. Otherwise returns NULL. */
@@ -313,6 +325,66 @@ static json_t *explain_by_dependency(const struct comparison *c, const struct ve
     }
     json_t *answer = explain_by_tie(c, d->group, affected, roots);
     return answer || !first || is_return ? answer : explain_by_rival(c, v, d->group, roots);
+}
+
+/* ---- deaths that a cleanup reveals ---- */
+
+/* A cleanup erases many resources, and their probes end in any order. The scheduler changes its mind with each of them, so its
+ * turning point says little. */
+
+/* Returns the comparison for a death of one of the group's resources that no earlier report has shown, or NULL. */
+static const struct comparison *find_own_death(const struct recollection *past,
+                                               struct inquiry_cache *cache,
+                                               const struct disturbance *d)
+{
+    for (uint64_t n = d->position; (n = timeline_find_death(past->timeline, n, d->since)); n--) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
+        {
+            if (g_hash_table_contains(d->members, o->resource) &&
+                timeline_find_proof_of_death(past->timeline, n, o) > d->since &&
+                find_direct_finding(compare_entry(past, cache, n), d->group))
+                return compare_entry(past, cache, n);
+        }
+    }
+    return NULL;
+}
+
+/* A resource that was started by hand has no start in the timeline, but the scheduler knows that it runs. */
+static bool awaits_start(const struct timeline_entry *e, const struct verdict *v)
+{
+    TIMELINE_FOREACH_OPERATION(o, e)
+    {
+        if (o->kind == TIMELINE_ERASURE &&
+            GPOINTER_TO_UINT(g_hash_table_lookup(v->actions, o->resource)) == TIMELINE_START)
+            return true;
+    }
+    return false;
+}
+
+/* Returns the answer if the group follows another one that has died up to the entry `last`, and is yet to start at `end`.
+ * Otherwise returns NULL. */
+static json_t *explain_by_death(const struct recollection *past, struct inquiry_cache *cache,
+                                const char *group, uint64_t last, struct moment end)
+{
+    const struct verdict *v = verdict_find(cache->verdicts, end);
+    unsigned count = 0;
+    for (uint64_t n = last; v && (n = timeline_find_death(past->timeline, n, end.position)); n--) {
+        if (!awaits_start(timeline_get(past->timeline, n), v))
+            continue;
+        if (++count > MAX_HIDDEN_INPUTS)
+            return cause_answer_create(CAUSE_UNKNOWN,
+                                       "a cleanup has found too many resources stopped");
+        const struct comparison *c = compare_entry(past, cache, n);
+        const struct finding *death = find_direct_finding(c, NULL);
+        if (!death)
+            continue;
+        g_autoptr(GHashTable) affected =
+            list_affected_groups(c->after, v, TIMELINE_STOP | TIMELINE_START);
+        json_t *answer = explain_by_tie(c, group, affected, death->groups);
+        if (answer)
+            return answer;
+    }
+    return NULL;
 }
 
 /* ---- the inquiry ---- */
@@ -349,21 +421,22 @@ static const struct comparison *find_change_behind_cleanup(const struct recollec
 static struct inquiry_result explain_turning_point(const struct recollection *past,
                                                    struct inquiry_cache *cache,
                                                    const struct disturbance *d,
-                                                   struct search_result found, uint64_t end)
+                                                   struct search_result found, struct moment end)
 {
-    const bool is_cleanup = timeline_get(past->timeline, found.after.position)->is_erasure &&
-                            found.before.position < found.after.position;
+    const uint64_t turn = found.after.position;
+    const bool is_cleanup =
+        timeline_get(past->timeline, turn)->is_erasure && found.before.position < turn;
+    json_t *answer = explain_by_death(past, cache, d->group, is_cleanup ? end.position : turn, end);
+    if (answer)
+        return (struct inquiry_result){.answer = answer};
     const struct comparison *c =
-        is_cleanup && !comparison_precedes_death(
-                          compare_moments(past, cache, found.before, found.after), end)
-            ? find_change_behind_cleanup(past, cache, d->group, found.after.position, end)
-            : NULL;
+        is_cleanup ? find_change_behind_cleanup(past, cache, d->group, turn, end.position) : NULL;
     c = c ? c : compare_moments(past, cache, found.before, found.after);
     if (!c)
         return give_up_inquiry("the deciding change was not seen");
     if (find_direct_finding(c, d->group))
         return conclude_directly(c, d->group);
-    json_t *answer = explain_by_dependency(c, verdict_find(cache->verdicts, found.after), d);
+    answer = explain_by_dependency(c, verdict_find(cache->verdicts, found.after), d);
     if (answer)
         return (struct inquiry_result){.answer = answer};
     /* If operations went on while time passed, a finding may be a coincidence. */
@@ -389,7 +462,8 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
 {
     struct search_goal goal = {d->members, TIMELINE_STOP, {d->position, d->time}};
     bool has_operation = false;
-    const struct comparison *failure = find_first_operation(past, cache, d, &goal, &has_operation);
+    const struct comparison *failure = find_own_death(past, cache, d);
+    failure = failure ? failure : find_first_operation(past, cache, d, &goal, &has_operation);
     if (failure)
         return conclude_directly(failure, d->group);
     if (d->outage && !(has_operation && goal.kind == TIMELINE_STOP))
@@ -402,7 +476,7 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
     if (found.outcome == SEARCH_NEEDS_VERDICT)
         return (struct inquiry_result){.needed = found.after};
     if (found.outcome == SEARCH_FOUND)
-        return explain_turning_point(past, cache, d, found, goal.end.position);
+        return explain_turning_point(past, cache, d, found, goal.end);
     return give_up_inquiry(found.outcome == SEARCH_UNANSWERED ? "the scheduler gave no answer"
                                                               : "no change explains it");
 }

@@ -13,7 +13,6 @@
 #define MAX_ENTRIES 4096
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 #define MAX_REWRITE_MS 5000
-#define MAX_PROBE_MS 600000 /* a probe waits for the running transition */
 
 enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1 };
 
@@ -92,24 +91,47 @@ static void note_operation(struct timeline_entry *e, const xmlNode *record, cons
     e->is_input = e->is_input || has_failed;
 }
 
-static void note_erasure(struct timeline_entry *e, const char *resource, const char *node)
+static const xmlNode *find_node_state(const xmlNode *cib, const char *node)
 {
+    CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
+        if (node && cib_has(state, "id", node))
+            return state;
+    }
+    return NULL;
+}
+
+/* This is only a first selection, which saves comparing whole CIBs. */
+static bool is_shown_as_running(const xmlNode *cib, const char *resource, const char *node)
+{
+    const xmlNode *all = cib_first(cib_first(find_node_state(cib, node), "lrm"), "lrm_resources");
+    CIB_FOREACH (history, all, "lrm_resource") {
+        CIB_FOREACH (record, cib_has(history, "id", resource) ? history : NULL, "lrm_rsc_op") {
+            if (!cib_has(record, "operation", "stop") && cib_has(record, "interval", "0") &&
+                (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
+                return true;
+        }
+    }
+    return false;
+}
+
+static void note_erasure(struct timeline_entry *e, const xmlNode *cib, const char *resource,
+                         const char *node)
+{
+    e->is_input = e->is_erasure = true;
+    if (!is_shown_as_running(cib, resource, node))
+        return;
     const struct timeline_operation o = {.kind = TIMELINE_ERASURE,
                                          .resource = g_strndup(resource, strcspn(resource, ":")),
                                          .node = g_strdup(node)};
     g_array_append_val(e->operations, o);
-    e->is_input = e->is_erasure = true;
 }
 
 /* Up to 2.1.6 "in_ccm" is a boolean, later the time since when it is true. */
 static bool is_shown_as_member(const xmlNode *cib, const char *node)
 {
-    CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
-        const char *in_ccm = cib_attribute(state, "in_ccm");
-        if (node && cib_has(state, "id", node))
-            return cib_true(in_ccm, false) || cib_number(in_ccm, 0) > 0;
-    }
-    return false;
+    const xmlNode *state = find_node_state(cib, node);
+    const char *in_ccm = state ? cib_attribute(state, "in_ccm") : NULL;
+    return cib_true(in_ccm, false) || cib_number(in_ccm, 0) > 0;
 }
 
 /* A node's whole history is written anew after an election. It has only old results, so it is skipped. */
@@ -124,7 +146,7 @@ static void note_history_change(struct timeline_entry *e, const xmlNode *cib, co
         note_operation(e, record, created ? cib_attribute(created, "id") : resource, node);
     }
     if (resource && node && cib_has(change, "operation", "delete"))
-        note_erasure(e, resource, node);
+        note_erasure(e, cib, resource, node);
     else if (cib_has(change, "operation", "delete") && !e->wiped_node &&
              is_shown_as_member(cib, node))
         e->wiped_node = g_steal_pointer(&node);
@@ -305,33 +327,43 @@ const struct timeline_entry *timeline_get(const struct timeline *t, uint64_t num
     return number >= t->first && number <= t->last ? &t->ring[number % MAX_ENTRIES] : NULL;
 }
 
-static uint64_t find_neighbour(const struct timeline *t, uint64_t number, int64_t direction,
-                               const struct timeline_operation *o,
-                               enum timeline_operation_kind kind)
+uint64_t timeline_find_proof_of_death(const struct timeline *t, uint64_t number,
+                                      const struct timeline_operation *o)
 {
-    const int64_t at_ms = timeline_get(t, number)->at_ms;
-    for (const struct timeline_entry *e; (e = timeline_get(t, number += (uint64_t)direction));) {
-        if (e->is_gap || llabs(e->at_ms - at_ms) > MAX_PROBE_MS)
-            return 0;
-        TIMELINE_FOREACH_OPERATION(other, e)
+    for (const struct timeline_entry *e;
+         o->kind == TIMELINE_ERASURE && (e = timeline_get(t, ++number)) && !e->is_gap;) {
+        TIMELINE_FOREACH_OPERATION(next, e)
         {
-            if (strcmp(other->resource, o->resource) == 0 && strcmp(other->node, o->node) == 0)
-                return other->kind == kind ? number : 0;
+            if (strcmp(next->resource, o->resource) == 0 && strcmp(next->node, o->node) == 0)
+                return next->kind == TIMELINE_ABSENCE ? number : 0;
         }
     }
     return 0;
 }
 
-uint64_t timeline_find_probe(const struct timeline *t, uint64_t number,
-                             const struct timeline_operation *erasure)
+static bool was_started(const struct timeline *t, const char *resource, uint64_t from, uint64_t to)
 {
-    return find_neighbour(t, number, 1, erasure, TIMELINE_ABSENCE);
+    for (uint64_t n = from; n <= to; n++) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
+        {
+            if (o->kind == TIMELINE_START && !o->is_pending && strcmp(o->resource, resource) == 0)
+                return true;
+        }
+    }
+    return false;
 }
 
-uint64_t timeline_find_erasure(const struct timeline *t, uint64_t number,
-                               const struct timeline_operation *absence)
+uint64_t timeline_find_death(const struct timeline *t, uint64_t last, uint64_t started_by)
 {
-    return find_neighbour(t, number, -1, absence, TIMELINE_ERASURE);
+    for (const struct timeline_entry *e; (e = timeline_get(t, last)) && !e->is_gap; last--) {
+        TIMELINE_FOREACH_OPERATION(o, e)
+        {
+            if (timeline_find_proof_of_death(t, last, o) &&
+                !was_started(t, o->resource, last, started_by))
+                return last;
+        }
+    }
+    return 0;
 }
 
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position)

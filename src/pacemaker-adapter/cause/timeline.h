@@ -11,7 +11,7 @@ enum timeline_operation_kind {
     TIMELINE_STOP = 1,     /* stop, demote or migrate_to, whatever its result */
     TIMELINE_START = 2,    /* start or promote */
     TIMELINE_FAILURE = 4,  /* another operation than a stop has failed */
-    TIMELINE_ERASURE = 8,  /* the history of the resource was erased, as a cleanup does */
+    TIMELINE_ERASURE = 8,  /* a cleanup has erased a history that showed the resource running */
     TIMELINE_ABSENCE = 16, /* a probe has found the resource stopped */
 };
 
@@ -62,12 +62,12 @@ timeline_first(const struct timeline *t); /* oldest entry; above the last if the
 uint64_t timeline_last(const struct timeline *t);
 const struct timeline_entry *timeline_get(const struct timeline *t, uint64_t number); /* or NULL */
 
-/* These link an erasure and the probe after it that has found the resource stopped. They take one of the two, which is in entry
- * `number`, and return the entry of the other, or 0. */
-uint64_t timeline_find_probe(const struct timeline *t, uint64_t number,
-                             const struct timeline_operation *erasure);
-uint64_t timeline_find_erasure(const struct timeline *t, uint64_t number,
-                               const struct timeline_operation *absence);
+/* A death is an erasure after which a probe has found the resource stopped. If an operation of entry `number` is one, this returns
+ * the entry of the probe, otherwise 0. */
+uint64_t timeline_find_proof_of_death(const struct timeline *t, uint64_t number,
+                                      const struct timeline_operation *o);
+/* Returns the latest entry up to `last` with a death, unless its resource was started again up to `started_by`; or 0. */
+uint64_t timeline_find_death(const struct timeline *t, uint64_t last, uint64_t started_by);
 
 /* Returns the CIB at a position, or NULL if it is forgotten. The caller frees it with timeline_free_cib(). */
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position);
