@@ -180,9 +180,12 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
 {
     if (i->advice)
         return strdup(i->advice);
+    if (r->o.detail && strstr(r->o.detail, "clusport resource "))
+        return strdup(""); /* the engine has already named a command */
     if (r->o.state == RESOURCE_FAILED && !r->restarts)
-        return text_format("When the reason is gone, 'clusport resource %s' lets it try again.",
-                           model_cluster(m)->is_mirror ? "cleanup" : "online");
+        return text_format("When the reason is gone, 'clusport resource %s %s' lets it try again.",
+                           model_cluster(m)->is_mirror ? "cleanup" : "online",
+                           shell_escaped_name(r->o.name));
     if (r->o.state == RESOURCE_OFFLINE)
         return strdup("");
     if (i->cause == CAUSE_RESOURCE_FAILED && i->count > 1 && r->want_online)

@@ -13,10 +13,12 @@
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
 #include "cli/incident_text.h"
+#include "cli/object.h"
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/quantity.h"
 #include "cli/text.h"
+#include "cli/times.h"
 
 /* Prints a line such as "Why:  node2 was lost", and frees the text. */
 static void print_labeled(const char *label, char *text)
@@ -80,13 +82,25 @@ static void print_explanation(struct cli *cli, const struct explanation *e)
     }
     if (*json_text_field(e->incident, "advice")) {
         /* The advice is not wrapped, because people paste its command. */
-        char *advice = escape_controls(json_text_field(e->incident, "advice"), "");
+        char *local = with_local_times(json_text_field(e->incident, "advice"));
+        char *advice = escape_controls(local, "");
         printf("\nWhat to do: %s\n", advice);
         free(advice);
+        free(local);
     }
 }
 
-static void print_lack_of_incidents(const struct explanation *e, const char *subject)
+static bool has_failed_object(HCLUSTER cluster, const char *name)
+{
+    _cleanup_object_ struct cli_object group = cli_object_find(cluster, CLI_GROUP, name);
+    if (group.handle)
+        return cli_object_state(&group) == ClusterGroupFailed;
+    _cleanup_object_ struct cli_object resource = cli_object_find(cluster, CLI_RESOURCE, name);
+    return resource.handle && cli_object_state(&resource) == ClusterResourceFailed;
+}
+
+static void print_lack_of_incidents(struct cli *cli, const struct explanation *e,
+                                    const char *subject)
 {
     char *text = !subject ? or_exit(strdup("no incidents"))
                  : e->is_about_node
@@ -94,6 +108,10 @@ static void print_lack_of_incidents(const struct explanation *e, const char *sub
                                       "that left or reached a node",
                                       subject)
                      : formatted_text("%s has no incidents", subject);
+    if (subject && !e->is_about_node && has_failed_object(cli->cluster, subject))
+        append_piece(
+            &text, "",
+            ", because it has failed before it was online; `clusport status` shows the reason");
     print_sentence(text, 0, 2);
     free(text);
 }
@@ -133,7 +151,7 @@ static int verb_why(struct cli *cli, int argc, char **argv)
     if (e.incident)
         print_explanation(cli, &e);
     else
-        print_lack_of_incidents(&e, subject);
+        print_lack_of_incidents(cli, &e, subject);
     return EXIT_DONE;
 }
 

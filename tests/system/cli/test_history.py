@@ -50,6 +50,12 @@ class OneMachine(CommandTest):
             self.assertIn("the end", self.done(command, self.group))
             self.assertIn("'nmaes', and the history has none; did you mean 'names'?", self.refused(1, command, "nmaes"))
 
+    def test_a_group_that_has_never_started(self):
+        self.done("resource", "create", "absent", "--group", self.group, "--type", "Generic Application", "CommandLine=/nonexistent",
+                  "RestartAction=0")
+        self.done("group", "online", self.group)
+        until(lambda: "failed before it was online" in self.done("why", self.group))
+
     def test_events(self):
         since = self.revision()
         incident = self.stop_with_reason("hooks")
