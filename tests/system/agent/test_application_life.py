@@ -3,6 +3,7 @@
 """Checks when a Generic Application is online, and which of its processes get signals, with gunicorn, Celery, nginx and PostgreSQL:
 test_application_life.py BUILD [TEST...]. Root."""
 
+import contextlib
 import glob
 import os
 import re
@@ -60,8 +61,10 @@ class ApplicationLife(CommandTest):
 
     def restart_service(self, meanwhile=lambda: None):
         self.service.end(signal.SIGTERM)
-        meanwhile()
-        self.service.start()
+        try:
+            meanwhile()
+        finally:  # the following tests need the service
+            self.service.start()
 
     # ---- readiness ----
 
@@ -114,7 +117,9 @@ class ApplicationLife(CommandTest):
     def test_a_job_runs_once_across_restarts(self):
         def kill_agent():
             for pid in processes("generic-application start"):
-                os.killpg(pid, signal.SIGKILL)
+                with contextlib.suppress(ProcessLookupError):  # a fork of the agent has its command line, but leads no group
+                    os.killpg(pid, signal.SIGKILL)
+            until(lambda: not processes("generic-application start"))
         self.create("job", "echo job >>runs; until [ -s code ]; do sleep 0.05; done; echo ended >>runs; exit $(cat code)", "WaitForExit=1")
         self.create("server", "echo server >>runs; exec sleep 1000")
         self.done("resource", "depend", "server", "job")
