@@ -109,9 +109,7 @@ static void print_lack_of_incidents(struct cli *cli, const struct explanation *e
                                       subject)
                      : formatted_text("%s has no incidents", subject);
     if (subject && !e->is_about_node && has_failed_object(cli->cluster, subject))
-        append_piece(
-            &text, "",
-            ", because it has failed before it was online; `clusport status` shows the reason");
+        append_piece(&text, "", ", but is Failed; `clusport status` shows the reason");
     print_sentence(text, 0, 2);
     free(text);
 }

@@ -54,7 +54,7 @@ class OneMachine(CommandTest):
         self.done("resource", "create", "absent", "--group", self.group, "--type", "Generic Application", "CommandLine=/nonexistent",
                   "RestartAction=0")
         self.done("group", "online", self.group)
-        until(lambda: "failed before it was online" in self.done("why", self.group))
+        until(lambda: "no incidents, but is Failed" in self.done("why", self.group))
 
     def test_events(self):
         since = self.revision()
