@@ -187,19 +187,13 @@ static GHashTable *list_affected_groups(const struct scope *s, const struct verd
     return groups;
 }
 
-static const struct disturbance *find_disturbance_of(const struct recollection *past,
-                                                     const char *group)
-{
-    return disturbances_find(past->disturbances,
-                             disturbances_find_group_id(past->disturbances, group));
-}
-
 /* An agent withdraws its promotion score after a failure. Returns the failure with which the disturbance of the group had begun
  * before the comparison, or NULL. The result belongs to `cache`. */
 static const struct finding *find_earlier_failure(const struct comparison *c,
                                                   struct inquiry_cache *cache, const char *group)
 {
-    const struct disturbance *d = find_disturbance_of(c->past, group);
+    const struct disturbances *all = c->past->disturbances;
+    const struct disturbance *d = disturbances_find(all, disturbances_find_group_id(all, group));
     struct search_goal goal;
     bool has_operation;
     if (!d || d->position > c->to.position || (d->is_over && d->ended_ms < c->at_ms) ||
@@ -221,33 +215,18 @@ static void add_root_cause(json_t *answer, const json_t *root)
                          json_field_text(root, "summary"));
 }
 
-static json_t *with_other_group(const struct comparison *c, json_t *answer, const char *group)
+/* Takes `answer`, and adds what is known about the other group and the first cause. */
+static json_t *complete_dependency(const struct comparison *c, json_t *answer, struct tie tie)
 {
-    const char *id = disturbances_find_group_id(c->past->disturbances, group);
+    const char *id = disturbances_find_group_id(c->past->disturbances, tie.group);
+    const struct finding *root = find_direct_finding(c, tie.root);
     if (id)
         json_set_text(answer, "group", id);
-    return answer;
-}
-
-static json_t *describe_tie(const struct comparison *c, struct tie tie)
-{
-    const char *name = find_group_name(c->after, tie.group);
-    json_t *answer = tie.constraint
-                         ? cause_answer_create(CAUSE_DEPENDENCY, "depends on %s (constraint %s)",
-                                               name, tie.constraint)
-                         : cause_answer_create(CAUSE_DEPENDENCY, "runs inside %s", name);
-    return with_other_group(c, answer, tie.group);
-}
-
-/* Takes `answer`, and adds what is known about the first cause, which has hit the group `first`. */
-static json_t *complete_dependency(const struct comparison *c, json_t *answer, const char *first)
-{
-    const struct finding *root = find_direct_finding(c, first);
     if (!root)
         return answer;
     struct inquiry_cache cache = {0};
     const struct finding *failure = !c->author && cause_answer_is(root->answer, CAUSE_ATTRIBUTE)
-                                        ? find_earlier_failure(c, &cache, first)
+                                        ? find_earlier_failure(c, &cache, tie.root)
                                         : NULL;
     add_root_cause(answer, (failure ? failure : root)->answer);
     comparison_destroy(cache.comparison);
@@ -258,7 +237,8 @@ static json_t *complete_dependency(const struct comparison *c, json_t *answer, c
 static bool was_disturbed_before(const struct recollection *past, const char *group,
                                  const struct disturbance *d)
 {
-    const struct disturbance *other = find_disturbance_of(past, group);
+    const struct disturbance *other = disturbances_find(
+        past->disturbances, disturbances_find_group_id(past->disturbances, group));
     return other && other->position <= d->position &&
            (!other->is_over || other->ended_ms >= d->began_ms);
 }
@@ -269,7 +249,14 @@ static json_t *explain_by_tie(const struct comparison *c, const char *group, GHa
     /* A new constraint exists only afterwards, and a failed guest node only before. */
     struct tie tie = scope_find_tie(c->after, group, affected, roots);
     tie = tie.group ? tie : scope_find_tie(c->before, group, affected, roots);
-    return tie.group ? complete_dependency(c, describe_tie(c, tie), tie.root) : NULL;
+    if (!tie.group)
+        return NULL;
+    const char *name = find_group_name(c->after, tie.group);
+    json_t *answer = tie.constraint
+                         ? cause_answer_create(CAUSE_DEPENDENCY, "depends on %s (constraint %s)",
+                                               name, tie.constraint)
+                         : cause_answer_create(CAUSE_DEPENDENCY, "runs inside %s", name);
+    return complete_dependency(c, answer, tie);
 }
 
 /* The scheduler also moves a group to free capacity, or to spread the load. The other group is named only if there is no
@@ -297,7 +284,7 @@ static json_t *explain_by_rival(const struct comparison *c, const struct verdict
     json_t *answer =
         cause_answer_create(CAUSE_DEPENDENCY, "gave way to %s%s", find_group_name(c->after, rival),
                             needs_capacity ? " for lack of capacity" : "");
-    return complete_dependency(c, with_other_group(c, answer, rival), rival);
+    return complete_dependency(c, answer, (struct tie){.group = rival, .root = rival});
 }
 
 /* Returns the answer if the cause has hit another group, which has dragged this one along. Otherwise returns NULL. */
