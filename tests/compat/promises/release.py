@@ -116,6 +116,9 @@ def describe(service):
             said[family][entry["name"]] = service.say(family, "show", entry["name"])
     code, output, _ = service.outcome("watch", "--since", "0", "--timeout", "0", "--format", "json")
     said["events"] = [json.loads(line) for line in output.splitlines()] if code == 124 else None
+    code, output, _ = service.outcome("history", "--since", "2000-01-01", "--format", "json")
+    if code == 0:
+        said["incidents"] = json.loads(output)["incidents"]
     said["export"] = service.outcome("export")[1].splitlines()
     return said
 
