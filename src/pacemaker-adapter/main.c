@@ -44,6 +44,8 @@ struct adapter {
 
 static void handle_lead_command(struct adapter *a, const json_t *in)
 {
+    if (!json_is_true(json_object_get(in, "leads")))
+        request_runner_step_down(a->requests);
     risk_watch_lead(a->risks, in);
     cause_watch_lead(a->causes, in);
 }

@@ -1,12 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/request.h"
-
-#include <errno.h>
-#include <glib.h>
-#include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "base/error.h"
 #include "base/log.h"
@@ -18,268 +11,240 @@
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/node.h"
-#include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/run.h"
-#include "pacemaker-adapter/preview.h"
 #include "pacemaker-adapter/report/text.h"
+#include "pacemaker-adapter/request_internal.h"
+#include "pacemaker-adapter/step.h"
 #include "pacemaker-adapter/upkeep.h"
 
 /* A request runs in steps, each of which begins when the one before has succeeded: it runs programs, writes the changed parts
  * of the CIB, removes elements from it, and waits for a group that moves. */
 
-#define MAX_ATTEMPTS 5
+#define KEPT_ANSWERS 256
 #define CLEANUP_MS 10000 /* longest wait for the effect of a cleanup */
 #ifndef MOVE_IDLE_MS     /* the tests are less patient */
 #define MOVE_IDLE_MS 10000
 #endif
 
-/* Between two steps a request may wait for one change of the state. request_runner_state_changed() ends the wait:
- *
- *   WAIT_NONE -> WAIT_RECOVERY, WAIT_CLEANUP or WAIT_STOP -> WAIT_NONE, and the next step follows
- *   WAIT_NONE -> WAIT_ARRIVAL or WAIT_EVICTION -> the answer
- *
- * Before its first step it may wait for the answers of other requests: WAIT_TURN. */
-enum request_wait {
-    WAIT_NONE,
-    WAIT_TURN,     /* an earlier request switches the same objects */
-    WAIT_RECOVERY, /* Pacemaker is about to respond to a failure */
-    WAIT_CLEANUP,  /* the CIB still has failures that were cleaned up */
-    WAIT_STOP,     /* resources must stop first */
-    WAIT_ARRIVAL,  /* groups are moving */
-    WAIT_EVICTION, /* the node is still in the cluster */
-};
-
-struct adapter_request {
-    struct request_runner *runner;
-    int64_t number;
-    int64_t begun; /* seconds since 1970 */
-    json_t *in;
-    struct plan plan;
-    unsigned attempts;
-    bool has_changed; /* a part of the request is done */
-    enum request_wait wait;
-    guint timer;
-    json_t *cleaned; /* cleanups whose effect is awaited, or NULL */
-    bool is_cleanup_overdue;
-    int errors;             /* standard error of the running program */
-    struct buffer warnings; /* parts that pcs could not reach or clean up, and what to do */
-    char *section;
-    struct adapter_request *next;
-};
-
-struct request_runner {
-    const struct cluster_snapshot *snapshot;
-    struct cib_connection *connection;
-    struct report_output *output;
-    struct upkeep *upkeep;
-    struct preview_runner *previews;
-    struct adapter_request *newest; /* list of the requests without an answer yet */
-};
-
 static void advance_request(struct adapter_request *r);
 static gboolean on_turn(gpointer context);
 
-static void adapter_request_free(struct adapter_request *r)
+/* ---- the end of a request ---- */
+
+/* Lets the oldest waiting request write, if this one was the writer. */
+static void pass_writing_on(const struct adapter_request *r)
 {
+    struct request_runner *runner = r->runner;
+    if (runner->writer != r)
+        return;
+    runner->writer = NULL;
+    for (struct adapter_request *other = runner->newest; other; other = other->next)
+        if (other->wait == WAIT_WRITER)
+            runner->writer = other;
+    if (runner->writer)
+        runner->writer->timer = g_idle_add(on_turn, runner->writer);
+}
+
+void adapter_request_free(struct adapter_request *r)
+{
+    struct adapter_request **at = &r->runner->newest;
+    while (*at != r)
+        at = &(*at)->next;
+    *at = r->next;
+    pass_writing_on(r);
+    for (struct adapter_request *other = r->runner->newest; other; other = other->next)
+        if (other->wait == WAIT_TURN && !other->timer)
+            other->timer = g_idle_add(on_turn, other);
     if (r->timer)
         g_source_remove(r->timer);
     plan_fini(&r->plan);
     json_decref(r->in);
+    json_decref(r->intent);
+    json_decref(r->inherited);
     json_decref(r->cleaned);
-    free(r->section);
-    buffer_fini(&r->warnings);
-    free(r);
+    g_free(r->attempt);
+    g_free(r->warnings);
+    g_free(r);
 }
 
-/* `code` is a Win32 code of base/error_codes.def; `reason` is for people, and may be NULL. */
-static void report_answer(const struct request_runner *runner, int64_t request, uint32_t code,
-                          const char *reason)
+void request_report_answer(const struct request_runner *runner, int64_t number, uint32_t code,
+                           const char *reason)
 {
     report_output_line(runner->output, json_pack("{s:s, s:I, s:I, s:s}", "report", "answer",
-                                                 "request", (json_int_t)request, "code",
+                                                 "request", (json_int_t)number, "code",
                                                  (json_int_t)code, "reason", reason ? reason : ""));
+}
+
+static void request_report_interruption(struct request_runner *runner, int64_t number)
+{
+    runner->knows_all_requests = false;
+    report_output_line(runner->output, json_pack("{s:s, s:I}", "report", "interrupted", "request",
+                                                 (json_int_t)number));
+}
+
+/* An election can lose an answer before the journal has it. The service then names the request again. */
+static void remember_answer(const struct adapter_request *r, uint32_t code, const char *reason)
+{
+    json_t *answers = r->runner->answers;
+    json_object_set_new(answers, r->attempt, json_pack("[I, s?]", (json_int_t)code, reason));
+    if (json_object_size(answers) > KEPT_ANSWERS)
+        json_object_del(answers, json_object_iter_key(json_object_iter(answers)));
 }
 
 static void answer_request(struct adapter_request *r, uint32_t code, const char *reason)
 {
-    struct adapter_request **at = &r->runner->newest;
-    while (*at && *at != r)
-        at = &(*at)->next;
-    *at = r->next;
-    for (struct adapter_request *other = r->runner->newest; other; other = other->next)
-        if (other->wait == WAIT_TURN && !other->timer)
-            other->timer = g_idle_add(on_turn, other);
-    report_answer(r->runner, r->number, r->has_changed ? error_once_begun(code) : code, reason);
+    if (r->intent)
+        remember_answer(r, code, reason);
+    if (r->wait == WAIT_ARRIVAL)
+        upkeep_end_move(r->runner->upkeep, r->plan.move);
+    if (r->attachment == REQUEST_ATTACHED)
+        request_report_answer(r->runner, r->number, code, reason);
     adapter_request_free(r);
 }
 
-/* ---- changes of the CIB ---- */
-
-static void answer_pacemaker(struct adapter_request *r, int code)
+/* Gives the request back to the service, which names it again when Pacemaker answers here or another node leads. */
+static void interrupt_request(struct adapter_request *r)
 {
-    const char *text = pcmk_strerror(code);
-    _cleanup_free_ char *reason = NULL;
-    switch (abs(code)) {
-    case ENOTCONN:
+    if (!r->runner->stores_intents) {
         answer_request(r, ERR_RPC_S_CALL_FAILED,
                        "the connection to Pacemaker broke; check whether the change was made");
         return;
-    case EACCES:
-    case EPERM:
-        answer_request(
-            r, ERR_ACCESS_DENIED,
-            "Pacemaker's access rules refuse it; the service must run as root or in group "
-            "haclient");
-        return;
-    case pcmk_err_no_quorum:
-        answer_request(
-            r, ERR_CLUSTER_NODE_NOT_READY,
-            "this node has no quorum; 'corosync-quorumtool' shows which nodes are missing");
-        return;
-    case pcmk_err_schema_validation:
-        answer_request(
-            r, ERR_INVALID_PARAMETER,
-            "the configuration would not be valid; 'crm_verify --live-check --verbose' says "
-            "whether "
-            "it is now");
-        return;
-    default:
-        reason = text_format("Pacemaker refused the change: %s", text ? text : "unknown error");
-        answer_request(r, code == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_GEN_FAILURE, reason);
     }
+    if (r->attachment == REQUEST_ATTACHED)
+        request_report_interruption(r->runner, r->number);
+    adapter_request_free(r);
+}
+
+/* Answers with the plan's error. A refusal says that nothing has changed, so it is not the answer once something may have. */
+static void refuse_request(struct adapter_request *r)
+{
+    const struct cib_edit *e = &r->plan.edit;
+    if (e->code == ERR_CANCELLED || !(r->progress.has_changed || r->inherited))
+        answer_request(r, e->code, e->reason);
+    else if (e->code == ERR_CLUSTER_NODE_NOT_READY && r->runner->stores_intents)
+        interrupt_request(r);
+    else
+        answer_request(r, ERR_RPC_S_CALL_FAILED, e->reason);
+}
+
+/* ---- plans ---- */
+
+static void clear_plan(struct adapter_request *r)
+{
+    const struct cluster_snapshot *snapshot = r->runner->snapshot;
+    plan_fini(&r->plan);
+    r->plan = (struct plan){.snapshot = snapshot, .in = r->in, .stage = r->progress.stage};
+    r->planned_on = cib_version_of(snapshot->tree);
+    cib_edit_begin(&r->plan.edit, snapshot->tree);
 }
 
 static void plan_and_advance(struct adapter_request *r)
 {
-    const unsigned stage = r->plan.stage;
-    plan_fini(&r->plan);
-    r->plan = (struct plan){.snapshot = r->runner->snapshot, .in = r->in, .stage = stage};
-    cib_edit_begin(&r->plan.edit, r->runner->snapshot->tree);
+    r->progress.stage = r->plan.stage;
+    clear_plan(r);
     plan_request(&r->plan);
     advance_request(r);
 }
 
-static void on_request_written(int code, void *context)
+/* Plans a write on the current configuration. The programs and the forecast that came before it are not repeated. */
+static void plan_write_again(struct adapter_request *r)
 {
-    struct adapter_request *r = context;
-    /* Another node has created something with the same id. */
-    bool is_taken = code == -ENXIO && r->plan.edit.new_id && !r->has_changed;
-    if (is_taken && r->runner->snapshot->tree && ++r->attempts < MAX_ATTEMPTS) {
-        plan_and_advance(r);
-    } else if (code) {
-        answer_pacemaker(r, code);
-    } else {
-        r->has_changed = true;
-        advance_request(r);
-    }
+    clear_plan(r);
+    plan_request(&r->plan);
+    json_array_clear(r->plan.tools);
+    r->plan.has_forecast = true;
+    advance_request(r);
 }
 
-static void write_cib(struct adapter_request *r, enum cib_write_operation operation,
-                      const xmlNode *data, int options)
+static void continue_inherited_step(struct adapter_request *r)
 {
-    int error = r->section ? cib_connection_write(r->runner->connection, operation, r->section,
-                                                  data, options, on_request_written, r)
-                           : -ENOMEM;
-    if (error < 0)
-        answer_pacemaker(r, error);
-}
-
-/* Writes the whole update as one change of the CIB. */
-static void write_update(struct adapter_request *r)
-{
-    struct cib_edit *e = &r->plan.edit;
-    xmlDoc *doc = e->update->doc;
-    const xmlNode *data = e->update;
-    e->update = NULL;
-    free(r->section);
-    r->section = e->new_id ? text_format("/cib/configuration[not(.//*[@id='%s'])]", e->new_id)
-                           : strdup("configuration");
-    write_cib(r, CIB_WRITE_MODIFY, data, cib_can_create | (e->new_id ? cib_xpath : 0));
-    xmlFreeDoc(doc);
-}
-
-static void remove_found(struct adapter_request *r)
-{
-    struct buffer *found = &r->plan.edit.remove;
-    free(r->section);
-    r->section = strndup((const char *)found->data, found->size);
-    buffer_clear(found);
-    write_cib(r, CIB_WRITE_REMOVE, NULL, cib_xpath | cib_multiple);
-}
-
-/* ---- programs: pcs, and crm_resource, which unlike the library is the same in all versions ---- */
-
-/* Returns a malloc'ed copy of the rest of the first line with this word, or NULL if there is none. */
-static char *said_after(const char *text, const char *word)
-{
-    const char *at = strstr(text, word);
-    return at ? strndup(at + strlen(word), strcspn(at + strlen(word), "\n")) : NULL;
-}
-
-static void keep_warnings(struct adapter_request *r, const char *text)
-{
-    static const char word[] = "Warning: ";
-    while ((text = strstr(text, word))) {
-        text += strlen(word);
-        buffer_printf(&r->warnings, "%s%.*s", r->warnings.size ? "; " : "",
-                      (int)strcspn(text, "\n"), text);
-    }
-}
-
-static void on_exit_of_tool(GPid pid, gint status, gpointer context)
-{
-    struct adapter_request *r = context;
-    char text[8192];
-    ssize_t size = read(r->errors, text, sizeof(text) - 1);
-    close(r->errors);
-    g_spawn_close_pid(pid);
-    text[MAX(size, 0)] = '\0';
-    if (status == 0) {
-        cib_connection_update(r->runner->connection); /* patches may have come while the tool ran */
-        r->has_changed = true;
-        if (r->plan.evicts)
-            keep_warnings(r, text);
-        advance_request(r);
-    } else {
-        _cleanup_free_ char *error = said_after(text, r->plan.evicts ? "Error: " : "");
-        _cleanup_free_ char *reason = text_format(
-            "%s failed: %s", r->plan.evicts ? "pcs" : "crm_resource", error ? error : text);
-        answer_request(r, ERR_GEN_FAILURE, reason);
-    }
-}
-
-static void run_tool(struct adapter_request *r)
-{
-    const json_t *arguments = json_array_get(r->plan.tools, 0);
-    const char *argv[10] = {0};
-    GError *error = NULL;
-    GPid pid;
-    for (size_t i = 0; i < json_array_size(arguments) && i < ARRAY_SIZE(argv) - 1; i++)
-        argv[i] = json_string_value(json_array_get(arguments, i));
-    gboolean started = g_spawn_async_with_pipes(NULL, (gchar **)argv, NULL,
-                                                G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
-                                                    G_SPAWN_STDOUT_TO_DEV_NULL,
-                                                NULL, NULL, &pid, NULL, NULL, &r->errors, &error);
-    if (started) {
-        json_array_remove(r->plan.tools, 0);
-        g_child_watch_add(pid, on_exit_of_tool, r);
+    const struct cluster_snapshot *snapshot = r->runner->snapshot;
+    const enum intent_outcome outcome = intent_judge(r->inherited, snapshot);
+    if (outcome == INTENT_UNKNOWN) {
+        log_warning("request_not_continued command=%s",
+                    log_quote(json_field_text(r->in, "command")));
+        answer_request(r, ERR_RPC_S_CALL_FAILED,
+                       "it was interrupted, and Pacemaker's configuration does not show that it is "
+                       "safe to continue; 'clusport status' shows the result");
         return;
     }
-    _cleanup_free_ char *reason = text_format(
-        "%s%s", error->message,
-        r->plan.evicts ? "; install pcs and set it up with 'pcs host auth' and the names of all "
-                         "nodes. Where crmsh manages the cluster: 'crm cluster remove NODE'"
-                       : "");
-    g_error_free(error);
-    answer_request(r, ERR_GEN_FAILURE, reason);
+    r->progress = intent_progress(r->inherited);
+    r->progress.has_changed |= outcome == INTENT_DONE;
+    clear_plan(r);
+    intent_restore_plan(r->inherited, outcome == INTENT_DONE, &r->plan);
+    if (!r->plan.is_half_written) {
+        clear_plan(r);
+        plan_request(&r->plan);
+        r->plan.has_forecast = true;
+    }
+    if (outcome == INTENT_DONE ||
+        cib_changes_since(snapshot->tree, intent_version(r->inherited)) > 0)
+        g_clear_pointer(&r->inherited, json_decref);
+    advance_request(r);
 }
 
-/* Returns the id of the resource that the next program cleans up, or NULL if it does something else. */
-static const char *next_cleanup(const struct adapter_request *r)
+/* ---- steps ---- */
+
+static void on_step_done(enum step_outcome outcome, const char *warnings, void *context)
 {
-    const json_t *run = json_array_get(r->plan.tools, 0);
-    const bool erases = strcmp(json_string_value(json_array_get(run, 1)), "--cleanup") == 0;
-    return erases ? json_string_value(json_array_get(run, 3)) : NULL;
+    struct adapter_request *r = context;
+    if (outcome == STEP_DONE) {
+        r->progress.has_changed = true;
+        g_clear_pointer(&r->inherited, json_decref);
+        g_free(r->warnings);
+        r->warnings = g_strdup(warnings);
+    }
+    if (outcome == STEP_LOST)
+        interrupt_request(r);
+    else
+        advance_request(r);
+}
+
+void adapter_request_proceed(struct adapter_request *r)
+{
+    r->wait = WAIT_NONE;
+    step_take(r->runner->connection, &r->plan, r->planned_on, on_step_done, r);
+}
+
+static void report_intent(const struct adapter_request *r)
+{
+    if (r->attachment == REQUEST_ATTACHED)
+        report_output_line(r->runner->output,
+                           json_pack("{s:s, s:I, s:O}", "report", "intent", "request",
+                                     (json_int_t)r->number, "intent", r->intent));
+}
+
+static void announce_step(struct adapter_request *r)
+{
+    if (!r->runner->stores_intents) {
+        adapter_request_proceed(r);
+        return;
+    }
+    g_autofree char *step = g_uuid_string_random();
+    json_decref(r->intent);
+    r->intent = intent_describe(&r->plan, &r->progress);
+    json_set_text(r->intent, "attempt", r->attempt);
+    json_set_text(r->intent, "step", step);
+    r->wait = WAIT_STORED;
+    report_intent(r);
+}
+
+static void prepare_write(struct adapter_request *r)
+{
+    struct request_runner *runner = r->runner;
+    const bool is_outdated = cib_changes_since(runner->snapshot->tree, r->planned_on) != 0;
+    if (!runner->writer)
+        runner->writer = r;
+    if (runner->writer != r) {
+        r->wait = WAIT_WRITER;
+    } else if (is_outdated && r->inherited) {
+        continue_inherited_step(r);
+    } else if (is_outdated && !r->plan.is_half_written) {
+        plan_write_again(r);
+    } else {
+        r->planned_on = cib_version_of(runner->snapshot->tree);
+        announce_step(r);
+    }
 }
 
 /* Each run of pcs writes the whole list of nodes. */
@@ -298,7 +263,7 @@ static void run_next_tool(struct adapter_request *r)
                        "a node is being evicted; try again when that has finished");
         return;
     }
-    const char *cleaned = next_cleanup(r);
+    const char *cleaned = plan_next_cleanup(&r->plan);
     /* The first run decides for all nodes. After it, an instance of a clone may already start on its node. */
     const bool is_first = cleaned && !json_object_get(r->cleaned, cleaned);
     /* A standby lasts until the cleanup, even if the resource starts on another node. */
@@ -309,7 +274,7 @@ static void run_next_tool(struct adapter_request *r)
     case RECOVERY_NONE:
         if (is_first)
             cleanup_note(r->runner->snapshot, cleaned, &r->cleaned);
-        run_tool(r);
+        announce_step(r);
         break;
     case RECOVERY_EXPECTED:
         r->wait = WAIT_RECOVERY;
@@ -347,7 +312,7 @@ static void check_cleanup(struct adapter_request *r)
     }
     if (pending && r->plan.must_clean_up) {
         answer_request(
-            r, ERR_GEN_FAILURE,
+            r, ERR_RPC_S_CALL_FAILED,
             "Pacemaker still has the failures; 'crm_mon --one-shot --failcounts' shows them");
         return;
     }
@@ -383,9 +348,23 @@ static bool is_switched(const struct adapter_request *r, enum cib_condition want
     return true;
 }
 
+/* Ends all other moves of the group. */
+static void end_moves(const struct adapter_request *r, const char *reason)
+{
+    const json_t *group = json_object_get(r->in, "group");
+    for (struct adapter_request *other = r->runner->newest, *next; other; other = next) {
+        next = other->next;
+        if (other != r && other->wait == WAIT_ARRIVAL &&
+            json_equal(group, json_object_get(other->in, "group")))
+            answer_request(other, ERR_CANCELLED, reason);
+    }
+}
+
 static void finish_request(struct adapter_request *r)
 {
-    const char *command = json_string_value(json_object_get(r->in, "command"));
+    const char *command = json_field_text(r->in, "command");
+    if (strcmp(command, "cancel") == 0)
+        end_moves(r, "the move was cancelled");
     bool is_start = strcmp(command, "online") == 0 || strcmp(command, "restart") == 0;
     bool is_pending = (is_start && !is_switched(r, CIB_ONLINE)) ||
                       (strcmp(command, "offline") == 0 && !is_switched(r, CIB_OFFLINE));
@@ -414,10 +393,7 @@ static void check_eviction(struct adapter_request *r)
     if (cluster_snapshot_find(r->runner->snapshot,
                               json_string_value(json_object_get(r->in, "node"))))
         return;
-    const bool is_clean = r->warnings.size == 0;
-    buffer_append(&r->warnings, "", 1);
-    answer_request(r, is_clean ? ERR_SUCCESS : ERR_CLUSTER_EVICT_WITHOUT_CLEANUP,
-                   (const char *)r->warnings.data);
+    answer_request(r, r->warnings ? ERR_CLUSTER_EVICT_WITHOUT_CLEANUP : ERR_SUCCESS, r->warnings);
 }
 
 /* Refuses a move that Pacemaker gave up after a failure, or never began. */
@@ -429,7 +405,7 @@ static void refuse_move(struct adapter_request *r)
     RESOURCES_FOREACH(one, r->runner->snapshot)
     {
         if (o && o->group && one->in == o->group && one->failed_operation &&
-            one->failed_time >= r->begun)
+            one->failed_time >= r->progress.begun)
             failed = one;
     }
     const struct cib_node *lost = obstacle_unfenced_node(r->runner->snapshot->state);
@@ -485,24 +461,8 @@ static gboolean on_move_idle(gpointer context)
     }
     r->timer = 0;
     check_move(r, true); /* the answer frees r */
-    request_runner_state_changed(runner);
+    upkeep_constraints(runner->upkeep);
     return G_SOURCE_REMOVE;
-}
-
-/* Ends all other moves of the group. */
-static bool end_moves(const struct adapter_request *r, const char *reason)
-{
-    const json_t *group = json_object_get(r->in, "group");
-    bool found = false;
-    for (struct adapter_request *other = r->runner->newest, *next; other; other = next) {
-        next = other->next;
-        if (other != r && other->wait == WAIT_ARRIVAL &&
-            json_equal(group, json_object_get(other->in, "group"))) {
-            answer_request(other, ERR_CANCELLED, reason);
-            found = true;
-        }
-    }
-    return found;
 }
 
 static void await_arrival(struct adapter_request *r)
@@ -514,18 +474,6 @@ static void await_arrival(struct adapter_request *r)
     g_autofree char *reason = g_strdup_printf("overtaken by a later request to move it to %s",
                                               to && to->node ? to->node->name : "another node");
     end_moves(r, reason);
-}
-
-/* Cancels a move. Without its constraint the group stays where it is by now. */
-static void cancel_move(struct adapter_request *r)
-{
-    struct request_runner *runner = r->runner;
-    if (end_moves(r, "the move was cancelled")) {
-        answer_request(r, ERR_SUCCESS, NULL);
-        request_runner_state_changed(runner);
-    } else {
-        plan_and_advance(r); /* another node may have begun the move */
-    }
 }
 
 /* ---- what becomes of a move ---- */
@@ -554,10 +502,13 @@ static void foresee_move(struct adapter_request *r)
 static void advance_request(struct adapter_request *r)
 {
     const struct cib_edit *e = &r->plan.edit;
-    if (e->code)
-        answer_request(r, e->code, e->reason);
-    else if (!r->runner->snapshot->tree)
-        answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker exited during the request");
+    const bool has_write = cib_edit_has_update(e) || e->remove.size > 0;
+    if (!has_write || json_array_size(r->plan.tools) > 0)
+        pass_writing_on(r);
+    if (r->attachment == REQUEST_DROPPED || !r->runner->snapshot->tree)
+        interrupt_request(r);
+    else if (e->code)
+        refuse_request(r);
     else if (json_array_size(r->plan.tools) > 0)
         run_next_tool(r);
     else if (r->cleaned)
@@ -566,10 +517,8 @@ static void advance_request(struct adapter_request *r)
         check_eviction(r);
     else if (r->plan.move && !r->plan.has_forecast && json_object_get(r->in, "group"))
         foresee_move(r);
-    else if (cib_edit_has_update(e))
-        write_update(r);
-    else if (e->remove.size > 0)
-        remove_found(r);
+    else if (has_write)
+        prepare_write(r);
     else if (r->plan.move)
         await_arrival(r);
     else if (r->plan.awaits_stop)
@@ -615,135 +564,53 @@ static bool follows_other_switch(const struct adapter_request *r)
     return false;
 }
 
-static gboolean on_turn(gpointer context)
+void adapter_request_start(struct adapter_request *r)
 {
-    struct adapter_request *r = context;
-    cib_connection_update(r->runner->connection);
-    r->timer = 0;
-    if (follows_other_switch(r))
-        return G_SOURCE_REMOVE;
     r->wait = WAIT_NONE;
-    if (r->runner->snapshot->tree)
-        plan_and_advance(r);
-    else
-        answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker exited during the request");
-    return G_SOURCE_REMOVE;
-}
-
-/* ---- from the other parts ---- */
-
-static void begin_request(struct request_runner *runner, const char *line)
-{
-    json_error_t error;
-    json_t *in = json_loads(line, JSON_REJECT_DUPLICATES, &error);
-    const json_t *number = json_object_get(in, "request");
-    if (json_is_integer(number) && strcmp(json_field_text(in, "command"), "preview") == 0) {
-        preview_runner_handle(runner->previews, in);
-        json_decref(in);
-        return;
-    }
-    struct adapter_request *r = json_is_integer(number) ? calloc(1, sizeof(*r)) : NULL;
-    if (!r) {
-        log_error("request_not_understood reason=%s",
-                  log_quote(in ? "it has no number" : error.text));
-        json_decref(in);
-        return;
-    }
-    *r = (struct adapter_request){.runner = runner, .in = in, .next = runner->newest};
-    r->number = json_integer_value(number);
-    r->begun = time(NULL);
-    runner->newest = r;
-    const struct cib_object *o =
-        cluster_snapshot_find(runner->snapshot, json_field_text(in, "object"));
-    if (o && o->group && !o->group->has_anchor && cib_is(o->group->xml, "primitive"))
-        properties_translate_for_lone_group(in);
-    properties_translate_request(in, o && o->group && o->group->has_anchor);
-    const char *command = json_string_value(json_object_get(in, "command"));
-    plan_note_owner(runner->snapshot, in);
-    if (command && strcmp(command, "cancel") == 0)
-        cancel_move(r);
+    if (!r->runner->snapshot->tree)
+        interrupt_request(r);
+    else if (r->inherited)
+        continue_inherited_step(r);
     else if (follows_other_switch(r))
         r->wait = WAIT_TURN;
     else
         plan_and_advance(r);
 }
 
-void request_runner_handle(struct request_runner *runner, const char *line)
+static gboolean on_turn(gpointer context)
 {
-    cib_connection_update(runner->connection);
-    if (runner->snapshot->tree) {
-        begin_request(runner, line);
+    struct adapter_request *r = context;
+    cib_connection_update(r->runner->connection);
+    r->timer = 0;
+    if (r->wait == WAIT_TURN) {
+        adapter_request_start(r);
+    } else {
+        r->wait = WAIT_NONE;
+        advance_request(r);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+/* ---- events ---- */
+
+void adapter_request_attach(struct adapter_request *r, int64_t number)
+{
+    r->number = number;
+    r->attachment = REQUEST_ATTACHED;
+    if (r->wait == WAIT_STORED)
+        report_intent(r);
+}
+
+void adapter_request_state_changed(struct adapter_request *r)
+{
+    if (r->wait == WAIT_NONE || r->wait == WAIT_TURN || r->wait == WAIT_WRITER)
         return;
+    if (!r->runner->snapshot->tree) {
+        interrupt_request(r);
+    } else if (r->wait == WAIT_ARRIVAL) {
+        check_move(r, false);
+    } else if (r->wait != WAIT_STORED) {
+        r->wait = WAIT_NONE;
+        advance_request(r);
     }
-    json_auto_t *in = json_loads(line, 0, NULL);
-    report_answer(runner, json_integer_value(json_object_get(in, "request")),
-                  ERR_CLUSTER_NODE_NOT_READY, cib_connection_trouble(runner->connection));
-}
-
-static bool is_move_of_request(const char *id, void *context)
-{
-    const struct request_runner *runner = context;
-    for (const struct adapter_request *r = runner->newest; r; r = r->next)
-        if (r->plan.move && strcmp(r->plan.move, id) == 0)
-            return true;
-    return false;
-}
-
-void request_runner_state_changed(struct request_runner *runner)
-{
-    const struct cluster_snapshot *snapshot = runner->snapshot;
-    for (struct adapter_request *r = runner->newest, *next; r; r = next) {
-        next = r->next;
-        if (r->wait == WAIT_ARRIVAL && !snapshot->tree)
-            answer_request(r, ERR_RPC_S_CALL_FAILED, "Pacemaker exited before the group had moved");
-        else if (r->wait == WAIT_ARRIVAL)
-            check_move(r, false);
-        else if (r->wait == WAIT_STOP && !snapshot->tree)
-            answer_request(r, ERR_RPC_S_CALL_FAILED,
-                           "Pacemaker exited before all resources had stopped");
-        else if (r->wait == WAIT_STOP)
-            check_stop(r);
-        else if (r->wait == WAIT_EVICTION && !snapshot->tree)
-            answer_request(r, ERR_RPC_S_CALL_FAILED,
-                           "Pacemaker exited before the node was removed");
-        else if (r->wait == WAIT_EVICTION)
-            check_eviction(r);
-        else if (r->wait == WAIT_RECOVERY || r->wait == WAIT_CLEANUP) {
-            r->wait = WAIT_NONE;
-            advance_request(r);
-        }
-    }
-    if (snapshot->tree)
-        upkeep_constraints(runner->upkeep);
-}
-
-static void on_constraint_removed(void *context)
-{
-    request_runner_state_changed(context);
-}
-
-struct request_runner *request_runner_create(const struct cluster_snapshot *snapshot,
-                                             struct cib_connection *connection,
-                                             struct report_output *output)
-{
-    struct request_runner *runner = g_new0(struct request_runner, 1);
-    const struct upkeep_events events = {
-        .is_known = is_move_of_request, .removed = on_constraint_removed, .context = runner};
-    *runner =
-        (struct request_runner){.snapshot = snapshot, .connection = connection, .output = output};
-    runner->upkeep = upkeep_create(snapshot, connection, &events);
-    runner->previews = preview_runner_create(snapshot, connection, output);
-    return runner;
-}
-
-void request_runner_destroy(struct request_runner *runner)
-{
-    while (runner->newest) {
-        struct adapter_request *r = runner->newest;
-        runner->newest = r->next;
-        adapter_request_free(r);
-    }
-    preview_runner_destroy(runner->previews);
-    upkeep_destroy(runner->upkeep);
-    g_free(runner);
 }

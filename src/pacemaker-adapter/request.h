@@ -16,6 +16,9 @@ void request_runner_destroy(struct request_runner *runner);
 /* Handles one line of standard input, without its newline. */
 void request_runner_handle(struct request_runner *runner, const char *line);
 
+/* Holds all requests before their next steps, because the service no longer leads. */
+void request_runner_step_down(struct request_runner *runner);
+
 /* Advances the requests that wait for an outcome. Call it after each report of a state, and when Pacemaker has become
  * unavailable. */
 void request_runner_state_changed(struct request_runner *runner);

@@ -11,9 +11,9 @@
 struct upkeep {
     const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
-    struct upkeep_events events;
-    char *removal_path;  /* XPath of the constraint that is being removed, or NULL */
-    char *closing_epoch; /* epoch of the write for closed nodes that is under way, or NULL */
+    GHashTable *ended_moves; /* ids of the constraints to remove */
+    char *removal_path;      /* XPath of the constraint that is being removed, or NULL */
+    char *closing_epoch;     /* epoch of the write for closed nodes that is under way, or NULL */
 };
 
 /* Without quorum, a write would change only the copy of the configuration that this partition has. */
@@ -23,14 +23,26 @@ static bool may_write_unasked(const struct cluster_snapshot *snapshot)
            (!snapshot->external.cluster || snapshot->external.is_quorate);
 }
 
+static void clear_leftovers(struct upkeep *u);
+
 static void on_leftover_removed(int code, void *upkeep)
 {
     struct upkeep *u = upkeep;
     free(TAKE_PTR(u->removal_path));
     if (code)
         log_warning("constraint_left reason=%s", log_quote(pcmk_strerror(code)));
-    else
-        u->events.removed(u->events.context);
+    else if (u->snapshot->tree)
+        clear_leftovers(u);
+}
+
+static const xmlNode *find_ended_move(struct upkeep *u)
+{
+    CIB_FOREACH (n, cib_first(cib_first(u->snapshot->tree, "configuration"), "constraints"), NULL) {
+        if (cib_id_has_prefix(n, CIB_MOVE) && upkeep_ends_move(u, cib_attribute(n, "id")))
+            return n;
+    }
+    g_hash_table_remove_all(u->ended_moves);
+    return NULL;
 }
 
 static void clear_leftovers(struct upkeep *u)
@@ -38,7 +50,7 @@ static void clear_leftovers(struct upkeep *u)
     struct cib_edit e;
     if (u->removal_path)
         return;
-    const xmlNode *n = move_leftover(u->snapshot, u->events.is_known, u->events.context);
+    const xmlNode *n = find_ended_move(u);
     if (!n && may_write_unasked(u->snapshot))
         n = pause_leftover(u->snapshot);
     if (!n)
@@ -90,6 +102,16 @@ static void close_nodes(struct upkeep *u)
     plan_fini(&p);
 }
 
+void upkeep_end_move(struct upkeep *u, const char *id)
+{
+    g_hash_table_add(u->ended_moves, g_strdup(id));
+}
+
+bool upkeep_ends_move(const struct upkeep *u, const char *id)
+{
+    return g_hash_table_contains(u->ended_moves, id);
+}
+
 void upkeep_constraints(struct upkeep *u)
 {
     clear_leftovers(u);
@@ -97,14 +119,18 @@ void upkeep_constraints(struct upkeep *u)
 }
 
 struct upkeep *upkeep_create(const struct cluster_snapshot *snapshot,
-                             struct cib_connection *connection, const struct upkeep_events *events)
+                             struct cib_connection *connection)
 {
     struct upkeep *u = g_new0(struct upkeep, 1);
-    *u = (struct upkeep){.snapshot = snapshot, .connection = connection, .events = *events};
+    *u = (struct upkeep){.snapshot = snapshot,
+                         .connection = connection,
+                         .ended_moves =
+                             g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
     return u;
 }
 
 void upkeep_destroy(struct upkeep *u)
 {
+    g_hash_table_destroy(u->ended_moves);
     g_free(u);
 }

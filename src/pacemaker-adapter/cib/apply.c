@@ -48,11 +48,9 @@ static int merge_update(xmlNode *parent, const xmlNode *update)
     return r;
 }
 
-static int remove_matches(xmlDoc *doc, const char *path)
+static int remove_matches(const xmlNode *cib, const struct cib_edit *e)
 {
-    xmlXPathContext *context = xmlXPathNewContext(doc);
-    xmlXPathObject *found = context ? xmlXPathEvalExpression((const xmlChar *)path, context) : NULL;
-    xmlXPathFreeContext(context);
+    xmlXPathObject *found = cib_edit_find_removed(e, cib);
     if (!found)
         return -ENOMEM;
     /* The matches are in the order of the document, so an element goes before one that contains it. */
@@ -66,8 +64,5 @@ static int remove_matches(xmlDoc *doc, const char *path)
 int cib_apply_edit(xmlNode *cib, const struct cib_edit *e)
 {
     const int r = cib_edit_has_update(e) ? merge_update(cib, e->update) : 0;
-    if (r < 0 || e->remove.size == 0)
-        return r;
-    _cleanup_free_ char *path = strndup((const char *)e->remove.data, e->remove.size);
-    return path ? remove_matches(cib->doc, path) : -ENOMEM;
+    return r < 0 || e->remove.size == 0 ? r : remove_matches(cib, e);
 }

@@ -21,7 +21,6 @@ void cib_edit_fini(struct cib_edit *e)
 {
     if (e->update)
         xmlFreeDoc(e->update->doc);
-    free(e->new_id);
     buffer_fini(&e->remove);
     free(e->reason);
     *e = (struct cib_edit){0};
@@ -98,13 +97,17 @@ bool cib_is_referred_to(const xmlNode *within, const char *id)
 
 /* ---- changing ---- */
 
-/* Returns whether an element or its children change something. An element with only an id merely leads to others, unless it is
- * a reference. */
-static bool has_values(const xmlNode *n)
+bool cib_edit_changes_element(const xmlNode *n)
 {
     bool found = cib_is(n, "resource_ref");
     for (const xmlAttr *a = n ? n->properties : NULL; a; a = a->next)
         found = found || strcmp((const char *)a->name, "id") != 0;
+    return found;
+}
+
+static bool has_values(const xmlNode *n)
+{
+    bool found = cib_edit_changes_element(n);
     for (const xmlNode *c = cib_first(n, NULL); c && !found; c = cib_next(c, NULL))
         found = has_values(c);
     return found;
@@ -217,4 +220,13 @@ void cib_edit_remove(struct cib_edit *e, const xmlNode *n)
         buffer_printf(&e->remove, "[@id='%s']", parent);
     if (buffer_printf(&e->remove, "/%s[@id='%s']", (const char *)n->name, id) < 0)
         refuse_for_memory(e);
+}
+
+xmlXPathObject *cib_edit_find_removed(const struct cib_edit *e, const xmlNode *cib)
+{
+    _cleanup_free_ char *path = strndup((const char *)e->remove.data, e->remove.size);
+    xmlXPathContext *context = path ? xmlXPathNewContext(cib->doc) : NULL;
+    xmlXPathObject *found = context ? xmlXPathEvalExpression((const xmlChar *)path, context) : NULL;
+    xmlXPathFreeContext(context);
+    return found;
 }

@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include <libxml/tree.h>
+#include <libxml/xpath.h>
 
 #include "base/buffer.h"
 #include "pacemaker-adapter/cib/rule.h"
@@ -17,7 +18,6 @@
 struct cib_edit {
     const xmlNode *configuration;
     xmlNode *update;      /* <configuration> with only the changed parts; NULL if none */
-    char *new_id;         /* id of a new resource; the change is void if it is taken meanwhile */
     struct buffer remove; /* XPath of the elements to remove; empty if none */
     uint32_t code;        /* Win32 code of the first error, or 0 */
     char *reason;
@@ -27,6 +27,10 @@ struct cib_edit {
 void cib_edit_begin(struct cib_edit *e, const xmlNode *cib);
 void cib_edit_fini(struct cib_edit *e);
 bool cib_edit_has_update(const struct cib_edit *e);
+/* Returns whether an element of the update is a change. One with only an id merely leads to others, unless it is a reference. */
+bool cib_edit_changes_element(const xmlNode *n);
+/* Returns the elements of a <cib> that the edit removes, or NULL if out of memory. PRE: `remove` is not empty. */
+xmlXPathObject *cib_edit_find_removed(const struct cib_edit *e, const xmlNode *cib);
 void cib_edit_refuse(struct cib_edit *e, uint32_t code, const char *reason, ...) _printf_(3, 4);
 
 /* ---- reading ---- */

@@ -29,6 +29,7 @@ void plan_request(struct plan *p)
         {"restart", plan_restart_in_place},
         {"move", plan_move},
         {"cancel", plan_cancel},
+        {"drop-move", plan_drop_move},
         {"fail", plan_fail},
         {"depend", plan_depend},
         {"undepend", plan_undepend},

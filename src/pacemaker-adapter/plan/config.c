@@ -112,7 +112,6 @@ static xmlNode *create_primitive(struct plan *p, xmlNode *parent, const char *ag
     cib_edit_option(&p->edit, n, META, "clusapi-id", plan_text(p, "id"));
     if (!p->edit.code && strcmp(cib_attribute(n, "id"), name) != 0)
         cib_edit_option(&p->edit, n, META, "clusapi-name", name);
-    p->edit.new_id = p->edit.code ? NULL : strdup(cib_attribute(n, "id"));
     return n;
 }
 
@@ -189,7 +188,7 @@ void plan_create_resource(struct plan *p)
     plan_put_operations(p, n);
     if (plan_is_anchor(group)) {
         join_group(p, n, g->group->id);
-        postpone_probes(p, p->edit.new_id);
+        postpone_probes(p, cib_attribute(n, "id"));
     }
 }
 
@@ -297,10 +296,11 @@ void plan_destroy(struct plan *p)
     }
     if (p->stage == 0) {
         check_references(p, p->edit.configuration, g->group->id);
-        plan_take_offline(p);
-        p->awaits_stop = true;
+        plan_interim_stop(p);
         return;
     }
+    if (!plan_keeps_interim_stop(p))
+        return;
     CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), NULL) {
         const char *group = plan_anchor_of(n);
         if (group && strcmp(group, g->group->id) == 0) {

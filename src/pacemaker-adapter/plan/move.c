@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/plan/move.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "base/error.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker-adapter/cib/apply.h"
+#include "pacemaker-adapter/cib/version.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/run.h"
 
@@ -122,21 +123,12 @@ static uint32_t check_move_to_node(const struct plan *p, const char *group,
 
 /* ---- the constraint ---- */
 
-/* Gets this machine's name up to the first dot. In the id of a move, the first dot ends it. */
-static void own_label(char out[65])
-{
-    if (gethostname(out, 64) < 0)
-        *out = '\0';
-    out[64] = '\0';
-    out[strcspn(out, ".")] = '\0';
-}
-
+/* With the epoch, no later move has the same id, and all nodes plan the same id for this one. */
 xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const char *score)
 {
-    char label[65];
-    own_label(label);
-    xmlNode *n = cib_edit_new(&p->edit, cib_edit_section(&p->edit, "constraints"), "rsc_location",
-                              CIB_MOVE "%s.%s", label, name);
+    xmlNode *n =
+        cib_edit_new(&p->edit, cib_edit_section(&p->edit, "constraints"), "rsc_location",
+                     CIB_MOVE "%" PRId64 ".%s", cib_version_of(p->snapshot->tree).epoch, name);
     cib_edit_attribute(&p->edit, n, "node", node);
     cib_edit_attribute(&p->edit, n, "score", score);
     p->move = p->edit.code ? NULL : strdup(cib_attribute(n, "id"));
@@ -384,33 +376,10 @@ void plan_cancel(struct plan *p)
         cib_edit_refuse(&p->edit, ERR_INVALID_STATE, "the group is not moving");
 }
 
-/* ---- abandoned moves ---- */
-
-static bool is_abandoned_move(const struct cluster_snapshot *snapshot, const char *id,
-                              move_is_known *is_known, void *context)
+void plan_drop_move(struct plan *p)
 {
-    const char *label = id + strlen(CIB_MOVE);
-    const size_t size = strcspn(label, ".");
-    char own[65];
-    own_label(own);
-    if (strlen(own) == size && memcmp(own, label, size) == 0)
-        return !is_known(id, context);
-    for (size_t i = 0; i < snapshot->state->node_count; i++) {
-        const struct cib_node *n = &snapshot->state->nodes[i];
-        if (strcspn(n->name, ".") == size && memcmp(n->name, label, size) == 0)
-            return !n->online && !n->pending;
+    CIB_FOREACH (n, plan_constraints(p), NULL) {
+        if (cib_id_has_prefix(n, CIB_MOVE) && cib_has(n, "id", plan_text(p, "constraint")))
+            cib_edit_remove(&p->edit, n);
     }
-    return false;
-}
-
-const xmlNode *move_leftover(const struct cluster_snapshot *snapshot, move_is_known *is_known,
-                             void *context)
-{
-    CIB_FOREACH (n, cib_first(cib_first(snapshot->tree, "configuration"), "constraints"), NULL) {
-        const char *id = cib_attribute(n, "id");
-        if (id && strncmp(id, CIB_MOVE, strlen(CIB_MOVE)) == 0 &&
-            is_abandoned_move(snapshot, id, is_known, context))
-            return n;
-    }
-    return NULL;
 }

@@ -16,15 +16,10 @@ bool plan_end_move_in(const struct plan *p, const xmlNode *cib);
 bool plan_check_forecast(struct plan *p, const xmlDoc *after);
 bool plan_has_arrived(struct plan *p);
 void plan_cancel(struct plan *p);
+/* Removes the constraint of a move that no request waits for. */
+void plan_drop_move(struct plan *p);
 /* Adds the constraint of a move and sets `p->move`. `name` becomes part of its id. The caller adds what moves to the returned
  * element. */
 xmlNode *plan_add_move(struct plan *p, const char *name, const char *node, const char *score);
-
-/* Returns whether a request waits for the move whose constraint has this id. */
-typedef bool move_is_known(const char *id, void *context);
-/* Returns the constraint of an abandoned move, or NULL. A move is abandoned if this node began it and is_known() does not know
- * it, or if the node that began it is down. */
-const xmlNode *move_leftover(const struct cluster_snapshot *snapshot, move_is_known *is_known,
-                             void *context);
 
 #endif

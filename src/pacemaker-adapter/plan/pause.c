@@ -138,9 +138,9 @@ static bool has_left(const struct plan *p, const struct cib_group *g, const stru
 {
     const bool is_multiple = plan_is_multiple(g->xml);
     /* An anchor always runs. A clone has no instances that could be wanted while it is probed. */
-    const bool is_wanted =
-        is_multiple ? g_strcmp0(cib_option_xml(g->xml, META, "target-role"), "Stopped") != 0
-                    : g->wanted || g->has_anchor;
+    const char *role = cib_option_xml(g->xml, META, "target-role");
+    const bool is_wanted = is_multiple ? !role || g_ascii_strcasecmp(role, "Stopped") != 0
+                                       : g->wanted || g->has_anchor;
     return !plan_group_runs_on(p, g, node) &&
            (!is_wanted || (g->owner && !is_multiple) || has_lost_all_resources(p, node));
 }

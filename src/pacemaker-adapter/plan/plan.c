@@ -159,6 +159,13 @@ void plan_end_new(struct plan *p, const char *resource)
     }
 }
 
+const char *plan_next_cleanup(const struct plan *p)
+{
+    const json_t *run = json_array_get(p->tools, 0);
+    const bool erases = strcmp(json_string_value(json_array_get(run, 1)), "--cleanup") == 0;
+    return erases ? json_string_value(json_array_get(run, 3)) : NULL;
+}
+
 void plan_fini(struct plan *p)
 {
     cib_edit_fini(&p->edit);

@@ -15,6 +15,9 @@
 #include "pacemaker-adapter/report/instance.h"
 
 #define BEST_PREFERENCE 900 /* below STICKINESS: a preference alone moves no group */
+/* A request that stops resources only until its next stage spells the role like "crm_resource --restart". Other tools write
+ * "Stopped", so the CIB shows when an administrator disables such a resource meanwhile. */
+#define INTERIM_STOP "stopped"
 
 /* ---- online, offline ---- */
 
@@ -358,7 +361,7 @@ static bool keep_stopped_for_cleanup(struct plan *p)
             cib_edit_begin(&p->edit, p->snapshot->tree);
             json_array_clear(p->tools);
         }
-        set_role(p, r->xml, "Stopped");
+        set_role(p, r->xml, INTERIM_STOP);
         found = true;
     }
     return found;
@@ -400,18 +403,47 @@ static void check_blocked_dependents(struct plan *p)
     }
 }
 
+void plan_interim_stop(struct plan *p)
+{
+    switch_resources(p, INTERIM_STOP);
+    p->awaits_stop = true;
+}
+
+bool plan_keeps_interim_stop(struct plan *p)
+{
+    const json_t *id;
+    size_t i;
+    json_array_foreach(json_object_get(p->in, "objects"), i, id)
+    {
+        const struct cib_object *o = plan_named(p, id);
+        const xmlNode *own = o && o->resource ? cib_resource_xml(&p->edit, o->resource->id) : NULL;
+        const char *role = NULL;
+        for (const xmlNode *n = own; n && !role && !cib_is(n, "resources"); n = n->parent)
+            role = cib_option_xml(n, META, "target-role");
+        if (own && g_strcmp0(role, INTERIM_STOP) != 0)
+            cib_edit_refuse(&p->edit, ERR_CANCELLED, "%s was %s during the request, and stays so",
+                            obstacle_resource_name(o->resource),
+                            is_role(role, "Stopped") ? "disabled" : "enabled");
+    }
+    return !p->edit.code;
+}
+
 void plan_restart(struct plan *p)
 {
-    if (p->stage == 0)
+    if (p->stage == 0) {
         check_blocked_dependents(p);
-    switch_resources(p, p->stage == 0 ? "Stopped" : "Started");
-    p->awaits_stop = p->stage == 0;
+        plan_interim_stop(p);
+    } else if (plan_keeps_interim_stop(p)) {
+        switch_resources(p, "Started");
+    }
 }
 
 bool plan_has_stopped(struct plan *p)
 {
     const json_t *id;
     size_t i;
+    if (!plan_keeps_interim_stop(p))
+        return false;
     json_array_foreach(json_object_get(p->in, "objects"), i, id)
     {
         const struct cib_object *o = plan_named(p, id);

@@ -12,6 +12,10 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r);
 const char *plan_special_role(const xmlNode *n);
 void plan_bring_online(struct plan *p);
 void plan_take_offline(struct plan *p);
+/* Stops the request's resources as the first of two stages. */
+void plan_interim_stop(struct plan *p);
+/* Returns whether they still have the role from that stage. Otherwise it sets the error. */
+bool plan_keeps_interim_stop(struct plan *p);
 void plan_restart(struct plan *p);
 /* Returns whether none of the request's resources runs. It sets the error if one of them cannot stop. */
 bool plan_has_stopped(struct plan *p);

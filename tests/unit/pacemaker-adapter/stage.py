@@ -65,6 +65,13 @@ def flatten(value, prefix=""):
     return fields
 
 
+def find_all(cib, path):
+    """Evaluates an XPath that begins with /cib."""
+    document = ET.Element("document")
+    document.append(cib)
+    return document.findall("." + path)
+
+
 class Stage:
     """One adapter on node1. Methods that begin with `do_` are the steps, and those with `on_` answer the adapter's calls."""
 
@@ -90,6 +97,10 @@ class Stage:
         self.meanwhile = []  # changes that arrive in the same turn as the ends of the next programs
         self.fencings, self.agents, self.stays = {}, {}, {}
         self.listed = iter(())
+        self.intents = {}  # number of an open request → its last stored intent
+        self.steps = []  # stored steps for which the adapter has no `proceed` yet
+        self.is_journal_slow = False
+        self.late_write = None
         for tool in map(pathlib.Path, ("crm_resource", "pcs", "crm_simulate")):
             tool.write_text(TOOL)
             tool.chmod(0o755)
@@ -211,7 +222,15 @@ class Stage:
                 is_quiet, self.is_quiet = self.is_quiet, self.is_quiet or "states" not in self.shown
                 self.note_state(report)
                 self.is_quiet = is_quiet
+            elif kind == "intent":
+                self.note(f"intends its {report['intent']['kind']}")
+                self.intents[report["request"]] = report["intent"]
+                self.steps.append(report["intent"]["step"])
+            elif kind == "answer" and report["request"] < 0:
+                self.note(f"ends its own request: {ERRORS[report['code']]}")
             elif kind == "answer":
+                if not self.is_journal_slow:
+                    self.intents.pop(report["request"], None)
                 late = f" to {self.request_number - report['request']} before" if report["request"] != self.request_number else ""
                 self.note(f"answer{late}: {ERRORS[report['code']]} {report['reason']}".strip())
             elif "watch" in self.shown or kind not in ("running", "recovery", "ended"):
@@ -239,6 +258,8 @@ class Stage:
         while self.queue:
             self.events.sendall(json.dumps(self.queue.pop(0)).encode())
             self.serve()
+        if self.steps and not self.is_journal_slow:
+            self.do_proceed()
 
     def send(self, to="", kind="", **fields):
         self.queue.append({"to": to, "kind": kind, **fields})
@@ -272,6 +293,27 @@ class Stage:
 
     def do_gone(self, instance, recover=True):
         self.do_tell("lost", instance=instance, stay=self.stays.get(instance, 0), what="it-is-gone", recover=recover)
+
+    # ---- leaders ----
+
+    def do_journal(self, speed):
+        self.is_journal_slow = speed == "slow"
+
+    def do_proceed(self):
+        self.do_tell("proceed", step=self.steps.pop(0))
+
+    def do_take_over(self, forgotten=False):
+        self.steps, self.is_journal_slow = [], False
+        self.intents = {number: intent for number, intent in self.intents.items() if number > 0 and not forgotten}
+        requests = [{"request": number, "intent": intent} for number, intent in self.intents.items()]
+        self.do_write(json.dumps({"command": "take-over", "requests": requests}) + "\n")
+
+    def do_crash(self):
+        self.process.kill()
+        self.process.wait()
+        self.connected, self.held, self.steps, self.is_quiet = set(), [], [], True
+        self.do_start("--protocol=2")
+        self.is_quiet = False
 
     # ---- programs ----
 
@@ -452,6 +494,13 @@ class Stage:
 
     def write(self, edit):
         refusal = self.refusals.pop(0) if self.refusals else 0
+        if refusal == "stuck":
+            self.late_write = edit
+            return self.reply(0, is_held=True)
+        if refusal == "unstuck":
+            new = copy.deepcopy(self.cib)
+            self.note(f"the stuck write comes first: {self.late_write(new) or 'done'}")
+            self.commit(new, "clusport")
         if isinstance(refusal, Call):
             self.commit(self.changed([refusal]), "cibadmin")
         new = copy.deepcopy(self.cib)
@@ -469,12 +518,8 @@ class Stage:
 
     def on_cib_modify(self, section, xml, is_xpath, can_create):
         def edit(cib):
-            unused = re.fullmatch(r"/cib/configuration\[not\(\.//\*\[@id='(.*)'\]\)\]", section)
-            epoch = re.fullmatch(r"/cib\[@epoch='(.*)'\]/configuration", section)
-            assert can_create and (unused or epoch if is_xpath else section == "configuration"), section
-            if epoch and epoch[1] != cib.get("epoch"):
-                return ENXIO
-            if unused and cib.find(f"configuration//*[@id='{unused[1]}']") is not None:
+            assert can_create and is_xpath and re.fullmatch(r"/cib\[.*\]/configuration", section), section
+            if not find_all(cib, section):
                 return ENXIO
             return merge(cib.find("configuration"), ET.fromstring(xml)) or 0
         return self.write(edit)
@@ -482,8 +527,8 @@ class Stage:
     def on_cib_remove(self, section, is_multiple_xpath):
         def edit(cib):
             for path in section.split("|"):
-                parent, _, child = path.removeprefix("/cib/").rpartition("/")
-                for each in cib.findall(parent):
+                parent, _, child = path.rpartition("/")
+                for each in find_all(cib, parent):
                     for found in each.findall(child):
                         each.remove(found)
             return 0

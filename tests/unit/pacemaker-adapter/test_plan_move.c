@@ -31,14 +31,12 @@ static void ban_from_node3(struct cluster *c)
 }
 
 /* The constraint comes after the forecast: Pacemaker stays idle. */
-static void a_move_that_does_not_begin_ends(void **state)
+static void a_ban_just_before_the_write_refuses_a_move(void **state)
 {
     struct cluster *c = *state;
     start_web(c);
     cluster_work(c);
     c->before_write = ban_from_node3;
-    EXPECT(ERR_NODE_CANT_HOST_RESOURCE, c, "'command':'move','group':'group:web','node':'node3'");
-    expect_reason(c, "does not move it");
     EXPECT(ERR_NODE_CANT_HOST_RESOURCE, c, "'command':'move','group':'group:web','node':'node3'");
     expect_reason(c, "constraint never");
 }
@@ -325,7 +323,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CLUSTER_TEST(a_move_that_would_not_last_is_refused),
-        CLUSTER_TEST(a_move_that_does_not_begin_ends),
+        CLUSTER_TEST(a_ban_just_before_the_write_refuses_a_move),
         CLUSTER_TEST(a_move_whose_start_fails_is_no_success),
         CLUSTER_TEST(a_group_moves_to_any_other_node),
         CLUSTER_TEST(a_group_takes_its_partner_along),

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_REQUEST_INTERNAL_H
+#define PACEMAKER_ADAPTER_REQUEST_INTERNAL_H
+
+#include "pacemaker-adapter/plan/intent.h"
+#include "pacemaker-adapter/request.h"
+
+/* request.c takes one request through its steps. request_runner.c creates the requests, and hands them over between leaders. */
+
+/* A request returns to WAIT_NONE after each wait, but its answer follows the last two. In WAIT_NONE a write, a program or the
+ * scheduler is at work for it, and will call it back. */
+enum request_wait {
+    WAIT_NONE,
+    WAIT_TURN,     /* an earlier request switches the same objects */
+    WAIT_WRITER,   /* another request is writing */
+    WAIT_STORED,   /* the service is storing the intent */
+    WAIT_RECOVERY, /* Pacemaker is about to respond to a failure */
+    WAIT_CLEANUP,  /* the CIB still has failures that were cleaned up */
+    WAIT_STOP,     /* resources must stop first */
+    WAIT_ARRIVAL,  /* groups are moving */
+    WAIT_EVICTION, /* the node is still in the cluster */
+};
+
+/*   ATTACHED ── the service stops leading ──► DETACHED ── it leads again, and does not name the request ──► DROPPED
+ *       ▲                                        │
+ *       └────── it leads again, and names it ────┘
+ *
+ * Only an attached request can begin a step. A dropped one is freed when it is called back. */
+enum request_attachment { REQUEST_ATTACHED, REQUEST_DETACHED, REQUEST_DROPPED };
+
+struct adapter_request {
+    struct request_runner *runner;
+    int64_t number;
+    char *attempt; /* random id that this adapter's intents for the request have */
+    enum request_attachment attachment;
+    json_t *in;
+    struct request_progress progress;
+    struct plan plan;
+    struct cib_version planned_on;
+    json_t *intent;    /* the current or last step; NULL if the service stores none */
+    json_t *inherited; /* a step of another adapter that may still happen, or NULL */
+    enum request_wait wait;
+    guint timer;
+    json_t *cleaned; /* cleanups whose effect is awaited, or NULL */
+    bool is_cleanup_overdue;
+    char *warnings; /* parts that pcs could not reach or clean up, or NULL */
+    struct adapter_request *next;
+};
+
+struct request_runner {
+    const struct cluster_snapshot *snapshot;
+    struct cib_connection *connection;
+    struct report_output *output;
+    struct upkeep *upkeep;
+    struct preview_runner *previews;
+    struct adapter_request *newest; /* list of the requests without an answer yet */
+    /* Only this request may write, because each write outdates the plans of all others. NULL if none wants to. */
+    struct adapter_request *writer;
+    bool stores_intents;     /* the service is newer than release 1.0.0 */
+    bool knows_all_requests; /* the service leads, and has named its open requests */
+    json_t *answers;         /* attempt → [code, reason] of the last requests, oldest first */
+};
+
+/* `code` is a Win32 code of base/error_codes.def; `reason` is for people, and may be NULL. */
+void request_report_answer(const struct request_runner *runner, int64_t number, uint32_t code,
+                           const char *reason);
+
+/* Each of these may free the request. PRE: the snapshot is current. */
+void adapter_request_start(struct adapter_request *r); /* from the beginning, or from `inherited` */
+void adapter_request_attach(struct adapter_request *r, int64_t number);
+void adapter_request_proceed(struct adapter_request *r); /* the service has stored the intent */
+void adapter_request_state_changed(struct adapter_request *r);
+void adapter_request_free(struct adapter_request *r);
+
+#endif
