@@ -75,6 +75,8 @@ uint32_t error_once_begun(uint32_t code)
     case ERR_NOT_ENOUGH_MEMORY:
     case ERR_TOO_MANY_OPEN_FILES:
     case ERR_RPC_S_SERVER_UNAVAILABLE:
+    case ERR_CLUSTER_NODE_NOT_READY:
+    case ERR_CLUSTER_NODE_SHUTTING_DOWN:
         return ERR_RPC_S_CALL_FAILED;
     default:
         return code;

@@ -206,7 +206,10 @@ uint32_t object_open_created(struct api_object *cluster, enum lib_handle_kind ki
 {
     uint32_t error = object_open(cluster, kind, name, 0, ret_handle);
     object_close_context(cluster, kind, created);
-    return error_once_begun(error);
+    /* Another program may have deleted or renamed the object already. */
+    return error == 0 || error == ERR_TIMEOUT || error == ERR_INVALID_HANDLE
+               ? error
+               : ERR_RPC_S_CALL_FAILED;
 }
 
 /* ---- closing ---- */

@@ -147,7 +147,10 @@ LONG WINAPI ClusterRegOpenKey(HKEY hKey, LPCWSTR lpszSubKey, REGSAM samDesired, 
     return (LONG)error;
 }
 
-static DWORD create_subkey(struct api_object *parent, struct cmrp_CreateKey *a, void **ret)
+#define CREATE_KEY_ATTEMPTS 10
+
+static DWORD create_subkey(struct api_object *parent, struct cmrp_CreateKey *a, unsigned attempts,
+                           void **ret)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     DWORD error = object_call(parent, NULL, &cmrp_op_CreateKey, a, &arena);
@@ -157,7 +160,12 @@ static DWORD create_subkey(struct api_object *parent, struct cmrp_CreateKey *a, 
     _cleanup_free_ char *path = join_key_path(parent->id, a->subkey);
     error = path ? object_open(parent->cluster, LIB_HANDLE_KEY, path, a->access, ret)
                  : ERROR_NOT_ENOUGH_MEMORY;
-    return error_once_begun(error);
+    if (error != ERROR_FILE_NOT_FOUND)
+        return error_once_begun(error);
+    /* Another program has deleted the key since, as when it releases a lock. */
+    return a->disposition == REG_OPENED_EXISTING_KEY && attempts > 1
+               ? create_subkey(parent, a, attempts - 1, ret)
+               : RPC_S_CALL_FAILED;
 }
 
 LONG WINAPI ClusterRegCreateKey(HKEY hKey, LPCWSTR lpszSubKey, DWORD dwOptions, REGSAM samDesired,
@@ -176,7 +184,7 @@ LONG WINAPI ClusterRegCreateKey(HKEY hKey, LPCWSTR lpszSubKey, DWORD dwOptions, 
     if (error != ERROR_SUCCESS)
         return (LONG)error;
     struct cmrp_CreateKey a = {.subkey = subkey, .options = dwOptions, .access = samDesired};
-    error = create_subkey(parent, &a, &key);
+    error = create_subkey(parent, &a, CREATE_KEY_ATTEMPTS, &key);
     if (error != ERROR_SUCCESS)
         return (LONG)error;
     *phkResult = key;

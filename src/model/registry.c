@@ -245,7 +245,6 @@ void registry_create(struct model *m, const char *path)
         registry_find_or_create(m, path);
 }
 
-/* Creates a key. Succeeds if the key exists. */
 uint32_t handle_create_key(struct model *m, const struct model_command *in)
 {
     const char *path = text_or_empty(in->object_id);
@@ -253,6 +252,8 @@ uint32_t handle_create_key(struct model *m, const struct model_command *in)
     uint32_t code = registry_check_create(m, path, &cost);
     if (code)
         return code;
+    if (in->number == 1 && model_key_exists(m, path))
+        return ERR_ALREADY_EXISTS;
     if (!registry_has_room(m, cost))
         return ERR_NOT_ENOUGH_QUOTA;
     CHECKED(m);

@@ -24,6 +24,10 @@
 
 struct pipeline;
 
+/* A wait ends with this code if an election has made the model uncertain. It means that nothing was done, and the libraries of
+ * all releases repeat the call. */
+#define PIPELINE_ELECTING ERR_RPC_S_SERVER_UNAVAILABLE
+
 /* A wait until the current state of the model is durable. It is embedded in the caller's struct. */
 struct pipeline_wait {
     void (*done)(struct pipeline_wait *w, uint32_t error); /* `error` is a Win32 code or 0 */
@@ -86,6 +90,8 @@ void pipeline_reply(struct pipeline *p, uint64_t number, uint32_t code,
 const char *pipeline_no_leader_reason(const struct pipeline *p);
 /* Returns false without quorum: then the model has only the last known states. */
 bool pipeline_knows_states(const struct pipeline *p);
+/* Returns whether another node leads or is about to, so that this node's model may be behind. */
+bool pipeline_may_lag(const struct pipeline *p);
 /* Returns Corosync's number of the leader, or 0 if there is no leader or no cluster. */
 uint32_t pipeline_leader(const struct pipeline *p);
 /* Appends the state of the nodes' journals, as the JSON of ClusportGetJournalStatus(). Returns 0 or -ENOMEM. */

@@ -137,9 +137,9 @@ static void cease_to_lead(struct pipeline *p)
     p->engine->methods->lead(p->engine, false);
     struct batch lost = p->in_flight;
     p->in_flight = (struct batch){0};
-    batch_answer(&lost, ERR_IO_DEVICE);
+    batch_answer(&lost, PIPELINE_ELECTING);
     batch_fini(&lost);
-    pipeline_drop_open(p, ERR_IO_DEVICE);
+    pipeline_drop_open(p, PIPELINE_ELECTING);
 }
 
 void pipeline_lead(void *context, bool leads)

@@ -86,6 +86,11 @@ bool pipeline_knows_states(const struct pipeline *p)
     return feed_has_quorum(p->feed);
 }
 
+bool pipeline_may_lag(const struct pipeline *p)
+{
+    return p->phase == PHASE_FOLLOWING && !p->no_leader_reason;
+}
+
 const char *pipeline_trouble(const struct pipeline *p)
 {
     if (p->no_leader_reason || p->has_quorum)

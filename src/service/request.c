@@ -67,18 +67,26 @@ static const size_t field_sizes[] = {
 #undef T
 };
 
+static void close_opened_handles(struct request *r)
+{
+    for (unsigned i = 0; i < r->op->param_count; i++) {
+        const struct rpc_param *p = &r->op->params[i];
+        if (p->direction != RPC_OUT || !rpc_type_is_context(p->type))
+            continue;
+        struct rpc_context *c = (void *)((uint8_t *)r->args + p->offset);
+        if (c->object)
+            rpc_context_close(rpc_call_association(r->call), c);
+    }
+}
+
 /* Clears the results of a call, because a reply that reports a failure carries none. */
 static void clear_results(struct request *r)
 {
-    struct rpc_association *a = rpc_call_association(r->call);
+    close_opened_handles(r);
     for (unsigned i = 0; i < r->op->param_count; i++) {
         const struct rpc_param *p = &r->op->params[i];
-        uint8_t *field = (uint8_t *)r->args + p->offset;
-        if (p->direction != RPC_OUT)
-            continue;
-        if (rpc_type_is_context(p->type) && ((struct rpc_context *)field)->object)
-            rpc_context_close(a, (struct rpc_context *)field);
-        memset(field, 0, field_sizes[p->type]);
+        if (p->direction == RPC_OUT)
+            memset((uint8_t *)r->args + p->offset, 0, field_sizes[p->type]);
     }
 }
 
@@ -125,7 +133,8 @@ static bool is_call_allowed(const struct rpc_call *call, const struct client *c,
     return c->access >= needed;
 }
 
-struct request *request_begin(struct rpc_call *call, void *args)
+/* Returns NULL if it has refused the call, for lack of memory or of access. */
+static struct request *request_begin(struct rpc_call *call, void *args)
 {
     const struct rpc_op *op = rpc_call_op(call);
     struct request *r = rpc_arena_alloc(rpc_call_arena(call), sizeof(*r));
@@ -190,6 +199,8 @@ static void on_read_durable(struct pipeline_wait *w, uint32_t error)
         clear_results(r);
     if (error == ERR_CLUSTER_NODE_NOT_READY)
         rpc_call_explain(r->call, pipeline_no_leader_reason(r->service->pipeline));
+    if (error == PIPELINE_ELECTING)
+        rpc_call_explain(r->call, "the cluster is electing a leader; try again");
     request_reply(r, error ? error : r->flight.result);
 }
 
@@ -242,6 +253,49 @@ void request_end(struct request *r, struct model_command *command, uint32_t code
     rpc_call_explain(r->call, r->flight.reason);
     free(r->flight.reason);
     request_answer(r, code);
+}
+
+/* Without the leader's answer, the last known state decides. */
+static void on_request_synced(struct pipeline_wait *w, uint32_t error)
+{
+    struct request *r = container_of(w, struct request, flight.wait);
+    struct model_command command = {0};
+    if (error && !pipeline_no_leader_reason(r->service->pipeline))
+        request_reply(r, ERR_RPC_S_SERVER_UNAVAILABLE);
+    else
+        request_end(r, &command, r->handle(r, &command));
+}
+
+/* Returns whether this node's model alone has answered a call that changes the cluster, as in "the key exists". The private
+ * operations leave such answers to the leader, or concern only this node. */
+static bool is_answered_by_model(const struct request *r, const struct model_command *command,
+                                 uint32_t code)
+{
+    const bool is_private =
+        r->op->opnum < rpc_private.op_count && rpc_private.ops[r->op->opnum] == r->op;
+    return (code || command->kind == COMMAND_NONE) && !is_private &&
+           rpc_op_is_command(r->op, r->args);
+}
+
+void request_serve(struct rpc_call *call, void *args, request_handler *handle)
+{
+    struct model_command command = {0};
+    struct request *r = request_begin(call, args);
+    if (!r)
+        return;
+    const uint32_t code = handle(r, &command);
+    if (code == REQUEST_PENDING) /* a reply may have freed the request */
+        return;
+    if (!pipeline_may_lag(r->service->pipeline) || !is_answered_by_model(r, &command, code)) {
+        request_end(r, &command, code);
+        return;
+    }
+    close_opened_handles(r);
+    rpc_call_explain(call, NULL);
+    r->handle = handle;
+    r->finish = NULL;
+    r->flight.wait.done = on_request_synced;
+    pipeline_sync(r->service->pipeline, &r->flight.wait);
 }
 
 /* ---- context handles ---- */

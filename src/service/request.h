@@ -41,6 +41,9 @@ struct handle_payload {
     char id[];
 };
 
+struct request;
+typedef uint32_t request_handler(struct request *r, struct model_command *command);
+
 struct request {
     struct pipeline_request flight;
     struct service *service;
@@ -48,6 +51,7 @@ struct request {
     struct rpc_call *call;
     const struct rpc_op *op;
     void *args;
+    request_handler *handle;
     /* Turns the model's answer into the call's result, when that answer is durable. May be NULL. It returns
      * REQUEST_PENDING if it has passed another command to request_end(). */
     uint32_t (*finish)(struct request *r, uint32_t result);
@@ -70,12 +74,13 @@ struct request {
 #define OPERATION_OF(interface, op)                                                                \
     static uint32_t interface##_handle_##op(struct request *r, struct interface##_##op *a,         \
                                             struct model_command *command);                        \
+    static uint32_t interface##_run_##op(struct request *r, struct model_command *command)         \
+    {                                                                                              \
+        return interface##_handle_##op(r, r->args, command);                                       \
+    }                                                                                              \
     void interface##_serve_##op(struct rpc_call *call, void *args)                                 \
     {                                                                                              \
-        struct model_command command = {0};                                                        \
-        struct request *r = request_begin(call, args);                                             \
-        if (r)                                                                                     \
-            request_end(r, &command, interface##_handle_##op(r, args, &command));                  \
+        request_serve(call, args, interface##_run_##op);                                           \
     }                                                                                              \
     static uint32_t interface##_handle_##op(_unused_ struct request *r,                            \
                                             _unused_ struct interface##_##op *a,                   \
@@ -83,8 +88,8 @@ struct request {
 #define OPERATION(op) OPERATION_OF(cmrp, op)
 #define PRIVATE_OPERATION(op) OPERATION_OF(private, op)
 
-/* Returns NULL if it has refused the call, for lack of memory or of access. */
-struct request *request_begin(struct rpc_call *call, void *args);
+/* Checks access, and runs the handler. That may run again if it has made no command for a call that can change the cluster. */
+void request_serve(struct rpc_call *call, void *args, request_handler *handle);
 void request_end(struct request *r, struct model_command *command, uint32_t code);
 /* Replies when all changes that the model has now are durable. */
 void request_answer(struct request *r, uint32_t result);

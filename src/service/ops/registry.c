@@ -75,10 +75,13 @@ OPERATION(CloseKey)
 static uint32_t finish_creating_key(struct request *r, uint32_t result)
 {
     struct cmrp_CreateKey *a = r->args;
-    if (result)
+    if (result && result != ERR_ALREADY_EXISTS)
         return result;
-    a->disposition = KEY_CREATED;
-    return open_key_context(r, key_path(r, &a->parent, a->subkey), &a->key);
+    a->disposition = result ? KEY_OPENED : KEY_CREATED;
+    const char *path = key_path(r, &a->parent, a->subkey);
+    const uint32_t code = open_key_context(r, path, &a->key);
+    /* Another program may have deleted the key already. */
+    return code == ERR_FILE_NOT_FOUND ? request_open(r, RPC_CONTEXT_KEY, path, &a->key) : code;
 }
 
 OPERATION(CreateKey)
@@ -100,6 +103,7 @@ OPERATION(CreateKey)
     }
     command->kind = COMMAND_CREATE_KEY;
     command->object_id = path;
+    command->number = 1;
     r->finish = finish_creating_key;
     return ERR_SUCCESS;
 }

@@ -408,9 +408,10 @@ static void test_an_error_of_a_request_that_has_begun_leaves_its_outcome_open(vo
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
         const uint32_t code = codes[i].number;
-        const bool says_nothing_happened = code == ERR_NOT_ENOUGH_MEMORY ||
-                                           code == ERR_TOO_MANY_OPEN_FILES ||
-                                           code == ERR_RPC_S_SERVER_UNAVAILABLE;
+        const bool says_nothing_happened =
+            code == ERR_NOT_ENOUGH_MEMORY || code == ERR_TOO_MANY_OPEN_FILES ||
+            code == ERR_RPC_S_SERVER_UNAVAILABLE || code == ERR_CLUSTER_NODE_NOT_READY ||
+            code == ERR_CLUSTER_NODE_SHUTTING_DOWN;
         assert_int_equal(error_once_begun(code),
                          says_nothing_happened ? ERR_RPC_S_CALL_FAILED : code);
     }
