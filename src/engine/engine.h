@@ -43,6 +43,11 @@ struct engine_host {
     /* Answers a request for which request() returned ENGINE_ANSWERS_LATER. The engine has stored the request's
      * changes before. reason is a sentence for people, or "" or NULL if the code is enough. */
     void (*answer)(void *context, uint64_t request, uint32_t code, const char *reason);
+    /* Passes a request to request() again, after the engine has put it off with ENGINE_ANSWERS_LATER, and answers it. */
+    void (*execute)(void *context, uint64_t request, const struct model_command *in);
+    /* Takes over, within lead(), a request that an earlier leader has begun. Returns its number for answer(), or 0 if out of
+     * memory. request() does not get it again. */
+    uint64_t (*adopt)(void *context, const char *request_id);
     /* Reports whether this node has quorum, which is true until the first report. Programs learn of a report at once. A
      * report is no change, because without quorum there is no history to write to. */
     void (*quorum)(void *context, bool quorate);
@@ -109,7 +114,7 @@ struct engine_methods {
     /* Tells whether this node leads. Only the leader's engine writes the model; the others still call host.quorum(),
      * available() and fenced(). When an engine begins to lead, options->model is current and can be a different one
      * from before. The engine brings it up to date with the cluster, then calls host.ready(). When it stops leading,
-     * it forgets the unanswered requests. */
+     * it leaves the unanswered requests to the next leader. */
     void (*lead)(struct engine *e, bool leads);
     /* Watches for the fencing of a node (Corosync's id) whose service has joined. Earlier fencing of it no longer
      * counts. */

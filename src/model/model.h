@@ -44,6 +44,7 @@ struct model_command {
     uint64_t revision; /* a position in the history */
     const void *data;
     size_t size;
+    const char *request_id; /* the same on each leader; NULL on a single node. It is not encoded */
 };
 
 /* Appends a command in a form for other nodes, which may have another version. Returns 0, -EMSGSIZE or -ENOMEM. */
@@ -75,8 +76,6 @@ void model_destroy(struct model *m);
  * The changes of a transaction get consecutive revisions after model_revision(). Their time gives no order,
  * because a clock may be set back. */
 
-/* Returns a copy with its own strings, which one free() releases, or NULL if out of memory. */
-struct change_actor *model_copy_actor(const struct change_actor *actor);
 /* Begins a transaction. The texts of the actor and `out` must stay valid until model_end(). *out is empty. */
 void model_begin(struct model *m, int64_t time_ns, const struct change_actor *actor,
                  struct model_output *out);

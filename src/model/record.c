@@ -3,7 +3,8 @@
 
 /* Records the reports of engines. Their objects are const, because only the model writes them. */
 
-struct change_actor *model_copy_actor(const struct change_actor *actor)
+/* Returns a copy with its own strings, which one free() releases, or NULL if out of memory. */
+static struct change_actor *model_copy_actor(const struct change_actor *actor)
 {
     const char *node = text_or_empty(actor->node), *program = text_or_empty(actor->program);
     const size_t node_size = strlen(node) + 1, program_size = strlen(program) + 1;

@@ -104,6 +104,9 @@ struct replication_methods {
                         struct replication_request *q);
     /* Answers execute(). The command's changes are in the next batch, or were stored before. */
     void (*answer)(struct replication *r, uint64_t number, uint32_t code, const char *reason);
+    /* Takes over, within lead(), the request whose command had this request_id on an earlier leader. Returns the number for
+     * answer(), or 0 if out of memory. It is NULL for a single node. */
+    uint64_t (*adopt)(struct replication *r, const char *request_id);
     /* Returns whether there are answers that no batch has yet. The service then stores one, even if it is empty. */
     bool (*has_answers)(const struct replication *r);
     /* Stores one batch at a time; stored() follows, maybe within the call if the batch is empty. The batch stays the

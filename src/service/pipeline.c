@@ -306,8 +306,8 @@ void pipeline_when_durable(struct pipeline *p, struct pipeline_wait *w)
 {
     if (is_failing(p))
         w->done(w, p->error);
-    else if (p->is_stale) /* the library repeats the query while another node takes over */
-        w->done(w, p->no_leader_reason ? ERR_CLUSTER_NODE_NOT_READY : ERR_IO_DEVICE);
+    else if (p->is_stale)
+        w->done(w, p->no_leader_reason ? ERR_CLUSTER_NODE_NOT_READY : PIPELINE_ELECTING);
     else if (!batch_is_empty(&p->open))
         batch_wait(&p->open, w);
     else if (p->is_committing && !p->in_flight.is_test)
@@ -456,6 +456,12 @@ static void on_engine_explain(void *context, const char *reason)
     struct pipeline *p = context;
     free(p->reason);
     p->reason = strdup(reason);
+}
+
+static uint64_t on_engine_adopt(void *context, const char *request_id)
+{
+    const struct pipeline *p = context;
+    return p->replication->methods->adopt(p->replication, request_id);
 }
 
 static void on_engine_quorum(void *context, bool quorate)
@@ -646,6 +652,8 @@ int pipeline_attach(struct pipeline *p)
                                                   .ready = on_engine_ready,
                                                   .explain = on_engine_explain,
                                                   .answer = pipeline_answer,
+                                                  .execute = on_execute,
+                                                  .adopt = on_engine_adopt,
                                                   .quorum = on_engine_quorum,
                                                   .fenced = on_engine_fenced,
                                                   .tell_leader = on_engine_tell_leader,

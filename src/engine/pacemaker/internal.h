@@ -9,18 +9,24 @@
 #include "engine/pacemaker/waits.h"
 #include "engine/recorder.h"
 
-/* The state of the Pacemaker engine. Each of its files calls only those after it: pacemaker.c takes the adapter's reports, pending.c
- * follows requests until their answers, and recording.c runs transactions. */
+/* The state of the Pacemaker engine. Each of its files calls only those after it: pacemaker.c takes the adapter's reports, dispatch.c
+ * takes commands, pending.c follows requests until their answers, and recording.c runs transactions. */
 
 /* Says whether Pacemaker has the model's start order. One write is under way at a time. A change of the order during
  * the write makes that write outdated. */
 enum start_order_state { ORDER_WRITTEN, ORDER_UNDER_WAY, ORDER_OUTDATED };
+
+/* Says when the adapter gets the requests that were interrupted. New ones wait until then. */
+enum handover { HANDOVER_AT_REPORT, HANDOVER_AT_TICK, HANDOVER_DONE };
 
 struct pacemaker {
     struct engine e;
     const struct engine_options *options;
     struct adapter_process *adapter;
     struct map *pending; /* request number → struct pending_request */
+    enum handover handover;
+    sd_event_source *tick;  /* fires every second while requests wait for the handover */
+    bool is_pacemaker_down; /* the adapter's last word was `unavailable` */
     bool is_ready, is_available, model_is_broken;
     bool leads;
     /* Reports that are under way describe differences from an older model. */
@@ -40,23 +46,41 @@ static inline struct pacemaker *pacemaker_of(struct engine *e)
     return container_of(e, struct pacemaker, e);
 }
 
-/* ---- pending.c ---- */
+/* ---- dispatch.c ---- */
 
 uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model_command *in);
 uint32_t pacemaker_preview(struct engine *e, const struct model_command *in,
                            struct engine_preview *preview);
+
+/* ---- pending.c ---- */
+
+int pending_init(struct pacemaker *p);
+void pending_fini(struct pacemaker *p);
+bool pending_must_queue(const struct pacemaker *p, enum command_kind kind);
+/* These three return ENGINE_ANSWERS_LATER, or a Win32 code if nothing has changed. */
+uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in);
+uint32_t pending_change_order(struct pacemaker *p, uint64_t number, const struct model_command *in);
+uint32_t pending_send(struct pacemaker *p, uint64_t number, const struct model_command *in,
+                      const struct buffer *line);
+void on_adapter_intent(struct pacemaker *p, const json_t *line);
+void on_adapter_interruption(struct pacemaker *p, const json_t *line);
 void on_adapter_answer(struct pacemaker *p, const json_t *line);
-uint32_t send_start_order(struct pacemaker *p);
 void hold_groups(struct pacemaker *p, const json_t *report);
 /* Returns the client that waits for the adapter, or NULL if there is none or several. A report does not name its request. */
 const struct change_actor *sole_requester(const struct pacemaker *p);
-void fail_pending_requests(struct pacemaker *p);
-void forget_pending_requests(struct pacemaker *p);
+void pending_inherit(struct pacemaker *p);       /* the node begins to lead */
+void pending_hand_over(struct pacemaker *p);     /* the model has a whole report */
+void pending_await_report(struct pacemaker *p);  /* Pacemaker does not answer */
+void pending_interrupt_all(struct pacemaker *p); /* the adapter has ended */
+void pending_forget_all(struct pacemaker *p);    /* the node stops leading; the notes stay */
 
 /* ---- recording.c ---- */
 
 /* Sends a command, whose reference it takes. Logs an error, and returns it as -errno. */
 int send_adapter_command(struct pacemaker *p, json_t *command);
+/* Returns an action that sends the command when its transaction is durable, or NULL if out of memory. Takes the reference. */
+struct engine_action *defer_adapter_command(json_t *command);
+void pacemaker_perform(struct engine *e, struct engine_action *a);
 void pacemaker_begin(struct pacemaker *p, const struct change_actor *actor,
                      struct model_output *out);
 void pacemaker_end(struct pacemaker *p, struct model_output *out);

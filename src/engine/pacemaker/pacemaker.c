@@ -80,6 +80,7 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     const json_t *by = json_object_get(line, "actor");
     bool is_whole = json_is_true(json_object_get(line, "whole"));
     handle_quorum_report(p, line);
+    p->is_pacemaker_down = false;
     if (!p->is_available)
         announce_availability(p, true);
     if (!p->leads || (p->awaits_whole_report && !is_whole))
@@ -108,8 +109,8 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     if (p->recorder.tracker)
         incidents_review(p->recorder.tracker);
     pacemaker_end(p, &out);
-    if (is_whole && !p->model_is_broken && model_has_start_order(p->options->model))
-        send_start_order(p);
+    if (is_whole && !p->model_is_broken)
+        pending_hand_over(p);
     if (!p->model_is_broken)
         hold_groups(p, line);
     announce_readiness(p);
@@ -119,6 +120,8 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
 static void handle_unavailable_report(struct pacemaker *p, const char *detail)
 {
     log_warning("pacemaker_unavailable reason=%s", log_quote(detail));
+    p->is_pacemaker_down = true;
+    pending_await_report(p);
     announce_availability(p, false);
     if (!p->leads || !model_cluster(p->options->model))
         return;
@@ -190,6 +193,10 @@ static void on_adapter_line(void *context, const json_t *line)
         handle_unavailable_report(p, reported_text(line, "detail"));
     else if (strcmp(kind, "answer") == 0)
         on_adapter_answer(p, line);
+    else if (strcmp(kind, "intent") == 0)
+        on_adapter_intent(p, line);
+    else if (strcmp(kind, "interrupted") == 0)
+        on_adapter_interruption(p, line);
     else if (strcmp(kind, "forecast") == 0)
         record_while_leading(p, record_forecast, line);
     else if (strcmp(kind, "cause") == 0)
@@ -200,7 +207,6 @@ static void on_adapter_line(void *context, const json_t *line)
         log_debug("report_unknown kind=%s", log_quote(kind));
 }
 
-/* The pending requests may or may not have been carried out. */
 static void on_end_of_adapter(void *context)
 {
     struct pacemaker *p = context;
@@ -209,13 +215,12 @@ static void on_end_of_adapter(void *context)
     waits_end_all(&p->waits, host, ERR_CAN_NOT_COMPLETE, "clusport-pacemaker has ended");
     record_while_leading(p, record_lost_forecast, NULL);
     local_watch_forget_all(p->local);
-    p->order = ORDER_WRITTEN; /* the next adapter begins with a whole report */
     for (struct watched_node *w = p->watched; w; w = w->next) {
         if (w->is_fenced && host->fenced)
             host->fenced(host->context, w->node, false);
         w->is_fenced = false;
     }
-    fail_pending_requests(p);
+    pending_interrupt_all(p);
 }
 
 /* ---- beginning and end ---- */
@@ -237,9 +242,9 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
         return -EEXIST;
     }
     model_report_group_states(options->model);
-    p->pending = map_create();
-    int r =
-        p->pending ? local_watch_create(options, on_local_watch_command, p, &p->local) : -ENOMEM;
+    int r = pending_init(p);
+    if (r == 0)
+        r = local_watch_create(options, on_local_watch_command, p, &p->local);
     if (r == 0 && p->leads)
         r = open_pacemaker_recorder(p);
     if (r == 0)
@@ -248,12 +253,6 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
         log_error("adapter_missing program=%s reason=%s", log_quote(program),
                   log_quote("install the package clusport-pacemaker"));
     return r;
-}
-
-static void pacemaker_perform(struct engine *e, struct engine_action *a)
-{
-    (void)e;
-    a->free(a);
 }
 
 static void pacemaker_reload(struct engine *e)
@@ -277,7 +276,7 @@ static void pacemaker_lead(struct engine *e, bool leads)
         return;
     p->leads = leads;
     p->is_ready = false;
-    forget_pending_requests(p);
+    pending_forget_all(p);
     waits_end_all(&p->waits, NULL, ERR_CAN_NOT_COMPLETE, "the cluster is changing its leader");
     recorder_close(&p->recorder);
     if (p->adapter_leads)
@@ -288,6 +287,7 @@ static void pacemaker_lead(struct engine *e, bool leads)
     open_pacemaker_recorder(p); /* begin_to_record() notices a failure */
     model_report_group_states(p->options->model);
     pacemaker_reload(e);
+    pending_inherit(p);
     p->awaits_whole_report = true;
     if (p->has_adapter_reported) /* otherwise the adapter's first report is whole anyway */
         send_adapter_command(p, json_pack("{s:s}", "command", "report"));
@@ -317,6 +317,7 @@ static void pacemaker_watch_node(struct engine *e, uint32_t node)
 static void pacemaker_stop(struct engine *e)
 {
     struct pacemaker *p = pacemaker_of(e);
+    pending_forget_all(p);
     recorder_close(&p->recorder);
     adapter_destroy(p->adapter);
     p->adapter = NULL;
@@ -329,9 +330,7 @@ static void pacemaker_free(struct engine *e)
     waits_end_all(&p->waits, NULL, ERR_CLUSTER_NODE_SHUTTING_DOWN, NULL);
     recorder_close(&p->recorder);
     local_watch_destroy(p->local);
-    if (p->pending)
-        forget_pending_requests(p);
-    map_destroy(p->pending);
+    pending_fini(p);
     while (p->watched) {
         struct watched_node *w = p->watched;
         p->watched = w->next;

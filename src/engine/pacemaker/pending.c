@@ -1,34 +1,123 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
 #include <string.h>
 
 #include "base/error.h"
 #include "base/log.h"
 #include "engine/pacemaker/internal.h"
-#include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/request.h"
-#include "engine/types.h"
+#include "engine/pacemaker/request_note.h"
+#include "engine/transaction.h"
 
-/* Sends requests to the adapter, and follows them until their answers. */
+/* Follows requests until their answers, across the end of an adapter and the change of the leader. The adapter announces each step
+ * with an intent, and takes it only when the journal has that. So a request without an intent has changed nothing, and any adapter
+ * can continue one that has. */
 
-#define ORDER_REQUEST 0         /* number of the request that writes the start order */
-#define HOLD_REQUEST UINT64_MAX /* number of the requests that hold a group */
+#define ORDER_REQUEST 0 /* number of the request that writes the start order */
+#define HOLD_REQUEST                                                                               \
+    UINT64_MAX /* number of the requests that hold a group, and of the adapter's own */
+#define OWN_REQUEST_ID "own" /* id of both */
+
+#define TICK_USEC 1000000u
+#define TICK_ACCURACY_USEC 10000u
+#define PATIENCE_TICKS 10 /* time that a caller waits for an adapter that works */
+
+/*   QUEUED ──► SENT ──► AWAITS_ORDER ──► the answer, which may also follow each earlier state
+ *              ▲  │
+ *              │  ▼  the adapter ends, or loses Pacemaker
+ *           INTERRUPTED ◄── a new leader finds the note */
+enum pending_state { PENDING_QUEUED, PENDING_SENT, PENDING_INTERRUPTED, PENDING_AWAITS_ORDER };
 
 struct pending_request {
     uint64_t number;
-    struct change_actor *actor; /* the client; NULL if the request changes only the start order */
-    struct buffer next;         /* request to send after this one has succeeded; may be empty */
-    bool has_begun;             /* a part of the request is done */
-    bool moves_members;         /* the start order must be rewritten afterwards */
-    bool awaits_order;          /* only the start order remains to be written */
+    enum pending_state state;
+    struct model_command in; /* borrows from `encoded` and `id` */
+    struct buffer encoded;
+    json_t *intent;         /* the adapter's last one, or NULL */
+    unsigned stalled_ticks; /* time without an adapter that works */
+    bool is_answered;       /* the caller has learnt that the outcome is unknown */
+    char id[];
 };
 
-static void pending_request_free(struct pending_request *p)
+/* The body may remove the current request. */
+#define PENDING_FOREACH(q, p)                                                                      \
+    for (struct map_entry *e_ = map_first((p)->pending), *next_;                                   \
+         e_ && (next_ = map_next((p)->pending, e_), (q) = e_->value); e_ = next_)
+
+static void pending_request_free(struct pending_request *q)
 {
-    if (!p)
+    buffer_fini(&q->encoded);
+    json_decref(q->intent);
+    free(q);
+}
+
+/* Returns NULL if out of memory. */
+static struct pending_request *pending_add(struct pacemaker *p, uint64_t number,
+                                           const struct model_command *in, enum pending_state state)
+{
+    const char *id = in->request_id ? in->request_id : "";
+    struct pending_request *q = calloc(1, sizeof(*q) + strlen(id) + 1);
+    if (!q)
+        return NULL;
+    if (model_command_encode(in, &q->encoded) < 0 ||
+        model_command_decode(q->encoded.data, q->encoded.size, &q->in) < 0 ||
+        map_put_number(p->pending, number, q) < 0) {
+        pending_request_free(q);
+        return NULL;
+    }
+    q->number = number;
+    q->state = state;
+    q->in.request_id = memcpy(q->id, id, strlen(id) + 1);
+    return q;
+}
+
+static void pending_remove(struct pacemaker *p, struct pending_request *q)
+{
+    recorder_end_request(&p->recorder, q->number);
+    map_remove_number(p->pending, q->number);
+    pending_request_free(q);
+}
+
+/* The answer and the removal of the note go into the same batch. */
+static void pending_finish(struct pacemaker *p, struct pending_request *q, uint32_t code,
+                           const char *reason)
+{
+    const struct engine_host *host = &p->options->host;
+    struct model_output out = {0};
+    if ((q->intent || q->state == PENDING_AWAITS_ORDER) && !p->model_is_broken) {
+        engine_begin(p->options, &q->in.actor, &out);
+        request_note_remove(p->options->model, q->id);
+        p->model_is_broken = !engine_end(p->options, &out, NULL);
+    }
+    if (!q->is_answered)
+        host->answer(host->context, q->number, code, reason);
+    pending_remove(p, q);
+}
+
+static void pending_start_ticks(struct pacemaker *p)
+{
+    int is_on = 0;
+    sd_event_source_get_enabled(p->tick, &is_on);
+    if (is_on || map_count(p->pending) == 0)
         return;
-    buffer_fini(&p->next);
-    free(p->actor);
-    free(p);
+    sd_event_source_set_time_relative(p->tick, TICK_USEC);
+    sd_event_source_set_enabled(p->tick, SD_EVENT_ONESHOT);
+}
+
+const struct change_actor *sole_requester(const struct pacemaker *p)
+{
+    const struct change_actor *found = NULL;
+    const struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        const struct change_actor *a = &q->in.actor;
+        if (q->state == PENDING_QUEUED)
+            continue;
+        if (!a->program || (found && (found->uid != a->uid || found->pid != a->pid ||
+                                      strcmp(found->program, a->program) != 0)))
+            return NULL;
+        found = a;
+    }
+    return found;
 }
 
 /* ---- the order in which groups start ----
@@ -36,47 +125,58 @@ static void pending_request_free(struct pending_request *p)
  * The model owns the order, and Pacemaker gets constraints that follow from it. They are written after each change, and after
  * each whole report, because an earlier leader may not have written them. */
 
-uint32_t send_start_order(struct pacemaker *p)
+static void finish_requests_for_order(struct pacemaker *p, uint32_t code, const char *reason)
 {
-    _cleanup_(buffer_fini) struct buffer line = {0};
-    if (p->order != ORDER_WRITTEN) {
-        p->order = ORDER_OUTDATED;
-        return ERR_SUCCESS;
+    struct pending_request *q;
+    if (code)
+        log_warning("start_order_not_written reason=%s",
+                    log_quote(reason && *reason ? reason : error_sentence(code)));
+    PENDING_FOREACH (q, p) {
+        if (q->state == PENDING_AWAITS_ORDER) /* the model has its change in any case */
+            pending_finish(p, q, code ? ERR_RPC_S_CALL_FAILED : ERR_SUCCESS, reason);
     }
-    uint32_t code = request_start_order(p->options->model, ORDER_REQUEST, &line);
-    if (!code && adapter_send(p->adapter, &line) < 0)
-        code = ERR_CLUSTER_NODE_NOT_READY;
-    p->order = code ? ORDER_WRITTEN : ORDER_UNDER_WAY;
-    return code;
 }
 
-static struct pending_request *next_awaiting_order(const struct pacemaker *p)
+static void send_start_order(struct pacemaker *p)
 {
-    for (struct map_entry *e = map_first(p->pending); e; e = map_next(p->pending, e))
-        if (((struct pending_request *)e->value)->awaits_order)
-            return e->value;
-    return NULL;
+    _cleanup_(buffer_fini) struct buffer line = {0};
+    if (p->order != ORDER_WRITTEN)
+        p->order = ORDER_OUTDATED;
+    else if (request_start_order(p->options->model, ORDER_REQUEST, &line) ||
+             adapter_send(p->adapter, &line) < 0)
+        finish_requests_for_order(p, ERR_NOT_ENOUGH_MEMORY, NULL);
+    else
+        p->order = ORDER_UNDER_WAY;
 }
 
 static void on_order_written(struct pacemaker *p, uint32_t code, const char *reason)
 {
-    const struct engine_host *host = &p->options->host;
-    const bool again = p->order == ORDER_OUTDATED && p->leads;
+    const enum start_order_state before = p->order;
     p->order = ORDER_WRITTEN;
-    if (again)
-        code = send_start_order(p);
-    if (again && !code)
-        return;
-    if (code)
-        log_warning("start_order_not_written reason=%s",
-                    log_quote(reason && *reason ? reason : error_sentence(code)));
-    for (struct pending_request *each; (each = next_awaiting_order(p));) {
-        const uint64_t number = each->number;
-        map_remove_number(p->pending, number);
-        pending_request_free(each);
-        recorder_end_request(&p->recorder, number);
-        host->answer(host->context, number, error_once_begun(code), reason);
+    if (before == ORDER_OUTDATED)
+        send_start_order(p);
+    else if (before == ORDER_UNDER_WAY)
+        finish_requests_for_order(p, code, reason);
+}
+
+uint32_t pending_change_order(struct pacemaker *p, uint64_t number, const struct model_command *in)
+{
+    struct model_output out = {0};
+    struct pending_request *q =
+        p->model_is_broken ? NULL : pending_add(p, number, in, PENDING_AWAITS_ORDER);
+    if (!q)
+        return ERR_NOT_ENOUGH_MEMORY;
+    pacemaker_begin(p, &in->actor, &out);
+    const uint32_t code = model_apply(p->options->model, in);
+    if (!code)
+        request_note_store(p->options->model, &q->in, NULL);
+    pacemaker_end(p, &out);
+    if (code || p->model_is_broken) {
+        pending_remove(p, q);
+        return code ? code : ERR_NOT_ENOUGH_MEMORY;
     }
+    send_start_order(p);
+    return ENGINE_ANSWERS_LATER;
 }
 
 /* ---- groups that have failed over as often as they may ---- */
@@ -91,228 +191,311 @@ void hold_groups(struct pacemaker *p, const json_t *report)
         log_warning("groups_not_held reason=%s", log_quote(error_sentence(code)));
 }
 
-/* Resets a group's count of failovers when a program starts or moves the group. */
-static void reset_failover_count(struct pacemaker *p, const struct model_command *in)
-{
-    const struct model *m = p->options->model;
-    const struct resource *r =
-        in->kind == COMMAND_ONLINE_RESOURCE ? model_resource(m, in->object_id) : NULL;
-    const struct group *g = in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_MOVE_GROUP
-                                ? model_group(m, in->object_id)
-                            : r ? r->group
-                                : NULL;
-    struct model_output out = {0};
-    if (!g || g->failover_count == 0)
-        return;
-    pacemaker_begin(p, &in->actor, &out);
-    model_forget_failovers(p->options->model, g);
-    pacemaker_end(p, &out);
-}
+/* ---- the queue ---- */
 
-const struct change_actor *sole_requester(const struct pacemaker *p)
+/* The model checks these commands against the configuration: whether a name is free, or a dependency circular. So each waits until
+ * the model shows the one before. */
+static bool edits_configuration(enum command_kind kind)
 {
-    const struct change_actor *found = NULL;
-    for (struct map_entry *e = map_first(p->pending); e; e = map_next(p->pending, e)) {
-        const struct change_actor *a = ((struct pending_request *)e->value)->actor;
-        if (!a || (found && (found->uid != a->uid || found->pid != a->pid ||
-                             strcmp(found->program, a->program) != 0)))
-            return NULL;
-        found = a;
+    switch (kind) {
+    case COMMAND_CREATE_GROUP:
+    case COMMAND_DELETE_GROUP:
+    case COMMAND_RENAME_GROUP:
+    case COMMAND_CREATE_RESOURCE:
+    case COMMAND_DELETE_RESOURCE:
+    case COMMAND_RENAME_RESOURCE:
+    case COMMAND_CHANGE_RESOURCE_GROUP:
+    case COMMAND_ADD_DEPENDENCY:
+    case COMMAND_REMOVE_DEPENDENCY:
+    case COMMAND_SET_DEPENDENCIES:
+    case COMMAND_ADD_POSSIBLE_OWNER:
+    case COMMAND_REMOVE_POSSIBLE_OWNER:
+    case COMMAND_SET_COMMON_PROPERTIES:
+    case COMMAND_SET_PRIVATE_PROPERTIES:
+    case COMMAND_RESUME_NODE:
+        return true;
+    default:
+        return false;
     }
-    return found;
 }
 
-/* ---- answers ---- */
-
-static void finish_pending_request(struct pacemaker *p, uint64_t number, uint32_t code,
-                                   const char *reason)
+static bool is_edit_under_way(const struct pacemaker *p)
 {
-    struct pending_request *pending = map_get_number(p->pending, number);
+    const struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        if (q->state == PENDING_SENT && edits_configuration(q->in.kind))
+            return true;
+    }
+    return false;
+}
+
+bool pending_must_queue(const struct pacemaker *p, enum command_kind kind)
+{
+    return p->handover != HANDOVER_DONE || (edits_configuration(kind) && is_edit_under_way(p));
+}
+
+uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in)
+{
+    if (!pending_add(p, number, in, PENDING_QUEUED))
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (p->handover != HANDOVER_DONE)
+        pending_start_ticks(p);
+    return ENGINE_ANSWERS_LATER;
+}
+
+static struct pending_request *find_request_to_dequeue(const struct pacemaker *p)
+{
+    const bool may_edit = !is_edit_under_way(p);
+    struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        if (q->state == PENDING_QUEUED && (may_edit || !edits_configuration(q->in.kind)))
+            return q;
+    }
+    return NULL;
+}
+
+static void execute_queued_requests(struct pacemaker *p)
+{
     const struct engine_host *host = &p->options->host;
-    if (!pending)
+    struct pending_request *q;
+    while (p->handover == HANDOVER_DONE && !p->model_is_broken &&
+           (q = find_request_to_dequeue(p))) {
+        map_remove_number(p->pending, q->number);
+        host->execute(host->context, q->number, &q->in);
+        pending_request_free(q);
+    }
+}
+
+/* ---- requests that the adapter has ---- */
+
+uint32_t pending_send(struct pacemaker *p, uint64_t number, const struct model_command *in,
+                      const struct buffer *line)
+{
+    struct pending_request *q = pending_add(p, number, in, PENDING_SENT);
+    if (q && recorder_note_request(&p->recorder, number, in) == 0 &&
+        adapter_send(p->adapter, line) == 0)
+        return ENGINE_ANSWERS_LATER;
+    if (q)
+        pending_remove(p, q);
+    return ERR_NOT_ENOUGH_MEMORY;
+}
+
+static uint64_t reported_request_number(const json_t *line)
+{
+    return (uint64_t)json_integer_value(json_object_get(line, "request"));
+}
+
+void on_adapter_intent(struct pacemaker *p, const json_t *line)
+{
+    static const struct model_command own = {.kind = COMMAND_SET_START_ORDER,
+                                             .request_id = OWN_REQUEST_ID};
+    const uint64_t number = reported_request_number(line);
+    const struct change_actor actor = engine_actor(p->options, REASON_ENGINE);
+    struct pending_request *q = map_get_number(p->pending, number);
+    json_t *intent = json_object_get(line, "intent");
+    struct model *m = p->options->model;
+    struct model_output out = {0};
+    if (!p->adapter_leads || !(q || number == ORDER_REQUEST || number == HOLD_REQUEST))
         return;
-    if (!code && pending->next.size > 0) {
-        const int r = adapter_send(p->adapter, &pending->next);
-        buffer_clear(&pending->next);
-        pending->has_begun = true;
-        if (r == 0)
-            return;
-        code = ERR_RPC_S_CALL_FAILED;
-        reason = "only the first half of the request has reached Pacemaker; ask again";
+    engine_begin(p->options, &actor, &out);
+    request_note_store(m, q ? &q->in : &own, intent);
+    if (q) {
+        json_decref(q->intent);
+        q->intent = json_incref(intent);
+    } else { /* the next leader derives such a request again, so the commit only proves that this node still leads */
+        request_note_remove(m, OWN_REQUEST_ID);
     }
-    if (!code && pending->moves_members && model_has_start_order(p->options->model)) {
-        pending->has_begun = pending->awaits_order = true;
-        code = send_start_order(p);
-        if (!code)
-            return;
-    }
-    if (pending->has_begun)
-        code = error_once_begun(code);
-    recorder_end_request(&p->recorder, number);
-    map_remove_number(p->pending, number);
-    pending_request_free(pending);
-    host->answer(host->context, number, code, reason);
+    struct engine_action *proceed = defer_adapter_command(
+        json_pack("{s:s, s:s}", "command", "proceed", "step", reported_text(intent, "step")));
+    if (!proceed)
+        model_fail(m);
+    p->model_is_broken = !engine_end(p->options, &out, proceed);
+}
+
+static bool changes_members_of_groups(enum command_kind kind)
+{
+    return kind == COMMAND_CREATE_RESOURCE || kind == COMMAND_CHANGE_RESOURCE_GROUP;
 }
 
 void on_adapter_answer(struct pacemaker *p, const json_t *line)
 {
-    const uint64_t number = (uint64_t)json_integer_value(json_object_get(line, "request"));
+    const uint64_t number = reported_request_number(line);
     const uint32_t code = (uint32_t)json_integer_value(json_object_get(line, "code"));
     const char *reason = reported_text(line, "reason");
+    struct pending_request *q = map_get_number(p->pending, number);
     if (waits_take_answer(&p->waits, &p->options->host, line))
         return;
-    if (number == ORDER_REQUEST)
+    if (number == ORDER_REQUEST) {
         on_order_written(p, code, reason);
-    else if (number == HOLD_REQUEST && code)
+    } else if (number == HOLD_REQUEST && code) {
         log_warning("group_not_held reason=%s", log_quote(reason));
-    else
-        finish_pending_request(p, number, code, reason);
+    } else if (q && !code && changes_members_of_groups(q->in.kind) &&
+               model_has_start_order(p->options->model)) {
+        q->state = PENDING_AWAITS_ORDER;
+        send_start_order(p);
+    } else if (q) {
+        pending_finish(p, q, code, reason);
+    }
+    execute_queued_requests(p);
 }
 
-void fail_pending_requests(struct pacemaker *p)
+/* ---- interruptions ---- */
+
+/* After RPC_S_SERVER_UNAVAILABLE the library repeats the call. */
+static void pending_interrupt(struct pacemaker *p, struct pending_request *q)
+{
+    if (q->state == PENDING_SENT && q->intent)
+        q->state = PENDING_INTERRUPTED;
+    else if (q->state == PENDING_SENT)
+        pending_finish(p, q, ERR_RPC_S_SERVER_UNAVAILABLE,
+                       "the connection to Pacemaker broke before the request began; try again");
+}
+
+void on_adapter_interruption(struct pacemaker *p, const json_t *line)
+{
+    const uint64_t number = reported_request_number(line);
+    struct pending_request *q = map_get_number(p->pending, number);
+    if (q)
+        pending_interrupt(p, q);
+    if (number == ORDER_REQUEST)
+        p->order = ORDER_WRITTEN;
+    if (p->handover == HANDOVER_DONE)
+        p->handover = HANDOVER_AT_TICK;
+    pending_start_ticks(p);
+}
+
+void pending_await_report(struct pacemaker *p)
+{
+    p->handover = HANDOVER_AT_REPORT;
+    pending_start_ticks(p);
+}
+
+void pending_interrupt_all(struct pacemaker *p)
+{
+    struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        pending_interrupt(p, q);
+    }
+    p->order = ORDER_WRITTEN;
+    pending_await_report(p);
+}
+
+static int send_interrupted_requests(struct pacemaker *p)
+{
+    json_auto_t *open = json_array();
+    const struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        if (q->state == PENDING_INTERRUPTED &&
+            json_array_append_new(open, json_pack("{s:I, s:O}", "request", (json_int_t)q->number,
+                                                  "intent", q->intent)) < 0)
+            return -ENOMEM;
+    }
+    return send_adapter_command(p,
+                                json_pack("{s:s, s:O}", "command", "take-over", "requests", open));
+}
+
+void pending_hand_over(struct pacemaker *p)
+{
+    bool needs_order = model_has_start_order(p->options->model);
+    struct pending_request *q;
+    if (send_interrupted_requests(p) < 0) {
+        p->handover = HANDOVER_AT_TICK;
+        pending_start_ticks(p);
+        return;
+    }
+    p->handover = HANDOVER_DONE;
+    PENDING_FOREACH (q, p) {
+        if (q->state == PENDING_INTERRUPTED)
+            q->state = PENDING_SENT;
+        needs_order = needs_order || q->state == PENDING_AWAITS_ORDER;
+    }
+    if (needs_order)
+        send_start_order(p);
+    execute_queued_requests(p);
+}
+
+/* Lets a caller go that has waited too long. A request that has begun stays open. */
+static void pending_give_up(struct pacemaker *p, struct pending_request *q)
 {
     const struct engine_host *host = &p->options->host;
-    struct map_entry *e;
-    while ((e = map_first(p->pending))) {
-        struct pending_request *pending = e->value;
-        uint64_t number = pending->number;
-        map_remove_number(p->pending, number);
-        pending_request_free(pending);
-        recorder_end_request(&p->recorder, number);
-        host->answer(
-            host->context, number, ERR_RPC_S_CALL_FAILED,
-            "clusport-pacemaker ended during the request; check whether the change was made");
+    if (q->state == PENDING_QUEUED) {
+        pending_finish(p, q, ERR_CLUSTER_NODE_NOT_READY,
+                       "the leading node has no connection to Pacemaker");
+        return;
     }
+    q->is_answered = true;
+    host->answer(host->context, q->number, ERR_RPC_S_CALL_FAILED,
+                 "it continues as soon as Pacemaker accepts changes again");
 }
 
-void forget_pending_requests(struct pacemaker *p)
+static int on_pending_tick(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *engine)
 {
-    struct map_entry *e;
-    while ((e = map_first(p->pending))) {
-        struct pending_request *pending = e->value;
-        map_remove_number(p->pending, pending->number);
-        pending_request_free(pending);
+    struct pacemaker *p = engine;
+    struct pending_request *q;
+    if (p->handover == HANDOVER_DONE || p->model_is_broken)
+        return 0;
+    PENDING_FOREACH (q, p) {
+        if (q->state != PENDING_SENT && ++q->stalled_ticks == PATIENCE_TICKS)
+            pending_give_up(p, q);
     }
+    if (p->handover == HANDOVER_AT_TICK)
+        pending_hand_over(p);
+    else
+        pending_start_ticks(p);
+    return 0;
 }
 
-/* ---- requests ---- */
+/* ---- beginning and end ---- */
 
-/* Returns whether a command concerns only the model, and not Pacemaker. */
-static bool is_for_model(const struct model_command *in)
+static int on_request_note(void *engine, const struct model_command *in, json_t *intent)
 {
-    switch (in->kind) {
-    case COMMAND_SET_COMMON_PROPERTIES:
-    case COMMAND_SET_PRIVATE_PROPERTIES:
-        return properties_are_model_only(in->object_type);
-    case COMMAND_SET_CLUSTER_NAME:
-    case COMMAND_RENAME_NETWORK:
-    case COMMAND_CREATE_KEY:
-    case COMMAND_DELETE_KEY:
-    case COMMAND_SET_KEY_SECURITY:
-    case COMMAND_SET_VALUE:
-    case COMMAND_DELETE_VALUE:
-    case COMMAND_EXECUTE_BATCH:
-    case COMMAND_DEFINE_TYPE:
-    case COMMAND_REMOVE_TYPE:
-    case COMMAND_CLAIM_READER:
-    case COMMAND_SAVE_READER:
-    case COMMAND_END_READER:
-    case COMMAND_DESCRIBE_NODE:
-    case COMMAND_NOTE_LOSSES:
-        return true;
-    default:
-        return false;
-    }
+    struct pacemaker *p = engine;
+    const struct engine_host *host = &p->options->host;
+    const uint64_t number = host->adopt(host->context, in->request_id);
+    struct pending_request *q =
+        number ? pending_add(p, number, in, intent ? PENDING_INTERRUPTED : PENDING_AWAITS_ORDER)
+               : NULL;
+    if (!q)
+        return -ENOMEM;
+    q->intent = json_incref(intent);
+    return recorder_note_request(&p->recorder, number, in);
 }
 
-static bool is_for_order(enum command_kind kind)
+void pending_inherit(struct pacemaker *p)
 {
-    switch (kind) {
-    case COMMAND_CREATE_GROUP_SET:
-    case COMMAND_DELETE_GROUP_SET:
-    case COMMAND_SET_GROUP_SET:
-    case COMMAND_JOIN_GROUP_SET:
-    case COMMAND_ADD_START_ORDER:
-    case COMMAND_REMOVE_START_ORDER:
-    case COMMAND_SET_START_ORDER:
-        return true;
-    default:
-        return false;
+    if (request_notes_read(p->options->model, on_request_note, p) < 0) {
+        p->model_is_broken = true;
+        p->options->host.fail(p->options->host.context);
     }
+    pending_await_report(p);
 }
 
-static uint32_t request_order_change(struct pacemaker *p, uint64_t number,
-                                     const struct model_command *in)
+void pending_forget_all(struct pacemaker *p)
 {
-    struct pending_request *pending = calloc(1, sizeof(*pending));
-    if (!pending || map_put_number(p->pending, number, pending) < 0) {
-        free(pending);
-        return ERR_NOT_ENOUGH_MEMORY;
+    struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        map_remove_number(p->pending, q->number);
+        pending_request_free(q);
     }
-    *pending = (struct pending_request){.number = number, .awaits_order = true};
-    uint32_t code =
-        p->is_available ? apply_in_transaction(p, &in->actor, in) : ERR_CLUSTER_NODE_NOT_READY;
-    if (!code)
-        code = error_once_begun(send_start_order(p));
-    if (!code)
-        return ENGINE_ANSWERS_LATER;
-    map_remove_number(p->pending, number);
-    pending_request_free(pending);
-    return code;
+    p->order = ORDER_WRITTEN;
+    p->handover = HANDOVER_AT_REPORT;
 }
 
-uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model_command *in)
+int pending_init(struct pacemaker *p)
 {
-    struct pacemaker *p = pacemaker_of(e);
-    if (!p->leads)
-        return ERR_CLUSTER_NODE_NOT_READY;
-    if (is_for_model(in)) {
-        uint32_t code = in->kind == COMMAND_SET_PRIVATE_PROPERTIES
-                            ? properties_check_model_only(in->data, in->size)
-                            : ERR_SUCCESS;
-        return code ? code : apply_in_transaction(p, &in->actor, in);
-    }
-    if (is_for_order(in->kind))
-        return request_order_change(p, number, in);
-    if (in->kind == COMMAND_AWAIT_FORECAST)
-        return p->is_available ? waits_send_await_forecast(&p->waits, p->adapter, number)
-                               : ERR_CLUSTER_NODE_NOT_READY;
-    struct pending_request *pending = calloc(1, sizeof(*pending));
-    _cleanup_(buffer_fini) struct buffer line = {0};
-    if (pending)
-        pending->actor = model_copy_actor(&in->actor);
-    uint32_t code = pending && pending->actor ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
-    if (!code && !p->is_available)
-        code = ERR_CLUSTER_NODE_NOT_READY;
-    if (!code && in->kind == COMMAND_CREATE_RESOURCE)
-        code = types_define_agent(p->options, in->type_name, apply_observation, p);
-    if (!code)
-        code = request_encode(p->options->model, number, in, &line, &pending->next);
-    if (!code && line.size > 0) {
-        pending->number = number;
-        pending->moves_members =
-            in->kind == COMMAND_CREATE_RESOURCE || in->kind == COMMAND_CHANGE_RESOURCE_GROUP;
-        if (recorder_note_request(&p->recorder, number, in) < 0 ||
-            map_put_number(p->pending, number, pending) < 0) {
-            code = ERR_NOT_ENOUGH_MEMORY;
-        } else if (adapter_send(p->adapter, &line) == 0) {
-            reset_failover_count(p, in);
-            return ENGINE_ANSWERS_LATER;
-        } else {
-            map_remove_number(p->pending, number);
-            code = ERR_CLUSTER_NODE_NOT_READY;
-        }
-        recorder_end_request(&p->recorder, number);
-    }
-    pending_request_free(pending);
-    return code;
+    p->pending = map_create();
+    int r = p->pending ? sd_event_add_time_relative(p->options->loop, &p->tick, CLOCK_MONOTONIC, 0,
+                                                    TICK_ACCURACY_USEC, on_pending_tick, p)
+                       : -ENOMEM;
+    if (r >= 0)
+        r = sd_event_source_set_enabled(p->tick, SD_EVENT_OFF);
+    return r < 0 ? r : 0;
 }
 
-uint32_t pacemaker_preview(struct engine *e, const struct model_command *in,
-                           struct engine_preview *preview)
+void pending_fini(struct pacemaker *p)
 {
-    struct pacemaker *p = pacemaker_of(e);
-    return p->is_available && p->adapter && !p->model_is_broken
-               ? waits_send_preview(&p->waits, p->adapter, p->options->model, in, preview)
-               : ERR_CLUSTER_NODE_NOT_READY;
+    if (p->pending)
+        pending_forget_all(p);
+    map_destroy(p->pending);
+    sd_event_source_disable_unref(p->tick);
 }

@@ -22,6 +22,39 @@ int send_adapter_command(struct pacemaker *p, json_t *command)
     return r;
 }
 
+struct deferred_command {
+    struct engine_action action;
+    json_t *command;
+};
+
+static void deferred_command_free(struct engine_action *a)
+{
+    json_decref(container_of(a, struct deferred_command, action)->command);
+    free(a);
+}
+
+struct engine_action *defer_adapter_command(json_t *command)
+{
+    struct deferred_command *d = command ? malloc(sizeof(*d)) : NULL;
+    if (!d) {
+        json_decref(command);
+        return NULL;
+    }
+    *d = (struct deferred_command){.action.free = deferred_command_free, .command = command};
+    return &d->action;
+}
+
+void pacemaker_perform(struct engine *e, struct engine_action *a)
+{
+    struct pacemaker *p = pacemaker_of(e);
+    struct deferred_command *d = container_of(a, struct deferred_command, action);
+    if (p->adapter && send_adapter_command(p, TAKE_PTR(d->command)) == -ENOMEM) {
+        p->model_is_broken = true; /* the adapter would wait for ever */
+        p->options->host.fail(p->options->host.context);
+    }
+    a->free(a);
+}
+
 /* ---- transactions ---- */
 
 void pacemaker_begin(struct pacemaker *p, const struct change_actor *actor,

@@ -192,7 +192,7 @@ static uint32_t encode_group_command(const struct model *m, uint64_t number,
         return ERR_SHARING_PAUSED;
     if (!destination || destination == g->owner)
         return encode_switch_group(m, g, number, in, line);
-    code = encode_move_group(g, destination, number, line);
+    code = next ? encode_move_group(g, destination, number, line) : ERR_INVALID_PARAMETER;
     return code ? code : encode_switch_group(m, g, number, in, next);
 }
 

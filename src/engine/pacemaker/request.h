@@ -8,8 +8,8 @@
 #include "model/model.h"
 
 /* Turns a command into a line for the adapter. It checks the command against the model first, so that errors are those of the
- * embedded engine. `next` gets a second line, to be sent when the first has succeeded. Returns a Win32 code; success without a
- * line means that there is nothing to do. */
+ * embedded engine. Only a preview can start a group on another node, and gets a second line in `next`; other callers pass NULL.
+ * Returns a Win32 code; success without a line means that there is nothing to do. */
 uint32_t request_encode(struct model *m, uint64_t number, const struct model_command *in,
                         struct buffer *line, struct buffer *next);
 

@@ -169,6 +169,11 @@ static void corosync_answer(struct replication *r, uint64_t number, uint32_t cod
     requests_answer(corosync_of(r)->requests, number, code, reason);
 }
 
+static uint64_t corosync_adopt(struct replication *r, const char *request_id)
+{
+    return requests_adopt(corosync_of(r)->requests, request_id);
+}
+
 static bool corosync_has_answers(const struct replication *r)
 {
     return requests_have_answers(corosync_of(r)->requests);
@@ -204,7 +209,8 @@ static void corosync_free(struct replication *r)
     worker_destroy(c->jobs.worker);
     channel_destroy(c->channel);
     if (c->requests)
-        requests_give_up(c->requests, ERR_CLUSTER_NODE_SHUTTING_DOWN, "");
+        requests_give_up(c->requests, ERR_RPC_S_CALL_FAILED,
+                         "the service of this node is stopping");
     requests_destroy(c->requests);
     calls_destroy(c->calls);
     replica_destroy(c->replica);
@@ -278,6 +284,7 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                                        .call = corosync_call,
                                                        .reply = corosync_reply,
                                                        .answer = corosync_answer,
+                                                       .adopt = corosync_adopt,
                                                        .has_answers = corosync_has_answers,
                                                        .fenced = corosync_fenced,
                                                        .set_able = corosync_set_able,

@@ -29,6 +29,8 @@ struct asker {
     struct request_answer *answers;
     size_t count, capacity;
     bool is_changed; /* answers were added since the last batch */
+    bool
+        is_new_run; /* no batch has `run` yet, which requests_adopt() of the next leader compares */
 };
 
 struct requests {
@@ -182,7 +184,7 @@ int requests_put_answers(struct requests *r, struct journal_batch *b, uint64_t n
     for (struct asker *a = r->askers; a; a = a->next) {
         _cleanup_(buffer_fini) struct buffer json = {0};
         char key[16];
-        if (!a->is_changed)
+        if (!a->is_changed && !a->is_new_run)
             continue;
         for (size_t i = 0; i < a->count; i++)
             if (a->answers[i].batch == 0 && !a->answers[i].number)
@@ -194,7 +196,7 @@ int requests_put_answers(struct requests *r, struct journal_batch *b, uint64_t n
                                                          (const char *)json.data, json.size);
         if (e < 0)
             return e;
-        a->is_changed = false;
+        a->is_changed = a->is_new_run = false;
     }
     return 0;
 }
@@ -227,15 +229,36 @@ void requests_stop_leading(struct requests *r)
     }
 }
 
-static void execute_request(struct requests *r, const void *command, size_t size)
+/* The id of a request is NODE/RUN/TOKEN. */
+static void execute_request(struct requests *r, const struct asker *a, uint64_t token,
+                            const void *command, size_t size)
 {
     const struct replication_host *host = r->options.host;
     const uint64_t number = r->last_number;
     struct model_command in = {0};
-    if (size > 0 && model_command_decode(command, size, &in) < 0)
+    char id[64];
+    if (size > 0 && model_command_decode(command, size, &in) < 0) {
         requests_answer(r, number, ERR_INVALID_PARAMETER, NULL);
-    else
-        host->execute(host->context, number, size > 0 ? &in : NULL);
+        return;
+    }
+    snprintf(id, sizeof(id), "%" PRIu32 "/%" PRIx64 "/%" PRIu64, a->node, a->run, token);
+    in.request_id = id;
+    host->execute(host->context, number, size > 0 ? &in : NULL);
+}
+
+uint64_t requests_adopt(struct requests *r, const char *id)
+{
+    char *end = NULL;
+    struct asker *a = asker_of(r, (uint32_t)strtoul(id, &end, 10));
+    const uint64_t run = *end ? strtoull(end + 1, &end, 16) : 0;
+    const uint64_t token = *end ? strtoull(end + 1, NULL, 10) : 0;
+    if (a && (a->run != run || is_request_known(a, token))) /* no program waits for the answer */
+        return ++r->last_number;
+    struct request_answer *answer = a ? asker_add_answer(a, token) : NULL;
+    if (!answer)
+        return 0;
+    answer->number = ++r->last_number;
+    return answer->number;
 }
 
 int requests_receive(struct requests *r, uint32_t node, const void *message, size_t size)
@@ -255,6 +278,7 @@ int requests_receive(struct requests *r, uint32_t node, const void *message, siz
         forget_answers(a, UINT64_MAX);
         a->run = run;
         a->floor = 0;
+        a->is_new_run = true;
     }
     if (floor > a->floor)
         forget_answers(a, floor);
@@ -268,7 +292,7 @@ int requests_receive(struct requests *r, uint32_t node, const void *message, siz
     if (!answer)
         return -ENOMEM;
     answer->number = ++r->last_number;
-    execute_request(r, in.data + in.at, reader_left(&in));
+    execute_request(r, a, token, in.data + in.at, reader_left(&in));
     return 0;
 }
 

@@ -8,7 +8,8 @@
  *
  * A node keeps the requests of its programs until a committed batch has the answer, and sends them again to each new
  * leader. The leader puts the answers into the batch with their changes, in one row for each node. They stay there
- * until that node confirms them, so the next leader knows which requests are done. */
+ * until that node confirms them, so the next leader knows which requests are done. The engine of that leader adopts those
+ * that are half done. */
 
 struct requests;
 
@@ -46,6 +47,7 @@ int requests_loaded(struct requests *r, struct journal *j);
 int requests_lead(struct requests *r, struct journal *j);
 void requests_stop_leading(struct requests *r);
 int requests_receive(struct requests *r, uint32_t node, const void *message, size_t size);
+uint64_t requests_adopt(struct requests *r, const char *id); /* replication_methods.adopt */
 void requests_answer(struct requests *r, uint64_t number, uint32_t code, const char *reason);
 bool requests_have_answers(const struct requests *r); /* true if no batch has some of them yet */
 /* Puts the new answers into the leader's batch with this number. */

@@ -35,6 +35,20 @@ static void on_answer(void *context, uint64_t request, uint32_t code, const char
     answer_count++;
 }
 
+static void on_execute(void *fixture, uint64_t request, const struct model_command *in)
+{
+    struct engine *e = ((struct engine_fixture *)fixture)->engine;
+    const uint32_t code = e->methods->request(e, request, in);
+    if (code != ENGINE_ANSWERS_LATER)
+        on_answer(fixture, request, code, NULL);
+}
+
+/* A test chooses the number of an adopted request by its id. */
+static uint64_t on_adopt(_unused_ void *fixture, const char *request_id)
+{
+    return strtoull(request_id, NULL, 10);
+}
+
 void on_quorum(void *context, bool quorate)
 {
     (void)context;
@@ -84,12 +98,13 @@ void report_and_wait(struct engine_fixture *f, const char *line)
     await_count(f, &quorum_count, before + (strstr(line, "quorate") ? 2 : 1));
 }
 
-/* Skips the commands for incidents, which the scenarios in ../incident check. */
+/* Skips the commands for incidents, which the scenarios in ../incident check, and handovers without requests. */
 static void read_command(char *line, int size)
 {
     do
         assert_non_null(fgets(line, size, command_lines));
-    while (strstr(line, "\"command\":\"lead\"") || strstr(line, "\"command\":\"why\""));
+    while (strstr(line, "\"command\":\"lead\"") || strstr(line, "\"command\":\"why\"") ||
+           strstr(line, "\"requests\":[]"));
 }
 
 void expect_command(const char *expected)
@@ -123,6 +138,8 @@ void start(struct engine_fixture *f, bool follows)
         f->options.adapter = source_path("tests/support/socket_adapter");
     f->options.host.ready = on_ready;
     f->options.host.answer = on_answer;
+    f->options.host.execute = on_execute;
+    f->options.host.adopt = on_adopt;
     f->options.host.quorum = on_quorum;
     f->options.host.available = on_available;
     f->options.host.fenced = on_fenced;
@@ -135,6 +152,8 @@ static void expect_lead(void)
     char line[64];
     assert_non_null(fgets(line, sizeof(line), command_lines));
     assert_string_equal(line, "{\"command\":\"lead\",\"leads\":true}\n");
+    assert_non_null(fgets(line, sizeof(line), command_lines));
+    assert_string_equal(line, "{\"command\":\"take-over\",\"requests\":[]}\n");
 }
 
 void start_leading(struct engine_fixture *f)

@@ -28,7 +28,7 @@ static void an_adapter_that_is_not_understood_is_replaced(void **state)
     assert_int_equal(ASK(f, .kind = COMMAND_DELETE_GROUP, .object_id = "db"), ENGINE_ANSWERS_LATER);
     report("{'report':'state','gone':[\n");
     await_count(f, &answer_count, 1);
-    assert_int_equal(answer_code, ERR_RPC_S_CALL_FAILED);
+    assert_int_equal(answer_code, ERR_RPC_S_SERVER_UNAVAILABLE);
     restart_after(f, 100);
     report_and_wait(f, WHOLE);
     assert_null(model_group(f->model, "db"));
@@ -81,10 +81,10 @@ static void requests_wait_while_the_adapter_is_slow(void **state)
 {
     enum { COUNT = 4000 }; /* more than the socket and the pipe hold */
     struct engine_fixture *f = *state;
-    struct model_command in = {.kind = COMMAND_RENAME_GROUP, .object_id = "db"};
+    struct model_command in = {.kind = COMMAND_CANCEL_MOVE};
     char name[200] = "", part[4096];
     start_leading(f);
-    in.name = memset(name, 'x', sizeof(name) - 1);
+    in.object_id = memset(name, 'x', sizeof(name) - 1);
     for (uint64_t i = 1; i <= COUNT; i++)
         assert_int_equal(f->engine->methods->request(f->engine, i, &in), ENGINE_ANSWERS_LATER);
     for (unsigned lines = 0; lines < COUNT;) {

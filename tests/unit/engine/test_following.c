@@ -2,8 +2,6 @@
 #include "adapter_fixture.h"
 
 #include "base/clock.h"
-#include "engine/pacemaker/adapter.h"
-#include "support/wrap.h"
 
 /* The Pacemaker engine with an adapter that the test plays. Several nodes share one model: one leads, the others follow. */
 
@@ -62,37 +60,6 @@ static void requests_end_with_the_lead(void **state)
     expect_command_with("delete");
     f->engine->methods->lead(f->engine, false);
     expect_answers(f, ANSWER(1, 0), 0, 0);
-}
-
-static bool is_sending_refused;
-
-WRAP(int, adapter_send, struct adapter_process *a, const struct buffer *line)
-{
-    return is_sending_refused ? -1 : __real_adapter_send(a, line);
-}
-
-/* A program asks again after ERROR_NOT_ENOUGH_MEMORY, as if nothing had happened: but the group has moved. */
-static void what_has_begun_is_not_undone(void **state)
-{
-    const struct model_command in = {
-        .kind = COMMAND_ONLINE_GROUP, .object_id = "web", .parent_id = "1"};
-    struct engine_fixture *f = *state;
-    start_leading(f);
-    assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
-    expect_command_with("\"move\"");
-    expect_answers(f, ANSWER(1, 8), 1, ERR_NOT_ENOUGH_MEMORY);
-
-    assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
-    expect_command_with("\"move\"");
-    expect_answers(f, ANSWER(1, 0), 0, 0);
-    expect_command_with("\"online\"");
-    expect_answers(f, ANSWER(1, 8), 1, ERR_RPC_S_CALL_FAILED);
-
-    /* The move succeeds, and the start cannot be sent. */
-    assert_int_equal(ask_engine(f, in), ENGINE_ANSWERS_LATER);
-    is_sending_refused = true;
-    expect_answers(f, ANSWER(1, 0), 1, ERR_RPC_S_CALL_FAILED);
-    is_sending_refused = false;
 }
 
 static void only_the_latest_watch_counts(void **state)
@@ -176,14 +143,13 @@ static void the_start_order_is_written_after_each_change(void **state)
     expect_command(DB_THEN_WEB);
 
     /* The next adapter gets the order with its first report. */
-    report("exit\n");
-    await_count(f, &answer_count, 1);
-    assert_int_equal(answer_code, ERR_RPC_S_CALL_FAILED);
-    assert_int_equal(ask_engine(f, change), ERR_CLUSTER_NODE_NOT_READY);
+    report("{'report':'fencing','mark':3,'fenced':true}\nexit\n");
+    await_count(f, &fenced.count, 2); /* the proof ends with the adapter */
     report_and_wait(f, "{'report':'state','whole':true,'groups':[{'id':'web','name':'web'},"
                        "{'id':'db','name':'db'}]}\n");
     expect_command_with("mark");
     expect_command(DB_THEN_WEB);
+    expect_answers(f, ANSWER(0, 0), 1, ERR_SUCCESS);
 }
 
 static uint32_t ask_as(struct engine_fixture *f, uint64_t number, struct model_command in)
@@ -202,7 +168,7 @@ static void expect_answer(struct engine_fixture *f, const char *line, uint64_t n
 
 static void each_answer_finds_its_request(void **state)
 {
-    const struct model_command delete = {.kind = COMMAND_DELETE_GROUP, .object_id = "db"};
+    const struct model_command delete = {.kind = COMMAND_DESTROY_GROUP, .object_id = "db"};
     struct engine_fixture *f = *state;
     start_leading(f);
     assert_int_equal(ask_as(f, 5, delete), ENGINE_ANSWERS_LATER);
@@ -214,7 +180,7 @@ static void each_answer_finds_its_request(void **state)
                      ENGINE_ANSWERS_LATER);
     assert_int_equal(ask_as(f, 8, delete), ENGINE_ANSWERS_LATER);
     expect_answer(f, "{'report':'answer','request':0,'code':5,'reason':'no order'}\n", 7,
-                  ERR_ACCESS_DENIED, "no order");
+                  ERR_RPC_S_CALL_FAILED, "no order");
     expect_answer(f, "{'report':'answer','request':1099511627776,'code':5,'reason':'no'}\n",
                   UINT64_C(1) << 40, ERR_ACCESS_DENIED, "no");
     expect_answer(f, ANSWER(5, 997), 5, ERR_IO_PENDING, "");
@@ -224,16 +190,6 @@ static void each_answer_finds_its_request(void **state)
     report("exit\n");
     await_count(f, &answer_count, 2);
     assert_int_equal(answer_number, 8);
-    /* No adapter runs now. The order is in the model all the same. */
-    assert_int_equal(ask_as(f, 9, delete), ERR_CLUSTER_NODE_NOT_READY);
-    assert_int_equal(
-        ASK(f, .kind = COMMAND_REMOVE_START_ORDER, .object_id = "web", .parent_id = "db"),
-        ERR_CLUSTER_NODE_NOT_READY);
-    report_and_wait(f, WHOLE PART);
-    expect_answers(f, ANSWER(9, 0) ANSWER(1, 0) ANSWER(0, 0), 0, 0);
-    assert_int_equal(ASK(f, .kind = COMMAND_ADD_START_ORDER, .object_id = "web", .parent_id = "db"),
-                     ENGINE_ANSWERS_LATER);
-    expect_answer(f, ANSWER(0, 0), 1, ERR_SUCCESS, "");
 }
 
 /* Commands for group sets change the start order. The others need no Pacemaker at all. */
@@ -454,7 +410,6 @@ int main(void)
         TEST(one_that_follows_writes_nothing),
         TEST(one_that_begins_to_lead_asks_for_everything),
         TEST(requests_end_with_the_lead),
-        TEST(what_has_begun_is_not_undone),
         TEST(only_the_latest_watch_counts),
         TEST(the_start_order_is_written_after_each_change),
         TEST(nothing_is_asked_of_a_pacemaker_that_does_not_answer),

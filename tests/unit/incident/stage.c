@@ -63,7 +63,8 @@ WRAP(void, adapter_destroy, struct adapter_process *a)
 WRAP(int, adapter_send, struct adapter_process *a, const struct buffer *line)
 {
     (void)a;
-    printf("> %.*s", (int)line->size, (const char *)line->data);
+    if (!memmem(line->data, line->size, "take-over", strlen("take-over")))
+        printf("> %.*s", (int)line->size, (const char *)line->data);
     return 0;
 }
 

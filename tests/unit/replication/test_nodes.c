@@ -131,7 +131,7 @@ static void a_new_leader_repeats_only_unanswered_requests(void **state)
     assert_string_equal(next->gone, name);
     node_stop(asker);
     assert_true(second.has_failed);
-    assert_int_equal(second.code, ERR_CLUSTER_NODE_SHUTTING_DOWN);
+    assert_int_equal(second.code, ERR_RPC_S_CALL_FAILED);
     node_start(asker); /* its tokens start over */
     node_write(asker, 10);
     assert_int_equal(asker->revision, 2);

@@ -17,6 +17,7 @@ static struct {
     struct buffer sent[2 * COUNT];
     size_t sent_count;
     uint64_t numbers[2 * COUNT]; /* of the requests that were carried out */
+    char ids[2 * COUNT][64];
     size_t executed;
     struct journal_batch batch;
     uint64_t batch_count;
@@ -46,6 +47,7 @@ static void on_execute(void *context, uint64_t number, const struct model_comman
 {
     (void)context;
     assert_string_equal(command->object_id, "g");
+    snprintf(the.ids[the.executed], sizeof(the.ids[0]), "%s", command->request_id);
     the.numbers[the.executed++] = number;
 }
 
@@ -130,6 +132,22 @@ static void test_answers_stay_until_they_are_confirmed(void **state)
     requests_answer(the.leader, the.numbers[2], 12, "");
     assert_row("\"floor\":3,\"answers\":[[3,12,\"\"]]}");
     assert_true(deliver(0) == 0 && deliver(1) == 0 && the.executed == 5);
+}
+
+static void test_next_leader_adopts_a_request(void **state)
+{
+    (void)state;
+    ask_and_deliver(0);
+    ask_and_deliver(1);
+    assert_int_equal(requests_put_answers(the.leader, &the.batch, ++the.batch_count), 0);
+    assert_int_equal(journal_commit(the.journal, &the.batch), 0);
+    assert_int_equal(requests_lead(the.leader, the.journal), 0);
+    requests_answer(the.leader, requests_adopt(the.leader, "2/0/2"), 99, NULL); /* an earlier run */
+    requests_answer(the.leader, requests_adopt(the.leader, the.ids[0]), 10, NULL);
+    assert_true(deliver(0) == 0 && the.executed == 2);
+    assert_true(deliver(1) == 0 && the.executed == 3); /* this one had not begun */
+    assert_string_equal(the.ids[2], the.ids[1]);
+    assert_row("\"floor\":1,\"answers\":[[1,10,\"\"]]}");
 }
 
 static void test_next_leader_knows_the_answers(void **state)
@@ -344,6 +362,7 @@ int main(void)
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
     const struct CMUnitTest tests[] = {
         CASE(test_answers_stay_until_they_are_confirmed),
+        CASE(test_next_leader_adopts_a_request),
         CASE(test_next_leader_knows_the_answers),
         CASE(test_answers_are_for_one_run_of_one_node),
         CASE(test_own_requests_of_the_leader),

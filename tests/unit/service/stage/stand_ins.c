@@ -489,11 +489,22 @@ static void on_peers_free(struct replication *r)
 int replication_local_create(sd_event *loop, struct journal *j, const struct replication_host *host,
                              struct replication **ret)
 {
-    static const struct replication_methods methods = {
-        on_peers_request,  on_peers_answer,  on_peers_has_answers, on_peers_store,
-        on_peers_reload,   on_peers_call,    on_peers_reply,       on_peers_fenced,
-        on_peers_set_able, on_peers_leader,  on_peers_needs,       on_peers_describe,
-        on_peers_recover,  on_peers_restore, on_peers_leave,       on_peers_free};
+    static const struct replication_methods methods = {.request = on_peers_request,
+                                                       .answer = on_peers_answer,
+                                                       .has_answers = on_peers_has_answers,
+                                                       .store = on_peers_store,
+                                                       .reload = on_peers_reload,
+                                                       .call = on_peers_call,
+                                                       .reply = on_peers_reply,
+                                                       .fenced = on_peers_fenced,
+                                                       .set_able = on_peers_set_able,
+                                                       .leader = on_peers_leader,
+                                                       .needs = on_peers_needs,
+                                                       .describe = on_peers_describe,
+                                                       .recover = on_peers_recover,
+                                                       .restore = on_peers_restore,
+                                                       .leave = on_peers_leave,
+                                                       .free = on_peers_free};
     static struct replication replication = {&methods};
     (void)loop;
     peers.host = *host;
