@@ -45,7 +45,7 @@ class Nodes(unittest.TestCase):
     """The nodes, and how tests ask them and do something to them."""
 
     nodes = NODES
-    lab_options = ()
+    lab_options = ()  # with "--untidy", name_of() and node_of() translate between the lab's names and the cluster's
     # The lab begins with an old schema. Pacemaker 3 converts that in each run of the scheduler, which takes five times as long.
     has_newest_schema = False
 
@@ -101,6 +101,16 @@ class Nodes(unittest.TestCase):
 
     # ---- asking ----
 
+    @classmethod
+    def name_of(cls, node):
+        """Returns the name that Pacemaker and ClusPort have for a node of the lab."""
+        return node + "-hb.example.com" if "--untidy" in cls.lab_options else node
+
+    @classmethod
+    def node_of(cls, name):
+        """Returns the node of the lab that has this name in the cluster, or else the name."""
+        return next((node for node in cls.nodes if cls.name_of(node) == name), name)
+
     @staticmethod
     def environment(*nodes):
         """Returns the environment of a program that uses the first of these nodes that answers."""
@@ -143,7 +153,7 @@ class Nodes(unittest.TestCase):
         return next((o["state"] for o in self.status(node)[kind + "s"] if o["name"] == name), None)
 
     def owner(self, node, group):
-        return next(g["owner"] for g in self.status(node)["groups"] if g["name"] == group)
+        return self.node_of(next(g["owner"] for g in self.status(node)["groups"] if g["name"] == group))
 
     def wait(self, nodes, state, kind, name):
         for node in nodes:
@@ -217,7 +227,7 @@ class Nodes(unittest.TestCase):
         survivor = self.others(lost)[0]
         lab("fencing", "fail", check=True)
         lab("kill", lost, check=True)
-        self.first(survivor, "node/" + lost, "fencing failed")
+        self.first(survivor, "node/" + self.name_of(lost), "fencing failed")
         return lost, survivor
 
     def leaves(self, name, node, observers=None):
