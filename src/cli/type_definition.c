@@ -17,6 +17,17 @@
 
 /* This file reads the definitions of resource types, and checks properties against them. */
 
+char *read_real_type(HRESOURCE resource)
+{
+    json_auto_t *shown = ask_text(resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE);
+    const char *name = json_is_string(shown) ? json_string_value(shown) : "";
+    json_auto_t *fixed = strcmp(name, "Physical Disk") == 0
+                             ? ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES)
+                             : NULL;
+    const char *real = json_string_value(json_object_get(fixed, "RealType"));
+    return or_exit(strdup(real ? real : name));
+}
+
 json_t *read_type_definition(struct cli *cli, const char *type)
 {
     WCHAR *name = wide_from_text(type);

@@ -9,6 +9,8 @@
 
 #include "cli/cli.h"
 
+/* Returns the malloc'ed name of the type that defines the resource's properties, also if it is shown as a "Physical Disk". */
+char *read_real_type(HRESOURCE resource);
 /* Returns the type's definition. On failure it returns NULL, and the last error says why. */
 json_t *read_type_definition(struct cli *cli, const char *type);
 /* Returns the definition's entry for the NAME of `item`, or NULL. `item` is NAME or NAME=VALUE. */

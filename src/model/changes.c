@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/internal.h"
 
+#include "model/disk.h"
+
 static const enum change_kind added_kinds[OBJECT_QUORUM + 1] = {
     [OBJECT_GROUP] = CHANGE_GROUP_ADDED,
     [OBJECT_RESOURCE] = CHANGE_RESOURCE_ADDED,
@@ -71,7 +73,7 @@ static const char *node_id_or_empty(const struct node *n)
     return n ? n->o.id : "";
 }
 
-void change_describe(const struct object *o, struct change *c)
+void change_describe(const struct model *m, const struct object *o, struct change *c)
 {
     c->object_id = o->id;
     c->name = o->name;
@@ -83,7 +85,7 @@ void change_describe(const struct object *o, struct change *c)
         const struct resource *r = (const struct resource *)o;
         c->parent_id = r->group->o.id;
         c->node_id = node_id_or_empty(resource_node(r));
-        c->type_name = r->resource_type->o.name;
+        c->type_name = resource_shown_type(m, r)->o.name;
         break;
     }
     case OBJECT_NETWORK_INTERFACE: {
@@ -130,7 +132,7 @@ void emit(struct model *m, enum change_kind kind, const struct object *o,
           struct change_value old_value, struct change_value new_value, enum change_reason reason)
 {
     struct change c = {.kind = kind, .old_value = old_value, .new_value = new_value};
-    change_describe(o, &c);
+    change_describe(m, o, &c);
     if (kind == state_kinds[o->type] || kind == added_kinds[o->type])
         change_add_detail(o, &c);
     append_change_record(m, &c, reason);
@@ -199,7 +201,7 @@ void emit_quorum(struct model *m, struct change_value old_value, struct change_v
 {
     const struct resource *r = model_resource(m, m->cluster->quorum_resource_id);
     struct change c = {.kind = CHANGE_QUORUM_STATE, .old_value = old_value, .new_value = new_value};
-    change_describe(&r->o, &c);
+    change_describe(m, &r->o, &c);
     append_change_record(m, &c, reason);
 }
 

@@ -56,7 +56,7 @@ static void emit_risk(struct model *m, const struct group *g, const json_t *entr
         check_result(m, property_set_text(&values, "node", node));
     if (*next)
         check_result(m, property_set_text(&values, "would_run_on", next));
-    change_describe(&g->o, &c);
+    change_describe(m, &g->o, &c);
     if (detail)
         model_record_event(m, &c, &values);
 }

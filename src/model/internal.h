@@ -81,7 +81,7 @@ void emit_registry(struct model *m, enum change_kind kind, const struct registry
 void emit_quorum(struct model *m, struct change_value old_value, struct change_value new_value,
                  enum change_reason reason);
 /* Sets ids, parent, node, name and type. */
-void change_describe(const struct object *o, struct change *c);
+void change_describe(const struct model *m, const struct object *o, struct change *c);
 /* Sets the state of a group, resource, network, interface or node. A new detail alone is a change of the
  * property that shows it. Returns whether the state has changed. */
 bool object_set_state(struct model *m, struct object *o, uint32_t state, const char *detail,

@@ -175,8 +175,9 @@ enum restart_action { RESTART_NOT = 0, RESTART_NO_NOTIFY = 1, RESTART_NOTIFY = 2
 struct resource {
     struct object o;
     struct group *group;
-    struct node *node; /* node that runs the resource; NULL for the owner of its group */
-    bool is_instance;  /* an instance of a clone, which has its own node or none */
+    struct node *node;        /* node that runs the resource; NULL for the owner of its group */
+    bool awaits_block_device; /* true only until a new disk has its properties: disk.h */
+    bool is_instance;         /* an instance of a clone, which has its own node or none */
     bool is_promoted;
     struct resource_type *resource_type;
     uint32_t flags;                   /* flags of CreateClusterResource */

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "model/disk.h"
 #include "model/schema.h"
 #include "model/size_limits.h"
 
@@ -65,11 +66,6 @@ static struct property effective_common(const struct object *o, const struct pro
 {
     if (text_equal(s->name, PERSISTENT_STATE))
         return number_property(s->name, persistent_state(o));
-    if (o->type == OBJECT_RESOURCE && text_equal(s->name, RESOURCE_TYPE_NAME)) {
-        char *type = ((const struct resource *)o)->resource_type->o.name;
-        return (struct property){
-            .name = (char *)s->name, .format = PROPERTY_SZ, .data = type, .size = strlen(type) + 1};
-    }
     const struct property *set = property_find(&o->common, s->name);
     struct property p = set ? *set : default_common(o, s);
     p.name = (char *)s->name;
@@ -100,7 +96,8 @@ static const struct property *effective_private(const struct object *o, const ch
 
 /* ---- reading ---- */
 
-static int read_common_properties(const struct object *o, struct property_table *ret)
+static int read_common_properties(const struct model *m, const struct object *o,
+                                  struct property_table *ret)
 {
     int r = 0;
     for (const struct property_schema *s = schema_common(o->type); s && s->name && r == 0; s++) {
@@ -108,6 +105,9 @@ static int read_common_properties(const struct object *o, struct property_table 
         if (!s->read_only && (s->format != ANY_FORMAT || property_find(&o->common, s->name)))
             r = property_set(ret, &p);
     }
+    if (r == 0 && o->type == OBJECT_RESOURCE)
+        r = property_set_text(ret, RESOURCE_TYPE_NAME,
+                              resource_shown_type(m, (const struct resource *)o)->o.name);
     return r;
 }
 
@@ -327,9 +327,11 @@ static int read_only_of_resource(const struct model *m, const struct resource *r
                                  struct property_table *ret)
 {
     const struct resource_type *t = r->resource_type;
-    int result = property_set_dword(ret, "Class", t->class_);
+    int result = property_set_dword(ret, "Class", resource_class(r));
     if (result == 0)
-        result = property_set_dword(ret, "Subclass", t->subclass);
+        result = property_set_dword(ret, "Subclass", resource_subclass(r));
+    if (result == 0 && resource_shown_type(m, r) != t)
+        result = property_set_text(ret, "RealType", t->o.name);
     if (result == 0)
         result = property_set_dword(ret, "Characteristics", t->characteristics);
     if (result == 0)
@@ -510,7 +512,7 @@ int model_properties(const struct model *m, const struct object *o, enum propert
 {
     switch (scope) {
     case PROPERTIES_COMMON:
-        return read_common_properties(o, ret);
+        return read_common_properties(m, o, ret);
     case PROPERTIES_COMMON_READ_ONLY:
         return read_common_read_only(m, o, ret);
     case PROPERTIES_PRIVATE:
@@ -541,7 +543,7 @@ static uint32_t check_common(const struct model *m, const struct object *o,
     if (p->format != s->format)
         return ERR_INVALID_DATA;
     if (o->type == OBJECT_RESOURCE && text_equal(s->name, RESOURCE_TYPE_NAME))
-        return text_equal(p->data, ((const struct resource *)o)->resource_type->o.name)
+        return text_equal(p->data, resource_shown_type(m, (const struct resource *)o)->o.name)
                    ? ERR_SUCCESS
                    : ERR_RESOURCE_PROPERTY_UNCHANGEABLE;
     if (is_number_schema(s) && p->number != s->number && (p->number < s->min || p->number > s->max))
@@ -675,7 +677,7 @@ static void set_common_property(struct model *m, struct object *o, const struct 
     struct property before = effective_common(o, s);
     struct property after = property_asks_for_default(p) ? default_common(o, s) : *p;
     bool is_type = o->type == OBJECT_RESOURCE && text_equal(s->name, RESOURCE_TYPE_NAME);
-    if (is_type || property_equal(&before, &after)) /* the type of a resource never changes */
+    if (is_type || property_equal(&before, &after)) /* nobody sets the type of a resource */
         return;
     /* Must be copied before the next line overwrites it. */
     check_result(m, property_set(old_values, &before));
@@ -733,6 +735,9 @@ static uint32_t object_set_properties(struct model *m, const struct model_comman
     if (code != ERR_SUCCESS)
         return code;
     CHECKED(m);
+    const bool selected_disk = selects_physical_disk(o);
+    if (o->type == OBJECT_RESOURCE && scope == PROPERTIES_PRIVATE)
+        ((struct resource *)o)->awaits_block_device = false;
     for (size_t i = 0; i < values.count; i++) {
         if (scope == PROPERTIES_COMMON)
             set_common_property(m, o, &values.items[i], &old_values, &new_values);
@@ -745,6 +750,8 @@ static uint32_t object_set_properties(struct model *m, const struct model_comman
     model_blank_secrets(o, &old_values);
     model_blank_secrets(o, &new_values);
     emit_properties(m, change_property_kind(o->type, scope), o, &old_values, &new_values);
+    if (selects_physical_disk(o) != selected_disk)
+        emit_shown_types(m, o);
     bool runs =
         o->type == OBJECT_RESOURCE && o->state != RESOURCE_OFFLINE && o->state != RESOURCE_FAILED;
     return runs && scope == PROPERTIES_PRIVATE &&

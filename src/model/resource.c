@@ -3,6 +3,8 @@
 
 #include <errno.h>
 
+#include "model/disk.h"
+
 /* CLUSTER_RESOURCE_SEPARATE_MONITOR, which has no effect, because agents are separate processes anyway */
 #define FLAG_SEPARATE_MONITOR 1u
 
@@ -45,6 +47,7 @@ uint32_t handle_create_resource(struct model *m, const struct model_command *in)
     r->group = object_find(m, OBJECT_GROUP, in->parent_id);
     r->resource_type = object_find(m, OBJECT_RESOURCE_TYPE, in->type_name);
     r->flags = in->number;
+    r->awaits_block_device = text_equal(in->detail, CREATED_ON_BLOCK_DEVICE);
     r->verified = true;
     if (object_register(m, &r->o) < 0) {
         m->failed = true;

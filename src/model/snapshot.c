@@ -24,7 +24,7 @@ static void snapshot_append(struct snapshot *s, struct change *c)
 static void snapshot_append_object(struct snapshot *s, struct change c, const struct object *o)
 {
     _cleanup_free_ char *status = object_status(s->m, o);
-    change_describe(o, &c);
+    change_describe(s->m, o, &c);
     c.detail = status;
     c.detail_size = status ? strlen(status) : 0;
     if (!status && s->result == 0)

@@ -20,6 +20,7 @@
 #include "cli/utf8.h"
 
 #define WATCH_RESOURCES "WatchResources"
+#define SHOW_PHYSICAL_DISKS "ShowPhysicalDisks"
 
 static int verb_cluster_show(struct cli *cli, int argc, char **argv)
 {
@@ -74,6 +75,7 @@ static int refuse_cluster_property(struct cli *cli, json_t *common, const char *
     const char *name;
     json_t *value;
     suggestion_consider(&s, WATCH_RESOURCES);
+    suggestion_consider(&s, SHOW_PHYSICAL_DISKS);
     json_object_foreach(common, name, value) suggestion_consider(&s, name);
     char *suggested = suggestion_text(&s);
     const int exit_code = cli_usage(
@@ -83,15 +85,30 @@ static int refuse_cluster_property(struct cli *cli, json_t *common, const char *
     return exit_code;
 }
 
-/* Accepts only WatchResources: the service would store any other private property without an effect. */
+static int check_disk_setting(struct cli *cli, const char *value)
+{
+    return strcasecmp(value, "true") == 0 || strcasecmp(value, "false") == 0
+               ? 0
+               : cli_usage(cli, "%s takes true or false", SHOW_PHYSICAL_DISKS);
+}
+
+static bool is_item_named(const char *item, const char *name)
+{
+    return strcspn(item, "=") == strlen(name) && strncasecmp(item, name, strlen(name)) == 0;
+}
+
+/* Accepts only ClusPort's own properties: the service would store any other private property without an effect. */
 static int check_private_properties(struct cli *cli, json_t *common, char **pairs, int count)
 {
-    const size_t length = strlen(WATCH_RESOURCES);
     for (int i = 0; i < count; i++) {
-        if (strncasecmp(pairs[i], WATCH_RESOURCES, length) != 0 ||
-            (pairs[i][length] && pairs[i][length] != '='))
-            return refuse_cluster_property(cli, common, pairs[i]);
-        int exit_code = pairs[i][length] ? check_watched_names(cli, pairs[i] + length + 1) : 0;
+        const char *equals = strchr(pairs[i], '=');
+        int exit_code;
+        if (is_item_named(pairs[i], WATCH_RESOURCES))
+            exit_code = equals ? check_watched_names(cli, equals + 1) : 0;
+        else if (is_item_named(pairs[i], SHOW_PHYSICAL_DISKS))
+            exit_code = equals ? check_disk_setting(cli, equals + 1) : 0;
+        else
+            exit_code = refuse_cluster_property(cli, common, pairs[i]);
         if (exit_code != 0)
             return exit_code;
     }
@@ -172,6 +189,9 @@ const struct command command_cluster = {
             "                      soon as something they rely on disappears. Default: all\n"
             "                      on a single machine; on Pacemaker, the groups created\n"
             "                      through ClusPort\n"
+            "ShowPhysicalDisks=true\n"
+            "                      show ocf:heartbeat:Filesystem on a block device with the\n"
+            "                      type \"Physical Disk\"\n"
             "--common              accept only the properties that Windows clusters have\n"
             "--reason              record a reason, which `clusport history` shows",
     .verbs = verbs,

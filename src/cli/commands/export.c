@@ -97,10 +97,11 @@ static bool needs_unchecked(struct cli *cli, const char *type, const json_t *val
 /* Returns whether the resource still exists. */
 static bool put_resource(struct script *s, const char *group, const json_t *r)
 {
-    const char *name = json_text_field(r, "name"), *type = json_text_field(r, "type");
+    const char *name = json_text_field(r, "name");
     _cleanup_object_ struct cli_object o = cli_object_open(s->cli, CLI_RESOURCE, name);
     if (!o.handle)
         return false;
+    char *type = read_real_type(o.resource);
     json_t *values = export_private_values(s->cli, &o, type, s->secrets);
     const bool has_dash = *name == '-' || *group == '-';
     fputs("clusport resource create --or-update", s->commands);
@@ -119,6 +120,7 @@ static bool put_resource(struct script *s, const char *group, const json_t *r)
         begin_command(s, "resource set --common", name, "");
         end_command(s, values);
     }
+    free(type);
     json_decref(values);
     return true;
 }

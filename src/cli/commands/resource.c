@@ -143,15 +143,6 @@ static int change_resource_properties(struct cli *cli, const struct cli_object *
     return exit_code;
 }
 
-static char *read_resource_type(HRESOURCE resource)
-{
-    json_t *type = ask_text(resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE);
-    const char *name = json_string_value(type);
-    char *copy = or_exit(strdup(name ? name : ""));
-    json_decref(type);
-    return copy;
-}
-
 static int verb_resource_set(struct cli *cli, int argc, char **argv)
 {
     struct setting s = {0};
@@ -167,7 +158,7 @@ static int verb_resource_set(struct cli *cli, int argc, char **argv)
         return EXIT_ERROR;
     if (s.given.count == 0)
         cli_note(cli, "no PROPERTY=VALUE is given, so nothing changes");
-    char *type = read_resource_type(o.resource);
+    char *type = read_real_type(o.resource);
     exit_code = check_setting(cli, &s, type, o.resource);
     if (exit_code == 0)
         exit_code = change_resource_properties(cli, &o, &s, false);
@@ -189,7 +180,7 @@ static int verb_resource_unset(struct cli *cli, int argc, char **argv)
     if (!o.handle)
         return EXIT_ERROR;
     struct setting s = {.given = {.items = argv + 2, .count = argc - 2}, .common = common};
-    char *type = read_resource_type(o.resource);
+    char *type = read_real_type(o.resource);
     choose_scopes(cli, &s, type, o.resource);
     free(type);
     exit_code = change_resource_properties(cli, &o, &s, true);
@@ -223,14 +214,14 @@ static int check_same_resource(struct cli *cli, const struct cli_object *o, HGRO
 {
     json_t *now = describe_resource(o->resource, o->name);
     json_t *group_name = ask_text(group, CLUSCTL_GROUP_GET_NAME);
-    WCHAR *wanted_type = wide_from_text(type),
-          *own_type = wide_from_text(json_text_field(now, "type"));
+    char *real_type = read_real_type(o->resource);
+    WCHAR *wanted_type = wide_from_text(type), *own_type = wide_from_text(real_type);
     int exit_code = 0;
     if (lstrcmpiW(wanted_type, own_type) != 0)
         exit_code = cli_fail(cli, ERROR_SUCCESS,
                              "resource '%s' exists with the type '%s', not '%s'; a type cannot be "
                              "changed, so delete the resource first",
-                             o->name, json_text_field(now, "type"), type);
+                             o->name, real_type, type);
     else if (!json_is_string(group_name))
         exit_code = cli_fail(cli, ERROR_GROUP_NOT_AVAILABLE, "cannot update '%s'", o->name);
     else if (!json_equal(group_name, json_object_get(now, "group")))
@@ -240,6 +231,7 @@ static int check_same_resource(struct cli *cli, const struct cli_object *o, HGRO
                              o->name, json_text_field(now, "group"), json_string_value(group_name),
                              shell_word(json_string_value(group_name)), shell_name(o->name, ""));
     free(own_type);
+    free(real_type);
     free(wanted_type);
     json_decref(group_name);
     json_decref(now);

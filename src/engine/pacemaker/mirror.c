@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/properties.h"
+#include "model/disk.h"
 
 /* Events come in the order in which a person would tell them: nodes, then what belongs where, then the states of resources,
  * then those of groups. */
@@ -203,6 +204,16 @@ static void mirror_remove_resource(const struct mirror *c, const struct resource
                    &(struct model_command){.kind = COMMAND_DELETE_RESOURCE, .object_id = r->o.id});
 }
 
+/* The event of a new resource names its type, which for a disk depends on parameters that the model gets later. */
+static const char *detail_of_creation(const json_t *o)
+{
+    const json_t *p = json_object_get(o, "parameters");
+    return mounts_block_device(reported_text(p, "device"), reported_text(p, "fstype"),
+                               reported_text(p, "options"))
+               ? CREATED_ON_BLOCK_DEVICE
+               : NULL;
+}
+
 static void mirror_resource(struct mirror *c, const json_t *o)
 {
     const char *id = reported_text(o, "id");
@@ -224,7 +235,8 @@ static void mirror_resource(struct mirror *c, const json_t *o)
                                                   .new_id = id,
                                                   .parent_id = g->o.id,
                                                   .name = name,
-                                                  .type_name = type});
+                                                  .type_name = type,
+                                                  .detail = detail_of_creation(o)});
         r = model_resource(c->m, id);
         if (r)
             model_record_wanted(c->m, &r->o, is_reported_wanted(o));

@@ -453,15 +453,29 @@ uint32_t disk_id(const struct node_question *q, struct buffer *answer)
 
 /* ---- free disks ---- */
 
-/* Returns whether a resource's "Device" names d. That is a path, LABEL=... or UUID=... */
+/* Returns whether a resource's "Device" names d. That is a path, or a tag as mount(8) takes it. */
 static bool is_device_named(sd_device *d, const char *name)
 {
+    static const struct {
+        const char *prefix, *property;
+    } tags[] = {{"LABEL=", "ID_FS_LABEL"},
+                {"-L", "ID_FS_LABEL"},
+                {"--label", "ID_FS_LABEL"},
+                {"UUID=", "ID_FS_UUID"},
+                {"-U", "ID_FS_UUID"},
+                {"--uuid", "ID_FS_UUID"},
+                {"PARTLABEL=", "ID_PART_ENTRY_NAME"},
+                {"PARTUUID=", "ID_PART_ENTRY_UUID"}};
     struct stat st;
     dev_t device = 0;
-    if (strncmp(name, "LABEL=", 6) == 0)
-        return strcmp(device_property(d, "ID_FS_LABEL"), name + 6) == 0;
-    if (strncmp(name, "UUID=", 5) == 0)
-        return strcmp(device_property(d, "ID_FS_UUID"), name + 5) == 0;
+    for (size_t i = 0; i < ARRAY_SIZE(tags); i++) {
+        size_t length = strlen(tags[i].prefix);
+        if (strncmp(name, tags[i].prefix, length) != 0)
+            continue;
+        if (*name == '-')
+            length += strspn(name + length, "= \t");
+        return strcmp(device_property(d, tags[i].property), name + length) == 0;
+    }
     return sd_device_get_devnum(d, &device) >= 0 && stat(name, &st) == 0 && S_ISBLK(st.st_mode) &&
            st.st_rdev == device;
 }

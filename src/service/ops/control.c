@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "model/disk.h"
 #include "service/node/disk.h"
 #include "service/ops/codes.h"
 
@@ -36,9 +37,16 @@ const struct resource_type *control_type(const struct control *c)
     return NULL;
 }
 
+static uint32_t control_class(const struct control *c)
+{
+    return c->object->type == OBJECT_RESOURCE
+               ? resource_class(container_of(c->object, struct resource, o))
+               : control_type(c)->class_;
+}
+
 bool control_is_storage(const struct control *c)
 {
-    return control_type(c)->class_ == 1; /* CLUS_RESCLASS_STORAGE */
+    return control_class(c) == RESOURCE_CLASS_STORAGE;
 }
 
 /* ---- queries about an object ---- */
@@ -65,7 +73,8 @@ static uint32_t get_id(struct control *c)
 
 static uint32_t get_resource_type(struct control *c)
 {
-    return control_append_text(c, control_type(c)->o.name);
+    const struct resource *r = container_of(c->object, struct resource, o);
+    return control_append_text(c, resource_shown_type(c->model, r)->o.name);
 }
 
 static uint32_t get_characteristics(struct control *c)
@@ -87,9 +96,11 @@ static uint32_t get_flags(struct control *c)
 
 static uint32_t get_class_info(struct control *c)
 {
-    const struct resource_type *type = control_type(c);
-    uint32_t code = control_append_u32(c, type->class_);
-    return code ? code : control_append_u32(c, type->subclass);
+    const uint32_t subclass = c->object->type == OBJECT_RESOURCE
+                                  ? resource_subclass(container_of(c->object, struct resource, o))
+                                  : control_type(c)->subclass;
+    uint32_t code = control_append_u32(c, control_class(c));
+    return code ? code : control_append_u32(c, subclass);
 }
 
 /* Answers with a RESOURCE_FAILURE_INFO_BUFFER: the restarts that are left, and the rest of their period. */
@@ -234,8 +245,9 @@ static uint32_t find_resource_of_path(struct control *c)
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *r = e->value;
         const struct property *directory = property_find(&r->o.private_, "Directory");
-        if (r->resource_type != control_type(c) || !directory || directory->format != PROPERTY_SZ ||
-            directory->size <= longest || !path_within(path, directory->data))
+        if (resource_shown_type(c->model, r) != control_type(c) || !directory ||
+            directory->format != PROPERTY_SZ || directory->size <= longest ||
+            !path_within(path, directory->data))
             continue;
         found = &r->o;
         longest = directory->size;

@@ -2,6 +2,7 @@
 #include <errno.h>
 
 #include "base/text.h"
+#include "model/disk.h"
 #include "service/ops/codes.h"
 #include "service/request.h"
 
@@ -40,7 +41,8 @@ OPERATION(GetResourceId)
 OPERATION(GetResourceType)
 {
     const struct resource *res = resource_of(r, &a->resource);
-    return res ? request_set_text(r, res->resource_type->o.name, &a->type_name)
+    return res ? request_set_text(r, resource_shown_type(request_model(r), res)->o.name,
+                                  &a->type_name)
                : ERR_RESOURCE_NOT_AVAILABLE;
 }
 

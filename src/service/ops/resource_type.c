@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "model/disk.h"
 #include "service/ops/codes.h"
 #include "service/request.h"
 
@@ -64,7 +65,7 @@ OPERATION(CreateResTypeEnum)
             code = enum_add(r, &a->list, TYPE_ENUM_NODES, ((const struct object *)e->value)->name);
     for (struct map_entry *e = map_first(resources); e && !code; e = map_next(resources, e)) {
         const struct resource *resource = e->value;
-        if ((a->type & TYPE_ENUM_RESOURCES) && resource->resource_type == type)
+        if ((a->type & TYPE_ENUM_RESOURCES) && resource_shown_type(m, resource) == type)
             code = enum_add(r, &a->list, TYPE_ENUM_RESOURCES, resource->o.name);
     }
     return code;

@@ -5,10 +5,13 @@
 import contextlib
 import os
 import re
+import signal
 
 from commands import CommandTest
 from files import compile_example, read
 from harness import BUILD, LIMIT, SOURCE, main
+
+FILESYSTEM = "ocf:heartbeat:Filesystem"
 
 
 def example():
@@ -45,6 +48,24 @@ class Examples(CommandTest):
         self.resource("d", "Physical Disk", "--unchecked")
         self.assertEqual(program.stdout.readline(), "d is a disk, and is brought online\n")
         self.await_state("failed", "d")  # it has no device
+
+    def test_filesystem_that_is_added_before_a_crash(self):
+        self.done("cluster", "set", "ShowPhysicalDisks=true")
+        program = self.spawn_program(f"{BUILD}/examples/physical_disk", stderr=None)
+        self.assertEqual(program.stdout.readline(), "waiting for new resources\n")
+        for name in "first", "second":
+            program.send_signal(signal.SIGSTOP)  # here the device is set after the creation
+            self.resource(name + " share", FILESYSTEM, "--unchecked", "device=server.invalid:/data", "fstype=nfs")
+            self.resource(name, FILESYSTEM, "--unchecked", "device=/dev/none")
+            self.service.restart()
+            program.send_signal(signal.SIGCONT)
+            self.assertEqual(program.stdout.readline(), f"{name} is a disk, and is brought online\n")
+        self.assertEqual(self.show("first")["type"], "Physical Disk")
+        self.done("resource", "set", "first", "run_fsck=no")
+        self.assertNotIn("Physical Disk", self.done("export", self.group))
+        self.refused(2, "cluster", "set", "ShowPhysicalDisks=maybe")
+        self.done("cluster", "unset", "ShowPhysicalDisks")
+        self.assertEqual(self.show("first")["type"], FILESYSTEM)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ with_mirror = declare_dependency(sources: 'mirror_fixture.c', dependencies: [mod
 foreach name, needs : {
   'adapter': [with_adapter, frozen_clock_dep, log_record_dep, no_memory_dep],
   'commands': [with_mirror, no_memory_dep],
+  'disks': [with_mirror],
   'embedded': [with_engine],
   'failover': [with_failover],
   'failover_starts': [with_failover],

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: MIT */
+#include "model/disk.h"
+
+#include <string.h>
+
+#include "model/internal.h"
+#include "model/schema.h"
+
+#define FILESYSTEM "ocf:heartbeat:Filesystem"
+#define PHYSICAL_DISK "Physical Disk"
+#define SUBCLASS_SHARED 0x80000000u
+
+static bool has_comma_item(const char *list, const char *item)
+{
+    for (size_t length; *list; list += length + (list[length] != '\0')) {
+        length = strcspn(list, ",");
+        if (length == strlen(item) && strncmp(list, item, length) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool mounts_block_device(const char *device, const char *fstype, const char *options)
+{
+    static const char *const prefixes[] = {"/dev/", "UUID=", "LABEL=", "PARTUUID=", "PARTLABEL=",
+                                           "ID=",   "-U",    "-L",     "--uuid",    "--label"};
+    /* These accept any text as their device. Network file systems need no list: their devices have none of the prefixes. */
+    if (has_comma_item("none,tmpfs,ramfs,overlay,overlayfs", fstype) ||
+        has_comma_item(options, "bind") || has_comma_item(options, "rbind") ||
+        strncmp(device, "/dev/shm/", strlen("/dev/shm/")) == 0)
+        return false;
+    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
+        if (strncmp(device, prefixes[i], strlen(prefixes[i])) == 0)
+            return true;
+    return false;
+}
+
+static const char *private_text_or_empty(const struct object *o, const char *name)
+{
+    const struct property *p = property_find(&o->private_, name);
+    return p && p->format == PROPERTY_SZ && p->size > 0 ? p->data : "";
+}
+
+static bool is_filesystem_on_disk(const struct resource *r)
+{
+    return strcmp(r->resource_type->o.name, FILESYSTEM) == 0 &&
+           (r->awaits_block_device || mounts_block_device(private_text_or_empty(&r->o, "device"),
+                                                          private_text_or_empty(&r->o, "fstype"),
+                                                          private_text_or_empty(&r->o, "options")));
+}
+
+uint32_t resource_class(const struct resource *r)
+{
+    return is_filesystem_on_disk(r) ? RESOURCE_CLASS_STORAGE : r->resource_type->class_;
+}
+
+uint32_t resource_subclass(const struct resource *r)
+{
+    return is_filesystem_on_disk(r) ? SUBCLASS_SHARED : r->resource_type->subclass;
+}
+
+bool selects_physical_disk(const struct object *o)
+{
+    if (o->type == OBJECT_CLUSTER)
+        return text_equal(private_text_or_empty(o, SHOW_PHYSICAL_DISKS), "true");
+    return o->type == OBJECT_RESOURCE && is_filesystem_on_disk((const struct resource *)o);
+}
+
+const struct resource_type *resource_shown_type(const struct model *m, const struct resource *r)
+{
+    const struct resource_type *disk =
+        is_filesystem_on_disk(r) && selects_physical_disk(&m->cluster->o)
+            ? model_resource_type(m, PHYSICAL_DISK)
+            : NULL;
+    return disk ? disk : r->resource_type;
+}
+
+static void emit_shown_type(struct model *m, const struct object *o, bool is_disk)
+{
+    _cleanup_(property_table_fini) struct property_table real = {0}, disk = {0};
+    check_result(m, property_set_text(&real, RESOURCE_TYPE_NAME, FILESYSTEM));
+    check_result(m, property_set_text(&disk, RESOURCE_TYPE_NAME, PHYSICAL_DISK));
+    emit_properties(m, change_property_kind(OBJECT_RESOURCE, PROPERTIES_COMMON), o,
+                    is_disk ? &real : &disk, is_disk ? &disk : &real);
+}
+
+void emit_shown_types(struct model *m, const struct object *o)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    if (!model_resource_type(m, PHYSICAL_DISK))
+        return;
+    if (o->type == OBJECT_CLUSTER) {
+        for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
+            if (is_filesystem_on_disk(e->value))
+                emit_shown_type(m, e->value, selects_physical_disk(o));
+    } else if (selects_physical_disk(&m->cluster->o)) {
+        emit_shown_type(m, o, selects_physical_disk(o));
+    }
+}
