@@ -55,23 +55,38 @@ bool proc_read_stat(pid_t pid, struct proc_stat *ret)
 {
     char line[1024], state;
     int parent, terminal;
-    uint64_t start_ticks;
+    uint64_t start_ticks, cpu[4];
 
     read_short_proc_file(pid, "stat", line, sizeof(line));
     /* The name may contain anything. It ends with the last parenthesis. */
     const char *name = strchr(line, '('), *end = strrchr(line, ')');
     if (!name || !end ||
-        sscanf(
-            end,
-            ") %c %d %*s %*s %d %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %" SCNu64,
-            &state, &parent, &terminal, &start_ticks) != 4)
+        sscanf(end,
+               ") %c %d %*s %*s %d %*s %*s %*s %*s %*s %*s %" SCNu64 " %" SCNu64 " %" SCNu64
+               " %" SCNu64 " %*s %*s %*s %*s %" SCNu64,
+               &state, &parent, &terminal, &cpu[0], &cpu[1], &cpu[2], &cpu[3], &start_ticks) != 8)
         return false;
     *ret = (struct proc_stat){.parent = parent,
                               .start_ticks = start_ticks,
+                              .cpu_ticks = cpu[0] + cpu[1] + cpu[2] + cpu[3],
                               .is_zombie = state == 'Z',
+                              .is_stopped = state == 'T',
+                              .is_active = state == 'R' || state == 'D',
                               .has_terminal = terminal != 0};
     snprintf(ret->name, sizeof(ret->name), "%.*s", (int)(end - name - 1), name + 1);
     return true;
+}
+
+bool proc_has_active_thread(pid_t pid)
+{
+    char path[32];
+    struct proc_stat stat;
+    snprintf(path, sizeof(path), "/proc/%d/task", (int)pid);
+    _cleanup_(proc_list_close) struct proc_list threads = {.directory = opendir(path)};
+    for (pid_t thread; (thread = proc_list_next(&threads));)
+        if (proc_read_stat(thread, &stat) && stat.is_active)
+            return true;
+    return false;
 }
 
 void proc_read_name(pid_t pid, char ret[PROC_NAME_SIZE])

@@ -27,10 +27,14 @@ struct proc_stat {
     char name[PROC_NAME_SIZE];
     pid_t parent;
     uint64_t start_ticks; /* since the machine's start */
+    uint64_t cpu_ticks;   /* of all its threads, and of the children that it has reaped */
     bool is_zombie, has_terminal;
+    bool is_stopped; /* by a signal */
+    bool is_active;  /* it runs, or waits for a CPU or a disk */
 };
 
 bool proc_read_stat(pid_t pid, struct proc_stat *ret);
+bool proc_has_active_thread(pid_t pid);
 /* Reads only the name. It is empty on failure. */
 void proc_read_name(pid_t pid, char ret[PROC_NAME_SIZE]);
 

@@ -53,6 +53,8 @@ struct engine_host {
     void (*quorum)(void *context, bool quorate);
     /* Reports whether Pacemaker answers on this node. May be NULL. */
     void (*available)(void *context, bool is_available);
+    /* Reports whether news from Pacemaker is overdue, so that the engine may miss changes. May be NULL. */
+    void (*lags)(void *context, bool lags);
     /* Reports after watch_node() whether that node has been switched off or reset since, so that nothing runs there.
      * The engine withdraws the report when it loses the connection to the fencer. May be NULL. */
     void (*fenced)(void *context, uint32_t node, bool is_fenced);

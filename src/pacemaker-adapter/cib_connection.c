@@ -56,6 +56,8 @@ struct cib_connection {
     GQueue writes;       /* the first write is under way if in_flight is set */
     guint in_flight;
     guint last_write;
+    bool is_pinging; /* a ping is under way */
+    bool is_silent;  /* neither an answer nor a patch has come since the last ping */
     bool is_in_done; /* a done() callback runs, and its writes go first */
 };
 
@@ -248,6 +250,7 @@ static void on_cib_patch(const char *event, xmlNode *message)
     struct cib_connection *c = the_connection;
     xmlNode *patch = cib_first(cib_first(message, "cib_update_result"), NULL);
     (void)event;
+    c->is_silent = false;
     /* A refused change is announced too, with its patch. */
     if (!c->snapshot->tree || !patch || cib_number(cib_attribute(message, "cib_rc"), 0) != 0)
         return;
@@ -325,6 +328,7 @@ static void disconnect_cib(struct cib_connection *c)
         cib_delete(c->cib);
         c->cib = NULL;
     }
+    c->is_pinging = c->is_silent = false;
     c->reading = 0;
     objects_forget(c->snapshot->objects);
     fail_writes(c);
@@ -405,6 +409,31 @@ static gboolean on_cib_retry(void *connection)
     }
     c->retry = 0;
     return G_SOURCE_REMOVE;
+}
+
+static void on_cib_pinged(xmlNode *message, int call, int result, xmlNode *output, void *unused)
+{
+    (void)message, (void)call, (void)output, (void)unused;
+    the_connection->is_pinging = false;
+    if (result != -ETIME)
+        the_connection->is_silent = false;
+}
+
+/* The query is for the attributes of <cib> alone, so its cost does not depend on the size of the CIB. */
+bool cib_connection_ping(struct cib_connection *c)
+{
+    if (!c->snapshot->tree)
+        return c->trouble != NULL; /* the service knows of the trouble */
+    const bool has_answered = !c->is_silent;
+    c->is_silent = true;
+    if (c->is_pinging)
+        return has_answered;
+    const int call = c->cib->cmds->query(c->cib, NULL, NULL, cib_no_children);
+    c->is_pinging = call > 0;
+    if (c->is_pinging)
+        c->cib->cmds->register_callback(c->cib, call, READ_SECONDS, FALSE, NULL, "on_cib_pinged",
+                                        on_cib_pinged);
+    return has_answered;
 }
 
 struct cib_connection *cib_connection_create(struct cluster_snapshot *snapshot,

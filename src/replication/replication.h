@@ -126,6 +126,8 @@ struct replication_methods {
     void (*fenced)(struct replication *r, uint32_t node, bool is_fenced);
     /* Tells whether this node's engine can work, so that the node may lead. */
     void (*set_able)(struct replication *r, bool is_able);
+    /* Tells whether this node's engine may miss changes. If the leader's does for long, all nodes get away(). */
+    void (*set_lagging)(struct replication *r, bool lags);
     /* Returns the primary's node id, or 0 if there is none or this node has no peers. */
     uint32_t (*leader)(const struct replication *r);
     /* Returns why the node cannot leave the cluster permanently, as a malloc'ed sentence for people, or NULL if its

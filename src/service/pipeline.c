@@ -510,6 +510,12 @@ static void on_engine_available(void *context, bool is_available)
     p->replication->methods->set_able(p->replication, is_available);
 }
 
+static void on_engine_lags(void *context, bool lags)
+{
+    const struct pipeline *p = context;
+    p->replication->methods->set_lagging(p->replication, lags);
+}
+
 /* ---- callbacks of the replication ---- */
 
 static void on_load(void *context)
@@ -658,6 +664,7 @@ int pipeline_attach(struct pipeline *p)
                                                   .fenced = on_engine_fenced,
                                                   .tell_leader = on_engine_tell_leader,
                                                   .available = on_engine_available,
+                                                  .lags = on_engine_lags,
                                                   .context = p};
     p->ready_wait.done = on_engine_caught_up;
     int r = sd_event_add_post(loop, &p->after_events, submit_batch, p);

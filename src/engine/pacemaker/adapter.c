@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/pidfd.h>
@@ -12,6 +13,8 @@
 #include "base/child.h"
 #include "base/fd_limit.h"
 #include "base/log.h"
+#include "base/proc.h"
+#include "base/silence.h"
 #include "model/json_text.h"
 
 /* An adapter that is too old for this protocol refuses the option, so its reports are never misread. */
@@ -20,6 +23,7 @@
 #define RETRY_LONGEST_USEC 10000000u
 #define RETRY_ACCURACY_USEC 10000u
 #define END_WAIT_MS 2000
+#define OVERDUE_TICKS 2 /* one tick may pass between two heartbeats */
 /* A report of the largest cluster that the model can hold has a few MiB. */
 #define MAX_LINE (64u << 20)
 #define READ_SIZE (64u << 10)
@@ -30,9 +34,14 @@ struct adapter_process {
     struct adapter_events events;
     pid_t pid; /* 0 while the adapter does not run */
     int pidfd, fd;
-    sd_event_source *readable, *exited, *retry;
+    sd_event_source *readable, *exited, *retry, *tick;
     uint64_t retry_usec;
     struct buffer in, out;
+    struct silence silence; /* of the running process */
+    unsigned unheard_ticks; /* since the last heartbeat of any process */
+    bool has_spoken;        /* the running process has sent a line */
+    bool has_heartbeat;     /* adapters up to release 1.0.0 have none */
+    bool lags;
 };
 
 static void forget_adapter_process(struct adapter_process *a)
@@ -45,6 +54,8 @@ static void forget_adapter_process(struct adapter_process *a)
         close(a->pidfd);
     a->fd = a->pidfd = -1;
     a->pid = 0;
+    a->has_spoken = false;
+    a->silence = (struct silence){0};
     buffer_clear(&a->in);
     buffer_clear(&a->out);
 }
@@ -54,6 +65,70 @@ static void restart_adapter_later(struct adapter_process *a)
     a->retry_usec = MIN(MAX(a->retry_usec * 2, RETRY_FIRST_USEC), RETRY_LONGEST_USEC);
     sd_event_source_set_time_relative(a->retry, a->retry_usec);
     sd_event_source_set_enabled(a->retry, SD_EVENT_ONESHOT);
+}
+
+/* ---- heartbeats ---- */
+
+static void start_adapter_tick(struct adapter_process *a)
+{
+    sd_event_source_set_time_relative(a->tick, SILENCE_TICK_MS * UINT64_C(1000));
+    sd_event_source_set_enabled(a->tick, SD_EVENT_ONESHOT);
+}
+
+static void set_adapter_lag(struct adapter_process *a, bool lags)
+{
+    if (a->lags != lags && a->events.lags)
+        a->events.lags(a->events.context, lags);
+    a->lags = lags;
+}
+
+/* Returns whether the line was a heartbeat. An adapter that has heartbeats begins with one. */
+static bool take_adapter_heartbeat(struct adapter_process *a, const json_t *line)
+{
+    static uint8_t answer[] = "{\"command\":\"heartbeat\"}\n";
+    const bool is_heartbeat = strcmp(reported_text(line, "report"), "heartbeat") == 0;
+    if (!a->has_spoken)
+        a->has_heartbeat = is_heartbeat;
+    a->has_spoken = true;
+    if (!a->has_heartbeat)
+        set_adapter_lag(a, false);
+    if (!is_heartbeat)
+        return false;
+    a->unheard_ticks = 0;
+    start_adapter_tick(a);
+    set_adapter_lag(a, json_is_true(json_object_get(line, "lags")));
+    adapter_send(a, &(struct buffer){.data = answer, .size = sizeof(answer) - 1});
+    return true;
+}
+
+static void kill_hung_adapter(struct adapter_process *a)
+{
+    kill(a->pid, SIGKILL);
+    log_error("adapter_hangs consequence=%s", log_quote("the service kills it"));
+    a->silence = (struct silence){0};
+}
+
+void adapter_kill_if_stalled(struct adapter_process *a)
+{
+    struct proc_stat stat;
+    if (a->pid && (a->silence.idle_ticks > OVERDUE_TICKS ||
+                   (proc_read_stat(a->pid, &stat) && stat.is_stopped)))
+        kill_hung_adapter(a);
+}
+
+static int on_adapter_tick(sd_event_source *source, uint64_t now, void *context)
+{
+    struct adapter_process *a = context;
+    (void)now;
+    (void)source;
+    if (!a->has_heartbeat)
+        return 0;
+    start_adapter_tick(a);
+    if (++a->unheard_ticks >= OVERDUE_TICKS)
+        set_adapter_lag(a, true);
+    if (a->pid && silence_tick(&a->silence, a->pid))
+        kill_hung_adapter(a);
+    return 0;
 }
 
 /* ---- lines ---- */
@@ -80,8 +155,10 @@ static void handle_adapter_lines(struct adapter_process *a)
             kill_adapter(a, r == -EBADMSG ? error.reason : strerror(-r));
             return;
         }
-        a->retry_usec = 0;
-        a->events.line(a->events.context, json);
+        if (!take_adapter_heartbeat(a, json)) {
+            a->retry_usec = 0;
+            a->events.line(a->events.context, json);
+        }
         done += size + 1;
     }
     buffer_drop(&a->in, done);
@@ -115,6 +192,7 @@ static int on_adapter_readable(sd_event_source *source, int fd, uint32_t events,
     if (n > 0) {
         const bool ends_line = memchr(a->in.data + a->in.size, '\n', (size_t)n);
         a->in.size += (size_t)n;
+        a->silence = (struct silence){0};
         if (ends_line) /* otherwise each part of a long line would search all parts before it */
             handle_adapter_lines(a);
     } else if (n == 0 || errno != EAGAIN) {
@@ -155,16 +233,35 @@ static int on_exit_of_adapter(sd_event_source *source, int fd, uint32_t events, 
     return 0;
 }
 
+/* Returns the service's environment after one more variable, or NULL. Only the array is to be freed. */
+static char **extend_environment(char *variable)
+{
+    size_t count = 0;
+    while (environ[count])
+        count++;
+    char **all = calloc(count + 2, sizeof(*all));
+    if (!all)
+        return NULL;
+    all[0] = variable;
+    memcpy(all + 1, environ, count * sizeof(*all));
+    return all;
+}
+
 static int spawn_adapter(struct adapter_process *a)
 {
     int ends[2];
+    char variable[48]; /* asks for heartbeats; an older adapter would refuse an option */
+    snprintf(variable, sizeof(variable), "CLUSPORT_SERVICE_PID=%d", (int)getpid());
+    _cleanup_free_ char **environment = extend_environment(variable);
+    if (!environment)
+        return -ENOMEM;
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
         return -errno;
     /* The adapter shares the service's standard error. */
     int r =
         child_spawn(&(struct child_program){.path = a->program,
                                             .argv = (char *[]){a->program, PROTOCOL_OPTION, NULL},
-                                            .envp = environ,
+                                            .envp = environment,
                                             .standard = {ends[1], ends[1], STDERR_FILENO}},
                     &a->pid);
     close(ends[1]);
@@ -216,6 +313,11 @@ int adapter_create(sd_event *loop, const char *program, const struct adapter_eve
     if (r >= 0)
         r = sd_event_source_set_enabled(a->retry, SD_EVENT_OFF);
     if (r >= 0)
+        r = sd_event_add_time_relative(loop, &a->tick, CLOCK_MONOTONIC, 0, RETRY_ACCURACY_USEC,
+                                       on_adapter_tick, a);
+    if (r >= 0)
+        r = sd_event_source_set_enabled(a->tick, SD_EVENT_OFF);
+    if (r >= 0)
         r = spawn_adapter(a);
     if (r < 0) {
         adapter_destroy(a);
@@ -238,6 +340,7 @@ void adapter_destroy(struct adapter_process *a)
     }
     forget_adapter_process(a);
     sd_event_source_disable_unref(a->retry);
+    sd_event_source_disable_unref(a->tick);
     buffer_fini(&a->in);
     buffer_fini(&a->out);
     free(a->program);

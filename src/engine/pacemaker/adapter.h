@@ -8,7 +8,7 @@
 #include "base/buffer.h"
 
 /* Runs the adapter, the process that talks to Pacemaker (src/pacemaker-adapter/README.md). When it ends, it is restarted after a
- * growing delay. */
+ * growing delay. When it hangs, it is killed. */
 
 struct adapter_process;
 
@@ -23,6 +23,8 @@ struct adapter_events {
     void (*line)(void *context, const json_t *line);
     /* The adapter has ended: pending requests will get no answer. */
     void (*ended)(void *context);
+    /* The adapter's heartbeat is overdue, or says that Pacemaker does not answer; or that is over. May be NULL. */
+    void (*lags)(void *context, bool lags);
     void *context;
 };
 
@@ -32,5 +34,7 @@ int adapter_create(sd_event *loop, const char *program, const struct adapter_eve
 void adapter_destroy(struct adapter_process *a); /* accepts NULL */
 /* Sends one or more lines, each with its '\n'. Returns 0, -ENOTCONN while the adapter does not run, or -ENOMEM. */
 int adapter_send(struct adapter_process *a, const struct buffer *line);
+/* Kills an adapter that seems to hang, without waiting for certainty. It might otherwise wake up and carry out old requests. */
+void adapter_kill_if_stalled(struct adapter_process *a);
 
 #endif

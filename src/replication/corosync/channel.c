@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "base/macro.h"
+#include "replication/corosync/backlog.h"
 
 #define GROUP_NAME "clusport"
 #define REJOIN_USEC 200000u
@@ -17,8 +18,9 @@
 #define MAX_MESSAGE (256u << 20)
 
 /* Each part begins with a word of these flags. A member that has missed the first part skips the rest, and all
- * members drop incomplete messages when the members change. */
-enum { PART_FIRST = 1, PART_LAST = 2, PART_BULK = 4 };
+ * members drop incomplete messages when the members change. PART_RECEIPTS says that the sender sends receipts (backlog.h). A
+ * receipt is an empty part that is neither first nor last, so it changes no message, in release 1.0.0 either. */
+enum { PART_FIRST = 1, PART_LAST = 2, PART_BULK = 4, PART_RECEIPTS = 8 };
 
 struct outgoing {
     struct outgoing *next;
@@ -49,17 +51,32 @@ struct channel {
     struct incoming incoming[GROUP_MAX_NODES][2]; /* indexed like `senders`, then like `queues` */
     uint32_t senders[GROUP_MAX_NODES];
     size_t sender_count;
+    struct backlog backlog;
+    bool owes_receipt;
 };
 
 /* ---- sending ---- */
+
+static int send_receipt(struct channel *c)
+{
+    uint32_t word = htole32(PART_RECEIPTS);
+    int r =
+        c->methods->send(c->group, &(struct iovec){.iov_base = &word, .iov_len = sizeof(word)}, 1);
+    c->owes_receipt = r < 0;
+    return r;
+}
 
 static int send_next_part(struct channel *c, struct send_queue *q, bool is_bulk)
 {
     struct outgoing *o = q->first;
     size_t size = MIN(o->data.size - o->sent, (size_t)PART_SIZE);
+    uint64_t now = 0;
+    sd_event_now(c->loop, CLOCK_MONOTONIC, &now);
+    if (!backlog_admit(&c->backlog, q->on_way, size, now))
+        return -EAGAIN;
     uint32_t word = (o->sent == 0 ? PART_FIRST : 0) | (is_bulk ? PART_BULK : 0) |
                     (o->sent + size == o->data.size ? PART_LAST : 0);
-    word = htole32(word);
+    word = htole32(word | PART_RECEIPTS);
     const struct iovec parts[] = {
         {.iov_base = &word, .iov_len = sizeof(word)},
         {.iov_base = size > 0 ? o->data.data + o->sent : NULL, .iov_len = size}};
@@ -82,6 +99,8 @@ static void send_queued_parts(struct channel *c)
 {
     int r = 0;
     pthread_mutex_lock(&c->lock);
+    if (c->group && !c->is_lost && c->owes_receipt)
+        r = send_receipt(c);
     while (r == 0 && c->group && !c->is_lost && c->queues[0].first)
         r = send_next_part(c, &c->queues[0], false);
     while (r == 0 && c->group && !c->is_lost && c->queues[1].first &&
@@ -120,7 +139,7 @@ void channel_send(struct channel *c, struct buffer *message, bool is_bulk)
 
 bool channel_send_now(struct channel *c, const struct buffer *message)
 {
-    uint32_t word = htole32(PART_FIRST | PART_LAST);
+    uint32_t word = htole32(PART_FIRST | PART_LAST | PART_RECEIPTS);
     const struct iovec parts[] = {{.iov_base = &word, .iov_len = sizeof(word)},
                                   {.iov_base = message->data, .iov_len = message->size}};
     PRE(message->size <= PART_SIZE);
@@ -161,6 +180,7 @@ static void on_channel_members(void *context, const uint32_t *nodes, size_t coun
     drop_incomplete(c);
     memcpy(c->senders, nodes, count * sizeof(*nodes));
     c->sender_count = count;
+    backlog_set_members(&c->backlog, nodes, count);
     c->events.members(c->events.context, nodes, count, ended, ended_count);
 }
 
@@ -196,6 +216,11 @@ static void on_channel_part(void *context, uint32_t node, const void *data, size
         place++;
     if (place == c->sender_count)
         return;
+    backlog_note_delivery(&c->backlog, node, word & PART_RECEIPTS, size);
+    if (backlog_take_receipt(&c->backlog, c->self)) {
+        c->owes_receipt = true;
+        send_queued_parts(c);
+    }
     struct incoming *in = &c->incoming[place][word & PART_BULK ? 1 : 0];
     if (word & PART_FIRST) {
         buffer_clear(&in->data);
@@ -256,7 +281,8 @@ static void channel_leave(struct channel *c)
     drop_outgoing(c);
     pthread_mutex_unlock(&c->lock);
     drop_incomplete(c);
-    c->is_lost = false;
+    backlog_set_members(&c->backlog, NULL, 0);
+    c->is_lost = c->owes_receipt = false;
     if (was_there)
         c->events.members(c->events.context, NULL, 0, NULL, 0);
 }

@@ -83,6 +83,10 @@ static void on_group_message(void *context, uint32_t node, const void *data, siz
         if (node == info.primary && !info.is_foreign)
             leader_found(c);
         break;
+    case MESSAGE_HEARTBEAT:
+        if (node == info.primary && !info.is_foreign)
+            heartbeat_receive(c, &in);
+        break;
     case MESSAGE_ABLE:
         leader_yield_if_unable(c);
         break;
@@ -217,6 +221,7 @@ static void corosync_free(struct replication *r)
     jobs_forget_replica(c);
     catch_up_cancel(c);
     sd_event_source_disable_unref(c->leader.timeout);
+    sd_event_source_disable_unref(c->heartbeat.tick);
     sd_event_source_disable_unref(c->jobs.apply_soon);
     free(c);
 }
@@ -270,6 +275,8 @@ static int corosync_create_parts(struct corosync_replication *c, const struct gr
                         on_copy_damaged, c, &c->copy);
     if (r == 0)
         r = leader_init(c);
+    if (r == 0)
+        r = heartbeat_init(c);
     return r < 0 ? r : membership_init(c);
 }
 
@@ -288,6 +295,7 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                                        .has_answers = corosync_has_answers,
                                                        .fenced = corosync_fenced,
                                                        .set_able = corosync_set_able,
+                                                       .set_lagging = heartbeat_set_lagging,
                                                        .leader = corosync_leader,
                                                        .needs = corosync_needs,
                                                        .describe = corosync_describe,

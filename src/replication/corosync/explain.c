@@ -84,6 +84,26 @@ static const char *advise_on_missing_nodes(const struct corosync_replication *c,
     return may_have_majority_elsewhere(c) ? CHECK_OTHER_NODES : recovery;
 }
 
+static char *explain_stall(enum stall stall, const char *leader)
+{
+    switch (stall) {
+    case STALL_ENGINE:
+        return text_format("%s leads, but gets no news from its Pacemaker; check the load and "
+                           "Pacemaker's daemons there",
+                           leader);
+    case STALL_COMMIT:
+        return text_format("%s leads, but its changes are not being stored; check clusportd and "
+                           "the disk on each node",
+                           leader);
+    case STALL_OWN_DISK:
+        return text_format(
+            "the disk of this node does not finish a write to the cluster's journal");
+    default:
+        return text_format("%s leads, but does not answer; check clusportd and Corosync there",
+                           leader);
+    }
+}
+
 char *corosync_explain_no_leader(const struct corosync_replication *c)
 {
     struct replica_info info = {0};
@@ -106,6 +126,9 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (info.is_foreign)
         return text_format("this node's journal belongs to another history, not the cluster's; "
                            "'clusport recover --join' sets it aside and takes the cluster's");
+    const enum stall stall = heartbeat_lasting_stall(c);
+    if (stall != STALL_NONE)
+        return explain_stall(stall, configured_node_name(c, info.primary));
     if (info.elder)
         return text_format(
             "this node takes the journal of %s when that node can continue; 'clusport "

@@ -23,6 +23,7 @@ enum {
     MESSAGE_COPY_TAKEN,
     MESSAGE_QUESTION,
     MESSAGE_ANSWER,
+    MESSAGE_HEARTBEAT, /* from the leader, with an enum stall */
 };
 
 #define TIMER_ACCURACY_USEC 10000u
@@ -76,7 +77,9 @@ struct membership {
  *   EXPECTED ───── MESSAGE_LEADS ────► KNOWN   requests are sent
  *     │  requests wait                  ▲
  *     └─ 1 s ─► MISSING ─ MESSAGE_LEADS ┘
- *               new requests are refused; those that wait fail after 9 s more */
+ *               new requests are refused; those that wait fail after 9 s more
+ *
+ * heartbeat.c also changes KNOWN to MISSING while the states do not follow the cluster, and back. */
 enum leadership { LEADER_EXPECTED, LEADER_KNOWN, LEADER_MISSING };
 
 /* The role of this node.
@@ -96,6 +99,22 @@ struct leader {
     uint64_t batch_count;        /* batches that this service has stored as the leader */
     bool is_engine_able;         /* the last value of set_able() */
     bool can_lead;               /* the engine is able, and the disk has room */
+};
+
+/* ---- heartbeat.c: whether the leader still does its work ---- */
+
+/* Says why this node's states may not follow the cluster. The numbers are sent. */
+enum stall { STALL_NONE, STALL_ENGINE, STALL_COMMIT, STALL_OWN_DISK, STALL_SILENCE };
+
+struct heartbeat {
+    sd_event_source *tick;  /* runs from the first heartbeat of an epoch to its end */
+    bool is_expected;       /* this epoch's leader sends heartbeats */
+    bool engine_lags;       /* the last value of set_lagging() */
+    enum stall stall;       /* at the last heartbeat */
+    unsigned silent_ticks;  /* since the last heartbeat */
+    unsigned stalled_ticks; /* since the last one with STALL_NONE */
+    uint64_t batch_count;   /* leader.batch_count when the last heartbeat was sent */
+    uint64_t published;     /* jobs.last_published when the last one was received */
 };
 
 /* ---- jobs.c: the thread that writes the journal, and the entries on their way to the service ---- */
@@ -155,6 +174,7 @@ struct corosync_replication {
 
     struct membership membership;
     struct leader leader;
+    struct heartbeat heartbeat;
     struct jobs jobs;
     struct catch_up catch_up;
 };
@@ -207,6 +227,7 @@ void leave_group_on_error(struct corosync_replication *c, int result); /* if res
 int leader_init(struct corosync_replication *c);
 void leader_found(struct corosync_replication *c);     /* the primary has sent MESSAGE_LEADS */
 void leader_end_epoch(struct corosync_replication *c); /* forgets the leader and all copies */
+void leader_miss(struct corosync_replication *c);      /* changes to LEADER_MISSING */
 void leader_take_lead(struct corosync_replication *c);
 void leader_set_able(struct corosync_replication *c, bool is_able);
 void leader_update_offer(struct corosync_replication *c); /* after a change of jobs.room */
@@ -216,6 +237,14 @@ void leader_propose_batch(
     struct corosync_replication *c); /* if a batch waits and the replica may propose */
 /* If this committed entry contains the batch of store(), reports it to the service and returns true. */
 bool leader_finish_batch(struct corosync_replication *c, uint64_t entry);
+
+/* heartbeat.c */
+int heartbeat_init(struct corosync_replication *c);
+void heartbeat_send(struct corosync_replication *c); /* if this node leads */
+void heartbeat_receive(struct corosync_replication *c, struct reader *in);
+void heartbeat_end_epoch(struct corosync_replication *c);
+void heartbeat_set_lagging(struct replication *r, bool lags);
+enum stall heartbeat_lasting_stall(const struct corosync_replication *c);
 
 /* jobs.c */
 int jobs_init(struct corosync_replication *c);

@@ -12,19 +12,25 @@
 
 /* ---- the leader, as this node knows it ---- */
 
+void leader_miss(struct corosync_replication *c)
+{
+    _cleanup_free_ char *reason = corosync_explain_no_leader(c);
+    c->leader.leadership = LEADER_MISSING;
+    c->host.away(c->host.context, reason ? reason : "the cluster has no leader");
+    corosync_start_timer(c->leader.timeout, GIVE_UP_AFTER_USEC);
+}
+
 static int on_leader_timeout(sd_event_source *source, uint64_t usec, void *context)
 {
     struct corosync_replication *c = context;
-    (void)usec;
-    _cleanup_free_ char *reason = corosync_explain_no_leader(c);
-    if (c->leader.leadership == LEADER_MISSING) {
-        /* The code says that the requests may still be carried out. */
-        requests_give_up(c->requests, ERR_RPC_S_CALL_FAILED, reason);
+    (void)source, (void)usec;
+    if (c->leader.leadership != LEADER_MISSING) {
+        leader_miss(c);
         return 0;
     }
-    c->leader.leadership = LEADER_MISSING;
-    c->host.away(c->host.context, reason ? reason : "the cluster has no leader");
-    corosync_start_timer(source, GIVE_UP_AFTER_USEC);
+    _cleanup_free_ char *reason = corosync_explain_no_leader(c);
+    /* The code says that the requests may still be carried out. */
+    requests_give_up(c->requests, ERR_RPC_S_CALL_FAILED, reason);
     return 0;
 }
 
@@ -50,6 +56,7 @@ void leader_end_epoch(struct corosync_replication *c)
 {
     if (is_leader(c))
         leader_step_down(c);
+    heartbeat_end_epoch(c);
     copy_stop(c->copy);
     catch_up_cancel(c);
     if (c->leader.leadership == LEADER_MISSING)
@@ -113,6 +120,7 @@ void leader_take_lead(struct corosync_replication *c)
         if (!membership_has_node(c, m->configured[i].id))
             c->host.gone(c->host.context, m->configured[i].name);
     corosync_send_signal(c, MESSAGE_LEADS);
+    heartbeat_send(c);
 }
 
 static bool has_node_rows(const struct journal_batch *b)

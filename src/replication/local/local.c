@@ -191,6 +191,11 @@ static void local_fenced(struct replication *r, uint32_t node, bool is_fenced)
     (void)r, (void)node, (void)is_fenced;
 }
 
+static void local_set_lagging(struct replication *r, bool lags)
+{
+    (void)r, (void)lags;
+}
+
 static void local_set_able(struct replication *r, bool is_able)
 {
     (void)r, (void)is_able;
@@ -264,6 +269,7 @@ int replication_local_create(sd_event *loop, struct journal *j, const struct rep
                                                        .reply = local_reply,
                                                        .fenced = local_fenced,
                                                        .set_able = local_set_able,
+                                                       .set_lagging = local_set_lagging,
                                                        .leader = local_leader,
                                                        .needs = local_needs,
                                                        .describe = local_describe,

@@ -5,6 +5,7 @@
 
 #include "base/macro.h"
 #include "base/proc.h"
+#include "base/silence.h"
 #include "support/test.h"
 
 #define ODD_NAME "a) Z 1 (b"
@@ -60,11 +61,37 @@ static void test_variables(_unused_ void **state)
     assert_null(proc_find_variable(&environment, "PAT"));
 }
 
+static unsigned count_ticks_until_hung(pid_t pid)
+{
+    struct silence s = {0};
+    unsigned count = 0;
+    while (!silence_tick(&s, pid))
+        count++;
+    return count;
+}
+
+static void test_busy_process_has_more_time_than_hung_one(_unused_ void **state)
+{
+    siginfo_t info;
+    const pid_t pid = fork();
+    assert_return_code(pid, errno);
+    if (pid == 0)
+        _exit(raise(SIGSTOP));
+    assert_return_code(waitid(P_PID, pid, &info, WSTOPPED), errno);
+    const unsigned ticks = count_ticks_until_hung(pid);
+    kill(pid, SIGKILL);
+    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    /* The kernel may still account for the child's last CPU time. */
+    assert_in_range(ticks, SILENCE_IDLE_TICKS, 3 * SILENCE_IDLE_TICKS);
+    assert_int_equal(count_ticks_until_hung(getpid()), SILENCE_BUSY_TICKS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_life_of_a_child),
         cmocka_unit_test(test_variables),
+        cmocka_unit_test(test_busy_process_has_more_time_than_hung_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
 #include "base/fd_limit.h"
 #include "engine/pacemaker/adapter.h"
@@ -99,6 +100,7 @@ struct script {
     struct adapter_process *process;
     json_t *lines;
     unsigned line_count, end_count;
+    bool lags;
 };
 
 static void on_script_line(void *context, const json_t *line)
@@ -113,6 +115,11 @@ static void on_script_end(void *context)
     ((struct script *)context)->end_count++;
 }
 
+static void on_script_lag(void *context, bool lags)
+{
+    ((struct script *)context)->lags = lags;
+}
+
 /* Runs a shell script as the adapter. In it $run counts its starts from 1. */
 static void start_script(struct engine_fixture *f, struct script *s, const char *text)
 {
@@ -121,7 +128,7 @@ static void start_script(struct engine_fixture *f, struct script *s, const char 
                                              "<$0.runs\nrun=$((run + 1))\necho $run >$0.runs\n%s\n",
                                              text);
     const struct adapter_events events = {
-        .line = on_script_line, .ended = on_script_end, .context = s};
+        .line = on_script_line, .ended = on_script_end, .lags = on_script_lag, .context = s};
     write_type(f, "script", whole);
     assert_int_equal(chmod(path, 0700), 0);
     *s = (struct script){.lines = json_array()};
@@ -288,6 +295,58 @@ static void a_request_without_memory_is_forgotten(void **state)
     expect_no_command(f);
 }
 
+#define HEARTBEAT(lags) "echo '{\"report\":\"heartbeat\",\"lags\":" #lags "}'; read answer; "
+#define HANG "echo [$$]; kill -STOP $$; "
+
+static pid_t await_hang(struct engine_fixture *f, struct script *s, unsigned line_count)
+{
+    siginfo_t info;
+    await_count(f, &s->line_count, line_count);
+    const pid_t pid = (pid_t)json_integer_value(json_array_get(json_array_get(s->lines, 0), 0));
+    json_array_clear(s->lines);
+    assert_return_code(waitid(P_PID, (id_t)pid, &info, WSTOPPED), errno);
+    return pid;
+}
+
+static void pass_seconds(unsigned count)
+{
+    for (; count > 0; count--)
+        clock_run_ms(1000);
+}
+
+static void a_hung_adapter_is_killed_but_not_a_paused_one(void **state)
+{
+    struct script s;
+    start_script(*state, &s, HEARTBEAT(true) HANG HEARTBEAT(false) HANG);
+    const pid_t pid = await_hang(*state, &s, 1);
+    assert_true(s.lags);
+    pass_seconds(10);
+    assert_return_code(kill(pid, SIGCONT), errno);
+    assert_int_equal(await_hang(*state, &s, 2), pid);
+    assert_false(s.lags);
+    pass_seconds(2);
+    assert_true(s.lags);
+    for (unsigned i = 0; i < 30 && s.end_count == 0; i++)
+        pass_seconds(1);
+    await_count(*state, &s.end_count, 1);
+    json_array_clear(s.lines); /* the next adapter may have started */
+    end_script(&s, "[]");
+}
+
+static void an_adapter_without_heartbeats_may_be_silent(void **state)
+{
+    struct script s;
+    start_script(*state, &s, HANG HANG);
+    const pid_t pid = await_hang(*state, &s, 1);
+    pass_seconds(60);
+    assert_false(s.lags);
+    assert_return_code(kill(pid, SIGCONT), errno);
+    assert_int_equal(await_hang(*state, &s, 2), pid);
+    adapter_kill_if_stalled(s.process);
+    await_count(*state, &s.end_count, 1);
+    end_script(&s, "[]");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -296,6 +355,8 @@ int main(void)
         TEST(a_missing_adapter_is_tried_again),
         TEST(requests_wait_while_the_adapter_is_slow),
         TEST(restarts_slow_down_until_an_adapter_reports),
+        TEST(a_hung_adapter_is_killed_but_not_a_paused_one),
+        TEST(an_adapter_without_heartbeats_may_be_silent),
         TEST(a_new_adapter_inherits_nothing),
         TEST(a_line_without_end_ends_the_adapter),
         TEST(an_adapter_that_does_not_end_is_killed),

@@ -399,6 +399,49 @@ static void questions_reach_one_node_within_limits(void **state)
     assert_int_equal(calls[255].code, ERR_CLUSTER_NODE_SHUTTING_DOWN);
 }
 
+static void pass_seconds(unsigned count)
+{
+    for (; count > 0; count--)
+        nodes_pass_ms(SECOND);
+    nodes_settle();
+}
+
+static void states_are_stale_while_the_leader_lags(void **state)
+{
+    struct test_node *leader = nodes_start(3), *other = node_after(leader);
+    struct test_request q;
+    (void)state;
+    other->r->methods->set_lagging(other->r, true);
+    pass_seconds(20);
+    assert_int_equal(node_request(other, SIZE_HELD, &q), 0);
+    leader->r->methods->set_lagging(leader->r, true);
+    pass_seconds(10);
+    assert_string_equal(other->away, "");
+    pass_seconds(4);
+    for (size_t i = 0; i < 3; i++)
+        assert_non_null(strstr(nodes[i].away, "no news from its Pacemaker"));
+    pass_seconds(9);
+    assert_true(q.has_failed);
+    assert_int_equal(q.code, ERR_RPC_S_CALL_FAILED);
+    leader->r->methods->set_lagging(leader->r, false);
+    pass_seconds(1);
+    assert_string_equal(other->away, "");
+    node_write(other, 10);
+}
+
+static void states_are_stale_while_the_leader_is_silent(void **state)
+{
+    struct test_node *leader = nodes_start(2), *other = node_after(leader);
+    (void)state;
+    nodes_settle();
+    leader->send_error = -EAGAIN;
+    pass_seconds(14);
+    assert_non_null(strstr(other->away, "leads, but does not answer"));
+    leader->send_error = 0;
+    AWAIT(!*other->away && !*leader->away);
+    node_write(other, 10);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -415,6 +458,8 @@ int main(void)
         CASE(answers_are_forgotten),
         CASE(entries_are_applied_after_64_others_or_20_ms),
         CASE(the_survivor_of_two_continues_if_corosync_has_the_other),
+        CASE(states_are_stale_while_the_leader_lags),
+        CASE(states_are_stale_while_the_leader_is_silent),
         CASE(too_many_nodes_are_cut),
         CASE(a_removed_node_loses_its_vote),
         CASE(new_disks_wait_for_the_last_journal),

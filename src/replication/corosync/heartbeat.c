@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: MIT */
+#include "replication/corosync/internal.h"
+
+/* Notices a leader that stays in the group, but does not do its work. The leader says every second whether it does. A node
+ * that has not heard so for a while counts the leader as missing, so its states are stale and its callers get an answer. This
+ * changes neither the members nor the epoch.
+ *
+ * A leader of release 1.0.0 sends no heartbeat, so none is expected before the first. Ticks are counted for the reason that
+ * base/silence.h gives. */
+
+#define HEARTBEAT_USEC 1000000u
+#define STALE_TICKS 13 /* by then a hung process has been killed, and another node leads */
+#define SILENT_TICKS 3
+
+enum stall heartbeat_lasting_stall(const struct corosync_replication *c)
+{
+    const struct heartbeat *h = &c->heartbeat;
+    if (!h->is_expected || h->stalled_ticks < STALE_TICKS)
+        return STALL_NONE;
+    return h->silent_ticks >= SILENT_TICKS ? STALL_SILENCE : h->stall;
+}
+
+void heartbeat_send(struct corosync_replication *c)
+{
+    struct heartbeat *h = &c->heartbeat;
+    struct buffer m = {0};
+    if (!is_leader(c))
+        return;
+    const bool has_same_batch = c->leader.batch && c->leader.batch_count == h->batch_count;
+    h->batch_count = c->leader.batch_count;
+    buffer_append_u32(&m, MESSAGE_HEARTBEAT);
+    buffer_append_u32(&m, h->engine_lags   ? STALL_ENGINE
+                          : has_same_batch ? STALL_COMMIT
+                                           : STALL_NONE);
+    channel_send(c->channel, &m, false);
+}
+
+void heartbeat_receive(struct corosync_replication *c, struct reader *in)
+{
+    struct heartbeat *h = &c->heartbeat;
+    const uint32_t stall = reader_u32(in);
+    if (in->failed)
+        return;
+    if (!h->is_expected)
+        corosync_start_timer(h->tick, HEARTBEAT_USEC);
+    h->is_expected = true;
+    h->silent_ticks = 0;
+    h->stall = stall < STALL_SILENCE ? (enum stall)stall : STALL_SILENCE;
+    if (c->jobs.job.kind == JOB_WRITE && c->jobs.last_published == h->published && !h->stall)
+        h->stall = STALL_OWN_DISK;
+    h->published = c->jobs.last_published;
+    if (h->stall != STALL_NONE)
+        return;
+    h->stalled_ticks = 0;
+    if (c->leader.leadership == LEADER_MISSING)
+        leader_found(c);
+}
+
+static int on_heartbeat_tick(sd_event_source *source, uint64_t usec, void *context)
+{
+    struct corosync_replication *c = context;
+    struct heartbeat *h = &c->heartbeat;
+    (void)usec;
+    corosync_start_timer(source, HEARTBEAT_USEC);
+    heartbeat_send(c);
+    h->silent_ticks++;
+    if (++h->stalled_ticks < STALE_TICKS || c->leader.leadership != LEADER_KNOWN)
+        return 0;
+    leader_miss(c);
+    if (c->leader.can_lead && !is_leader(c)) /* a node that cannot lead may have won the election */
+        corosync_send_signal(c, MESSAGE_ABLE);
+    return 0;
+}
+
+/* An election does not end a stall: the same node may lead again. */
+void heartbeat_end_epoch(struct corosync_replication *c)
+{
+    c->heartbeat.is_expected = false;
+    sd_event_source_set_enabled(c->heartbeat.tick, SD_EVENT_OFF);
+}
+
+void heartbeat_set_lagging(struct replication *r, bool lags)
+{
+    corosync_of(r)->heartbeat.engine_lags = lags;
+}
+
+int heartbeat_init(struct corosync_replication *c)
+{
+    return corosync_add_timer(c, on_heartbeat_tick, &c->heartbeat.tick);
+}
