@@ -16,6 +16,7 @@
 #include "pacemaker-adapter/corosync.h"
 #include "pacemaker-adapter/fencer.h"
 #include "pacemaker-adapter/fencing_proof.h"
+#include "pacemaker-adapter/heartbeat.h"
 #include "pacemaker-adapter/output.h"
 #include "pacemaker-adapter/request.h"
 #include "pacemaker-adapter/risk_watch.h"
@@ -29,6 +30,7 @@ struct adapter {
     struct cluster_snapshot snapshot;
     struct report_output *output;
     struct cib_connection *connection;
+    struct service_heartbeat *heartbeat;
     struct corosync_monitor *corosync;
     struct fencer *fencer;
     struct fencing_proofs *proofs;
@@ -59,6 +61,8 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
     const char *what = json_string_value(json_object_get(in, "what"));
     if (command && strcmp(command, "report") == 0)
         cib_connection_repeat(a->connection);
+    else if (command && strcmp(command, "heartbeat") == 0)
+        service_heartbeat_answered(a->heartbeat);
     else if (command && node && strcmp(command, "mark") == 0)
         fencing_proofs_mark(a->proofs, node, json_integer_value(json_object_get(in, "mark")));
     else if (command && instance && what && strcmp(command, "lost") == 0)
@@ -179,6 +183,7 @@ static void create_parts(struct adapter *a, unsigned protocol)
     a->snapshot.objects = objects_create();
     a->output = report_output_create(on_report_due, a);
     a->connection = cib_connection_create(&a->snapshot, a->output, protocol, &cib_events);
+    a->heartbeat = service_heartbeat_create(a->connection, a->output);
 
     /* The parts that receive events exist before the connections send the first one. */
     a->proofs = fencing_proofs_create(&a->snapshot, a->output);
@@ -194,6 +199,7 @@ static void create_parts(struct adapter *a, unsigned protocol)
 
 static void destroy_parts(struct adapter *a)
 {
+    service_heartbeat_destroy(a->heartbeat);
     fencer_destroy(a->fencer);
     corosync_monitor_destroy(a->corosync);
     cib_connection_destroy(a->connection); /* this answers the requests that wait for a write */

@@ -79,6 +79,7 @@ if has_adapter
     'fencer.c',
     'fencing_proof.c',
     'forecast.c',
+    'heartbeat.c',
     'loss.c',
     'main.c',
     'output.c',

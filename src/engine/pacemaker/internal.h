@@ -31,6 +31,7 @@ struct pacemaker {
     bool leads;
     /* Reports that are under way describe differences from an older model. */
     bool awaits_whole_report;
+    bool adapter_lags;
     bool has_adapter_reported; /* the current adapter process has sent a report */
     enum start_order_state order;
     struct watched_node *watched;

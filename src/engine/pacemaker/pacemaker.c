@@ -207,11 +207,22 @@ static void on_adapter_line(void *context, const json_t *line)
         log_debug("report_unknown kind=%s", log_quote(kind));
 }
 
+static void on_adapter_lag(void *context, bool lags)
+{
+    struct pacemaker *p = context;
+    const struct engine_host *host = &p->options->host;
+    p->adapter_lags = lags;
+    if (host->lags)
+        host->lags(host->context, lags);
+}
+
 static void on_end_of_adapter(void *context)
 {
     struct pacemaker *p = context;
     const struct engine_host *host = &p->options->host;
     p->has_adapter_reported = p->adapter_leads = false;
+    if (p->adapter_lags) /* the next adapter may hang too, so another node should lead */
+        announce_availability(p, false);
     waits_end_all(&p->waits, host, ERR_CAN_NOT_COMPLETE, "clusport-pacemaker has ended");
     record_while_leading(p, record_lost_forecast, NULL);
     local_watch_forget_all(p->local);
@@ -228,7 +239,7 @@ static void on_end_of_adapter(void *context)
 static int pacemaker_start(struct engine *e, const struct engine_options *options)
 {
     const struct adapter_events events = {
-        .line = on_adapter_line, .ended = on_end_of_adapter, .context = e};
+        .line = on_adapter_line, .ended = on_end_of_adapter, .lags = on_adapter_lag, .context = e};
     const struct cluster *cluster = model_cluster(options->model);
     struct pacemaker *p = pacemaker_of(e);
     const char *program = options->adapter ? options->adapter : DEFAULT_ADAPTER;
