@@ -79,6 +79,11 @@ void heartbeat_end_epoch(struct corosync_replication *c)
     sd_event_source_set_enabled(c->heartbeat.tick, SD_EVENT_OFF);
 }
 
+bool heartbeat_allows_election(struct corosync_replication *c)
+{
+    return ++c->heartbeat.stalled_ticks < STALE_TICKS;
+}
+
 void heartbeat_set_lagging(struct replication *r, bool lags)
 {
     corosync_of(r)->heartbeat.engine_lags = lags;

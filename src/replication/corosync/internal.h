@@ -77,7 +77,7 @@ struct membership {
  *   EXPECTED ───── MESSAGE_LEADS ────► KNOWN   requests are sent
  *     │  requests wait                  ▲
  *     └─ 1 s ─► MISSING ─ MESSAGE_LEADS ┘
- *               new requests are refused; those that wait fail after 9 s more
+ *               new requests are refused; those that wait fail after 9 s more. With a majority, EXPECTED lasts up to 13 s
  *
  * heartbeat.c also changes KNOWN to MISSING while the states do not follow the cluster, and back. */
 enum leadership { LEADER_EXPECTED, LEADER_KNOWN, LEADER_MISSING };
@@ -242,6 +242,8 @@ bool leader_finish_batch(struct corosync_replication *c, uint64_t entry);
 int heartbeat_init(struct corosync_replication *c);
 void heartbeat_send(struct corosync_replication *c); /* if this node leads */
 void heartbeat_receive(struct corosync_replication *c, struct reader *in);
+/* Counts a second of an election, and returns whether the states may still pass for current. */
+bool heartbeat_allows_election(struct corosync_replication *c);
 void heartbeat_end_epoch(struct corosync_replication *c);
 void heartbeat_set_lagging(struct replication *r, bool lags);
 enum stall heartbeat_lasting_stall(const struct corosync_replication *c);

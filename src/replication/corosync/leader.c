@@ -20,10 +20,28 @@ void leader_miss(struct corosync_replication *c)
     corosync_start_timer(c->leader.timeout, GIVE_UP_AFTER_USEC);
 }
 
+static bool is_majority_present(const struct corosync_replication *c)
+{
+    struct replica_info info = {0};
+    size_t count = 0;
+    if (c->replica && !is_out_of_group(c))
+        replica_get_info(c->replica, &info);
+    for (size_t i = 0; i < info.voter_count; i++)
+        count += info.members[i].is_voter && info.members[i].is_member &&
+                 !info.members[i].has_other_history;
+    return !info.is_foreign && count > info.voter_count / 2;
+}
+
+/* With a majority the election is only slow, as on busy disks. */
 static int on_leader_timeout(sd_event_source *source, uint64_t usec, void *context)
 {
     struct corosync_replication *c = context;
-    (void)source, (void)usec;
+    (void)usec;
+    if (c->leader.leadership == LEADER_EXPECTED && is_majority_present(c) &&
+        heartbeat_allows_election(c)) {
+        corosync_start_timer(source, MISSING_AFTER_USEC);
+        return 0;
+    }
     if (c->leader.leadership != LEADER_MISSING) {
         leader_miss(c);
         return 0;

@@ -139,6 +139,24 @@ static void a_new_leader_repeats_only_unanswered_requests(void **state)
 
 /* ---- the leader ---- */
 
+static void a_slow_election_is_no_loss_of_quorum(void **state)
+{
+    struct test_node *leader = nodes_start(3), *asker = node_after(leader),
+                     *slow = node_after(asker);
+    (void)state;
+    nodes_settle();
+    pthread_mutex_lock(&slow->disk);
+    node_stop(leader);
+    AWAIT(asker->r->methods->leader(asker->r) == 0);
+    for (int seconds = 0; seconds < 10; seconds++)
+        clock_run_ms(1000);
+    const uint32_t code = node_request(asker, 10, &first);
+    pthread_mutex_unlock(&slow->disk);
+    assert_int_equal(code, 0);
+    assert_string_equal(asker->away, "");
+    AWAIT(first.is_answered);
+}
+
 static void requests_wait_for_a_leader_and_then_fail(void **state)
 {
     struct test_node *n = nodes_start(3);
@@ -449,6 +467,7 @@ int main(void)
         CASE(an_answer_waits_for_its_own_batch),
         CASE(large_batches_arrive_although_the_group_is_busy),
         CASE(a_new_leader_repeats_only_unanswered_requests),
+        CASE(a_slow_election_is_no_loss_of_quorum),
         CASE(requests_wait_for_a_leader_and_then_fail),
         CASE(the_survivor_of_two_continues_after_fencing),
         CASE(a_node_that_cannot_work_leads_only_if_none_can),
