@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -154,6 +156,12 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer step)
     end_running_step(s, status == 0 ? STEP_DONE : STEP_FAILED, warnings);
 }
 
+/* crm_resource could otherwise act long after the next leader has answered. pcs must finish, to leave all nodes alike. */
+static void end_with_adapter(_unused_ void *unused)
+{
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+}
+
 static void run_tool(struct running_step *s)
 {
     const json_t *arguments = json_array_get(s->plan->tools, 0);
@@ -165,7 +173,8 @@ static void run_tool(struct running_step *s)
     if (g_spawn_async_with_pipes(NULL, (gchar **)argv, NULL,
                                  G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
                                      G_SPAWN_STDOUT_TO_DEV_NULL,
-                                 NULL, NULL, &pid, NULL, NULL, &s->errors, &error)) {
+                                 s->plan->evicts ? NULL : end_with_adapter, NULL, &pid, NULL, NULL,
+                                 &s->errors, &error)) {
         g_child_watch_add(pid, on_exit_of_tool, s);
         return;
     }

@@ -81,7 +81,9 @@ json_t *intent_describe(const struct plan *p, const struct request_progress *pro
     struct cib_edit step = {0};
     const char *kind;
     if (json_array_size(p->tools) > 0) {
-        kind = p->evicts ? "eviction" : plan_next_cleanup(p) ? "cleanup" : "failure";
+        kind = p->evicts                                   ? "eviction"
+               : plan_next_cleanup(p) && !p->must_clean_up ? "preparation"
+                                                           : "tool";
     } else if (cib_edit_has_update(&p->edit)) {
         kind = "update";
         step.update = p->edit.update;
@@ -143,9 +145,9 @@ enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snap
     const char *node = json_field_text(json_object_get(intent, "request"), "node");
     if (is_step_of_kind(intent, "eviction"))
         return cluster_snapshot_find(snapshot, node) ? INTENT_UNKNOWN : INTENT_DONE;
-    /* A cleanup can be repeated. A simulated failure cannot, and leaves no lasting trace. */
+    /* A tool leaves no trace in the configuration. But the cleanup before a start is planned only while it is needed. */
     const bool is_write = is_step_of_kind(intent, "update") || is_step_of_kind(intent, "removal");
-    if (!is_write && !is_step_of_kind(intent, "cleanup"))
+    if (!is_write && !is_step_of_kind(intent, "preparation"))
         return INTENT_UNKNOWN;
     const int64_t digest = footprint_digest(json_object_get(intent, "footprint"), snapshot->tree);
     if (is_write && digest == intent_number(intent, "after"))
