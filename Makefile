@@ -96,6 +96,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_harmless.py $(abspath $(BUILD))
 	@tests/cluster/test_reasons.py $(abspath $(BUILD))
 	@tests/cluster/test_requests.py $(abspath $(BUILD))
+	@CLUSPORT_ROUNDS=20 tests/cluster/test_once.py $(abspath $(BUILD)) Faults
 	@tests/cluster/test_check.py $(abspath $(BUILD))
 	@tests/cluster/test_preview.py $(abspath $(BUILD))
 	@tests/cluster/test_why.py $(abspath $(BUILD))

@@ -3,11 +3,12 @@
 if has_adapter and has_corosync
   first = {'cluster': 'Cluster', 'harmless': 'Short', 'one_history': 'TwoNodes.test_node_is_fenced',
     'requests': 'Requests', 'watch': 'Watch.test_own_groups_are_recovered_and_others_reported'}
-  last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short'}
+  last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short',
+    'once': 'Faults'}
   foreach name, tests : first + last
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],
-      depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump], suite: 'plain',
+      depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, disk_example], suite: 'plain',
       timeout: 300, priority: name in first ? 2 : -1)
   endforeach
 endif

@@ -24,9 +24,9 @@ FOLDER = f"/tmp/clusport-lab-{NAME}"
 LAB = [f"{SOURCE}/tools/lab", "--name", NAME]
 
 
-def lab(*arguments, name=NAME, **options):
+def lab(*arguments, name=NAME, build=BUILD, **options):
     return subprocess.run([os.path.join(SOURCE, "tools/lab"), "--name", name, *arguments], text=True, timeout=180,
-                          stdin=subprocess.DEVNULL, env={**os.environ, "BUILD": BUILD}, **options)
+                          stdin=subprocess.DEVNULL, env={**os.environ, "BUILD": build}, **options)
 
 
 def primitive(name, agent, monitors=('interval="1h"',), meta=None, **parameters):
@@ -45,13 +45,14 @@ class Nodes(unittest.TestCase):
     """The nodes, and how tests ask them and do something to them."""
 
     nodes = NODES
+    build = BUILD  # the nodes begin with this one
     lab_options = ()  # with "--untidy", name_of() and node_of() translate between the lab's names and the cluster's
     # The lab begins with an old schema. Pacemaker 3 converts that in each run of the scheduler, which takes five times as long.
     has_newest_schema = False
 
     @classmethod
     def setUpClass(cls):
-        lab("up", str(len(cls.nodes)), *cls.lab_options, check=True)
+        lab("up", str(len(cls.nodes)), *cls.lab_options, build=cls.build, check=True)
         if cls.has_newest_schema:
             lab("node1", "cibadmin", "--upgrade", "--force", check=True)
 
