@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <string.h>
+#include <time.h>
 
 #include "base/error.h"
 #include "base/log.h"
@@ -20,6 +21,7 @@
 /* A request runs in steps, each of which begins when the one before has succeeded: it runs programs, writes the changed parts
  * of the CIB, removes elements from it, and waits for a group that moves. */
 
+#define MOVE_PATIENCE_SECONDS 300
 #define KEPT_ANSWERS 256
 #define CLEANUP_MS 10000 /* longest wait for the effect of a cleanup */
 #ifndef MOVE_IDLE_MS     /* the tests are less patient */
@@ -446,23 +448,40 @@ static void check_move(struct adapter_request *r, bool is_last)
     cib_edit_fini(&now.edit);
 }
 
-/* Gives a move up when no operation is pending. Operations of all resources count, because Pacemaker ends one transition
- * before it plans the next. */
+/* Operations of all resources count, because Pacemaker ends one transition before it plans the next. */
+static bool is_pacemaker_at_work(const struct cluster_snapshot *snapshot)
+{
+    RESOURCES_FOREACH(one, snapshot)
+    {
+        if (one->pending_operation)
+            return true;
+    }
+    return false;
+}
+
+/* Gives a move up when no operation is pending. */
 static gboolean on_move_idle(gpointer context)
 {
     struct adapter_request *r = context;
     struct request_runner *runner = r->runner;
     if (!cib_connection_is_current(runner->connection)) /* the next report derives it again */
         return G_SOURCE_CONTINUE;
-    RESOURCES_FOREACH(one, runner->snapshot)
-    {
-        if (one->pending_operation)
-            return G_SOURCE_CONTINUE;
-    }
+    if (is_pacemaker_at_work(runner->snapshot))
+        return G_SOURCE_CONTINUE;
     r->timer = 0;
     check_move(r, true); /* the answer frees r */
     upkeep_constraints(runner->upkeep);
     return G_SOURCE_REMOVE;
+}
+
+/* A busy cluster has no pending operation between two transitions either. The limit is for one that never comes to rest. */
+static void prolong_move(struct adapter_request *r)
+{
+    if (!is_pacemaker_at_work(r->runner->snapshot) ||
+        time(NULL) - r->progress.begun > MOVE_PATIENCE_SECONDS)
+        return;
+    g_source_remove(r->timer);
+    r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
 }
 
 static void await_arrival(struct adapter_request *r)
@@ -608,6 +627,7 @@ void adapter_request_state_changed(struct adapter_request *r)
     if (!r->runner->snapshot->tree) {
         interrupt_request(r);
     } else if (r->wait == WAIT_ARRIVAL) {
+        prolong_move(r);
         check_move(r, false);
     } else if (r->wait != WAIT_STORED) {
         r->wait = WAIT_NONE;

@@ -17,6 +17,7 @@ from harness import BUILD, until
 DONE = {0, 997, 5024}  # success, ERROR_IO_PENDING, ERROR_RESOURCE_PROPERTIES_STORED
 UNKNOWN = {1726, 1460}
 AWAY = {1722, 5073}  # the caller's own service does not answer, or is stopping
+NOT_ONLINE = 5004  # a leader whose CIB manager is stopped has not seen the probe after a cleanup
 SET_PRIVATE_PROPERTIES = 0x01400086
 AGENT = "ocf:recorded:Dummy"
 
@@ -121,7 +122,8 @@ class Caller:
             self.require(not (self.step.settles and self.step.observe()), "the agent has acted before the request")
             return
         code, now = self.doubt[0], self.step.observe()
-        self.require(code in UNKNOWN | AWAY, "a sound request was refused")
+        self.require(code in UNKNOWN | AWAY or (self.step.function, code) == ("FailClusterResource", NOT_ONLINE),
+                     "a sound request was refused")
         self.require(now == self.before or (code in UNKNOWN and now == self.step.after), "an error with an effect")
         self.tally[self.step.function, f"{code} {'done' if now == self.step.after else 'not done'}"] += 1
         self.doubt = None
