@@ -1,7 +1,8 @@
 # Real Pacemaker nodes. `make check-cluster` has the long tests too. These wait longer than all other tests, so the first set
 # starts first. The second one starts last, because its tests run Pacemaker's scheduler and need a share of the CPUs.
 if has_adapter and has_corosync
-  first = {'cluster': 'Cluster', 'harmless': 'Short', 'one_history': 'TwoNodes.test_node_is_fenced',
+  first = {'cluster': 'Cluster', 'hangs': 'TwoNodes.test_service_of_leader', 'harmless': 'Short',
+    'one_history': 'TwoNodes.test_node_is_fenced',
     'requests': 'Requests', 'watch': 'Watch.test_own_groups_are_recovered_and_others_reported'}
   last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short',
     'once': 'Faults'}

@@ -134,7 +134,8 @@ static int group_send(struct group *handle, const struct iovec *parts, size_t co
         for (size_t k = 0; k < count; k++)
             buffer_append(&d.data, parts[k].iov_base, parts[k].iov_len);
         struct reader in = reader_over(d.data.data, d.data.size);
-        const uint32_t type = reader_u32(&in) == 3 ? reader_u32(&in) : 0; /* a whole message */
+        const uint32_t type =
+            (reader_u32(&in) & 7) == 3 ? reader_u32(&in) : 0; /* a whole message */
         g->node->acks += &nodes[i] == g->node && type == MESSAGE_ACK;
         g->node->copy_wishes += &nodes[i] == g->node && type == MESSAGE_COPY_WANTED;
         if (d.data.size > 40) /* no ACK */

@@ -178,7 +178,8 @@ static void requests_wait_for_a_leader_and_then_fail(void **state)
     node_move(n, 0);
     nodes_await_leader();
     nodes_pass_ms(20);
-    assert_int_equal(clock_next_timer_ms(), UINT64_MAX);
+    for (size_t i = 0; i < 3; i++)
+        assert_false(sd_event_source_get_enabled(corosync_of(nodes[i].r)->leader.timeout, NULL));
     node_write(n, 10);
     assert_int_equal(n->revision, 1);
 }
@@ -452,11 +453,12 @@ static void states_are_stale_while_the_leader_is_silent(void **state)
     struct test_node *leader = nodes_start(2), *other = node_after(leader);
     (void)state;
     nodes_settle();
-    leader->send_error = -EAGAIN;
+    leader->side = 1; /* unlike node_move(), this leaves the members as they are */
     pass_seconds(14);
     assert_non_null(strstr(other->away, "leads, but does not answer"));
-    leader->send_error = 0;
-    AWAIT(!*other->away && !*leader->away);
+    leader->side = 0;
+    pass_seconds(1);
+    assert_string_equal(other->away, "");
     node_write(other, 10);
 }
 
