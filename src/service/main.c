@@ -15,6 +15,7 @@
 #include "base/fd_limit.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "service/identity.h"
 #include "service/journal_reader.h"
 #include "service/listen.h"
 #include "service/node/node_work.h"
@@ -108,6 +109,21 @@ static void on_pipeline_restart(void *context, bool empty)
     if (empty)
         s->aside_prefix = ASIDE_SOUND;
     sd_event_exit(s->loop, EXIT_SUCCESS);
+}
+
+/* The name usually arrives before the socket is served. If Corosync starts later, the service starts again, because clients and
+ * threads already use the machine's name. */
+static void on_pipeline_named(void *context, const char *name)
+{
+    struct service *s = context;
+    const char *own = identity_choose_name(s->options, name);
+    if (strcmp(own, s->options->node_name) == 0)
+        return;
+    log_info("node_named name=%s", log_quote(own));
+    if (s->listen_fd >= 0)
+        snprintf(s->options->node_name, sizeof(s->options->node_name), "%s", own);
+    else
+        on_pipeline_restart(s, false);
 }
 
 /* The system's databases may take long, so a thread looks the groups up. */
@@ -338,6 +354,7 @@ static int open_pipeline(struct service *s)
         .context = s,
         .ready = on_pipeline_ready,
         .published = on_pipeline_published,
+        .named = on_pipeline_named,
         .stopped = on_pipeline_stopped,
         .restart = on_pipeline_restart,
         .serve = node_serve,

@@ -228,7 +228,7 @@ static int parse_service_option(struct options *o, int option, const char *value
     case OPTION_CLUSTER_NAME:
         return parse_name_option("cluster-name", value, &o->cluster_name);
     case OPTION_NODE_NAME:
-        return parse_name_option("node-name", value, &o->node_name);
+        return parse_name_option("node-name", value, &o->machine_name);
     case OPTION_TYPES:
         o->types_path = value;
         return 0;
@@ -286,10 +286,11 @@ static void options_set_defaults(struct options *o)
 {
     if (gethostname(o->host_name, sizeof(o->host_name) - 1) < 0 || !o->host_name[0])
         strcpy(o->host_name, "node");
-    char *dot = strchr(o->host_name, '.');
-    if (dot && dot != o->host_name)
+    memcpy(o->short_host_name, o->host_name, sizeof(o->short_host_name));
+    char *dot = strchr(o->short_host_name, '.');
+    if (dot && dot != o->short_host_name)
         *dot = '\0';
-    o->node_name = o->host_name;
+    o->machine_name = o->short_host_name;
     o->cluster_name = DEFAULT_CLUSTER_NAME;
     o->state_dir = DEFAULT_STATE_DIR;
     o->socket_path = DEFAULT_SOCKET;
@@ -313,5 +314,6 @@ int options_parse(struct options *o, int argc, char *argv[])
         fprintf(stderr, "clusportd: '%s' is not an option; see clusportd --help\n", argv[optind]);
         return -EINVAL;
     }
+    snprintf(o->node_name, sizeof(o->node_name), "%s", o->machine_name);
     return 0;
 }

@@ -13,8 +13,10 @@
 
 struct options {
     const char *state_dir, *socket_path;
-    const char *cluster_name, *node_name;
-    bool use_pacemaker; /* the engine is Pacemaker, not the embedded one */
+    const char *cluster_name;
+    const char *machine_name; /* value of --node-name, or short_host_name */
+    char node_name[256];      /* machine_name, until the cluster names the node: identity.h */
+    bool use_pacemaker;       /* the engine is Pacemaker, not the embedded one */
     /* These are NULL for the engine's defaults. */
     const char *types_path, *ocf_path, *adapter, *networks;
     const char *corosync;                 /* NULL for the installed module */
@@ -25,7 +27,7 @@ struct options {
     uint32_t feed_size;
     bool print_status, print_running;
     bool recovers;
-    char host_name[256];
+    char host_name[256], short_host_name[256];
     char absolute_ocf_path[PATH_MAX];
 };
 

@@ -124,6 +124,9 @@ uint32_t request_check_states(struct request *r);
         const struct type *it = *name ? model_##type(request_model(r), name) : NULL;               \
         return it ? request_open(r, RPC_CONTEXT_##kind, it->o.id, ret) : (not_found);              \
     }                                                                                              \
+    OPEN_AND_CLOSE_OPERATIONS(Type, type)
+/* Defines the same operations for a type that has its own function open_TYPE(). */
+#define OPEN_AND_CLOSE_OPERATIONS(Type, type)                                                      \
     OPERATION(Open##Type)                                                                          \
     {                                                                                              \
         return open_##type(r, a->name, &a->type);                                                  \

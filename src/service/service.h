@@ -16,7 +16,7 @@
 
 /* The state of clusportd. The loop's thread owns all of it. */
 struct service {
-    const struct options *options;
+    struct options *options;
     struct access_rules access;
     sd_event *loop;
     struct pipeline *pipeline;

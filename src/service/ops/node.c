@@ -3,10 +3,17 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "service/identity.h"
 #include "service/ops/codes.h"
 #include "service/request.h"
 
-OPEN_AND_CLOSE(Node, node, NODE, ERR_CLUSTER_NODE_NOT_FOUND)
+static uint32_t open_node(struct request *r, const char *name, struct rpc_context *ret)
+{
+    const struct node *n = identity_find_node(r->service->options, request_model(r), name);
+    return n ? request_open(r, RPC_CONTEXT_NODE, n->o.id, ret) : ERR_CLUSTER_NODE_NOT_FOUND;
+}
+
+OPEN_AND_CLOSE_OPERATIONS(Node, node)
 
 OPERATION(GetNodeState)
 {
@@ -142,7 +149,8 @@ PRIVATE_OPERATION(ListNodeAddresses)
 {
     const struct model *m = request_model(r);
     const struct map *nodes = model_objects(m, OBJECT_NODE);
-    const char *own_name = r->service->options->node_name;
+    /* Clients log in to hosts, so the first line names this machine even if the cluster has another name for it. */
+    const char *own_name = r->service->options->machine_name;
     _cleanup_(buffer_fini) struct buffer lines = {0};
     append_node_addresses(m, own_name, &lines);
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {

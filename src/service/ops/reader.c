@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "service/request.h"
 
 /* Named readers, each held by one program in the whole cluster. The model has their state. This file names their holders: a
@@ -20,6 +21,12 @@ void readers_end_earlier(struct service *s)
     own_request(s, &(struct model_command){.kind = COMMAND_END_READER,
                                            .object_id = s->options->node_name,
                                            .new_id = now});
+    /* Release 1.0.0 has put the machine's name into its holders. */
+    const char *machine = s->options->machine_name;
+    const struct node *n = model_node(pipeline_model(s->pipeline), machine);
+    if (strcmp(machine, s->options->node_name) != 0 &&
+        (!n || text_equal(n->o.name, s->options->node_name)))
+        readers_end(s, machine);
 }
 
 static const char *holder_of_client(struct request *r)
