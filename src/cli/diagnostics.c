@@ -10,16 +10,32 @@
 #include <clusport.h>
 #include <jansson.h>
 
+#include "base/log.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
 /* This file prints all messages on standard error: lines for people, or with --format json one object per line. */
 
-static bool is_json;
+static bool is_json, never_waits;
 
 void complain_as_json(bool as_json)
 {
     is_json = as_json;
+}
+
+void complain_without_waiting(void)
+{
+    never_waits = true;
+}
+
+/* Frees the line. */
+static void put_complaint_line(char *line)
+{
+    if (never_waits)
+        log_output_write(line, strlen(line));
+    else
+        fputs(line, stderr);
+    free(line);
 }
 
 /* Replaces bytes that are not UTF-8, as in a path that the message quotes: JSON cannot hold them. */
@@ -47,17 +63,17 @@ static void print_complaint(const struct cli *cli, const char *key, const char *
             json_object_set_new(object, "code", json_integer(error));
         set_complaint_text(object, "hint", hint);
         char *line = json_text(object, JSON_COMPACT);
-        fprintf(stderr, "%s\n", line);
+        put_complaint_line(formatted_text("%s\n", line));
         free(line);
         json_decref(object);
         return;
     }
     char *local = with_local_times(text), *safe = escape_controls(local, "");
-    fprintf(stderr, "clusport: %s%s%s\n", command, *command ? ": " : "", safe);
+    put_complaint_line(formatted_text("clusport: %s%s%s\n", command, *command ? ": " : "", safe));
     free(safe);
     free(local);
     if (hint)
-        fprintf(stderr, "%s\n", hint);
+        put_complaint_line(formatted_text("%s\n", hint));
 }
 
 int cli_usage(const struct cli *cli, const char *format, ...)

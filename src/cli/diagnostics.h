@@ -12,6 +12,8 @@
 
 /* Chooses whether each message is a JSON object: {"error": ..., "command": ..., "code": ..., "hint": ...}. */
 void complain_as_json(bool as_json);
+/* From now on, messages do not wait for a reader that has stalled, and may be dropped. This is for daemons. */
+void complain_without_waiting(void);
 /* Each of these prints an error and returns the exit code for it. */
 int cli_usage(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));
 int cli_bad_argument(const struct cli *cli, const char *argument);

@@ -135,6 +135,8 @@ static int parse_watch_options(struct cli *cli, int argc, char **argv, struct wa
         return cli_usage(cli, "--retry needs --exec");
     o->hook.command = run ? run : pipe;
     o->hook.is_pipe = pipe != NULL;
+    if (o->hook.command)
+        complain_without_waiting();
     o->port.fSnapshot = is_initial;
     if (o->port.fSince && o->port.fSnapshot)
         return cli_usage(cli, "--since and --initial cannot be combined");

@@ -96,6 +96,7 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
     sigprocmask(SIG_BLOCK, &ending, NULL);
     /* Older versions of libmicrohttpd leave this to the program if they use TLS. */
     signal(SIGPIPE, SIG_IGN);
+    complain_without_waiting();
     const struct connection_limits limits = connections_set_limits();
     _cleanup_close_ int end = eventfd(0, EFD_CLOEXEC); /* is readable from the signal on */
     if (end < 0 || !metrics_start(cli, end))

@@ -2,9 +2,13 @@
 #include <ctype.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include "base/base64.h"
 #include "base/buffer.h"
@@ -301,6 +305,93 @@ static void write_long_lines(void)
     log_error("%s", text);
 }
 
+#define UNREAD_LINES 20000
+
+/* Returns when the child has logged all lines. It lives on. */
+static pid_t log_in_child(int writer)
+{
+    int done[2];
+    char byte;
+    assert_int_equal(pipe(done), 0);
+    const pid_t child = fork();
+    assert_true(child >= 0);
+    if (child == 0) {
+        dup2(writer, STDERR_FILENO);
+        for (int i = 0; i < UNREAD_LINES; i++)
+            log_info("%0200d", i);
+        close(done[1]);
+        pause();
+        _exit(1);
+    }
+    close(done[1]);
+    assert_int_equal(read(done[0], &byte, 1), 0);
+    close(done[0]);
+    return child;
+}
+
+/* Logs far more than fits, and only then reads: each line must be there in its turn, or be counted in its place. */
+static void expect_lines_or_their_count(int reader, int writer)
+{
+    static const char lost_prefix[] = "log_lines_lost count=";
+    const int flags = fcntl(writer, F_GETFL);
+    FILE *in = fdopen(reader, "r");
+    char line[256];
+    long next = 0, lost = 0;
+    assert_non_null(in);
+    const pid_t child = log_in_child(writer);
+    const int flags_in_stall = fcntl(writer, F_GETFL);
+    while (next < UNREAD_LINES && fgets(line, sizeof(line), in)) {
+        if (strncmp(line, lost_prefix, strlen(lost_prefix)) == 0) {
+            lost = strtol(line + strlen(lost_prefix), NULL, 10);
+            next += lost;
+        } else if (strspn(line, "0123456789") == 200 && strtol(line, NULL, 10) == next) {
+            next++;
+        } else {
+            break;
+        }
+    }
+    kill(child, SIGKILL);
+    waitpid(child, NULL, 0);
+    close(writer);
+    fclose(in);
+    assert_int_equal(next, UNREAD_LINES);
+    assert_true(lost > 0);
+    assert_int_equal(flags_in_stall, flags);
+}
+
+static void test_stalled_pipe(_unused_ void **state)
+{
+    int ends[2];
+    assert_int_equal(pipe(ends), 0);
+    expect_lines_or_their_count(ends[0], ends[1]);
+}
+
+static void test_stalled_nonblocking_pipe(_unused_ void **state)
+{
+    int ends[2];
+    assert_int_equal(pipe(ends), 0);
+    assert_int_equal(fcntl(ends[1], F_SETFL, O_NONBLOCK), 0);
+    expect_lines_or_their_count(ends[0], ends[1]);
+}
+
+static void test_stalled_socket(_unused_ void **state)
+{
+    int ends[2];
+    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
+    expect_lines_or_their_count(ends[0], ends[1]);
+}
+
+static void test_stalled_terminal(_unused_ void **state)
+{
+    char name[64];
+    const int master = posix_openpt(O_RDWR | O_NOCTTY);
+    assert_int_equal(unlockpt(master), 0);
+    assert_int_equal(ptsname_r(master, name, sizeof(name)), 0);
+    const int terminal = open(name, O_WRONLY | O_NOCTTY);
+    assert_true(terminal >= 0);
+    expect_lines_or_their_count(master, terminal);
+}
+
 static void test_log(void **state)
 {
     char out[16384];
@@ -464,6 +555,10 @@ int main(void)
         cmocka_unit_test(test_json_is_written),
         cmocka_unit_test(test_buffer_and_reader_agree),
         cmocka_unit_test(test_log),
+        cmocka_unit_test(test_stalled_pipe),
+        cmocka_unit_test(test_stalled_nonblocking_pipe),
+        cmocka_unit_test(test_stalled_socket),
+        cmocka_unit_test(test_stalled_terminal),
         cmocka_unit_test(test_a_buffer_is_taken_with_its_size),
         cmocka_unit_test(test_a_failed_buffer_takes_nothing),
         cmocka_unit_test(test_quoted_values_fit_and_have_no_control_characters),
