@@ -76,6 +76,9 @@ struct agent_options {
     void (*lost)(void *context, const char *resource_id, const char *what);
     /* Reports a new last line that an agent has printed during a start or stop. May be NULL. */
     void (*said)(void *context, const char *resource_id, const char *line);
+    /* Says after each attempt why the resource's agent cannot be run, or NULL if it runs. It may be called from within agent_start().
+     * May be NULL. */
+    void (*hindered)(void *context, const char *resource_id, const char *obstacle);
     void *check_context;
 };
 

@@ -233,6 +233,14 @@ static uint32_t operation_choose_timeout(const struct operation *o)
 static int on_operation_deadline(sd_event_source *source, uint64_t usec, void *userdata);
 static int on_operation_retry(sd_event_source *source, uint64_t usec, void *userdata);
 
+static void report_agent_obstacle(const struct operation *o, const char *obstacle)
+{
+    const struct agent_options *options = &o->runner->options;
+
+    if (options->hindered && !o->metadata)
+        options->hindered(options->check_context, o->resource_id, *obstacle ? obstacle : NULL);
+}
+
 /* Starts an attempt. The start or poll of an address first waits for its link's carrier, and fails without it: only
  * some versions of the stock agent look at the link, and they fail at the shortest interruption. */
 static void operation_attempt(struct operation *o)
@@ -253,6 +261,7 @@ static void operation_attempt(struct operation *o)
     int r = o->class->start(o);
     if (r < 0)
         operation_retry(o, strerror(-r));
+    report_agent_obstacle(o, o->obstacle);
 }
 
 static int operation_launch(struct operation *o)
@@ -516,6 +525,9 @@ int agent_start(struct agent_runner *r, const struct agent_task *task,
             return error;
         }
     } else {
+        const struct agent_metadata *m = map_get(r->metadata, o->spec);
+        if (m && m->question) /* it has already tried to run the agent */
+            report_agent_obstacle(o, m->question->obstacle);
         *r->waiting_end = o;
         r->waiting_end = &o->next;
     }
@@ -543,6 +555,7 @@ static int runner_copy_options(struct agent_runner *r, const struct agent_option
     r->options.check = options->check;
     r->options.lost = options->lost;
     r->options.said = options->said;
+    r->options.hindered = options->hindered;
     r->options.check_context = options->check_context;
     if (!r->options.ocf_path || !r->options.node_name || !r->options.cluster_name)
         return -ENOMEM;

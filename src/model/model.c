@@ -280,6 +280,7 @@ void object_free(struct object *o)
         free(((struct resource *)o)->loss);
         free(((struct resource *)o)->plain_detail);
         free(((struct resource *)o)->progress);
+        free(((struct resource *)o)->obstacle);
         free(((struct resource *)o)->requester);
         property_table_fini(&((struct resource *)o)->started_with);
         break;

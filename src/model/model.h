@@ -162,6 +162,8 @@ void model_record_checked(struct model *m, const struct resource *r);
 /* Keeps the last line of the agent that starts or stops the resource, until its next state. This makes no
  * change, and needs no transaction. */
 void model_record_progress(const struct resource *r, const char *line);
+/* Keeps why the resource's agent cannot be run, or NULL if it can. This needs no transaction either. */
+void model_record_obstacle(const struct resource *r, const char *obstacle);
 /* Records the failures that Pacemaker counts for r, as "NODE=COUNT" with spaces between them. */
 void model_record_fail_counts(struct model *m, const struct resource *r, const char *counts);
 /* Emits an event that changes no object. `c` has its kind, names and detail, and `values` become its new value. */

@@ -195,6 +195,7 @@ struct resource {
      * and unknown in a mirror. */
     int64_t checked_ns;
     char *progress; /* last line of the agent during a start or stop, or NULL; not stored */
+    char *obstacle; /* why the last attempt could not run the agent, or NULL; not stored */
     /* The client whose request the resource is carrying out, or NULL. This is not stored. */
     struct change_actor *requester;
     char *failure; /* reason of the last failure, for people, or NULL */

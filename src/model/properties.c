@@ -207,6 +207,8 @@ static char *describe_wait(const struct resource *r)
             return text_format("waits until '%s' is %s", other->name,
                                starts ? "online" : "offline");
     }
+    if (r->obstacle)
+        return text_format("cannot be %s: %s", starts ? "started" : "stopped", r->obstacle);
     return text_format("%s%s%s",
                        starts ? "its start has not ended yet" : "its agent is still running",
                        r->progress ? ": " : "", text_or_empty(r->progress));
@@ -274,6 +276,8 @@ static char *describe_state(const struct model *m, const struct object *o)
         if (dependent->state == RESOURCE_OFFLINE_PENDING)
             return text_format("waits until '%s' is offline; %s", dependent->name, object_note(o));
     }
+    if (r && r->obstacle && (!r->verified || (o->state == RESOURCE_ONLINE && !*object_note(o))))
+        return text_format("cannot be checked: %s", r->obstacle);
     if (!r || *object_note(o))
         return strdup(object_note(o));
     _cleanup_free_ char *wait =

@@ -42,6 +42,8 @@ void model_record_state(struct model *m, const struct resource *r, enum resource
     uint32_t old_state = o->state;
     if (state != old_state)
         model_record_progress(r, NULL);
+    if (state != old_state && state == RESOURCE_FAILED)
+        model_record_obstacle(r, NULL);
     if (state != RESOURCE_ONLINE) {
         ((struct resource *)r)->in_maintenance = false;
         loss_forget((struct resource *)r);
@@ -222,15 +224,24 @@ void model_record_checked(struct model *m, const struct resource *r)
     ((struct resource *)r)->checked_ns = model_time(m);
 }
 
+static void replace_agent_text(const struct resource *r, char **field, const char *text)
+{
+    free(*field);
+    *field = text ? strdup(text) : NULL;
+    if (*field) {
+        text_make_utf8(*field);
+        hide_secrets(&r->o, *field);
+    }
+}
+
 void model_record_progress(const struct resource *r, const char *line)
 {
-    struct resource *own = (struct resource *)r;
-    free(own->progress);
-    own->progress = line ? strdup(line) : NULL;
-    if (own->progress) {
-        text_make_utf8(own->progress);
-        hide_secrets(&own->o, own->progress);
-    }
+    replace_agent_text(r, &((struct resource *)r)->progress, line);
+}
+
+void model_record_obstacle(const struct resource *r, const char *obstacle)
+{
+    replace_agent_text(r, &((struct resource *)r)->obstacle, obstacle);
 }
 
 /* ---- failovers ---- */

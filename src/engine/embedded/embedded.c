@@ -236,6 +236,15 @@ static void on_agent_progress(void *context, const char *resource_id, const char
         model_record_progress(r, line);
 }
 
+static void on_agent_hindered(void *context, const char *resource_id, const char *obstacle)
+{
+    struct embedded *m = context;
+    const struct resource *r = model_resource(m->options->model, resource_id);
+
+    if (r)
+        model_record_obstacle(r, obstacle);
+}
+
 static void embedded_fire_timer(struct embedded *m, uint64_t id)
 {
     struct change_actor actor = engine_actor(m->options, REASON_ENGINE);
@@ -420,6 +429,7 @@ static int embedded_start(struct engine *e, const struct engine_options *options
                                        .check = on_resource_suspect,
                                        .lost = on_resource_loss,
                                        .said = on_agent_progress,
+                                       .hindered = on_agent_hindered,
                                        .check_context = m};
     int r = embedded_open_parts(m);
     if (r >= 0 && !model_cluster(options->model))

@@ -103,6 +103,28 @@ class Reasons(CommandTest):
         self.assertIn("this machine does not have the address 127.1.2.3", self.note("address", "Failed"))
         self.assertIn(f"{folder} is not mounted", self.note("disk", "Failed"))
 
+    def test_agent_that_cannot_be_run(self):
+        agents = f"{self.service.folder}/agents"
+        os.makedirs(f"{agents}/own")
+        agent = write_script(f"{agents}/own/a", 'case $1 in start) touch "$0.on" ;; stop) rm -f "$0.on" ;; monitor) [ -e "$0.on" ] || exit 7 ;; esac')
+        self.service.stop()
+        self.service.start(options=["--ocf-path", agents])
+        self.addCleanup(self.service.restart)
+        self.create("a", "ocf:own:a", "--unchecked")
+        self.done("resource", "online", "a", "--wait")
+        self.service.stop()
+        os.rename(agent, agent + ".away")
+        self.service.start(options=["--ocf-path", agents])
+        until(lambda: "cannot be checked: the agent ocf:own:a is not installed" in self.done("resource", "show", "a"))
+        self.done("resource", "offline", "a")
+        until(lambda: "cannot be stopped: the agent ocf:own:a is not installed" in self.done("resource", "show", "a"))
+        os.chmod(agent + ".away", 0o644)
+        os.rename(agent + ".away", agent)
+        until(lambda: f"cannot be stopped: {agent} is not executable" in self.done("resource", "show", "a"))
+        os.chmod(agent, 0o755)
+        self.await_state("offline", "a")
+        self.assertFalse(os.path.exists(agent + ".on"))
+
 
 if __name__ == "__main__":
     need_namespaces(*NAMESPACES)
