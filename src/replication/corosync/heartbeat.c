@@ -11,6 +11,7 @@
 #define HEARTBEAT_USEC 1000000u
 #define STALE_TICKS 13 /* by then a hung process has been killed, and another node leads */
 #define SILENT_TICKS 3
+#define OFFER_TICKS 5 /* each offer causes an election, which the same node may win */
 
 enum stall heartbeat_lasting_stall(const struct corosync_replication *c)
 {
@@ -32,15 +33,28 @@ void heartbeat_send(struct corosync_replication *c)
     buffer_append_u32(&m, h->engine_lags   ? STALL_ENGINE
                           : has_same_batch ? STALL_COMMIT
                                            : STALL_NONE);
+    buffer_append_u32(&m, !c->leader.can_lead);
     channel_send(c->channel, &m, false);
+}
+
+/* A node without Pacemaker wins an election if its journal is longer. The states would then stand still. */
+static void offer_to_lead(struct corosync_replication *c)
+{
+    if (!c->leader.can_lead || is_leader(c) || c->heartbeat.offer_ticks > 0 ||
+        replica_needs_copy(c->replica))
+        return;
+    c->heartbeat.offer_ticks = OFFER_TICKS;
+    corosync_send_signal(c, MESSAGE_ABLE);
 }
 
 void heartbeat_receive(struct corosync_replication *c, struct reader *in)
 {
     struct heartbeat *h = &c->heartbeat;
-    const uint32_t stall = reader_u32(in);
+    const uint32_t stall = reader_u32(in), is_unable = reader_u32(in);
     if (in->failed)
         return;
+    if (is_unable)
+        offer_to_lead(c);
     if (!h->is_expected)
         corosync_start_timer(h->tick, HEARTBEAT_USEC);
     h->is_expected = true;
@@ -64,17 +78,17 @@ static int on_heartbeat_tick(sd_event_source *source, uint64_t usec, void *conte
     corosync_start_timer(source, HEARTBEAT_USEC);
     heartbeat_send(c);
     h->silent_ticks++;
-    if (++h->stalled_ticks < STALE_TICKS || c->leader.leadership != LEADER_KNOWN)
-        return 0;
-    leader_miss(c);
-    if (c->leader.can_lead && !is_leader(c)) /* a node that cannot lead may have won the election */
-        corosync_send_signal(c, MESSAGE_ABLE);
+    h->offer_ticks -= h->offer_ticks > 0;
+    if (++h->stalled_ticks >= STALE_TICKS && c->leader.leadership == LEADER_KNOWN)
+        leader_miss(c);
     return 0;
 }
 
 /* An election does not end a stall: the same node may lead again. */
 void heartbeat_end_epoch(struct corosync_replication *c)
 {
+    if (c->leader.leadership == LEADER_KNOWN && !c->heartbeat.is_expected)
+        c->heartbeat.stalled_ticks = 0; /* a leader of release 1.0.0 has worked until now */
     c->heartbeat.is_expected = false;
     sd_event_source_set_enabled(c->heartbeat.tick, SD_EVENT_OFF);
 }

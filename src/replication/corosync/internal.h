@@ -113,6 +113,7 @@ struct heartbeat {
     enum stall stall;       /* at the last heartbeat */
     unsigned silent_ticks;  /* since the last heartbeat */
     unsigned stalled_ticks; /* since the last one with STALL_NONE */
+    unsigned offer_ticks;   /* until this node may offer to lead again */
     uint64_t batch_count;   /* leader.batch_count when the last heartbeat was sent */
     uint64_t published;     /* jobs.last_published when the last one was received */
 };

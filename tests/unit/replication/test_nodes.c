@@ -245,6 +245,20 @@ static void a_node_that_cannot_work_leads_only_if_none_can(void **state)
     assert_int_equal(able->joins, joins);
 }
 
+static void a_longer_journal_does_not_keep_the_lead_without_pacemaker(void **state)
+{
+    struct test_node *a = nodes_start(2), *b = node_after(a);
+    (void)state;
+    node_move(b, 1);
+    a->r->methods->fenced(a->r, b->id, true);
+    node_write(a, 10);
+    set_able(a, false);
+    node_move(b, 0);
+    for (int seconds = 0; seconds < 20; seconds++)
+        nodes_pass_ms(1000);
+    AWAIT(b->leads);
+}
+
 /* ---- the administrator ---- */
 
 static void the_first_start_waits_for_a_majority(void **state)
@@ -473,6 +487,7 @@ int main(void)
         CASE(requests_wait_for_a_leader_and_then_fail),
         CASE(the_survivor_of_two_continues_after_fencing),
         CASE(a_node_that_cannot_work_leads_only_if_none_can),
+        CASE(a_longer_journal_does_not_keep_the_lead_without_pacemaker),
         CASE(the_first_start_waits_for_a_majority),
         CASE(a_recovered_history_replaces_the_old_one),
         CASE(questions_reach_one_node_within_limits),
