@@ -29,8 +29,7 @@ struct proc_stat {
     uint64_t start_ticks; /* since the machine's start */
     uint64_t cpu_ticks;   /* of all its threads, and of the children that it has reaped */
     bool is_zombie, has_terminal;
-    bool is_stopped; /* by a signal */
-    bool is_active;  /* it runs, or waits for a CPU or a disk */
+    bool is_active; /* it runs, or waits for a CPU or a disk */
 };
 
 bool proc_read_stat(pid_t pid, struct proc_stat *ret);

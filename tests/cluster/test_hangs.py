@@ -7,12 +7,14 @@ from nodes import Nodes, main
 
 
 class ThreeNodes(Nodes):
+    lab_options = ("--untidy",)
+
     def roles(self):
         """Returns the leader and another node, when all nodes vote."""
         def find_leader():
             views = [self.status(node)["journals"] for node in self.nodes]
             return all([n["state"] for n in view["nodes"]] == ["voter"] * len(self.nodes) for view in views) and views[0]["leader"]
-        leader = until(find_leader, "a leader and the votes of all nodes")
+        leader = self.node_of(until(find_leader, "a leader and the votes of all nodes"))
         return leader, self.others(leader)[0]
 
     def hang(self, node, *programs):
@@ -30,7 +32,7 @@ class ThreeNodes(Nodes):
         leader, other = self.roles()
         pids = self.hang(leader, *programs)
         until(lambda: self.status(other)["stale"], "stale states")
-        self.assertIn(f"{leader} leads, but {reason}", self.status(other)["journals"]["away"])
+        self.assertIn(f"{self.name_of(leader)} leads, but {reason}", self.status(other)["journals"]["away"])
         self.inside(leader, "kill", "-CONT", *pids)
         until(lambda: not any(self.status(node)["stale"] for node in self.nodes), "current states")
         self.see_stop(other, name)

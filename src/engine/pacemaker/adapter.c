@@ -13,7 +13,6 @@
 #include "base/child.h"
 #include "base/fd_limit.h"
 #include "base/log.h"
-#include "base/proc.h"
 #include "base/silence.h"
 #include "model/json_text.h"
 
@@ -106,14 +105,6 @@ static void kill_hung_adapter(struct adapter_process *a)
     kill(a->pid, SIGKILL);
     log_error("adapter_hangs consequence=%s", log_quote("the service kills it"));
     a->silence = (struct silence){0};
-}
-
-void adapter_kill_if_stalled(struct adapter_process *a)
-{
-    struct proc_stat stat;
-    if (a->pid && (a->silence.idle_ticks > OVERDUE_TICKS ||
-                   (proc_read_stat(a->pid, &stat) && stat.is_stopped)))
-        kill_hung_adapter(a);
 }
 
 static int on_adapter_tick(sd_event_source *source, uint64_t now, void *context)

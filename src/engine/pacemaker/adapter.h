@@ -34,7 +34,5 @@ int adapter_create(sd_event *loop, const char *program, const struct adapter_eve
 void adapter_destroy(struct adapter_process *a); /* accepts NULL */
 /* Sends one or more lines, each with its '\n'. Returns 0, -ENOTCONN while the adapter does not run, or -ENOMEM. */
 int adapter_send(struct adapter_process *a, const struct buffer *line);
-/* Kills an adapter that seems to hang, without waiting for certainty. It might otherwise wake up and carry out old requests. */
-void adapter_kill_if_stalled(struct adapter_process *a);
 
 #endif

@@ -342,7 +342,7 @@ static void an_adapter_without_heartbeats_may_be_silent(void **state)
     assert_false(s.lags);
     assert_return_code(kill(pid, SIGCONT), errno);
     assert_int_equal(await_hang(*state, &s, 2), pid);
-    adapter_kill_if_stalled(s.process);
+    assert_return_code(kill(pid, SIGKILL), errno);
     await_count(*state, &s.end_count, 1);
     end_script(&s, "[]");
 }

@@ -1,5 +1,5 @@
 incident_stage = executable('stage', 'stage.c', 'history.c',
-  link_args: '-Wl,--wrap=sd_id128_get_boot,--wrap=adapter_create,--wrap=adapter_destroy,--wrap=adapter_send,--wrap=adapter_kill_if_stalled',
+  link_args: '-Wl,--wrap=sd_id128_get_boot,--wrap=adapter_create,--wrap=adapter_destroy,--wrap=adapter_send',
   dependencies: [engine_dep, support_dep, frozen_clock_dep])
 test('incident-scenarios', play, args: [play_args, meson.current_source_dir() / 'scenarios'], depends: incident_stage,
   suite: 'unit', timeout: 120)

@@ -60,11 +60,6 @@ WRAP(void, adapter_destroy, struct adapter_process *a)
     (void)a;
 }
 
-WRAP(void, adapter_kill_if_stalled, struct adapter_process *a)
-{
-    (void)a;
-}
-
 WRAP(int, adapter_send, struct adapter_process *a, const struct buffer *line)
 {
     (void)a;
