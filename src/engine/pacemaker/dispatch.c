@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/error.h"
 #include "engine/pacemaker/internal.h"
+#include "engine/pacemaker/mismatch.h"
 #include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/request.h"
 #include "engine/types.h"
@@ -100,6 +101,13 @@ uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model
         return ERR_CLUSTER_NODE_NOT_READY;
     if (pending_must_queue(p, in->kind))
         return pending_queue(p, number, in);
+    _cleanup_free_ char *mismatch = NULL;
+    if (mismatch_describe(p->options->model, in, &mismatch) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (mismatch) {
+        p->options->host.explain(p->options->host.context, mismatch);
+        return ERR_INVALID_STATE;
+    }
     if (is_for_order(in->kind))
         return pending_change_order(p, number, in);
     if (in->kind == COMMAND_AWAIT_FORECAST)

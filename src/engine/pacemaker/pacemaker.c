@@ -10,8 +10,10 @@
 #include "base/paths.h"
 #include "engine/pacemaker/internal.h"
 #include "engine/pacemaker/mirror.h"
+#include "engine/pacemaker/mismatch.h"
 #include "engine/transaction.h"
 #include "engine/types.h"
+#include "engine/unused_state.h"
 #include "model/forecast.h"
 
 /* The engine for clusters, where Pacemaker decides. The adapter reports what Pacemaker and Corosync say (adapter.c), the
@@ -103,7 +105,11 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     pacemaker_begin(p, &actor, &out);
     if (model_cluster(p->options->model))
         begin_to_record(p);
+    const bool is_renumbered = mismatch_remove_renumbered(p->options->model, line);
     mirror_apply(p->options->model, line);
+    /* Only a whole report has the objects that the model has missed, or that belong to a renumbered node. */
+    if ((mismatch_record(p->options->model, line) || is_renumbered) && !is_whole)
+        send_adapter_command(p, json_pack("{s:s}", "command", "report"));
     if (has_change_of_kind(&out.changes, CHANGE_GROUP_PRIVATE_PROPERTY))
         forecast_record_risks(p->options->model);
     if (p->recorder.tracker)
@@ -245,6 +251,8 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
     const char *program = options->adapter ? options->adapter : DEFAULT_ADAPTER;
     p->options = options;
     p->leads = !options->follows;
+    if (is_unused_embedded_state(options->model))
+        return ENGINE_UNUSED_STATE;
     if (cluster && !cluster->is_mirror) {
         log_error(
             "wrong_state_folder state_dir=%s reason=%s", log_quote(options->state_dir),

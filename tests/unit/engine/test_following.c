@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "adapter_fixture.h"
+#include "engine/unused_state.h"
 
 #include "base/clock.h"
 
@@ -400,7 +401,7 @@ static void the_engine_does_not_start_in_the_wrong_place(void **state)
     other->methods->free(other);
     engine_start(f);
     assert_int_equal(engine_pacemaker_create(&other), 0);
-    assert_int_equal(other->methods->start(other, &f->options), -EEXIST);
+    assert_int_equal(other->methods->start(other, &f->options), ENGINE_UNUSED_STATE);
     other->methods->free(other);
 }
 
