@@ -26,7 +26,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no quorum"
-          description: "The node cannot reach enough other nodes; `clusport status` lists them."
+          description: "Corosync has no quorum, or clusportd runs on too few nodes; `clusport status` says which."
       - alert: ClusterInMaintenance
         expr: clusport_maintenance == 1
         for: 1h

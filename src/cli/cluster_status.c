@@ -234,6 +234,24 @@ static json_t *read_journals(HCLUSTER cluster)
     return journals ? journals : json_null();
 }
 
+/* Puts the warning of this node's service before that of the cluster. */
+static void add_service_warning(json_t *summary)
+{
+    const char *own = json_text_field(json_object_get(summary, "journals"), "warning");
+    const char *shared = json_text_field(summary, "warning");
+    char *both = join_two(own, *own && *shared ? "; " : "", shared);
+    json_object_set_new(summary, "warning", json_string(both));
+    free(both);
+}
+
+const char *status_name_lack(const json_t *summary)
+{
+    return json_is_true(json_object_get(json_object_get(summary, "journals"), "lacks_only_leader"))
+               ? "WITHOUT A CLUSPORT LEADER: no requests are accepted here; Pacemaker does not "
+                 "need one"
+               : "WITHOUT QUORUM: ClusPort accepts no requests here";
+}
+
 json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
 {
     /* Quorum is read before and after the snapshot, because it may be regained in between. */
@@ -246,6 +264,7 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
                                    read_maintenance(cluster));
     json_decref(objects);
     json_object_set_new(summary, "journals", read_journals(cluster));
+    add_service_warning(summary);
     json_t *settings = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
     json_object_set_new(summary, "watch_resources",
                         json_string(property_text(settings, "WatchResources")));

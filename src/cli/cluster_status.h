@@ -12,5 +12,7 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
 json_t *stored_cluster_status(const char *state);
 /* Appends '?' to each state in a status for people, if the states are only the last known ones. */
 void mark_stale_states(json_t *status);
+/* Returns what a node whose "quorate" is false lacks: Corosync's quorum, or only a leader among the services. */
+const char *status_name_lack(const json_t *summary);
 
 #endif

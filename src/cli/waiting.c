@@ -257,7 +257,8 @@ static int report_wait_result(struct cli *cli, const struct target *t, int verdi
         return print_done(cli, reached, t->name);
     if (verdict == EXIT_TIMED_OUT && !knows_states(cli)) {
         cli_fail(cli, ERROR_SUCCESS,
-                 "%s '%s': this node has no quorum, so it knows only the last states; "
+                 "%s '%s': this node has no quorum or no ClusPort leader, so it knows only the "
+                 "last states; "
                  "'clusport status' says why",
                  object_type_word(t->type), t->name);
     } else if (verdict == EXIT_TIMED_OUT) {

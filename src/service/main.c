@@ -15,6 +15,8 @@
 #include "base/fd_limit.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "engine/unused_state.h"
+#include "service/forgotten_engine.h"
 #include "service/identity.h"
 #include "service/journal_reader.h"
 #include "service/listen.h"
@@ -57,6 +59,9 @@ static int report_ready(void)
 static void on_pipeline_ready(void *context)
 {
     struct service *s = context;
+    const char *warning = forgotten_engine_warning(s->options);
+    if (warning)
+        log_warning("pacemaker_ignored reason=%s", log_quote(warning));
     readers_end_earlier(s);
     hardware_describe(s);
     int r = rpc_server_listen(s->rpc, TAKE_FD(s->listen_fd));
@@ -363,6 +368,13 @@ static int open_pipeline(struct service *s)
         .has_lost_journal = o->use_pacemaker && has_damaged_journal_aside(o->state_dir),
     };
     int r = pipeline_create(&options, &s->pipeline, &error);
+    if (r == ENGINE_UNUSED_STATE) {
+        log_info("state_set_aside reason=%s",
+                 log_quote("it belongs to the embedded engine, and nothing was created in it"));
+        s->must_restart = true;
+        s->aside_prefix = ASIDE_SOUND;
+        return r;
+    }
     /* Invalid objects with right checksums would be the same on all nodes, so no node gives them up. */
     if (o->use_pacemaker && (r == -EUCLEAN || r == -ENOMEDIUM)) {
         give_up_damaged_journal(s, error);

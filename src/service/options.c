@@ -217,6 +217,7 @@ static int parse_service_option(struct options *o, int option, const char *value
 {
     switch (option) {
     case OPTION_ENGINE:
+        o->has_chosen_engine = true;
         o->use_pacemaker = strcmp(value, "pacemaker") == 0;
         return o->use_pacemaker || strcmp(value, "embedded") == 0
                    ? 0

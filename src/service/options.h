@@ -17,6 +17,7 @@ struct options {
     const char *machine_name; /* value of --node-name, or short_host_name */
     char node_name[256];      /* machine_name, until the cluster names the node: identity.h */
     bool use_pacemaker;       /* the engine is Pacemaker, not the embedded one */
+    bool has_chosen_engine;   /* the command line has --engine */
     /* These are NULL for the engine's defaults. */
     const char *types_path, *ocf_path, *adapter, *networks;
     const char *corosync;                 /* NULL for the installed module */

@@ -81,6 +81,11 @@ const char *pipeline_no_leader_reason(const struct pipeline *p)
     return p->no_leader_reason;
 }
 
+bool pipeline_lacks_only_leader(const struct pipeline *p)
+{
+    return p->has_quorum && p->no_leader_reason;
+}
+
 bool pipeline_knows_states(const struct pipeline *p)
 {
     return feed_has_quorum(p->feed);

@@ -119,11 +119,10 @@ static void print_status_head(const struct cli *cli, const json_t *summary, cons
         join_two(json_text_field(summary, "cluster"), only ? ", " : "", only ? only : "");
     char *name = escape_controls(subject, ""), *counts = status_counts(summary);
     free(subject);
-    printf("Cluster %s: %s%s\n", name, counts,
-           json_is_false(quorate) ? " (last known); WITHOUT QUORUM: this node carries out nothing "
-                                    "until it is regained"
-           : is_stale             ? " (last known)"
-                                  : "");
+    printf("Cluster %s: %s%s", name, counts, is_stale ? " (last known)" : "");
+    if (json_is_false(quorate))
+        printf("; %s", status_name_lack(summary));
+    putchar('\n');
     free(counts);
     free(name);
     print_status_problems(cli->cluster, summary);

@@ -345,12 +345,14 @@ static void add_head(const struct top *t, struct picture *p)
     begin_line(p);
     picture_put(p, "", "cluster ", p->width);
     picture_put(p, "", json_text_field(t->status, "cluster"), 30);
-    if (t->is_away)
+    if (t->is_away) {
         picture_put(p, red, ": THE SERVICE DOES NOT ANSWER; waiting", p->width);
-    else if (json_is_false(quorate))
-        picture_put(p, red, ": WITHOUT QUORUM, it does nothing here", p->width);
-    else if (json_is_true(quorate))
+    } else if (json_is_false(quorate)) {
+        picture_put(p, red, ": ", p->width);
+        picture_put(p, red, status_name_lack(t->status), p->width);
+    } else if (json_is_true(quorate)) {
         picture_put(p, "", ", with quorum", p->width);
+    }
     end_line(p);
     if (asprintf(&line, "%zu FAILED: %s", count, names) < 0)
         or_exit(NULL);

@@ -3,8 +3,11 @@
 #include <stdio.h>
 
 #include "base/text.h"
+#include "engine/pacemaker/mismatch.h"
+#include "engine/unused_state.h"
 #include "model/forecast.h"
 #include "model/json_text.h"
+#include "service/forgotten_engine.h"
 #include "service/request.h"
 
 /* The operations that say what would happen: after the loss of a node, and after a request. */
@@ -58,6 +61,20 @@ static int add_journal_warnings(const struct request *r, json_t *forecast)
     return result;
 }
 
+/* An empty forecast must not pass for that of the Pacemaker cluster. A service that has its own objects only warns. */
+static int add_engine_warning(const struct request *r, json_t *forecast)
+{
+    const char *text = forgotten_engine_warning(r->service->options);
+    if (!text)
+        return 0;
+    if (!is_unused_embedded_state(request_model(r)))
+        return json_array_append_new(json_object_get(forecast, "warnings"),
+                                     json_pack("{s:s, s:n, s:s, s:n, s:n}", "kind", "engine",
+                                               "node", "text", text, "time", "remedy"));
+    json_auto_t *unknown = json_pack("{s:s, s:s}", "state", "unknown", "detail", text);
+    return json_object_update(forecast, unknown);
+}
+
 static uint32_t set_forecast(struct request *r, const char *doubt)
 {
     struct private_GetForecast *a = r->args;
@@ -66,11 +83,19 @@ static uint32_t set_forecast(struct request *r, const char *doubt)
     char leader_id[16];
     snprintf(leader_id, sizeof(leader_id), "%" PRIu32, pipeline_leader(p));
     const struct object *leader = model_object(request_model(r), OBJECT_NODE, leader_id);
-    if (!pipeline_knows_states(p))
+    _cleanup_free_ char *mismatch = NULL;
+    if (mismatch_describe(request_model(r), NULL, &mismatch) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (pipeline_lacks_only_leader(p))
+        doubt = pipeline_no_leader_reason(p);
+    else if (!pipeline_knows_states(p))
         doubt = "this node has no quorum, so it knows only the last forecast";
+    else if (mismatch)
+        doubt = mismatch;
     json_auto_t *forecast =
         forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
-    if (!forecast || add_journal_warnings(r, forecast) < 0 || json_text_append(forecast, &text) < 0)
+    if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
+        json_text_append(forecast, &text) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return request_set_bytes(r, text.data, text.size, &a->forecast);
 }

@@ -12,8 +12,11 @@
 #include "base/macro.h"
 #include "base/release.h"
 #include "base/text.h"
+#include "engine/pacemaker/mismatch.h"
+#include "model/json_text.h"
 #include "model/type_format.h"
 #include "port/port_table.h"
+#include "service/forgotten_engine.h"
 #include "service/node/node_work.h"
 #include "service/ops/rpc_port.h"
 #include "service/request.h"
@@ -214,10 +217,31 @@ PRIVATE_OPERATION(Sync)
 
 /* The next operations reply at once: programs call them when no change becomes durable. */
 
+/* Adds the fields that the replication does not know. Returns 0, or a negative number if out of memory. */
+static int extend_journal_status(const struct request *r, struct buffer *json)
+{
+    _cleanup_free_ char *mismatch = NULL;
+    json_auto_t *status = NULL;
+    int result = mismatch_describe(request_model(r), NULL, &mismatch);
+    const char *warning = mismatch ? mismatch : forgotten_engine_warning(r->service->options);
+    const bool lacks_only_leader = pipeline_lacks_only_leader(r->service->pipeline);
+    if (result < 0 || (!warning && !lacks_only_leader))
+        return result;
+    result = json_text_parse((const char *)json->data, json->size, NULL, &status);
+    if (result < 0)
+        return result == -ENOMEM ? result : 0;
+    if ((warning && json_object_set_new(status, "warning", json_string(warning)) < 0) ||
+        (lacks_only_leader && json_object_set_new(status, "lacks_only_leader", json_true()) < 0))
+        return -1;
+    buffer_clear(json);
+    return json_text_append(status, json);
+}
+
 static uint32_t read_journal_status(const struct request *r, char **ret)
 {
     _cleanup_(buffer_fini) struct buffer json = {0};
-    if (pipeline_journal_status(r->service->pipeline, &json) < 0 || buffer_append(&json, "", 1) < 0)
+    if (pipeline_journal_status(r->service->pipeline, &json) < 0 ||
+        extend_journal_status(r, &json) < 0 || buffer_append(&json, "", 1) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return request_set_text(r, (const char *)json.data, ret);
 }

@@ -33,7 +33,7 @@ endforeach
 test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group, net_group], suite: 'plain', timeout: 180)
 
-foreach name : ['check', 'history', 'notify', 'metrics']
+foreach name : ['check', 'history', 'notify', 'metrics', 'site']
   test('cli-' + name, files('test_@0@.py'.format(name)), args: meson.project_build_root(),
     depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 180)
 endforeach

@@ -157,7 +157,7 @@ class Nodes(unittest.TestCase):
         for way in self.ways():
             with self.subTest(way), clusport.Cluster(**way) as cluster:
                 self.cut(1, 0, 0)
-                self.wait_for_status(1, "WITHOUT QUORUM")
+                self.wait_for_status(1, "WITHOUT A CLUSPORT LEADER")
                 until(lambda: cluster.status().quorate, "a node with quorum")
                 cluster.set_value("Nodes", "step", "without ports")
             self.network.merge()
@@ -165,7 +165,7 @@ class Nodes(unittest.TestCase):
 
     def test_a_new_program_learns_of_the_majority(self):
         self.cut(1, 0, 0)
-        self.wait_for_status(1, "WITHOUT QUORUM")
+        self.wait_for_status(1, "WITHOUT A CLUSPORT LEADER")
         self.wait_for_status(2, "with quorum")
         with clusport.Cluster(name="node1.cluster.test") as cluster:
             cluster.set_value("Nodes", "step", "new")
