@@ -159,6 +159,9 @@ struct replication_corosync_options {
     const char *journal_path;
     const char *module;    /* NULL for the installed module */
     bool has_lost_journal; /* see struct replica_disk */
+    /* Reports this node's name in corosync.conf each time that the configuration is read, before the node leads. May be NULL. */
+    void (*named)(void *context, const char *name);
+    void *context;
 };
 int replication_corosync_create(const struct replication_corosync_options *options,
                                 const struct replication_host *host, struct replication **ret,

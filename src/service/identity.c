@@ -20,6 +20,11 @@ const char *identity_choose_name(const struct options *o, const char *configured
     return o->machine_name == o->short_host_name ? o->host_name : o->machine_name;
 }
 
+const char *identity_name_for_clients(const struct options *o)
+{
+    return o->machine_name == o->short_host_name ? o->node_name : o->machine_name;
+}
+
 const struct node *identity_find_node(const struct options *o, const struct model *m,
                                       const char *name)
 {

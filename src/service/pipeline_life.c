@@ -50,6 +50,8 @@ static int open_replication(struct pipeline *p, char **ret_error)
                                                          .journal = p->journal,
                                                          .journal_path = p->options.journal_path,
                                                          .module = p->options.group_module,
+                                                         .named = p->options.named,
+                                                         .context = p->options.context,
                                                          .has_lost_journal =
                                                              p->options.has_lost_journal};
     if (!p->options.is_replicated)

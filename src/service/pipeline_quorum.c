@@ -155,7 +155,7 @@ void pipeline_show_quorum(struct pipeline *p)
         log_info("quorum_regained");
     else
         log_warning("quorum_lost reason=%s consequence=%s", log_quote(pipeline_trouble(p)),
-                    log_quote("the cluster does nothing on this node until it is regained"));
+                    log_quote("ClusPort accepts no requests on this node meanwhile"));
     feed_set_quorum(p->writer, is_quorate);
     p->options.published(p->options.context);
 }

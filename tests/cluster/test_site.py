@@ -28,9 +28,10 @@ class Site(Nodes):
         for daemon in "clusportd", "pacemakerd", "corosync":
             self.stop_daemon("node3", daemon)
         self.start_by_hand("clusport", "--engine", "pacemaker", "--adapter", f"{BUILD}/src/pacemaker-adapter/clusport-pacemaker",
-                           "--corosync", f"{BUILD}/src/replication/clusport-corosync.so")
+                           "--corosync", f"{BUILD}/src/replication/clusport-corosync.so", "--node-name", "alias")
         self.make_whole()
         self.assert_knows_itself("node3")
+        self.inside("node3", "clusport", "--cluster", "alias", "node", "show", "alias")
         self.stop_daemon("node3", "clusportd")
 
     def test_services_are_missing_while_corosync_has_quorum(self):

@@ -46,15 +46,27 @@ static bool is_voter_missing(const struct corosync_replication *c, const struct 
     return info->voter_count == 0 && !membership_has_node(c, node);
 }
 
-/* Lists the missing voters, as in "node2 and node3's former journal". */
-static void list_missing_voters(const struct corosync_replication *c,
-                                const struct replica_info *info, struct buffer *out)
+/* Returns whether Corosync reaches a missing voter, so that only its service is absent. */
+static bool lacks_only_service(const struct corosync_replication *c,
+                               const struct replica_info *info, uint32_t node)
+{
+    for (size_t i = 0; i < c->membership.ring_count; i++)
+        if (c->membership.ring[i] == node)
+            return !membership_has_node(c, node) && is_voter_missing(c, info, node);
+    return false;
+}
+
+/* Lists the chosen nodes, as in "node2 and node3's former journal". */
+static void list_chosen_nodes(const struct corosync_replication *c, const struct replica_info *info,
+                              bool (*is_chosen)(const struct corosync_replication *c,
+                                                const struct replica_info *info, uint32_t node),
+                              struct buffer *out)
 {
     size_t left = 0;
     for (size_t i = 0; i < c->membership.configured_count; i++)
-        left += is_voter_missing(c, info, c->membership.configured[i].id);
+        left += is_chosen(c, info, c->membership.configured[i].id);
     for (size_t i = 0; i < c->membership.configured_count; i++) {
-        if (!is_voter_missing(c, info, c->membership.configured[i].id))
+        if (!is_chosen(c, info, c->membership.configured[i].id))
             continue;
         left--;
         buffer_printf(out, "%s%s%s", c->membership.configured[i].name,
@@ -65,6 +77,12 @@ static void list_missing_voters(const struct corosync_replication *c,
                                   : "");
     }
     buffer_append(out, "", 1);
+}
+
+static void list_missing_voters(const struct corosync_replication *c,
+                                const struct replica_info *info, struct buffer *out)
+{
+    list_chosen_nodes(c, info, is_voter_missing, out);
 }
 
 #define CHECK_OTHER_NODES                                                                          \
@@ -137,7 +155,9 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (has_majority_here(c, &info))
         return text_format("the nodes are electing a leader");
     list_missing_voters(c, &info, &missing);
-    if (buffer_failed(&missing))
+    _cleanup_(buffer_fini) struct buffer stopped = {0};
+    list_chosen_nodes(c, &info, lacks_only_service, &stopped);
+    if (buffer_failed(&missing) || buffer_failed(&stopped))
         return NULL;
     if (info.misses_journal && !*missing.data)
         return text_format(
@@ -149,6 +169,14 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
             "this node waits for %s, because the cluster's journal is there; %s", names,
             advise_on_missing_nodes(
                 c, "start clusportd there, or 'clusport recover' starts without it"));
+    if (*stopped.data)
+        return text_format("this node waits for %s, because a majority of the %s must run "
+                           "clusportd; start clusportd on %s, where "
+                           "Corosync runs already, or see 'clusport status' there",
+                           names,
+                           info.voter_count == 0 ? "configured nodes"
+                                                 : "nodes that have the cluster's journal",
+                           (const char *)stopped.data);
     if (info.voter_count == 0)
         return text_format("this node waits for %s, because a majority of the configured nodes "
                            "must be present at the first start; %s",
@@ -227,7 +255,7 @@ char *corosync_needs(const struct replication *r, uint32_t node)
                            "%s, then ask again on another node",
                            configured_node_name(c, node));
     list_missing_voters(c, &info, &missing);
-    return text_format("without it the cluster would lose its quorum; first start clusportd on %s",
+    return text_format("without it ClusPort would lose its majority; first start clusportd on %s",
                        buffer_failed(&missing) ? "the others" : (const char *)missing.data);
 }
 

@@ -61,6 +61,8 @@ struct membership {
     enum participation participation;
     uint32_t members[GROUP_MAX_NODES]; /* nodes whose service is in the group */
     size_t member_count;
+    uint32_t ring[GROUP_MAX_NODES]; /* nodes that Corosync reaches */
+    size_t ring_count;
     struct group_node configured[GROUP_MAX_NODES]; /* nodes of corosync.conf */
     size_t configured_count;
     uint64_t left_usec;  /* time of the last change to OUT_UNTIL_RETRY */

@@ -95,8 +95,11 @@ void membership_read_configuration(struct corosync_replication *c)
         return;
     }
     m->configured_count = MIN((size_t)count, (size_t)GROUP_MAX_NODES);
-    for (size_t i = 0; i < m->configured_count; i++)
+    for (size_t i = 0; i < m->configured_count; i++) {
         ids[i] = m->configured[i].id;
+        if (c->options.named && ids[i] == channel_self(c->channel))
+            c->options.named(c->options.context, m->configured[i].name);
+    }
     replica_set_configured(c->replica, ids, m->configured_count);
 }
 
@@ -131,6 +134,9 @@ void membership_on_members(void *context, const uint32_t *nodes, size_t count,
 void membership_on_ring(void *context, const uint32_t *nodes, size_t count)
 {
     struct corosync_replication *c = context;
+    c->membership.ring_count = MIN(count, (size_t)GROUP_MAX_NODES);
+    for (size_t i = 0; i < c->membership.ring_count; i++)
+        c->membership.ring[i] = nodes[i];
     for (size_t i = 0; i < count && c->replica; i++)
         leave_group_on_error(c, replica_set_peer_ended(c->replica, nodes[i], true));
     corosync_step(c);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "service/identity.h"
 #include "service/ops/codes.h"
 #include "service/request.h"
 
@@ -35,7 +36,9 @@ OPERATION(GetClusterName)
 {
     const struct model *m = request_model(r);
     uint32_t code = request_set_text(r, model_cluster(m)->o.name, &a->cluster_name);
-    return code ? code : request_set_text(r, r->service->options->node_name, &a->node_name);
+    return code
+               ? code
+               : request_set_text(r, identity_name_for_clients(r->service->options), &a->node_name);
 }
 
 OPERATION(GetClusterVersion2)

@@ -123,6 +123,10 @@ static void test_why_there_is_no_leader(void **state)
         set_nodes(cases[i][0]);
         assert_reason(cases[i][1]);
     }
+    set_nodes("Vvv");
+    c.membership.ring[c.membership.ring_count++] = 3;
+    assert_reason("this node waits for b and c, because a majority of the nodes that have the "
+                  "cluster's journal must run clusportd; start clusportd on c,");
     set_nodes("Vv");
     info.awaits_fencing = true;
     assert_reason("this node waits for b to come back or to be fenced");
@@ -190,8 +194,8 @@ static void test_whether_a_node_may_be_evicted(void **state)
         {"VV", runs},
         {"VVV", runs},
         {"FVV", runs},
-        {"VVv", "without it the cluster would lose its quorum; first start clusportd on c"},
-        {"VVVv", "without it the cluster would lose its quorum; first start clusportd on d"}};
+        {"VVv", "without it ClusPort would lose its majority; first start clusportd on c"},
+        {"VVVv", "without it ClusPort would lose its majority; first start clusportd on d"}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         set_nodes(cases[i][0]);

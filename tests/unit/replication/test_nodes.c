@@ -250,6 +250,7 @@ static void a_longer_journal_does_not_keep_the_lead_without_pacemaker(void **sta
     struct test_node *a = nodes_start(2), *b = node_after(a);
     (void)state;
     node_move(b, 1);
+    nodes_settle();
     a->r->methods->fenced(a->r, b->id, true);
     node_write(a, 10);
     set_able(a, false);
@@ -272,7 +273,7 @@ static void the_first_start_waits_for_a_majority(void **state)
     assert_true(node_describes(n, "{\"name\":\"node3\",\"state\":\"absent\"}]"));
     node_start(&nodes[1]);
     struct test_node *leader = nodes_await_leader();
-    assert_needed(leader, 2, "lose its quorum; first start clusportd on node3");
+    assert_needed(leader, 2, "lose its majority; first start clusportd on node3");
     assert_needed(leader, 3, NULL);
     node_start(&nodes[2]);
     leader = nodes_await_leader();

@@ -15,8 +15,8 @@ function failuresOf(resources) {
 
 function problemsOfCluster(status) {
     return [
-        status.quorate === false && {state: "No quorum",
-            detail: "This node carries out nothing until quorum is regained. States with a \"?\" are the last known ones."},
+        status.quorate === false && {state: status.journals?.lacks_only_leader ? "No leader" : "No quorum",
+            detail: "ClusPort accepts no requests on this node. States with a \"?\" are the last known ones."},
         status.journals?.away && {state: "Away", detail: status.journals.away},
         status.warning && {state: "Warning", detail: status.warning},
     ].filter(Boolean).map(p => ({...p, kind: "Cluster", name: status.cluster}));
@@ -139,7 +139,8 @@ function showSummary(status, problemCount, isConnected) {
     const look = problemCount ? "bad" : cautions.length || !isConnected ? "busy" : "good";
     const verdict = `${{bad: "✕", busy: "⚠", good: "✓"}[look]} ` +
         [problemCount ? countText(problemCount, "problem") : "No problems", ...cautions].join(", ");
-    const quorum = {true: "with quorum", false: "without quorum"}[status.quorate] || "quorum unknown";
+    const lack = status.journals?.lacks_only_leader ? "without a ClusPort leader" : "without quorum";
+    const quorum = {true: "with quorum", false: lack}[status.quorate] || "quorum unknown";
     const share = (objects, state, noun) => `${objects.filter(o => o.state === state).length.toLocaleString("en")} of ` +
         `${countText(objects.length, noun)} ${state.toLowerCase()}`;
     if (isConnected)
