@@ -93,6 +93,14 @@ def upgrade(lab, released, today):
     return sum(len(writer["done"]) for writer in known["written"])
 
 
+def upgrade_under_requests(lab, released, today):
+    """This test has a lab of its own."""
+    result = subprocess.run([f"{today.source}/tests/cluster/test_once.py", today.build, "Upgrade"], capture_output=True, text=True,
+                            check=False, env={**os.environ, "CLUSPORT_RELEASED": lab.link_build(released)})
+    if result.returncode != 0:
+        raise Broken(result.stderr)
+
+
 def check(released, today, report):
     report.begin(f"Three Pacemaker nodes of {released.name} become today's one after the other")
     if not shutil.which("pacemakerd"):
@@ -101,6 +109,9 @@ def check(released, today, report):
     lab = Lab(today)
     try:
         report.passed(f"Pacemaker nodes, {upgrade(lab, released, today)} writes")
+        if os.path.exists(f"{released.source}/VERSION"):  # The releases before 1.0.0 lack this file, and some of the requests.
+            upgrade_under_requests(lab, released, today)
+            report.passed("Pacemaker nodes, each kind of request")
     except (Broken, TimeoutError) as error:
         shutil.copytree(lab.folder, f"{lab.folder}-kept", symlinks=True, ignore=lambda folder, names: [
             name for name in names if not os.path.isfile(f"{folder}/{name}") and not os.path.isdir(f"{folder}/{name}")])
