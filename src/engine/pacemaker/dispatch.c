@@ -52,24 +52,6 @@ static bool is_for_order(enum command_kind kind)
     }
 }
 
-/* Resets a group's count of failovers when a program starts or moves the group. */
-static void reset_failover_count(struct pacemaker *p, const struct model_command *in)
-{
-    const struct model *m = p->options->model;
-    const struct resource *r =
-        in->kind == COMMAND_ONLINE_RESOURCE ? model_resource(m, in->object_id) : NULL;
-    const struct group *g = in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_MOVE_GROUP
-                                ? model_group(m, in->object_id)
-                            : r ? r->group
-                                : NULL;
-    struct model_output out = {0};
-    if (!g || g->failover_count == 0)
-        return;
-    pacemaker_begin(p, &in->actor, &out);
-    model_forget_failovers(p->options->model, g);
-    pacemaker_end(p, &out);
-}
-
 static uint32_t send_to_adapter(struct pacemaker *p, uint64_t number,
                                 const struct model_command *in)
 {
@@ -81,8 +63,6 @@ static uint32_t send_to_adapter(struct pacemaker *p, uint64_t number,
         code = request_encode(p->options->model, number, in, &line, NULL);
     if (!code && line.size > 0)
         code = pending_send(p, number, in, &line);
-    if (code == ENGINE_ANSWERS_LATER)
-        reset_failover_count(p, in);
     return code;
 }
 

@@ -98,7 +98,7 @@ static void pending_start_ticks(struct pacemaker *p)
 {
     int is_on = 0;
     sd_event_source_get_enabled(p->tick, &is_on);
-    if (is_on || map_count(p->pending) == 0)
+    if (is_on || (map_count(p->pending) == 0 && p->handover != HANDOVER_AT_TICK))
         return;
     sd_event_source_set_time_relative(p->tick, TICK_USEC);
     sd_event_source_set_enabled(p->tick, SD_EVENT_ONESHOT);
@@ -189,6 +189,24 @@ void hold_groups(struct pacemaker *p, const json_t *report)
         code = ERR_CLUSTER_NODE_NOT_READY;
     if (code)
         log_warning("groups_not_held reason=%s", log_quote(error_sentence(code)));
+}
+
+/* Resets a group's count of failovers when a program starts or moves the group. */
+static void reset_failover_count(struct pacemaker *p, const struct model_command *in)
+{
+    const struct model *m = p->options->model;
+    const struct resource *r =
+        in->kind == COMMAND_ONLINE_RESOURCE ? model_resource(m, in->object_id) : NULL;
+    const struct group *g = in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_MOVE_GROUP
+                                ? model_group(m, in->object_id)
+                            : r ? r->group
+                                : NULL;
+    struct model_output out = {0};
+    if (!g || g->failover_count == 0)
+        return;
+    pacemaker_begin(p, &in->actor, &out);
+    model_forget_failovers(p->options->model, g);
+    pacemaker_end(p, &out);
 }
 
 /* ---- the queue ---- */
@@ -297,6 +315,10 @@ void on_adapter_intent(struct pacemaker *p, const json_t *line)
     struct model_output out = {0};
     if (!p->adapter_leads || !(q || number == ORDER_REQUEST || number == HOLD_REQUEST))
         return;
+    if (q && !q->intent)
+        reset_failover_count(p, &q->in);
+    if (p->model_is_broken)
+        return;
     engine_begin(p->options, &actor, &out);
     request_note_store(m, q ? &q->in : &own, intent);
     if (q) {
@@ -325,6 +347,8 @@ void on_adapter_answer(struct pacemaker *p, const json_t *line)
     struct pending_request *q = map_get_number(p->pending, number);
     if (waits_take_answer(&p->waits, &p->options->host, line))
         return;
+    if (q && !q->intent && (!code || code == ERR_IO_PENDING)) /* it has needed no step */
+        reset_failover_count(p, &q->in);
     if (number == ORDER_REQUEST) {
         on_order_written(p, code, reason);
     } else if (number == HOLD_REQUEST && code) {

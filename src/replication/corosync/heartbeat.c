@@ -63,6 +63,9 @@ void heartbeat_receive(struct corosync_replication *c, struct reader *in)
     if (c->jobs.job.kind == JOB_WRITE && c->jobs.last_published == h->published && !h->stall)
         h->stall = STALL_OWN_DISK;
     h->published = c->jobs.last_published;
+    if (heartbeat_lasting_stall(c) &&
+        c->leader.leadership == LEADER_KNOWN) /* the same leader has won an election */
+        leader_miss(c);
     if (h->stall != STALL_NONE)
         return;
     h->stalled_ticks = 0;
