@@ -243,6 +243,8 @@ static void prepare_write(struct adapter_request *r)
         continue_inherited_step(r);
     } else if (is_outdated && !r->plan.is_half_written) {
         plan_write_again(r);
+    } else if (r->plan.is_half_written && !plan_may_complete_write(&r->plan)) {
+        refuse_request(r);
     } else {
         r->planned_on = cib_version_of(runner->snapshot->tree);
         announce_step(r);
@@ -616,8 +618,18 @@ void adapter_request_attach(struct adapter_request *r, int64_t number)
 {
     r->number = number;
     r->attachment = REQUEST_ATTACHED;
-    if (r->wait == WAIT_STORED)
+    if (r->wait != WAIT_STORED)
+        return;
+    if (r->progress.has_changed) {
         report_intent(r);
+    } else if (intent_is_late(r->intent)) {
+        answer_request(r, ERR_RPC_S_CALL_FAILED, "the cluster has had no leader for too long");
+    } else { /* the checks of the first step may have other results by now */
+        r->plan.stage = r->progress.stage;
+        g_clear_pointer(&r->cleaned, json_decref);
+        pass_writing_on(r);
+        adapter_request_start(r);
+    }
 }
 
 void adapter_request_state_changed(struct adapter_request *r)

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "pacemaker-adapter/cib/footprint.h"
 
 #define CONFIGURATION_PATH "/cib/configuration"
 
@@ -62,16 +63,6 @@ static enum step_outcome explain_failed_write(struct cib_edit *e, int code)
     return STEP_FAILED;
 }
 
-static bool has_elements_to_remove(const struct plan *p)
-{
-    xmlXPathObject *found = cib_edit_find_removed(&p->edit, p->snapshot->tree);
-    if (!found)
-        abort();
-    const bool has_some = !xmlXPathNodeSetIsEmpty(found->nodesetval);
-    xmlXPathFreeObject(found);
-    return has_some;
-}
-
 /* Without a match for its XPath an update fails with -ENXIO, but a removal succeeds. */
 static enum step_outcome conclude_write(const struct running_step *s, int code)
 {
@@ -79,7 +70,8 @@ static enum step_outcome conclude_write(const struct running_step *s, int code)
     const bool is_update = cib_edit_has_update(&p->edit);
     if (!p->snapshot->tree)
         return STEP_LOST;
-    if (!code && !is_update && has_elements_to_remove(p))
+    const int64_t to_remove = footprint_digest_removal(&p->edit, p->snapshot->tree);
+    if (!code && !is_update && to_remove != 0)
         code = -ENXIO;
     if (code == -ENXIO && cib_changes_since(p->snapshot->tree, s->version) != 0)
         return STEP_OUTDATED;
@@ -90,6 +82,7 @@ static enum step_outcome conclude_write(const struct running_step *s, int code)
     else
         buffer_clear(&p->edit.remove);
     p->is_half_written = true;
+    p->removal_digest = to_remove;
     return STEP_DONE;
 }
 
@@ -146,9 +139,14 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer step)
     cib_connection_update(s->connection); /* patches may have come while the tool ran */
     g_autofree char *warnings = p->evicts ? collect_warnings(text) : NULL;
     g_autofree char *error = said_after(text, p->evicts ? "Error: " : "");
-    /* A tool that is killed, or that loses Pacemaker, may have done its work. */
-    const bool is_certain = WIFEXITED(status) && WEXITSTATUS(status) != CRM_EX_DISCONNECT &&
+    /* A tool that is killed, or that loses Pacemaker, may have done its work. pcs may fail after it has changed some nodes. */
+    const bool is_certain = !p->evicts && WIFEXITED(status) &&
+                            WEXITSTATUS(status) != CRM_EX_DISCONNECT &&
                             WEXITSTATUS(status) != CRM_EX_TIMEOUT;
+    if (!is_certain && plan_prepares_start(p)) {
+        end_running_step(s, STEP_LOST, NULL);
+        return;
+    }
     if (status != 0)
         cib_edit_refuse(&p->edit, is_certain ? ERR_GEN_FAILURE : ERR_RPC_S_CALL_FAILED,
                         "%s failed: %s", p->evicts ? "pcs" : "crm_resource", error);

@@ -51,12 +51,21 @@ static uint64_t hash_attribute(const char *key, const char *name, const char *va
     return g_ascii_strtoull(hex, NULL, 16);
 }
 
+/* Returns whether an element is a name, a description or the like that only ClusPort reads, or its automatic hold. */
+static bool is_bookkeeping(const xmlNode *n)
+{
+    const char *name = cib_is(n, "nvpair") ? cib_attribute(n, "name") : NULL;
+    return cib_id_has_prefix(n, CIB_HOLD) ||
+           (name && g_str_has_prefix(name, "clusapi-") && strcmp(name, "clusapi-id") != 0 &&
+            strcmp(name, "clusapi-group") != 0);
+}
+
 static uint64_t sum_attribute_hashes(const json_t *footprint, const xmlNode *parent, bool is_inside)
 {
     uint64_t sum = 0;
     CIB_FOREACH (n, parent, NULL) {
         g_autofree char *key = footprint_key(n);
-        const bool counts = is_inside || json_object_get(footprint, key);
+        const bool counts = (is_inside && !is_bookkeeping(n)) || json_object_get(footprint, key);
         for (const xmlAttr *a = counts ? n->properties : NULL; a; a = a->next)
             sum +=
                 hash_attribute(key, (const char *)a->name, cib_attribute(n, (const char *)a->name));
@@ -68,4 +77,11 @@ static uint64_t sum_attribute_hashes(const json_t *footprint, const xmlNode *par
 int64_t footprint_digest(const json_t *footprint, const xmlNode *cib)
 {
     return (int64_t)(sum_attribute_hashes(footprint, cib_first(cib, "configuration"), false) >> 1);
+}
+
+int64_t footprint_digest_removal(const struct cib_edit *e, const xmlNode *cib)
+{
+    json_auto_t *footprint = json_must(json_object());
+    footprint_add_edit(footprint, cib, &(struct cib_edit){.remove = e->remove});
+    return json_object_size(footprint) > 0 ? footprint_digest(footprint, cib) : 0;
 }

@@ -14,5 +14,7 @@ void footprint_add_element(json_t *footprint, const xmlNode *n);
 void footprint_add_edit(json_t *footprint, const xmlNode *cib, const struct cib_edit *e);
 /* Returns a digest of the elements and their children. It does not depend on the order of elements or attributes. */
 int64_t footprint_digest(const json_t *footprint, const xmlNode *cib);
+/* Returns the digest of the elements that an edit removes, or 0 if there are none. */
+int64_t footprint_digest_removal(const struct cib_edit *e, const xmlNode *cib);
 
 #endif

@@ -48,14 +48,8 @@ void plan_request(struct plan *p)
         {"maintenance", plan_maintenance},
     };
     const char *name = plan_text(p, "command");
-    /* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes'
-     * later. */
-    if (p->snapshot->external.cluster && !p->snapshot->external.is_quorate) {
-        cib_edit_refuse(
-            &p->edit, ERR_CLUSTER_NODE_NOT_READY,
-            "this node has no quorum; 'corosync-quorumtool' shows which nodes are missing");
+    if (!plan_has_quorum(p))
         return;
-    }
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (strcmp(commands[i].name, name) == 0) {
             commands[i].plan(p);

@@ -81,9 +81,7 @@ json_t *intent_describe(const struct plan *p, const struct request_progress *pro
     struct cib_edit step = {0};
     const char *kind;
     if (json_array_size(p->tools) > 0) {
-        kind = p->evicts                                   ? "eviction"
-               : plan_next_cleanup(p) && !p->must_clean_up ? "preparation"
-                                                           : "tool";
+        kind = p->evicts ? "eviction" : plan_prepares_start(p) ? "preparation" : "tool";
     } else if (cib_edit_has_update(&p->edit)) {
         kind = "update";
         step.update = p->edit.update;
@@ -92,10 +90,10 @@ json_t *intent_describe(const struct plan *p, const struct request_progress *pro
         step.remove = p->edit.remove;
     }
     json_t *intent = json_must(json_pack(
-        "{s:s, s:O, s:I, s:I, s:I, s:I, s:i, s:b, s:o}", "kind", kind, "request", p->in,
-        "admin_epoch", (json_int_t)version.admin_epoch, "epoch", (json_int_t)version.epoch, "time",
-        (json_int_t)time(NULL), "begun", (json_int_t)progress->begun, "stage", (int)progress->stage,
-        "has_changed", progress->has_changed, "plan", describe_rest_of_plan(p)));
+        "{s:s, s:O, s:I, s:I, s:I, s:i, s:b, s:o}", "kind", kind, "request", p->in, "admin_epoch",
+        (json_int_t)version.admin_epoch, "epoch", (json_int_t)version.epoch, "begun",
+        (json_int_t)progress->begun, "stage", (int)progress->stage, "has_changed",
+        progress->has_changed, "plan", describe_rest_of_plan(p)));
     describe_effect(intent, p, &step);
     return intent;
 }
@@ -128,6 +126,7 @@ void intent_restore_plan(const json_t *intent, bool is_done, struct plan *p)
     p->awaits_stop = intent_flag(rest, "awaits_stop");
     p->is_part = intent_flag(rest, "is_part");
     p->is_half_written = is_done || intent_flag(rest, "is_half_written");
+    p->removal_digest = footprint_digest_removal(&p->edit, p->snapshot->tree);
 }
 
 /* The constraint of a move is gone once the group has arrived. */
@@ -138,6 +137,11 @@ static bool is_finished_move(const json_t *intent, const struct cluster_snapshot
     cib_edit_begin(&p.edit, snapshot->tree);
     intent_restore_plan(intent, true, &p);
     return p.moves_from && plan_has_arrived(&p);
+}
+
+bool intent_is_late(const json_t *intent)
+{
+    return time(NULL) - intent_number(intent, "begun") > MAX_FIRST_STEP_DELAY_SECONDS;
 }
 
 enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snapshot *snapshot)
@@ -161,7 +165,5 @@ enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snap
     /* Two changes may be this write and its reversal. */
     if (is_write && cib_changes_since(snapshot->tree, intent_version(intent)) > 1)
         return is_finished_move(intent, snapshot) ? INTENT_DONE : INTENT_UNKNOWN;
-    return time(NULL) - intent_number(intent, "time") > MAX_FIRST_STEP_DELAY_SECONDS
-               ? INTENT_UNKNOWN
-               : INTENT_NOT_DONE;
+    return intent_is_late(intent) ? INTENT_UNKNOWN : INTENT_NOT_DONE;
 }

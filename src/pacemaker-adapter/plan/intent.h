@@ -26,6 +26,8 @@ enum intent_outcome {
 json_t *intent_describe(const struct plan *p, const struct request_progress *progress);
 /* Returns the version of the configuration on which the step depends. */
 struct cib_version intent_version(const json_t *intent);
+/* Returns whether the request is too old to begin now. */
+bool intent_is_late(const json_t *intent);
 /* Finds out from the CIB what has become of the step. */
 enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snapshot *snapshot);
 struct request_progress intent_progress(const json_t *intent);

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/macro.h"
+#include "pacemaker-adapter/cib/footprint.h"
 
 const char *plan_text(struct plan *p, const char *field)
 {
@@ -164,6 +165,30 @@ const char *plan_next_cleanup(const struct plan *p)
     const json_t *run = json_array_get(p->tools, 0);
     const bool erases = strcmp(json_string_value(json_array_get(run, 1)), "--cleanup") == 0;
     return erases ? json_string_value(json_array_get(run, 3)) : NULL;
+}
+
+bool plan_prepares_start(const struct plan *p)
+{
+    return plan_next_cleanup(p) && !p->must_clean_up;
+}
+
+/* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes' later. */
+bool plan_has_quorum(struct plan *p)
+{
+    if (!p->snapshot->external.cluster || p->snapshot->external.is_quorate)
+        return true;
+    cib_edit_refuse(&p->edit, ERR_CLUSTER_NODE_NOT_READY,
+                    "this node has no quorum; 'corosync-quorumtool' shows which nodes are missing");
+    return false;
+}
+
+bool plan_may_complete_write(struct plan *p)
+{
+    const int64_t digest = footprint_digest_removal(&p->edit, p->snapshot->tree);
+    if (digest != 0 && digest != p->removal_digest)
+        cib_edit_refuse(&p->edit, ERR_RPC_S_CALL_FAILED,
+                        "another program has changed the same settings during the request");
+    return plan_has_quorum(p) && !p->edit.code;
 }
 
 void plan_fini(struct plan *p)

@@ -14,24 +14,31 @@ struct plan {
     const struct cluster_snapshot *snapshot;
     const json_t *in; /* the request */
     struct cib_edit edit;
-    json_t *tools;        /* array of runs, each a program and its arguments; may be NULL */
-    bool evicts;          /* the request is done when the node is gone */
-    bool ends_standby;    /* the cleanups in `tools` end the standby of a node */
-    bool must_clean_up;   /* the cleanups in `tools` are the request's purpose */
-    char *move;           /* id of the constraint that moves groups; NULL if none moves */
-    char *moves_from;     /* name of the node that the group leaves */
-    char *moves_to;       /* name of the node where the forecast puts it */
-    bool has_forecast;    /* Pacemaker's scheduler was asked what becomes of the move */
-    size_t was_active;    /* number of resources that ran before the move */
-    unsigned stage;       /* 0, or 1 in the second half of a request that stops resources first */
-    bool awaits_stop;     /* stage 1 follows when these resources have stopped */
-    bool is_part;         /* the request is planned again after this change */
-    bool is_half_written; /* the edit's update is written, and its removal follows */
+    json_t *tools;          /* array of runs, each a program and its arguments; may be NULL */
+    bool evicts;            /* the request is done when the node is gone */
+    bool ends_standby;      /* the cleanups in `tools` end the standby of a node */
+    bool must_clean_up;     /* the cleanups in `tools` are the request's purpose */
+    char *move;             /* id of the constraint that moves groups; NULL if none moves */
+    char *moves_from;       /* name of the node that the group leaves */
+    char *moves_to;         /* name of the node where the forecast puts it */
+    bool has_forecast;      /* Pacemaker's scheduler was asked what becomes of the move */
+    size_t was_active;      /* number of resources that ran before the move */
+    unsigned stage;         /* 0, or 1 in the second half of a request that stops resources first */
+    bool awaits_stop;       /* stage 1 follows when these resources have stopped */
+    bool is_part;           /* the request is planned again after this change */
+    bool is_half_written;   /* the edit's update is written, and its removal follows */
+    int64_t removal_digest; /* digest of the elements to remove, as the update has left them */
 };
 
 void plan_fini(struct plan *p);
 /* Returns the id of the resource that the next program cleans up, or NULL if it does something else. PRE: there is one. */
 const char *plan_next_cleanup(const struct plan *p);
+/* Returns whether the next program is a cleanup that is not the purpose of the request. PRE: there is one. */
+bool plan_prepares_start(const struct plan *p);
+/* Returns whether this node has quorum. Otherwise it sets the error. */
+bool plan_has_quorum(struct plan *p);
+/* Returns whether the removal of a half-written plan is still right. Otherwise it sets the error. */
+bool plan_may_complete_write(struct plan *p);
 
 /* ---- what the commands share ---- */
 
