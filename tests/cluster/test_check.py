@@ -4,6 +4,7 @@
 must run. The configurations of one test are independent groups that share one loss."""
 
 import json
+import re
 import shutil
 import unittest
 import xml.etree.ElementTree as ET
@@ -48,6 +49,16 @@ def beside(name, other, score="INFINITY", more=""):
 
 def after(name, other, kind="Mandatory"):
     return f'<rsc_order id="{name}-after" first="{other}" then="{name}" kind="{kind}"/>'
+
+
+def cure(reason):
+    """Returns the remedy, or what an administrator would do about the constraint or attribute that the reason names."""
+    if reason["remedy"] or reason["kind"] not in ("constraint", "fencing", "health"):
+        return reason["remedy"]
+    if reason["kind"] == "health":
+        return f"attrd_updater --node {reason['node']} --name '#health-disk' --update green"
+    named = re.search(r"(?:constraint|rule of) ([\w.-]+)", reason["text"])
+    return named and f"""cibadmin --delete --xpath '//constraints/*[@id="{named[1]}"]'"""
 
 
 class Losses(Nodes):
@@ -139,7 +150,7 @@ class Losses(Nodes):
         self.assertEqual({name: self.place(name, places) for name in expected}, {name: groups[name]["would_run_on"] for name in expected})
         for name in groups[min(expected)]["would_stop"]:
             self.assertIsNone(self.place(name, places), name)
-        for remedy in dict.fromkeys(reason["remedy"] for name in cured for reason in groups[name]["reasons"] if reason["remedy"]):
+        for remedy in dict.fromkeys(cure(reason) for name in cured for reason in groups[name]["reasons"] if cure(reason)):
             self.shell("node2", remedy)
         until(lambda: (places := self.places()) and all(self.place(name, places) for name in cured), lambda: f"{cured}: {self.places()}")
         return groups

@@ -7,7 +7,6 @@
 #include <jansson.h>
 
 #include "base/macro.h"
-#include "base/quote.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/commands/check_answer.h"
@@ -182,25 +181,6 @@ static void print_other_stops(const json_t *by_node)
     }
 }
 
-/* Only constraints limit a group on purpose. For other reasons the mark would hide a real risk. */
-static void print_single_node_hint(const json_t *groups)
-{
-    const json_t *group;
-    size_t i;
-    json_array_foreach(groups, i, group)
-    {
-        if (!has_true_field(group, "at_risk") || !has_reason_of_kind(group, "constraint"))
-            continue;
-        puts("A group that is limited to one node on purpose does not count after:");
-        const char *name = json_text_field(group, "name");
-        char *word = escape_controls(
-            count_groups_at_risk(groups) == 1 ? shell_escaped_name(name) : "GROUP", "");
-        printf("    clusport group set %s SingleNode=1\n", word);
-        free(word);
-        return;
-    }
-}
-
 static void print_recovery_hint(const json_t *names)
 {
     const size_t count = json_array_size(names);
@@ -248,8 +228,6 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
                  : "\nThis cluster is one machine: there is no other node.");
     else
         puts("\nThis predicts placement, and not that a start succeeds.");
-    if (!is_single_machine)
-        print_single_node_hint(groups);
     print_recovery_hint(json_object_get(forecast, "only_reported"));
 }
 
@@ -311,7 +289,7 @@ const struct command command_check = {
     .arguments = "[GROUP] [--timeout DURATION]",
     .summary = "check whether each group would survive the loss of its node",
     .help = "Shows where each running group would run after the loss of its node. If it could\n"
-            "run nowhere, lists each obstacle with the command that removes it. This predicts\n"
+            "run nowhere, lists each obstacle and any safe command against it. This predicts\n"
             "placement, not whether a start would succeed. The exit code is 0 if all groups\n"
             "would survive, 3 if not, and 1 if the forecast is outdated or unknown. To exempt\n"
             "a group that is meant for one node: `clusport group set GROUP SingleNode=1`.\n"

@@ -5,12 +5,26 @@
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
-/* Says which command makes Pacemaker manage a resource again, in a form that can be pasted into a shell. */
+/* Says how to remove an obstacle. Commands have a form that can be pasted into a shell. */
 
 const char *obstacle_resource_name(const struct cib_resource *r)
 {
     const char *name = strcmp(r->id, r->name) == 0 ? cib_plain_meta(r->xml, "clusapi-name") : NULL;
     return name ? name : r->name;
+}
+
+bool obstacle_is_leftover(const char *constraint)
+{
+    return g_str_has_prefix(constraint, "cli-ban-") ||
+           g_str_has_prefix(constraint, "cli-prefer-") || g_str_has_prefix(constraint, CIB_MOVE);
+}
+
+const char *obstacle_advise_safeguard(const char *constraint)
+{
+    return g_str_has_prefix(constraint, "drbd-fence-by-handler")
+               ? "the data there is outdated: repair the replication, and DRBD lifts the ban after "
+                 "the resync"
+               : NULL;
 }
 
 /* Returns how many sets of an element have an option. One that gives it this value now is stored in `deciding`. */
@@ -34,7 +48,7 @@ static unsigned count_sets_with(const struct obstacle_search *s, const xmlNode *
 }
 
 /* Returns the set that decides a meta attribute, if a value that crm_resource writes may not replace it. Otherwise returns NULL. */
-static const xmlNode *find_stubborn_set(const struct obstacle_search *s, const char *name)
+static const xmlNode *find_overriding_set(const struct obstacle_search *s, const char *name)
 {
     const xmlNode *own = obstacle_element_of(s, s->r), *set = NULL;
     const char *value = obstacle_meta(s, own, name);
@@ -62,7 +76,7 @@ static const char *find_owner_of_meta(const struct obstacle_search *s, const cha
 static struct obstacle_advice advise_meta(const struct obstacle_search *s, const char *state,
                                           const char *name, const char *value)
 {
-    const xmlNode *set = find_stubborn_set(s, name);
+    const xmlNode *set = find_overriding_set(s, name);
     if (set)
         return (struct obstacle_advice){
             .text = text_format("it is %s; change %s in the set %s with " CIB_EDITORS, state, name,

@@ -67,6 +67,12 @@ struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *s, 
 struct obstacle_advice obstacle_advise_node(const struct cluster_state *s, const xmlNode *cib,
                                             const struct cib_node *n);
 
+/* Returns whether a move or a ban has left the constraint with this id behind. Advice may delete only such a constraint: any other
+ * is part of the cluster's design, and may protect data. */
+bool obstacle_is_leftover(const char *constraint);
+/* Returns what to repair if the constraint is a known safeguard, or NULL. */
+const char *obstacle_advise_safeguard(const char *constraint);
+
 /* Returns a blocked resource that must stop before this one can, or NULL. */
 const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
                                                       const xmlNode *cib,

@@ -161,10 +161,7 @@ static char *explain_cluster_obstacle(const struct obstacle_search *s)
         return strdup("the cluster has no quorum");
     if (s->state->fencing && !s->state->has_fence_device &&
         !cib_true(obstacle_cluster_option(s, "have-watchdog"), false))
-        return text_format(
-            "Pacemaker starts nothing, because no fencing device is configured; to try "
-            "it without: 'crm_attribute --name %s --update false'",
-            obstacle_cluster_option(s, "fencing-enabled") ? "fencing-enabled" : "stonith-enabled");
+        return strdup("Pacemaker starts nothing, because no fencing device is configured");
     return NULL;
 }
 

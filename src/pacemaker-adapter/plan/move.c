@@ -65,10 +65,16 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
         return text_format("%s is in maintenance; turn that off first", name);
     case OBSTACLE_HEALTH:
         return text_format("%s is in bad health (%s)", name, subject);
-    case OBSTACLE_CONSTRAINT:
-        return text_format(
-            "constraint %s keeps %s away from %s; 'pcs constraint delete %s' removes it", subject,
-            o->resource ? o->resource : r->id, name, shell_escaped(subject));
+    case OBSTACLE_CONSTRAINT: {
+        const char *banned = o->resource ? o->resource : r->id,
+                   *repair = obstacle_advise_safeguard(subject);
+        if (obstacle_is_leftover(subject))
+            return text_format(
+                "constraint %s keeps %s away from %s; 'pcs constraint delete %s' removes it",
+                subject, banned, name, shell_escaped(subject));
+        return text_format("constraint %s keeps %s away from %s%s%s", subject, banned, name,
+                           repair ? "; " : "", repair ? repair : "");
+    }
     case OBSTACLE_NO_OWNER: {
         const char *shown = obstacle_resource_name(r);
         return text_format(

@@ -39,14 +39,16 @@ static char *command_to_clean_up(const struct cib_resource *r, const struct cib_
                            shell_escaped_name(obstacle_resource_name(r)));
 }
 
-/* An XML id has no character that is special within quotes. */
-static char *command_to_delete(const struct risk_view *view, const char *element, const char *id)
+/* Returns NULL for a constraint that has to stay. An XML id has no character that is special within quotes. */
+static char *command_to_delete(const struct risk_view *view, const char *id)
 {
+    if (!obstacle_is_leftover(id))
+        return NULL;
     if (view->editor == RISK_EDITOR_PCS)
         return g_strdup_printf("pcs constraint delete %s", shell_escaped(id));
     if (view->editor == RISK_EDITOR_CRM)
         return g_strdup_printf("crm configure delete %s", shell_escaped(id));
-    g_autofree char *xml = g_strdup_printf("<%s id=\"%s\"/>", element, id);
+    g_autofree char *xml = g_strdup_printf("<rsc_location id=\"%s\"/>", id);
     return g_strdup_printf("cibadmin --delete --scope constraints --xml-text %s", shell_word(xml));
 }
 
@@ -96,7 +98,7 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
         reason_add(reasons, reason, "%s failed %d times", name, (int)count);
 }
 
-/* Adds what a rule reads, because changing that may be the better remedy. */
+/* Adds what a rule reads, because that is what needs repair. */
 static void describe_rule_inputs(const xmlNode *rule, const struct cib_node *n, GString *text)
 {
     CIB_FOREACH (part, rule, NULL) {
@@ -125,21 +127,28 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
                                                                    : group;
     const char *name = whole ? obstacle_element_name(whole) : obstacle_resource_name(r),
                *user = json_field_text(json_object_get(origin, "author"), "user");
-    g_autofree char *remedy = command_to_delete(view, "rsc_location", id);
+    g_autofree char *remedy = command_to_delete(view, id);
     struct risk_reason reason = {.kind = "constraint", .node = n, .remedy = remedy};
     g_autoptr(GString) remarks = g_string_new(NULL);
     describe_rule_inputs(ban, n, remarks);
     if (cib_attribute(ban, "rsc-pattern") || cib_first(ban, "resource_set"))
         g_string_append(remarks, "; it may ban other resources too");
+    const char *repair = obstacle_advise_safeguard(id);
+    if (repair)
+        g_string_append_printf(remarks, "; %s", repair);
     if (remarks->len > 0)
         g_string_append_c(g_string_overwrite(remarks, 0, " ("), ')');
-    if (cib_first(ban, "rule") && !g_str_has_prefix(id, "cli-ban-")) {
+    if (cib_first(ban, "rule") && !remedy) {
         reason_add(reasons, reason, "%s is banned by the rule of %s%s", name, id, remarks->str);
         return;
     }
     reason.time = json_integer_value(json_object_get(origin, "time"));
-    reason_add(reasons, reason, "%s was banned%s by %s%s", name, remarks->str,
-               *user ? "" : "the constraint ", *user ? user : id);
+    if (*user && !remedy)
+        reason_add(reasons, reason, "%s was banned%s by %s with the constraint %s", name,
+                   remarks->str, user, id);
+    else
+        reason_add(reasons, reason, "%s was banned%s by %s%s", name, remarks->str,
+                   *user ? "" : "the constraint ", *user ? user : id);
 }
 
 static bool has_transient_attribute(const struct cib_node *n, const char *name)
@@ -189,11 +198,7 @@ static void add_advice(json_t *reasons, struct risk_reason reason, const char *s
 static void add_bad_health(json_t *reasons, const struct cib_node *n, const char *attribute)
 {
     const char *value = cib_node_attribute(n, attribute);
-    g_autofree char *remedy = g_strdup_printf(
-        "crm_attribute --node %s --name %s %s--delete", shell_escaped(n->name),
-        shell_word(attribute), has_transient_attribute(n, attribute) ? "--lifetime reboot " : "");
-    reason_add(reasons,
-               (struct risk_reason){.kind = "health", .node = n, .remedy = value ? remedy : NULL},
+    reason_add(reasons, (struct risk_reason){.kind = "health", .node = n},
                "the node is in bad health (%s is %s)", attribute, value ? value : "negative");
 }
 
@@ -259,9 +264,8 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         add_failures(reasons, view, r, n, o);
         break;
     case OBSTACLE_APART:
-        remedy = command_to_delete(view, "rsc_colocation", o->colocation);
-        reason.remedy = remedy;
-        reason_add(reasons, reason, "%s must not run with %s%s", name, role, o->subject);
+        reason_add(reasons, reason, "%s must not run with %s%s (constraint %s)", name, role,
+                   o->subject, o->colocation);
         break;
     case OBSTACLE_AWAY:
         reason.kind = "dependency";

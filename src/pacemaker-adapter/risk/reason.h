@@ -4,7 +4,7 @@
 
 #include "pacemaker-adapter/obstacle/survey.h"
 
-/* Words the reasons and warnings of a forecast, each with the command that removes it. */
+/* Words the reasons and warnings of a forecast, with the command that removes one if that is safe. */
 
 /* The program with which the administrator edits constraints. */
 enum risk_editor { RISK_EDITOR_CIBADMIN, RISK_EDITOR_PCS, RISK_EDITOR_CRM };

@@ -82,9 +82,7 @@ static void nothing_starts_without_a_fencing_device(void **state)
     set_property(c, "stonith-enabled", "true");
     cluster_remove(c, "//rsc_location");
     cluster_work(c);
-    expect(c,
-           "Pacemaker starts nothing, because no fencing device is configured; to try it without: "
-           "'crm_attribute --name stonith-enabled --update false'");
+    expect(c, "Pacemaker starts nothing, because no fencing device is configured");
     set_property(c, "stonith-enabled", "false");
     expect_start(c);
 }

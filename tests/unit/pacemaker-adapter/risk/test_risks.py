@@ -67,18 +67,18 @@ class Risks(unittest.TestCase):
             (APP + ONLY_2, "node2"),
             (APP + ONLY_2 + "constraints(location(a app node2) location(b app node2)) permanent(2 standby=on) node(3 off)", None,
              "node2 | the node is paused (standby) | clusport node resume node2",
-             "node2 | app was banned by the constraint a | pcs constraint delete a",
-             "node2 | app was banned by the constraint b | pcs constraint delete b",
-             "node3 | the node is down", "node3 | app was banned by the constraint no3 | pcs constraint delete no3"),
+             "node2 | app was banned by the constraint a",
+             "node2 | app was banned by the constraint b",
+             "node3 | the node is down", "node3 | app was banned by the constraint no3"),
             (APP + ONLY_2 + "constraints(ruled(old app $past))", "node2"),
             (APP + "constraints(ruled(night app $future))", None,
-             *(f"node{n} | app is banned by the rule of night (until 2101-01-01) | pcs constraint delete night" for n in (2, 3))),
+             *(f"node{n} | app is banned by the rule of night (until 2101-01-01)" for n in (2, 3))),
             (APP + "constraints(rsc_location(gw rsc=app rule(r score=-INFINITY expression(e attribute=ping operation=lt value=1)))) "
              "transient(1 ping=1) transient(2,3 ping=0)", None,
-             *(f"node{n} | app is banned by the rule of gw (ping is 0) | pcs constraint delete gw" for n in (2, 3))),
+             *(f"node{n} | app is banned by the rule of gw (ping is 0)" for n in (2, 3))),
             (APP + ONLY_2 + "transient(2 standby=on)", None,
              "node2 | the node is paused (standby) | crm_attribute --node node2 --name standby --lifetime reboot --delete",
-             "node3 | app was banned by the constraint no3 | pcs constraint delete no3"),
+             "node3 | app was banned by the constraint no3"),
             (APP + "constraints(rsc_ticket(t rsc=app ticket=site))", None,
              "app: needs the ticket 'site', which is not granted to this cluster"),
             (APP + ONLY_2 + "options(shutdown-lock=true) $fencing", "node2"),
@@ -89,9 +89,19 @@ class Risks(unittest.TestCase):
         self.assertEqual((group["would_run_on"], group["reasons"][0]["kind"]), (None, "maintenance"))
 
     def test_commands_fit_the_installed_editor(self):
-        for editor, remedy in (CRM, "crm configure delete no"), (CIBADMIN, """cibadmin --delete --scope constraints --xml-text '<rsc_location id="no"/>'"""):
-            group = forecast(APP + "constraints(location(no app node2) location(no3 app node3))", editor=editor)["app"]
+        for editor, remedy in ((PCS, "pcs constraint delete cli-ban-app"), (CRM, "crm configure delete cli-ban-app"),
+                               (CIBADMIN, """cibadmin --delete --scope constraints --xml-text '<rsc_location id="cli-ban-app"/>'""")):
+            group = forecast(APP + "constraints(location(cli-ban-app app node2) location(no3 app node3))", editor=editor)["app"]
             self.assertEqual(group["reasons"][0]["remedy"], remedy)
+
+    def test_no_command_removes_a_safeguard(self):
+        self.check([(PROMOTED + 'transient(2,3 master-app=5) constraints(ruled(drbd-fence-by-handler-r0 all role=Promoted '
+                     'expression(e attribute="#uname" operation=ne value=node1)))', None,
+                     *(f"node{n} | all is banned by the rule of drbd-fence-by-handler-r0 (the data there is outdated: repair the "
+                       "replication, and DRBD lifts the ban after the resync)" for n in (2, 3)))], name="all")
+        self.check([(APP + "resources(clone(all priority=9 db)) db@2,3(runs) constraints(location(no all node1) "
+                     "rsc_colocation(apart rsc=app with-rsc=all score=-INFINITY))", None,
+                     *(f"node{n} | app must not run with all (constraint apart)" for n in (2, 3)))])
 
     def test_failures_count_until_they_expire(self):
         failed = "app@1(runs) transient(2,3 fail-count-app#monitor_10000=2 last-failure-app#monitor_10000=1700000000) "
@@ -127,18 +137,18 @@ class Risks(unittest.TestCase):
         self.check([(FAR, "node2"), (FAR + "$fencing", "node2"), (GUEST, "guest"), (GUEST + "$fencing", "guest")])
         stuck = forecast(GUEST + "constraints(location(v2 vm node2)) $fencing")["app"]
         self.assertEqual((stuck["node"], stuck["would_run_on"]), ("node1", None))
-        self.assertIn("node2 | vm was banned by the constraint v2 | pcs constraint delete v2", reasons(stuck))
+        self.assertIn("node2 | vm was banned by the constraint v2", reasons(stuck))
 
     def test_bundles(self):
         self.check([(BUNDLE + "$fencing", "node2"),
                     (BUNDLE + "constraints(location(no2 box node2)) $fencing", None,
-                     *(f"node{n} | box was banned by the constraint no{n} | pcs constraint delete no{n}" for n in (2, 3)))], name="box")
+                     *(f"node{n} | box was banned by the constraint no{n}" for n in (2, 3)))], name="box")
 
     def test_promotion(self):
         self.check([(PROMOTED + "transient(3 master-app=5)", "node3"),
                     (PROMOTED + "transient(3 master-app=5) constraints(location(no all node3 role=Promoted))", None,
                      "node2 | the agent of app does not offer this instance for promotion (master-app)",
-                     "node3 | all was banned by the constraint no | pcs constraint delete no")], name="all")
+                     "node3 | all was banned by the constraint no")], name="all")
 
     def test_clones_and_fence_devices_have_no_entry(self):
         self.assertEqual(forecast("resources($copies $power) copy@1,2(runs) power@1(runs agent=stonith:fence_power)"), {})
