@@ -5,14 +5,14 @@
 
 #include "pacemaker-adapter/cause/inquiry.h"
 #include "pacemaker-adapter/corosync_timeouts.h"
-#include "pacemaker-adapter/forecast.h"
+#include "pacemaker-adapter/scheduler/run.h"
 
 /* Remembering costs one string for each patch. CIBs are rebuilt, and the scheduler runs, only for a question or for the reason
  * of a fencing, and only one scheduler at a time. */
 
 #define ANSWER_MS 18000 /* the service waits for 20 seconds */
-#define CACHE_MS 30000  /* verdicts are kept for this long after the last question */
-#define MAX_VERDICTS 256
+#define CACHE_MS 30000  /* replays are kept for this long after the last question */
+#define MAX_REPLAYS 256
 #define FENCING_MEMORY_MS 600000
 #define MAX_FENCINGS 64
 
@@ -38,7 +38,7 @@ struct cause_watch {
     bool leads;
     GQueue questions, fencings;
     struct inquiry_cache cache;
-    struct forecast *forecast; /* NULL unless the scheduler runs */
+    struct scheduler_job *job; /* NULL unless the scheduler runs */
     struct moment simulated;   /* the moment for which it runs */
     int64_t deadline_ms;       /* that of the question for which it runs; 0 for a fencing */
     guint idle, cache_timer;
@@ -60,37 +60,36 @@ static void continue_soon(struct cause_watch *w)
 
 /* ---- the scheduler ---- */
 
-static void on_verdict_simulated(struct forecast_result *result, void *watch)
+static void on_replay_simulated(struct scheduler_result *result, void *watch)
 {
     struct cause_watch *w = watch;
-    w->forecast = NULL;
-    /* If the question's time is up, the next one may still get this verdict. */
-    if (result->printed || !w->deadline_ms || adapter_now_ms() < w->deadline_ms)
-        g_ptr_array_add(w->cache.verdicts,
-                        verdict_create(w->simulated, result->printed, result->actions));
+    w->job = NULL;
+    /* If the question's time is up, the next one may still get this replay. */
+    if (result->transition || !w->deadline_ms || adapter_now_ms() < w->deadline_ms)
+        g_ptr_array_add(w->cache.replays, replay_create(w->simulated, result->transition));
     continue_soon(w);
 }
 
 /* Does nothing while the scheduler runs: the caller asks again afterwards. */
-static void request_verdict(struct cause_watch *w, struct moment moment, int64_t deadline_ms)
+static void request_replay(struct cause_watch *w, struct moment moment, int64_t deadline_ms)
 {
-    if (w->forecast)
+    if (w->job)
         return;
     const int64_t limit_ms = deadline_ms ? deadline_ms - adapter_now_ms() : ANSWER_MS;
     xmlNode *cib = timeline_rebuild(w->past.timeline, moment.position);
-    const struct forecast_options options = {
-        .time = (time_t)moment.time, .limit_ms = (unsigned)MAX(limit_ms, 1), .only_decides = true};
+    const struct scheduler_options options = {.time = (time_t)moment.time,
+                                              .limit_ms = (unsigned)MAX(limit_ms, 1)};
     w->simulated = moment;
     w->deadline_ms = deadline_ms;
-    w->forecast = cib ? forecast_run(cib->doc, &options, on_verdict_simulated, w) : NULL;
+    w->job = cib ? scheduler_run(cib->doc, options, on_replay_simulated, w) : NULL;
     timeline_free_cib(cib);
-    if (!w->forecast)
-        on_verdict_simulated(&(struct forecast_result){0}, w);
+    if (!w->job)
+        on_replay_simulated(&(struct scheduler_result){0}, w);
 }
 
 static void clear_inquiry_cache(struct cause_watch *w)
 {
-    g_ptr_array_set_size(w->cache.verdicts, 0);
+    g_ptr_array_set_size(w->cache.replays, 0);
     comparison_destroy(TAKE_PTR(w->cache.comparison));
 }
 
@@ -159,7 +158,7 @@ static bool try_to_answer(struct cause_watch *w, const struct question *q)
 {
     struct inquiry_result result = inquiry_explain(&w->past, &w->cache, q->disturbance);
     if (!result.answer && adapter_now_ms() < q->deadline_ms) {
-        request_verdict(w, result.needed, q->deadline_ms);
+        request_replay(w, result.needed, q->deadline_ms);
         return false;
     }
     if (!result.answer)
@@ -198,9 +197,9 @@ static void free_past_fencing(void *fencing)
 static bool try_to_report_fencing(struct cause_watch *w, struct past_fencing *f)
 {
     if (f->moment.position) {
-        const struct verdict *v = verdict_find(w->cache.verdicts, f->moment);
+        const struct replay *v = replay_find(w->cache.replays, f->moment);
         if (!v) {
-            request_verdict(w, f->moment, 0);
+            request_replay(w, f->moment, 0);
             return false;
         }
         json_set_text(f->report, "reason",
@@ -277,7 +276,7 @@ static gboolean on_cause_idle(void *watch)
         return G_SOURCE_REMOVE;
     }
     if (g_queue_is_empty(&w->questions)) {
-        if (w->cache.verdicts->len > MAX_VERDICTS)
+        if (w->cache.replays->len > MAX_REPLAYS)
             clear_inquiry_cache(w);
         w->cache_timer = g_timeout_add(CACHE_MS, on_cause_cache_timer, w);
     } else if (try_to_answer(w, g_queue_peek_head(&w->questions))) {
@@ -321,19 +320,19 @@ struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
     *w = (struct cause_watch){.snapshot = snapshot,
                               .output = output,
                               .past = {timeline_create(), outages_create(), disturbances_create()},
-                              .cache.verdicts = g_ptr_array_new_with_free_func(verdict_destroy)};
+                              .cache.replays = g_ptr_array_new_with_free_func(replay_destroy)};
     return w;
 }
 
 void cause_watch_destroy(struct cause_watch *w)
 {
-    forecast_cancel(w->forecast);
+    scheduler_cancel(w->job);
     g_clear_handle_id(&w->idle, g_source_remove);
     g_clear_handle_id(&w->cache_timer, g_source_remove);
     g_list_free_full(w->questions.head, free_question);
     g_list_free_full(w->fencings.head, free_past_fencing);
     clear_inquiry_cache(w);
-    g_ptr_array_unref(w->cache.verdicts);
+    g_ptr_array_unref(w->cache.replays);
     disturbances_destroy(w->past.disturbances);
     outages_destroy(w->past.outages);
     timeline_destroy(w->past.timeline);

@@ -3,26 +3,26 @@
 
 #include "base/error.h"
 #include "pacemaker-adapter/cib/apply.h"
-#include "pacemaker-adapter/forecast.h"
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/preview/actions.h"
-#include "pacemaker-adapter/preview/decisions.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
+#include "pacemaker-adapter/scheduler/run.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 #define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
 #define MAX_PREVIEWS 64        /* with those that wait */
 #define SCHEDULER_LIMIT_MS 30000
 #define MAX_TRANSITIONS 4
-#define MAX_SIMULATED_ACTIONS 50 /* of a drain; more take too long */
+#define MAX_SIMULATED_ACTIONS 100 /* stops and starts of a drain; more take too long */
 
 /* Each phase but the first waits for the scheduler. Most previews need it once.
  *
- *   QUEUED -> [STOPPING] -> SETTLING... -> [ANYWAY...] -> the answer
- *   QUEUED -> MOVING -> STAYING -> [SETTLING...] -> [ANYWAY...] -> the answer
- *   QUEUED -> DECIDING -> [SETTLING...] -> [ANYWAY...] -> the answer
+ *   QUEUED -> [STOPPING] -> SETTLING... -> [BASELINE...] -> the answer
+ *   QUEUED -> MOVING -> STAYING -> [SETTLING...] -> [BASELINE...] -> the answer
+ *   QUEUED -> DECIDING -> [SETTLING...] -> [BASELINE...] -> the answer
  *
  * A following request begins its own phases where the first one would be judged. */
 enum preview_phase {
@@ -32,7 +32,7 @@ enum preview_phase {
     PREVIEW_STAYING,  /* that constraint is gone again */
     PREVIEW_DECIDING, /* a drain may cause hundreds of actions, so they are only listed at first */
     PREVIEW_SETTLING, /* the whole request is in the copy */
-    PREVIEW_ANYWAY,   /* something would be lost, and the scheduler runs without the request */
+    PREVIEW_BASELINE, /* something would be lost, and the scheduler runs without the request */
 };
 
 struct preview {
@@ -41,13 +41,13 @@ struct preview {
     json_t *in;   /* the request that is previewed */
     json_t *then; /* the request that follows when that has settled, or NULL */
     enum preview_phase phase;
-    unsigned transitions; /* runs of the scheduler since SETTLING or ANYWAY began */
+    unsigned transitions; /* runs of the scheduler since SETTLING or BASELINE began */
     struct plan plan;
     struct request_intent intent;
     xmlDoc *copy;                      /* the CIB with what the request has done so far */
     struct cluster_snapshot rehearsed; /* the copy, if a part was planned on it */
     struct placement *before, *after;
-    struct forecast *forecast;
+    struct scheduler_job *job;
     guint idle;
 };
 
@@ -59,11 +59,11 @@ struct preview_runner {
 };
 
 static gboolean on_preview_due(gpointer context);
-static void on_preview_simulated(struct forecast_result *result, void *context);
+static void on_preview_simulated(struct scheduler_result *result, void *context);
 
 static void preview_free(struct preview *v)
 {
-    forecast_cancel(v->forecast);
+    scheduler_cancel(v->job);
     g_clear_handle_id(&v->idle, g_source_remove);
     plan_fini(&v->plan);
     request_intent_fini(&v->intent);
@@ -139,13 +139,13 @@ static bool has_real_snapshot(struct preview *v)
 /* Hands the copy over to the scheduler. */
 static void simulate_copy(struct preview *v, enum preview_phase phase)
 {
-    const struct forecast_options options = {.limit_ms = SCHEDULER_LIMIT_MS,
-                                             .only_decides = phase == PREVIEW_DECIDING};
+    const struct scheduler_options options = {.limit_ms = SCHEDULER_LIMIT_MS,
+                                              .executes = phase != PREVIEW_DECIDING};
     v->phase = phase;
-    v->forecast = v->copy ? forecast_run(v->copy, &options, on_preview_simulated, v) : NULL;
+    v->job = v->copy ? scheduler_run(v->copy, options, on_preview_simulated, v) : NULL;
     rehearsal_snapshot_fini(&v->rehearsed);
     g_clear_pointer(&v->copy, xmlFreeDoc);
-    if (!v->forecast)
+    if (!v->job)
         give_up_preview(v);
 }
 
@@ -251,39 +251,40 @@ static struct placement *read_placement_of(const struct preview *v, const xmlDoc
  * may undo it, or it may not be due to the request. */
 static void judge_outcome(struct preview *v, struct placement *now, bool is_last_transition)
 {
-    const bool is_anyway = v->phase == PREVIEW_ANYWAY;
+    const bool is_baseline = v->phase == PREVIEW_BASELINE;
     const bool is_final = is_last_transition || ++v->transitions == MAX_TRANSITIONS;
     if (!now) {
         give_up_preview(v);
         return;
     }
-    json_auto_t *actions = is_anyway ? preview_list_actions(&v->intent, v->before, v->after, now)
-                                     : preview_list_actions(&v->intent, v->before, now, v->before);
-    if (is_final && !is_anyway)
+    json_auto_t *actions = is_baseline
+                               ? preview_list_actions(&v->intent, v->before, v->after, now)
+                               : preview_list_actions(&v->intent, v->before, now, v->before);
+    if (is_final && !is_baseline)
         v->after = now;
     else
         placement_destroy(now);
 
-    if (is_anyway ? is_final : !preview_has_unasked(actions)) {
+    if (is_baseline ? is_final : !preview_has_unasked(actions)) {
         answer_preview(v, ERR_SUCCESS, NULL, TAKE_PTR(actions));
     } else if (!is_final) {
-        simulate_copy(v, is_anyway ? PREVIEW_ANYWAY : PREVIEW_SETTLING);
+        simulate_copy(v, is_baseline ? PREVIEW_BASELINE : PREVIEW_SETTLING);
     } else {
         xmlFreeDoc(v->copy);
         v->copy = cib_copy_document(v->runner->snapshot->tree);
         v->transitions = 0;
-        simulate_copy(v, PREVIEW_ANYWAY);
+        simulate_copy(v, PREVIEW_BASELINE);
     }
 }
 
-static void judge_decisions(struct preview *v, const xmlNode *decisions)
+static void judge_decisions(struct preview *v, const struct transition *t)
 {
     xmlDoc *decided = cib_copy_document(xmlDocGetRootElement(v->copy));
-    const bool is_recorded =
-        decided && decisions_record(xmlDocGetRootElement(decided), decisions) == 0;
-    struct placement *now = is_recorded ? read_placement_of(v, decided) : NULL;
+    if (decided)
+        simulated_cib_apply(decided, t, v->runner->snapshot->state->now);
+    struct placement *now = decided ? read_placement_of(v, decided) : NULL;
     xmlFreeDoc(decided);
-    judge_outcome(v, now, xmlChildElementCount((xmlNode *)decisions) > MAX_SIMULATED_ACTIONS);
+    judge_outcome(v, now, t->decisions->len > MAX_SIMULATED_ACTIONS);
 }
 
 static void turn_to_following_request(struct preview *v)
@@ -295,14 +296,14 @@ static void turn_to_following_request(struct preview *v)
     schedule_preview(v);
 }
 
-static void on_preview_simulated(struct forecast_result *result, void *context)
+static void on_preview_simulated(struct scheduler_result *result, void *context)
 {
     struct preview *v = context;
-    v->forecast = NULL;
+    v->job = NULL;
     v->copy = TAKE_PTR(result->after);
     if (!has_real_snapshot(v))
         return;
-    if (!v->copy) {
+    if (!v->copy || !result->transition) {
         give_up_preview(v);
         return;
     }
@@ -319,11 +320,11 @@ static void on_preview_simulated(struct forecast_result *result, void *context)
         plan_end_move_in(&v->plan, xmlDocGetRootElement(v->copy));
         simulate_copy(v, PREVIEW_STAYING);
     } else if (v->phase == PREVIEW_DECIDING) {
-        judge_decisions(v, result->actions);
+        judge_decisions(v, result->transition);
     } else if (v->then) {
         turn_to_following_request(v);
     } else {
-        judge_outcome(v, read_placement_of(v, v->copy), !cib_first(result->actions, NULL));
+        judge_outcome(v, read_placement_of(v, v->copy), result->transition->decisions->len == 0);
     }
 }
 

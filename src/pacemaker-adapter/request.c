@@ -6,7 +6,6 @@
 #include "base/log.h"
 #include "base/quote.h"
 #include "base/text.h"
-#include "pacemaker-adapter/forecast.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/commands.h"
@@ -15,6 +14,7 @@
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/report/text.h"
 #include "pacemaker-adapter/request_internal.h"
+#include "pacemaker-adapter/scheduler/run.h"
 #include "pacemaker-adapter/step.h"
 #include "pacemaker-adapter/upkeep.h"
 
@@ -499,13 +499,14 @@ static void await_arrival(struct adapter_request *r)
 
 /* ---- what becomes of a move ---- */
 
-static void on_forecast(xmlDoc *after, void *context)
+static void on_forecast(struct scheduler_result *result, void *context)
 {
+    const xmlDoc *after = result->after;
     struct adapter_request *r = context;
     /* A patch during the forecast may have ended the state into which the objects point. */
     cib_connection_update(r->runner->connection);
     if (after && r->runner->snapshot->tree && plan_check_forecast(&r->plan, after) &&
-        forecast_start(after, on_forecast, r) == 0)
+        scheduler_run(after, (struct scheduler_options){.executes = true}, on_forecast, r))
         return;
     advance_request(r);
 }
@@ -515,7 +516,8 @@ static void foresee_move(struct adapter_request *r)
 {
     xmlDoc *preview = plan_preview_move(&r->plan);
     r->plan.has_forecast = true;
-    if (!preview || forecast_start(preview, on_forecast, r) < 0)
+    if (!preview ||
+        !scheduler_run(preview, (struct scheduler_options){.executes = true}, on_forecast, r))
         advance_request(r);
     xmlFreeDoc(preview);
 }

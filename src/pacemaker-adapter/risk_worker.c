@@ -15,10 +15,10 @@
 #include <glib-unix.h>
 
 #include "base/log.h"
-#include "pacemaker-adapter/forecast.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/votes.h"
+#include "pacemaker-adapter/scheduler/run.h"
 
 #define WORKER_NICE 5    /* it is added; with more, a busy machine would give no answer */
 #define STEP_SECONDS 120 /* a process that makes no progress for this long is ended */
@@ -78,17 +78,17 @@ static void rest_after_work(void)
     alarm(STEP_SECONDS);
 }
 
-static xmlDoc *schedule_at_once(const xmlDoc *cib)
+static struct transition *schedule_at_once(const xmlDoc *cib)
 {
     alarm(STEP_SECONDS);
-    return forecast_read_transition(cib);
+    return scheduler_run_blocking(cib);
 }
 
-static xmlDoc *schedule_and_rest(const xmlDoc *cib)
+static struct transition *schedule_and_rest(const xmlDoc *cib)
 {
-    xmlDoc *graph = forecast_read_transition(cib);
+    struct transition *t = scheduler_run_blocking(cib);
     rest_after_work();
-    return graph;
+    return t;
 }
 
 static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *snapshot,

@@ -174,7 +174,7 @@ static const struct comparison *find_first_operation(const struct recollection *
 
 /* ---- dependencies ---- */
 
-static GHashTable *list_affected_groups(const struct scope *s, const struct verdict *v,
+static GHashTable *list_affected_groups(const struct scope *s, const struct replay *v,
                                         unsigned kinds)
 {
     GHashTable *groups = g_hash_table_new(g_str_hash, g_str_equal);
@@ -261,7 +261,7 @@ static json_t *explain_by_tie(const struct comparison *c, const char *group, GHa
 
 /* The scheduler also moves a group to free capacity, or to spread the load. The other group is named only if there is no
  * doubt which one it is. */
-static json_t *explain_by_rival(const struct comparison *c, const struct verdict *v,
+static json_t *explain_by_rival(const struct comparison *c, const struct replay *v,
                                 const char *group, GHashTable *roots)
 {
     const bool needs_capacity = scope_needs_capacity(c->after, group);
@@ -288,7 +288,7 @@ static json_t *explain_by_rival(const struct comparison *c, const struct verdict
 }
 
 /* Returns the answer if the cause has hit another group, which has dragged this one along. Otherwise returns NULL. */
-static json_t *explain_by_dependency(const struct comparison *c, const struct verdict *v,
+static json_t *explain_by_dependency(const struct comparison *c, const struct replay *v,
                                      const struct disturbance *d)
 {
     const struct finding *first = find_direct_finding(c, NULL);
@@ -337,7 +337,7 @@ static const struct comparison *find_own_death(const struct recollection *past,
 }
 
 /* A resource that was started by hand has no start in the timeline, but the scheduler knows that it runs. */
-static bool awaits_start(const struct timeline_entry *e, const struct verdict *v)
+static bool awaits_start(const struct timeline_entry *e, const struct replay *v)
 {
     TIMELINE_FOREACH_OPERATION(o, e)
     {
@@ -353,7 +353,7 @@ static bool awaits_start(const struct timeline_entry *e, const struct verdict *v
 static json_t *explain_by_death(const struct recollection *past, struct inquiry_cache *cache,
                                 const char *group, uint64_t last, struct moment end)
 {
-    const struct verdict *v = verdict_find(cache->verdicts, end);
+    const struct replay *v = replay_find(cache->replays, end);
     unsigned count = 0;
     for (uint64_t n = last; v && (n = timeline_find_death(past->timeline, n, end.position)); n--) {
         if (!awaits_start(timeline_get(past->timeline, n), v))
@@ -423,7 +423,7 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
         return give_up_inquiry("the deciding change was not seen");
     if (find_direct_finding(c, d->group))
         return conclude_directly(c, d->group);
-    answer = explain_by_dependency(c, verdict_find(cache->verdicts, found.after), d);
+    answer = explain_by_dependency(c, replay_find(cache->replays, found.after), d);
     if (answer)
         return (struct inquiry_result){.answer = answer};
     /* If operations went on while time passed, a finding may be a coincidence. */
@@ -457,10 +457,10 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
         return (struct inquiry_result){.answer = json_must(json_deep_copy(d->outage->answer)),
                                        .outage = d->outage};
 
-    struct search_result found = search_turning_point(past->timeline, cache->verdicts, &goal);
+    struct search_result found = search_turning_point(past->timeline, cache->replays, &goal);
     if (found.outcome == SEARCH_FOUND && has_several_dates(past, cache, found))
-        found = search_turning_second(cache->verdicts, &goal, found);
-    if (found.outcome == SEARCH_NEEDS_VERDICT)
+        found = search_turning_second(cache->replays, &goal, found);
+    if (found.outcome == SEARCH_NEEDS_REPLAY)
         return (struct inquiry_result){.needed = found.after};
     if (found.outcome == SEARCH_FOUND)
         return explain_turning_point(past, cache, d, found, goal.end);

@@ -9,12 +9,12 @@
 
 /* Inquiries share their results, because one cause often hits many groups. */
 struct inquiry_cache {
-    GPtrArray *verdicts;
+    GPtrArray *replays;
     struct comparison *comparison; /* the last one, or NULL */
 };
 
 struct inquiry_result {
-    json_t *answer; /* NULL if the verdict for `needed` must first be in the cache */
+    json_t *answer; /* NULL if the replay for `needed` must first be in the cache */
     struct outage
         *outage; /* the outage that the answer describes, or NULL; valid until the next inquiry */
     int64_t decided_ms; /* when the change that the answer describes arrived, or 0 */

@@ -10,5 +10,5 @@ cause_sources = files(
   'scope.c',
   'search.c',
   'timeline.c',
-  'verdict.c')
+  'replay.c')
 cause_io_sources = files('../cause_watch.c', '../corosync_timeouts.c')

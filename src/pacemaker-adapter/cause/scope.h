@@ -2,7 +2,7 @@
 #ifndef PACEMAKER_ADAPTER_CAUSE_SCOPE_H
 #define PACEMAKER_ADAPTER_CAUSE_SCOPE_H
 
-#include "pacemaker-adapter/cause/verdict.h"
+#include "pacemaker-adapter/cause/replay.h"
 #include "pacemaker-adapter/cib/state.h"
 
 /* Tells which groups the parts of a past CIB concern. Groups are named by their XML ids, and a set of them is a table with

@@ -14,7 +14,7 @@ struct candidate {
 };
 
 struct search {
-    const GPtrArray *verdicts;
+    const GPtrArray *replays;
     const struct search_goal *goal;
     GArray *candidates; /* the latest one is first */
     struct search_result result;
@@ -71,14 +71,14 @@ static void list_candidates(struct search *s, const struct timeline *t)
     }
 }
 
-/* Returns whether the scheduler wants the action at a moment. Without a verdict the search is interrupted. */
+/* Returns whether the scheduler wants the action at a moment. Without a replay the search is interrupted. */
 static bool is_wanted_then(struct search *s, struct moment moment)
 {
-    const struct verdict *v = verdict_find(s->verdicts, moment);
+    const struct replay *v = replay_find(s->replays, moment);
     if (v && v->is_known)
-        return verdict_has_action(v, s->goal->resources, s->goal->kind);
+        return replay_has_action(v, s->goal->resources, s->goal->kind);
     if (!s->is_interrupted)
-        s->result = (struct search_result){.outcome = v ? SEARCH_UNANSWERED : SEARCH_NEEDS_VERDICT,
+        s->result = (struct search_result){.outcome = v ? SEARCH_UNANSWERED : SEARCH_NEEDS_REPLAY,
                                            .after = moment};
     s->is_interrupted = true;
     return false;
@@ -113,11 +113,11 @@ static guint step_back(const struct search *s, guint from, guint distance)
     return to;
 }
 
-struct search_result search_turning_point(const struct timeline *t, const GPtrArray *verdicts,
+struct search_result search_turning_point(const struct timeline *t, const GPtrArray *replays,
                                           const struct search_goal *goal)
 {
     g_autoptr(GArray) candidates = g_array_new(FALSE, FALSE, sizeof(struct candidate));
-    struct search s = {.verdicts = verdicts,
+    struct search s = {.replays = replays,
                        .goal = goal,
                        .candidates = candidates,
                        .result.outcome = SEARCH_FAILED};
@@ -142,11 +142,10 @@ struct search_result search_turning_point(const struct timeline *t, const GPtrAr
                                   candidate_at(&s, wanted)->moment};
 }
 
-struct search_result search_turning_second(const GPtrArray *verdicts,
-                                           const struct search_goal *goal,
+struct search_result search_turning_second(const GPtrArray *replays, const struct search_goal *goal,
                                            struct search_result found)
 {
-    struct search s = {.verdicts = verdicts, .goal = goal};
+    struct search s = {.replays = replays, .goal = goal};
     while (!s.is_interrupted && found.after.time - found.before.time > 1) {
         const struct moment middle = {found.after.position,
                                       (found.before.time + found.after.time) / 2};

@@ -2,7 +2,7 @@
 #ifndef PACEMAKER_ADAPTER_CAUSE_SEARCH_H
 #define PACEMAKER_ADAPTER_CAUSE_SEARCH_H
 
-#include "pacemaker-adapter/cause/verdict.h"
+#include "pacemaker-adapter/cause/replay.h"
 
 /* Searches the timeline backwards for the moment since which the scheduler has wanted to do something to a group. */
 
@@ -13,9 +13,9 @@ struct search_goal {
 };
 
 enum search_outcome {
-    SEARCH_FOUND,         /* the scheduler does not want it `before`, and wants it `after` */
-    SEARCH_NEEDS_VERDICT, /* search again when the verdict for `after` is in the list */
-    SEARCH_UNANSWERED,    /* the scheduler has given no verdict for `after` */
+    SEARCH_FOUND,        /* the scheduler does not want it `before`, and wants it `after` */
+    SEARCH_NEEDS_REPLAY, /* search again when the replay for `after` is in the list */
+    SEARCH_UNANSWERED,   /* the scheduler has given no answer for `after` */
     SEARCH_FAILED,
 };
 
@@ -24,11 +24,10 @@ struct search_result {
     struct moment before, after;
 };
 
-struct search_result search_turning_point(const struct timeline *t, const GPtrArray *verdicts,
+struct search_result search_turning_point(const struct timeline *t, const GPtrArray *replays,
                                           const struct search_goal *goal);
 /* Narrows a result whose moments differ only in time down to one second. */
-struct search_result search_turning_second(const GPtrArray *verdicts,
-                                           const struct search_goal *goal,
+struct search_result search_turning_second(const GPtrArray *replays, const struct search_goal *goal,
                                            struct search_result found);
 
 #endif

@@ -54,7 +54,7 @@ void request_intent_fini(struct request_intent *intent)
 
 struct placement_comparison {
     const struct request_intent *intent;
-    const struct placement *after, *anyway;
+    const struct placement *after, *baseline;
     json_t *actions;
 };
 
@@ -67,19 +67,20 @@ static bool is_named_by(const struct request_intent *intent, const struct placed
 static bool is_lost_by_request(const struct placement_comparison *c,
                                const struct placed_resource *r)
 {
-    if (!placement_find(c->anyway, r->name))
+    if (!placement_find(c->baseline, r->name))
         return false;
     if (!r->is_instance)
         return true;
-    const size_t left = placement_count_kin(c->after, r->kin, false);
+    const size_t left = placement_count_instances(c->after, r->clone_id, false);
     const bool is_drained = g_strcmp0(c->intent->drained, r->node) == 0;
-    return is_drained ? left == 0 : left < placement_count_kin(c->anyway, r->kin, false);
+    return is_drained ? left == 0
+                      : left < placement_count_instances(c->baseline, r->clone_id, false);
 }
 
 static bool loses_promotion(const struct placement_comparison *c, const struct placed_resource *r)
 {
-    return placement_count_kin(c->after, r->kin, true) == 0 &&
-           placement_count_kin(c->anyway, r->kin, true) > 0;
+    return placement_count_instances(c->after, r->clone_id, true) == 0 &&
+           placement_count_instances(c->baseline, r->clone_id, true) > 0;
 }
 
 static void add_preview_action(const struct placement_comparison *c, const char *action,
@@ -114,10 +115,10 @@ static void compare_active_resource(const struct placement_comparison *c,
 }
 
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
-                             const struct placement *after, const struct placement *anyway)
+                             const struct placement *after, const struct placement *baseline)
 {
     const struct placement_comparison c = {
-        .intent = intent, .after = after, .anyway = anyway, .actions = json_must(json_array())};
+        .intent = intent, .after = after, .baseline = baseline, .actions = json_must(json_array())};
     for (size_t i = 0; i < before->count; i++) {
         const struct placed_resource *was = &before->resources[i];
         compare_active_resource(&c, was, placement_find(after, was->name));

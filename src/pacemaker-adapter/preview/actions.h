@@ -18,10 +18,10 @@ void request_intent_init(struct request_intent *intent, const struct cluster_sna
                          const json_t *in);
 void request_intent_fini(struct request_intent *intent);
 
-/* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `anyway` is what becomes of the cluster
+/* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `baseline` is what becomes of the cluster
  * without the request: the request is not blamed for what stops there too. */
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
-                             const struct placement *after, const struct placement *anyway);
+                             const struct placement *after, const struct placement *baseline);
 bool preview_has_unasked(const json_t *actions);
 
 #endif

@@ -45,9 +45,9 @@ static void add_placed_resource(struct placement *p, const struct cib_resource *
         .group = g_string_chunk_insert(p->texts, r->group),
         .shown_name = g_string_chunk_insert(p->texts, obstacle_resource_name(r)),
         .shown_group = g_string_chunk_insert(p->texts, group ? group : r->group),
-        .kin = g_string_chunk_insert(p->texts, !r->is_instance ? r->id
-                                               : element       ? element
-                                                               : r->group),
+        .clone_id = g_string_chunk_insert(p->texts, !r->is_instance ? r->id
+                                                    : element       ? element
+                                                                    : r->group),
         .node = g_string_chunk_insert(p->texts, r->owner->name),
         .activation = g_string_chunk_insert(p->texts, activation),
         .is_instance = r->is_instance,
@@ -87,10 +87,11 @@ const struct placed_resource *placement_find(const struct placement *p, const ch
     return g_hash_table_lookup(p->by_name, name);
 }
 
-size_t placement_count_kin(const struct placement *p, const char *kin, bool only_promoted)
+size_t placement_count_instances(const struct placement *p, const char *clone_id,
+                                 bool only_promoted)
 {
     size_t count = 0;
     for (const struct placed_resource *r = p->resources; r < p->resources + p->count; r++)
-        count += (r->is_promoted || !only_promoted) && strcmp(r->kin, kin) == 0;
+        count += (r->is_promoted || !only_promoted) && strcmp(r->clone_id, clone_id) == 0;
     return count;
 }

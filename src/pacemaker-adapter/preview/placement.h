@@ -11,7 +11,7 @@
 struct placed_resource {
     const char *name, *group;             /* as in struct cib_resource */
     const char *shown_name, *shown_group; /* the names that users see */
-    const char *kin;                      /* equal for the instances of one resource */
+    const char *clone_id;                 /* equal for the instances of one resource */
     const char *node;
     const char *activation; /* changes when the resource is started anew on its node */
     bool is_instance, is_promoted, is_fence_device;
@@ -29,6 +29,7 @@ void placement_destroy(struct placement *p); /* accepts NULL */
 /* Returns NULL if the resource is not active. */
 const struct placed_resource *placement_find(const struct placement *p, const char *name);
 /* Returns the number of active instances of a resource, or only of the promoted ones. */
-size_t placement_count_kin(const struct placement *p, const char *kin, bool only_promoted);
+size_t placement_count_instances(const struct placement *p, const char *clone_id,
+                                 bool only_promoted);
 
 #endif

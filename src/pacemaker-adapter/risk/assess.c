@@ -7,8 +7,8 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/devices.h"
 #include "pacemaker-adapter/risk/explain.h"
-#include "pacemaker-adapter/risk/trial.h"
 #include "pacemaker-adapter/risk/votes.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 #define MAX_TRANSITIONS 5
 #define CHEAP_SIZE 2000 /* resources times nodes */
@@ -33,7 +33,7 @@ struct assessment {
 /* The outcome of the loss of one node. */
 struct outcome {
     const struct cib_node *lost;
-    struct risk_view view; /* the trial after its last transition */
+    struct risk_view view; /* the copy after its last transition */
     char *no_quorum;       /* why quorum is lost, or NULL */
     json_t *no_fencing;    /* why the fencing that the scheduler waits for would fail */
 };
@@ -85,7 +85,7 @@ static GArray *find_running_groups(const struct cluster_state *s)
             clear_running_group(&g);
             continue;
         }
-        g.node = trial_host_of(((const struct cib_resource *)g.members->pdata[0])->owner);
+        g.node = simulated_cib_host_of(((const struct cib_resource *)g.members->pdata[0])->owner);
         g_array_append_val(groups, g);
     }
     return groups;
@@ -103,7 +103,7 @@ static const struct cib_node *find_successor(const struct outcome *o,
                                  ? cib_has(r->xml, "id", cib_attribute(was->xml, "id"))
                                  : strcmp(r->id, was->id) == 0;
         if (is_same && r->role == was->role && r->owner && r->owner->online &&
-            strcmp(trial_host_of(r->owner)->name, o->lost->name) != 0)
+            strcmp(simulated_cib_host_of(r->owner)->name, o->lost->name) != 0)
             return r->owner;
     }
     return NULL;
@@ -138,17 +138,17 @@ static void outcome_fini(struct outcome *o)
 
 /* One transition does not do everything: Pacemaker starts resources on a guest only when that is back, for example. In a large
  * cluster the next one is computed only while something is missing. */
-static bool follow_transitions(const struct assessment *a, struct outcome *o, xmlDoc *trial)
+static bool follow_transitions(const struct assessment *a, struct outcome *o, xmlDoc *copy)
 {
     const int64_t now = a->view.state->now;
     for (int i = 0; i < MAX_TRANSITIONS; i++) {
         struct cluster_state *after = NULL;
-        xmlDoc *graph = a->q->schedule(trial);
-        if (!graph)
+        struct transition *t = a->q->schedule(copy);
+        if (!t)
             return false;
         cib_state_destroy((struct cluster_state *)TAKE_PTR(o->view.state));
-        const bool goes_on = trial_apply_transition(trial, xmlDocGetRootElement(graph), now);
-        xmlFreeDoc(graph);
+        const bool goes_on = simulated_cib_apply(copy, t, now);
+        transition_destroy(t);
         if (cib_state_create(o->view.cib, now, &after) < 0)
             return false;
         o->view.state = after;
@@ -274,17 +274,17 @@ static json_t *describe_fate(const struct assessment *a, const struct outcome *o
 
 static bool assess_loss(const struct assessment *a, const xmlDoc *base, const struct cib_node *n)
 {
-    xmlDoc *trial = xmlCopyDoc((xmlDoc *)base, 1);
+    xmlDoc *copy = xmlCopyDoc((xmlDoc *)base, 1);
     struct outcome o = {.lost = n, .view = a->view, .no_fencing = json_must(json_array())};
-    if (!trial)
+    if (!copy)
         abort();
     o.view.state = NULL;
-    o.view.cib = xmlDocGetRootElement(trial);
+    o.view.cib = xmlDocGetRootElement(copy);
     if (a->q->votes)
         o.no_quorum = votes_explain_loss(a->q->votes, n->id);
     check_fencing(a, &o);
-    trial_lose_node(trial, a->view.state, n, !o.no_quorum);
-    const bool is_known = follow_transitions(a, &o, trial);
+    simulated_cib_lose_node(copy, a->view.state, n, !o.no_quorum);
+    const bool is_known = follow_transitions(a, &o, copy);
     json_auto_t *displaced = is_known ? list_displaced_groups(a, &o) : NULL;
     for (guint i = 0; is_known && i < a->groups->len; i++) {
         const struct running_group *g = &g_array_index(a->groups, struct running_group, i);
@@ -293,7 +293,7 @@ static bool assess_loss(const struct assessment *a, const xmlDoc *base, const st
             abort();
     }
     outcome_fini(&o);
-    xmlFreeDoc(trial);
+    xmlFreeDoc(copy);
     return is_known;
 }
 
@@ -316,7 +316,7 @@ json_t *risk_assess(const struct risk_question *q)
     json_auto_t *warnings = json_must(json_array());
     const struct assessment a = {
         q, {s, q->snapshot->tree, q->memory, q->editor}, groups, entries, warnings};
-    xmlDoc *base = trial_create(a.view.cib, s);
+    xmlDoc *base = simulated_cib_create(a.view.cib, s);
     bool is_known = true;
     add_cluster_warnings(&a);
     for (guint i = 0; i < groups->len; i++)

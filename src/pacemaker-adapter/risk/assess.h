@@ -3,6 +3,7 @@
 #define PACEMAKER_ADAPTER_RISK_ASSESS_H
 
 #include "pacemaker-adapter/risk/reason.h"
+#include "pacemaker-adapter/scheduler/transition.h"
 #include "pacemaker-adapter/snapshot.h"
 
 /* Tells for each running group what the loss of its node would do. The scheduler decides, and this adds what it takes for
@@ -13,8 +14,8 @@ struct risk_question {
     const json_t *votes;  /* see votes.h; NULL if unknown */
     const json_t *memory; /* see patches.h */
     enum risk_editor editor;
-    /* Returns the next transition as forecast_read_transition() does. */
-    xmlDoc *(*schedule)(const xmlDoc *cib);
+    /* Returns the next transition as scheduler_run_blocking() does. */
+    struct transition *(*schedule)(const xmlDoc *cib);
 };
 
 /* Returns an object with the "groups" and "warnings" of the report `forecast`, or NULL if the scheduler gives no answer. */

@@ -9,9 +9,9 @@
     for (const struct obstacle_need *need = (const struct obstacle_need *)(void *)(needs)->data;   \
          need && need < &g_array_index(needs, struct obstacle_need, (needs)->len); need++)
 
-/* Returns the <primitive> of a resource in the trial. */
-static const xmlNode *find_trial_primitive(const struct risk_view *after,
-                                           const struct cib_resource *r)
+/* Returns the <primitive> of a resource in the copy. */
+static const xmlNode *find_simulated_primitive(const struct risk_view *after,
+                                               const struct cib_resource *r)
 {
     return cib_find_primitive(cib_first(cib_first(after->cib, "configuration"), "resources"),
                               cib_attribute(r->xml, "id"));
@@ -23,7 +23,7 @@ static void add_members(const struct risk_loss *loss, const GPtrArray *members, 
     const struct risk_view *after = loss->after;
     for (guint i = 0; i < members->len; i++) {
         const struct cib_resource *r = members->pdata[i];
-        const xmlNode *primitive = r->xml ? find_trial_primitive(after, r) : NULL;
+        const xmlNode *primitive = r->xml ? find_simulated_primitive(after, r) : NULL;
         if (primitive)
             obstacle_add_need(after->state, after->cib, primitive, is_promoted, needs);
     }
@@ -98,7 +98,7 @@ static void explain_lost_guests(const struct risk_loss *loss, const GPtrArray *m
             r->xml ? obstacle_read_meta(s, loss->before->cib, r, "remote-node") : NULL;
         if (g_strcmp0(name, guest->name) == 0)
             obstacle_add_need(loss->after->state, loss->after->cib,
-                              find_trial_primitive(loss->after, r), false, needs);
+                              find_simulated_primitive(loss->after, r), false, needs);
     }
 }
 

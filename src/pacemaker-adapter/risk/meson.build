@@ -5,6 +5,5 @@ risk_sources = files(
   'explain.c',
   'patches.c',
   'reason.c',
-  'trial.c',
   'votes.c')
 risk_io_sources = files('../risk_watch.c', '../risk_worker.c')

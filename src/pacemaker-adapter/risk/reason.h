@@ -9,7 +9,7 @@
 /* The program with which the administrator edits constraints. */
 enum risk_editor { RISK_EDITOR_CIBADMIN, RISK_EDITOR_PCS, RISK_EDITOR_CRM };
 
-/* A cluster about which reasons speak: the real one, or a trial. */
+/* A cluster about which reasons speak: the real one, or a copy. */
 struct risk_view {
     const struct cluster_state *state;
     const xmlNode *cib;

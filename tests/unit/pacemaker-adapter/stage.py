@@ -36,6 +36,8 @@ if [ "${0##*/}" != crm_simulate ]; then
     cat errors >&2
     exit "$(cat status)"
 fi
+while [ "$1" != --xml-file ]; do shift; done
+exec <"$2"
 while [ "$1" != --save-output ]; do shift; done
 set -- "$2" forecast.*
 [ -e "$2" ] || exit 1
@@ -89,6 +91,7 @@ class Stage:
         self.members = [1, 2, 3]
         self.addresses = ["127.0.0.1"]
         self.call_number = self.request_number = self.forecast_number = 0
+        self.zone = "UTC"
         self.last_patch = None
         self.query_code = 0
         self.refusals = []  # the arguments of `next-writes`
@@ -121,7 +124,7 @@ class Stage:
                 [self.program, *arguments], stdin=subprocess.PIPE, stdout=output, stderr=log, bufsize=0,
                 pass_fds=(their_calls.fileno(), their_events.fileno()),
                 env=os.environ | {"TEST_CALLS": str(their_calls.fileno()), "TEST_EVENTS": str(their_events.fileno()),
-                                  "PATH": os.getcwd(), "TZ": "UTC", "G_DEBUG": "fatal-criticals", "G_SLICE": "always-malloc"})
+                                  "PATH": os.getcwd(), "TZ": self.zone, "G_DEBUG": "fatal-criticals", "G_SLICE": "always-malloc"})
         their_calls.close()
         their_events.close()
         calls.settimeout(30)

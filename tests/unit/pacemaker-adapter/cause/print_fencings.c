@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
 
-#include "pacemaker-adapter/cause/verdict.h"
-#include "pacemaker-adapter/forecast.h"
+#include "pacemaker-adapter/cause/replay.h"
+#include "pacemaker-adapter/scheduler/run.h"
 
 #include <crm/common/logging.h>
 
 /* Prints the reasons that the report `fenced` would give, for compare-fencings: print_fencings CIB. The CIB takes the same way
  * as in the adapter, through the timeline and the scheduler. */
 
-static void on_fencings_simulated(struct forecast_result *result, void *loop)
+static void on_fencings_simulated(struct scheduler_result *result, void *loop)
 {
-    struct verdict *v = verdict_create((struct moment){0}, result->printed, result->actions);
+    struct replay *v = replay_create((struct moment){0}, result->transition);
     GHashTableIter i;
     void *node, *reason;
     g_hash_table_iter_init(&i, v->fenced);
     while (g_hash_table_iter_next(&i, &node, &reason))
         printf("%s\t%s\n", (const char *)node, reason ? (const char *)reason : "");
-    verdict_destroy(v);
+    replay_destroy(v);
     g_main_loop_quit(loop);
 }
 
@@ -29,10 +29,10 @@ int main(int argc, char *argv[])
         return 2;
     struct timeline *t = timeline_create();
     g_autoptr(GMainLoop) loop = g_main_loop_new(NULL, FALSE);
-    const struct forecast_options options = {.time = time(NULL), .only_decides = true};
+    const struct scheduler_options options = {.time = time(NULL)};
     timeline_add_cib(t, xmlDocGetRootElement(doc), options.time);
     xmlNode *cib = timeline_rebuild(t, timeline_last(t));
-    const bool is_started = cib && forecast_run(cib->doc, &options, on_fencings_simulated, loop);
+    const bool is_started = cib && scheduler_run(cib->doc, options, on_fencings_simulated, loop);
     if (is_started)
         g_main_loop_run(loop);
     timeline_free_cib(cib);

@@ -26,13 +26,16 @@ class CauseStage(base.Stage):
         super().__init__(program)
         os.unlink("crm_simulate")
         os.symlink(SCHEDULER, "crm_simulate")
-        self.elapsed_ms = self.transition = 0
+        self.elapsed_ms = self.transition = self.utc_offset = 0
         self.questions, self.fencing_history = [], []
         self.has_second_connection = False
         self.maps[base.CONFIG] |= {"runtime.config.totem.token": 3000, "runtime.config.totem.consensus": 3600}
 
     def now(self):
         return sketch.NOW + self.elapsed_ms // 1000
+
+    def do_zone(self, hours):
+        self.utc_offset, self.zone = hours, f"LOCAL{-hours:+}"
 
     def do_wait(self, ms):
         self.elapsed_ms += ms
@@ -48,9 +51,9 @@ class CauseStage(base.Stage):
 
     def simulate(self, cib):
         """Returns the operations of the next transition, and the status after it."""
-        date = datetime.datetime.fromtimestamp(self.now(), datetime.timezone.utc)
+        date = datetime.datetime.fromtimestamp(self.now(), datetime.timezone(datetime.timedelta(hours=self.utc_offset)))
         run = subprocess.run([SCHEDULER, "--simulate", "--xml-pipe", "--output-as=xml", "--save-output", "after.xml",
-                              "--set-datetime", f"{date:%Y-%m-%d %H:%M:%SZ}"], input=base.text_of(cib), text=True,
+                              "--set-datetime", f"{date:%Y-%m-%d %H:%M:%S} {self.utc_offset:+03}:00"], input=base.text_of(cib), text=True,
                              capture_output=True, check=False)
         assert run.returncode == 0, run.stdout + run.stderr
         operations = [(each.get("resource").split(":")[0], each.get("op"), each.get("node"))

@@ -69,35 +69,36 @@ static void test_old_segments_are_forgotten(void **state)
     }
 }
 
-static void test_search_needs_few_verdicts(void **state)
+static void test_search_needs_few_replays(void **state)
 {
     static const struct {
         uint64_t cause;
-        unsigned max_verdicts;
+        unsigned max_replays;
     } cases[] = {{1001, 2}, {998, 5}, {900, 20}, {2, 26}, {1, 26}};
     struct timeline *t = create_long_timeline(1000);
-    xmlDoc *stop =
-        parse_formatted("<actions><rsc_action action='stop' resource='app:1'/></actions>");
+    struct transition *idle = transition_parse(parse_formatted("<transition_graph/>"), NULL);
+    struct transition *stop = transition_parse(
+        parse_formatted("<transition_graph/>"),
+        parse_formatted("<r><actions><rsc_action action='stop' resource='app:1'/></actions></r>"));
     g_autoptr(GHashTable) resources = g_hash_table_new(g_str_hash, g_str_equal);
     const struct search_goal goal = {resources, TIMELINE_STOP, {timeline_last(t), 0}};
     (void)state;
     g_hash_table_add(resources, "app");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        g_autoptr(GPtrArray) verdicts = g_ptr_array_new_with_free_func(verdict_destroy);
+        g_autoptr(GPtrArray) replays = g_ptr_array_new_with_free_func(replay_destroy);
         struct search_result r;
-        while ((r = search_turning_point(t, verdicts, &goal)).outcome == SEARCH_NEEDS_VERDICT) {
+        while ((r = search_turning_point(t, replays, &goal)).outcome == SEARCH_NEEDS_REPLAY) {
             const bool is_wanted = r.after.position >= cases[i].cause;
-            g_ptr_array_add(
-                verdicts,
-                verdict_create(r.after, true, is_wanted ? xmlDocGetRootElement(stop) : NULL));
+            g_ptr_array_add(replays, replay_create(r.after, is_wanted ? stop : idle));
         }
-        assert_in_range(verdicts->len, 1, cases[i].max_verdicts);
+        assert_in_range(replays->len, 1, cases[i].max_replays);
         /* Nothing is known about the time before the first entry. */
         assert_int_equal(r.outcome, cases[i].cause > 1 ? SEARCH_FOUND : SEARCH_FAILED);
         if (r.outcome == SEARCH_FOUND)
             assert_int_equal(r.after.position, cases[i].cause);
     }
-    xmlFreeDoc(stop);
+    transition_destroy(idle);
+    transition_destroy(stop);
     timeline_destroy(t);
 }
 
@@ -105,7 +106,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_old_segments_are_forgotten),
-        cmocka_unit_test(test_search_needs_few_verdicts),
+        cmocka_unit_test(test_search_needs_few_replays),
     };
     crm_log_preinit("test", 0, NULL); /* this prepares the XML functions of Pacemaker */
     return cmocka_run_group_tests(tests, NULL, NULL);

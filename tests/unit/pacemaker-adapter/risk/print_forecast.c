@@ -5,10 +5,10 @@
 
 #include <libxml/parser.h>
 
-#include "pacemaker-adapter/forecast.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/votes.h"
+#include "pacemaker-adapter/scheduler/run.h"
 
 /* print_forecast VOTES EDITOR: prints the forecast for the CIB on standard input, with the names of the groups. VOTES is the
  * output of corosync-quorumtool, and EDITOR the number of an enum risk_editor. */
@@ -28,7 +28,7 @@ int main(int argc, char *argv[])
         risk_assess(&(struct risk_question){.snapshot = &snapshot,
                                             .votes = votes,
                                             .editor = (enum risk_editor)strtol(argv[2], NULL, 10),
-                                            .schedule = forecast_read_transition});
+                                            .schedule = scheduler_run_blocking});
     const json_t *groups = json_object_get(forecast, "groups");
     for (size_t i = 0; i < json_array_size(groups); i++) {
         json_t *g = json_array_get(groups, i);

@@ -8,8 +8,10 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 import unittest
 import xml.etree.ElementTree as ET
+from unittest import mock
 
 import harness
 
@@ -132,6 +134,18 @@ class Risks(unittest.TestCase):
             (FENCED + device() + levels("target-pattern=node.* devices=gone", "target-pattern=node.* devices=power"), "node2"),
         ])
         self.assertIn("no other node is left to fence node1", reasons(forecast(FENCED + device() + "node(2,3 off)")["app"]))
+
+    def test_unfencing_is_no_fencing(self):
+        self.check([(FENCED + device(meta="provides=unfencing"), "node2")])
+
+    def test_a_history_with_only_a_pending_start(self):
+        self.check([(APP + ONLY_2 + "resources(slow) slow@2(start=p)", "node2")])
+
+    def test_the_scheduler_writes_no_copy_of_the_cib(self):
+        with tempfile.TemporaryDirectory() as shadows, mock.patch.dict(os.environ, CIB_shadow_dir=shadows):
+            os.utime(shadows, (0, 0))
+            self.check([(APP + ONLY_2, "node2")])
+            self.assertEqual(os.stat(shadows).st_mtime, 0)
 
     def test_remote_and_guest_nodes(self):
         self.check([(FAR, "node2"), (FAR + "$fencing", "node2"), (GUEST, "guest"), (GUEST + "$fencing", "guest")])

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CAUSE_REPLAY_H
+#define PACEMAKER_ADAPTER_CAUSE_REPLAY_H
+
+#include "pacemaker-adapter/cause/timeline.h"
+#include "pacemaker-adapter/scheduler/transition.h"
+
+/* A CIB of the past, and the time at which the scheduler reads it. */
+struct moment {
+    uint64_t position;
+    int64_t time; /* seconds since 1970 */
+};
+
+/* A replay says what the scheduler would do at a moment. */
+struct replay {
+    struct moment moment;
+    bool is_known;       /* false if the scheduler gave no answer */
+    GHashTable *actions; /* XML id of a resource → TIMELINE_STOP, TIMELINE_START or both */
+    GHashTable *fenced;  /* name of a node → reason for fencing it */
+};
+
+/* Indexes a transition, which is NULL if the scheduler gave no answer. */
+struct replay *replay_create(struct moment moment, const struct transition *t);
+void replay_destroy(void *replay);
+
+/* Returns the replay for this moment from a list of them, or NULL. */
+const struct replay *replay_find(const GPtrArray *replays, struct moment moment);
+/* Returns whether the scheduler would do this to one of the resources, which are the keys of the table. */
+bool replay_has_action(const struct replay *v, GHashTable *resources,
+                       enum timeline_operation_kind kind);
+
+#endif

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/scheduler/run.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/log.h"
+#include "pacemaker-adapter/cib/xml.h"
+
+enum scheduler_file { FILE_INPUT, FILE_AFTER, FILE_GRAPH, FILE_SUMMARY, FILE_COUNT };
+
+struct scheduler_job {
+    scheduler_done *done; /* NULL if the job blocks, or is cancelled */
+    void *context;
+    GPid pid;
+    guint limit;
+    int files[FILE_COUNT]; /* descriptors of files in memory */
+};
+
+static void scheduler_job_free(struct scheduler_job *job)
+{
+    g_clear_handle_id(&job->limit, g_source_remove);
+    for (int i = 0; i < FILE_COUNT; i++)
+        if (job->files[i] >= 0)
+            close(job->files[i]);
+    g_free(job);
+}
+
+static bool create_scheduler_files(struct scheduler_job *job, const xmlDoc *cib)
+{
+    xmlChar *text = NULL;
+    int size = 0;
+    xmlDocDumpMemory((xmlDoc *)cib, &text, &size);
+    bool is_ready = text != NULL;
+    for (int i = 0; i < FILE_COUNT; i++) {
+        job->files[i] = memfd_create("scheduler", MFD_CLOEXEC);
+        is_ready = is_ready && job->files[i] >= 0;
+    }
+    is_ready = is_ready && pwrite(job->files[FILE_INPUT], text, (size_t)size, 0) == size;
+    xmlFree(text);
+    return is_ready;
+}
+
+static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler_options options,
+                                             bool needs_summary)
+{
+    struct scheduler_job *job = g_new0(struct scheduler_job, 1);
+    const bool has_files = create_scheduler_files(job, cib);
+    char paths[FILE_COUNT][64];
+    for (int i = 0; i < FILE_COUNT; i++)
+        snprintf(paths[i], sizeof(paths[i]), "/proc/%d/fd/%d", getpid(), job->files[i]);
+    /* The scheduler reads the hours of a rule in the zone of this date, and the real one uses local time. */
+    g_autoptr(GDateTime) local =
+        options.time ? g_date_time_new_from_unix_local(options.time) : NULL;
+    g_autofree char *date =
+        local ? g_date_time_format(local, "--set-datetime=%Y-%m-%d %H:%M:%S %:z") : NULL;
+    /* Without --save-output, crm_simulate works on a file in Pacemaker's directory, which stays there if it is killed. */
+    const char *argv[] = {"crm_simulate",
+                          options.executes ? "--simulate" : "--run",
+                          "--xml-file",
+                          paths[FILE_INPUT],
+                          "--save-output",
+                          paths[FILE_AFTER],
+                          "--save-graph",
+                          paths[FILE_GRAPH],
+                          needs_summary ? "--output-as=xml" : "--quiet",
+                          date,
+                          NULL};
+    g_autoptr(GError) error = NULL;
+    if (has_files &&
+        g_spawn_async_with_fds(NULL, (gchar **)argv, NULL,
+                               G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
+                                   G_SPAWN_STDERR_TO_DEV_NULL,
+                               NULL, NULL, &job->pid, -1, job->files[FILE_SUMMARY], -1, &error))
+        return job;
+    log_warning("no_forecast reason=%s", log_quote(error ? error->message : "out of memory"));
+    scheduler_job_free(job);
+    return NULL;
+}
+
+static xmlDoc *read_scheduler_file(const struct scheduler_job *job, enum scheduler_file which)
+{
+    g_autoptr(GMappedFile) file = g_mapped_file_new_from_fd(job->files[which], FALSE, NULL);
+    const size_t size = file ? g_mapped_file_get_length(file) : 0;
+    xmlDoc *doc = NULL;
+    return size > 0 && cib_parse(g_mapped_file_get_contents(file), size, &doc) == 0 ? doc : NULL;
+}
+
+static void on_scheduler_exited(GPid pid, gint status, gpointer context)
+{
+    struct scheduler_job *job = context;
+    struct scheduler_result result = {0};
+    g_spawn_close_pid(pid);
+    if (job->done && status == 0) {
+        xmlDoc *summary = read_scheduler_file(job, FILE_SUMMARY);
+        result.transition =
+            summary ? transition_parse(read_scheduler_file(job, FILE_GRAPH), summary) : NULL;
+        result.after = read_scheduler_file(job, FILE_AFTER);
+    }
+    if (job->done && !result.after)
+        log_warning("no_forecast program=crm_simulate status=%d", status);
+    if (job->done)
+        job->done(&result, job->context);
+    transition_destroy(result.transition);
+    xmlFreeDoc(result.after);
+    scheduler_job_free(job);
+}
+
+static gboolean on_scheduler_limit(gpointer context)
+{
+    struct scheduler_job *job = context;
+    job->limit = 0;
+    kill(job->pid, SIGKILL);
+    return G_SOURCE_REMOVE;
+}
+
+struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options options,
+                                    scheduler_done *done, void *context)
+{
+    struct scheduler_job *job = spawn_scheduler(cib, options, true);
+    if (!job)
+        return NULL;
+    job->done = done;
+    job->context = context;
+    if (options.limit_ms)
+        job->limit = g_timeout_add(options.limit_ms, on_scheduler_limit, job);
+    g_child_watch_add(job->pid, on_scheduler_exited, job);
+    return job;
+}
+
+void scheduler_cancel(struct scheduler_job *job)
+{
+    if (!job)
+        return;
+    job->done = NULL;
+    kill(job->pid, SIGKILL);
+}
+
+struct transition *scheduler_run_blocking(const xmlDoc *cib)
+{
+    struct scheduler_job *job = spawn_scheduler(cib, (struct scheduler_options){0}, false);
+    int status = -1;
+    if (!job)
+        return NULL;
+    while (waitpid(job->pid, &status, 0) < 0 && errno == EINTR)
+        continue;
+    struct transition *t =
+        status == 0 ? transition_parse(read_scheduler_file(job, FILE_GRAPH), NULL) : NULL;
+    if (!t)
+        log_warning("no_forecast program=crm_simulate status=%d", status);
+    scheduler_job_free(job);
+    return t;
+}

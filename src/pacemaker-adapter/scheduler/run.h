@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_SCHEDULER_RUN_H
+#define PACEMAKER_ADAPTER_SCHEDULER_RUN_H
+
+#include <time.h>
+
+#include "pacemaker-adapter/scheduler/transition.h"
+
+/* Runs Pacemaker's scheduler, through crm_simulate, on a copy of the CIB. The copy has passwords, so it exists only in memory. */
+
+/* All zero means: only plan, for the present, without a time limit. */
+struct scheduler_options {
+    time_t time;       /* what the scheduler takes for the present */
+    unsigned limit_ms; /* after this time the result is unknown */
+    /* crm_simulate also records the success of each action, with the digests that keep the next transition from restarting the
+     * resource. It copies the CIB for each action, so simulated_cib_apply() is far quicker. */
+    bool executes;
+};
+
+/* A field is NULL if it is unknown. Both are freed after the callback, which may keep one by setting its field to NULL. */
+struct scheduler_result {
+    struct transition *transition;
+    xmlDoc *after; /* the CIB; with `executes` as it is after the transition */
+};
+
+struct scheduler_job;
+typedef void scheduler_done(struct scheduler_result *result, void *context);
+
+/* Starts the scheduler, and calls done() later from the main loop. Returns NULL if it cannot start. The job is valid until that
+ * call begins. */
+struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options options,
+                                    scheduler_done *done, void *context);
+/* Ends a job without its callback. Accepts NULL. */
+void scheduler_cancel(struct scheduler_job *job);
+
+/* Returns the next transition without its `decisions`, or NULL if it is unknown. It blocks, so it is not for the main loop. */
+struct transition *scheduler_run_blocking(const xmlDoc *cib);
+
+#endif

@@ -1,0 +1,305 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "pacemaker-adapter/cib/apply.h"
+#include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/cib/xml.h"
+
+#define OWN_ID "clusapi-simulated"
+#define TRANSITION_KEY "1:1:0:00000000-0000-0000-0000-000000000000"
+
+/* ---- elements ---- */
+
+static void set_simulated_attribute(xmlNode *n, const char *name, const char *value)
+{
+    if (n && value && !xmlSetProp(n, (const xmlChar *)name, (const xmlChar *)value))
+        abort();
+}
+
+static void set_simulated_number(xmlNode *n, const char *name, int64_t value)
+{
+    g_autofree char *text = g_strdup_printf("%" G_GINT64_FORMAT, value);
+    set_simulated_attribute(n, name, text);
+}
+
+static xmlNode *add_simulated_element(xmlNode *parent, const char *name, const char *id)
+{
+    xmlNode *n = xmlNewChild(parent, NULL, (const xmlChar *)name, NULL);
+    set_simulated_attribute(n, "id", id);
+    return n;
+}
+
+/* An id of NULL matches all. */
+static xmlNode *find_simulated_element(const xmlNode *parent, const char *name, const char *id)
+{
+    xmlNode *n = cib_first(parent, name);
+    while (n && id && !cib_has(n, "id", id))
+        n = cib_next(n, name);
+    return n;
+}
+
+static xmlNode *ensure_simulated_element(xmlNode *parent, const char *name, const char *id)
+{
+    xmlNode *n = find_simulated_element(parent, name, id);
+    return n ? n : add_simulated_element(parent, name, id);
+}
+
+static xmlNode *simulated_cib_status(const xmlDoc *copy)
+{
+    return cib_first(xmlDocGetRootElement(copy), "status");
+}
+
+static xmlNode *simulated_cib_section(const xmlDoc *copy, const char *name)
+{
+    return cib_first(cib_first(xmlDocGetRootElement(copy), "configuration"), name);
+}
+
+/* Pacemaker accepts a state with either the name or the id of its node. */
+static xmlNode *find_simulated_state(const xmlDoc *copy, const char *id, const char *name)
+{
+    CIB_FOREACH (state, simulated_cib_status(copy), "node_state") {
+        if (name && cib_has(state, "uname", name))
+            return state;
+    }
+    return find_simulated_element(simulated_cib_status(copy), "node_state", id);
+}
+
+static xmlNode *histories_of(const xmlNode *node_state)
+{
+    return cib_first(cib_first(node_state, "lrm"), "lrm_resources");
+}
+
+/* ---- the copy ---- */
+
+/* A probe that found nothing matters only to a clone, whose promotion score counts where it was probed. */
+static bool is_empty_probe(const xmlNode *history, GHashTable *plain_ids)
+{
+    const xmlNode *op = cib_first(history, "lrm_rsc_op");
+    const char *id = cib_attribute(history, "id");
+    return op && id && g_hash_table_contains(plain_ids, id) && !cib_next(op, "lrm_rsc_op") &&
+           cib_has(op, "rc-code", "7") && cib_has(op, "interval", "0") &&
+           cib_has(op, "operation", "monitor") && !cib_attribute(history, "shutdown-lock");
+}
+
+/* An operation that is under way counts as not begun, so the scheduler plans it again. */
+static void trim_histories(xmlNode *histories, GHashTable *plain_ids)
+{
+    for (xmlNode *h = cib_first(histories, NULL), *next; h; h = next) {
+        next = cib_next(h, NULL);
+        for (xmlNode *op = cib_first(h, NULL), *later; op; op = later) {
+            later = cib_next(op, NULL);
+            if (cib_has(op, "op-status", "-1"))
+                cib_drop_element(op);
+        }
+        if (is_empty_probe(h, plain_ids))
+            cib_drop_element(h);
+    }
+}
+
+xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s)
+{
+    xmlDoc *copy = cib_copy_document(cib);
+    if (!copy)
+        abort();
+
+    g_autoptr(GHashTable) plain_ids = g_hash_table_new(g_str_hash, g_str_equal);
+    for (size_t i = 0; i < s->resource_count; i++)
+        if (!s->resources[i].is_instance)
+            g_hash_table_add(plain_ids, (void *)s->resources[i].id);
+    CIB_FOREACH (state, simulated_cib_status(copy), "node_state") {
+        trim_histories(histories_of(state), plain_ids);
+    }
+    xmlNode *set = add_simulated_element(simulated_cib_section(copy, "crm_config"),
+                                         "cluster_property_set", OWN_ID);
+    xmlNode *pair = add_simulated_element(set, "nvpair", OWN_ID "-probes");
+    set_simulated_attribute(pair, "name", "enable-startup-probes");
+    set_simulated_attribute(pair, "value", "false");
+
+    /* ClusPort removes the constraint of a move when the move ends. */
+    for (xmlNode *c = cib_first(simulated_cib_section(copy, "constraints"), NULL), *next; c;
+         c = next) {
+        next = cib_next(c, NULL);
+        if (cib_id_has_prefix(c, CIB_MOVE))
+            cib_drop_element(c);
+    }
+    return copy;
+}
+
+/* ---- the loss ---- */
+
+const struct cib_node *simulated_cib_host_of(const struct cib_node *n)
+{
+    const struct cluster_state *s = n->in;
+    const struct cib_node *host = NULL;
+    /* The container of a guest comes first. The connection of a bundle on a remote node is elsewhere. */
+    for (size_t i = 0; n->kind == CIB_NODE_GUEST && i < s->resource_count; i++) {
+        const struct cib_resource *r = &s->resources[i];
+        if (r->part == CIB_PART_CONNECTION ? !host && strcmp(r->id, n->name) == 0
+            : n->internal
+                ? r->node_count > 0 && r->nodes[0] == n
+                : r->xml && g_strcmp0(cib_plain_meta(r->xml, "remote-node"), n->name) == 0)
+            host = r->owner;
+    }
+    return host ? host : n;
+}
+
+static void forget_node_history(xmlNode *node_state)
+{
+    cib_drop_element(cib_first(node_state, "lrm"));
+    cib_drop_element(cib_first(node_state, "transient_attributes"));
+}
+
+static void mark_member_down(xmlNode *node_state)
+{
+    set_simulated_attribute(node_state, "in_ccm", "false");
+    set_simulated_attribute(node_state, "crmd", "offline");
+    set_simulated_attribute(node_state, "join", "down");
+}
+
+/* A lost remote node ends up fenced, and its connection starts nowhere. */
+static void lose_remote_node(xmlDoc *copy, const struct cib_node *n)
+{
+    CIB_FOREACH (state, simulated_cib_status(copy), "node_state") {
+        cib_drop_element(find_simulated_element(histories_of(state), "lrm_resource", n->name));
+    }
+    xmlNode *ban = add_simulated_element(simulated_cib_section(copy, "constraints"), "rsc_location",
+                                         OWN_ID "-ban");
+    xmlNode *rule = add_simulated_element(ban, "rule", OWN_ID "-rule");
+    xmlNode *everywhere = add_simulated_element(rule, "expression", OWN_ID "-expression");
+    set_simulated_attribute(ban, "rsc", n->name);
+    set_simulated_attribute(rule, "score", "-INFINITY");
+    set_simulated_attribute(everywhere, "attribute", "#uname");
+    set_simulated_attribute(everywhere, "operation", "defined");
+}
+
+/* A rule can test "#is_dc". Which member wins the election is unknown. */
+static void replace_lost_dc(xmlNode *root, const struct cluster_state *s,
+                            const struct cib_node *lost)
+{
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (n != lost && n->kind == CIB_NODE_MEMBER && n->online &&
+            cib_has(root, "dc-uuid", lost->id))
+            set_simulated_attribute(root, "dc-uuid", n->id);
+}
+
+void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const struct cib_node *n,
+                             bool keeps_quorum)
+{
+    for (const struct cib_node *each = s->nodes; each < s->nodes + s->node_count; each++) {
+        xmlNode *state = find_simulated_state(copy, each->id, each->name);
+        if (simulated_cib_host_of(each) != n)
+            continue;
+        cib_drop_element(cib_first(state, "transient_attributes"));
+        if (each->kind == CIB_NODE_MEMBER)
+            mark_member_down(state);
+        else if (n->kind == CIB_NODE_REMOTE)
+            forget_node_history(state);
+    }
+    if (n->kind == CIB_NODE_REMOTE)
+        lose_remote_node(copy, n);
+    replace_lost_dc(xmlDocGetRootElement(copy), s, n);
+    if (!keeps_quorum) {
+        set_simulated_attribute(xmlDocGetRootElement(copy), "have-quorum", "0");
+        set_simulated_attribute(xmlDocGetRootElement(copy), "no-quorum-panic", "1");
+    }
+}
+
+/* ---- transitions ---- */
+
+static xmlNode *ensure_state_of_action(xmlDoc *copy, const struct transition_action *a)
+{
+    xmlNode *state = find_simulated_state(copy, a->node_id, a->node);
+    if (!state)
+        state = add_simulated_element(simulated_cib_status(copy), "node_state", a->node_id);
+    set_simulated_attribute(state, "uname", a->node);
+    return state;
+}
+
+static void record_simulated_fencing(xmlNode *state)
+{
+    forget_node_history(state);
+    if (!cib_attribute(state, "join")) /* a remote or guest node has none */
+        return;
+    mark_member_down(state);
+    set_simulated_attribute(state, "expected", "down");
+}
+
+/* The entry has no digest of the parameters, so the next transition restarts the resource. That changes no placement. */
+static void record_simulated_operation(xmlNode *state, const struct transition_action *a,
+                                       const char *operation, int64_t now)
+{
+    const char *id = a->instance; /* an old history numbers all instances */
+    if (!id || !find_simulated_element(histories_of(state), "lrm_resource", id))
+        id = a->resource;
+    xmlNode *lrm = ensure_simulated_element(state, "lrm", NULL);
+    set_simulated_attribute(lrm, "id", cib_attribute(state, "id"));
+    xmlNode *history = ensure_simulated_element(
+        ensure_simulated_element(lrm, "lrm_resources", NULL), "lrm_resource", id);
+    int64_t call = 1;
+    set_simulated_attribute(history, "class", a->class_);
+    set_simulated_attribute(history, "provider", a->provider);
+    set_simulated_attribute(history, "type", a->agent);
+    CIB_FOREACH (op, history, "lrm_rsc_op") {
+        call = MAX(call, CLAMP(cib_number(cib_attribute(op, "call-id"), 0), 0, INT32_MAX) + 1);
+    }
+    g_autofree char *entry = g_strdup_printf("%s_last_0", id);
+    g_autofree char *key = g_strdup_printf("%s_%s_0", id, operation);
+    cib_drop_element(find_simulated_element(history, "lrm_rsc_op", entry));
+    xmlNode *op = add_simulated_element(history, "lrm_rsc_op", entry);
+    set_simulated_attribute(op, "operation_key", key);
+    set_simulated_attribute(op, "operation", operation);
+    set_simulated_attribute(op, "transition-key", TRANSITION_KEY);
+    set_simulated_attribute(op, "transition-magic", "0:0;" TRANSITION_KEY);
+    set_simulated_number(op, "call-id", call);
+    set_simulated_number(op, "rc-code", 0);
+    set_simulated_number(op, "op-status", 0);
+    set_simulated_number(op, "interval", 0);
+    set_simulated_number(op, "last-rc-change", now);
+}
+
+/* Returns a weight for the action. The weights of a restart in place sum up to 0. */
+static int record_simulated_action(xmlNode *state, const struct transition_action *a, int64_t now)
+{
+    switch (a->kind) {
+    case ACTION_FENCE:
+        record_simulated_fencing(state);
+        return 1;
+    case ACTION_UNFENCE: /* the next transition repeats it, which changes no placement */
+        break;
+    case ACTION_DEMOTE:
+        record_simulated_operation(state, a, "demote", now);
+        return -2;
+    case ACTION_STOP:
+        record_simulated_operation(state, a, "stop", now);
+        return -1;
+    case ACTION_START:
+        record_simulated_operation(state, a, "start", now);
+        return 1;
+    case ACTION_PROMOTE:
+        record_simulated_operation(state, a, "promote", now);
+        return 2;
+    }
+    return 0;
+}
+
+static gboolean is_net_change(gpointer key, gpointer sum, gpointer context)
+{
+    (void)key, (void)context;
+    return sum != NULL;
+}
+
+bool simulated_cib_apply(xmlDoc *copy, const struct transition *t, int64_t now)
+{
+    g_autoptr(GHashTable) changes = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = 0; i < t->actions->len; i++) {
+        const struct transition_action *a = &g_array_index(t->actions, struct transition_action, i);
+        char *key = g_strconcat(a->node_id, " ", a->resource, NULL);
+        const int sum = GPOINTER_TO_INT(g_hash_table_lookup(changes, key)) +
+                        record_simulated_action(ensure_state_of_action(copy, a), a, now);
+        g_hash_table_replace(changes, key, GINT_TO_POINTER(sum));
+    }
+    return g_hash_table_find(changes, is_net_change, NULL) != NULL;
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_SCHEDULER_SIMULATED_CIB_H
+#define PACEMAKER_ADAPTER_SCHEDULER_SIMULATED_CIB_H
+
+#include "pacemaker-adapter/cib/state.h"
+#include "pacemaker-adapter/scheduler/transition.h"
+
+/* Records in a copy of the CIB what the controller would record. */
+
+/* Returns a copy of the CIB without what is only passing, and without what only makes the scheduler slow. */
+xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s);
+
+/* Records that a member or remote node has lost its power. `s` is the state from which the copy was created. */
+void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const struct cib_node *n,
+                             bool keeps_quorum);
+
+/* Records that each action of a transition has succeeded. Returns whether the next transition may differ. */
+bool simulated_cib_apply(xmlDoc *copy, const struct transition *t, int64_t now);
+
+/* Returns the node with which this one is lost: the host of a guest, otherwise the node itself. */
+const struct cib_node *simulated_cib_host_of(const struct cib_node *n);
+
+#endif

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/scheduler/transition.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+
+/* The graph names operations. The summary also has words for two of them together. */
+static const struct {
+    const char *word;
+    enum action_kind kind;
+} words[] = {
+    {"demote", ACTION_DEMOTE},      {"re-promote", ACTION_DEMOTE}, {"stop", ACTION_STOP},
+    {"move", ACTION_STOP},          {"migrate", ACTION_STOP},      {"restart", ACTION_STOP},
+    {"recover", ACTION_STOP},       {"start", ACTION_START},       {"move", ACTION_START},
+    {"migrate", ACTION_START},      {"restart", ACTION_START},     {"recover", ACTION_START},
+    {"migrate_from", ACTION_START}, {"promote", ACTION_PROMOTE},   {"re-promote", ACTION_PROMOTE},
+};
+
+/* Returns a copy of an attribute up to the first of the characters in `ends`, or NULL. */
+static const char *keep_attribute(struct transition *t, const xmlNode *n, const char *name,
+                                  const char *ends)
+{
+    const char *value = cib_attribute(n, name);
+    return value ? g_string_chunk_insert_len(t->strings, value, (gssize)strcspn(value, ends))
+                 : NULL;
+}
+
+static void add_graph_action(struct transition *t, enum action_kind kind, const xmlNode *n)
+{
+    const xmlNode *primitive = cib_first(n, "primitive");
+    const struct transition_action a = {.kind = kind,
+                                        .node = keep_attribute(t, n, "on_node", ""),
+                                        .node_id = keep_attribute(t, n, "on_node_uuid", ""),
+                                        .resource = keep_attribute(t, primitive, "id", ""),
+                                        .instance = keep_attribute(t, primitive, "long-id", ""),
+                                        .class_ = keep_attribute(t, primitive, "class", ""),
+                                        .provider = keep_attribute(t, primitive, "provider", ""),
+                                        .agent = keep_attribute(t, primitive, "type", "")};
+    if (a.node_id && (a.resource || kind <= ACTION_UNFENCE))
+        g_array_append_val(t->actions, a);
+}
+
+static void read_graph_action(struct transition *t, const xmlNode *n)
+{
+    if (cib_has(n, "operation", "stonith")) {
+        const bool is_on = cib_has(cib_first(n, "attributes"), "CRM_meta_stonith_action", "on");
+        add_graph_action(t, is_on ? ACTION_UNFENCE : ACTION_FENCE, n);
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+        if (cib_has(n, "operation", words[i].word))
+            add_graph_action(t, words[i].kind, n);
+}
+
+static void add_decision(struct transition *t, enum action_kind kind, const xmlNode *n,
+                         const char *subject)
+{
+    const struct transition_decision d = {kind, subject, keep_attribute(t, n, "reason", "")};
+    if (subject)
+        g_array_append_val(t->decisions, d);
+}
+
+static void read_decision(struct transition *t, const xmlNode *n)
+{
+    const char *task = cib_attribute(n, "task");
+    /* The name of a guest node is followed by that of its container. */
+    if (task && g_str_has_prefix(task, "Fence"))
+        add_decision(t, strcmp(task, "Fence (on)") == 0 ? ACTION_UNFENCE : ACTION_FENCE, n,
+                     keep_attribute(t, n, "node", " "));
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+        if (cib_has(n, "action", words[i].word))
+            add_decision(t, words[i].kind, n, keep_attribute(t, n, "resource", ":"));
+}
+
+static gint compare_action_kinds(gconstpointer a, gconstpointer b)
+{
+    const struct transition_action *first = a, *second = b;
+    return (int)first->kind - (int)second->kind;
+}
+
+struct transition *transition_parse(xmlDoc *graph, xmlDoc *summary)
+{
+    struct transition *t = graph ? g_new(struct transition, 1) : NULL;
+    if (t) {
+        t->actions = g_array_new(FALSE, FALSE, sizeof(struct transition_action));
+        t->decisions = g_array_new(FALSE, FALSE, sizeof(struct transition_decision));
+        t->strings = g_string_chunk_new(4096);
+        CIB_FOREACH (synapse, xmlDocGetRootElement(graph), "synapse") {
+            read_graph_action(t, cib_first(cib_first(synapse, "action_set"), NULL));
+        }
+        g_array_sort(t->actions, compare_action_kinds);
+        CIB_FOREACH (n, cib_first(xmlDocGetRootElement(summary), "actions"), NULL) {
+            read_decision(t, n);
+        }
+    }
+    xmlFreeDoc(graph);
+    xmlFreeDoc(summary);
+    return t;
+}
+
+void transition_destroy(struct transition *t)
+{
+    if (!t)
+        return;
+    g_array_unref(t->actions);
+    g_array_unref(t->decisions);
+    g_string_chunk_free(t->strings);
+    g_free(t);
+}
