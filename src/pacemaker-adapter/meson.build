@@ -1,6 +1,7 @@
 # What a CIB says of nodes and resources: libxml2 only.
 cib_state_lib = static_library('cib_state',
   'cib/config.c',
+  'cib/failures.c',
   'cib/history.c',
   'cib/monitors.c',
   'cib/option.c',

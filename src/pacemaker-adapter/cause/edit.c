@@ -3,6 +3,7 @@
 
 #include "base/quote.h"
 #include "pacemaker-adapter/cause/finding.h"
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
@@ -118,12 +119,12 @@ static void add_attribute_edit(struct comparison *c, const struct cib_node *n, c
     static const char *const skipped[] = {"standby", "shutdown", "terminate", "#feature-set", NULL};
     const char *name = attribute_or_empty(new ? new : old, "name");
     const char *from = cib_attribute(old, "value"), *to = cib_attribute(new, "value");
-    if (g_strv_contains(skipped, name) || g_str_has_prefix(name, "last-failure-"))
+    if (g_strv_contains(skipped, name) || cib_parse_failure_name(name).kind == CIB_LAST_FAILURE)
         return;
     /* A node's transient attributes go and come with the node. */
     if (!c->author && !new &&finding_add_outage(c, n->id))
         return;
-    if (g_str_has_prefix(name, "fail-count-")) {
+    if (cib_parse_failure_name(name).kind == CIB_FAIL_COUNT) {
         findings_add_fail_count(c, n, name, from, to);
         return;
     }

@@ -4,6 +4,7 @@
 
 #include "base/quote.h"
 #include "pacemaker-adapter/cause/finding.h"
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
@@ -27,24 +28,6 @@ static const struct cib_resource *find_failed_instance(const struct scope *s, co
             found = r;
     }
     return found;
-}
-
-/* Reads the attributes PREFIX + RESOURCE#OPERATION_INTERVAL of a node, and returns their sum or their maximum. */
-static int64_t read_failure_attributes(const struct cib_node *n, const char *prefix,
-                                       const struct cib_resource *r, bool is_sum)
-{
-    g_autofree char *start = g_strconcat(prefix, r->id, "#", NULL);
-    int64_t result = 0;
-    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), "instance_attributes") {
-        CIB_FOREACH (pair, set, "nvpair") {
-            const char *name = cib_attribute(pair, "name"), *text = cib_attribute(pair, "value");
-            if (!name || !g_str_has_prefix(name, start))
-                continue;
-            const int64_t value = CLAMP(cib_number(text, 0), 0, INT64_C(1) << 40);
-            result = is_sum ? result + value : MAX(result, value);
-        }
-    }
-    return result;
 }
 
 static void advise_cleanup(json_t *answer, const struct cib_resource *r, const struct cib_node *n)
@@ -101,7 +84,7 @@ static void add_failed_operation(struct comparison *c, const struct timeline_ope
         return;
     /* Pacemaker counts the failure a moment after it has recorded it. */
     json_t *answer =
-        describe_resource_failure(c, r, n, read_failure_attributes(n, "fail-count-", r, true) + 1);
+        describe_resource_failure(c, r, n, cib_read_failures(n->state, r->id).count + 1);
     if (o->interval_ms > 0)
         add_monitor_step(answer, n, o->interval_ms);
     struct finding *f = finding_add(c, answer);
@@ -177,7 +160,7 @@ void findings_add_second_copies(struct comparison *c)
 static int64_t find_failure_expiry(const struct cib_resource *r, const struct cib_node *n)
 {
     const int64_t last =
-        r->failure_timeout_ms > 0 ? read_failure_attributes(n, "last-failure-", r, false) : 0;
+        r->failure_timeout_ms > 0 ? cib_read_failures(n->state, r->id).last_time : 0;
     return last > 0 ? last + r->failure_timeout_ms / 1000 : INT64_MAX;
 }
 
@@ -206,16 +189,15 @@ void findings_add_expired_failures(struct comparison *c)
 void findings_add_fail_count(struct comparison *c, const struct cib_node *n, const char *name,
                              const char *old_value, const char *new_value)
 {
-    const char *start = name + strlen("fail-count-");
-    g_autofree char *id = g_strndup(start, strcspn(start, "#"));
+    const struct cib_failure_name parsed = cib_parse_failure_name(name);
+    g_autofree char *id = g_strndup(parsed.resource, parsed.length);
     const struct cib_resource *r = find_failed_instance(c->after, id, n);
     const struct cib_node *earlier = scope_find_node(c->before, n->id);
     if (!r || !earlier)
         return;
     json_t *answer;
     if (cib_number(new_value, 0) > cib_number(old_value, 0)) {
-        answer =
-            describe_resource_failure(c, r, n, read_failure_attributes(n, "fail-count-", r, true));
+        answer = describe_resource_failure(c, r, n, cib_read_failures(n->state, r->id).count);
     } else if (find_failure_expiry(r, earlier) <= c->to.time) {
         add_expired_failure(c, r, n);
         return;

@@ -15,8 +15,10 @@ const char *cib_property(const struct cib *c, const char *name, const char *newe
 {
     const struct cib_subject about = {.now = c->now};
     const xmlNode *config = cib_first(c->configuration, "crm_config");
-    const char *v =
-        newer_name ? cib_option(config, "cluster_property_set", newer_name, &c->ids, &about) : NULL;
+    const bool knows_newer = newer_name && c->features >= CIB_FEATURES(3, 20) + 5;
+    const char *v = knows_newer
+                        ? cib_option(config, "cluster_property_set", newer_name, &c->ids, &about)
+                        : NULL;
     return v ? v : cib_option(config, "cluster_property_set", name, &c->ids, &about);
 }
 
@@ -390,7 +392,8 @@ static void read_watchdog(struct cib *c)
 {
     const char *time = cib_property(c, "stonith-watchdog-timeout", "fencing-watchdog-timeout");
     c->can_fence = cib_true(cib_property(c, "have-watchdog", NULL), false);
-    c->fence_device = c->can_fence && time && (*time == '-' || cib_duration_ms(time) > 0);
+    c->fence_device = c->watchdog_fences =
+        c->can_fence && time && (*time == '-' || cib_duration_ms(time) > 0);
 }
 
 int cib_read_configuration(struct cib *c)

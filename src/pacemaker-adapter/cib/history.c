@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/option.h"
 
 /* Reads one node's history of one resource: the role that the resource has there, and the consequences of its failures. */
@@ -195,27 +196,6 @@ static enum on_fail read_on_fail(const struct history_reading *r, const struct c
     return ON_FAIL_RECOVER;
 }
 
-/* Returns the sum or maximum of the node's transient attributes whose names consist of `what`, the resource, and perhaps an
- * operation. */
-static int64_t read_fail_attribute(const struct history_reading *r, const char *what, bool sum)
-{
-    const xmlNode *sets = cib_first(r->m->state, "transient_attributes");
-    size_t what_size = strlen(what), id_size = strlen(r->i->id);
-    int64_t result = 0;
-    CIB_FOREACH (set, sets, "instance_attributes") {
-        CIB_FOREACH (pair, set, "nvpair") {
-            const char *name = cib_attribute(pair, "name");
-            if (!name || strncmp(name, what, what_size) != 0 ||
-                strncmp(name + what_size, r->i->id, id_size) != 0 ||
-                (name[what_size + id_size] && name[what_size + id_size] != '#'))
-                continue;
-            int64_t v = MIN(cib_number(cib_attribute(pair, "value"), 0), INT32_MAX * 1000ll);
-            result = sum ? MIN(result + v, INT32_MAX * 1000ll) : MAX(result, v);
-        }
-    }
-    return result;
-}
-
 /* Returns whether the failure has expired (rule 27). */
 static bool has_expired(const struct history_reading *r, const struct cib_operation *o)
 {
@@ -223,8 +203,9 @@ static bool has_expired(const struct history_reading *r, const struct cib_operat
     if (timeout == 0 || o->status == STATUS_NOT_INSTALLED ||
         cib_has(find_configured(r, o), "on-fail", "block"))
         return false;
-    if (read_fail_attribute(r, "fail-count-", true) > 0)
-        last = MAX(last, read_fail_attribute(r, "last-failure-", false));
+    const struct cib_failures failures = cib_read_failures(r->m->state, r->i->id);
+    if (failures.count > 0)
+        last = MAX(last, failures.last_time);
     /* The limit keeps an absurd time from overflowing. */
     int64_t until = MIN(last, INT32_MAX * 1000ll) + timeout;
     if (until <= r->c->now)

@@ -69,7 +69,7 @@ struct instance {
 };
 
 /* Encodes a version of Pacemaker's crm_feature_set. */
-#define CIB_FEATURES(major, minor) ((major)*10000 + (minor))
+#define CIB_FEATURES(major, minor) (((major)*1000 + (minor)) * 1000) /* the third number is added */
 
 struct cib {
     struct cib_arena *memory;
@@ -90,6 +90,7 @@ struct cib {
     bool fence_device; /* a device is configured, or each node has a watchdog */
     bool can_fence;    /* Pacemaker believes that it can fence */
     bool quorum, quorum_lost, ignores_quorum;
+    bool watchdog_fences;
     int features; /* CIB_FEATURES() of the controller that decides in this cluster */
     /* The history of one resource affects others, for example because a node is lost or a ticket is missing. */
     bool is_tied;
@@ -105,6 +106,7 @@ struct machine *cib_add_machine(struct cib *c, enum cib_node_kind kind, const ch
 struct instance *cib_add_instance(struct cib *c, struct primitive *p, const char *id);
 bool cib_is_managed(const struct cib *c, const struct primitive *p);
 struct primitive *cib_add_primitive(struct cib *c, const xmlNode *xml, const char *id);
+/* Returns an option of the cluster. `newer_name` is its name since Pacemaker 3.0.2, or NULL. */
 const char *cib_property(const struct cib *c, const char *name, const char *newer_name);
 const char *cib_meta(const struct cib *c, const struct primitive *p, const char *name);
 bool cib_is_critical(const struct cib *c, const struct primitive *p);

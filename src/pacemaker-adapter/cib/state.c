@@ -376,6 +376,7 @@ static int copy_state(struct cluster_state *s, struct cib *c)
     s->has_quorum = c->quorum;
     s->fencing = c->fencing;
     s->has_fence_device = c->fence_device;
+    s->has_watchdog_fencing = c->watchdog_fences;
     s->now = c->now;
     s->valid_until = c->valid_until;
     s->rules_until = c->rules_until;
@@ -414,9 +415,9 @@ static int copy_state(struct cluster_state *s, struct cib *c)
 static int read_features(const xmlNode *cib)
 {
     const char *set = cib_attribute(cib, "crm_feature_set");
-    int major, minor;
-    bool is_known = set && sscanf(set, "%4d.%4d", &major, &minor) == 2;
-    return is_known ? CIB_FEATURES(major, minor) : INT_MAX;
+    int major, minor, patch = 0;
+    bool is_known = set && sscanf(set, "%3d.%3d.%3d", &major, &minor, &patch) >= 2;
+    return is_known ? CIB_FEATURES(major, minor) + patch : INT_MAX;
 }
 
 static int derive_cluster_state(const xmlNode *root, int64_t now, struct cluster_state *s)

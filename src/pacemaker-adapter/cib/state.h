@@ -154,6 +154,7 @@ struct cluster_state {
     bool has_quorum;
     bool missing_score_bans; /* before Pacemaker 3.0: a node lacks a rule's score-attribute */
     bool fencing, has_fence_device; /* fencing is enabled; a device is configured */
+    bool has_watchdog_fencing;      /* SBD runs, and Pacemaker has a timeout to wait for it */
     struct cib *reader;             /* data that cib_state_update() needs */
     struct cib_arena *memory;       /* memory of the lists and texts */
     xmlDoc *document;               /* tree that cib_state_read() parsed */

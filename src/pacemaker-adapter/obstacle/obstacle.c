@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
 /* Finds what keeps a resource away from one node. */
@@ -67,10 +68,10 @@ struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s)
 
 /* ---- failures ---- */
 
-/* Returns whether the name is the resource's id, perhaps with the number of an instance or an operation after it. */
+/* Returns whether the name is the resource's id, perhaps with the number of an instance after it. */
 static bool is_name_of_resource(const struct cib_resource *r, const char *name)
 {
-    return name && g_str_has_prefix(name, r->id) && strchr(":#", name[strlen(r->id)]);
+    return name && g_str_has_prefix(name, r->id) && strchr(":", name[strlen(r->id)]);
 }
 
 static bool is_expired_failure(const struct obstacle_search *s, int64_t time)
@@ -79,24 +80,11 @@ static bool is_expired_failure(const struct obstacle_search *s, int64_t time)
            time <= s->state->now - s->r->failure_timeout_ms / 1000;
 }
 
-/* Pacemaker counts failures for each resource, node and operation: "fail-count-web#start_0". */
 int64_t obstacle_count_failures(const struct obstacle_search *s, int64_t *ret_last)
 {
-    int64_t count = 0, last = 0;
-    CIB_FOREACH (set, cib_first(s->node->state, "transient_attributes"), NULL) {
-        CIB_FOREACH (n, set, NULL) {
-            const char *name = cib_attribute(n, "name");
-            const int64_t value = cib_number(cib_attribute(n, "value"), 0);
-            if (name && g_str_has_prefix(name, "fail-count-") &&
-                is_name_of_resource(s->r, name + strlen("fail-count-")))
-                count += CLAMP(value, 0, CIB_INFINITY);
-            if (name && g_str_has_prefix(name, "last-failure-") &&
-                is_name_of_resource(s->r, name + strlen("last-failure-")))
-                last = MAX(last, value);
-        }
-    }
-    *ret_last = last;
-    return is_expired_failure(s, last) ? 0 : count;
+    const struct cib_failures f = cib_read_failures(s->node->state, s->r->id);
+    *ret_last = f.last_time;
+    return is_expired_failure(s, f.last_time) ? 0 : f.count;
 }
 
 static struct obstacle find_hard_error_in(const struct obstacle_search *s,

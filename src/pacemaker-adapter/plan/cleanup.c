@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/plan/plan.h"
 
 #define NO_FAILURE (-1)
@@ -23,17 +24,7 @@ enum recovery cleanup_recovery_of(const struct cluster_snapshot *snapshot, const
 
 static bool counts_failures(const struct cib_node *n, const char *resource)
 {
-    g_autofree char *prefix = g_strconcat("fail-count-", resource, NULL);
-    const size_t length = strlen(prefix);
-    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), "instance_attributes") {
-        CIB_FOREACH (pair, set, "nvpair") {
-            const char *name = cib_attribute(pair, "name"); /* "fail-count-web#start_0" */
-            if (name && strcspn(name, "#") == length && strncmp(name, prefix, length) == 0 &&
-                cib_number(cib_attribute(pair, "value"), 0) > 0)
-                return true;
-        }
-    }
-    return false;
+    return cib_read_failures(n->state, resource).count > 0;
 }
 
 static const xmlNode *history_on(const struct cib_node *n, const char *resource)

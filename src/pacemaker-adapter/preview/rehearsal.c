@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/apply.h"
+#include "pacemaker-adapter/cib/failures.h"
 
 int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
                             const struct cluster_snapshot *real)
@@ -31,23 +32,13 @@ void rehearsal_snapshot_fini(struct cluster_snapshot *s)
 
 /* ---- cleanups ---- */
 
-/* Returns whether a name such as "fail-count-web#start_0" belongs to the resource. */
-static bool is_failure_attribute(const char *name, const char *prefix, const char *resource)
-{
-    if (!name || !g_str_has_prefix(name, prefix))
-        return false;
-    name += strlen(prefix);
-    return strcspn(name, "#") == strlen(resource) && g_str_has_prefix(name, resource);
-}
-
 static void erase_fail_counts(xmlNode *state, const char *resource)
 {
     CIB_FOREACH (set, cib_first(state, "transient_attributes"), "instance_attributes") {
         for (xmlNode *pair = cib_first(set, "nvpair"), *next; pair; pair = next) {
             const char *name = cib_attribute(pair, "name");
             next = cib_next(pair, "nvpair");
-            if (is_failure_attribute(name, "fail-count-", resource) ||
-                is_failure_attribute(name, "last-failure-", resource))
+            if (cib_is_failure_of(cib_parse_failure_name(name), resource))
                 cib_drop_element(pair);
         }
     }

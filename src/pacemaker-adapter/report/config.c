@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/option.h"
 
 /* ---- constraints as sentences ---- */
@@ -192,11 +193,11 @@ json_t *config_failures(const xmlNode *cib)
         const char *node = cib_attribute(state, "id");
         CIB_FOREACH (set, cib_first(state, "transient_attributes"), "instance_attributes") {
             CIB_FOREACH (pair, set, "nvpair") {
-                /* "fail-count-web#start_0" */
-                const char *name = cib_attribute(pair, "name");
-                if (!node || !name || !g_str_has_prefix(name, "fail-count-"))
+                const struct cib_failure_name name =
+                    cib_parse_failure_name(cib_attribute(pair, "name"));
+                if (!node || name.kind != CIB_FAIL_COUNT)
                     continue;
-                g_autofree char *id = g_strndup(name + 11, strcspn(name + 11, "#"));
+                g_autofree char *id = g_strndup(name.resource, name.length);
                 if (!json_object_get(all, id))
                     json_set_value(all, id, json_must(json_object()));
                 json_t *nodes = json_object_get(all, id);

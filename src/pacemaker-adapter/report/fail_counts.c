@@ -1,30 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/report/internal.h"
-
-/* Returns the time of the resource's last failure on the node, or 0 if it is unknown. */
-static int64_t last_counted_failure(const struct cib_node *n, const char *resource)
-{
-    g_autofree char *prefix = g_strconcat("last-failure-", resource, NULL);
-    const size_t length = strlen(prefix);
-    int64_t last = 0;
-    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), "instance_attributes") {
-        CIB_FOREACH (pair, set, "nvpair") {
-            const char *name = cib_attribute(pair, "name"); /* "last-failure-web#start_0" */
-            if (name && strcspn(name, "#") == length && strncmp(name, prefix, length) == 0)
-                last = MAX(last, cib_number(cib_attribute(pair, "value"), 0));
-        }
-    }
-    return last;
-}
 
 /* All failures on a node expire together, with the last one. The count may stay in the CIB for a while. */
 static bool has_count_expired(const struct report_builder *b, const struct cib_node *n,
                               const char *resource, int64_t timeout_ms)
 {
-    const int64_t last = timeout_ms > 0 ? last_counted_failure(n, resource) : 0;
+    const int64_t last = timeout_ms > 0 ? cib_read_failures(n->state, resource).last_time : 0;
     return last > 0 && last <= b->state->now - timeout_ms / 1000;
 }
 

@@ -115,15 +115,11 @@ static bool has_executor(const struct device_search *s, const struct obstacle_ne
 /* With SBD a lost node resets itself. A device of the agent fence_watchdog limits that to its hosts. */
 static bool has_implicit_watchdog(const struct device_search *s)
 {
-    const struct cluster_state *state = s->view->state;
-    const char *timeout = obstacle_read_option(state, "fencing-watchdog-timeout");
-    timeout = timeout ? timeout : obstacle_read_option(state, "stonith-watchdog-timeout");
     for (guint i = 0; i < s->devices->len; i++)
         if (cib_has(g_array_index(s->devices, struct obstacle_need, i).resource.xml, "type",
                     "fence_watchdog"))
             return false;
-    return cib_true(obstacle_read_option(state, "have-watchdog"), false) && timeout &&
-           (*timeout == '-' || cib_duration_ms(timeout) > 0);
+    return s->view->state->has_watchdog_fencing;
 }
 
 /* An id of NULL accepts any device. */

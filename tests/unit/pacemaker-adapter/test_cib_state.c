@@ -319,7 +319,8 @@ static void test_who_can_fence(void **state)
         {"have-watchdog=true", true, false, false},
         {"have-watchdog=true stonith-watchdog-timeout=0", true, false, false},
         {"have-watchdog=true stonith-watchdog-timeout=10s", true, true, false},
-        {"have-watchdog=true fencing-watchdog-timeout=-1", true, true, false},
+        {"have-watchdog=true stonith-watchdog-timeout=-1", true, true, false},
+        {"have-watchdog=true fencing-watchdog-timeout=-1", true, false, false}, /* too new */
         {"have-watchdog=false stonith-watchdog-timeout=10s", true, false, true},
         {"have-watchdog=true", false, false, true},
         {"have-watchdog=true no-quorum-policy=stop", false, false, true},
