@@ -91,7 +91,7 @@ pacemaker_libraries = service_libraries + {
   'libxml-2.0': xml_dep.found(),
   'pacemaker-cib 2.1.5': dependency('pacemaker-cib', version: '>=2.1.5', required: false).found(),
 }
-foreach name : ['pacemaker-fencing', 'pacemaker-lrmd', 'libquorum', 'libcmap', 'libcfg', 'libcpg', 'glib-2.0', 'uuid']
+foreach name : ['pacemaker-fencing', 'pacemaker-lrmd', 'libquorum', 'libvotequorum', 'libcmap', 'libcfg', 'libcpg', 'glib-2.0', 'uuid']
   pacemaker_libraries += {name: dependency(name, required: false).found()}
 endforeach
 

@@ -48,6 +48,7 @@ BuildRequires:  pkgconfig(libcpg)
 BuildRequires:  pkgconfig(libmicrohttpd) >= 0.9.53
 BuildRequires:  pkgconfig(libmnl)
 BuildRequires:  pkgconfig(libquorum)
+BuildRequires:  pkgconfig(libvotequorum)
 BuildRequires:  pkgconfig(libsystemd) >= 247
 BuildRequires:  pkgconfig(libxcrypt)
 BuildRequires:  pkgconfig(libxml-2.0)

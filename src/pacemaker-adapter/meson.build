@@ -19,7 +19,7 @@ cib_state_dep = declare_dependency(link_with: cib_state_lib,
 # The program needs the libraries of Pacemaker and Corosync. Without them all else is built.
 adapter_deps = [cib_state_dep, base_dep, change_dep, jansson_dep]
 has_adapter = true
-foreach name : ['glib-2.0', 'pacemaker-cib', 'pacemaker-fencing', 'pacemaker-lrmd', 'libquorum', 'libcmap', 'libcfg', 'uuid']
+foreach name : ['glib-2.0', 'pacemaker-cib', 'pacemaker-fencing', 'pacemaker-lrmd', 'libquorum', 'libvotequorum', 'libcmap', 'libcfg', 'uuid']
   dep = dependency(name, required: false)
   has_adapter = has_adapter and dep.found()
   adapter_deps += dep

@@ -4,7 +4,6 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/patches.h"
-#include "pacemaker-adapter/risk/votes.h"
 #include "pacemaker-adapter/risk_worker.h"
 
 /* Decides when the forecast is computed. Changes are counted, and the forecast is current if it covers the last one. */
@@ -33,6 +32,7 @@ struct risk_watch {
     bool is_hurried;     /* the last forecast began right after a change */
     json_t *outside;     /* facts outside the CIB as they were last seen */
     json_t *votes;       /* votes on which the last forecast rests */
+    bool must_poll;      /* these votes can change silently */
     int64_t valid_until; /* time at which a date or an expiring failure outdates the forecast */
     json_t *waiting;     /* numbers of the requests that wait for the next worker */
     guint timer;
@@ -155,6 +155,7 @@ static void on_risks_assessed(json_t *result, void *watch)
     w->has_failed = !forecast;
     json_decref(w->votes);
     w->votes = json_incref(json_object_get(result, "votes"));
+    w->must_poll = json_is_true(json_object_get(result, "must_poll"));
     send_forecast(w, report, w->job.changes);
     plan_next_step(w);
 }
@@ -211,7 +212,7 @@ static int64_t find_delay_ms(const struct risk_watch *w)
         return MAX(quiet - now, 0); /* otherwise a quiet cluster would stay "not at rest" */
     if (json_array_size(w->waiting) > 0)
         return 0; /* the votes are read again, because Corosync announces no change of its settings */
-    return w->has_failed ? RETRY_MS : votes_change_silently(w->votes) ? VOTES_MS : -1;
+    return w->has_failed ? RETRY_MS : w->must_poll ? VOTES_MS : -1;
 }
 
 static void plan_next_step(struct risk_watch *w)

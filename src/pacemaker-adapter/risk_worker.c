@@ -15,9 +15,9 @@
 #include <glib-unix.h>
 
 #include "base/log.h"
+#include "pacemaker-adapter/corosync_votes.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
-#include "pacemaker-adapter/risk/votes.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
 #define WORKER_NICE 5    /* it is added; with more, a busy machine would give no answer */
@@ -34,24 +34,6 @@ struct risk_worker {
 };
 
 /* ---- in the forked process ---- */
-
-/* Returns the output for g_free(). The exit code of corosync-quorumtool only tells whether there is quorum. */
-static char *read_tool_output(const char *const *argv)
-{
-    char *output = NULL;
-    g_spawn_sync(NULL, (gchar **)argv, NULL, G_SPAWN_SEARCH_PATH | G_SPAWN_STDERR_TO_DEV_NULL, NULL,
-                 NULL, &output, NULL, NULL, NULL);
-    return output ? output : g_strdup("");
-}
-
-static json_t *read_votes(void)
-{
-    g_autofree char *status =
-        read_tool_output((const char *const[]){"corosync-quorumtool", "-s", "-i", NULL});
-    g_autofree char *settings =
-        read_tool_output((const char *const[]){"corosync-cmapctl", "quorum.", "nodelist.", NULL});
-    return votes_parse(status, settings);
-}
 
 static enum risk_editor find_editor(void)
 {
@@ -94,15 +76,18 @@ static struct transition *schedule_and_rest(const xmlDoc *cib)
 static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *snapshot,
                             const json_t *memory)
 {
-    json_auto_t *votes = read_votes();
+    struct votes votes;
+    const bool has_votes = corosync_read_votes(&snapshot->external, &votes);
+    g_autofree char *fingerprint = has_votes ? votes_fingerprint(&votes) : NULL;
+    const bool must_poll = has_votes && (votes.has_device || votes.is_last_man_standing);
     const struct risk_question q = {.snapshot = snapshot,
-                                    .votes = votes,
+                                    .votes = has_votes ? &votes : NULL,
                                     .memory = memory,
                                     .editor = find_editor(),
                                     .schedule = risk_is_costly(snapshot->state) ? schedule_and_rest
                                                                                 : schedule_at_once};
-    return json_must(json_pack("{s:O*, s:o*}", "votes", votes, "forecast",
-                               task == RISK_ASSESS ? risk_assess(&q) : NULL));
+    return json_must(json_pack("{s:s*, s:b, s:o*}", "votes", fingerprint, "must_poll", must_poll,
+                               "forecast", task == RISK_ASSESS ? risk_assess(&q) : NULL));
 }
 
 /* Pacemaker and the service must see the end of the adapter's connections, so this process holds none of them. */

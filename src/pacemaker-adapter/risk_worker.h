@@ -9,8 +9,10 @@
 struct risk_worker;
 
 enum risk_task {
-    RISK_READ_VOTES, /* the result has "votes" (risk/votes.h), unless they are unknown */
-    RISK_ASSESS,     /* it also has "forecast" (risk/assess.h), unless that is unknown */
+    /* The result has the fingerprint of the "votes", unless they are unknown. "must_poll" says that they can change although the
+     * members do not, which Corosync does not announce. */
+    RISK_READ_VOTES,
+    RISK_ASSESS, /* it also has "forecast" (risk/assess.h), unless that is unknown */
 };
 
 /* `result` is NULL if the process has failed. The worker is gone when this is called. */

@@ -281,7 +281,8 @@ static bool assess_loss(const struct assessment *a, const xmlDoc *base, const st
     o.view.state = NULL;
     o.view.cib = xmlDocGetRootElement(copy);
     if (a->q->votes)
-        o.no_quorum = votes_explain_loss(a->q->votes, n->id);
+        o.no_quorum = votes_explain_loss(
+            a->q->votes, n->kind == CIB_NODE_MEMBER ? (uint32_t)cib_number(n->id, 0) : 0);
     check_fencing(a, &o);
     simulated_cib_lose_node(copy, a->view.state, n, !o.no_quorum);
     const bool is_known = follow_transitions(a, &o, copy);
@@ -303,9 +304,8 @@ static void add_cluster_warnings(const struct assessment *a)
         reason_add(a->warnings, (struct risk_reason){.kind = "fencing"},
                    "fencing is off: what ran on a lost node may run twice, and destroy its data");
     if (!a->q->votes)
-        reason_add(
-            a->warnings, (struct risk_reason){.kind = "quorum"},
-            "corosync-quorumtool gives no answer, so the forecast assumes that quorum stays");
+        reason_add(a->warnings, (struct risk_reason){.kind = "quorum"},
+                   "Corosync does not report its votes, so the forecast assumes that quorum stays");
 }
 
 json_t *risk_assess(const struct risk_question *q)

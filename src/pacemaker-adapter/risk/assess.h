@@ -3,6 +3,7 @@
 #define PACEMAKER_ADAPTER_RISK_ASSESS_H
 
 #include "pacemaker-adapter/risk/reason.h"
+#include "pacemaker-adapter/risk/votes.h"
 #include "pacemaker-adapter/scheduler/transition.h"
 #include "pacemaker-adapter/snapshot.h"
 
@@ -11,8 +12,8 @@
 
 struct risk_question {
     const struct cluster_snapshot *snapshot;
-    const json_t *votes;  /* see votes.h; NULL if unknown */
-    const json_t *memory; /* see patches.h */
+    const struct votes *votes; /* NULL if unknown */
+    const json_t *memory;      /* see patches.h */
     enum risk_editor editor;
     /* Returns the next transition as scheduler_run_blocking() does. */
     struct transition *(*schedule)(const xmlDoc *cib);

@@ -6,4 +6,4 @@ risk_sources = files(
   'patches.c',
   'reason.c',
   'votes.c')
-risk_io_sources = files('../risk_watch.c', '../risk_worker.c')
+risk_io_sources = files('../corosync_votes.c', '../risk_watch.c', '../risk_worker.c')

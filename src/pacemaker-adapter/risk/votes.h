@@ -2,19 +2,35 @@
 #ifndef PACEMAKER_ADAPTER_RISK_VOTES_H
 #define PACEMAKER_ADAPTER_RISK_VOTES_H
 
-#include <jansson.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 /* Tells whether the cluster keeps its quorum when a node is lost, by the rules of votequorum(5). */
 
-/* Reads the output of `corosync-quorumtool -s -i` and of `corosync-cmapctl quorum. nodelist.`. Returns an object that is equal
- * for equal facts, or NULL if the votes are unknown. */
-json_t *votes_parse(const char *status, const char *settings);
+#define MAX_VOTERS 384 /* Corosync's limit */
 
-/* Returns whether the votes can change although the members do not. Corosync announces no such change. Accepts NULL. */
-bool votes_change_silently(const json_t *votes);
+struct voter {
+    uint32_t id, votes;
+    bool is_member;
+    bool has_device_vote; /* the quorum device votes for this node */
+};
+
+struct votes {
+    uint32_t expected, needed;
+    uint32_t device_votes;
+    uint32_t tie_breaker; /* id of the node whose half wins a tie, or 0 */
+    bool has_device, is_two_node, is_last_man_standing;
+    unsigned count;
+    struct voter voters[MAX_VOTERS]; /* all configured nodes */
+};
+
+/* Returns the id of the node that a value of auto_tie_breaker_node means, or 0. */
+uint32_t votes_find_tie_breaker(const struct votes *v, const char *choice);
+
+/* Returns a string for g_free() that is equal for equal votes. */
+char *votes_fingerprint(const struct votes *v);
 
 /* Returns why the other members would have no quorum without this one, for g_free(), or NULL if they would. */
-char *votes_explain_loss(const json_t *votes, const char *node_id);
+char *votes_explain_loss(const struct votes *v, uint32_t node_id);
 
 #endif

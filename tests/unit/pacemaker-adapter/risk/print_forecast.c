@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include <libxml/parser.h>
@@ -11,7 +12,28 @@
 #include "pacemaker-adapter/scheduler/run.h"
 
 /* print_forecast VOTES EDITOR: prints the forecast for the CIB on standard input, with the names of the groups. VOTES is the
- * output of corosync-quorumtool, and EDITOR the number of an enum risk_editor. */
+ * output of corosync-quorumtool without a quorum device, and EDITOR the number of an enum risk_editor. */
+
+static uint32_t read_labelled_number(const char *text, const char *label)
+{
+    const char *at = strstr(text, label);
+    return at ? (uint32_t)strtoul(at + strlen(label), NULL, 10) : 0;
+}
+
+static bool parse_votes(const char *text, struct votes *v)
+{
+    *v = (struct votes){.expected = read_labelled_number(text, "Expected votes:"),
+                        .needed = read_labelled_number(text, "Quorum:"),
+                        .is_two_node = strstr(text, "2Node") != NULL};
+    g_auto(GStrv) lines = g_strsplit(text, "\n", MAX_VOTERS);
+    for (char **line = lines, *rest; *line; line++) {
+        const uint32_t id = (uint32_t)strtoul(*line, &rest, 10);
+        if (id)
+            v->voters[v->count++] =
+                (struct voter){id, (uint32_t)strtoul(rest, NULL, 10), .is_member = true};
+    }
+    return v->needed > 0;
+}
 
 int main(int argc, char *argv[])
 {
@@ -23,10 +45,10 @@ int main(int argc, char *argv[])
         return 2;
     json_decref(report_state(snapshot.objects, snapshot.state, snapshot.tree, &snapshot.external, 0,
                              &until));
-    json_auto_t *votes = votes_parse(argv[1], "");
+    struct votes votes;
     json_auto_t *forecast =
         risk_assess(&(struct risk_question){.snapshot = &snapshot,
-                                            .votes = votes,
+                                            .votes = parse_votes(argv[1], &votes) ? &votes : NULL,
                                             .editor = (enum risk_editor)strtol(argv[2], NULL, 10),
                                             .schedule = scheduler_run_blocking});
     const json_t *groups = json_object_get(forecast, "groups");

@@ -14,44 +14,44 @@
 #include "pacemaker-adapter/risk/patches.h"
 #include "pacemaker-adapter/risk/votes.h"
 
-#define FOUR "1 1 a\n2 1 b\n3 1 c\n4 1 d\n"
-#define TIE "quorum.auto_tie_breaker_node (str) = "
-
 static void test_quorum_after_a_loss(void **state)
 {
     static const struct {
-        int expected, total, needed;
-        const char *flags, *rows, *settings, *lost;
+        uint32_t expected, needed;
+        const char *votes;  /* a digit for each node; 0 if it is no member */
+        const char *device; /* "y" for each node that gets its vote; NULL if there is no device */
+        const char *tie_breaker;
+        uint32_t lost;
         const char *says; /* NULL if quorum stays */
     } cases[] = {
-        {4, 4, 3, "", FOUR, "", "1", NULL},
-        {3, 2, 2, "", "1 1 a\n2 1 b\n", "", "1", "needs 2 votes, but only 1 would"},
-        {2, 2, 1, "2Node Quorate WaitForAll", "1 1 a\n2 1 b\n", "", "1", NULL},
-        {4, 4, 3, "", "1 2 a\n2 1 b\n3 1 c\n", "", "1", "needs 3 votes, but only 2 would"},
-        {4, 4, 3, "", "1 2 a\n2 1 b\n3 1 c\n", "", "2", NULL},
-        {3, 3, 2, "Qdevice", "1 1 A,V,NMW a\n2 1 A,V,NMW b\n0 1 Qdevice\n", "", "1", NULL},
-        {3, 3, 2, "Qdevice", "1 1 A,V,NMW a\n2 1 A,NV,NMW b\n0 1 Qdevice\n", "", "1", "device"},
-        {3, 2, 2, "", "1 1 a\n2 1 b\n", "quorum.device.model (str) = net\n", "1", "device"},
-        {2, 2, 2, "AutoTieBreaker", "1 1 a\n2 1 b\n", "", "2", NULL},
-        {2, 2, 2, "AutoTieBreaker", "1 1 a\n2 1 b\n", "", "1", "tie breaker"},
-        {2, 2, 2, "AutoTieBreaker", "1 1 a\n2 1 b\n", TIE "highest\n", "1", NULL},
-        {4, 3, 3, "AutoTieBreaker", "2 1 a\n3 1 b\n4 1 c\n", "nodelist.node.0.nodeid (u32) = 1\n",
-         "4", "tie breaker"},
-        {4, 3, 3, "AutoTieBreaker", "2 1 a\n3 1 b\n4 1 c\n", TIE "1 3\n", "2", NULL},
-        {4, 3, 3, "AutoTieBreaker", "2 1 a\n3 1 b\n4 1 c\n", TIE "1 3\n", "3", "tie breaker"},
+        {4, 3, "1111", NULL, NULL, 1, NULL},
+        {3, 2, "110", NULL, NULL, 1, "needs 2 votes, but only 1 would"},
+        {2, 1, "11", NULL, NULL, 1, NULL},
+        {4, 3, "211", NULL, NULL, 1, "needs 3 votes, but only 2 would"},
+        {4, 3, "211", NULL, NULL, 2, NULL},
+        {3, 2, "11", "yy", NULL, 1, NULL},
+        {3, 2, "11", "yn", NULL, 1, "device"},
+        {2, 2, "11", NULL, "lowest", 2, NULL},
+        {2, 2, "11", NULL, "lowest", 1, "tie breaker"},
+        {2, 2, "11", NULL, "highest", 1, NULL},
+        {4, 3, "0111", NULL, "lowest", 4, "tie breaker"},
+        {4, 3, "0111", NULL, "1 3", 2, NULL},
+        {4, 3, "0111", NULL, "1 3", 3, "tie breaker"},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        g_autofree char *status = g_strdup_printf(
-            "\nExpected votes: %d\nTotal votes: %d\nQuorum: %d\nFlags: %s\n\n"
-            "Membership information\n------\n    Nodeid      Votes Name\n%s",
-            cases[i].expected, cases[i].total, cases[i].needed, cases[i].flags, cases[i].rows);
-        json_auto_t *votes = votes_parse(status, cases[i].settings);
-        g_autofree char *says = votes_explain_loss(votes, cases[i].lost);
+        const char *device = cases[i].device;
+        struct votes v = {cases[i].expected, cases[i].needed, .device_votes = device != NULL,
+                          .has_device = device != NULL};
+        for (const char *digit = cases[i].votes; *digit; digit++, v.count++)
+            v.voters[v.count] = (struct voter){v.count + 1, (uint32_t)(*digit - '0'), *digit != '0',
+                                               device && device[v.count] == 'y'};
+        if (cases[i].tie_breaker)
+            v.tie_breaker = votes_find_tie_breaker(&v, cases[i].tie_breaker);
+        g_autofree char *says = votes_explain_loss(&v, cases[i].lost);
         if (cases[i].says ? !says || !strstr(says, cases[i].says) : says != NULL)
             fail_msg("case %zu: %s", i, says ? says : "quorum stays");
     }
-    assert_null(votes_parse("Cannot initialize QUORUM service\n", ""));
 }
 
 static xmlDoc *parse_facts(const char *text)
