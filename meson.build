@@ -52,6 +52,7 @@ endif
 
 # Each module is one static library and one dependency, <module>_dep; a module may use those above it.
 subdir('src/base')
+subdir('src/catalog')
 subdir('src/change')
 subdir('src/feed')
 subdir('src/port')

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/stock_agents.h"
 #include "base/macro.h"
+#include "catalog/stock_agents.h"
 
 /* Returns what an exit code of the OCF standard says, or NULL. */
 static const char *ocf_exit_code_meaning(int exit_code)

@@ -21,7 +21,6 @@
 #include "agent/orphan.h"
 #include "agent/output.h"
 #include "agent/scratch.h"
-#include "agent/stock_agents.h"
 #include "base/child.h"
 #include "base/fd_limit.h"
 #include "base/log.h"
@@ -29,6 +28,7 @@
 #include "base/quote.h"
 #include "base/safe_path.h"
 #include "base/text.h"
+#include "catalog/stock_agents.h"
 
 /* An OCF agent is a program that is called with the operation's name. Its parameters are in its environment. It
  * leads a session of its own, so that its time limit reaches all processes that it has started, except daemons. */

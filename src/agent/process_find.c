@@ -16,10 +16,10 @@
 #include "agent/operation.h"
 #include "agent/process_table.h"
 #include "agent/start_note.h"
-#include "agent/stock_agents.h"
 #include "base/buffer.h"
 #include "base/macro.h"
 #include "base/text.h"
+#include "catalog/stock_agents.h"
 
 #define MAX_PATH_SIZE 1024
 #define MAX_CONFIGURATION_SIZE ((size_t)1 << 18)

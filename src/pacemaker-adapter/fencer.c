@@ -15,10 +15,11 @@
 #define RETRY_MS 1000
 #define HISTORY_SECONDS 2
 #define METADATA_SECONDS 5
-#define FAILED "fencing failed: "
+#define MANUAL_EXECUTOR "a human"
 
 struct fencer {
     struct external_state *external;
+    json_t *is_off; /* name of a node → whether its outcome in external->fenced is a success */
     struct fencer_events events;
     stonith_t *api;
     guint retry, history_idle;
@@ -45,7 +46,7 @@ static const char *describe_fencing_error(int code)
 
 static bool is_manual_fencing(const stonith_event_t *e)
 {
-    return e->executioner && strcmp(e->executioner, "a human") == 0;
+    return e->executioner && strcmp(e->executioner, MANUAL_EXECUTOR) == 0;
 }
 
 static char *describe_fencing_outcome(const stonith_event_t *e)
@@ -55,7 +56,7 @@ static char *describe_fencing_outcome(const stonith_event_t *e)
         return g_strdup("a person confirmed that it is off");
     if (e->result == 0)
         return g_strdup_printf("fenced by %s, requested by %s", by, asked);
-    return g_strdup_printf(FAILED "%s", describe_fencing_error(e->result));
+    return g_strdup_printf("fencing failed: %s", describe_fencing_error(e->result));
 }
 
 /* The fencer appends a dot and the process id to the name of a client. */
@@ -86,13 +87,39 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
                                 .is_manual = is_manual_fencing(e)});
     if (strcmp(e->action, "on") == 0)
         return;
-    const char *last = json_string_value(json_object_get(f->external->fenced, e->target));
-    if (e->result != 0 && last && !g_str_has_prefix(last, FAILED))
+    if (e->result != 0 && json_object_get(f->external->fenced, e->target) &&
+        json_is_true(json_object_get(f->is_off, e->target)))
         return; /* the node was already fenced, or confirmed to be off */
+    json_set_value(f->is_off, e->target, json_boolean(e->result == 0));
+    if (e->result != 0)
+        json_set_text(f->external->fencing_errors, e->target, describe_fencing_error(e->result));
     g_autofree char *text = describe_fencing_outcome(e);
     if (json_object_set_new(f->external->fenced, e->target, json_string(text)) < 0)
         abort();
     f->events.changed(f->events.context);
+}
+
+static bool has_worked_since(const stonith_history_t *list, const stonith_history_t *failed)
+{
+    for (const stonith_history_t *h = list; h; h = h->next)
+        if (h->state == st_done && h->completed >= failed->completed &&
+            g_strcmp0(h->target, failed->target) == 0 && g_strcmp0(h->action, "on") != 0 &&
+            g_strcmp0(h->delegate, MANUAL_EXECUTOR) != 0)
+            return true;
+    return false;
+}
+
+/* The history outlives this process, and the administrator can clear it. Only an event has the error. */
+static void note_failed_fencings(const struct fencer *f, const stonith_history_t *list)
+{
+    json_auto_t *before = f->external->fencing_errors;
+    json_t *now = f->external->fencing_errors = json_must(json_object());
+    for (const stonith_history_t *h = list; h; h = h->next)
+        if (h->state == st_failed && h->target && g_strcmp0(h->action, "on") != 0 &&
+            !has_worked_since(list, h))
+            json_set_text(now, h->target, json_field_text(before, h->target));
+    if (!json_equal(before, now))
+        f->events.changed(f->events.context);
 }
 
 static gboolean on_fencing_history_idle(void *fencer)
@@ -110,6 +137,7 @@ static gboolean on_fencing_history_idle(void *fencer)
         g_autofree char *client = name_fencing_client(h->client);
         json_set_text(pending, h->target, client);
     }
+    note_failed_fencings(f, list);
     stonith_history_free(list);
     f->events.pending(f->events.context, pending);
     return G_SOURCE_REMOVE;
@@ -151,6 +179,7 @@ static gboolean on_fencer_retry(void *fencer)
     f->api->cmds->register_notification(f->api, "st_notify_fence", on_fencing_ended);
     f->api->cmds->register_notification(f->api, "st_notify_history", on_fencing_history_changed);
     f->api->cmds->register_notification(f->api, "st_notify_disconnect", on_fencer_lost);
+    on_fencing_history_changed(f->api, NULL);
     f->retry = 0;
     f->events.connected(f->events.context, f);
     return G_SOURCE_REMOVE;
@@ -186,6 +215,8 @@ struct fencer *fencer_create(struct external_state *external, const struct fence
     f->external->fenced = json_object();
     if (!f->api || !f->external->fenced)
         abort();
+    f->external->fencing_errors = json_must(json_object());
+    f->is_off = json_must(json_object());
     the_fencer = f;
     if (on_fencer_retry(f))
         f->retry = g_timeout_add(RETRY_MS, on_fencer_retry, f);
@@ -201,5 +232,7 @@ void fencer_destroy(struct fencer *f)
     g_clear_handle_id(&f->history_idle, g_source_remove);
     stonith_api_delete(f->api);
     json_decref(f->external->fenced);
+    json_decref(f->external->fencing_errors);
+    json_decref(f->is_off);
     g_free(f);
 }

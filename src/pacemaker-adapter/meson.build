@@ -17,7 +17,7 @@ cib_state_dep = declare_dependency(link_with: cib_state_lib,
   include_directories: include_dir, dependencies: xml_dep)
 
 # The program needs the libraries of Pacemaker and Corosync. Without them all else is built.
-adapter_deps = [cib_state_dep, base_dep, change_dep, jansson_dep]
+adapter_deps = [cib_state_dep, base_dep, catalog_dep, change_dep, jansson_dep]
 has_adapter = true
 foreach name : ['glib-2.0', 'pacemaker-cib', 'pacemaker-fencing', 'pacemaker-lrmd', 'libquorum', 'libvotequorum', 'libcmap', 'libcfg', 'uuid']
   dep = dependency(name, required: false)

@@ -235,6 +235,17 @@ class ThreeNodes(Losses):
         self.clusport("node1", "resource", "offline", "fencing", "--wait")
         self.compare({"app": {"fencing"}}, "failed", cured=["app"])
 
+    def test_failed_fencing_is_a_warning_until_one_works(self):
+        def warns():
+            result = self.attempt("node1", "check")
+            return "the last fencing of node3 failed" in result.stdout if result.returncode != 1 else None
+        self.clusport("node1", "resource", "offline", "fencing", "--wait")
+        self.inside("node1", "stonith_admin", "--fence", "node3", "--timeout", "5", check=False)
+        self.clusport("node1", "resource", "online", "fencing", "--wait")
+        until(warns)
+        lab("kill", "node3", check=True)
+        until(lambda: warns() is False)
+
     def test_only_the_lost_node_has_the_fence_device(self):
         self.build(dummy("app"), only("fencing", "node1"), on_node1=["app"])
         self.compare({"app": {"fencing"}}, "failed", cured=["app"])

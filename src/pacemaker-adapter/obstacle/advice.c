@@ -79,10 +79,12 @@ static struct obstacle_advice advise_meta(const struct obstacle_search *s, const
     const xmlNode *set = find_overriding_set(s, name);
     if (set)
         return (struct obstacle_advice){
-            .text = text_format("it is %s; change %s in the set %s with " CIB_EDITORS, state, name,
+            .is_predicate = true,
+            .text = text_format("is %s; change %s in the set %s with " CIB_EDITORS, state, name,
                                 cib_attribute(set, "id"))};
     return (struct obstacle_advice){
-        .text = text_format("it is %s", state),
+        .is_predicate = true,
+        .text = text_format("is %s", state),
         .command =
             text_format("crm_resource --resource %s --meta --set-parameter %s --parameter-value %s",
                         shell_escaped(find_owner_of_meta(s, name)), name, value)};
@@ -126,8 +128,10 @@ struct obstacle_advice obstacle_advise_node(const struct cluster_state *state, c
             connection.node_count = 0;
         struct obstacle_advice advice = obstacle_advise_unmanaged(state, cib, &connection);
         _cleanup_free_ char *why = advice.text;
-        advice.text =
-            why ? text_format("the connection to %s is not managed: %s", n->name, why) : NULL;
+        advice.text = why ? text_format("the connection to %s is not managed: %s%s", n->name,
+                                        advice.is_predicate ? "it " : "", why)
+                          : NULL;
+        advice.is_predicate = false;
         return advice;
     }
     return (struct obstacle_advice){0};
@@ -148,14 +152,16 @@ struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *sta
                                  : "stop-orphan-resources";
         if (!cib_true(obstacle_cluster_option(&s, option), true))
             return (struct obstacle_advice){
-                .text = strdup("it is no longer configured"),
+                .is_predicate = true,
+                .text = strdup("is no longer configured"),
                 .command = text_format("crm_attribute --name %s --delete", option),
                 .effect = "has Pacemaker stop all such resources"};
     }
     /* The API has a maintenance mode only for resources that are online. */
     if (r->maintenance && r->condition == CIB_ONLINE && !r->is_instance && r->xml)
         return (struct obstacle_advice){
-            .text = strdup("it is in maintenance"),
+            .is_predicate = true,
+            .text = strdup("is in maintenance"),
             .command = text_format("clusport resource maintenance %s off",
                                    shell_escaped_name(obstacle_resource_name(r)))};
     if (cib_true(obstacle_meta(&s, obstacle_element_of(&s, r), "maintenance"), false))
@@ -169,7 +175,9 @@ char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNod
     const struct obstacle_advice advice = obstacle_advise_unmanaged(state, cib, r);
     _cleanup_free_ char *text = advice.text;
     _cleanup_free_ char *command = advice.command;
+    const char *subject = advice.is_predicate ? "it " : "";
     if (!text || !command)
-        return TAKE_PTR(text);
-    return text_format("%s; '%s' %s", text, command, advice.effect ? advice.effect : "ends that");
+        return text ? text_format("%s%s", subject, text) : NULL;
+    return text_format("%s%s; '%s' %s", subject, text, command,
+                       advice.effect ? advice.effect : "ends that");
 }

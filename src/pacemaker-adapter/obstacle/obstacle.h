@@ -59,6 +59,7 @@ char *obstacle_explain_unmanaged(const struct cluster_state *s, const xmlNode *c
 struct obstacle_advice {
     char *text;         /* "node1 is in maintenance"; NULL if out of memory */
     char *command;      /* ends that; NULL if the text says what to do */
+    bool is_predicate;  /* `text` follows the resource's name, as "is unmanaged" does */
     const char *effect; /* what the command does, if "ends that" does not fit */
 };
 struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *s, const xmlNode *cib,

@@ -12,7 +12,6 @@
 
 #define MAX_TRANSITIONS 5
 #define CHEAP_SIZE 2000 /* resources times nodes */
-#define FENCING_FAILED "fencing failed"
 
 /* A group that runs now. */
 struct running_group {
@@ -158,10 +157,14 @@ static bool follow_transitions(const struct assessment *a, struct outcome *o, xm
     return true;
 }
 
-static const char *read_failed_fencing(const struct assessment *a, const struct cib_node *n)
+static void add_failed_fencing(const struct assessment *a, const struct cib_node *n,
+                               json_t *reasons)
 {
-    const char *last = json_field_text(a->q->snapshot->external.fenced, n->name);
-    return g_str_has_prefix(last, FENCING_FAILED) ? last + strlen("fencing ") : NULL;
+    const char *error =
+        json_string_value(json_object_get(a->q->snapshot->external.fencing_errors, n->name));
+    if (error)
+        reason_add(reasons, (struct risk_reason){.kind = "fencing"},
+                   "the last fencing of %s failed%s%s", n->name, *error ? ": " : "", error);
 }
 
 /* The scheduler also waits for the fencing of nodes that are lost already. */
@@ -171,11 +174,8 @@ static void check_fencing(const struct assessment *a, struct outcome *o)
     for (const struct cib_node *n = s->nodes; s->fencing && n < s->nodes + s->node_count; n++) {
         if (n->kind == CIB_NODE_GUEST || (n != o->lost && !n->unclean))
             continue;
-        const char *failure = read_failed_fencing(a, n);
-        if (devices_can_fence(&a->view, n, o->lost, o->no_fencing) && failure)
-            reason_add(n->unclean ? o->no_fencing : a->warnings,
-                       (struct risk_reason){.kind = "fencing"}, "the last fencing of %s %s",
-                       n->name, failure);
+        if (devices_can_fence(&a->view, n, o->lost, o->no_fencing) && n->unclean)
+            add_failed_fencing(a, n, o->no_fencing);
     }
 }
 
@@ -303,6 +303,12 @@ static void add_cluster_warnings(const struct assessment *a)
     if (!a->view.state->fencing)
         reason_add(a->warnings, (struct risk_reason){.kind = "fencing"},
                    "fencing is off: what ran on a lost node may run twice, and destroy its data");
+    else if (devices_can_race(&a->view))
+        reason_add(a->warnings, (struct risk_reason){.kind = "fencing"},
+                   "if their link fails, the two nodes may fence each other at the same moment; "
+                   "set pcmk_delay_max on the fence devices");
+    for (size_t i = 0; a->view.state->fencing && i < a->view.state->node_count; i++)
+        add_failed_fencing(a, &a->view.state->nodes[i], a->warnings);
     if (!a->q->votes)
         reason_add(a->warnings, (struct risk_reason){.kind = "quorum"},
                    "Corosync does not report its votes, so the forecast assumes that quorum stays");
@@ -315,7 +321,11 @@ json_t *risk_assess(const struct risk_question *q)
     json_auto_t *entries = json_must(json_array());
     json_auto_t *warnings = json_must(json_array());
     const struct assessment a = {
-        q, {s, q->snapshot->tree, q->memory, q->editor}, groups, entries, warnings};
+        q,
+        {s, q->snapshot->tree, q->memory, q->editor, q->votes && q->votes->is_two_node},
+        groups,
+        entries,
+        warnings};
     xmlDoc *base = simulated_cib_create(a.view.cib, s);
     bool is_known = true;
     add_cluster_warnings(&a);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/quote.h"
+#include "catalog/stock_agents.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
@@ -45,17 +46,55 @@ static bool names_host(const char *list, bool is_map, const char *name)
     return false;
 }
 
-static bool is_responsible(const struct device_search *s, const struct cib_resource *device,
-                           const struct cib_node *executor)
+static const struct stock_agent *find_fence_agent(const struct cib_resource *device)
+{
+    const char *type = cib_attribute(device->template_ ? device->template_ : device->xml, "type");
+    return stock_agent_find(type ? type : "");
+}
+
+static bool has_device_with(const struct device_search *s, enum fence_method method)
+{
+    for (guint i = 0; i < s->devices->len; i++)
+        if (find_fence_agent(&g_array_index(s->devices, struct obstacle_need, i).resource)
+                ->fence_method == method)
+            return true;
+    return false;
+}
+
+static const char *read_device_parameter(const struct device_search *s,
+                                         const struct cib_resource *device,
+                                         const struct cib_node *executor, const char *name)
 {
     struct cib_resource r = *device;
     r.state = s->view->state;
-    const char *check = cib_parameter(&r, executor, "pcmk_host_check"),
-               *list = cib_parameter(&r, executor, "pcmk_host_list"),
-               *map = cib_parameter(&r, executor, "pcmk_host_map");
-    if (check ? strcmp(check, "static-list") != 0 : !list && !map)
-        return true;
-    return names_host(list, false, s->target->name) || names_host(map, true, s->target->name);
+    return name ? cib_parameter(&r, executor, name) : NULL;
+}
+
+static bool is_responsible(const struct device_search *s, const struct cib_resource *device,
+                           const struct cib_node *executor)
+{
+    const char *check = read_device_parameter(s, device, executor, "pcmk_host_check"),
+               *list = read_device_parameter(s, device, executor, "pcmk_host_list"),
+               *map = read_device_parameter(s, device, executor, "pcmk_host_map"),
+               *own = read_device_parameter(s, device, executor,
+                                            find_fence_agent(device)->hosts_parameter);
+    if (check ? strcmp(check, "static-list") == 0 : list || map)
+        return names_host(list, false, s->target->name) || names_host(map, true, s->target->name);
+    /* The fencer asks the agent for its hosts, unless the check is "none" or "status". */
+    return !own || map || (check && strcmp(check, "dynamic-list") != 0) ||
+           names_host(own, false, s->target->name);
+}
+
+/* Returns why a device cannot fence a node that has lost its power, or NULL. */
+static const char *explain_useless_device(const struct device_search *s,
+                                          const struct cib_resource *device)
+{
+    const enum fence_method method = find_fence_agent(device)->fence_method;
+    if (method == FENCE_KDUMP)
+        return "succeeds only after a kernel crash";
+    if (method == FENCE_WATCHDOG && !s->view->state->has_watchdog_fencing)
+        return "needs SBD and stonith-watchdog-timeout";
+    return NULL;
 }
 
 /* A device need not be started, and a node in standby fences too. */
@@ -65,6 +104,12 @@ static bool can_use_device(const struct device_search *s, const struct obstacle_
     const struct cib_resource *r = &device->resource;
     if (!is_responsible(s, r, executor))
         return false;
+    const char *useless = explain_useless_device(s, r);
+    if (useless) {
+        reason_add(s->reasons, (struct risk_reason){.kind = "fencing"}, "the fence device %s %s",
+                   obstacle_resource_name(r), useless);
+        return false;
+    }
     if (!r->wanted) {
         const char *name = obstacle_resource_name(r);
         g_autofree char *remedy =
@@ -115,11 +160,14 @@ static bool has_executor(const struct device_search *s, const struct obstacle_ne
 /* With SBD a lost node resets itself. A device of the agent fence_watchdog limits that to its hosts. */
 static bool has_implicit_watchdog(const struct device_search *s)
 {
-    for (guint i = 0; i < s->devices->len; i++)
-        if (cib_has(g_array_index(s->devices, struct obstacle_need, i).resource.xml, "type",
-                    "fence_watchdog"))
-            return false;
-    return s->view->state->has_watchdog_fencing;
+    const struct cluster_state *state = s->view->state;
+    if (has_device_with(s, FENCE_WATCHDOG))
+        return false;
+    if (!state->has_watchdog_fencing && !has_device_with(s, FENCE_SBD_DISK) &&
+        cib_true(obstacle_read_option(state, "have-watchdog"), false))
+        reason_add(s->reasons, (struct risk_reason){.kind = "fencing"},
+                   "SBD runs, but its watchdog fences only with stonith-watchdog-timeout");
+    return state->has_watchdog_fencing;
 }
 
 /* An id of NULL accepts any device. */
@@ -189,6 +237,14 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
     json_auto_t *details = json_must(json_array());
     struct device_search s = {view, target, lost, devices, details};
     collect_devices(&s, cib_first(cib_first(view->cib, "configuration"), "resources"));
+    /* SBD distrusts the quorum of two_node, whatever other devices there are. */
+    if (view->is_two_node && target->kind == CIB_NODE_MEMBER && view->state->has_watchdog_fencing &&
+        !has_device_with(&s, FENCE_SBD_DISK)) {
+        reason_add(reasons, (struct risk_reason){.kind = "fencing"},
+                   "SBD without a disk resets the last of two nodes too; add a quorum device or a "
+                   "shared disk");
+        return false;
+    }
     if (has_way_to_fence(&s))
         return true;
     reason_add(reasons, (struct risk_reason){.kind = "fencing"},
@@ -201,4 +257,50 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
     if (json_array_extend(reasons, details) < 0)
         abort();
     return false;
+}
+
+/* ---- a fence race ---- */
+
+/* Returns how long the other node waits before it switches the target off. Returns -1 if it never does, or if the time is random
+ * or set for each node. */
+static int64_t find_fixed_delay_ms(const struct device_search *s, const struct cib_node *executor)
+{
+    int64_t longest = -1;
+    for (guint i = 0; i < s->devices->len; i++) {
+        const struct obstacle_need *device = &g_array_index(s->devices, struct obstacle_need, i);
+        const struct cib_resource *r = &device->resource;
+        const enum fence_method method = find_fence_agent(r)->fence_method;
+        if ((method != FENCE_POWER && method != FENCE_SBD_DISK) ||
+            !can_use_device(s, device, executor))
+            continue;
+        const char *base = read_device_parameter(s, r, executor, "pcmk_delay_base");
+        if ((base && strchr(base, ':')) ||
+            cib_duration_ms(read_device_parameter(s, r, executor, "pcmk_delay_max")) > 0)
+            return -1;
+        const int64_t base_ms = cib_duration_ms(base),
+                      own_ms = cib_duration_ms(read_device_parameter(s, r, executor, "delay"));
+        longest = MAX(longest, MIN(base_ms, INT32_MAX) + MIN(own_ms, INT32_MAX));
+    }
+    return longest;
+}
+
+bool devices_can_race(const struct risk_view *view)
+{
+    const struct cluster_state *state = view->state;
+    size_t members = 0;
+    while (members < state->node_count && state->nodes[members].kind == CIB_NODE_MEMBER)
+        members++;
+    const bool act_alone =
+        view->is_two_node ||
+        g_strcmp0(obstacle_read_option(state, "no-quorum-policy"), "ignore") == 0;
+    if (members != 2 || !act_alone ||
+        cib_duration_ms(obstacle_read_option(state, "priority-fencing-delay")) > 0)
+        return false;
+    g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    json_auto_t *ignored = json_must(json_array());
+    struct device_search s = {view, &state->nodes[0], NULL, devices, ignored};
+    collect_devices(&s, cib_first(cib_first(view->cib, "configuration"), "resources"));
+    const int64_t first_ms = find_fixed_delay_ms(&s, &state->nodes[1]);
+    s.target = &state->nodes[1];
+    return first_ms >= 0 && first_ms == find_fixed_delay_ms(&s, &state->nodes[0]);
 }

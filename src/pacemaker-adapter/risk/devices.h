@@ -11,4 +11,7 @@
 bool devices_can_fence(const struct risk_view *view, const struct cib_node *target,
                        const struct cib_node *lost, json_t *reasons);
 
+/* Returns whether two nodes that lose their link would switch each other off at the same moment. */
+bool devices_can_race(const struct risk_view *view);
+
 #endif

@@ -189,8 +189,8 @@ static void add_advice(json_t *reasons, struct risk_reason reason, const char *s
     _cleanup_free_ char *text = advice.text;
     _cleanup_free_ char *command = advice.command;
     reason.remedy = command;
-    if (text && g_str_has_prefix(text, "it is "))
-        reason_add(reasons, reason, "%s%s", subject, text + strlen("it"));
+    if (text && advice.is_predicate)
+        reason_add(reasons, reason, "%s %s", subject, text);
     else if (text)
         reason_add(reasons, reason, "%s", text);
 }

@@ -15,6 +15,7 @@ struct risk_view {
     const xmlNode *cib;
     const json_t *memory; /* see patches.h; may be NULL */
     enum risk_editor editor;
+    bool is_two_node; /* Corosync gives each of two nodes quorum on its own */
 };
 
 /* Only `kind` is required. */

@@ -24,6 +24,7 @@ CIBADMIN, PCS, CRM = "012"
 
 APP = "resources(app) app@1(runs) "
 ONLY_2 = "constraints(location(no3 app node3)) "
+TWO = """node(3) remove("nodes/node[@id='3']") """
 FENCED = APP + ONLY_2 + "options(stonith-enabled=true) "
 FAR = ("resources($far app) far@1(runs agent=ocf:pacemaker:remote) node(far remote_node=true) app@far(runs) "
        "constraints(location(no1 app node1) location(no3 app node3)) ")
@@ -36,20 +37,26 @@ PROMOTED = ("resources(clone(all promotable=true primitive(app agent=ocf:pacemak
             "app@1(probe=7 start=0 promote=0 agent=ocf:pacemaker:Stateful) app@2,3(probe=7 start=0 agent=ocf:pacemaker:Stateful) ")
 
 
-def device(name="power", meta="", **parameters):
+def device(name="power", meta="", agent="fence_power", **parameters):
     pairs = " ".join(f'{key}="{value}"' for key, value in parameters.items())
-    return f"resources(primitive({name} agent=stonith:fence_power {meta} parameters({pairs}))) "
+    return f"resources(primitive({name} agent=stonith:{agent} {meta} parameters({pairs}))) "
 
 
 def levels(*each):
     return "append(configuration fencing-topology(" + " ".join(f"fencing-level(l{i} index={i + 1} {level})" for i, level in enumerate(each)) + "))"
 
 
-def forecast(sketch, members=(1, 2, 3), editor=PCS):
+def assess(sketch, members=(1, 2, 3), editor=PCS):
     cib = make_cib(parse_step("cib top(validate-with=pacemaker-3.7 crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
     votes = "\nExpected votes: 3\nQuorum: 2\nMembership information\n" + "".join(f"{node} 1 address\n" for node in members)
+    if TWO in sketch:
+        votes = "Expected votes: 2\nQuorum: 1\nFlags: 2Node\n1 1\n2 1\n"
     printed = subprocess.run([PROGRAM, votes, editor], input=ET.tostring(cib), stdout=subprocess.PIPE, check=True).stdout
-    return {group["name"]: group for group in json.loads(printed)["groups"]}
+    return json.loads(printed)
+
+
+def forecast(sketch, **options):
+    return {group["name"]: group for group in assess(sketch, **options)["groups"]}
 
 
 def reasons(group):
@@ -134,6 +141,33 @@ class Risks(unittest.TestCase):
             (FENCED + device() + levels("target-pattern=node.* devices=gone", "target-pattern=node.* devices=power"), "node2"),
         ])
         self.assertIn("no other node is left to fence node1", reasons(forecast(FENCED + device() + "node(2,3 off)")["app"]))
+
+    def test_fencing_that_cannot_work(self):
+        broken, kdump = "no working fence device is left for node1", device("dump", agent="fence_kdump")
+        sbd, timeout = "options(have-watchdog=true) ", "options(stonith-watchdog-timeout=10) "
+        diskless = "SBD without a disk resets the last of two nodes too; add a quorum device or a shared disk"
+        self.check([
+            (FENCED + kdump, None, broken, "the fence device dump succeeds only after a kernel crash"),
+            (FENCED + kdump + device() + levels("target=node1 devices=dump", "target=node1 devices=power"), "node2"),
+            (FENCED + device(agent="external/ipmi", hostname="node2"), None, "no fence device is configured for node1"),
+            (FENCED + device(agent="external/ipmi", hostname="node1"), "node2"),
+            (FENCED + sbd, None, broken, "SBD runs, but its watchdog fences only with stonith-watchdog-timeout"),
+            (FENCED + sbd + device("watchdog", agent="fence_watchdog"), None, broken,
+             "the fence device watchdog needs SBD and stonith-watchdog-timeout"),
+            (FENCED + sbd + device(agent="fence_sbd"), "node2"),
+            (FENCED + sbd + timeout, "node2"),
+            (TWO + FENCED + sbd + timeout, None, diskless),
+            (TWO + FENCED + sbd + timeout + device(), None, diskless),
+            (TWO + FENCED + sbd + timeout + device(agent="fence_sbd"), "node2"),
+        ])
+
+    def test_a_fence_race_is_a_warning(self):
+        for sketch, can_race in (
+                (TWO + device(), True), (TWO + device(pcmk_delay_base=5), True), (device(), False), (TWO + device(pcmk_delay_max=9), False),
+                (TWO + device(pcmk_delay_base="node1:5"), False), (TWO + device(agent="fence_scsi"), False),
+                (TWO + device() + "options(priority-fencing-delay=9)", False),
+                (TWO + device("one", pcmk_host_list="node1", delay=5) + device("two", pcmk_host_list="node2"), False)):
+            self.assertEqual(["each other" in each["text"] for each in assess(FENCED + sketch)["warnings"]], [True] * can_race, sketch)
 
     def test_unfencing_is_no_fencing(self):
         self.check([(FENCED + device(meta="provides=unfencing"), "node2")])

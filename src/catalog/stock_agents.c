@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "agent/stock_agents.h"
+#include "catalog/stock_agents.h"
 
 #include <string.h>
 
@@ -41,6 +41,19 @@ static const struct stock_agent stock_agents[] = {
     {"heartbeat:vsftpd", .monitors_process = true},
     {"heartbeat:zabbixserver", .monitors_process = true},
     {"pacemaker:Dummy", .missing = {"", "state", " is gone"}},
+
+    {"external/drac5", .hosts_parameter = "hostname"},
+    {"external/ibmrsa", .hosts_parameter = "hostname"},
+    {"external/ipmi", .hosts_parameter = "hostname"},
+    {"external/riloe", .hosts_parameter = "hostlist"},
+    {"external/ssh", .hosts_parameter = "hostlist"},
+    {"external/kdumpcheck", .fence_method = FENCE_KDUMP},
+    {"external/sbd", .fence_method = FENCE_SBD_DISK},
+    {"fence_kdump", .fence_method = FENCE_KDUMP},
+    {"fence_mpath", .fence_method = FENCE_STORAGE},
+    {"fence_sbd", .fence_method = FENCE_SBD_DISK},
+    {"fence_scsi", .fence_method = FENCE_STORAGE},
+    {"fence_watchdog", .fence_method = FENCE_WATCHDOG},
 };
 
 const struct stock_agent *stock_agent_find(const char *name)

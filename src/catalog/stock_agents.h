@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CATALOG_STOCK_AGENTS_H
+#define CATALOG_STOCK_AGENTS_H
+
+#include <stdbool.h>
+
+/* Lists what ClusPort knows about common agents beyond their metadata. Each agent also works without an entry. */
+
+enum fence_method {
+    FENCE_POWER,    /* it switches the node off; this is assumed of unknown agents */
+    FENCE_STORAGE,  /* it revokes a reservation on the disks, which only one node can win */
+    FENCE_SBD_DISK, /* it leaves a message on a shared disk */
+    FENCE_WATCHDOG, /* it waits until SBD has reset the node */
+    FENCE_KDUMP,    /* it only waits for a sign of the crash kernel */
+};
+
+struct stock_agent {
+    const char *name; /* "heartbeat:nginx"; a fence agent has no provider */
+    /* Its monitor looks for the daemon's process, so a start without one can be ended early: dead_start.h. */
+    bool monitors_process;
+    /* It only sets up an address. Its one process announces the address and exits, and must not be watched. */
+    bool has_no_daemon;
+    /* The agent exits with "not running" without a message. The reason is the value of this parameter between these
+     * strings. The parameter is NULL if the reason is unknown. */
+    struct {
+        const char *before, *parameter, *after;
+    } missing;
+    enum fence_method fence_method;
+    const char *hosts_parameter; /* parameter with the nodes that a fence device lists, or NULL */
+};
+
+/* Returns the agent's entry. For an unknown agent all of its fields are false or NULL. */
+const struct stock_agent *stock_agent_find(const char *name);
+
+#endif
