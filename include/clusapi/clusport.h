@@ -248,7 +248,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * node of the next one. "would_stop" names the groups on other nodes that would stop. A group is "at_risk" if it would run
  * nowhere, unless its private property SingleNode is 1. "warnings" have the form of reasons, and put no group at risk. "node",
  * "time" and "remedy" of a reason may be null. On a "single_machine" no group has another node, and the event group.at-risk
- * does not occur.
+ * does not occur. With Pacemaker and a leader newer than 1.0, a group also has an "outcome": "moves", "continues" (other
+ * instances remain), "stays-down", "unknown" (an agent decides after the loss, and "would_run_on" is only a candidate) or "down"
+ * (it should run and does not, or has no promoted instance; "node" is "").
  *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,

@@ -90,6 +90,7 @@ class GroupForecast:
     summary: str
     would_stop: tuple[str, ...]  #: groups on other nodes that the same loss would stop
     reasons: tuple[Obstacle, ...]
+    outcome: Optional[str] = None  #: "moves", "continues", "unknown", "stays-down" or "down": see clusport-check(1)
 
 
 @dataclass(frozen=True)
@@ -106,8 +107,8 @@ class Forecast:
 
     @property
     def ok(self) -> bool:
-        """Whether the answer is current, and no group is at risk."""
-        return self.state == "current" and not any(group.at_risk for group in self.groups)
+        """Whether the answer is current, and no group is at risk or down."""
+        return self.state == "current" and not any(group.at_risk or group.outcome == "down" for group in self.groups)
 
 
 def _ask(call: Callable[[Any], int], what: str) -> Any:

@@ -14,6 +14,15 @@ enum fence_method {
     FENCE_KDUMP,    /* it only waits for a sign of the crash kernel */
 };
 
+/* Says how an agent changes node attributes after the loss of a node, so that today's values mislead a forecast. */
+enum late_decision {
+    LATE_NONE,
+    LATE_ELECTION,       /* no replica has a promotion score until the primary is gone */
+    LATE_ASYNC_ELECTION, /* the same with rep_mode=async, among the standbys that are streaming */
+    LATE_ATTRIBUTE,      /* it sets an attribute on the node where it starts */
+    LATE_DISK_STATE,     /* a low promotion score means that the local data is not up to date */
+};
+
 struct stock_agent {
     const char *name; /* "heartbeat:nginx"; a fence agent has no provider */
     /* Its monitor looks for the daemon's process, so a start without one can be ended early: dead_start.h. */
@@ -25,6 +34,7 @@ struct stock_agent {
     struct {
         const char *before, *parameter, *after;
     } missing;
+    enum late_decision late_decision;
     enum fence_method fence_method;
     const char *hosts_parameter; /* parameter with the nodes that a fence device lists, or NULL */
 };

@@ -6,24 +6,34 @@
 #include "cli/answer.h"
 #include "cli/text.h"
 
+bool forecast_has_outcome(const json_t *group, const char *outcome)
+{
+    return strcmp(json_text_field(group, "outcome"), outcome) == 0;
+}
+
 static void add_group_risks(json_t *rows, const json_t *forecast)
 {
     const bool is_unknown = strcmp(json_text_field(forecast, "state"), "unknown") == 0;
-    json_t *summaries = or_exit(json_object()), *group;
+    json_t *entries = or_exit(json_object()), *group;
     size_t i;
     json_array_foreach(json_object_get(forecast, "groups"), i, group)
     {
-        if (json_is_true(json_object_get(group, "at_risk")))
-            json_object_set_new(summaries, json_text_field(group, "id"),
-                                json_string(json_text_field(group, "summary")));
+        json_object_set(entries, json_text_field(group, "id"), group);
     }
     json_array_foreach(rows, i, group)
     {
-        json_t *summary = json_object_get(summaries, json_text_field(group, "id"));
-        json_object_set_new(group, "at_risk", is_unknown ? json_null() : json_boolean(summary));
-        json_object_set(group, "risk", summary ? summary : json_null());
+        const json_t *entry = json_object_get(entries, json_text_field(group, "id"));
+        const char *summary = json_text_field(entry, "summary");
+        const bool is_at_risk = json_is_true(json_object_get(entry, "at_risk"));
+        json_object_set_new(group, "at_risk",
+                            is_unknown || forecast_has_outcome(entry, "unknown")
+                                ? json_null()
+                                : json_boolean(is_at_risk));
+        json_object_set_new(group, "risk", is_at_risk ? json_string(summary) : json_null());
+        if (forecast_has_outcome(entry, "down"))
+            json_object_set_new(group, "down", json_string(summary));
     }
-    json_decref(summaries);
+    json_decref(entries);
 }
 
 void status_add_risks(json_t *status, HCLUSTER cluster)

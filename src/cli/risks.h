@@ -9,9 +9,11 @@
 
 /* These functions put the stored forecast into the result of cluster_status(), and read it there. */
 
-/* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group. It adds nothing on a single machine,
+/* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group; "down" says what is missing of one that should run. It adds nothing on a single machine,
  * or if the service is too old. */
 void status_add_risks(json_t *status, HCLUSTER cluster);
+/* Returns whether a group of the forecast has this "outcome". A leader of release 1.0 reports none. */
+bool forecast_has_outcome(const json_t *group, const char *outcome);
 /* Returns whether the status has a forecast that is outdated or unknown. */
 bool status_has_doubtful_forecast(const json_t *status);
 /* Returns a malloc'ed sentence for a forecast that is not current. */

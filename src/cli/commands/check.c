@@ -30,6 +30,12 @@ static bool has_true_field(const json_t *object, const char *key)
     return json_is_true(json_object_get(object, key));
 }
 
+/* SingleNode excuses the loss of a node, but no outage. */
+static bool fails_check(const json_t *group)
+{
+    return has_true_field(group, "at_risk") || forecast_has_outcome(group, "down");
+}
+
 /* ---- reasons and their remedies ---- */
 
 static bool has_reason_of_kind(const json_t *group, const char *kind)
@@ -102,6 +108,12 @@ static char *describe_group_fate(const json_t *group)
 {
     const char *next = json_text_field(group, "would_run_on");
     const bool is_promoted = has_true_field(group, "promoted");
+    if (forecast_has_outcome(group, "down"))
+        return join_two("IS DOWN ALREADY", ": ", json_text_field(group, "summary"));
+    if (forecast_has_outcome(group, "unknown"))
+        return join_two("cannot tell", ": ", json_text_field(group, "summary"));
+    if (forecast_has_outcome(group, "continues"))
+        return or_exit(strdup(json_text_field(group, "summary")));
     if (*next)
         return join_two(is_promoted ? "is promoted on" : "moves to", " ", next);
     if (has_true_field(group, "single_node"))
@@ -115,7 +127,7 @@ static char *describe_group_fate(const json_t *group)
 static void print_group_forecast(const struct cli *cli, const json_t *group, int name_width,
                                  int node_width)
 {
-    const bool is_at_risk = has_true_field(group, "at_risk");
+    const bool is_at_risk = fails_check(group);
     int column = print_cell(json_text_field(group, "name"), name_width);
     column += print_cell(json_text_field(group, "node"), node_width);
     const int indent = column <= MAX_INDENT ? column : 4;
@@ -145,26 +157,45 @@ static void print_forecast_table(const struct cli *cli, const json_t *groups)
 
 /* ---- the verdict ---- */
 
-static size_t count_groups_at_risk(const json_t *groups)
+/* Each group counts once, or with SingleNode not at all unless it is down. */
+struct check_counts {
+    size_t down, at_risk, unknown, surviving;
+};
+
+static struct check_counts count_outcomes(const json_t *groups)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < json_array_size(groups); i++)
-        count += has_true_field(json_array_get(groups, i), "at_risk");
-    return count;
+    struct check_counts counts = {0};
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        const json_t *group = json_array_get(groups, i);
+        if (forecast_has_outcome(group, "down"))
+            counts.down++;
+        else if (has_true_field(group, "single_node"))
+            continue;
+        else if (has_true_field(group, "at_risk"))
+            counts.at_risk++;
+        else if (forecast_has_outcome(group, "unknown"))
+            counts.unknown++;
+        else
+            counts.surviving++;
+    }
+    return counts;
 }
 
 static void print_verdict(const json_t *groups)
 {
-    const size_t at_risk = count_groups_at_risk(groups);
-    size_t counted = 0;
-    for (size_t i = 0; i < json_array_size(groups); i++)
-        counted += !has_true_field(json_array_get(groups, i), "single_node");
-    if (counted == 0)
+    const struct check_counts c = count_outcomes(groups);
+    const size_t all = c.down + c.at_risk + c.unknown + c.surviving,
+                 named = c.at_risk ? c.at_risk : c.surviving;
+    const char *noun = all == 1 ? "group" : "groups";
+    if (all == 0)
         puts("no group is at risk");
-    else
-        printf("%zu of %zu %s would %ssurvive the loss of %s node\n", at_risk ? at_risk : counted,
-               counted, counted == 1 ? "group" : "groups", at_risk ? "not " : "",
-               (at_risk ? at_risk : counted) == 1 ? "its" : "their");
+    if (named > 0)
+        printf("%zu of %zu %s would %ssurvive the loss of %s node\n", named, all, noun,
+               c.at_risk ? "not " : "", named == 1 ? "its" : "their");
+    if (c.unknown > 0)
+        printf("cannot tell for %zu of %zu %s\n", c.unknown, all, noun);
+    if (c.down > 0)
+        printf("%zu of %zu %s %s down already\n", c.down, all, noun, c.down == 1 ? "is" : "are");
 }
 
 static void print_other_stops(const json_t *by_node)
@@ -215,7 +246,7 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
         print_verdict(groups);
     } else if (only) {
         char *text = formatted_text(
-            "group '%s' has no node to lose: it does not run, or it runs on several", only);
+            "group '%s' has no node to lose: it does not run, or it is a fence device", only);
         print_sentence(text, 0, 2);
         free(text);
     } else {
@@ -223,7 +254,7 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
     }
 
     if (is_single_machine)
-        puts(count_groups_at_risk(groups) > 0
+        puts(count_outcomes(groups).at_risk > 0
                  ? "\nThis cluster is one machine."
                  : "\nThis cluster is one machine: there is no other node.");
     else
@@ -233,7 +264,7 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
 
 /* ---- the command ---- */
 
-static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms)
+static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms, bool is_strict)
 {
     DWORD error = ERROR_SUCCESS;
     json_t *forecast = read_check(cli->cluster, only, timeout_ms, &error);
@@ -241,7 +272,10 @@ static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms)
         return cli_fail_new_call(cli, error, "cannot get the failover forecast");
     const json_t *groups = json_object_get(forecast, "groups");
     const bool is_current = strcmp(json_text_field(forecast, "state"), "current") == 0;
-    int exit_code = count_groups_at_risk(groups) > 0 ? EXIT_FALSE : EXIT_DONE;
+    const struct check_counts counts = count_outcomes(groups);
+    const size_t doubts = counts.unknown + json_array_size(json_object_get(forecast, "warnings"));
+    int exit_code =
+        counts.down + counts.at_risk > 0 || (is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
     if (cli->json) {
         print_object(cli, json_incref(forecast));
     } else if (is_current) {
@@ -263,7 +297,10 @@ static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms)
 static int verb_check(struct cli *cli, int argc, char **argv)
 {
     DWORD timeout_ms = DEFAULT_TIMEOUT_MS;
-    const struct option options[] = {{.name = "--timeout", .duration_ms = &timeout_ms}, {0}};
+    bool is_strict = false;
+    const struct option options[] = {{.name = "--strict", .is_given = &is_strict},
+                                     {.name = "--timeout", .duration_ms = &timeout_ms},
+                                     {0}};
     int exit_code = cli_take_options(cli, &argc, argv, options, 0);
     if (exit_code == 0 && argc > 2)
         exit_code = cli_bad_argument(cli, argv[2]);
@@ -272,28 +309,30 @@ static int verb_check(struct cli *cli, int argc, char **argv)
     if (exit_code != 0)
         return exit_code;
     if (argc < 2)
-        return check_groups(cli, NULL, timeout_ms);
+        return check_groups(cli, NULL, timeout_ms, is_strict);
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
     /* The argument may be an id, or differ in its letter case. */
     json_t *name = ask_text(o.group, CLUSCTL_GROUP_GET_NAME);
-    exit_code =
-        check_groups(cli, json_is_string(name) ? json_string_value(name) : argv[1], timeout_ms);
+    exit_code = check_groups(cli, json_is_string(name) ? json_string_value(name) : argv[1],
+                             timeout_ms, is_strict);
     json_decref(name);
     return exit_code;
 }
 
 const struct command command_check = {
     .name = "check",
-    .arguments = "[GROUP] [--timeout DURATION]",
+    .arguments = "[GROUP] [--strict] [--timeout DURATION]",
     .summary = "check whether each group would survive the loss of its node",
-    .help = "Shows where each running group would run after the loss of its node. If it could\n"
-            "run nowhere, lists each obstacle and any safe command against it. This predicts\n"
-            "placement, not whether a start would succeed. The exit code is 0 if all groups\n"
-            "would survive, 3 if not, and 1 if the forecast is outdated or unknown. To exempt\n"
-            "a group that is meant for one node: `clusport group set GROUP SingleNode=1`.\n"
+    .help = "Shows where each running group would run after the loss of a node. If it could\n"
+            "run nowhere or is down already, lists each obstacle, with a remedy if one is\n"
+            "safe. This predicts placement, not whether a start would succeed. The exit code\n"
+            "is 3 if a group is at risk or down, and 1 if the forecast is outdated or\n"
+            "unknown. To exempt a group that is meant for one node:\n"
+            "`clusport group set GROUP SingleNode=1`.\n"
             "\n"
+            "--strict   also exit with 3 for a warning, or if the answer is \"cannot tell\"\n"
             "--timeout  how long to wait for a current forecast (default: 10s)",
     .run = verb_check,
 };

@@ -93,6 +93,15 @@ static void add_problem(json_t *problems, const json_t *status, const char *type
                                        *note ? ": " : "", note)));
 }
 
+static void add_down_problem(json_t *problems, const json_t *status, const json_t *group)
+{
+    json_array_append_new(
+        problems, or_exit(json_sprintf("group '%s' is down%s: %s; see `clusport check`",
+                                       json_text_field(group, "name"),
+                                       status_has_doubtful_forecast(status) ? " (outdated)" : "",
+                                       json_text_field(group, "down"))));
+}
+
 static void add_risk_problem(json_t *problems, const json_t *status, const json_t *group)
 {
     const char *risk = json_text_field(group, "risk");
@@ -124,6 +133,8 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
     {
         if (row_has_state(row, "Failed") && !has_failed_resource(status, row))
             add_problem(problems, status, "group", row);
+        else if (json_object_get(row, "down") && !row_has_state(row, "Failed"))
+            add_down_problem(problems, status, row);
     }
     json_array_foreach(resources, i, row)
     {
@@ -132,7 +143,7 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
     }
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
-        if (json_is_true(json_object_get(row, "at_risk")))
+        if (json_is_true(json_object_get(row, "at_risk")) && !json_object_get(row, "down"))
             add_risk_problem(problems, status, row);
     }
     return problems;

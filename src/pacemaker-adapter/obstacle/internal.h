@@ -105,6 +105,12 @@ const xmlNode *obstacle_predecessor(const struct obstacle_search *s);
 size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie *t,
                                const struct cib_node *n);
 
+/* ---- text.c ---- */
+
+/* These return a malloc'ed reason if a ticket or a lock keeps the resource stopped, or NULL. */
+char *obstacle_explain_ticket(const struct obstacle_search *s);
+char *obstacle_explain_shutdown_lock(const struct obstacle_search *s);
+
 /* ---- obstacle.c ---- */
 
 /* These return one kind of obstacle: the state of the node, or failures there. */

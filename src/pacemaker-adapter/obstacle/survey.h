@@ -19,6 +19,10 @@ struct obstacle_need {
     bool is_order;         /* that one starts after it; otherwise it runs with it */
 };
 
+#define NEEDS_FOREACH(need, needs)                                                                 \
+    for (const struct obstacle_need *need = (const struct obstacle_need *)(void *)(needs)->data;   \
+         need && need < &g_array_index(needs, struct obstacle_need, (needs)->len); need++)
+
 /* Appends a <primitive> to an array of struct obstacle_need, unless it is there. */
 void obstacle_add_need(const struct cluster_state *s, const xmlNode *cib, const xmlNode *primitive,
                        bool is_promoted, GArray *needs);
@@ -30,6 +34,11 @@ void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GA
  * resources run. */
 GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
                           const struct obstacle_need *need, const struct cib_node *n);
+
+/* Returns whether its target role, a ticket, a time rule or maintenance keeps a resource from its role. Its dependencies are not
+ * examined. */
+bool obstacle_is_by_design(const struct cluster_state *s, const xmlNode *cib,
+                           const struct obstacle_need *need);
 
 /* Returns the fail count of a resource on a node, and the time of its last failure there, or 0. */
 int64_t obstacle_read_fail_count(const struct cluster_state *s, const xmlNode *cib,

@@ -165,7 +165,7 @@ static char *explain_cluster_obstacle(const struct obstacle_search *s)
     return NULL;
 }
 
-static char *explain_ticket(const struct obstacle_search *s)
+char *obstacle_explain_ticket(const struct obstacle_search *s)
 {
     const xmlNode *tickets = cib_first(cib_first(s->cib, "status"), "tickets");
     CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_ticket") {
@@ -185,7 +185,7 @@ static char *explain_ticket(const struct obstacle_search *s)
 }
 
 /* With shutdown-lock, resources stay stopped while their node is shut down. */
-static char *explain_shutdown_lock(const struct obstacle_search *s)
+char *obstacle_explain_shutdown_lock(const struct obstacle_search *s)
 {
     const int64_t limit = cib_duration_ms(obstacle_cluster_option(s, "shutdown-lock-limit")) / 1000;
     const bool has_locks = cib_true(obstacle_cluster_option(s, "shutdown-lock"), false);
@@ -329,8 +329,8 @@ static char *explain_predecessor(const struct obstacle_search *s)
 static char *explain_absence_of(struct obstacle_search s, bool may_pass)
 {
     static char *(*const obstacles[])(const struct obstacle_search *s) = {
-        explain_cluster_obstacle, explain_ticket, explain_shutdown_lock, explain_failed_instance,
-        explain_hindered_partner};
+        explain_cluster_obstacle, obstacle_explain_ticket, obstacle_explain_shutdown_lock,
+        explain_failed_instance, explain_hindered_partner};
     static char *(*const waits[])(const struct obstacle_search *s) = {
         explain_predecessor, explain_awaited_partner, explain_fencing};
     g_autoptr(GArray) ties = obstacle_find_ties(&s);

@@ -3,29 +3,45 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/risk/agents.h"
 #include "pacemaker-adapter/risk/devices.h"
 #include "pacemaker-adapter/risk/explain.h"
-#include "pacemaker-adapter/risk/votes.h"
+#include "pacemaker-adapter/risk/groups.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
+
+/* 1. If something that should run is missing, the scheduler runs without a loss. What it does not start is down.
+ * 2. It runs for the loss of each node. Quorum and fencing, which it takes for granted, are checked beside it.
+ * 3. If a group is lost and agents decide late, it runs again with their best decision (agents.h).
+ * 4. Each group keeps the entry of its worst fate. */
 
 #define MAX_TRANSITIONS 5
 #define CHEAP_SIZE 2000 /* resources times nodes */
 
-/* A group that runs now. */
-struct running_group {
-    const struct cib_group *group;
-    GPtrArray *members; /* resources that run; of a promotable clone only the promoted ones */
-    bool is_promoted;
-    const struct cib_node *node; /* node with which it is lost */
+/* A later fate is worse. */
+enum fate {
+    FATE_UNAFFECTED,
+    FATE_CONTINUES, /* other instances remain */
+    FATE_MOVES,
+    FATE_UNKNOWN,
+    FATE_STOPS, /* with the loss of a node on which it does not run */
+    FATE_STAYS_DOWN,
+    FATE_DOWN, /* without any loss */
+};
+
+struct forecast_entry {
+    enum fate fate;
+    json_t *json;
 };
 
 struct assessment {
     const struct risk_question *q;
     struct risk_view view;
-    GArray *groups;  /* struct running_group */
-    json_t *entries; /* one for each of `groups`, or null */
+    const struct risk_group *groups;
+    size_t group_count;
+    struct forecast_entry *entries; /* one for each group */
     json_t *warnings;
 };
 
@@ -33,129 +49,95 @@ struct assessment {
 struct outcome {
     const struct cib_node *lost;
     struct risk_view view; /* the copy after its last transition */
+    struct risk_view best; /* the same after the agents' best decisions; empty without `doubts` */
+    json_t *doubts;        /* reasons that name these decisions */
     char *no_quorum;       /* why quorum is lost, or NULL */
     json_t *no_fencing;    /* why the fencing that the scheduler waits for would fail */
+    json_t *displaced;     /* names of the groups on other nodes that stop */
 };
 
 #define GROUPS_FOREACH(g, a)                                                                       \
-    for (const struct running_group *g = (const struct running_group *)(void *)(a)->groups->data;  \
-         g && g < &g_array_index((a)->groups, struct running_group, (a)->groups->len); g++)
+    for (const struct risk_group *g = (a)->groups; g && g < (a)->groups + (a)->group_count; g++)
 
 bool risk_is_costly(const struct cluster_state *s)
 {
     return s->resource_count * s->node_count > CHEAP_SIZE;
 }
 
-/* ---- before the loss ---- */
+/* ---- simulations ---- */
 
-/* Several instances of a clone or bundle do not fail over: the others go on. */
-static bool has_other_instances(const struct running_group *g)
+static struct risk_view begin_simulation(const struct assessment *a, const xmlNode *cib)
 {
-    const struct cib_resource *first = g->members->pdata[0];
-    if (g->is_promoted || !first->is_instance)
-        return false;
-    return !cib_is(g->group->xml, "bundle") || g->members->len > 1 || first->role != CIB_STARTED;
+    struct risk_view view = a->view;
+    view.state = NULL;
+    view.cib = xmlDocGetRootElement(cib_copy_document(cib));
+    if (!view.cib)
+        abort();
+    return view;
 }
 
-static void clear_running_group(void *group)
+static void end_simulation(struct risk_view *view)
 {
-    g_ptr_array_unref(((struct running_group *)group)->members);
+    cib_state_destroy((struct cluster_state *)view->state);
+    xmlFreeDoc(view->cib ? view->cib->doc : NULL);
 }
 
-static GArray *find_running_groups(const struct cluster_state *s)
-{
-    GArray *groups = g_array_new(FALSE, FALSE, sizeof(struct running_group));
-    g_array_set_clear_func(groups, clear_running_group);
-    for (const struct cib_group *group = s->groups; group < s->groups + s->group_count; group++) {
-        struct running_group g = {.group = group, .members = g_ptr_array_new()};
-        for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count;
-             r++) {
-            if (r->in != group || r->part != CIB_PART_RESOURCE || r->role == CIB_STOPPED ||
-                !r->owner || r->orphan || g_str_has_prefix(r->type, "stonith:") ||
-                (!r->wanted && r->managed))
-                continue;
-            if (r->role == CIB_PROMOTED && !g.is_promoted)
-                g_ptr_array_set_size(g.members, 0);
-            g.is_promoted = g.is_promoted || r->role == CIB_PROMOTED;
-            if (!g.is_promoted || r->role == CIB_PROMOTED)
-                g_ptr_array_add(g.members, (void *)r);
-        }
-        if (g.members->len == 0 || has_other_instances(&g)) {
-            clear_running_group(&g);
-            continue;
-        }
-        g.node = simulated_cib_host_of(((const struct cib_resource *)g.members->pdata[0])->owner);
-        g_array_append_val(groups, g);
-    }
-    return groups;
-}
-
-/* ---- after the loss ---- */
-
-/* Returns where a resource, or an instance like it, would run in the same role; or NULL. */
-static const struct cib_node *find_successor(const struct outcome *o,
-                                             const struct cib_resource *was)
-{
-    const struct cluster_state *s = o->view.state;
-    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
-        const bool is_same = was->xml && was->is_instance
-                                 ? cib_has(r->xml, "id", cib_attribute(was->xml, "id"))
-                                 : strcmp(r->id, was->id) == 0;
-        if (is_same && r->role == was->role && r->owner && r->owner->online &&
-            strcmp(simulated_cib_host_of(r->owner)->name, o->lost->name) != 0)
-            return r->owner;
-    }
-    return NULL;
-}
-
-/* Returns the first member that would not run, or NULL. */
-static const struct cib_resource *find_missing_member(const struct outcome *o,
-                                                      const struct running_group *g)
-{
-    for (guint i = 0; i < g->members->len; i++)
-        if (!find_successor(o, g->members->pdata[i]))
-            return g->members->pdata[i];
-    return NULL;
-}
-
-static bool do_all_survive(const struct assessment *a, const struct outcome *o)
+static bool do_all_survive(const struct assessment *a, const struct cluster_state *after,
+                           const struct cib_node *lost)
 {
     GROUPS_FOREACH(g, a)
     {
-        if (find_missing_member(o, g))
+        if (risk_group_find_lost(g, after, lost))
             return false;
     }
     return true;
 }
 
-static void outcome_fini(struct outcome *o)
-{
-    cib_state_destroy((struct cluster_state *)o->view.state);
-    g_free(o->no_quorum);
-    json_decref(o->no_fencing);
-}
-
 /* One transition does not do everything: Pacemaker starts resources on a guest only when that is back, for example. In a large
- * cluster the next one is computed only while something is missing. */
-static bool follow_transitions(const struct assessment *a, struct outcome *o, xmlDoc *copy)
+ * cluster the next one after a loss is computed only while something is missing. */
+static bool follow_transitions(const struct assessment *a, struct risk_view *view,
+                               const struct cib_node *lost)
 {
     const int64_t now = a->view.state->now;
     for (int i = 0; i < MAX_TRANSITIONS; i++) {
         struct cluster_state *after = NULL;
-        struct transition *t = a->q->schedule(copy);
+        struct transition *t = a->q->schedule(view->cib->doc);
         if (!t)
             return false;
-        cib_state_destroy((struct cluster_state *)TAKE_PTR(o->view.state));
-        const bool goes_on = simulated_cib_apply(copy, t, now);
+        cib_state_destroy((struct cluster_state *)TAKE_PTR(view->state));
+        const bool goes_on = simulated_cib_apply(view->cib->doc, t, now);
         transition_destroy(t);
-        if (cib_state_create(o->view.cib, now, &after) < 0)
+        if (cib_state_create(view->cib, now, &after) < 0)
             return false;
-        o->view.state = after;
-        if (!goes_on || (risk_is_costly(after) && do_all_survive(a, o)))
+        view->state = after;
+        if (!goes_on || (lost && risk_is_costly(after) && do_all_survive(a, after, lost)))
             break;
     }
     return true;
 }
+
+static bool simulate_loss(const struct assessment *a, const xmlNode *base, struct outcome *o)
+{
+    o->view = begin_simulation(a, base);
+    agents_assume_worst(a->view.state, o->view.cib->doc);
+    simulated_cib_lose_node(o->view.cib->doc, a->view.state, o->lost, !o->no_quorum);
+    if (!follow_transitions(a, &o->view, o->lost))
+        return false;
+    if (do_all_survive(a, o->view.state, o->lost))
+        return true;
+    o->best = begin_simulation(a, o->view.cib);
+    agents_assume_best(a->view.state, o->view.state, o->lost, o->best.cib->doc, o->doubts);
+    return json_array_size(o->doubts) == 0 || follow_transitions(a, &o->best, o->lost);
+}
+
+/* Returns the simulation that counts for a group: the one with the best decisions only if the group needs them. */
+static const struct risk_view *choose_simulation(const struct outcome *o,
+                                                 const struct risk_group *g)
+{
+    return o->best.state && risk_group_find_lost(g, o->view.state, o->lost) ? &o->best : &o->view;
+}
+
+/* ---- fencing ---- */
 
 static void add_failed_fencing(const struct assessment *a, const struct cib_node *n,
                                json_t *reasons)
@@ -179,7 +161,7 @@ static void check_fencing(const struct assessment *a, struct outcome *o)
     }
 }
 
-static bool waits_for_fencing(const struct assessment *a, const struct running_group *g)
+static bool waits_for_fencing(const struct assessment *a, const struct risk_group *g)
 {
     for (guint i = 0; i < g->members->len; i++) {
         const char *requires =
@@ -197,18 +179,25 @@ static bool needs_quorum(const struct assessment *a)
     return g_strcmp0(obstacle_read_option(a->view.state, "no-quorum-policy"), "ignore") != 0;
 }
 
-/* Appends the reasons, and returns the summary. The first reason that concerns the whole group gives it. */
-static char *explain_stay(const struct assessment *a, const struct outcome *o,
-                          const struct running_group *g, json_t *reasons)
+static const char *name_without_node(const struct cib_resource *r)
 {
-    const struct cib_resource *missing = find_missing_member(o, g);
-    const bool lacks_quorum = missing && o->no_quorum && needs_quorum(a);
+    return r->is_instance ? r->id : obstacle_resource_name(r);
+}
+
+/* Appends why a group would not survive, and returns the summary, or NULL if it would. The first reason that concerns the whole group gives it. */
+static char *explain_stay(const struct assessment *a, const struct outcome *o,
+                          const struct risk_group *g, json_t *reasons)
+{
+    const struct risk_view *after = choose_simulation(o, g);
+    const struct cib_resource *missing = risk_group_find_lost(g, after->state, o->lost);
+    /* Instances that stay without quorum wait for a fencing that cannot happen. */
+    const bool lacks_quorum = (missing || g->is_spread) && o->no_quorum && needs_quorum(a);
     char *summary = NULL;
     for (guint i = 0; i < g->members->len; i++) {
         const struct cib_resource *r = g->members->pdata[i];
         PRE(r);
         /* A second transition would start what ran on a node in maintenance, but nothing makes Pacemaker compute one. */
-        if (!r->managed && (missing || r->owner->maintenance))
+        if (!r->managed && (missing || (r->owner->maintenance && !g->is_spread)))
             reason_add_unmanaged(reasons, &a->view, r);
     }
     if (json_array_size(reasons) > 0)
@@ -230,7 +219,7 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
                    (struct risk_reason){.kind = "fencing",
                                         .remedy = "crm_attribute --name shutdown-lock --delete"},
                    "with shutdown-lock and without fencing, Pacemaker waits for a lost node");
-    const struct risk_loss loss = {&a->view, &o->view, &a->q->snapshot->external, o->lost};
+    const struct risk_loss loss = {&a->view, after, &a->q->snapshot->external, o->lost};
     explain_other_nodes(&loss, g->members, g->is_promoted, reasons);
     if (json_array_size(reasons) == 0)
         reason_add(reasons, (struct risk_reason){.kind = "other"},
@@ -239,63 +228,166 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
                    o->lost->name);
     if (summary)
         return summary;
+    if (!risk_group_is_on(g, o->lost))
+        return g_strdup_printf("%s depends on that node, although it runs on %s",
+                               name_without_node(missing), missing->owner->name);
     if (g->is_promoted)
         return g_strdup_printf("no other instance of %s can be promoted", missing->id);
-    return g_strdup_printf("%s can run nowhere else", obstacle_resource_name(missing));
+    return g_strdup_printf("%s can run nowhere else", name_without_node(missing));
 }
 
-static json_t *list_displaced_groups(const struct assessment *a, const struct outcome *o)
+/* Takes the reference to `json`, which has the fields that depend on the fate. */
+static void keep_worse_entry(const struct assessment *a, const struct risk_group *g, enum fate fate,
+                             json_t *json)
 {
-    json_t *names = json_must(json_array());
+    static const char *const outcomes[] = {
+        [FATE_CONTINUES] = "continues",   [FATE_MOVES] = "moves",
+        [FATE_UNKNOWN] = "unknown",       [FATE_STOPS] = "stays-down",
+        [FATE_STAYS_DOWN] = "stays-down", [FATE_DOWN] = "down"};
+    const struct cluster_snapshot *snapshot = a->q->snapshot;
+    struct forecast_entry *entry = &a->entries[g - a->groups];
+    json_set_text(json, "id", objects_group_id(snapshot->objects, snapshot->state, g->group));
+    json_set_text(json, "outcome", outcomes[fate]);
+    json_decref(fate > entry->fate ? entry->json : json);
+    if (fate > entry->fate)
+        *entry = (struct forecast_entry){fate, json};
+}
+
+static void judge_group(const struct assessment *a, const struct outcome *o,
+                        const struct risk_group *g)
+{
+    const struct risk_view *after = choose_simulation(o, g);
+    json_auto_t *reasons = json_must(json_array());
+    g_autofree char *summary = explain_stay(a, o, g, reasons);
+    const struct cib_node *next =
+        summary ? NULL : risk_find_successor(after->state, o->lost, g->members->pdata[0]);
+    enum fate fate = risk_group_is_on(g, o->lost) ? FATE_STAYS_DOWN : FATE_STOPS;
+    if (next && after == &o->best) {
+        fate = FATE_UNKNOWN;
+        summary = g_strdup("an agent decides after the loss");
+    } else if (next && g->is_spread) {
+        fate = FATE_CONTINUES;
+        summary = g_strdup_printf("continues with its other %sinstances",
+                                  g->is_promoted ? "promoted " : "");
+    } else if (next) {
+        fate = FATE_MOVES;
+        summary = g_strdup_printf(g->is_promoted ? "is promoted on %s" : "moves to %s", next->name);
+    }
+    keep_worse_entry(
+        a, g, fate,
+        json_must(json_pack("{s:s, s:b, s:s?, s:s, s:O, s:O}", "node", o->lost->name, "promoted",
+                            g->is_promoted, "would_run_on", next ? next->name : NULL, "summary",
+                            summary, "would_stop", o->displaced, "reasons",
+                            fate == FATE_UNKNOWN ? o->doubts : reasons)));
+}
+
+static bool stops_elsewhere(const struct outcome *o, const struct risk_group *g)
+{
+    const struct cib_resource *missing =
+        risk_group_find_lost(g, choose_simulation(o, g)->state, o->lost);
+    return missing && !risk_group_is_on(g, o->lost) &&
+           simulated_cib_host_of(missing->owner)->online;
+}
+
+/* A group may stop elsewhere to make room for one that fails over, or because it depends on it. The entry of that one names it.
+ * Any other stop is a risk of its own. */
+static void judge_loss(const struct assessment *a, const struct outcome *o)
+{
+    bool has_groups = false, has_failover = false;
     GROUPS_FOREACH(g, a)
     {
-        if (g->node != o->lost && g->node->online && find_missing_member(o, g) &&
-            json_array_append_new(names, json_string(obstacle_element_name(g->group->xml))) < 0)
+        const bool is_there =
+            risk_group_is_on(g, o->lost) && a->entries[g - a->groups].fate != FATE_DOWN;
+        has_groups = has_groups || is_there;
+        has_failover = has_failover || (is_there && !g->is_spread);
+        if (stops_elsewhere(o, g) &&
+            json_array_append_new(o->displaced, json_string(obstacle_element_name(g->group->xml))) <
+                0)
             abort();
     }
-    return names;
+    const bool counts_stops = !has_failover || (o->no_quorum && needs_quorum(a));
+    GROUPS_FOREACH(g, a)
+    {
+        if (a->entries[g - a->groups].fate < FATE_STAYS_DOWN &&
+            (risk_group_is_on(g, o->lost) || (counts_stops && stops_elsewhere(o, g))))
+            judge_group(a, o, g);
+    }
+    /* Nothing stops, but Pacemaker would recover nothing until that node is fenced. */
+    if (!has_groups && json_array_size(o->no_fencing) > 0)
+        reason_add(a->warnings, (struct risk_reason){.kind = "fencing"}, "%s",
+                   json_field_text(json_array_get(o->no_fencing, 0), "text"));
 }
 
-static json_t *describe_fate(const struct assessment *a, const struct outcome *o,
-                             const struct running_group *g, json_t *displaced)
+static bool assess_loss(const struct assessment *a, const xmlNode *base, const struct cib_node *n)
 {
-    const struct cluster_snapshot *snapshot = a->q->snapshot;
-    json_t *reasons = json_must(json_array());
-    g_autofree char *summary = explain_stay(a, o, g, reasons);
-    const struct cib_node *next = summary ? NULL : find_successor(o, g->members->pdata[0]);
-    if (next)
-        summary = g_strdup_printf(g->is_promoted ? "is promoted on %s" : "moves to %s", next->name);
-    return json_must(json_pack("{s:s, s:s, s:b, s:s?, s:s, s:O, s:o}", "id",
-                               objects_group_id(snapshot->objects, snapshot->state, g->group),
-                               "node", o->lost->name, "promoted", g->is_promoted, "would_run_on",
-                               next ? next->name : NULL, "summary", summary, "would_stop",
-                               displaced, "reasons", reasons));
-}
-
-static bool assess_loss(const struct assessment *a, const xmlDoc *base, const struct cib_node *n)
-{
-    xmlDoc *copy = xmlCopyDoc((xmlDoc *)base, 1);
-    struct outcome o = {.lost = n, .view = a->view, .no_fencing = json_must(json_array())};
-    if (!copy)
-        abort();
-    o.view.state = NULL;
-    o.view.cib = xmlDocGetRootElement(copy);
-    if (a->q->votes)
-        o.no_quorum = votes_explain_loss(
-            a->q->votes, n->kind == CIB_NODE_MEMBER ? (uint32_t)cib_number(n->id, 0) : 0);
+    json_auto_t *doubts = json_must(json_array()), *no_fencing = json_must(json_array()),
+                *displaced = json_must(json_array());
+    const uint32_t id = n->kind == CIB_NODE_MEMBER ? (uint32_t)cib_number(n->id, 0) : 0;
+    g_autofree char *no_quorum = a->q->votes ? votes_explain_loss(a->q->votes, id) : NULL;
+    struct outcome o = {.lost = n,
+                        .doubts = doubts,
+                        .no_quorum = no_quorum,
+                        .no_fencing = no_fencing,
+                        .displaced = displaced};
     check_fencing(a, &o);
-    simulated_cib_lose_node(copy, a->view.state, n, !o.no_quorum);
-    const bool is_known = follow_transitions(a, &o, copy);
-    json_auto_t *displaced = is_known ? list_displaced_groups(a, &o) : NULL;
-    for (guint i = 0; is_known && i < a->groups->len; i++) {
-        const struct running_group *g = &g_array_index(a->groups, struct running_group, i);
-        if (g->node == n &&
-            json_array_set_new(a->entries, i, describe_fate(a, &o, g, displaced)) < 0)
-            abort();
-    }
-    outcome_fini(&o);
-    xmlFreeDoc(copy);
+    const bool is_known = simulate_loss(a, base, &o);
+    if (is_known)
+        judge_loss(a, &o);
+    end_simulation(&o.view);
+    end_simulation(&o.best);
     return is_known;
+}
+
+/* ---- groups that are down ---- */
+
+static void add_down_entry(const struct assessment *a, const struct risk_group *g,
+                           const struct obstacle_need *stuck)
+{
+    const struct risk_loss loss = {&a->view, &a->view, &a->q->snapshot->external, NULL};
+    g_autoptr(GPtrArray) members = g_ptr_array_new();
+    g_autofree char *summary =
+        g_strdup_printf(stuck->is_promoted ? "no instance of %s is promoted" : "%s does not run",
+                        name_without_node(&stuck->resource));
+    json_t *reasons = json_must(json_array());
+    g_ptr_array_add(members, (void *)&stuck->resource);
+    explain_other_nodes(&loss, members, stuck->is_promoted, reasons);
+    keep_worse_entry(a, g, FATE_DOWN,
+                     json_must(json_pack("{s:s, s:b, s:n, s:s, s:[], s:o}", "node", "", "promoted",
+                                         stuck->is_promoted, "would_run_on", "summary", summary,
+                                         "would_stop", "reasons", reasons)));
+}
+
+static bool assess_missing(const struct assessment *a, const xmlNode *base)
+{
+    struct risk_view settled = {0};
+    bool is_known = true;
+    GROUPS_FOREACH(g, a)
+    {
+        if (g->missing->len > 0 && !settled.cib) {
+            settled = begin_simulation(a, base);
+            is_known = follow_transitions(a, &settled, NULL);
+        }
+        const struct obstacle_need *stuck =
+            is_known ? risk_group_find_stuck(g, &a->view, settled.state) : NULL;
+        if (stuck)
+            add_down_entry(a, g, stuck);
+    }
+    end_simulation(&settled);
+    return is_known;
+}
+
+/* ---- the whole cluster ---- */
+
+/* A guest is lost with its host. A node that is lost already counts while groups wait for its fencing. */
+static bool can_be_lost(const struct assessment *a, const struct cib_node *n)
+{
+    GROUPS_FOREACH(g, a)
+    {
+        if (g->members->len > 0 &&
+            ((n->online && n->kind != CIB_NODE_GUEST) || risk_group_is_on(g, n)))
+            return true;
+    }
+    return false;
 }
 
 static void add_cluster_warnings(const struct assessment *a)
@@ -317,24 +409,25 @@ static void add_cluster_warnings(const struct assessment *a)
 json_t *risk_assess(const struct risk_question *q)
 {
     const struct cluster_state *s = q->snapshot->state;
-    g_autoptr(GArray) groups = find_running_groups(s);
-    json_auto_t *entries = json_must(json_array());
-    json_auto_t *warnings = json_must(json_array());
-    const struct assessment a = {
-        q,
-        {s, q->snapshot->tree, q->memory, q->editor, q->votes && q->votes->is_two_node},
-        groups,
-        entries,
-        warnings};
-    xmlDoc *base = simulated_cib_create(a.view.cib, s);
-    bool is_known = true;
+    const struct risk_view view = {s, q->snapshot->tree, q->memory, q->editor,
+                                   q->votes && q->votes->is_two_node};
+    g_autoptr(GArray) groups = risk_groups_find(&view);
+    g_autofree struct forecast_entry *worst = g_new0(struct forecast_entry, groups->len + 1);
+    json_auto_t *entries = json_must(json_array()), *warnings = json_must(json_array());
+    const struct assessment a = {q, view, (void *)groups->data, groups->len, worst, warnings};
+    g_autoptr(GPtrArray) losses = g_ptr_array_new();
+    for (size_t i = 0; i < s->node_count; i++)
+        if (can_be_lost(&a, &s->nodes[i]))
+            g_ptr_array_add(losses, &s->nodes[i]);
     add_cluster_warnings(&a);
+
+    xmlDoc *base = simulated_cib_create(view.cib, s);
+    bool is_known = assess_missing(&a, xmlDocGetRootElement(base));
+    for (guint i = 0; is_known && i < losses->len; i++)
+        is_known = assess_loss(&a, xmlDocGetRootElement(base), losses->pdata[i]);
     for (guint i = 0; i < groups->len; i++)
-        if (json_array_append_new(entries, json_null()) < 0)
+        if (worst[i].json && json_array_append_new(entries, worst[i].json) < 0)
             abort();
-    for (guint i = 0; is_known && i < groups->len; i++)
-        if (json_is_null(json_array_get(entries, i)))
-            is_known = assess_loss(&a, base, g_array_index(groups, struct running_group, i).node);
     xmlFreeDoc(base);
     return is_known ? json_must(json_pack("{s:O, s:O}", "groups", entries, "warnings", warnings))
                     : NULL;

@@ -7,7 +7,7 @@
 #include "pacemaker-adapter/scheduler/transition.h"
 #include "pacemaker-adapter/snapshot.h"
 
-/* Tells for each running group what the loss of its node would do. The scheduler decides, and this adds what it takes for
+/* Tells for each group the worst that the loss of one node would do to it. The scheduler decides, and this adds what it takes for
  * granted. It does no I/O but through `schedule`. */
 
 struct risk_question {

@@ -4,10 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/xml.h"
-
-#define NEEDS_FOREACH(need, needs)                                                                 \
-    for (const struct obstacle_need *need = (const struct obstacle_need *)(void *)(needs)->data;   \
-         need && need < &g_array_index(needs, struct obstacle_need, (needs)->len); need++)
+#include "pacemaker-adapter/risk/agents.h"
 
 /* Returns the <primitive> of a resource in the copy. */
 static const xmlNode *find_simulated_primitive(const struct risk_view *after,
@@ -76,6 +73,23 @@ static void explain_one_node(const struct risk_view *after, const GArray *needs,
     }
 }
 
+static void explain_stale_data(const struct risk_loss *loss, const GArray *needs,
+                               const struct cib_node *n, json_t *reasons)
+{
+    const struct cluster_state *s = loss->before->state;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        if (!agents_has_stale_data(r) || strcmp(r->nodes[0]->name, n->name) != 0)
+            continue;
+        NEEDS_FOREACH(need, needs)
+        {
+            if (need->is_promoted && strcmp(need->resource.id, r->id) == 0)
+                reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n},
+                           "the data of %s is not up to date there; the resync has to finish",
+                           r->id);
+        }
+    }
+}
+
 static bool is_other_node(const struct risk_loss *loss, const struct cib_node *n)
 {
     const struct cluster_state *s = loss->before->state;
@@ -91,7 +105,7 @@ static void explain_lost_guests(const struct risk_loss *loss, const GPtrArray *m
 {
     const struct cluster_state *s = loss->before->state;
     const struct cib_node *guest = ((const struct cib_resource *)members->pdata[0])->owner;
-    if (guest->kind != CIB_NODE_GUEST)
+    if (!guest || guest->kind != CIB_NODE_GUEST)
         return;
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
         const char *name =
@@ -126,6 +140,7 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
             continue;
         has_other_node = true;
         explain_one_node(after, needs, n, reasons);
+        explain_stale_data(loss, needs, n, reasons);
     }
     if (!has_other_node)
         reason_add(reasons, (struct risk_reason){.kind = "down"}, "there is no other node");

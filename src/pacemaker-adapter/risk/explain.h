@@ -10,10 +10,10 @@
 struct risk_loss {
     const struct risk_view *before, *after;
     const struct external_state *external;
-    const struct cib_node *node; /* the lost node, in `before` */
+    const struct cib_node *node; /* the lost node, in `before`; NULL if the group is down already */
 };
 
-/* `members` are the resources of the group that run now. */
+/* `members` are the resources of the group that should run. */
 void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
                          json_t *reasons);
 

@@ -1,8 +1,11 @@
 risk_sources = files(
+  '../obstacle/design.c',
   '../obstacle/survey.c',
+  'agents.c',
   'assess.c',
   'devices.c',
   'explain.c',
+  'groups.c',
   'patches.c',
   'reason.c',
   'votes.c')

@@ -207,6 +207,31 @@ void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const 
     }
 }
 
+/* ---- attributes ---- */
+
+void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const char *name,
+                                 const char *value)
+{
+    static unsigned count; /* makes the ids unique */
+    xmlNode *sets = ensure_simulated_element(find_simulated_state(copy, n->id, n->name),
+                                             "transient_attributes", NULL);
+    CIB_FOREACH (set, sets, "instance_attributes") {
+        CIB_FOREACH (pair, set, "nvpair") {
+            if (!cib_has(pair, "name", name))
+                continue;
+            set_simulated_attribute(pair, "value", value);
+            return;
+        }
+    }
+    g_autofree char *set_id = g_strdup_printf(OWN_ID "-%u", ++count);
+    g_autofree char *pair_id = g_strdup_printf(OWN_ID "-%u", ++count);
+    xmlNode *pair = add_simulated_element(
+        add_simulated_element(sets, "instance_attributes", set_id), "nvpair", pair_id);
+    set_simulated_attribute(sets, "id", n->id);
+    set_simulated_attribute(pair, "name", name);
+    set_simulated_attribute(pair, "value", value);
+}
+
 /* ---- transitions ---- */
 
 static xmlNode *ensure_state_of_action(xmlDoc *copy, const struct transition_action *a)

@@ -14,6 +14,10 @@ xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s);
 void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const struct cib_node *n,
                              bool keeps_quorum);
 
+/* Sets a transient attribute of a node. */
+void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const char *name,
+                                 const char *value);
+
 /* Records that each action of a transition has succeeded. Returns whether the next transition may differ. */
 bool simulated_cib_apply(xmlDoc *copy, const struct transition *t, int64_t now);
 

@@ -55,6 +55,23 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertIn("group 'idle' has no node to lose", self.done("check", "idle"))
         self.assertIn("did you mean 'web'?", self.refused(1, "check", "wbe"))
 
+    def test_a_group_that_is_down_fails_even_with_single_node(self):
+        self.forecast(groups=[fate("db", "", None, outcome="down", summary="no instance of pg is promoted")])
+        for value in 0, 1:
+            self.do(f"group set db SingleNode={value}")
+            code, text, _ = outcome("check")
+            self.assertEqual(code, 3)
+            self.assertIn("IS DOWN ALREADY: no instance of pg is promoted\n1 of 1 group is down already\n", text)
+            self.assertIn("\n  group 'db' is down: no instance of pg is promoted;", self.done("status"))
+
+    def test_doubts_fail_only_a_strict_check(self):
+        self.forecast(groups=[fate("db", "remote", "node3", outcome="unknown", summary="an agent decides")])
+        self.assertIn("cannot tell: an agent decides\ncannot tell for 1 of 1 group\n", self.done("check"))
+        self.assertEqual(outcome("check", "--strict")[0], 3)
+        for warnings, code in ([WARNING], 3), ([], 0):
+            self.forecast(groups=[fate("db", "remote", "node3", outcome="continues", summary="continues")], warnings=warnings)
+            self.assertEqual((outcome("check")[0], outcome("check", "--strict")[0]), (0, code))
+
     def test_which_deaths_are_only_reported(self):
         for selection, names in ("all", []), ("none", ["app", "pg"]), ("DB", ["app"]), ("app off", ["pg"]):
             self.done("cluster", "set", f"WatchResources={selection}")

@@ -119,7 +119,8 @@ function showRisks(status, check) {
     const {state = "current", detail} = status.forecast ?? {};
     const cards = status.groups.filter(g => g.at_risk && isWanted(g.name, g.owner, "at risk")).map(g => {
         const fate = check?.groups.find(each => each.id === g.id && each.at_risk);
-        return {name: g.name, where: `would not survive the loss of ${fate?.node ?? "its node"}`, summary: g.risk,
+        return {name: g.name, summary: g.risk,
+            where: g.down ? "is down already" : `would not survive the loss of ${fate?.node ?? "its node"}`,
             state: state === "current" ? "At risk" : "At risk (outdated)", reasons: fate?.reasons ?? []};
     });
     const all = firstOf("risks", cards, 4);

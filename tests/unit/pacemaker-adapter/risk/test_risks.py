@@ -35,6 +35,10 @@ BUNDLE = ("resources(bundle(box podman(image=i replicas=1) network(control-port=
           "constraints(location(no3 box node3)) ")
 PROMOTED = ("resources(clone(all promotable=true primitive(app agent=ocf:pacemaker:Stateful))) transient(1 master-app=10) "
             "app@1(probe=7 start=0 promote=0 agent=ocf:pacemaker:Stateful) app@2,3(probe=7 start=0 agent=ocf:pacemaker:Stateful) ")
+STATEFUL = "agent=ocf:pacemaker:Stateful"
+DATABASE = (f"resources(clone(all promotable=true primitive(db {STATEFUL})) ip) "
+            "constraints(rsc_colocation(c rsc=ip with-rsc=all with-rsc-role=Promoted score=INFINITY)) ")
+REPLICAS = f"db@1,2,3(probe=7 start=0 {STATEFUL}) "
 
 
 def device(name="power", meta="", agent="fence_power", **parameters):
@@ -198,8 +202,71 @@ class Risks(unittest.TestCase):
                      "node2 | the agent of app does not offer this instance for promotion (master-app)",
                      "node3 | all was banned by the constraint no")], name="all")
 
-    def test_clones_and_fence_devices_have_no_entry(self):
-        self.assertEqual(forecast("resources($copies $power) copy@1,2(runs) power@1(runs agent=stonith:fence_power)"), {})
+    def outcomes(self, cases, **options):
+        """A case is a CIB, and the outcome of each group."""
+        for sketch, expected in cases:
+            with self.subTest(sketch):
+                self.assertEqual({name: group["outcome"] for name, group in forecast(sketch, **options).items()}, expected)
+
+    def test_clones(self):
+        two = "resources(clone(all app)) app@1,2(runs) "
+        self.outcomes([
+            (two + "resources($power) power@1(runs agent=stonith:fence_power)", {"all": "continues"}),
+            (two + "options(stonith-enabled=true) " + device(pcmk_host_list="node1"), {"all": "stays-down"}),
+            ("resources(clone(all clone-max=1 app)) app@1(runs)", {"all": "moves"}),
+            ("resources(clone(all app)) app@1(runs) transient(2,3 fail-count-app#start_0=INFINITY)", {"all": "stays-down"})])
+        self.outcomes([(two + f"node(3 off) options(no-quorum-policy={policy})", {"all": outcome})
+                       for policy, outcome in (("stop", "stays-down"), ("freeze", "stays-down"), ("ignore", "continues"))], members=(1, 2))
+
+    def test_the_loss_of_a_node_without_groups(self):
+        group = forecast(FAR + "constraints(location(f2 far node2) location(f3 far node3) location(a2 app node2))")["app"]
+        self.assertEqual((group["node"], group["outcome"]), ("far", "stays-down"))  # its own node comes first
+        group = forecast(APP + "constraints(location(home app node1 score=1))", members=(2, 3))["app"]  # node1 has no vote
+        self.assertEqual((group["node"], group["summary"]), ("node2", "the cluster would lose its quorum"))
+        warning, = assess(FENCED + device(pcmk_host_list="node1 node2"))["warnings"]
+        self.assertEqual(warning["text"], "no fence device is configured for node3")
+
+    def test_groups_that_are_down(self):
+        failed = " transient(1,2,3 fail-count-app#start_0=INFINITY) "
+        self.outcomes([
+            ("resources(app)" + failed, {"app": "down"}),
+            ("resources(clone(all app))" + failed, {"all": "down"}),
+            ("resources(group(web ip app)) ip@1(runs)" + failed, {"web": "down"}),
+            ("resources(group(web app primitive(log target-role=Stopped)))" + failed, {"web": "down"}),
+            ("resources(app) transient(1,2 fail-count-app#start_0=INFINITY) permanent(3 maintenance=true)", {"app": "down"}),
+            ("resources(app) constraints(ruled(cli-ban-app app $future))", {"app": "down"}),
+            (DATABASE + REPLICAS, {"all": "down", "ip": "down"})])
+        self.assertIn("node2 | the agent of db does not offer this instance for promotion (master-db)", reasons(forecast(DATABASE + REPLICAS)["all"]))
+
+    def test_groups_that_are_starting_or_stopped_by_design(self):
+        off = "primitive(db target-role=Stopped)"
+        self.outcomes([(sketch, {}) for sketch in (
+            "resources(app)", DATABASE, f"resources(group(web {off} app))", "resources(clone(all clone-max=0 app))",
+            f"resources({off} app) constraints(rsc_order(o first=db then=app))", "resources(app) constraints(rsc_ticket(t rsc=app ticket=site))",
+            "resources(app) constraints(ruled(night app $future))", "resources(app) options(maintenance-mode=true)",
+            "resources(app) options(stop-all-resources=true)", "resources(app) permanent(1,2,3 maintenance=true)")])
+        self.outcomes([(DATABASE + REPLICAS + more, {"all": "continues"}) for more in (
+            "transient(2 master-db=5)", "constraints(rsc_ticket(t rsc=all rsc-role=Promoted ticket=site))")])
+
+    def test_agents_that_decide_after_the_loss(self):
+        def database(agent, parameters=""):
+            sketch = (DATABASE.replace(STATEFUL, f"{STATEFUL} parameters({parameters})") + "ip@1(runs) transient(1 master-db=10000) "
+                      f"db@1(probe=7 start=0 promote=0 {STATEFUL}) db@2,3(probe=7 start=0 {STATEFUL}) ")
+            return sketch.replace("pacemaker:Stateful", agent)
+        streaming = 'transient(2,3 master-db=-INFINITY) permanent(2 db-data-status="STREAMING|ASYNC")'
+        self.outcomes([(sketch, {"all": outcome, "ip": outcome}) for sketch, outcome in (
+            (database("heartbeat:mariadb"), "unknown"),
+            (database("heartbeat:mariadb") + "constraints(location(a all node2 role=Promoted) location(b all node3))", "stays-down"),
+            (database("heartbeat:mariadb") + "options(stonith-enabled=true) " + device(pcmk_host_list="node2"), "stays-down"),
+            (database("heartbeat:pgsql", "rep_mode=async") + streaming, "unknown"),
+            (database("heartbeat:pgsql", "rep_mode=sync") + streaming, "stays-down"),
+            (database("heartbeat:pgsql", "rep_mode=async") + "permanent(2,3 db-data-status=DISCONNECT)", "stays-down"),
+            (database("linbit:drbd") + "transient(2 master-db=10000)", "moves"),
+            (database("linbit:drbd") + "transient(2 master-db=10)", "stays-down"),
+            (database("linbit:drbd") + "transient(2 master-db=5)", "unknown"))])
+        self.outcomes([(APP + "resources(primitive(flag agent=ocf:pacemaker:attribute parameters(name=ready))) transient(1 ready=1) "
+                        "flag@1(runs agent=ocf:pacemaker:attribute) constraints(ruled(needs app expression(ready ne 1)))",
+                        {"app": "unknown", "flag": "moves"})])
 
 
 if __name__ == "__main__":

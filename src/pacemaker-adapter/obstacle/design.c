@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/obstacle/internal.h"
+#include "pacemaker-adapter/obstacle/survey.h"
+
+/* Tells a resource that the administrator keeps stopped from one that is down. */
+
+static bool has_date_expression(const xmlNode *parent)
+{
+    CIB_FOREACH (n, parent, NULL) {
+        if (cib_is(n, "date_expression") || cib_first(cib_resolve(n, NULL), "date_expression") ||
+            has_date_expression(n))
+            return true;
+    }
+    return false;
+}
+
+/* An id of NULL matches each location of the resource. The lifetime of a ban is no schedule. */
+static bool has_time_rule(const struct obstacle_search *s, const char *id)
+{
+    CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_location") {
+        const char *own = cib_attribute(c, "id");
+        if (own && (id ? strcmp(own, id) == 0 : obstacle_is_constrained(s, c)) &&
+            !obstacle_is_leftover(own) && has_date_expression(c))
+            return true;
+    }
+    return false;
+}
+
+/* Returns whether only time rules and maintenance keep the resource away from the node. */
+static bool is_closed_by_design(const struct obstacle_search *s, const struct obstacle_need *need,
+                                const struct cib_node *n)
+{
+    g_autoptr(GArray) obstacles = obstacle_list_own(s->state, s->cib, need, n);
+    for (guint i = 0; i < obstacles->len; i++) {
+        const struct obstacle *o = &g_array_index(obstacles, struct obstacle, i);
+        if (o->kind != OBSTACLE_MAINTENANCE &&
+            !(o->kind == OBSTACLE_CONSTRAINT && has_time_rule(s, o->subject)) &&
+            !(o->kind == OBSTACLE_NOT_CHOSEN && has_time_rule(s, NULL)))
+            return false;
+    }
+    return obstacles->len > 0;
+}
+
+/* A resource that has failed where it was allowed to run is down, whatever closes the other nodes. */
+static bool are_nodes_closed_by_design(struct obstacle_search s, const struct obstacle_need *need)
+{
+    bool is_closed = false;
+    for (s.node = s.state->nodes; s.node < s.state->nodes + s.state->node_count; s.node++) {
+        if (s.node->internal)
+            continue;
+        if (obstacle_find_failures(&s).kind && !obstacle_find_ban(&s).kind)
+            return false;
+        is_closed = is_closed || is_closed_by_design(&s, need, s.node);
+    }
+    return is_closed;
+}
+
+static bool is_kept_unpromoted(const struct obstacle_search *s)
+{
+    for (size_t i = 0; i < s->state->resource_count; i++)
+        if (s->state->resources[i].xml == s->r->xml)
+            return !s->state->resources[i].awaits_promotion;
+    return false;
+}
+
+bool obstacle_is_by_design(const struct cluster_state *state, const xmlNode *cib,
+                           const struct obstacle_need *need)
+{
+    const struct cib_resource *r = &need->resource;
+    struct obstacle_search s = obstacle_search_for(state, cib, r);
+    s.is_for_promotion = need->is_promoted;
+    _cleanup_free_ char *ticket = obstacle_explain_ticket(&s);
+    _cleanup_free_ char *lock = obstacle_explain_shutdown_lock(&s);
+    if (!r->wanted || (!r->managed && !r->blocked) || state->stops_all || ticket || lock)
+        return true;
+    if (r->in && r->in->has_anchor && obstacle_is_switched_off(&s, r->in->xml))
+        return true;
+    if (r->is_instance && r->xml && cib_number(obstacle_meta(&s, r->xml, "clone-max"), 1) == 0)
+        return true;
+    return (need->is_promoted && is_kept_unpromoted(&s)) || are_nodes_closed_by_design(s, need);
+}

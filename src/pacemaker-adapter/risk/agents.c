@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk/agents.h"
+
+#include <string.h>
+
+#include "catalog/stock_agents.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
+
+/* These are the positions in DRBD's parameter adjust_master_score. */
+enum drbd_data { DRBD_CONSISTENT, DRBD_ONLY_ON_PEER, DRBD_UP_TO_DATE };
+
+static enum late_decision find_late_decision(const struct cib_resource *r)
+{
+    const bool runs = r->xml && r->node_count > 0 && r->role != CIB_STOPPED;
+    return runs && g_str_has_prefix(r->type, "ocf:")
+               ? stock_agent_find(r->type + strlen("ocf:"))->late_decision
+               : LATE_NONE;
+}
+
+static const char *read_promotion_score(const struct cib_resource *r)
+{
+    g_autofree char *name = g_strconcat("master-", r->id, NULL);
+    return cib_node_attribute(r->nodes[0], name);
+}
+
+static void set_promotion_score(xmlDoc *copy, const struct cib_resource *r, const char *score)
+{
+    g_autofree char *name = g_strconcat("master-", r->id, NULL);
+    simulated_cib_set_attribute(copy, r->nodes[0], name, score);
+}
+
+static bool has_drbd_data(const struct cib_resource *r, enum drbd_data at_least)
+{
+    const char *given = cib_parameter(r, r->nodes[0], "adjust_master_score");
+    char *rest = (char *)(given ? given : "5 10 1000 10000");
+    int64_t needed = 0;
+    for (unsigned i = 0; i <= at_least; i++)
+        needed = g_ascii_strtoll(rest, &rest, 10);
+    return cib_number(read_promotion_score(r), -1) >= needed;
+}
+
+bool agents_has_stale_data(const struct cib_resource *r)
+{
+    return r->role == CIB_UNPROMOTED && find_late_decision(r) == LATE_DISK_STATE &&
+           has_drbd_data(r, DRBD_CONSISTENT) && !has_drbd_data(r, DRBD_UP_TO_DATE);
+}
+
+void agents_assume_worst(const struct cluster_state *s, xmlDoc *copy)
+{
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (agents_has_stale_data(r))
+            set_promotion_score(copy, r, "-INFINITY");
+}
+
+static bool keeps_current_peer(const struct cib_resource *r, const struct cib_node *lost)
+{
+    const struct cluster_state *s = r->state;
+    for (const struct cib_resource *peer = s->resources; peer < s->resources + s->resource_count;
+         peer++)
+        if (peer->xml == r->xml && peer->node_count > 0 && peer->owner != lost &&
+            has_drbd_data(peer, DRBD_UP_TO_DATE))
+            return true;
+    return false;
+}
+
+static bool is_streaming_standby(const struct cib_resource *r)
+{
+    g_autofree char *name = g_strconcat(r->id, "-data-status", NULL);
+    const char *status = cib_node_attribute(r->nodes[0], name);
+    return status && g_str_has_prefix(status, "STREAMING|") &&
+           g_strcmp0(cib_parameter(r, r->nodes[0], "rep_mode"), "async") == 0;
+}
+
+static bool may_be_elected(const struct cib_resource *r, const struct cib_node *lost)
+{
+    switch (find_late_decision(r)) {
+    case LATE_ELECTION:
+        return !read_promotion_score(r);
+    case LATE_ASYNC_ELECTION:
+        return cib_number(read_promotion_score(r), -1) < 0 && is_streaming_standby(r);
+    case LATE_DISK_STATE:
+        return agents_has_stale_data(r) &&
+               (!has_drbd_data(r, DRBD_ONLY_ON_PEER) || keeps_current_peer(r, lost));
+    case LATE_ATTRIBUTE:
+    case LATE_NONE:
+        break;
+    }
+    return false;
+}
+
+static void assume_attribute(xmlDoc *copy, const struct cib_resource *r, json_t *reasons)
+{
+    const struct cib_node *n = r->nodes[0];
+    const char *given = cib_parameter(r, n, "name"), *value = cib_parameter(r, n, "active_value");
+    g_autofree char *name = given ? g_strdup(given) : g_strconcat("opa-", r->id, NULL);
+    value = value ? value : "1";
+    if (g_strcmp0(cib_node_attribute(n, name), value) == 0)
+        return;
+    simulated_cib_set_attribute(copy, n, name, value);
+    reason_add(reasons, (struct risk_reason){.kind = "agent"},
+               "%s sets the attribute %s only when it starts", obstacle_resource_name(r), name);
+}
+
+void agents_assume_best(const struct cluster_state *before, const struct cluster_state *after,
+                        const struct cib_node *lost, xmlDoc *copy, json_t *reasons)
+{
+    for (size_t i = 0; i < before->resource_count; i++) {
+        const struct cib_resource *r = &before->resources[i];
+        if (r->role != CIB_UNPROMOTED || r->owner == lost || !may_be_elected(r, lost))
+            continue;
+        set_promotion_score(copy, r, "1");
+        reason_add(reasons, (struct risk_reason){.kind = "agent"},
+                   "the agent of %s decides only then whether an instance can be promoted", r->id);
+    }
+    for (size_t i = 0; i < after->resource_count; i++)
+        if (find_late_decision(&after->resources[i]) == LATE_ATTRIBUTE)
+            assume_attribute(copy, &after->resources[i], reasons);
+}

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk/groups.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
+
+static bool is_service(const struct cib_resource *r)
+{
+    return r->part == CIB_PART_RESOURCE && !r->orphan && !g_str_has_prefix(r->type, "stonith:");
+}
+
+/* Returns whether `r` is the other resource or an instance like it, and has the role. They may belong to different states. */
+static bool serves_as(const struct cib_resource *r, const struct cib_resource *other,
+                      bool is_promoted)
+{
+    if (r->part != other->part || !r->owner ||
+        (is_promoted ? r->role != CIB_PROMOTED : r->role == CIB_STOPPED))
+        return false;
+    if (!other->is_instance)
+        return strcmp(r->id, other->id) == 0;
+    return other->xml ? cib_has(r->xml, "id", cib_attribute(other->xml, "id"))
+                      : strcmp(r->group, other->group) == 0;
+}
+
+static size_t count_serving(const struct cluster_state *s, const struct cib_resource *like,
+                            bool is_promoted, bool counts_pending)
+{
+    size_t count = 0;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        count += serves_as(r, like, is_promoted) && (counts_pending || !r->pending_operation);
+    return count;
+}
+
+static bool is_need_met(const struct cluster_state *s, const struct obstacle_need *need)
+{
+    return count_serving(s, &need->resource, need->is_promoted, true) > 0;
+}
+
+/* ---- what is missing ---- */
+
+/* Returns the need itself, the earlier members of its <group>, and all that these need. */
+static GArray *list_prerequisites(const struct risk_view *view, const struct obstacle_need *need)
+{
+    GArray *needs = g_array_new(FALSE, FALSE, sizeof(*need));
+    const xmlNode *own = need->resource.xml;
+    g_array_append_vals(needs, need, 1);
+    for (const xmlNode *n = own; n && cib_is(n->parent, "group"); n = n->prev)
+        if (cib_is(n, "primitive"))
+            obstacle_add_need(view->state, view->cib, n, false, needs);
+    obstacle_add_partners(view->state, view->cib, needs);
+    return needs;
+}
+
+static void add_if_missing(const struct risk_view *view, const struct obstacle_need *need,
+                           struct risk_group *g)
+{
+    if (!need->resource.wanted || !is_service(&need->resource) || is_need_met(view->state, need))
+        return;
+    g_autoptr(GArray) needs = list_prerequisites(view, need);
+    NEEDS_FOREACH(each, needs)
+    {
+        if (!is_need_met(view->state, each) && obstacle_is_by_design(view->state, view->cib, each))
+            return;
+    }
+    g_array_append_vals(g->missing, need, 1);
+}
+
+/* An agent sets its promotion score when it has started, which the scheduler cannot foresee. */
+static bool awaits_promotion_score(const struct risk_view *now, const struct cluster_state *settled,
+                                   const struct obstacle_need *need)
+{
+    g_autoptr(GArray) needs = list_prerequisites(now, need);
+    NEEDS_FOREACH(each, needs)
+    {
+        if (each->is_promoted && !is_need_met(settled, each) &&
+            count_serving(settled, &each->resource, false, true) >
+                count_serving(now->state, &each->resource, false, false))
+            return true;
+    }
+    return false;
+}
+
+const struct obstacle_need *risk_group_find_stuck(const struct risk_group *g,
+                                                  const struct risk_view *now,
+                                                  const struct cluster_state *settled)
+{
+    NEEDS_FOREACH(need, g->missing)
+    {
+        if (!is_need_met(settled, need) && !awaits_promotion_score(now, settled, need))
+            return need;
+    }
+    return NULL;
+}
+
+/* ---- what runs ---- */
+
+static void add_running_member(struct risk_group *g, const struct cib_resource *r)
+{
+    if (r->role == CIB_PROMOTED && !g->is_promoted) {
+        g_ptr_array_set_size(g->members, 0);
+        g->is_promoted = true;
+        g->is_spread = false;
+    }
+    if (g->is_promoted && r->role != CIB_PROMOTED)
+        return;
+    if (r->is_instance && g->members->len > 0 &&
+        !risk_group_is_on(g, simulated_cib_host_of(r->owner)))
+        g->is_spread = true;
+    g_ptr_array_add(g->members, (void *)r);
+}
+
+static void read_risk_group(const struct risk_view *view, struct risk_group *g)
+{
+    const struct cluster_state *s = view->state;
+    const bool is_clone = cib_is(g->group->xml, "clone") || cib_is(g->group->xml, "master");
+    g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    /* The state does not list the stopped instances of a clone. */
+    if (is_clone)
+        obstacle_add_need(s, view->cib, g->group->xml, false, needs);
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        if (r->in != g->group || !is_service(r) || (!r->wanted && r->managed))
+            continue;
+        if (r->role != CIB_STOPPED && r->owner)
+            add_running_member(g, r);
+        else if (!is_clone)
+            g_array_append_vals(needs, &(struct obstacle_need){.resource = *r}, 1);
+    }
+    const struct cib_resource *first = g->members->len > 0 ? g->members->pdata[0] : NULL;
+    NEEDS_FOREACH(need, needs)
+    {
+        add_if_missing(view, need, g);
+    }
+    if (first && first->awaits_promotion && !g->is_promoted)
+        add_if_missing(view, &(struct obstacle_need){.resource = *first, .is_promoted = true}, g);
+}
+
+static void clear_risk_group(void *group)
+{
+    const struct risk_group *g = group;
+    g_ptr_array_unref(g->members);
+    g_array_unref(g->missing);
+}
+
+GArray *risk_groups_find(const struct risk_view *view)
+{
+    GArray *groups = g_array_new(FALSE, FALSE, sizeof(struct risk_group));
+    g_array_set_clear_func(groups, clear_risk_group);
+    for (size_t i = 0; i < view->state->group_count; i++) {
+        struct risk_group g = {.group = &view->state->groups[i],
+                               .members = g_ptr_array_new(),
+                               .missing = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need))};
+        read_risk_group(view, &g);
+        if (g.members->len + g.missing->len > 0)
+            g_array_append_val(groups, g);
+        else
+            clear_risk_group(&g);
+    }
+    return groups;
+}
+
+bool risk_group_is_on(const struct risk_group *g, const struct cib_node *n)
+{
+    for (guint i = 0; i < g->members->len; i++)
+        if (simulated_cib_host_of(((const struct cib_resource *)g->members->pdata[i])->owner) == n)
+            return true;
+    return false;
+}
+
+/* ---- after a loss ---- */
+
+const struct cib_node *risk_find_successor(const struct cluster_state *after,
+                                           const struct cib_node *lost,
+                                           const struct cib_resource *was)
+{
+    for (size_t i = 0; i < after->resource_count; i++) {
+        const struct cib_resource *r = &after->resources[i];
+        if (serves_as(r, was, was->role == CIB_PROMOTED) && r->owner->online &&
+            strcmp(simulated_cib_host_of(r->owner)->name, lost->name) != 0)
+            return r->owner;
+    }
+    return NULL;
+}
+
+const struct cib_resource *risk_group_find_lost(const struct risk_group *g,
+                                                const struct cluster_state *after,
+                                                const struct cib_node *lost)
+{
+    for (guint i = 0; i < g->members->len; i++)
+        if (!risk_find_successor(after, lost, g->members->pdata[i]))
+            return g->members->pdata[i];
+    return NULL;
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_RISK_GROUPS_H
+#define PACEMAKER_ADAPTER_RISK_GROUPS_H
+
+#include "pacemaker-adapter/risk/reason.h"
+
+/* Says what of a group runs and what is missing, and compares that with a simulated state. */
+
+struct risk_group {
+    const struct cib_group *group;
+    GPtrArray *members; /* resources that run; if one is promoted, only the promoted ones */
+    GArray *missing;    /* struct obstacle_need: what should run or be promoted, and is not */
+    bool is_promoted;
+    bool is_spread; /* its members are instances on several machines */
+};
+
+/* Returns an array of struct risk_group. Fence devices, and resources that are stopped by design, are left out. */
+GArray *risk_groups_find(const struct risk_view *view);
+
+/* Returns whether a member runs on this node, or on one of its guests. */
+bool risk_group_is_on(const struct risk_group *g, const struct cib_node *n);
+/* Returns where a resource, or an instance like it, runs in its role after the loss; or NULL. */
+const struct cib_node *risk_find_successor(const struct cluster_state *after,
+                                           const struct cib_node *lost,
+                                           const struct cib_resource *was);
+/* Returns the first member without a successor, or NULL. */
+const struct cib_resource *risk_group_find_lost(const struct risk_group *g,
+                                                const struct cluster_state *after,
+                                                const struct cib_node *lost);
+/* Returns the first of `missing` that Pacemaker is not about to start, or NULL. `settled` is the state when it has done all that
+ * it plans. */
+const struct obstacle_need *risk_group_find_stuck(const struct risk_group *g,
+                                                  const struct risk_view *now,
+                                                  const struct cluster_state *settled);
+
+#endif
