@@ -9,6 +9,7 @@ import os
 import statistics
 import subprocess
 import sys
+import tempfile
 import time
 from typing import Any
 
@@ -79,13 +80,23 @@ class Adapter:
             return sum(map(int, stat.read().split()[15:17])) / os.sysconf("SC_CLK_TCK")
 
 
+def time_bare_scheduler(nodes: int, resources: int) -> float:
+    """Returns the time that crm_simulate needs to plan the loss of each node."""
+    with tempfile.NamedTemporaryFile("w") as cib, tempfile.NamedTemporaryFile() as output:
+        print(make_cib(nodes, resources), file=cib, flush=True)
+        began = time.monotonic()
+        for node in range(1, nodes + 1):
+            subprocess.run(["crm_simulate", "--run", "--quiet", "--xml-file", cib.name, "--save-output", output.name,
+                            "--node-fail", f"node{node}"], capture_output=True, check=True)
+        return time.monotonic() - began
+
+
 def measure(nodes: int, resources: int) -> None:
     subprocess.run(["cibadmin", "--replace", "--xml-pipe"], input=make_cib(nodes, resources), text=True, check=True)
     adapter = Adapter()
     alone = adapter.time_reports()
     began = time.monotonic()
     adapter.tell(command="lead", leads=True)
-    beside = adapter.time_reports() if nodes > 3 else None  # a small forecast ends too soon
     adapter.tell(command="await-forecast", request=1)
     adapter.hear("answer")
     took = time.monotonic() - began
@@ -94,7 +105,11 @@ def measure(nodes: int, resources: int) -> None:
     adapter.hear("answer")
     print(f"{resources} resources on {nodes} nodes: current after {took:.1f} s, at {adapter.workers_cpu() / took:.0%} of one core; "
           f"{moved} groups would move")
-    if beside:
+    print(f"  time while a request waits / bare runs of the scheduler: {took / time_bare_scheduler(nodes, resources):.2f}")
+    if nodes > 3:  # a small forecast ends too soon
+        adapter.tell(command="lead", leads=True)
+        adapter.tell(command="await-forecast", request=3)
+        beside = adapter.time_reports()
         print(f"  time to a report while the forecast is computed / without: {beside / alone:.2f} ({alone * 1000:.0f} ms)")
     adapter.process.communicate()
 

@@ -29,7 +29,7 @@ struct risk_watch {
         outdated_ms; /* times of the last change, and of the first that is not covered */
     bool is_shown_outdated;
     bool has_failed;     /* the last forecast is unknown */
-    bool is_hurried;     /* the last forecast began right after a change */
+    bool is_premature;   /* the last forecast began right after a change */
     json_t *outside;     /* facts outside the CIB as they were last seen */
     json_t *votes;       /* votes on which the last forecast rests */
     bool must_poll;      /* these votes can change silently */
@@ -127,6 +127,21 @@ static bool is_at_rest(const struct cluster_state *s)
 
 /* ---- the worker ---- */
 
+static bool is_awaited(const struct risk_watch *w)
+{
+    return json_array_size(w->waiting) + json_array_size(w->job.requests) > 0;
+}
+
+/* Each report costs a commit, so there is none unless a request waits. */
+static void on_risk_progress(int done, int total, void *watch)
+{
+    const struct risk_watch *w = watch;
+    g_autofree char *detail =
+        g_strdup_printf("simulating the loss of node %d of %d", done + 1, total);
+    if (is_awaited(w))
+        report_output_line(w->output, make_forecast_report("outdated", detail));
+}
+
 static void on_votes_read(json_t *result, void *watch)
 {
     struct risk_watch *w = watch;
@@ -173,13 +188,15 @@ static void start_job(struct risk_watch *w, enum risk_task task)
         task == RISK_ASSESS && (now >= w->outdated_ms + PATIENCE_MS || risk_is_costly(s));
     move_requests(w->job.requests, w->waiting);
     if (task == RISK_ASSESS) {
-        w->is_hurried = now < w->changed_ms + QUIET_MS;
+        w->is_premature = now < w->changed_ms + QUIET_MS;
         w->valid_until = s->valid_until;
         memory_merge_bans(w->memory, NULL, w->snapshot->tree);
     }
-    w->worker = risk_worker_start(task, w->snapshot, w->memory, done, w);
+    w->worker = risk_worker_start(task, w->snapshot, w->memory, done, on_risk_progress, w);
     if (!w->worker)
         done(NULL, w);
+    else if (is_awaited(w))
+        risk_worker_hurry(w->worker);
 }
 
 static gboolean on_risk_timer(void *watch)
@@ -191,7 +208,7 @@ static gboolean on_risk_timer(void *watch)
         return G_SOURCE_REMOVE;
     const int64_t now = adapter_now_ms();
     if (w->covered == w->changes)
-        start_job(w, w->has_failed || w->is_hurried ? RISK_ASSESS : RISK_READ_VOTES);
+        start_job(w, w->has_failed || w->is_premature ? RISK_ASSESS : RISK_READ_VOTES);
     else if (now >= w->outdated_ms + PATIENCE_MS ||
              (now >= w->changed_ms + QUIET_MS && is_at_rest(w->snapshot->state)))
         start_job(w, RISK_ASSESS);
@@ -208,7 +225,7 @@ static int64_t find_delay_ms(const struct risk_watch *w)
     const struct cluster_state *s = w->snapshot->state;
     if (w->covered != w->changes)
         return MAX((now < quiet || !s || is_at_rest(s) ? MIN(quiet, overdue) : overdue) - now, 0);
-    if (w->is_hurried)
+    if (w->is_premature)
         return MAX(quiet - now, 0); /* otherwise a quiet cluster would stay "not at rest" */
     if (json_array_size(w->waiting) > 0)
         return 0; /* the votes are read again, because Corosync announces no change of its settings */
@@ -257,6 +274,8 @@ void risk_watch_await(struct risk_watch *w, const json_t *request)
         return;
     if (json_array_append(is_under_way ? w->job.requests : w->waiting, number) < 0)
         abort();
+    if (w->worker)
+        risk_worker_hurry(w->worker);
     cib_connection_update(w->connection);
     plan_next_step(w);
 }

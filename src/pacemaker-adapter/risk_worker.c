@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -26,6 +27,7 @@
 
 struct risk_worker {
     risk_worker_done *done;
+    risk_worker_progress *progress;
     void *context;
     pid_t pid; /* also the id of its process group */
     int fd;
@@ -34,6 +36,9 @@ struct risk_worker {
 };
 
 /* ---- in the forked process ---- */
+
+/* The process writes a line "DONE TOTAL" for each step, and then its result without a newline. The end of its input means "hurry". */
+static int adapter_fd = -1;
 
 static enum risk_editor find_editor(void)
 {
@@ -55,7 +60,8 @@ static void rest_after_work(void)
     static int64_t paid_us;
     const int64_t used_us = read_cpu_us(RUSAGE_SELF) + read_cpu_us(RUSAGE_CHILDREN);
     alarm(0);
-    g_usleep((gulong)(used_us - paid_us) * REST_FACTOR);
+    (void)poll(&(struct pollfd){.fd = adapter_fd, .events = POLLIN}, 1,
+               (int)((used_us - paid_us) / 1000 * REST_FACTOR));
     paid_us = used_us;
     alarm(STEP_SECONDS);
 }
@@ -73,6 +79,11 @@ static struct transition *schedule_and_rest(const xmlDoc *cib)
     return t;
 }
 
+static void write_worker_progress(unsigned done, unsigned total)
+{
+    dprintf(adapter_fd, "%u %u\n", done, total);
+}
+
 static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *snapshot,
                             const json_t *memory)
 {
@@ -80,12 +91,13 @@ static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *
     const bool has_votes = corosync_read_votes(&snapshot->external, &votes);
     g_autofree char *fingerprint = has_votes ? votes_fingerprint(&votes) : NULL;
     const bool must_poll = has_votes && (votes.has_device || votes.is_last_man_standing);
+    const bool is_costly = risk_is_costly(snapshot->state);
     const struct risk_question q = {.snapshot = snapshot,
                                     .votes = has_votes ? &votes : NULL,
                                     .memory = memory,
                                     .editor = find_editor(),
-                                    .schedule = risk_is_costly(snapshot->state) ? schedule_and_rest
-                                                                                : schedule_at_once};
+                                    .progress = is_costly ? write_worker_progress : NULL,
+                                    .schedule = is_costly ? schedule_and_rest : schedule_at_once};
     return json_must(json_pack("{s:s*, s:b, s:o*}", "votes", fingerprint, "must_poll", must_poll,
                                "forecast", task == RISK_ASSESS ? risk_assess(&q) : NULL));
 }
@@ -122,6 +134,7 @@ static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_
     signal(SIGALRM, on_worker_alarm);
     alarm(STEP_SECONDS);
     keep_only_descriptor(fd);
+    adapter_fd = fd;
     FILE *out = fdopen(fd, "w");
     const json_t *result = compute_task(task, snapshot, memory);
     _exit(!out || json_dumpf(result, out, JSON_COMPACT) < 0 || fflush(out) != 0);
@@ -148,6 +161,20 @@ void risk_worker_cancel(struct risk_worker *w)
     g_free(w);
 }
 
+void risk_worker_hurry(struct risk_worker *w)
+{
+    shutdown(w->fd, SHUT_WR);
+}
+
+static void read_worker_progress(struct risk_worker *w)
+{
+    for (char *end, *rest; (end = strchr(w->received->str, '\n'));) {
+        const int done = (int)strtol(w->received->str, &rest, 10);
+        w->progress(done, (int)strtol(rest, NULL, 10), w->context);
+        g_string_erase(w->received, 0, end + 1 - w->received->str);
+    }
+}
+
 static gboolean on_worker_output(int fd, GIOCondition condition, void *worker)
 {
     struct risk_worker *w = worker;
@@ -156,6 +183,7 @@ static gboolean on_worker_output(int fd, GIOCondition condition, void *worker)
     const ssize_t n = read(fd, buffer, sizeof(buffer));
     if (n > 0)
         g_string_append_len(w->received, buffer, n);
+    read_worker_progress(w);
     if (n > 0 || (n < 0 && errno == EINTR))
         return G_SOURCE_CONTINUE;
     json_auto_t *result = json_loadb(w->received->str, w->received->len, 0, NULL);
@@ -166,7 +194,8 @@ static gboolean on_worker_output(int fd, GIOCondition condition, void *worker)
 }
 
 struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                      const json_t *memory, risk_worker_done *done, void *context)
+                                      const json_t *memory, risk_worker_done *done,
+                                      risk_worker_progress *progress, void *context)
 {
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
@@ -183,7 +212,8 @@ struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_
     }
     setpgid(pid, pid); /* the process may be cancelled before it has done this itself */
     struct risk_worker *w = g_new(struct risk_worker, 1);
-    *w = (struct risk_worker){.done = done, .context = context, .pid = pid, .fd = ends[0]};
+    *w = (struct risk_worker){
+        .done = done, .progress = progress, .context = context, .pid = pid, .fd = ends[0]};
     w->received = g_string_new(NULL);
     w->source =
         g_unix_fd_add_full(G_PRIORITY_LOW, w->fd, G_IO_IN | G_IO_HUP, on_worker_output, w, NULL);

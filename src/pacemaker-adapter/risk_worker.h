@@ -17,10 +17,15 @@ enum risk_task {
 
 /* `result` is NULL if the process has failed. The worker is gone when this is called. */
 typedef void risk_worker_done(json_t *result, void *context);
+/* In a large cluster, says for how many nodes the loss has been simulated. It must not cancel the worker. */
+typedef void risk_worker_progress(int done, int total, void *context);
 
 /* Starts the process, and calls done() later from the main loop. Returns NULL if it cannot start. */
 struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                      const json_t *memory, risk_worker_done *done, void *context);
+                                      const json_t *memory, risk_worker_done *done,
+                                      risk_worker_progress *progress, void *context);
+/* In a large cluster the process rests most of the time. This ends that, because a request waits. */
+void risk_worker_hurry(struct risk_worker *w);
 /* Ends the process without the callback. Accepts NULL. */
 void risk_worker_cancel(struct risk_worker *w);
 

@@ -10,6 +10,7 @@
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/commands/check_answer.h"
+#include "cli/commands/check_wait.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
 #include "cli/object.h"
@@ -21,6 +22,7 @@
 #include "cli/times.h"
 
 #define DEFAULT_TIMEOUT_MS 10000
+#define TIMEOUT_NOT_GIVEN (INFINITE - 1)
 #define MAX_NAMED 8    /* JSON has the names of the other resources */
 #define MAX_INDENT 24  /* with longer names the reasons begin further left than their column */
 #define LINE_WIDTH 100 /* longest line with a remedy, also if the output is not a terminal */
@@ -264,10 +266,20 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
 
 /* ---- the command ---- */
 
-static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms, bool is_strict)
+struct check_options {
+    DWORD timeout_ms;
+    bool is_strict;
+};
+
+static int check_groups(struct cli *cli, const char *only, const struct check_options *o)
 {
     DWORD error = ERROR_SUCCESS;
-    json_t *forecast = read_check(cli->cluster, only, timeout_ms, &error);
+    const bool is_patient = o->timeout_ms == TIMEOUT_NOT_GIVEN;
+    json_t *forecast =
+        complete_check(cli->cluster,
+                       await_forecast(cli->cluster, is_patient ? DEFAULT_TIMEOUT_MS : o->timeout_ms,
+                                      is_patient, &error),
+                       only);
     if (!forecast)
         return cli_fail_new_call(cli, error, "cannot get the failover forecast");
     const json_t *groups = json_object_get(forecast, "groups");
@@ -275,7 +287,7 @@ static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms, boo
     const struct check_counts counts = count_outcomes(groups);
     const size_t doubts = counts.unknown + json_array_size(json_object_get(forecast, "warnings"));
     int exit_code =
-        counts.down + counts.at_risk > 0 || (is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
+        counts.down + counts.at_risk > 0 || (o->is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
     if (cli->json) {
         print_object(cli, json_incref(forecast));
     } else if (is_current) {
@@ -296,10 +308,9 @@ static int check_groups(struct cli *cli, const char *only, DWORD timeout_ms, boo
 
 static int verb_check(struct cli *cli, int argc, char **argv)
 {
-    DWORD timeout_ms = DEFAULT_TIMEOUT_MS;
-    bool is_strict = false;
-    const struct option options[] = {{.name = "--strict", .is_given = &is_strict},
-                                     {.name = "--timeout", .duration_ms = &timeout_ms},
+    struct check_options given = {.timeout_ms = TIMEOUT_NOT_GIVEN};
+    const struct option options[] = {{.name = "--strict", .is_given = &given.is_strict},
+                                     {.name = "--timeout", .duration_ms = &given.timeout_ms},
                                      {0}};
     int exit_code = cli_take_options(cli, &argc, argv, options, 0);
     if (exit_code == 0 && argc > 2)
@@ -309,14 +320,13 @@ static int verb_check(struct cli *cli, int argc, char **argv)
     if (exit_code != 0)
         return exit_code;
     if (argc < 2)
-        return check_groups(cli, NULL, timeout_ms, is_strict);
+        return check_groups(cli, NULL, &given);
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
     /* The argument may be an id, or differ in its letter case. */
     json_t *name = ask_text(o.group, CLUSCTL_GROUP_GET_NAME);
-    exit_code = check_groups(cli, json_is_string(name) ? json_string_value(name) : argv[1],
-                             timeout_ms, is_strict);
+    exit_code = check_groups(cli, json_is_string(name) ? json_string_value(name) : argv[1], &given);
     json_decref(name);
     return exit_code;
 }
@@ -333,6 +343,6 @@ const struct command command_check = {
             "`clusport group set GROUP SingleNode=1`.\n"
             "\n"
             "--strict   also exit with 3 for a warning, or if the answer is \"cannot tell\"\n"
-            "--timeout  how long to wait for a current forecast (default: 10s)",
+            "--timeout  how long to wait for a forecast (default: 10s without progress)",
     .run = verb_check,
 };

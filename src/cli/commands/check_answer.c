@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "cli/answer.h"
 #include "cli/cluster_status.h"
 #include "cli/commands/check_recovery.h"
 #include "cli/text.h"
@@ -36,9 +35,8 @@ static void keep_forecast_of(json_t *forecast, const char *group)
             json_array_remove(groups, i - 1);
 }
 
-json_t *read_check(HCLUSTER cluster, const char *only, DWORD timeout_ms, DWORD *ret_error)
+json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
 {
-    json_t *forecast = fetch_forecast(cluster, timeout_ms, ret_error);
     if (!forecast)
         return NULL;
     json_object_set_new(forecast, "other_stops",

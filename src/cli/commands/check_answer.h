@@ -5,8 +5,8 @@
 #include <clusapi.h>
 #include <jansson.h>
 
-/* Returns the object that `check --format json` prints. `only` is the name of a group, or NULL. On failure it returns NULL and
- * sets *ret_error. */
-json_t *read_check(HCLUSTER cluster, const char *only, DWORD timeout_ms, DWORD *ret_error);
+/* Takes the result of fetch_forecast(), and returns the object that `check --format json` prints, or NULL if `forecast` is.
+ * `only` is the name of a group, or NULL. */
+json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/macro.h"
+#include "cli/answer.h"
 #include "cli/cluster_status.h"
 #include "cli/commands/check_answer.h"
 #include "cli/quantity.h"
@@ -69,7 +70,9 @@ enum MHD_Result send_api_check(struct MHD_Connection *connection)
         return query_refuse(connection, why);
     HCLUSTER cluster = OpenCluster(NULL);
     DWORD error = cluster ? ERROR_SUCCESS : GetLastError();
-    json_t *check = cluster ? read_check(cluster, NULL, (DWORD)wait_ms, &error) : NULL;
+    json_t *check =
+        cluster ? complete_check(cluster, fetch_forecast(cluster, (DWORD)wait_ms, &error), NULL)
+                : NULL;
     return send_and_close(connection, cluster, check, error);
 }
 

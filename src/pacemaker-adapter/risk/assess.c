@@ -423,8 +423,11 @@ json_t *risk_assess(const struct risk_question *q)
 
     xmlDoc *base = simulated_cib_create(view.cib, s);
     bool is_known = assess_missing(&a, xmlDocGetRootElement(base));
-    for (guint i = 0; is_known && i < losses->len; i++)
+    for (guint i = 0; is_known && i < losses->len; i++) {
+        if (q->progress)
+            q->progress(i, losses->len);
         is_known = assess_loss(&a, xmlDocGetRootElement(base), losses->pdata[i]);
+    }
     for (guint i = 0; i < groups->len; i++)
         if (worst[i].json && json_array_append_new(entries, worst[i].json) < 0)
             abort();

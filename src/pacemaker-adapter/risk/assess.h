@@ -17,6 +17,8 @@ struct risk_question {
     enum risk_editor editor;
     /* Returns the next transition as scheduler_run_blocking() does. */
     struct transition *(*schedule)(const xmlDoc *cib);
+    /* This is called before the loss of each node. It may be NULL. */
+    void (*progress)(unsigned done, unsigned total);
 };
 
 /* Returns an object with the "groups" and "warnings" of the report `forecast`, or NULL if the scheduler gives no answer. */

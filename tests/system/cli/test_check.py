@@ -5,9 +5,10 @@
 import json
 import os
 import re
+import subprocess
 
 from commands import CommandTest, open_url, outcome, run
-from harness import main
+from harness import BUILD, main
 from scripted_adapter import PacemakerTest, fate, group, resource
 
 REASONS = [{"kind": "failures", "node": "node2", "text": "app failed twice", "time": "2020-12-03T23:30:00.000Z",
@@ -101,6 +102,19 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertEqual(outcome("check"), (1, "", "clusport: check: the failover forecast is unknown: no scheduler\n"))
         self.assertIn("\nthe failover forecast is unknown: no scheduler\n", self.done("status"))
         self.assertEqual(self.metrics(), ["clusport_forecast_current 0"])
+
+    def test_a_terminal_shows_progress(self):
+        self.forecast(state="outdated", detail="node 3 of 16")
+        screen, terminal = os.openpty()
+        self.addCleanup(os.close, screen)
+        with subprocess.Popen([os.path.join(BUILD, "src/cli/clusport"), "check", "--timeout", "60s"], stdout=subprocess.DEVNULL,
+                              stderr=terminal) as check:
+            os.close(terminal)
+            shown = b""
+            while b"node 3 of 16" not in shown:
+                shown += os.read(screen, 100)
+            self.forecast(state="current", detail="", groups=FATES)
+        self.assertEqual(check.returncode, 3)
 
     def test_previews_of_each_request(self):
         self.actions = [action("move", "app", "web", False, "node2"), action("stop", "pg", "db", True)]
