@@ -47,7 +47,9 @@ def replacements(released, today, parts):
 def copies_without_endless_lines(released, folder):
     """Yields pairs of an edited copy in the folder, and the released test in whose place it comes."""
     for name, line in ENDLESS_LINES.items():
-        original = released.source_path(name)
+        original = f"{released.source}/{name}"
+        if not os.path.exists(original):  # This release has neither the line nor the old layout.
+            continue
         copy = shutil.copy(original, folder)
         yield write(copy, read(copy).replace("\n" + line, "\n")), original
 
