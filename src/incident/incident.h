@@ -130,5 +130,7 @@ bool incidents_may_follow(enum command_kind kind);
 int incidents_note_request(struct incidents *t, uint64_t number, const struct model_command *in,
                            const char *user);
 void incidents_end_request(struct incidents *t, uint64_t number);
+/* Notes that a request was made this long ago, to an earlier leader. */
+void incidents_backdate_request(struct incidents *t, uint64_t number, int64_t ago_ms);
 
 #endif

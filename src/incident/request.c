@@ -114,6 +114,13 @@ static struct map_entry *find_unanswered(const struct incidents *t, uint64_t num
     return e && ((struct known_request *)e->value)->ended_ms == INT64_MAX ? e : NULL;
 }
 
+void incidents_backdate_request(struct incidents *t, uint64_t number, int64_t ago_ms)
+{
+    struct map_entry *e = find_unanswered(t, number);
+    if (e)
+        ((struct known_request *)e->value)->began_ms -= MAX(ago_ms, 0);
+}
+
 struct incident *request_note_answer(struct incidents *t, uint64_t number)
 {
     struct map_entry *e = find_unanswered(t, number);

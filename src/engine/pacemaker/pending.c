@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/log.h"
 #include "engine/pacemaker/internal.h"
@@ -482,7 +483,12 @@ static int on_request_note(void *engine, const struct model_command *in, json_t 
     if (!q)
         return -ENOMEM;
     q->intent = json_incref(intent);
-    return recorder_note_request(&p->recorder, number, in);
+    const int r = recorder_note_request(&p->recorder, number, in);
+    const json_t *begun = json_object_get(intent, "begun");
+    if (begun && p->recorder.tracker)
+        incidents_backdate_request(p->recorder.tracker, number,
+                                   clock_now_ms(CLOCK_REALTIME) - 1000 * json_integer_value(begun));
+    return r;
 }
 
 void pending_inherit(struct pacemaker *p)

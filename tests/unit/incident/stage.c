@@ -68,10 +68,16 @@ WRAP(int, adapter_send, struct adapter_process *a, const struct buffer *line)
     return 0;
 }
 
+static uint64_t on_adopt(_unused_ void *context, _unused_ const char *request_id)
+{
+    return ++the.last_request;
+}
+
 static void on_store(_unused_ void *context, struct model_output *out,
-                     _unused_ struct engine_action *actions)
+                     struct engine_action *actions)
 {
     struct change c;
+    engine_actions_free(actions);
     for (size_t at = 0; at < out->changes.size; at += change_size(out->changes.data + at)) {
         assert_int_equal(change_decode(out->changes.data + at, out->changes.size - at, &c), 0);
         history_report_event(&c, report);
@@ -316,6 +322,7 @@ static bool play_scenario(sd_event *loop)
                              .fail = on_fail,
                              .ready = on_ready,
                              .answer = on_answer,
+                             .adopt = on_adopt,
                              .quorum = on_quorum},
                     .model = model_create(),
                     .node_name = "node1",
