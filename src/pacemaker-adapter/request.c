@@ -158,16 +158,34 @@ static void plan_write_again(struct adapter_request *r)
     advance_request(r);
 }
 
+static void abandon_inherited_request(struct adapter_request *r)
+{
+    const char *command = json_field_text(r->in, "command");
+    clear_plan(r);
+    const struct cib_object *o =
+        plan_named(&r->plan, json_array_get(json_object_get(r->in, "objects"), 0));
+    const char *stopped =
+        o && o->resource && !o->resource->wanted && strcmp(command, "offline") != 0
+            ? o->resource->name
+            : NULL;
+    g_autofree char *reason =
+        stopped
+            ? g_strdup_printf("it was interrupted, and %s stays stopped because the configuration "
+                              "has changed since; 'clusport resource online %s' starts it",
+                              stopped, shell_escaped_name(stopped))
+            : g_strdup("it was interrupted, and cannot be continued safely; 'clusport status' "
+                       "shows the result");
+    log_warning("request_not_continued command=%s reason=%s", log_quote(command),
+                log_quote(reason));
+    answer_request(r, ERR_RPC_S_CALL_FAILED, reason);
+}
+
 static void continue_inherited_step(struct adapter_request *r)
 {
     const struct cluster_snapshot *snapshot = r->runner->snapshot;
     const enum intent_outcome outcome = intent_judge(r->inherited, snapshot);
     if (outcome == INTENT_UNKNOWN) {
-        log_warning("request_not_continued command=%s",
-                    log_quote(json_field_text(r->in, "command")));
-        answer_request(r, ERR_RPC_S_CALL_FAILED,
-                       "it was interrupted, and Pacemaker's configuration does not show that it is "
-                       "safe to continue; 'clusport status' shows the result");
+        abandon_inherited_request(r);
         return;
     }
     r->progress = intent_progress(r->inherited);
@@ -476,11 +494,15 @@ static gboolean on_move_idle(gpointer context)
     return G_SOURCE_REMOVE;
 }
 
-/* A busy cluster has no pending operation between two transitions either. The limit is for one that never comes to rest. */
+/* A busy cluster has no pending operation between two transitions either, and each change of the configuration aborts one.
+ * The limit is for one that never comes to rest. */
 static void prolong_move(struct adapter_request *r)
 {
-    if (!is_pacemaker_at_work(r->runner->snapshot) ||
-        time(NULL) - r->progress.begun > MOVE_PATIENCE_SECONDS)
+    const struct cluster_snapshot *snapshot = r->runner->snapshot;
+    const bool is_busy =
+        is_pacemaker_at_work(snapshot) || cib_changes_since(snapshot->tree, r->planned_on) != 0;
+    r->planned_on = cib_version_of(snapshot->tree);
+    if (!is_busy || time(NULL) - r->progress.begun > MOVE_PATIENCE_SECONDS)
         return;
     g_source_remove(r->timer);
     r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
@@ -489,6 +511,7 @@ static void prolong_move(struct adapter_request *r)
 static void await_arrival(struct adapter_request *r)
 {
     r->wait = WAIT_ARRIVAL;
+    r->planned_on = cib_version_of(r->runner->snapshot->tree);
     r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
     const struct cib_object *to =
         cluster_snapshot_find(r->runner->snapshot, json_field_text(r->in, "node"));
