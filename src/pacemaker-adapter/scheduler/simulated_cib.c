@@ -165,6 +165,8 @@ static void lose_remote_node(xmlDoc *copy, const struct cib_node *n)
     CIB_FOREACH (state, simulated_cib_status(copy), "node_state") {
         cib_drop_element(find_simulated_element(histories_of(state), "lrm_resource", n->name));
     }
+    if (!cib_find_primitive(simulated_cib_section(copy, "resources"), n->name))
+        return; /* the connection was removed, and a ban of it would not be valid */
     xmlNode *ban = add_simulated_element(simulated_cib_section(copy, "constraints"), "rsc_location",
                                          OWN_ID "-ban");
     xmlNode *rule = add_simulated_element(ban, "rule", OWN_ID "-rule");

@@ -191,6 +191,10 @@ class Risks(unittest.TestCase):
         self.assertEqual((stuck["node"], stuck["would_run_on"]), ("node1", None))
         self.assertIn("node2 | vm was banned by the constraint v2", reasons(stuck))
 
+    def test_a_remote_node_whose_connection_was_removed(self):
+        self.check([(FAR.replace("$far ", "").replace("location(no1 app node1)", "location(to2 app node2 score=1)") +
+                     "append(nodes node(far uname=far type=remote))", "node2")])
+
     def test_bundles(self):
         self.check([(BUNDLE + "$fencing", "node2"),
                     (BUNDLE + "constraints(location(no2 box node2)) $fencing", None,
