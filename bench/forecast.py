@@ -37,7 +37,8 @@ def node_state(node: int, nodes: int, resources: int) -> str:
 def make_cib(nodes: int, resources: int) -> str:
     numbers = range(1, nodes + 1)
     return (f'<cib validate-with="pacemaker-3.0" admin_epoch="{resources}" epoch="1" num_updates="0" have-quorum="1"><configuration>'
-            '<crm_config><cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>'
+            '<crm_config><cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/>'
+            '<nvpair id="q" name="no-quorum-policy" value="ignore"/></cluster_property_set>'  # Corosync has only node1
             "</crm_config><nodes>" + "".join(f'<node id="{n}" uname="node{n}"/>' for n in numbers) + "</nodes><resources>" +
             "".join(f'<primitive id="r{r}" class="ocf" provider="pacemaker" type="Dummy"><operations>'
                     f'<op id="m{r}" name="monitor" interval="10s"/></operations></primitive>' for r in range(resources)) +
