@@ -44,8 +44,11 @@ static void emit_risk(struct model *m, const struct group *g, const json_t *entr
     const char *node = forecast_text(entry, "node"), *next = forecast_text(entry, "would_run_on");
     const bool is_at_risk = entry && is_entry_at_risk(g, entry);
     _cleanup_(property_table_fini) struct property_table values = {0};
+    const char *outcome = forecast_text(entry, "outcome");
+    const bool is_plain = strcmp(outcome, "down") == 0 || strcmp(outcome, "unknown") == 0;
     _cleanup_free_ char *detail =
         !entry       ? strdup("it does not run")
+        : is_plain   ? strdup(forecast_text(entry, "summary"))
         : *next      ? text_format("after the loss of %s it would run on %s", node, next)
         : is_at_risk ? text_format("it would not survive the loss of %s: %s", node,
                                    forecast_text(entry, "summary"))
