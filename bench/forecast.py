@@ -6,11 +6,13 @@ One node runs only Pacemaker's CIB manager, which holds the CIB of a made-up clu
 
 import json
 import os
+import shutil
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 from typing import Any
 
 KEY = "00000000-0000-0000-0000-000000000000"
@@ -129,9 +131,32 @@ def measure_in_node() -> None:
             manager.kill()
 
 
+def count_runs_of_moves(lab: list[str], build: str) -> None:
+    """Counts the runs that simulate a transition. Forecasts and causes only plan one."""
+    with tempfile.TemporaryDirectory() as folder:
+        runs, wrapper = Path(folder, "runs"), Path(folder, "crm_simulate")
+        wrapper.write_text(f'#!/bin/sh\necho "$*" >>{runs}\nexec {shutil.which("crm_simulate")} "$@"\n')
+        wrapper.chmod(0o755)
+
+        def run(*arguments: str) -> None:
+            subprocess.run([*lab, *arguments], check=True, stdout=subprocess.DEVNULL,
+                           env={**os.environ, "BUILD": build, "PATH": f"{folder}:{os.environ['PATH']}"})
+        run("up", "2")
+        try:
+            run("node1", "clusport", "group", "create", "app")
+            for node in "node1", "node2":  # One of them leads.
+                run(node, "crm_resource", "--wait")
+                runs.write_text("")
+                run(node, "clusport", "group", "move", "app")
+                print(f"runs of the scheduler for a move requested on {node}: {runs.read_text().count('--simulate')}", flush=True)
+        finally:
+            run("down")
+
+
 def main() -> None:
     own = os.path.realpath(__file__)
     lab = [os.path.join(os.path.dirname(own), "../tools/lab"), "--name", f"bench-{os.getpid()}"]
+    count_runs_of_moves(lab, os.path.realpath(sys.argv[1]))
     subprocess.run([*lab, "up", "1"], check=True, env={**os.environ, "BUILD": os.path.realpath(sys.argv[1])}, stdout=subprocess.DEVNULL)
     try:
         subprocess.run([*lab, "node1", own, "--in-node"], check=True)

@@ -26,6 +26,7 @@ struct engine_action {
 struct engine_preview {
     /* `text` is the JSON of ClusportPreviewRequest(), or after an error a sentence for people, "" or NULL. */
     void (*done)(struct engine_preview *p, uint32_t code, const char *text);
+    uint64_t token; /* the engine may set it for a move, whose command then needs no second check */
 };
 
 struct engine_host {

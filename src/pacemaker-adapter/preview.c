@@ -49,6 +49,7 @@ struct preview {
     struct placement *before, *after;
     struct scheduler_job *job;
     guint idle;
+    int64_t token; /* plan_move_token(), or 0 for other requests */
 };
 
 struct preview_runner {
@@ -86,20 +87,21 @@ static void schedule_preview(struct preview *v)
 
 /* Takes the reference to `actions`, which is NULL for a refusal. */
 static void report_preview(const struct preview_runner *runner, int64_t number, uint32_t code,
-                           const char *reason, json_t *actions)
+                           const char *reason, json_t *actions, int64_t token)
 {
     json_t *result = actions ? json_must(json_pack("{s:o}", "actions", actions)) : NULL;
     report_output_line(runner->output,
-                       json_pack("{s:s, s:I, s:I, s:s, s:o*}", "report", "answer", "request",
+                       json_pack("{s:s, s:I, s:I, s:s, s:o*, s:o*}", "report", "answer", "request",
                                  (json_int_t)number, "code", (json_int_t)code, "reason",
-                                 reason ? reason : "", "result", result));
+                                 reason ? reason : "", "result", result, "token",
+                                 actions && token ? json_integer(token) : NULL));
 }
 
 static void answer_preview(struct preview *v, uint32_t code, const char *reason, json_t *actions)
 {
     GQueue *previews = &v->runner->previews;
     struct preview *next = g_queue_peek_nth(previews, MAX_RUNNING_PREVIEWS);
-    report_preview(v->runner, v->number, code, reason, actions);
+    report_preview(v->runner, v->number, code, reason, actions, v->token);
     g_queue_remove(previews, v);
     preview_free(v);
     if (next)
@@ -198,6 +200,7 @@ static void plan_first_part(struct preview *v)
     request_intent_init(&v->intent, real, v->then ? v->then : v->in);
     v->before = placement_create(real->state);
     if (v->plan.move && json_object_get(v->in, "group")) {
+        v->token = plan_move_token(&v->plan);
         v->copy = plan_preview_move(&v->plan);
         simulate_copy(v, PREVIEW_MOVING);
     } else {
@@ -347,12 +350,12 @@ void preview_runner_handle(struct preview_runner *runner, const json_t *in)
     json_t *then = json_object_get(in, "then");
     if (!can_be_previewed(of, then)) {
         report_preview(runner, number, ERR_INVALID_PARAMETER,
-                       "the adapter has no preview of this request", NULL);
+                       "the adapter has no preview of this request", NULL, 0);
         return;
     }
     if (runner->previews.length == MAX_PREVIEWS) {
         report_preview(runner, number, ERR_CAN_NOT_COMPLETE,
-                       "too many previews are waiting; try again later", NULL);
+                       "too many previews are waiting; try again later", NULL, 0);
         return;
     }
     struct preview *v = g_new0(struct preview, 1);

@@ -537,7 +537,9 @@ static void on_forecast(struct scheduler_result *result, void *context)
 /* Without a forecast the move is tried. */
 static void foresee_move(struct adapter_request *r)
 {
-    xmlDoc *preview = plan_preview_move(&r->plan);
+    const bool is_previewed =
+        json_integer_value(json_object_get(r->in, "token")) == plan_move_token(&r->plan);
+    xmlDoc *preview = is_previewed ? NULL : plan_preview_move(&r->plan);
     r->plan.has_forecast = true;
     if (!preview ||
         !scheduler_run(preview, (struct scheduler_options){.executes = true}, on_forecast, r))

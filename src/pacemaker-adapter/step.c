@@ -155,7 +155,7 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer step)
 }
 
 /* crm_resource could otherwise act long after the next leader has answered. pcs must finish, to leave all nodes alike. */
-static void end_with_adapter(_unused_ void *unused)
+static void tie_tool_to_adapter(_unused_ void *unused)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
 }
@@ -171,8 +171,8 @@ static void run_tool(struct running_step *s)
     if (g_spawn_async_with_pipes(NULL, (gchar **)argv, NULL,
                                  G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
                                      G_SPAWN_STDOUT_TO_DEV_NULL,
-                                 s->plan->evicts ? NULL : end_with_adapter, NULL, &pid, NULL, NULL,
-                                 &s->errors, &error)) {
+                                 s->plan->evicts ? NULL : tie_tool_to_adapter, NULL, &pid, NULL,
+                                 NULL, &s->errors, &error)) {
         g_child_watch_add(pid, on_exit_of_tool, s);
         return;
     }

@@ -28,6 +28,8 @@ struct client {
     int ports_fd;                /* the client's page of port counters, or -1 */
     struct feed_wake_word *wake; /* the wake word of its user, or NULL */
     char *request_reason;        /* the reason that it has given for its requests, or NULL */
+    uint64_t preview_token;      /* engine_preview.token of its last preview */
+    int64_t preview_ms;          /* monotonic time of that preview */
     char holder[HOLDER_SIZE];    /* its name as a holder of readers, or "" if it never was one */
 };
 

@@ -90,6 +90,8 @@ bool waits_take_answer(struct adapter_waits *all, const struct engine_host *host
         at = &(*at)->next;
     if (!*at)
         return false;
+    if ((*at)->preview)
+        (*at)->preview->token = (uint64_t)json_integer_value(json_object_get(answer, "token"));
     if (code || !(*at)->preview)
         end_wait(at, host, code, reported_text(answer, "reason"));
     else if (!json_is_object(json_object_get(answer, "result")))

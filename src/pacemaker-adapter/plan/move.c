@@ -14,6 +14,8 @@
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/run.h"
 
+#define TOKEN_DIGITS 15 /* hexadecimal ones that fit into a JSON integer */
+
 /* ---- what keeps a group away from a node ---- */
 
 /* Returns whether r moves with the group: it is one of its resources, or its anchor. */
@@ -246,6 +248,19 @@ xmlDoc *plan_preview_move(const struct plan *p)
     xmlFreeNode(added);
     xmlFreeDoc(doc);
     return NULL;
+}
+
+int64_t plan_move_token(const struct plan *p)
+{
+    const xmlNode *cib = p->snapshot->tree;
+    const struct cib_version version = cib_version_of(cib);
+    g_autofree char *text =
+        g_strdup_printf("%s %s %" PRId64 " %" PRId64 " %" PRId64, json_field_text(p->in, "group"),
+                        json_field_text(p->in, "node"), version.admin_epoch, version.epoch,
+                        cib_number(cib_attribute(cib, "num_updates"), 0));
+    g_autofree char *hex = g_compute_checksum_for_string(G_CHECKSUM_SHA256, text, -1);
+    hex[TOKEN_DIGITS] = '\0';
+    return g_ascii_strtoll(hex, NULL, 16) + 1;
 }
 
 bool plan_end_move_in(const struct plan *p, const xmlNode *cib)

@@ -9,6 +9,9 @@
 void plan_move(struct plan *p);
 /* Returns a copy of the CIB with the constraint, for a forecast, or NULL if out of memory. */
 xmlDoc *plan_preview_move(const struct plan *p);
+/* Returns a positive number that stands for this move on this version of the CIB, on any node. A request that has the token of its
+ * preview needs no forecast of its own. */
+int64_t plan_move_token(const struct plan *p);
 /* Removes the constraint of the move from a copy of the CIB. Returns whether it was there. */
 bool plan_end_move_in(const struct plan *p, const xmlNode *cib);
 /* Compares a forecast with the request, and sets an error if the group would not arrive or not stay. Returns whether a second

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "engine/pacemaker/mismatch.h"
 #include "engine/unused_state.h"
@@ -238,6 +239,8 @@ static void on_previewed(struct engine_preview *preview, uint32_t code, const ch
 {
     struct request *r = container_of(preview, struct preview_call, preview)->request;
     struct private_PreviewRequest *a = r->args;
+    r->client->preview_token = preview->token;
+    r->client->preview_ms = clock_now_ms(CLOCK_MONOTONIC);
     if (!code)
         code = request_set_bytes(r, text, strlen(text), &a->preview);
     else if (text && *text)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "service/ops/codes.h"
 #include "service/request.h"
@@ -40,11 +41,16 @@ OPERATION(GetGroupId)
     return g ? request_set_text(r, g->o.id, &a->id) : ERR_GROUP_NOT_AVAILABLE;
 }
 
+#define PREVIEW_VALID_MS 5000 /* rules with dates can change the outcome of a move */
+
 static uint32_t group_command(const struct request *r, const struct rpc_context *group,
                               enum command_kind kind, struct model_command *command)
 {
     if (!group_of(r, group))
         return ERR_GROUP_NOT_AVAILABLE;
+    if (kind == COMMAND_MOVE_GROUP &&
+        clock_now_ms(CLOCK_MONOTONIC) - r->client->preview_ms < PREVIEW_VALID_MS)
+        command->revision = r->client->preview_token;
     command->kind = kind;
     command->object_id = payload_of(group)->id;
     return ERR_SUCCESS;

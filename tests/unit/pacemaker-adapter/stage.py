@@ -39,6 +39,8 @@ fi
 while [ "$1" != --xml-file ]; do shift; done
 exec <"$2"
 while [ "$1" != --save-output ]; do shift; done
+echo '<transition_graph/>' >"$4"
+echo '<pacemaker-result/>'
 set -- "$2" forecast.*
 [ -e "$2" ] || exit 1
 { tr -d '\n' | sed 's/<status.*//'; cat "$2"; echo '</cib>'; } >"$1"
@@ -232,6 +234,8 @@ class Stage:
             elif kind == "answer" and report["request"] < 0:
                 self.note(f"ends its own request: {ERRORS[report['code']]}")
             elif kind == "answer":
+                if "token" in report:
+                    self.ids["last-token"] = report["token"]
                 if not self.is_journal_slow:
                     self.intents.pop(report["request"], None)
                 late = f" to {self.request_number - report['request']} before" if report["request"] != self.request_number else ""
