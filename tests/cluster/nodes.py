@@ -45,14 +45,14 @@ class Nodes(unittest.TestCase):
     """The nodes, and how tests ask them and do something to them."""
 
     nodes = NODES
-    build = BUILD  # the nodes begin with this one
+    lab_build = BUILD  # the nodes begin with this one
     lab_options = ()  # with "--untidy", name_of() and node_of() translate between the lab's names and the cluster's
     # The lab begins with an old schema. Pacemaker 3 converts that in each run of the scheduler, which takes five times as long.
     has_newest_schema = False
 
     @classmethod
     def setUpClass(cls):
-        lab("up", str(len(cls.nodes)), *cls.lab_options, build=cls.build, check=True)
+        lab("up", str(len(cls.nodes)), *cls.lab_options, build=cls.lab_build, check=True)
         if cls.has_newest_schema:
             lab("node1", "cibadmin", "--upgrade", "--force", check=True)
 

@@ -204,7 +204,7 @@ class Upgrade(UnderLoad):
     """A released leader may repeat or abandon a request. So while a node is replaced, the programs have to get answers, but not the
     right ones. New programs with new objects must then get the right ones from each mixture of versions."""
 
-    build = os.environ.get("CLUSPORT_RELEASED")
+    lab_build = os.environ.get("CLUSPORT_RELEASED")
 
     def test_rolling_upgrade(self):
         for node in self.nodes:
