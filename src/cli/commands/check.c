@@ -285,7 +285,8 @@ static int check_groups(struct cli *cli, const char *only, const struct check_op
     const json_t *groups = json_object_get(forecast, "groups");
     const bool is_current = strcmp(json_text_field(forecast, "state"), "current") == 0;
     const struct check_counts counts = count_outcomes(groups);
-    const size_t doubts = counts.unknown + json_array_size(json_object_get(forecast, "warnings"));
+    const size_t doubts = counts.unknown + json_array_size(json_object_get(forecast, "warnings")) +
+                          json_object_size(json_object_get(forecast, "other_stops"));
     int exit_code =
         counts.down + counts.at_risk > 0 || (o->is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
     if (cli->json) {

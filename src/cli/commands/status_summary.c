@@ -136,15 +136,15 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
         else if (json_object_get(row, "down") && !row_has_state(row, "Failed"))
             add_down_problem(problems, status, row);
     }
-    json_array_foreach(resources, i, row)
-    {
-        if (is_note_a_problem(cluster, row))
-            add_problem(problems, status, "resource", row);
-    }
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
         if (json_is_true(json_object_get(row, "at_risk")) && !json_object_get(row, "down"))
             add_risk_problem(problems, status, row);
+    }
+    json_array_foreach(resources, i, row)
+    {
+        if (is_note_a_problem(cluster, row))
+            add_problem(problems, status, "resource", row);
     }
     return problems;
 }

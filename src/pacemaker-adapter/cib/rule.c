@@ -285,7 +285,7 @@ static bool evaluate_rule(const xmlNode *rule, const struct cib_subject *about, 
         if (cib_is(e, "rule"))
             holds = evaluate_rule(e, about, references);
         else if (cib_is(e, "date_expression"))
-            holds = date_holds(e, about->now, &changes);
+            holds = !about->ignores_dates && date_holds(e, about->now, &changes);
         else if (cib_is(e, "expression"))
             holds = about->node_holds ? about->node_holds(e, about->node) : node_matches(e, about);
         else if (cib_is(e, "rsc_expression"))

@@ -19,6 +19,7 @@ struct cib_subject {
     /* If set, this decides expressions about a node from all its attributes, instead of only its name and id. */
     bool (*node_holds)(const xmlNode *expression, const void *node);
     const void *node;
+    bool ignores_dates;    /* no date expression holds */
     bool ignores_policies; /* options in ClusPort's policy sets do not count */
 };
 

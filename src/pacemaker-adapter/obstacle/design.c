@@ -26,6 +26,14 @@ static bool has_time_rule(const struct obstacle_search *s, const char *id)
     return false;
 }
 
+/* A rule can have a date and yet hold for another reason, as in "no ping, or at night". */
+static bool is_banned_at_all_times(struct obstacle_search s, const char *id)
+{
+    s.ignores_dates = true;
+    const struct obstacle ban = obstacle_find_ban(&s);
+    return ban.kind == OBSTACLE_CONSTRAINT && g_strcmp0(ban.subject, id) == 0;
+}
+
 /* Returns whether only time rules and maintenance keep the resource away from the node. */
 static bool is_closed_by_design(const struct obstacle_search *s, const struct obstacle_need *need,
                                 const struct cib_node *n)
@@ -34,7 +42,8 @@ static bool is_closed_by_design(const struct obstacle_search *s, const struct ob
     for (guint i = 0; i < obstacles->len; i++) {
         const struct obstacle *o = &g_array_index(obstacles, struct obstacle, i);
         if (o->kind != OBSTACLE_MAINTENANCE &&
-            !(o->kind == OBSTACLE_CONSTRAINT && has_time_rule(s, o->subject)) &&
+            !(o->kind == OBSTACLE_CONSTRAINT && has_time_rule(s, o->subject) &&
+              !is_banned_at_all_times(*s, o->subject)) &&
             !(o->kind == OBSTACLE_NOT_CHOSEN && has_time_rule(s, NULL)))
             return false;
     }

@@ -22,6 +22,7 @@ struct obstacle_search {
     const GArray *ties;          /* obstacle_find_ties() of `r`, where it is needed */
     const GArray *lifted;        /* struct obstacle: bans that do not count; may be NULL */
     bool is_for_promotion;       /* bans of the promoted role count too */
+    bool ignores_dates;          /* no date expression of a location holds */
 };
 
 static inline struct obstacle_search obstacle_search_for(const struct cluster_state *state,

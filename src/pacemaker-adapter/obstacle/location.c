@@ -96,8 +96,10 @@ static bool read_location(const struct obstacle_search *s, const xmlNode *constr
                           int64_t *ret_score)
 {
     const struct location_rule context = {s, cib_attribute(constraint, "rsc-pattern")};
-    const struct cib_subject about = {
-        .now = s->state->now, .node = &context, .node_holds = holds_for_node};
+    const struct cib_subject about = {.now = s->state->now,
+                                      .node = &context,
+                                      .node_holds = holds_for_node,
+                                      .ignores_dates = s->ignores_dates};
     const char *node = cib_attribute(constraint, "node");
     if (node) {
         *ret_score = cib_number(cib_attribute(constraint, "score"), 0);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/apply.h"
+#include "pacemaker-adapter/cib/edit.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/agents.h"
@@ -289,8 +290,26 @@ static bool stops_elsewhere(const struct outcome *o, const struct risk_group *g)
            simulated_cib_host_of(missing->owner)->online;
 }
 
-/* A group may stop elsewhere to make room for one that fails over, or because it depends on it. The entry of that one names it.
- * Any other stop is a risk of its own. */
+/* Returns whether the group stops because something that it needs would not run. PRE: stops_elsewhere(). */
+static bool loses_prerequisite(const struct outcome *o, const struct risk_group *g)
+{
+    const struct risk_view *after = choose_simulation(o, g);
+    const char *id = risk_group_find_lost(g, after->state, o->lost)->id;
+    const struct cib_edit search = {.configuration = cib_first(after->cib, "configuration")};
+    const xmlNode *own = cib_resource_xml(&search, id);
+    g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    if (own)
+        obstacle_add_need(after->state, after->cib, own, g->is_promoted, needs);
+    obstacle_add_partners(after->state, after->cib, needs);
+    NEEDS_FOREACH(need, needs)
+    {
+        if (need->needed_by)
+            return true;
+    }
+    return false;
+}
+
+/* A group may stop elsewhere to make room for one that fails over, whose entry then names it. Any other stop is a risk of its own. */
 static void judge_loss(const struct assessment *a, const struct outcome *o)
 {
     bool has_groups = false, has_failover = false;
@@ -309,7 +328,8 @@ static void judge_loss(const struct assessment *a, const struct outcome *o)
     GROUPS_FOREACH(g, a)
     {
         if (a->entries[g - a->groups].fate < FATE_STAYS_DOWN &&
-            (risk_group_is_on(g, o->lost) || (counts_stops && stops_elsewhere(o, g))))
+            (risk_group_is_on(g, o->lost) ||
+             (stops_elsewhere(o, g) && (counts_stops || loses_prerequisite(o, g)))))
             judge_group(a, o, g);
     }
     /* Nothing stops, but Pacemaker would recover nothing until that node is fenced. */

@@ -252,6 +252,16 @@ class Risks(unittest.TestCase):
         self.outcomes([(DATABASE + REPLICAS + more, {"all": "continues"}) for more in (
             "transient(2 master-db=5)", "constraints(rsc_ticket(t rsc=all rsc-role=Promoted ticket=site))")])
 
+    def test_a_date_that_does_not_decide_is_no_design(self):
+        self.outcomes([("resources(app) constraints(rsc_location(ban rsc=app rule(r score=-INFINITY boolean-op=or "
+                        "expression(e attribute=ping operation=not_defined) date_expression(d operation=lt end=2020-01-01))))",
+                        {"app": "down"})])
+
+    def test_another_failover_does_not_excuse_a_stop(self):
+        self.outcomes([("resources(app pin late) app,pin@1(runs) late@2(runs) rsc_defaults(meta_attributes(m resource-stickiness=9)) "
+                        "constraints(location(no2 pin node2) location(no3 pin node3) rsc_order(o first=pin then=late))",
+                        {"app": "moves", "pin": "stays-down", "late": "stays-down"})])
+
     def test_agents_that_decide_after_the_loss(self):
         def database(agent, parameters=""):
             sketch = (DATABASE.replace(STATEFUL, f"{STATEFUL} parameters({parameters})") + "ip@1(runs) transient(1 master-db=10000) "
