@@ -251,7 +251,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * does not occur. With Pacemaker and a leader newer than 1.0, a group also has an "outcome": "moves", "continues" (other
  * instances remain), "stays-down", "unknown" (an agent decides after the loss, and "would_run_on" is only a candidate) or "down"
  * (it should run and does not, or has no promoted instance; "node" is "").
- *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer
+ *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer.
+ *                   Otherwise the nodes get 3 more seconds to look for the resources' files, which may add warnings of the
+ *                   kinds "missing-file" and "files-unchecked"
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
                                                   LPSTR *ppszForecast);

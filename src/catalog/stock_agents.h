@@ -34,6 +34,11 @@ struct stock_agent {
     struct {
         const char *before, *parameter, *after;
     } missing;
+    /* The parameters that name its program and its configuration file. `usual` is the common default, or NULL. */
+    struct {
+        const char *parameter, *usual;
+    } files[2];
+    const char *provides; /* parameter with a path that its start mounts or creates, or NULL */
     enum late_decision late_decision;
     enum fence_method fence_method;
     const char *hosts_parameter; /* parameter with the nodes that a fence device lists, or NULL */

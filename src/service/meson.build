@@ -1,13 +1,13 @@
 service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', 'ops/control_node.c', 'security_descriptor.c', 'node/disk.c', 'node/disk_signature.c',
-  'explain.c', 'explain_limit.c', 'forgotten_engine.c', 'node/hardware.c', 'identity.c', 'journal_reader.c', 'ops/key_view.c', 'listen.c', 'load.c', 'main.c', 'node/node_work.c', 'old_library.c',
-  'ops/cluster.c', 'ops/control.c', 'ops/enum_ex.c', 'ops/forecast.c', 'ops/group.c', 'ops/group_set.c', 'ops/incident.c',
+  'explain.c', 'explain_limit.c', 'forgotten_engine.c', 'node/find_files.c', 'node/hardware.c', 'identity.c', 'journal_reader.c', 'ops/key_view.c', 'listen.c', 'load.c', 'main.c', 'node/node_work.c', 'old_library.c',
+  'ops/cluster.c', 'ops/control.c', 'ops/enum_ex.c', 'ops/forecast.c', 'ops/forecast_files.c', 'ops/group.c', 'ops/group_set.c', 'ops/incident.c',
   'ops/journal.c', 'ops/network.c', 'ops/node.c',
   'ops/notify.c', 'ops/private.c', 'ops/reader.c', 'ops/registry.c', 'ops/remote.c', 'ops/resource.c', 'ops/resource_type.c',
   'options.c', 'own_request.c', 'pipeline.c', 'pipeline_follow.c', 'pipeline_life.c', 'pipeline_quorum.c',
   'recover.c', 'request.c', 'ops/rpc_port.c',
   'running.c', 'set_aside.c', 'shutdown.c', 'state_folder.c', 'status.c')
 service_args = ['-DVERSION="@0@"'.format(meson.project_version())]
-service_needs = [base_dep, worker_dep, change_dep, model_dep, journal_dep, feed_dep, port_dep,
+service_needs = [base_dep, catalog_dep, worker_dep, change_dep, model_dep, journal_dep, feed_dep, port_dep,
   rpc_server_dep, agent_dep, engine_dep, systemd_dep, jansson_dep, threads_dep]
 service_sources += release_source
 clusportd = executable('clusportd', service_sources, c_args: service_args, include_directories: include_dir,

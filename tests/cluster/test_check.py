@@ -281,6 +281,29 @@ class TwoNodes(Losses):
         self.build(dummy("app") + dummy("banned"), at("banned", "node2"), on_node1=("app", "banned"))
         self.compare({"app": "node2", "banned": {"constraint"}}, cured=["banned"])
 
+    def test_file_that_the_standby_lacks(self):
+        def daemon(name, program):
+            return primitive(name, "ocf:heartbeat:anything", binfile=program, cmdline_options="infinity")
+
+        def warnings(*options):
+            answer = json.loads(self.attempt("node1", "check", "--format", "json", *options).stdout or "{}")
+            if answer.get("state") != "current":
+                return None
+            return [(each["node"], each["text"]) for each in answer["warnings"] if "file" in each["kind"]]
+
+        def expect(expected, *options):
+            until(lambda: warnings(*options) == expected, lambda: f"{expected}, and not {warnings(*options)}")
+
+        install = "mkdir /run/app-local && ln -s /bin/sleep /run/app-local/sleep"
+        self.shell("node1", install)
+        link = primitive("link", "ocf:heartbeat:symlink", link="/run/app", target="/bin")
+        self.build(f'<group id="app">{link}{daemon("provided", "/run/app/sleep")}{daemon("local", "/run/app-local/sleep")}</group>',
+                   on_node1=["app"])
+        expect([("node2", "/run/app-local/sleep of resource local is missing here, but exists on node1")])
+        expect([], "--timeout", "0")
+        self.shell("node2", install)
+        expect([])
+
 
 class QuorumDevice(Losses):
     nodes = ["node1", "node2"]

@@ -54,7 +54,9 @@ static void run_node_work(struct worker_job *job)
     struct node_job *w = container_of(job, struct node_job, job);
     struct node_question q = {.options = w->service->options};
     int r = node_question_decode(&w->question, &q);
-    const node_work work = q.code == DESCRIBE_AGENT ? describe_agent : control_work(q.code);
+    const node_work work = q.code == DESCRIBE_AGENT ? describe_agent
+                           : q.code == FIND_FILES   ? find_files
+                                                    : control_work(q.code);
     if (w->is_answered)
         w->code = ERR_SUCCESS;
     else if (r < 0)

@@ -9,7 +9,7 @@
  * thread does the work. A question for the program's own node runs on such a thread too. */
 
 struct node_question {
-    uint32_t code;                    /* a control code, DESCRIBE_AGENT or DESCRIBE_WATCH */
+    uint32_t code;                    /* a control code, or one of the codes below */
     struct property_table properties; /* private properties of the resource */
     const void *input;
     size_t input_size;
@@ -24,6 +24,11 @@ typedef uint32_t (*node_work)(const struct node_question *q, struct buffer *answ
 uint32_t describe_agent(const struct node_question *q, struct buffer *answer);
 /* Asks what the node watches for a resource. `input` is its id, without a NUL. The answer is a text with a NUL. */
 #define DESCRIBE_WATCH 1
+/* Asks which files exist. `input` is JSON: "names" has absolute paths and agents, and "provided" the paths whose contents are
+ * skipped. The answer has a byte for each name. */
+#define FIND_FILES 2
+enum file_presence { PRESENCE_UNKNOWN, PRESENCE_FOUND, PRESENCE_MISSING, PRESENCE_SKIPPED };
+uint32_t find_files(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

@@ -9,6 +9,7 @@
 #include "model/forecast.h"
 #include "model/json_text.h"
 #include "service/forgotten_engine.h"
+#include "service/ops/forecast_files.h"
 #include "service/request.h"
 
 /* The operations that say what would happen: after the loss of a node, and after a request. */
@@ -76,17 +77,16 @@ static int add_engine_warning(const struct request *r, json_t *forecast)
     return json_object_update(forecast, unknown);
 }
 
-static uint32_t set_forecast(struct request *r, const char *doubt)
+/* Returns NULL if out of memory. */
+static json_t *build_forecast(const struct request *r, const char *doubt)
 {
-    struct private_GetForecast *a = r->args;
     const struct pipeline *p = r->service->pipeline;
-    _cleanup_(buffer_fini) struct buffer text = {0};
     char leader_id[16];
     snprintf(leader_id, sizeof(leader_id), "%" PRIu32, pipeline_leader(p));
     const struct object *leader = model_object(request_model(r), OBJECT_NODE, leader_id);
     _cleanup_free_ char *mismatch = NULL;
     if (mismatch_describe(request_model(r), NULL, &mismatch) < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
+        return NULL;
     if (pipeline_lacks_only_leader(p))
         doubt = pipeline_no_leader_reason(p);
     else if (!pipeline_knows_states(p))
@@ -95,8 +95,16 @@ static uint32_t set_forecast(struct request *r, const char *doubt)
         doubt = mismatch;
     json_auto_t *forecast =
         forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
-    if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
-        json_text_append(forecast, &text) < 0)
+    if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0)
+        return NULL;
+    return json_incref(forecast);
+}
+
+static uint32_t set_forecast(struct request *r, const json_t *forecast)
+{
+    struct private_GetForecast *a = r->args;
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    if (!forecast || json_text_append(forecast, &text) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return request_set_bytes(r, text.data, text.size, &a->forecast);
 }
@@ -126,10 +134,19 @@ static struct request *forecast_wait_remove(struct forecast_wait *w)
 }
 
 /* Replies at once, because the leader may be the reason that nothing becomes durable. */
+static void reply_with_forecast(struct request *r, const json_t *forecast)
+{
+    request_reply(r, set_forecast(r, forecast));
+}
+
 static void answer_forecast_wait(struct forecast_wait *w, const char *doubt)
 {
     struct request *r = forecast_wait_remove(w);
-    request_reply(r, set_forecast(r, doubt));
+    json_auto_t *forecast = build_forecast(r, doubt);
+    if (text_equal(json_string_value(json_object_get(forecast, "state")), "current"))
+        forecast_compare_files(r, forecast, reply_with_forecast);
+    else
+        reply_with_forecast(r, forecast);
 }
 
 static void on_forecast_wait_gone(_unused_ struct rpc_call *call, void *data)
@@ -192,8 +209,10 @@ PRIVATE_OPERATION(GetForecast)
 {
     struct service *s = r->service;
     if (a->max_wait == 0 || !model_cluster(request_model(r))->is_mirror ||
-        !pipeline_knows_states(s->pipeline))
-        return set_forecast(r, NULL);
+        !pipeline_knows_states(s->pipeline)) {
+        json_auto_t *stored = build_forecast(r, NULL);
+        return set_forecast(r, stored);
+    }
     struct forecast_wait *w = request_alloc(r, sizeof(*w));
     if (!w || sd_event_add_time_relative(s->loop, &w->timeout, CLOCK_MONOTONIC,
                                          (uint64_t)MIN(a->max_wait, LONGEST_WAIT_MS) * 1000, 1000,
