@@ -82,7 +82,7 @@ class Losses(Nodes):
         result = lab(node, "sh", "-c", command, capture_output=True)
         self.assertEqual(result.returncode, 0, f"{command}: {result.stdout}{result.stderr}")
 
-    def build(self, resources, constraints="", on_node1=()):
+    def create_all(self, resources, constraints="", on_node1=()):
         """Creates all in one change, so that each resource starts where it is meant to."""
         preferences = "".join(at(name, "node1", "500") for name in on_node1)
         self.inside("node1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-text",
@@ -158,7 +158,7 @@ class Losses(Nodes):
 
 class ThreeNodes(Losses):
     def test_old_failure_and_forgotten_ban(self):
-        self.build(f'<group id="web">{dummy("web.ip")}{dummy("web.app", migration_threshold=2)}</group>' + dummy("db"),
+        self.create_all(f'<group id="web">{dummy("web.ip")}{dummy("web.app", migration_threshold=2)}</group>' + dummy("db"),
                    at("db", "node3", "10"), on_node1=("web", "db"))
         self.fail_on("node2", "web.app", 2)
         self.inside("node1", "crm_resource", "--ban", "--resource", "web", "--node", "node3")
@@ -172,7 +172,7 @@ class ThreeNodes(Losses):
                     "rider": {"constraint", "dependency"}, "late": {"constraint", "dependency"}, "relaxed": "node3", "horse": "node3",
                     "jockey": "node3", "counted": "node2", "unmanaged": {"unmanaged"}, "serviced": {"maintenance"},
                     "restored": {"maintenance"}}
-        self.build("".join(dummy(name, migration_threshold=3) for name in expected) + dummy("rival", priority=10),
+        self.create_all("".join(dummy(name, migration_threshold=3) for name in expected) + dummy("rival", priority=10),
                    only("banned", "node1") + at("shy", "node2", "-1") + at("shy", "node3", "-1") +
                    ruled("rule", '<expression id="ping" attribute="ping" operation="not_defined"/>') +
                    ruled("dated", '<date_expression id="future" operation="lt" end="2101-01-01"/>') +
@@ -194,7 +194,7 @@ class ThreeNodes(Losses):
         self.set_option("node1", "placement-strategy", "utilization")
         self.shell("node1", "for node in node1 node2; do for name in ram cpu; do "
                    "crm_attribute --node $node --utilization --name $name --update 1; done; done")
-        self.build(promotable("sql") + promotable("stuck") + dummy("address") + sized("ram-big", priority=10) + sized("ram-small") +
+        self.create_all(promotable("sql") + promotable("stuck") + dummy("address") + sized("ram-big", priority=10) + sized("ram-small") +
                    sized("cpu-low") + sized("cpu-high", priority=10),
                    "".join(at(name, "node1", "500", 'role="Master"') for name in ("sql", "stuck")) + at("sql", "node2", more='role="Master"') +
                    at("stuck", "node2", more='role="Master"') + at("stuck", "node3") + beside("address", "sql", more='with-rsc-role="Master"') +
@@ -205,7 +205,7 @@ class ThreeNodes(Losses):
 
     def test_states_of_nodes(self):
         self.set_option("node1", "node-health-strategy", "migrate-on-red")
-        self.build(dummy("paused") + dummy("serviced"), at("paused", "node3") + at("serviced", "node2"), on_node1=("paused", "serviced"))
+        self.create_all(dummy("paused") + dummy("serviced"), at("paused", "node3") + at("serviced", "node2"), on_node1=("paused", "serviced"))
         self.shell("node1", "clusport node pause node2 --drain && crm_attribute --node node3 --name maintenance --update true && "
                    "attrd_updater --node node3 --name '#health-disk' --update red")
         kinds = {"standby", "maintenance", "health", "constraint"}
@@ -221,17 +221,17 @@ class ThreeNodes(Losses):
         self.compare({**expected, "owned": "node3"}, cured=["closed"])
 
     def test_asymmetric_cluster(self):
-        self.build(dummy("chosen") + dummy("alone"), at("chosen", "node3", "0") + at("fencing", "node2", "0"), on_node1=("chosen", "alone"))
+        self.create_all(dummy("chosen") + dummy("alone"), at("chosen", "node3", "0") + at("fencing", "node2", "0"), on_node1=("chosen", "alone"))
         self.set_option("node1", "symmetric-cluster", "false")
         self.compare({"chosen": "node3", "alone": {"constraint"}}, cured=["alone"])
 
     def test_maintenance_mode(self):
-        self.build(dummy("app"), on_node1=["app"])
+        self.create_all(dummy("app"), on_node1=["app"])
         self.clusport("node1", "cluster", "maintenance", "on")
         self.compare({"app": {"maintenance"}}, "left", cured=["app"])
 
     def test_fence_device_is_disabled(self):
-        self.build(dummy("app"), on_node1=["app"])
+        self.create_all(dummy("app"), on_node1=["app"])
         self.clusport("node1", "resource", "offline", "fencing", "--wait")
         self.compare({"app": {"fencing"}}, "failed", cured=["app"])
 
@@ -247,29 +247,29 @@ class ThreeNodes(Losses):
         until(lambda: warns() is False)
 
     def test_only_the_lost_node_has_the_fence_device(self):
-        self.build(dummy("app"), only("fencing", "node1"), on_node1=["app"])
+        self.create_all(dummy("app"), only("fencing", "node1"), on_node1=["app"])
         self.compare({"app": {"fencing"}}, "failed", cured=["app"])
 
     def test_fence_device_is_for_other_nodes(self):
-        self.build(dummy("app"), on_node1=["app"])
+        self.create_all(dummy("app"), on_node1=["app"])
         setting = "crm_resource --resource fencing --set-parameter {} --parameter-value {}"
         self.shell("node1", setting.format("pcmk_host_list", "node2,node3") + " && " + setting.format("pcmk_host_check", "static-list"))
         self.addCleanup(self.shell, "node2", setting.format("pcmk_host_check", "none"))
         self.compare({"app": {"fencing"}}, "failed")
 
     def test_fencing_is_off(self):
-        self.build(dummy("app"), at("app", "node2"), on_node1=["app"])
+        self.create_all(dummy("app"), at("app", "node2"), on_node1=["app"])
         self.set_option("node1", "stonith-enabled", "false")
         self.compare({"app": "node3"}, "left")
 
     def test_shutdown_lock_without_fencing(self):
-        self.build(dummy("app"), on_node1=["app"])
+        self.create_all(dummy("app"), on_node1=["app"])
         self.set_option("node1", "stonith-enabled", "false")
         self.set_option("node1", "shutdown-lock", "true")
         self.compare({"app": {"fencing"}}, "left", cured=["app"])
 
     def test_another_node_is_down(self):
-        self.build(dummy("app"), on_node1=["app"])
+        self.create_all(dummy("app"), on_node1=["app"])
         lab("kill", "node3", check=True)
         self.compare({"app": {"quorum", "down"}}, "no quorum")
 
@@ -278,7 +278,7 @@ class TwoNodes(Losses):
     nodes = ["node1", "node2"]
 
     def test_one_node_is_enough(self):
-        self.build(dummy("app") + dummy("banned"), at("banned", "node2"), on_node1=("app", "banned"))
+        self.create_all(dummy("app") + dummy("banned"), at("banned", "node2"), on_node1=("app", "banned"))
         self.compare({"app": "node2", "banned": {"constraint"}}, cured=["banned"])
 
     def test_file_that_the_standby_lacks(self):
@@ -297,8 +297,8 @@ class TwoNodes(Losses):
         install = "mkdir /run/app-local && ln -s /bin/sleep /run/app-local/sleep"
         self.shell("node1", install)
         link = primitive("link", "ocf:heartbeat:symlink", link="/run/app", target="/bin")
-        self.build(f'<group id="app">{link}{daemon("provided", "/run/app/sleep")}{daemon("local", "/run/app-local/sleep")}</group>',
-                   on_node1=["app"])
+        self.create_all(f'<group id="app">{link}{daemon("provided", "/run/app/sleep")}{daemon("local", "/run/app-local/sleep")}</group>',
+                        on_node1=["app"])
         expect([("node2", "/run/app-local/sleep of resource local is missing here, but exists on node1")])
         expect([], "--timeout", "0")
         self.shell("node2", install)
@@ -316,11 +316,11 @@ class QuorumDevice(Losses):
         super().setUpClass()
 
     def test_device_votes(self):
-        self.build(dummy("app"), on_node1=["app"])
+        self.create_all(dummy("app"), on_node1=["app"])
         self.compare({"app": "node2"})
 
     def test_server_is_gone(self):
-        self.build(dummy("app"), on_node1=["app"])
+        self.create_all(dummy("app"), on_node1=["app"])
         lab("qdevice", "off", check=True)
         self.addCleanup(lab, "qdevice", "on", check=True)
         self.compare({"app": {"quorum"}}, "no quorum")

@@ -66,12 +66,18 @@ if node2 fails, groups on other nodes STOP too: web
             self.assertIn("\n  group 'db' is down: no instance of pg is promoted;", self.done("status"))
 
     def test_doubts_fail_only_a_strict_check(self):
-        self.forecast(groups=[fate("db", "remote", "node3", outcome="unknown", summary="an agent decides")])
+        self.forecast(groups=[fate("db", "remote", "node3", outcome="unknown", promoted=True, summary="an agent decides")])
         self.assertIn("cannot tell: an agent decides\ncannot tell for 1 of 1 group\n", self.done("check"))
         self.assertEqual(outcome("check", "--strict")[0], 3)
         for warnings, code in ([WARNING], 3), ([], 0):
             self.forecast(groups=[fate("db", "remote", "node3", outcome="continues", summary="continues")], warnings=warnings)
             self.assertEqual((outcome("check")[0], outcome("check", "--strict")[0]), (0, code))
+
+    def test_files_of_an_unreachable_node_are_not_taken_for_granted(self):
+        self.forecast(groups=[fate("db", "remote", "node3")])
+        self.assertIn("warning: node3: its files were not checked", self.done("check"))
+        self.assertEqual(outcome("check", "--strict")[0], 3)
+        self.assertEqual(self.json("check", "--timeout", "0")["warnings"], [])
 
     def test_which_deaths_are_only_reported(self):
         for selection, names in ("all", []), ("none", ["app", "pg"]), ("DB", ["app"]), ("app off", ["pg"]):
