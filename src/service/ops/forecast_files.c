@@ -114,6 +114,13 @@ static void survey_add_resource(struct file_survey *s, const struct resource *r,
     }
 }
 
+/* Remote and guest nodes have no number. They never run a service, so a warning about them could not be resolved. */
+static bool can_be_surveyed(const struct file_survey *s, const char *name)
+{
+    const struct node *n = *name ? model_node(request_model(s->request), name) : NULL;
+    return n && !n->o.id[strspn(n->o.id, "0123456789")];
+}
+
 static void survey_add_resources(struct file_survey *s)
 {
     json_auto_t *standbys = json_object();
@@ -122,7 +129,7 @@ static void survey_add_resources(struct file_survey *s)
     json_array_foreach(json_object_get(s->forecast, "groups"), i, entry)
     {
         /* Where an instance runs already, it has its files. */
-        if (*survey_text(entry, "would_run_on") &&
+        if (can_be_surveyed(s, survey_text(entry, "would_run_on")) &&
             !json_is_true(json_object_get(entry, "promoted")) &&
             strcmp(survey_text(entry, "outcome"), "continues") != 0)
             survey_note_result(s, json_object_set(standbys, survey_text(entry, "id"),
