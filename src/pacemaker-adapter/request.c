@@ -50,7 +50,7 @@ static void pass_writing_on(const struct adapter_request *r)
 void adapter_request_free(struct adapter_request *r)
 {
     struct adapter_request **at = &r->runner->newest;
-    while (*at != r)
+    while (*at && *at != r)
         at = &(*at)->next;
     *at = r->next;
     pass_writing_on(r);
