@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-/* Of a list of ids, the first member counts. */
+/* If the choice is a list of ids, its first member counts. */
 uint32_t votes_find_tie_breaker(const struct votes *v, const char *choice)
 {
     g_auto(GStrv) ids = g_strsplit(choice, " ", 0);

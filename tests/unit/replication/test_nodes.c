@@ -255,6 +255,7 @@ static void a_longer_journal_does_not_keep_the_lead_without_pacemaker(void **sta
     node_write(a, 10);
     set_able(a, false);
     node_move(b, 0);
+    nodes_await_leader(); /* the copy takes real time, and a node offers to lead only after it */
     for (int seconds = 0; seconds < 20; seconds++)
         nodes_pass_ms(1000);
     AWAIT(b->leads);
