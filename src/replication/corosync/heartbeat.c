@@ -41,7 +41,7 @@ void heartbeat_send(struct corosync_replication *c)
 static void offer_to_lead(struct corosync_replication *c)
 {
     if (!c->leader.can_lead || is_leader(c) || c->heartbeat.offer_ticks > 0 ||
-        replica_needs_copy(c->replica))
+        replica_needs_copy(c->replica) || c->catch_up.has_asked)
         return;
     c->heartbeat.offer_ticks = OFFER_TICKS;
     corosync_send_signal(c, MESSAGE_ABLE);

@@ -249,12 +249,10 @@ static void a_longer_journal_does_not_keep_the_lead_without_pacemaker(void **sta
 {
     struct test_node *a = nodes_start(2), *b = node_after(a);
     (void)state;
-    node_move(b, 1);
-    nodes_settle();
-    a->r->methods->fenced(a->r, b->id, true);
+    node_stop(b);
     node_write(a, 10);
     set_able(a, false);
-    node_move(b, 0);
+    node_start(b);
     nodes_await_leader(); /* the copy takes real time, and a node offers to lead only after it */
     for (int seconds = 0; seconds < 20; seconds++)
         nodes_pass_ms(1000);
