@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: MIT
+"""A plan is one line: the site, and the steps.
+
+  three web=node1 db=node2: hang-stop app web; standby web for 12; +2.5 kill clusportd leader for 1; then power primary
+
+The site is `two`, `qdevice` (two nodes with a quorum device) or `three`, with the node that web prefers and the first primary. A
+step follows the beginning of the previous one at once, after +SECONDS, or, with `then`, when the agents have come to rest. It is
+undone after its SECONDS, or else at the end. steps.py has the names. A node is given as node1, as `all`, or by what it is when the
+step begins: `web`, `primary`, `replica`, `dc`, or ClusPort's `leader`."""
+
+import random
+import re
+from dataclasses import dataclass
+
+SITES = {"two": 2, "qdevice": 2, "three": 3}
+PACEMAKER = ["pacemaker-controld", "pacemaker-controld", "pacemaker-based", "pacemaker-execd", "pacemaker-fenced",
+             "pacemaker-attrd", "pacemaker-schedulerd", "pacemakerd", "corosync"]
+OURS = ["clusportd", "clusport-pacemaker"]
+
+
+@dataclass
+class Step:
+    delay: float | None  # None means `then`
+    name: str
+    arguments: list
+    seconds: float | None
+
+
+class Plan:
+    def __init__(self, text):
+        self.text = text
+        head, _, steps = text.partition(":")
+        self.site, *homes = head.split()
+        self.homes = {"web": "node1", "db": "node2", **dict(each.split("=") for each in homes)}
+        self.nodes = [f"node{i + 1}" for i in range(SITES[self.site])]
+        self.steps = []
+        for step in steps.split(";"):
+            then, delay, words, seconds = re.fullmatch(r"(?:(then) |\+([\d.]+) )?(.+?)(?: for ([\d.]+))?", step.strip()).groups()
+            name, *arguments = words.split()
+            self.steps.append(Step(None if then else float(delay or 0), name, arguments, seconds and float(seconds)))
+
+
+def draw(seed):
+    """Returns the text of a plan with one to three overlapping disturbances. Some take two steps: a trap, and what springs it."""
+    dice = random.Random(seed)
+    pick = dice.choice
+    site = list(SITES)[seed % len(SITES)]
+
+    def node():
+        return pick(["web", "web", "primary", "primary", "replica", "leader", "dc"])
+
+    def lasting(least=4, most=14):
+        return f"for {dice.randint(least, most)}"
+
+    def server():
+        return pick(["app web", "app web", "db primary", "db primary", "db replica", f"cache {node()}"])
+
+    def leaving(place):
+        """Returns planned work that takes the application off that node."""
+        own = {"web": ["move web", f"ban web {lasting()}"], "primary": [f"switch-over primary {lasting()}"]}
+        return pick([f"standby {place} {lasting()}", f"drain {place} {lasting()}", f"shutdown {place} {lasting()}", *own[place]])
+
+    def disabling(group):
+        return f"{pick(['offline', 'disable'])} {group} {lasting(3, 8)}"
+
+    def losing():
+        return pick([f"power {node()} {lasting(6)}", f"cut {node()} {lasting()}"])
+
+    kinds = [
+        (3, lambda: leaving(pick(["web", "primary"]))),
+        (2, lambda: pick(["restart app", disabling("web"), disabling(pick(["db-clone", "cache-clone"]))])),
+        (1.5, lambda: f"{pick(['shutdown', 'leave'])} {pick(['all', node()])} {lasting()}"),
+        (2, lambda: f"crash {pick([server(), server(), server(), 'address web'])}"),
+        (1.5, lambda: f"hang {server()}"),
+        (1.5, lambda: pick([f"fail-start app {pick(['web', 'all'])} {lasting(10, 18)}; "
+                            f"{pick(['crash app web', 'restart app', disabling('web'), leaving('web')])}",
+                            "fail-start db replica; crash db replica", f"hang-start app web {lasting(10, 18)}; crash app web"])),
+        (1.5, lambda: pick([f"{pick(['fail', 'hang'])}-stop app web; {pick(['crash app web', leaving('web')])}",
+                            f"{pick(['fail', 'hang'])}-stop db primary; {pick(['crash db primary', 'standby primary for 12'])}"])),
+        (1, lambda: f"fail-promote db {pick(['replica', 'all'])} {lasting(6, 10)}; {pick(['crash db primary', leaving('primary')])}"),
+        (2, lambda: f"power {node()} {lasting(6)}"),
+        (1, lambda: f"power all {lasting()}"),
+        (1.5, lambda: f"cut {pick([node(), node(), 'all'])} {lasting(6)}"),
+        (1, lambda: f"pause {node()} for {pick([0.5, 3, 8])}"),
+        (1, lambda: f"fail-fencing {lasting(8, 14)}; {losing()}"),
+        (2, lambda: f"kill {pick(PACEMAKER)} {node()} for 1"),
+        (2, lambda: f"kill {pick(OURS)} {pick(['leader', 'leader', 'all', node()])} for {pick([1, 1, 8])}"),
+    ]
+    weights, makers = zip(*kinds)
+    first, *others = (make() for make in dice.choices(makers, weights, k=pick([1, 2, 2, 3, 3])))
+    steps = [first, *(f"+{pick([0.2, 0.5, 1, 1.5, 2, 3, 4, 6, 8])} {each}" for each in others)]
+    web, db = (dice.randint(1, SITES[site]) for _ in range(2))
+    return f"{site} web=node{web} db=node{db}: " + "; ".join(steps)

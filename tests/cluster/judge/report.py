@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: MIT
+"""Prints runs and their verdicts. `python3 -m judge.report [--brief | --all] RECORD...` judges kept records again, and describes those that
+fail, or only their complaints, or all."""
+
+import collections
+import json
+import statistics
+import sys
+
+from judge.verdict import Case, judge
+
+
+def describe_complaints(record):
+    seed = f"CLUSPORT_SEED={record['seed']} " if record.get("seed") is not None else ""
+    return "\n".join([f"{seed}CLUSPORT_PLAN='{record['plan']}'", *(f"  WRONG ({name}): {text}" for name, text in judge(record))])
+
+
+def describe(record):
+    """Returns the complaints, the truth as one timeline, and the history. Times are in seconds since the first step."""
+    case, began = Case(record), record["began"]
+    timeline = [(each["time"], f"fence  {each['by']} fences {each['node']}{'' if each['is_done'] else ', in vain'}")
+                for each in record["fencings"]]
+    for step in record["steps"]:
+        text = " ".join([step["name"], *filter(None, [step["what"]]), *step["nodes"]])
+        timeline.append((step["began"], f"STEP   {text}{'' if step['has_worked'] else ' (failed)'}"))
+        timeline += [(step["undoing"], f"UNDO   {text}")] * bool(step["undoing"])
+    for each in case.truth.operations:
+        if each["action"] != "probe" or each in case.truth.failed:
+            result = f"{each['code']} after {each['ended'] - each['began']:.1f} s" if each["ended"] else "no end"
+            timeline.append((each["began"], f"agent  {each['action']} {each['resource']} on {each['node']}: {result}"))
+    timeline += [(outage[0], f"client {group} is down until {outage[1] - began:.1f}, for {outage[1] - outage[0]:.1f} s")
+                 for group in record["groups"] for outage in case.truth.outages(group)]
+    timeline += [(first, f"client gets no CPU for {last - first:.1f} s") for first, last in record["stalls"] if last - first > 0.3]
+    lines = [describe_complaints(record), f"  The truth, from {began:.1f} s after 1970, at a load of {record['load']:.1f}:"]
+    lines += [f"  {time - began:6.1f} {text}" for time, text in sorted(timeline) if time >= began]
+    lines += ["  The history:", *(f"    gap from {case.show(gap)}" for gap in case.gaps)]
+    for each in case.incidents:
+        lines.append(f"    #{each['id']} {each['group']} from {case.show(each['span'])}, down {each['least']:.1f} to {each['most']:.1f} s, "
+                     f"{'planned' if each['planned'] else 'unplanned'}, {each['outcome']} ({each['from']} to {each['to']}), "
+                     f"{each['cause']}: {each['summary']}")
+        lines += [f"      {each['span'][0] - began + step['offset_ms'] / 1000:6.1f} {step['kind']}: {step['text']}" for step in each["steps"]]
+    return "\n".join(lines).replace("-hb.example.com", "")
+
+
+def tally(records):
+    verdicts = [{name for name, _ in judge(record)} for record in records]
+    failures = collections.Counter(name for names in verdicts for name in names)
+    incidents = [each for record in records for each in Case(record).incidents]
+    widths = [each["most"] - each["least"] for each in incidents if each["most"]]
+    return (f"{len(records)} sequences, {sum(map(bool, verdicts))} failed"
+            f" ({', '.join(f'{name} {count}' for name, count in failures.most_common()) or 'no assertion'}); "
+            f"{sum(each['cause'] == 'unknown' for each in incidents)} of {len(incidents)} causes unknown; "
+            f"median width of the bounds {statistics.median(widths or [0]):.1f} s")
+
+
+def main():
+    records = []
+    for path in (each for each in sys.argv[1:] if not each.startswith("--")):
+        with open(path, encoding="utf-8") as file:
+            records.append(json.load(file))
+        if "--all" in sys.argv or judge(records[-1]):
+            print(path, (describe_complaints if "--brief" in sys.argv else describe)(records[-1]), sep="\n")
+    print(tally(records))
+    return any(map(judge, records))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,202 @@
+# SPDX-License-Identifier: MIT
+"""Does to a site what a plan says, repairs it, and returns the record of the run."""
+
+import concurrent.futures
+import contextlib
+import json
+import os
+import re
+import threading
+import time
+
+from files import write
+from harness import until
+from judge.site import GROUPS, MONITOR_TIMEOUT, TIMEOUT, name_of
+from nodes import FOLDER
+
+# Planned work, and what undoes it. {0} is the first argument, and {node} the name of the node.
+WORK = {
+    "move": ("clusport group move web", None),
+    "restart": ("clusport resource restart {0}", None),
+    "offline": ("clusport group offline {0}", "clusport group online {0}"),
+    "drain": ("clusport node pause {node} --drain", "clusport node resume {node}"),
+    "standby": ("crm_attribute --node {node} --name standby --update on", "crm_attribute --node {node} --name standby --delete"),
+    "ban": ("crm_resource --resource web --ban --node {node}", "crm_resource --resource web --clear"),
+    "switch-over": ("crm_resource --resource db-clone --ban --promoted --node {node}", "crm_resource --resource db-clone --clear"),
+    "disable": ("crm_resource --resource {0} --meta --set-parameter target-role --parameter-value Stopped",
+                "crm_resource --resource {0} --meta --delete-parameter target-role"),
+}
+WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing"}
+TRAP = re.compile("(fail|hang)-(start|stop|promote|demote)")
+REST = max(group["interval"] for group in GROUPS.values()) + MONITOR_TIMEOUT  # by then a monitor has noticed any fault
+
+
+class Run:
+    """Each step has a thread, so that a command that hangs delays no other step."""
+
+    def __init__(self, site):
+        self.site = site
+        self.log = []
+        self.is_over = threading.Event()
+        self.undoings = []  # commands that undo planned work
+        self.roles = {}  # the node that last had each role
+
+    # ---- choosing nodes ----
+
+    def reachable(self):
+        """Returns a node on which an administrator would work now."""
+        away = {node for step in self.log if step["name"] in ("power", "cut", "pause", "shutdown", "leave", "kill") and
+                not step["undone"] for node in step["nodes"]} | {each["node"] for each in self.site.fencings() if each["is_done"]}
+        return min(self.site.nodes, key=lambda node: node in away)
+
+    def find(self, role):
+        site = self.site
+        if role == "all" or role in site.nodes:
+            return site.nodes if role == "all" else [role]
+        answers = site.answers()
+        seen = {"web": list(answers["web"]), "primary": [node for node, is_promoted in answers["db-clone"].items() if is_promoted]}
+        if role == "dc":
+            seen[role] = re.findall(r"node\d", site.lab(self.reachable(), "crmadmin", "--dc_lookup", limit=2) or "")
+        elif role == "leader":
+            status = json.loads(site.clusport(self.reachable(), "status", "--format", "json", limit=2) or "{}")
+            seen[role] = re.findall(r"node\d", status.get("journals", {}).get("leader") or "")
+        self.roles.update({each: min(nodes) for each, nodes in seen.items() if nodes})
+        self.roles["replica"] = max(node for node in site.nodes if node != self.roles["primary"])
+        return [self.roles.get(role, "node1")]
+
+    # ---- steps: each function does one, and returns whether it worked and a function that undoes it ----
+
+    def administer(self, command):
+        node, words = self.reachable(), command.split()
+        return (self.site.clusport(node, *words[1:]) if words[0] == "clusport" else self.site.lab(node, *words)) is not None
+
+    def in_each(self, nodes, script, limit=30):
+        with concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
+            return None not in list(pool.map(lambda node: self.site.lab(node, "sh", "-c", script, limit=limit), nodes))
+
+    def work(self, name, what, nodes):
+        do, undo = (each and each.format(what, node=nodes and name_of(nodes[0])) for each in WORK[name])
+        if undo:
+            self.undoings.append(undo)
+        return self.administer(do), undo and (lambda: self.administer(undo))
+
+    def trap(self, name, resource, nodes):
+        how, action = name.split("-")
+        paths = [write(f"{FOLDER}/trap.{node}.{resource}.{action}", how + "\n") for node in nodes]
+        return True, lambda: [write(path) for path in paths]
+
+    def stop_cleanly(self, name, _, nodes):
+        """`leave` is `pcs cluster stop`. `shutdown` stops the machine, whose clusportd outlasts Pacemaker."""
+        daemons = ["pacemakerd", *["clusportd"] * (name == "shutdown"), "'corosync(-qdevic)?'"]
+        has_worked = all(self.in_each(nodes, f"pkill -x {each}; while pgrep -x {each}; do sleep 0.2; done") for each in daemons)
+        if name == "shutdown" and has_worked:
+            self.site.lab("kill", *nodes)
+        return has_worked, lambda: self.site.lab("on", *nodes)
+
+    def crash(self, _, resource, nodes):
+        script = "ip address flush dev eth0 to 10.0.0.100/32" if resource == "address" else f"kill -KILL $(cat /run/{resource}.pid)"
+        return self.in_each(nodes, script), None
+
+    def hang(self, _, resource, nodes):
+        return self.in_each(nodes, f"kill -STOP $(cat /run/{resource}.pid)"), None
+
+    def kill(self, _, daemon, nodes):
+        """systemd would start it again, unless its parent does. The kernel shortens names."""
+        return (self.in_each(nodes, f"pkill -KILL -x {daemon[:15]}"),
+                lambda: [self.site.lab("on", node) for node in nodes if daemon in ("clusportd", "pacemakerd") and self.site.is_on(node)])
+
+    def power(self, _, __, nodes):
+        return self.site.lab("kill", *nodes) is not None, lambda: self.site.lab("on", *nodes)
+
+    def cut(self, _, __, nodes):
+        return None not in [self.site.lab("cut", node) for node in nodes], lambda: self.site.lab("heal")
+
+    def pause(self, _, __, nodes):
+        return self.site.lab("pause", *nodes) is not None, lambda: self.site.lab("resume", *nodes)
+
+    def fail_fencing(self, *_):
+        return self.site.lab("fencing", "fail") is not None, lambda: self.site.lab("fencing", "works")
+
+    def function_of(self, name):
+        if name in WORK or TRAP.fullmatch(name):
+            return self.work if name in WORK else self.trap
+        return {"shutdown": self.stop_cleanly, "leave": self.stop_cleanly, "crash": self.crash, "hang": self.hang, "kill": self.kill,
+                "power": self.power, "cut": self.cut, "pause": self.pause, "fail-fencing": self.fail_fencing}[name]
+
+    # ---- the run ----
+
+    def note(self, name, what, nodes):
+        """A step is done between `began` and `done`, and undone between `undoing` and `undone`."""
+        entry = {"name": name, "what": what, "nodes": nodes, "began": time.time(), "done": None, "has_worked": None,
+                 "undoing": None, "undone": None}
+        self.log.append(entry)
+        return entry
+
+    def take(self, step, entry):
+        entry["has_worked"], undo = self.function_of(step.name)(step.name, entry["what"], entry["nodes"])
+        entry["done"] = time.time()
+        if undo:
+            self.is_over.wait(step.seconds)
+            entry["undoing"] = time.time()
+            undo()
+        entry["undone"] = time.time()
+
+    def await_rest(self):
+        with contextlib.suppress(TimeoutError):  # a trap can keep Pacemaker trying for ever
+            self.site.await_rest(3, since=max(each["done"] or each["began"] for each in self.log) + REST - 3, limit=25)
+
+    def disturb(self):
+        self.find("primary")
+        with concurrent.futures.ThreadPoolExecutor(len(self.site.plan.steps)) as pool:
+            jobs = []
+            try:
+                for step in self.site.plan.steps:
+                    if step.delay is None:
+                        self.await_rest()
+                    elif self.log:
+                        time.sleep(max(self.log[-1]["began"] + step.delay - time.time(), 0))
+                    nodes = [] if step.name in WITHOUT_NODE else self.find(step.arguments[-1])
+                    what = step.arguments[0] if len(step.arguments) > bool(nodes) else None
+                    entry = self.note(step.name, what, nodes)
+                    jobs.append(pool.submit(self.take, step, entry))
+                    if TRAP.fullmatch(step.name) or step.name == "fail-fencing":
+                        until(lambda: entry["done"], "the trap")
+                concurrent.futures.wait([job for job, step in zip(jobs, self.site.plan.steps) if step.seconds])
+                self.await_rest()
+            finally:
+                self.is_over.set()
+        for job in jobs:
+            job.result()
+
+    def repair(self):
+        """Does what an administrator would, and no more: each of these commands could excuse an incident."""
+        site = self.site
+        for _ in range(3):
+            if site.is_whole() and site.lab("node1", "crm_resource", "--wait", "--timeout", "10") is not None and site.is_whole():
+                return site.await_rest(1)
+            entry = self.note("repair", None, [node for node in site.nodes if not site.is_on(node)])
+            site.lab("start", *site.nodes, limit=120)
+            for command in self.undoings:  # a node may have taken the first attempt with it
+                self.administer(command)
+            site.lab("node1", "crm_resource", "--cleanup")
+            entry.update(has_worked=True, done=time.time(), undone=time.time())
+            with contextlib.suppress(TimeoutError):
+                until(site.is_whole, limit=25)
+        raise TimeoutError(f"the site was not repaired: {site.answers()}")
+
+
+def play(site):
+    """Returns the record. If the site could not be repaired, its `error` says so."""
+    run, began, error = Run(site), time.time(), None
+    run.disturb()
+    try:
+        run.repair()
+    except TimeoutError as timeout:
+        error = str(timeout)
+    histories = site.histories()
+    clients = site.client_log()
+    return {"plan": site.plan.text, "site": site.plan.site, "nodes": site.nodes, "groups": GROUPS, "load": os.getloadavg()[0],
+            "monitor_timeout": MONITOR_TIMEOUT, "timeout": TIMEOUT, "began": began, "ended": time.time(), "error": error,
+            "steps": run.log, "operations": site.operations(), "fencings": site.fencings(),
+            "answers": [line for line in clients if "answers" in line], "stalls": [line["stall"] for line in clients if "stall" in line],
+            "histories": histories}

@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The history is true when several things go wrong: test_incidents.py BUILD [TEST...]. judge/ says how that is decided.
+
+Seeds plays CLUSPORT_ROUNDS drawn plans, from CLUSPORT_SEED on, or the one in CLUSPORT_PLAN. Scenarios has the plans that once failed.
+A failure keeps its record and the nodes' logs. With CLUSPORT_KEEP, a directory, they are kept there, and so are all other records."""
+
+import json
+import os
+import random
+import sys
+import unittest
+
+from files import write
+from harness import need
+from judge import plans, report, steps, verdict
+from judge.site import Site
+from nodes import FOLDER, main
+
+SCENARIOS = {
+    "stop_times_out_in_standby": "three: hang-stop app web; standby web",
+    "start_fails_after_offline": "two: fail-start app all; offline web for 3",
+    "start_fails_in_restart": "two: fail-start app web; restart app",
+    "primary_is_lost_beside_broken_replica": "three: fail-start db replica; crash db replica; then switch-over primary for 6; "
+                                             "then power primary",
+    "no_replica_is_promoted": "two: fail-promote db replica for 12; power primary",
+    "power_fails": "two: power all for 10",
+    "switch_fails": "three: cut all for 15",
+    "application_hangs": "two: hang app web; hang db primary",
+    "primary_is_killed": "two: crash db primary",
+    "controller_is_killed": "three: kill pacemaker-controld web",
+    "node_reboots": "qdevice: shutdown web for 5",
+    "node_leaves_and_returns": "two: leave web for 5",
+    "all_nodes_reboot": "two: shutdown all for 10",
+}
+
+
+class Judged(unittest.TestCase):
+    records = []
+
+    def play(self, name, text, seed=None):
+        """Each plan gets new nodes. They cost no more than a thorough repair, and no incident continues one of the previous plan."""
+        print(f"{name}: {text}", file=sys.stderr)
+        site = Site(plans.Plan(text))
+        kept = f"{os.environ['CLUSPORT_KEEP']}/{name}" if "CLUSPORT_KEEP" in os.environ else f"{FOLDER}-{name}"
+        try:
+            site.start()
+            record = {"seed": seed, **steps.play(site)}
+            self.records.append(record)
+            complaints = verdict.judge(record)
+            if complaints or "CLUSPORT_KEEP" in os.environ:
+                os.makedirs(kept, exist_ok=True)
+                write(f"{kept}/record.json", json.dumps(record))
+            if complaints:
+                site.keep_logs(kept)
+                print(report.describe(record), file=sys.stderr)
+                self.fail(f"{report.describe_complaints(record)}\nThe record and the nodes' logs are in {kept}")
+        finally:
+            site.stop()
+
+
+class Scenarios(Judged):
+    pass
+
+
+for scenario, plan in SCENARIOS.items():
+    setattr(Scenarios, f"test_{scenario}", lambda self, name=scenario, text=plan: self.play(name, text))
+
+
+class Seeds(Judged):
+    def test_plans(self):
+        if "CLUSPORT_PLAN" in os.environ:
+            self.play(f"plan-{os.getpid()}", os.environ["CLUSPORT_PLAN"])
+            return
+        is_long = "CLUSPORT_LONG_RUN" in os.environ
+        first = int(os.environ.get("CLUSPORT_SEED", random.randrange(1 << 32) if is_long else 1))
+        for seed in range(first, first + int(os.environ.get("CLUSPORT_ROUNDS", 75 if is_long else 1))):
+            with self.subTest(seed=seed):
+                self.play(f"seed-{seed}", plans.draw(seed), seed)
+
+
+def tearDownModule():
+    print(report.tally(Judged.records), file=sys.stderr)
+
+
+if __name__ == "__main__":
+    need("corosync-qnetd")
+    main()
