@@ -21,8 +21,8 @@ SCENARIOS = {
     "stop_times_out_in_standby": "three: hang-stop app web; standby web",
     "start_fails_after_offline": "two: fail-start app all; offline web for 3",
     "start_fails_in_restart": "two: fail-start app web; restart app",
-    "primary_is_lost_beside_broken_replica": "three: fail-start db replica; crash db replica; then switch-over primary for 6; "
-                                             "then power primary",
+    "primary_is_lost_beside_broken_replica": "three: fail-start db replica; crash db replica; +15 switch-over primary for 6; "
+                                             "+16 power primary",
     "no_replica_is_promoted": "two: fail-promote db replica for 12; power primary",
     "power_fails": "two: power all for 10",
     "switch_fails": "three: cut all for 15",

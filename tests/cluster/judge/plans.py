@@ -3,10 +3,10 @@
 
   three web=node1 db=node2: hang-stop app web; standby web for 12; +2.5 kill clusportd leader for 1; then power primary
 
-The site is `two`, `qdevice` (two nodes with a quorum device) or `three`, with the node that web prefers and the first primary. A
-step follows the beginning of the previous one at once, after +SECONDS, or, with `then`, when the agents have come to rest. It is
-undone after its SECONDS, or else at the end. steps.py has the names. A node is given as node1, as `all`, or by what it is when the
-step begins: `web`, `primary`, `replica`, `dc`, or ClusPort's `leader`."""
+The site is `two`, `qdevice` (two nodes with a quorum device) or `three`, with the node that web prefers and the first primary. With
+failback=no web stays where it is. A step follows the beginning of the previous one at once, after +SECONDS, or, with `then`, when
+the agents have come to rest. It is undone after its SECONDS, or else at the end. steps.py has the names. A node is given as node1, as
+`all`, or by what it is when the step begins: `web`, `primary`, `replica`, `dc`, or ClusPort's `leader`."""
 
 import random
 import re
@@ -30,8 +30,8 @@ class Plan:
     def __init__(self, text):
         self.text = text
         head, _, steps = text.partition(":")
-        self.site, *homes = head.split()
-        self.homes = {"web": "node1", "db": "node2", **dict(each.split("=") for each in homes)}
+        self.site, *options = head.split()
+        self.options = {"web": "node1", "db": "node2", "failback": "yes", **dict(each.split("=") for each in options)}
         self.nodes = [f"node{i + 1}" for i in range(SITES[self.site])]
         self.steps = []
         for step in steps.split(";"):
@@ -90,4 +90,6 @@ def draw(seed):
     first, *others = (make() for make in dice.choices(makers, weights, k=pick([1, 2, 2, 3, 3])))
     steps = [first, *(f"+{pick([0.2, 0.5, 1, 1.5, 2, 3, 4, 6, 8])} {each}" for each in others)]
     web, db = (dice.randint(1, SITES[site]) for _ in range(2))
-    return f"{site} web=node{web} db=node{db}: " + "; ".join(steps)
+    text = "; ".join(steps)
+    stays = "move web" in text  # ClusPort refuses a move that would not last
+    return f"{site} web=node{web} db=node{db}{' failback=no' * stays}: {text}"

@@ -40,17 +40,18 @@ def resource(name, monitors, **parameters):
             f"<operations>{operations}</operations></primitive>")
 
 
-def configuration(homes):
+def configuration(options):
     """ClusPort can watch the processes of app and db, which name their pid files. Only its monitor notices the end of cache."""
     often = ['interval="2s"']
     by_role = ['interval="3s" role="Promoted"', 'interval="4s" role="Unpromoted"']
     unthrottled = {"load-threshold": "10000%", "node-action-limit": 10}  # the load of this machine is not that of one node
     return f"""<configuration><crm_config>{pairs("cluster_property_set", "site", unthrottled)}</crm_config><resources>
-        <group id="web">{resource("address", often, ip=ADDRESS)}{resource("app", often, port=8000, pidfile="/run/app.pid")}</group>
+        <group id="web">{pairs("meta_attributes", "web", {"resource-stickiness": 0 if options["failback"] == "yes" else 1000})}
+            {resource("address", often, ip=ADDRESS)}{resource("app", often, port=8000, pidfile="/run/app.pid")}</group>
         <clone id="db-clone">{pairs("meta_attributes", "db-clone", {"promotable": "true"})}
-            {resource("db", by_role, port=8001, pidfile="/run/db.pid", first=homes["db"])}</clone>
+            {resource("db", by_role, port=8001, pidfile="/run/db.pid", first=options["db"])}</clone>
         <clone id="cache-clone">{resource("cache", often, port=8002)}</clone></resources>
-        <constraints><rsc_location id="home" rsc="web" node="{name_of(homes["web"])}" score="100"/></constraints>
+        <constraints><rsc_location id="home" rsc="web" node="{name_of(options["web"])}" score="100"/></constraints>
         <op_defaults>{pairs("meta_attributes", "operations", {"timeout": f"{TIMEOUT}s"})}</op_defaults></configuration>"""
 
 
@@ -76,7 +77,7 @@ class Site:
             self.client = subprocess.Popen([*LAB, "outside", "nice", "-n", "-10", "python3", "-IS", f"{HERE}/client.py", *CLIENTS],
                                            stdin=subprocess.DEVNULL, stdout=log)
         lab("node1", "sh", "-ec", 'cibadmin --upgrade --force; cibadmin --modify --allow-create --scope configuration --xml-text "$0"',
-            configuration(self.plan.homes), check=True, capture_output=True)
+            configuration(self.plan.options), check=True, capture_output=True)
         until(self.is_whole, "the first start of the applications")
         self.await_rest(1.5)
 
@@ -100,13 +101,14 @@ class Site:
             return None
 
     def lab(self, *arguments, limit=30):
-        return self.attempt(*LAB, *arguments, limit=limit, env={**os.environ, "BUILD": BUILD})
+        """The command gets the priority of the nodes, so that a step takes effect at its time."""
+        return self.attempt("nice", "-n", "-10", *LAB, *arguments, limit=limit, env={**os.environ, "BUILD": BUILD})
 
     def clusport(self, node, *arguments, limit=30):
         return self.attempt(CLUSPORT, *arguments, limit=limit, env=Nodes.environment(node))
 
     def is_on(self, node):
-        return self.lab(node, "true") is not None
+        return lab(node, "true", capture_output=True).returncode == 0
 
     # ---- the logs ----
 

@@ -11,7 +11,7 @@ import time
 
 from files import write
 from harness import until
-from judge.site import GROUPS, MONITOR_TIMEOUT, TIMEOUT, name_of
+from judge.site import ADDRESS, GROUPS, MONITOR_TIMEOUT, TIMEOUT, name_of
 from nodes import FOLDER
 
 # Planned work, and what undoes it. {0} is the first argument, and {node} the name of the node.
@@ -70,9 +70,12 @@ class Run:
         node, words = self.reachable(), command.split()
         return (self.site.clusport(node, *words[1:]) if words[0] == "clusport" else self.site.lab(node, *words)) is not None
 
-    def in_each(self, nodes, script, limit=30):
-        with concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
-            return None not in list(pool.map(lambda node: self.site.lab(node, "sh", "-c", script, limit=limit), nodes))
+    def at_once(self, commands):
+        with concurrent.futures.ThreadPoolExecutor(len(commands)) as pool:
+            return None not in list(pool.map(lambda command: self.site.lab(*command), commands))
+
+    def in_each(self, nodes, script):
+        return self.at_once([(node, "sh", "-c", script) for node in nodes])
 
     def work(self, name, what, nodes):
         do, undo = (each and each.format(what, node=nodes and name_of(nodes[0])) for each in WORK[name])
@@ -94,7 +97,7 @@ class Run:
         return has_worked, lambda: self.site.lab("on", *nodes)
 
     def crash(self, _, resource, nodes):
-        script = "ip address flush dev eth0 to 10.0.0.100/32" if resource == "address" else f"kill -KILL $(cat /run/{resource}.pid)"
+        script = f"ip address delete {ADDRESS}/32 dev eth0" if resource == "address" else f"kill -KILL $(cat /run/{resource}.pid)"
         return self.in_each(nodes, script), None
 
     def hang(self, _, resource, nodes):
@@ -106,10 +109,10 @@ class Run:
                 lambda: [self.site.lab("on", node) for node in nodes if daemon in ("clusportd", "pacemakerd") and self.site.is_on(node)])
 
     def power(self, _, __, nodes):
-        return self.site.lab("kill", *nodes) is not None, lambda: self.site.lab("on", *nodes)
+        return self.at_once([("kill", node) for node in nodes]), lambda: self.site.lab("on", *nodes)
 
     def cut(self, _, __, nodes):
-        return None not in [self.site.lab("cut", node) for node in nodes], lambda: self.site.lab("heal")
+        return self.at_once([("cut", node) for node in nodes]), lambda: self.site.lab("heal")
 
     def pause(self, _, __, nodes):
         return self.site.lab("pause", *nodes) is not None, lambda: self.site.lab("resume", *nodes)

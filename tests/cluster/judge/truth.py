@@ -18,8 +18,9 @@ WORK = {"move": {"request"}, "restart": {"request"}, "offline": {"request"}, "dr
 
 # Something that can begin an incident of these groups with one of these causes during `span`. `is_planned` is None if both are right.
 Event = collections.namedtuple("Event", "span groups causes is_planned nodes")
-# Something that Pacemaker had to recover a group from, and learned of during `span`.
-Failure = collections.namedtuple("Failure", "span group text")
+# Something that Pacemaker had to recover a group from, and learned of during `span`. A clone that serves on without a lost
+# node needs no incident of its own: the node has an outage.
+Failure = collections.namedtuple("Failure", "span group text needs_incident", defaults=[True])
 
 
 class Truth:
@@ -27,7 +28,8 @@ class Truth:
         self.record = record
         self.groups, self.nodes, self.fencings = record["groups"], record["nodes"], record["fencings"]
         self.run = (record["began"], record["ended"])
-        self.steps = record["steps"]
+        # A step that found nothing to harm excuses nothing. Any other that failed may have acted all the same.
+        self.steps = [step for step in record["steps"] if step["has_worked"] or step["name"] not in ("crash", "hang")]
         self.operations = [{**each, "group": self.group_of(each["resource"]), "span": self.span_of(each)}
                            for each in record["operations"]]
         self.failed = [each for each in self.operations if self.has_failed(each)]
@@ -149,8 +151,8 @@ class Truth:
         losses = [((step["began"], step["done"] + NOTICE), node) for step in self.named("power") for node in step["nodes"]]
         losses += [((each["time"] - 0.5, each["time"] + 2), each["node"]) for each in self.fencings if each["is_done"]]
         for span, node in losses:
-            found += [Failure(span, group, f"{node} was lost while it served") for group in self.groups
-                      if touches((span[0] - 0.2, span[0]), self.answered(group, node)) and
+            found += [Failure(span, group, f"{node} was lost while it served {group}", touches(widen(span, 0, -1), self.outages(group)))
+                      for group in self.groups if touches((span[0] - 0.2, span[0]), self.answered(group, node)) and
                       not self.has_done("stop", group, node, widen(span, 0.2, -2))]
         return found
 
@@ -183,6 +185,7 @@ class Truth:
         for each in self.fencings:
             is_off = any(each["node"] in step["nodes"] and step["began"] < each["time"] < step["undoing"] for step in self.named("power"))
             add(each["time"] - NOTICE, each["time"], {"node-lost"} if is_off else {"node-lost", "fenced"}, False, nodes=[each["node"]])
+            add(each["time"], self.run[1], {"rebalance"}, None)
         for span in self.times_without_quorum():
             # An administrator who stops the majority has planned the rest too, or has not.
             is_all_clean = not self.fencings and not self.named("power", "cut", "pause") and not self.kills(False)
@@ -192,8 +195,9 @@ class Truth:
 
     def planned_outages(self, group):
         """Returns the outages that planned work alone has caused, from their beginning to their end, while ClusPort ran."""
-        trouble = [each.span for each in self.events() if group in each.groups and
-                   (each.is_planned is False or "quorum-lost" in each.causes)]
+        # A resource's failure is over sooner than a node's: each further failed operation is an event of its own.
+        trouble = [widen(each.span, 0, self.blind_time(group) - AFTERMATH) if each.causes == {"resource-failed"} else each.span
+                   for each in self.events() if group in each.groups and (each.is_planned is False or "quorum-lost" in each.causes)]
         trouble += [(step["began"], step["undone"] + NOTICE) for step in self.kills(True)]
         work = [each.span for each in self.events() if each.is_planned and group in each.groups]
         return [outage for outage in self.outages(group) if touches(outage, work) and not touches(outage, trouble) and

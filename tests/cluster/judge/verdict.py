@@ -44,7 +44,7 @@ class Case:
 
 
 def outages_are_told(case):
-    """Each outage that outlasted a monitor's interval and timeout lies in an incident or a gap."""
+    """Each outage that outlasted a monitor's interval and timeout lies in an incident of its own, or in a gap."""
     for group in case.truth.groups:
         blind = case.truth.blind_time(group)
         told = [case.reach(each) for each in case.of(group)] + case.gaps
@@ -53,6 +53,13 @@ def outages_are_told(case):
             untold = without([(outage[0] + blind, outage[1])], told)
             if length(untold) > case.truth.slack(outage):
                 yield f"{group} was down from {case.show(outage)}; nothing is told of {', '.join(map(case.show, untold))}"
+            # An incident in which the group has served for longer than any recovery takes is about something else. Only a crash
+            # loop continues it.
+            before = (outage[0] - NOTICE, outage[0] - 0.1)
+            if length(within([outage], case.truth.surely_down(group))) > 1 and not touches(before, case.truth.maybe_down(group) + case.gaps):
+                for each in case.of(group):
+                    if each["span"][0] < before[0] and each["span"][1] > outage[1] - 1 and each.get("count", 1) == 1:
+                        yield f"#{each['id']} swallows the later outage of {group} from {case.show(outage)}"
 
 
 def nothing_is_invented(case):
@@ -87,7 +94,7 @@ def planned_means_planned(case):
         span = widen(failure.span, truth.slack(failure.span))
         if touches(span, case.gaps):
             continue
-        if not touches(span, [each["span"] for each in case.of(failure.group) if not each["planned"]]):
+        if failure.needs_incident and not touches(span, [each["span"] for each in case.of(failure.group) if not each["planned"]]):
             yield f"{failure.text} ({case.show(failure.span)}), but {failure.group} has no unplanned incident then"
         for each in case.of(failure.group):
             if each["planned"] and each["span"][0] < span[0] and span[1] < each["span"][1]:

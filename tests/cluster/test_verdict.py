@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Each assertion of the judge accepts a true history and refuses a false one, on a made-up run without nodes."""
+
+import datetime
+import unittest
+
+from harness import main
+from judge import plans
+from judge.verdict import judge
+
+NODES = ["node1", "node2"]
+
+
+def told(seconds):
+    return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).isoformat()
+
+
+def step(name, what, node, time):
+    return {"name": name, "what": what, "nodes": [node], "began": time, "done": time, "has_worked": True, "undoing": time, "undone": time}
+
+
+def operation(action, node, began, ended, code=0):
+    return {"action": action, "resource": "app", "node": node, "began": began, "ended": ended, "code": code}
+
+
+def incident(number, began, ended, origin, target, **fields):
+    steps = [{"kind": kind, "node": node, "resource": "app", "text": kind} for kind, node in (("stop", origin), ("start", target))]
+    return {"id": number, "group": "web", "began": told(began), "ended": told(ended), "downtime_ms": (ended - began) * 1000, "summary": "",
+            "has_gap": False, "from": origin, "to": target, "outcome": "restarted" if origin == target else "moved", "steps": steps, **fields}
+
+
+class Verdict(unittest.TestCase):
+    """The application hangs at 10 s and is restarted. At 100 s its node is put in standby."""
+
+    def setUp(self):
+        self.hang = incident(1, 15, 25, "node1", "node1", cause="resource-failed", planned=False, max_downtime_ms=15000)
+        self.standby = incident(2, 100, 104, "node1", "node2", cause="standby", planned=True)
+        self.history = {"incidents": [self.hang, self.standby], "gaps": []}
+        serving = [(0, ["node1"]), (10, []), (25, ["node1"]), (100, []), (104, ["node2"])]
+        self.record = {
+            "nodes": NODES, "groups": {"web": {"resources": ["app"], "interval": 2, "is_promotable": False}}, "monitor_timeout": 3,
+            "timeout": 6, "began": 0, "ended": 200, "error": None, "fencings": [], "stalls": [],
+            "steps": [step("hang", "app", "node1", 10), step("standby", None, "node1", 100)],
+            "operations": [operation("start", "node1", -9, -8), operation("monitor", "node1", 12, None, None),
+                           operation("stop", "node1", 15, 20), operation("start", "node1", 20, 25),
+                           operation("stop", "node1", 100, 102), operation("start", "node2", 102, 104)],
+            "answers": [{"time": time, "answers": {"web": dict.fromkeys(nodes, False)}} for time, nodes in serving],
+            "histories": dict.fromkeys(NODES, self.history)}
+
+    def assert_fails(self, *names):
+        self.assertEqual({name for name, _ in judge(self.record)}, set(names), judge(self.record))
+
+    def test_the_truth_passes(self):
+        self.assert_fails()
+
+    def test_an_outage_is_missing(self):
+        self.history["incidents"].remove(self.hang)
+        self.assert_fails("told", "planned")
+        self.history["gaps"].append({"began": told(12), "ended": told(30)})
+        self.assert_fails()
+
+    def test_an_old_incident_swallows_an_outage(self):
+        self.record["began"] = -5
+        self.record["answers"][0]["time"] = -5
+        self.hang["began"] = told(-4)
+        self.assertIn("swallows", str(judge(self.record)))
+
+    def test_a_step_is_told_twice(self):
+        self.hang["steps"] *= 2
+        self.assert_fails("invented")
+
+    def test_a_move_is_invented(self):
+        self.hang.update(outcome="moved", to="node2")
+        self.assert_fails("invented")
+
+    def test_planned_work_is_called_a_failure(self):
+        self.standby.update(planned=False, cause="unknown")
+        self.assert_fails("planned")
+
+    def test_planned_work_fails(self):
+        self.record["operations"][-2]["code"] = 1
+        self.record["fencings"].append({"time": 102.5, "by": "node2", "node": "node1", "is_done": True})
+        self.standby["steps"].pop(0)
+        self.assert_fails("planned")
+
+    def test_the_cause_was_not_injected(self):
+        self.hang["cause"] = "node-lost"
+        self.assert_fails("cause")
+        self.hang["cause"] = "unknown"
+        self.assert_fails()
+
+    def test_the_upper_bound_is_too_low(self):
+        del self.hang["max_downtime_ms"]
+        self.assert_fails("bounds")
+
+    def test_the_lower_bound_is_too_high(self):
+        self.standby["downtime_ms"] = 5500
+        self.assert_fails("bounds")
+
+    def test_a_node_tells_another_history(self):
+        self.record["histories"]["node2"] = {**self.history, "incidents": [self.hang]}
+        self.assert_fails("agree")
+
+
+class Plans(unittest.TestCase):
+    def test_a_seed_gives_one_plan_that_can_be_read(self):
+        for seed in range(300):
+            self.assertEqual(plans.Plan(plans.draw(seed)).text, plans.draw(seed))
+
+
+if __name__ == "__main__":
+    main()
