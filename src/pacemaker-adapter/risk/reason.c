@@ -289,7 +289,7 @@ void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
         reason.kind = "maintenance";
         reason.remedy = "clusport cluster maintenance off";
         reason_add(reasons, reason, "the cluster is in maintenance mode");
-    } else if (r->blocked && r->failed && r->owner) {
+    } else if (r->blocked && r->owner && (r->failed || r->failed_operation)) {
         reason.kind = "failures";
         reason.time = r->failed_time;
         remedy = command_to_clean_up(r, r->owner);

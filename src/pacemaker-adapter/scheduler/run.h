@@ -12,8 +12,8 @@
 struct scheduler_options {
     time_t time;       /* what the scheduler takes for the present */
     unsigned limit_ms; /* after this time the result is unknown */
-    /* crm_simulate also records the success of each action, with the digests that keep the next transition from restarting the
-     * resource. It copies the CIB for each action, so simulated_cib_apply() is far quicker. */
+    /* crm_simulate also records the success of each action, even of probes and monitors. It copies the CIB for each action, so
+     * simulated_cib_apply() is far quicker. */
     bool executes;
 };
 

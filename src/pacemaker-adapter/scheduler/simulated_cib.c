@@ -254,7 +254,6 @@ static void record_simulated_fencing(xmlNode *state)
     set_simulated_attribute(state, "expected", "down");
 }
 
-/* The entry has no digest of the parameters, so the next transition restarts the resource. That changes no placement. */
 static void record_simulated_operation(xmlNode *state, const struct transition_action *a,
                                        const char *operation, int64_t now)
 {
@@ -280,6 +279,7 @@ static void record_simulated_operation(xmlNode *state, const struct transition_a
     set_simulated_attribute(op, "operation", operation);
     set_simulated_attribute(op, "transition-key", TRANSITION_KEY);
     set_simulated_attribute(op, "transition-magic", "0:0;" TRANSITION_KEY);
+    set_simulated_attribute(op, "op-digest", a->digest);
     set_simulated_number(op, "call-id", call);
     set_simulated_number(op, "rc-code", 0);
     set_simulated_number(op, "op-status", 0);

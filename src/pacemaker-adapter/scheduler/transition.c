@@ -26,6 +26,33 @@ static const char *keep_attribute(struct transition *t, const xmlNode *n, const 
                  : NULL;
 }
 
+static gint compare_parameter_names(gconstpointer a, gconstpointer b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Pacemaker restarts a resource whose history has another digest: the MD5 sum of an element with the sorted parameters. */
+static const char *keep_digest(struct transition *t, const xmlNode *attributes)
+{
+    static const char *const ignored[] = {"crm_feature_set", "id", "on_node", "on_node_uuid",
+                                          "pcmk_external_ip", NULL};
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    g_autoptr(GString) text = g_string_new(" <parameters");
+    for (const xmlAttr *a = attributes ? attributes->properties : NULL; a; a = a->next)
+        if (!g_str_has_prefix((const char *)a->name, "CRM_meta_") &&
+            !g_strv_contains(ignored, (const char *)a->name))
+            g_ptr_array_add(names, (void *)a->name);
+    g_ptr_array_sort(names, compare_parameter_names);
+    for (guint i = 0; i < names->len; i++) {
+        const char *name = names->pdata[i], *value = cib_attribute(attributes, name);
+        g_autofree char *pair = g_markup_printf_escaped(" %s=\"%s\"", name, value ? value : "");
+        g_string_append(text, pair);
+    }
+    g_string_append(text, "/>\n");
+    g_autofree char *sum = g_compute_checksum_for_string(G_CHECKSUM_MD5, text->str, -1);
+    return g_string_chunk_insert(t->strings, sum);
+}
+
 static void add_graph_action(struct transition *t, enum action_kind kind, const xmlNode *n)
 {
     const xmlNode *primitive = cib_first(n, "primitive");
@@ -36,7 +63,8 @@ static void add_graph_action(struct transition *t, enum action_kind kind, const 
                                         .instance = keep_attribute(t, primitive, "long-id", ""),
                                         .class_ = keep_attribute(t, primitive, "class", ""),
                                         .provider = keep_attribute(t, primitive, "provider", ""),
-                                        .agent = keep_attribute(t, primitive, "type", "")};
+                                        .agent = keep_attribute(t, primitive, "type", ""),
+ .digest = keep_digest(t, cib_first(n, "attributes"))};
     if (a.node_id && (a.resource || kind <= ACTION_UNFENCE))
         g_array_append_val(t->actions, a);
 }

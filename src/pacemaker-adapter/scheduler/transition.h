@@ -29,6 +29,7 @@ struct transition_action {
     const char *resource;
     const char *instance; /* "web:1" if `resource` is "web" of an anonymous clone, otherwise NULL */
     const char *class_, *provider, *agent;
+    const char *digest; /* checksum of the parameters, as a history records it */
 };
 
 /* Something that the scheduler wants, even if it is blocked, or if a fencing implies it. */
