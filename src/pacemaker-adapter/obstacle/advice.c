@@ -97,7 +97,7 @@ static struct obstacle_advice advise_cluster_maintenance(const struct obstacle_s
     const xmlNode *set = NULL;
     const unsigned count =
         count_sets_with(s, cib_first(s->configuration, "crm_config"), "cluster_property_set", name,
-                        obstacle_cluster_option(s, name), &set);
+                        obstacle_cluster_option(s->state, name), &set);
     const bool names_set = set && count > 1;
     return (struct obstacle_advice){
         .text = strdup("the whole cluster is in maintenance mode"),
@@ -147,10 +147,10 @@ struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *sta
         if (r->nodes[i]->maintenance && !r->nodes[i]->internal)
             return obstacle_advise_node(state, cib, r->nodes[i]);
     if (r->orphan) {
-        const char *option = obstacle_cluster_option(&s, "stop-removed-resources")
+        const char *option = obstacle_cluster_option(state, "stop-removed-resources")
                                  ? "stop-removed-resources"
                                  : "stop-orphan-resources";
-        if (!cib_true(obstacle_cluster_option(&s, option), true))
+        if (!cib_true(obstacle_cluster_option(state, option), true))
             return (struct obstacle_advice){
                 .is_predicate = true,
                 .text = strdup("is no longer configured"),

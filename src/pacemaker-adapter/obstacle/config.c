@@ -21,9 +21,14 @@ const char *obstacle_option(const struct obstacle_search *s, const xmlNode *owne
     return name ? cib_option(owner, set, name, &s->state->reader->ids, &about) : NULL;
 }
 
-const char *obstacle_cluster_option(const struct obstacle_search *s, const char *name)
+const char *obstacle_cluster_option(const struct cluster_state *s, const char *name)
 {
-    return cib_property(s->state->reader, name, NULL);
+    return cib_property(s->reader, name, NULL);
+}
+
+bool obstacle_is_fence_device(const struct cib_resource *r)
+{
+    return g_str_has_prefix(r->type, "stonith:");
 }
 
 const xmlNode *obstacle_outermost(const xmlNode *element)

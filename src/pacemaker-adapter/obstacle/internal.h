@@ -38,16 +38,10 @@ static inline bool are_same_text(const char *a, const char *b)
     return a && b && strcmp(a, b) == 0;
 }
 
-static inline bool obstacle_is_fence_device(const struct cib_resource *r)
-{
-    return g_str_has_prefix(r->type, "stonith:");
-}
-
 /* ---- config.c: options, and the meaning of names ---- */
 
 const char *obstacle_option(const struct obstacle_search *s, const xmlNode *owner, const char *set,
                             const char *name);
-const char *obstacle_cluster_option(const struct obstacle_search *s, const char *name);
 /* Returns a meta attribute of an element, which may be inherited. */
 const char *obstacle_meta(const struct obstacle_search *s, const xmlNode *element,
                           const char *name);
@@ -117,8 +111,6 @@ char *obstacle_explain_shutdown_lock(const struct obstacle_search *s);
 /* These return one kind of obstacle: the state of the node, or failures there. */
 struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s);
 struct obstacle obstacle_find_failures(const struct obstacle_search *s);
-/* Returns the fail count of the resource on the node, and the time of its last failure, or 0. */
-int64_t obstacle_count_failures(const struct obstacle_search *s, int64_t *ret_last);
 
 struct obstacle obstacle_find(const struct obstacle_search *s);
 /* Returns whether a part of the element cannot run on the node, wherever other resources run. */

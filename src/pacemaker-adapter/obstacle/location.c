@@ -80,7 +80,7 @@ static int64_t add_scores(int64_t a, int64_t b)
 /* The colours of a node's health are scores too. */
 static int64_t read_score(const struct obstacle_search *s, const char *text)
 {
-    const char *strategy = obstacle_cluster_option(s, "node-health-strategy");
+    const char *strategy = obstacle_cluster_option(s->state, "node-health-strategy");
     const bool is_red = are_same_text(text, "red"), is_yellow = are_same_text(text, "yellow"),
                is_strict = are_same_text(strategy, "only-green");
     if (!is_red && !is_yellow && !are_same_text(text, "green"))
@@ -88,7 +88,7 @@ static int64_t read_score(const struct obstacle_search *s, const char *text)
     if (is_strict || are_same_text(strategy, "migrate-on-red"))
         return is_red || (is_strict && is_yellow) ? -CIB_INFINITY : 0;
     g_autofree char *option = g_strconcat("node-health-", text, NULL);
-    return cib_number(obstacle_cluster_option(s, option), is_red ? -CIB_INFINITY : 0);
+    return cib_number(obstacle_cluster_option(s->state, option), is_red ? -CIB_INFINITY : 0);
 }
 
 /* Returns whether the constraint applies to the node, and its score there. */
@@ -148,13 +148,13 @@ static bool is_lifted(const struct obstacle_search *s, const char *subject)
 /* The sum of a node's attributes "#health..." counts like one constraint. */
 static void count_health(const struct obstacle_search *s, struct score_sum *sum)
 {
-    const char *strategy = obstacle_cluster_option(s, "node-health-strategy");
+    const char *strategy = obstacle_cluster_option(s->state, "node-health-strategy");
     const xmlNode *const from[] = {cib_first(s->node->state, "transient_attributes"), s->node->xml};
     struct score_sum health = {.worst = {.kind = OBSTACLE_HEALTH, .subject = "node-health-base"}};
     if (!strategy || strcmp(strategy, "none") == 0)
         return;
     if (strcmp(strategy, "progressive") == 0)
-        health.total = cib_number(obstacle_cluster_option(s, "node-health-base"), 0);
+        health.total = cib_number(obstacle_cluster_option(s->state, "node-health-base"), 0);
     for (size_t i = 0; i < ARRAY_SIZE(from); i++) {
         CIB_FOREACH (set, from[i], "instance_attributes") {
             CIB_FOREACH (pair, set, "nvpair") {
@@ -187,8 +187,8 @@ static struct obstacle blame_constraint(const xmlNode *c)
  * not count. */
 static struct obstacle sum_scores(const struct obstacle_search *s)
 {
-    struct score_sum sum = {.is_chosen =
-                                cib_true(obstacle_cluster_option(s, "symmetric-cluster"), true)};
+    struct score_sum sum = {
+        .is_chosen = cib_true(obstacle_cluster_option(s->state, "symmetric-cluster"), true)};
     const xmlNode *exclusive = NULL; /* limits the resource to the nodes of such constraints */
     bool is_included = false;
     CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_location") {

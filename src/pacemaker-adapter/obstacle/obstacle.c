@@ -80,13 +80,6 @@ static bool is_expired_failure(const struct obstacle_search *s, int64_t time)
            time <= s->state->now - s->r->failure_timeout_ms / 1000;
 }
 
-int64_t obstacle_count_failures(const struct obstacle_search *s, int64_t *ret_last)
-{
-    const struct cib_failures f = cib_read_failures(s->node->state, s->r->id);
-    *ret_last = f.last_time;
-    return is_expired_failure(s, f.last_time) ? 0 : f.count;
-}
-
 static struct obstacle find_hard_error_in(const struct obstacle_search *s,
                                           const xmlNode *node_state, int64_t first, int64_t last)
 {
@@ -118,8 +111,8 @@ struct obstacle obstacle_find_failures(const struct obstacle_search *s)
         if (n->online || s->state->fencing) /* otherwise Pacemaker ignores the node's history */
             o = find_hard_error_in(s, n->state, OCF_NOT_CONFIGURED, OCF_NOT_CONFIGURED);
     }
-    int64_t last;
-    if (!o.kind && obstacle_count_failures(s, &last) >= s->r->max_failures)
+    const struct cib_failures f = cib_read_failures(s->node->state, s->r->id);
+    if (!o.kind && f.count >= s->r->max_failures && !is_expired_failure(s, f.last_time))
         o = (struct obstacle){
             .kind = OBSTACLE_FAILURES, .subject = s->r->name, .resource = s->r->id};
     return o;
@@ -244,7 +237,7 @@ static struct obstacle check_capacity(const struct obstacle_search *s, const cha
 
 static struct obstacle find_lack_of_room(const struct obstacle_search *s)
 {
-    const char *strategy = obstacle_cluster_option(s, "placement-strategy");
+    const char *strategy = obstacle_cluster_option(s->state, "placement-strategy");
     const xmlNode *const from[] = {s->r->xml, s->r->template_};
     for (size_t i = 0; strategy && strcmp(strategy, "default") != 0 && i < ARRAY_SIZE(from); i++) {
         CIB_FOREACH (set, from[i], "utilization") {

@@ -84,6 +84,10 @@ const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state
 void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
                         const struct cib_resource *r, json_t *pulls);
 
+bool obstacle_is_fence_device(const struct cib_resource *r);
+/* Returns an option of the cluster, or NULL. */
+const char *obstacle_cluster_option(const struct cluster_state *s, const char *name);
+
 /* These return the name that users see. */
 const char *obstacle_resource_name(const struct cib_resource *r);
 const char *obstacle_element_name(const xmlNode *element);

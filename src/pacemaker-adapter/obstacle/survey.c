@@ -83,23 +83,9 @@ GArray *obstacle_list_own(const struct cluster_state *state, const xmlNode *cib,
     return found;
 }
 
-int64_t obstacle_read_fail_count(const struct cluster_state *state, const xmlNode *cib,
-                                 const struct cib_resource *r, const struct cib_node *n,
-                                 int64_t *ret_last)
-{
-    struct obstacle_search s = obstacle_search_for(state, cib, r);
-    s.node = n;
-    return obstacle_count_failures(&s, ret_last);
-}
-
 const char *obstacle_read_meta(const struct cluster_state *state, const xmlNode *cib,
                                const struct cib_resource *r, const char *name)
 {
     const struct obstacle_search s = obstacle_search_for(state, cib, r);
     return obstacle_meta(&s, obstacle_element_of(&s, r), name);
-}
-
-const char *obstacle_read_option(const struct cluster_state *state, const char *name)
-{
-    return obstacle_cluster_option(&(struct obstacle_search){.state = state}, name);
 }

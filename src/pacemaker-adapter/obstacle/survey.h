@@ -23,7 +23,7 @@ struct obstacle_need {
     for (const struct obstacle_need *need = (const struct obstacle_need *)(void *)(needs)->data;   \
          need && need < &g_array_index(needs, struct obstacle_need, (needs)->len); need++)
 
-/* Appends a <primitive> to an array of struct obstacle_need, unless it is there. */
+/* Appends the primitives of an element, which may be NULL, to an array of struct obstacle_need, unless they are there. */
 void obstacle_add_need(const struct cluster_state *s, const xmlNode *cib, const xmlNode *primitive,
                        bool is_promoted, GArray *needs);
 /* Appends what those in the array need in turn: the resources with which they must run, and the stopped ones after which they
@@ -40,14 +40,8 @@ GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
 bool obstacle_is_by_design(const struct cluster_state *s, const xmlNode *cib,
                            const struct obstacle_need *need);
 
-/* Returns the fail count of a resource on a node, and the time of its last failure there, or 0. */
-int64_t obstacle_read_fail_count(const struct cluster_state *s, const xmlNode *cib,
-                                 const struct cib_resource *r, const struct cib_node *n,
-                                 int64_t *ret_last);
 /* Returns a meta attribute of a resource, which may be inherited, or NULL. */
 const char *obstacle_read_meta(const struct cluster_state *s, const xmlNode *cib,
                                const struct cib_resource *r, const char *name);
-/* Returns an option of the cluster, or NULL. */
-const char *obstacle_read_option(const struct cluster_state *s, const char *name);
 
 #endif

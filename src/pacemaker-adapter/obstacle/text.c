@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 
-#include "base/buffer.h"
 #include "base/text.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
@@ -18,21 +17,21 @@ struct node_obstacle {
     char *subject;
 };
 
-/* Appends "a", "a and b" or "a, b and c", with each text only once. */
-static void append_list(struct buffer *out, const char *const *texts, size_t count)
+static void add_unique_word(GPtrArray *words, const char *word)
 {
-    const char **unique = calloc(count, sizeof(*unique));
-    size_t size = 0;
-    for (size_t i = 0; unique && i < count; i++) {
-        size_t same = 0;
-        while (same < size && !are_same_text(unique[same], texts[i]))
-            same++;
-        if (same == size && texts[i])
-            unique[size++] = texts[i];
-    }
-    for (size_t i = 0; i < size; i++)
-        buffer_printf(out, "%s%s", i == 0 ? "" : i + 1 == size ? " and " : ", ", unique[i]);
-    free(unique);
+    if (word && !g_ptr_array_find_with_equal_func(words, word, g_str_equal, NULL))
+        g_ptr_array_add(words, (void *)word);
+}
+
+/* Appends "a", "a and b" or "a, b and c". */
+static void append_list(GString *out, const GPtrArray *words)
+{
+    for (guint i = 0; i < words->len; i++)
+        g_string_append_printf(out, "%s%s",
+                               i == 0                ? ""
+                               : i + 1 == words->len ? " and "
+                                                     : ", ",
+                               (const char *)words->pdata[i]);
 }
 
 /* In these sentences %n is the nodes, %i the nodes with "is" or "are", and %s the subjects. */
@@ -53,48 +52,31 @@ static const char *const sentences[] = {
     [SENTENCE_SHARED] = "must not share %s, which rules out %n",
 };
 
-/* Appends one of the sentences, for all nodes that have its obstacle. A `subject` other than NULL selects among them. */
-static void append_sentence(struct buffer *out, const struct node_obstacle *all, size_t count,
-                            size_t sentence, const char *subject)
+/* Appends a sentence for the nodes that have its obstacle, and marks them as done. A sentence that says where another resource is
+ * holds for only one of these resources. */
+static void append_sentence(GString *out, struct node_obstacle *first,
+                            const struct node_obstacle *end)
 {
-    _cleanup_free_ const char **nodes = calloc(count + 1, sizeof(*nodes));
-    _cleanup_free_ const char **subjects = calloc(count + 1, sizeof(*subjects));
-    size_t found = 0;
-    for (size_t i = 0; nodes && subjects && i < count; i++) {
-        if (all[i].sentence != sentence || (subject && !are_same_text(all[i].subject, subject)))
+    const size_t sentence = first->sentence;
+    const bool has_one_subject = sentence == OBSTACLE_APART || sentence == OBSTACLE_AWAY;
+    g_autoptr(GPtrArray) nodes = g_ptr_array_new(), subjects = g_ptr_array_new();
+    for (struct node_obstacle *o = first; o < end; o++) {
+        if (o->sentence != sentence ||
+            (has_one_subject && g_strcmp0(o->subject, first->subject) != 0))
             continue;
-        nodes[found] = all[i].node->name;
-        subjects[found++] = all[i].subject;
+        add_unique_word(nodes, o->node->name);
+        add_unique_word(subjects, o->subject);
+        o->sentence = OBSTACLE_NONE;
     }
-    if (found > 0 && out->size > 0)
-        buffer_append(out, "; ", 2);
-    for (const char *at = found > 0 ? sentences[sentence] : ""; *at; at++) {
+    g_string_append(out, out->len > 0 ? "; " : "");
+    for (const char *at = sentences[sentence]; *at; at++) {
         if (*at != '%') {
-            buffer_append(out, at, 1);
+            g_string_append_c(out, *at);
             continue;
         }
-        at++;
-        append_list(out, *at == 's' ? subjects : nodes, found);
+        append_list(out, *++at == 's' ? subjects : nodes);
         if (*at == 'i')
-            buffer_printf(out, found > 1 ? " are" : " is");
-    }
-}
-
-/* A sentence that says where another resource is holds for only one of them. */
-static void append_sentences(struct buffer *out, const struct node_obstacle *all, size_t count,
-                             size_t sentence)
-{
-    if (sentence != OBSTACLE_APART && sentence != OBSTACLE_AWAY) {
-        append_sentence(out, all, count, sentence, NULL);
-        return;
-    }
-    for (size_t i = 0; i < count; i++) {
-        bool is_first = all[i].sentence == sentence;
-        for (size_t k = 0; k < i && is_first; k++)
-            is_first =
-                all[k].sentence != sentence || !are_same_text(all[k].subject, all[i].subject);
-        if (is_first)
-            append_sentence(out, all, count, sentence, all[i].subject);
+            g_string_append(out, nodes->len > 1 ? " are" : " is");
     }
 }
 
@@ -121,12 +103,12 @@ static bool is_candidate_node(const struct obstacle_search *s, const struct cib_
 static char *explain_each_node(const struct obstacle_search *s, bool *ret_may_pass)
 {
     const struct cluster_state *state = s->state;
-    _cleanup_free_ struct node_obstacle *all = calloc(state->node_count + 1, sizeof(*all));
-    _cleanup_(buffer_fini) struct buffer out = {0};
+    g_autofree struct node_obstacle *all = g_new0(struct node_obstacle, state->node_count + 1);
+    g_autoptr(GString) out = g_string_new(NULL);
     struct obstacle_search each = *s;
     bool has_free_node = false, may_pass = false;
     size_t count = 0;
-    for (size_t i = 0; all && i < state->node_count && !has_free_node; i++) {
+    for (size_t i = 0; i < state->node_count && !has_free_node; i++) {
         each.node = &state->nodes[i];
         if (!is_candidate_node(s, each.node))
             continue;
@@ -136,13 +118,13 @@ static char *explain_each_node(const struct obstacle_search *s, bool *ret_may_pa
         all[count++] = word_obstacle(each.node, o);
     }
     for (size_t k = OBSTACLE_DOWN; !has_free_node && k < ARRAY_SIZE(sentences); k++)
-        append_sentences(&out, all, count, k);
+        for (size_t i = 0; i < count; i++)
+            if (all[i].sentence == k)
+                append_sentence(out, &all[i], &all[count]);
     for (size_t i = 0; i < count; i++)
         free(all[i].subject);
-    if (out.size == 0 || buffer_append(&out, "", 1) < 0)
-        return NULL;
     *ret_may_pass = may_pass;
-    return (char *)buffer_take(&out, &count);
+    return out->len > 0 ? strdup(out->str) : NULL;
 }
 
 /* ---- the whole cluster ---- */
@@ -157,10 +139,10 @@ static char *explain_cluster_obstacle(const struct obstacle_search *s)
     if (s->state->stops_all)
         return strdup("the cluster's property stop-all-resources is set");
     if (!s->state->has_quorum && !requires_only(s, "nothing") &&
-        !are_same_text(obstacle_cluster_option(s, "no-quorum-policy"), "ignore"))
+        !are_same_text(obstacle_cluster_option(s->state, "no-quorum-policy"), "ignore"))
         return strdup("the cluster has no quorum");
     if (s->state->fencing && !s->state->has_fence_device &&
-        !cib_true(obstacle_cluster_option(s, "have-watchdog"), false))
+        !cib_true(obstacle_cluster_option(s->state, "have-watchdog"), false))
         return strdup("Pacemaker starts nothing, because no fencing device is configured");
     return NULL;
 }
@@ -187,8 +169,9 @@ char *obstacle_explain_ticket(const struct obstacle_search *s)
 /* With shutdown-lock, resources stay stopped while their node is shut down. */
 char *obstacle_explain_shutdown_lock(const struct obstacle_search *s)
 {
-    const int64_t limit = cib_duration_ms(obstacle_cluster_option(s, "shutdown-lock-limit")) / 1000;
-    const bool has_locks = cib_true(obstacle_cluster_option(s, "shutdown-lock"), false);
+    const int64_t limit =
+        cib_duration_ms(obstacle_cluster_option(s->state, "shutdown-lock-limit")) / 1000;
+    const bool has_locks = cib_true(obstacle_cluster_option(s->state, "shutdown-lock"), false);
     for (size_t i = 0; has_locks && !s->r->is_instance && i < s->state->node_count; i++) {
         const struct cib_node *n = &s->state->nodes[i];
         CIB_FOREACH (h, cib_first(cib_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {

@@ -52,7 +52,7 @@ static void add_placed_resource(struct placement *p, const struct cib_resource *
         .activation = g_string_chunk_insert(p->texts, activation),
         .is_instance = r->is_instance,
         .is_promoted = r->role == CIB_PROMOTED,
-        .is_fence_device = g_str_has_prefix(r->type, "stonith:"),
+        .is_fence_device = obstacle_is_fence_device(r),
     };
     g_hash_table_insert(p->by_name, (void *)placed->name, placed);
 }

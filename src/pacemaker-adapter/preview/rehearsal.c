@@ -5,6 +5,7 @@
 
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/cib/failures.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
                             const struct cluster_snapshot *real)
@@ -44,16 +45,6 @@ static void erase_fail_counts(xmlNode *state, const char *resource)
     }
 }
 
-static void erase_resource_history(xmlNode *state, const char *resource)
-{
-    CIB_FOREACH (history, cib_first(cib_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
-        if (cib_has(history, "id", resource)) {
-            cib_drop_element(history);
-            return;
-        }
-    }
-}
-
 static bool runs_well_on(const struct plan *p, const char *resource, const struct cib_node *n)
 {
     RESOURCES_FOREACH(r, p->snapshot)
@@ -71,7 +62,7 @@ static void erase_failures(const struct plan *p, xmlNode *state, const struct ci
 {
     erase_fail_counts(state, resource);
     if (!runs_well_on(p, resource, n))
-        erase_resource_history(state, resource);
+        cib_drop_element(simulated_cib_find_history(state, resource));
 }
 
 static void erase_failures_within(const struct plan *p, xmlNode *state, const struct cib_node *n,

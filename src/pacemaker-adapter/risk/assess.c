@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/apply.h"
-#include "pacemaker-adapter/cib/edit.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/agents.h"
@@ -177,7 +176,7 @@ static bool waits_for_fencing(const struct assessment *a, const struct risk_grou
 
 static bool needs_quorum(const struct assessment *a)
 {
-    return g_strcmp0(obstacle_read_option(a->view.state, "no-quorum-policy"), "ignore") != 0;
+    return g_strcmp0(obstacle_cluster_option(a->view.state, "no-quorum-policy"), "ignore") != 0;
 }
 
 static const char *name_without_node(const struct cib_resource *r)
@@ -215,7 +214,7 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
     if (!missing)
         return summary;
     if (!a->view.state->fencing &&
-        cib_true(obstacle_read_option(a->view.state, "shutdown-lock"), false))
+        cib_true(obstacle_cluster_option(a->view.state, "shutdown-lock"), false))
         reason_add(reasons,
                    (struct risk_reason){.kind = "fencing",
                                         .remedy = "crm_attribute --name shutdown-lock --delete"},
@@ -295,11 +294,10 @@ static bool loses_prerequisite(const struct outcome *o, const struct risk_group 
 {
     const struct risk_view *after = choose_simulation(o, g);
     const char *id = risk_group_find_lost(g, after->state, o->lost)->id;
-    const struct cib_edit search = {.configuration = cib_first(after->cib, "configuration")};
-    const xmlNode *own = cib_resource_xml(&search, id);
+    const xmlNode *own =
+        cib_find_primitive(cib_first(cib_first(after->cib, "configuration"), "resources"), id);
     g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
-    if (own)
-        obstacle_add_need(after->state, after->cib, own, g->is_promoted, needs);
+    obstacle_add_need(after->state, after->cib, own, g->is_promoted, needs);
     obstacle_add_partners(after->state, after->cib, needs);
     NEEDS_FOREACH(need, needs)
     {

@@ -6,6 +6,7 @@
 
 #include "base/quote.h"
 #include "catalog/stock_agents.h"
+#include "pacemaker-adapter/cib/edit.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
@@ -20,15 +21,10 @@ struct device_search {
 
 static void collect_devices(struct device_search *s, const xmlNode *parent)
 {
-    const xmlNode *resources = cib_first(cib_first(s->view->cib, "configuration"), "resources");
     CIB_FOREACH (n, parent, NULL) {
-        const char *template_ = cib_attribute(n, "template");
-        const xmlNode *typed = template_ ? cib_first(resources, "template") : n;
-        while (template_ && typed && !cib_has(typed, "id", template_))
-            typed = cib_next(typed, "template");
         if (!cib_is(n, "primitive"))
             collect_devices(s, n);
-        else if (cib_has(typed, "class", "stonith"))
+        else if (cib_has(n, "class", "stonith") || cib_has(cib_template_of(n), "class", "stonith"))
             obstacle_add_need(s->view->state, s->view->cib, n, false, s->devices);
     }
 }
@@ -164,7 +160,7 @@ static bool has_implicit_watchdog(const struct device_search *s)
     if (has_device_with(s, FENCE_WATCHDOG))
         return false;
     if (!state->has_watchdog_fencing && !has_device_with(s, FENCE_SBD_DISK) &&
-        cib_true(obstacle_read_option(state, "have-watchdog"), false))
+        cib_true(obstacle_cluster_option(state, "have-watchdog"), false))
         reason_add(s->reasons, (struct risk_reason){.kind = "fencing"},
                    "SBD runs, but its watchdog fences only with stonith-watchdog-timeout");
     return state->has_watchdog_fencing;
@@ -292,9 +288,9 @@ bool devices_can_race(const struct risk_view *view)
         members++;
     const bool act_alone =
         view->is_two_node ||
-        g_strcmp0(obstacle_read_option(state, "no-quorum-policy"), "ignore") == 0;
+        g_strcmp0(obstacle_cluster_option(state, "no-quorum-policy"), "ignore") == 0;
     if (members != 2 || !act_alone ||
-        cib_duration_ms(obstacle_read_option(state, "priority-fencing-delay")) > 0)
+        cib_duration_ms(obstacle_cluster_option(state, "priority-fencing-delay")) > 0)
         return false;
     g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     json_auto_t *ignored = json_must(json_array());

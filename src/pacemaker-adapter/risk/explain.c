@@ -10,20 +10,8 @@
 static const xmlNode *find_simulated_primitive(const struct risk_view *after,
                                                const struct cib_resource *r)
 {
-    return cib_find_primitive(cib_first(cib_first(after->cib, "configuration"), "resources"),
-                              cib_attribute(r->xml, "id"));
-}
-
-static void add_members(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
-                        GArray *needs)
-{
-    const struct risk_view *after = loss->after;
-    for (guint i = 0; i < members->len; i++) {
-        const struct cib_resource *r = members->pdata[i];
-        const xmlNode *primitive = r->xml ? find_simulated_primitive(after, r) : NULL;
-        if (primitive)
-            obstacle_add_need(after->state, after->cib, primitive, is_promoted, needs);
-    }
+    const xmlNode *resources = cib_first(cib_first(after->cib, "configuration"), "resources");
+    return r->xml ? cib_find_primitive(resources, cib_attribute(r->xml, "id")) : NULL;
 }
 
 static bool has_instance_on(const struct cluster_state *s, const struct cib_resource *like,
@@ -123,7 +111,9 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
     const struct cluster_state *s = after->state;
     g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     bool has_other_node = false;
-    add_members(loss, members, is_promoted, needs);
+    for (guint i = 0; i < members->len; i++)
+        obstacle_add_need(s, after->cib, find_simulated_primitive(after, members->pdata[i]),
+                          is_promoted, needs);
     explain_lost_guests(loss, members, needs);
     obstacle_add_partners(s, after->cib, needs);
     NEEDS_FOREACH(need, needs)

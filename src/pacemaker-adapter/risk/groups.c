@@ -8,7 +8,7 @@
 
 static bool is_service(const struct cib_resource *r)
 {
-    return r->part == CIB_PART_RESOURCE && !r->orphan && !g_str_has_prefix(r->type, "stonith:");
+    return r->part == CIB_PART_RESOURCE && !r->orphan && !obstacle_is_fence_device(r);
 }
 
 /* Returns whether `r` is the other resource or an instance like it, and has the role. They may belong to different states. */

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "base/quote.h"
+#include "pacemaker-adapter/cib/edit.h"
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
@@ -79,23 +81,23 @@ static const xmlNode *find_location(const struct risk_view *view, const char *id
 
 /* ---- obstacles ---- */
 
-static void add_failures(json_t *reasons, const struct risk_view *view,
-                         const struct cib_resource *r, const struct cib_node *n,
+static void add_failures(json_t *reasons, const struct cib_resource *r, const struct cib_node *n,
                          const struct obstacle *o)
 {
     const char *name = obstacle_resource_name(r);
     g_autofree char *remedy = command_to_clean_up(r, n);
-    struct risk_reason reason = {.kind = "failures", .node = n, .remedy = remedy};
-    const int64_t count = obstacle_read_fail_count(view->state, view->cib, r, n, &reason.time);
+    const struct cib_failures f = cib_read_failures(n->state, r->id);
+    const struct risk_reason reason = {
+        .kind = "failures", .node = n, .time = f.last_time, .remedy = remedy};
     /* An agent's own message may contain a secret, which only the service can hide. */
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
-    else if (count >= CIB_INFINITY)
+    else if (f.count >= CIB_INFINITY)
         reason_add(reasons, reason, "%s failed to start", name);
-    else if (count <= 2)
-        reason_add(reasons, reason, "%s failed %s", name, count == 1 ? "once" : "twice");
+    else if (f.count <= 2)
+        reason_add(reasons, reason, "%s failed %s", name, f.count == 1 ? "once" : "twice");
     else
-        reason_add(reasons, reason, "%s failed %d times", name, (int)count);
+        reason_add(reasons, reason, "%s failed %d times", name, (int)f.count);
 }
 
 /* Adds what a rule reads, because that is what needs repair. */
@@ -151,22 +153,12 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
                    *user ? "" : "the constraint ", *user ? user : id);
 }
 
-static bool has_transient_attribute(const struct cib_node *n, const char *name)
-{
-    CIB_FOREACH (set, cib_first(n->state, "transient_attributes"), NULL) {
-        CIB_FOREACH (pair, set, "nvpair") {
-            if (cib_has(pair, "name", name))
-                return true;
-        }
-    }
-    return false;
-}
-
 static char *command_to_end_pause(const struct cib_node *n)
 {
     if (n->on_fail == ON_FAIL_STANDBY && n->failed_resource)
         return g_strdup_printf("crm_resource --cleanup --node %s", shell_escaped(n->name));
-    if (n->standby && has_transient_attribute(n, "standby"))
+    if (n->standby &&
+        cib_option_xml(cib_first(n->state, "transient_attributes"), PARAMETERS, "standby"))
         return g_strdup_printf("crm_attribute --node %s --name standby --lifetime reboot --delete",
                                shell_escaped(n->name));
     return g_strdup_printf("clusport node resume %s", shell_escaped_name(n->name));
@@ -261,7 +253,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         break;
     case OBSTACLE_FAILURES:
     case OBSTACLE_AGENT:
-        add_failures(reasons, view, r, n, o);
+        add_failures(reasons, r, n, o);
         break;
     case OBSTACLE_APART:
         reason_add(reasons, reason, "%s must not run with %s%s (constraint %s)", name, role,

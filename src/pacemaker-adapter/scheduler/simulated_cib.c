@@ -72,6 +72,11 @@ static xmlNode *histories_of(const xmlNode *node_state)
     return cib_first(cib_first(node_state, "lrm"), "lrm_resources");
 }
 
+xmlNode *simulated_cib_find_history(const xmlNode *node_state, const char *resource)
+{
+    return find_simulated_element(histories_of(node_state), "lrm_resource", resource);
+}
+
 /* ---- the copy ---- */
 
 /* A probe that found nothing matters only to a clone, whose promotion score counts where it was probed. */
@@ -163,7 +168,7 @@ static void mark_member_down(xmlNode *node_state)
 static void lose_remote_node(xmlDoc *copy, const struct cib_node *n)
 {
     CIB_FOREACH (state, simulated_cib_status(copy), "node_state") {
-        cib_drop_element(find_simulated_element(histories_of(state), "lrm_resource", n->name));
+        cib_drop_element(simulated_cib_find_history(state, n->name));
     }
     if (!cib_find_primitive(simulated_cib_section(copy, "resources"), n->name))
         return; /* the connection was removed, and a ban of it would not be valid */
@@ -258,7 +263,7 @@ static void record_simulated_operation(xmlNode *state, const struct transition_a
                                        const char *operation, int64_t now)
 {
     const char *id = a->instance; /* an old history numbers all instances */
-    if (!id || !find_simulated_element(histories_of(state), "lrm_resource", id))
+    if (!id || !simulated_cib_find_history(state, id))
         id = a->resource;
     xmlNode *lrm = ensure_simulated_element(state, "lrm", NULL);
     set_simulated_attribute(lrm, "id", cib_attribute(state, "id"));

@@ -21,6 +21,9 @@ void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const c
 /* Records that each action of a transition has succeeded. Returns whether the next transition may differ. */
 bool simulated_cib_apply(xmlDoc *copy, const struct transition *t, int64_t now);
 
+/* Returns the <lrm_resource> in a <node_state>, or NULL. */
+xmlNode *simulated_cib_find_history(const xmlNode *node_state, const char *resource);
+
 /* Returns the node with which this one is lost: the host of a guest, otherwise the node itself. */
 const struct cib_node *simulated_cib_host_of(const struct cib_node *n);
 
