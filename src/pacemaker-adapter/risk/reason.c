@@ -281,12 +281,14 @@ void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
         reason.kind = "maintenance";
         reason.remedy = "clusport cluster maintenance off";
         reason_add(reasons, reason, "the cluster is in maintenance mode");
-    } else if (r->blocked && r->owner && (r->failed || r->failed_operation)) {
+    } else if (r->blocked && r->failed && r->owner) {
         reason.kind = "failures";
         reason.time = r->failed_time;
         remedy = command_to_clean_up(r, r->owner);
         reason.remedy = remedy;
         reason_add(reasons, reason, "%s has been blocked since it failed", name);
+    } else if (r->blocked) { /* is-managed would not end this */
+        reason_add(reasons, reason, "Pacemaker has blocked %s", name);
     } else {
         if (r->owner && r->owner->maintenance)
             reason.kind = "maintenance";

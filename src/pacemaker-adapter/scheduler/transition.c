@@ -34,7 +34,7 @@ static gint compare_parameter_names(gconstpointer a, gconstpointer b)
 /* Pacemaker restarts a resource whose history has another digest: the MD5 sum of an element with the sorted parameters. */
 static const char *keep_digest(struct transition *t, const xmlNode *attributes)
 {
-    static const char *const ignored[] = {"crm_feature_set", "id", "on_node", "on_node_uuid",
+    static const char *const ignored[] = {"crm_feature_set",  "id", "on_node", "on_node_uuid",
                                           "pcmk_external_ip", NULL};
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     g_autoptr(GString) text = g_string_new(" <parameters");
@@ -64,7 +64,7 @@ static void add_graph_action(struct transition *t, enum action_kind kind, const 
                                         .class_ = keep_attribute(t, primitive, "class", ""),
                                         .provider = keep_attribute(t, primitive, "provider", ""),
                                         .agent = keep_attribute(t, primitive, "type", ""),
- .digest = keep_digest(t, cib_first(n, "attributes"))};
+                                        .digest = keep_digest(t, cib_first(n, "attributes"))};
     if (a.node_id && (a.resource || kind <= ACTION_UNFENCE))
         g_array_append_val(t->actions, a);
 }
