@@ -242,7 +242,10 @@ static bool wants_promotion(const struct cib *c, const struct primitive *p)
 static int read_clone(struct cib *c, const xmlNode *clone)
 {
     struct primitive **before = c->primitives_end, *p;
-    const xmlNode *group = cib_first(clone, "group");
+    /* Without a schema a clone can have both, and then the first one counts. */
+    const xmlNode *primitive = cib_first(clone, "primitive");
+    const xmlNode *group =
+        primitive && cib_next(primitive, "group") ? NULL : cib_first(clone, "group");
     int r = 0;
     CIB_FOREACH (xml, group ? group : clone, "primitive") {
         r = read_primitive(c, xml, group, clone, &p);
