@@ -186,7 +186,7 @@ static struct obstacle check_tie(const struct obstacle_search *s, const struct t
     return o;
 }
 
-static struct obstacle find_company(const struct obstacle_search *s)
+static struct obstacle find_colocation_obstacle(const struct obstacle_search *s)
 {
     struct obstacle found = {0};
     TIES_FOREACH(t, s)
@@ -273,22 +273,36 @@ static struct obstacle find_too_many_instances(const struct obstacle_search *s)
                                                   : "capacity for instances (clone-node-max)"};
 }
 
-struct obstacle obstacle_find(const struct obstacle_search *s)
+static struct obstacle find_obstacle_among_others(const struct obstacle_search *s)
 {
-    static obstacle_finder *const finders[] = {find_own_obstacle, find_company, find_lack_of_room,
+    static obstacle_finder *const finders[] = {find_colocation_obstacle, find_lack_of_room,
                                                find_too_many_instances, NULL};
     return run_finders(s, finders);
+}
+
+struct obstacle obstacle_find(const struct obstacle_search *s)
+{
+    static obstacle_finder *const finders[] = {find_own_obstacle, find_obstacle_among_others, NULL};
+    return run_finders(s, finders);
+}
+
+struct obstacle obstacle_among_others(const struct cluster_state *state, const xmlNode *cib,
+                                      const struct cib_resource *r, const struct cib_node *n)
+{
+    struct obstacle_search s = obstacle_search_for(state, cib, r);
+    g_autoptr(GArray) ties = obstacle_find_ties(&s);
+    s.node = n;
+    s.ties = ties;
+    return find_obstacle_among_others(&s);
 }
 
 struct obstacle obstacle_on_node(const struct cluster_state *state, const xmlNode *cib,
                                  const struct cib_resource *r, const struct cib_node *n)
 {
     struct obstacle_search s = obstacle_search_for(state, cib, r);
-    g_autoptr(GArray) ties = obstacle_find_ties(&s);
     s.node = n;
-    s.ties = ties;
     const struct obstacle own = find_own_obstacle(&s);
-    return own.kind ? own : obstacle_find(&s);
+    return own.kind ? own : obstacle_among_others(state, cib, r, n);
 }
 
 const struct cib_node *obstacle_unfenced_node(const struct cluster_state *state)

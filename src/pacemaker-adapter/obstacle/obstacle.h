@@ -39,6 +39,9 @@ struct obstacle {
 /* Returns what keeps a resource, or one of its parents, away from the node. */
 struct obstacle obstacle_on_node(const struct cluster_state *s, const xmlNode *cib,
                                  const struct cib_resource *r, const struct cib_node *n);
+/* Does the same for only those obstacles that depend on where other resources run. */
+struct obstacle obstacle_among_others(const struct cluster_state *s, const xmlNode *cib,
+                                      const struct cib_resource *r, const struct cib_node *n);
 
 /* Returns as malloc'ed text why a wanted resource does not run, such as "failed too often on node1 and node2". A text that
  * begins with "waits" names something that Pacemaker may be about to change. Returns NULL if no reason is known, which does not

@@ -79,6 +79,8 @@ GArray *obstacle_list_own(const struct cluster_state *state, const xmlNode *cib,
     struct obstacle o = obstacle_find_node_trouble(&s);
     if (o.kind)
         g_array_append_val(found, o);
+    if (o.kind == OBSTACLE_PAUSED && n->maintenance)
+        g_array_append_vals(found, &(struct obstacle){.kind = OBSTACLE_MAINTENANCE}, 1);
     while ((o = obstacle_find_ban(&s)).kind && !has_obstacle(found, &o))
         g_array_append_val(found, o);
     o = obstacle_find_failures(&s);

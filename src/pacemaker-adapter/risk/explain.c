@@ -34,29 +34,33 @@ static void explain_promotion(const struct risk_view *after, const struct cib_re
                    attribute);
 }
 
-/* An obstacle that depends on the places of other resources counts only if nothing else rules out the node. */
+/* An obstacle that depends on the places of other resources counts only if nothing but maintenance rules out the node. Maintenance
+ * leaves them all where they are, so the same obstacle is there when it ends. */
 static void explain_one_node(const struct risk_view *after, const GArray *needs,
                              const struct cib_node *n, json_t *reasons)
 {
-    const size_t known = json_array_size(reasons);
+    bool is_ruled_out = false;
     NEEDS_FOREACH(need, needs)
     {
         g_autoptr(GArray) own = obstacle_list_own(after->state, after->cib, need, n);
-        for (guint i = 0; i < own->len; i++)
-            reason_add_obstacle(reasons, after, &need->resource, n,
-                                &g_array_index(own, struct obstacle, i));
+        for (guint i = 0; i < own->len; i++) {
+            const struct obstacle *o = &g_array_index(own, struct obstacle, i);
+            reason_add_obstacle(reasons, after, &need->resource, n, o);
+            is_ruled_out = is_ruled_out || o->kind != OBSTACLE_MAINTENANCE;
+        }
     }
+    const size_t known = json_array_size(reasons);
     NEEDS_FOREACH(need, needs)
     {
         const struct cib_resource *r = &need->resource;
-        if (json_array_size(reasons) > known)
+        if (is_ruled_out || json_array_size(reasons) > known)
             return;
         if (need->is_promoted)
             explain_promotion(after, r, n, reasons);
         if (has_instance_on(after->state, r, n) || (r->role != CIB_STOPPED && need->needed_by))
             continue;
-        const struct obstacle o = obstacle_on_node(after->state, after->cib, r, n);
-        if (o.kind != OBSTACLE_AWAY || !o.may_pass) /* a partner could follow */
+        const struct obstacle o = obstacle_among_others(after->state, after->cib, r, n);
+        if (o.kind != OBSTACLE_AWAY || !(o.may_pass || n->maintenance)) /* a partner could follow */
             reason_add_obstacle(reasons, after, r, n, &o);
     }
 }

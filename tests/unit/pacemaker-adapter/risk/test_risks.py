@@ -101,6 +101,24 @@ class Risks(unittest.TestCase):
         group = forecast(APP + "permanent(1 maintenance=true) $fencing")["app"]
         self.assertEqual((group["would_run_on"], group["reasons"][0]["kind"]), (None, "maintenance"))
 
+    def test_maintenance_hides_no_other_obstacle(self):
+        held = "node2 | node2 is in maintenance | crm_attribute --node node2 --name maintenance --delete"
+        no3, closed = "node3 | app was banned by the constraint no3", "permanent(2 maintenance=true) "
+        self.check([
+            (APP + ONLY_2 + "permanent(2 maintenance=true standby=on)", None,
+             "node2 | the node is paused (standby) | clusport node resume node2", held, no3),
+            (APP + ONLY_2 + closed + "constraints(location(a app node2))", None, held, "node2 | app was banned by the constraint a", no3),
+            (APP + ONLY_2 + closed + "resources(db) db@2(runs) constraints(rsc_colocation(apart rsc=app with-rsc=db score=-INFINITY))", None,
+             held, "node2 | app must not run with db (constraint apart)", no3)])
+        self.check([(PROMOTED + closed + "constraints(location(no3 all node3))", None, held,
+                     "node2 | the agent of app does not offer this instance for promotion (master-app)",
+                     "node3 | all was banned by the constraint no3")], name="all")
+
+    def test_a_simulated_start_is_not_repeated(self):
+        """A restart would stop the second member, and the unmanaged resource would keep the first from following."""
+        self.check([('resources(group(web primitive(ip parameters(z="<1>" a=2)) app) primitive(late is-managed=false)) ip,app@1(runs) late@2(runs) '
+                     "constraints(rsc_order(o first=ip then=late) location(no3 web node3)) $fencing", "node2")], name="web")
+
     def test_commands_fit_the_installed_editor(self):
         for editor, remedy in ((PCS, "pcs constraint delete cli-ban-app"), (CRM, "crm configure delete cli-ban-app"),
                                (CIBADMIN, """cibadmin --delete --scope constraints --xml-text '<rsc_location id="cli-ban-app"/>'""")):
