@@ -48,12 +48,15 @@ static const struct stock_agent *find_fence_agent(const struct cib_resource *dev
     return stock_agent_find(type ? type : "");
 }
 
-static bool has_device_with(const struct device_search *s, enum fence_method method)
+/* An id of NULL accepts any device. */
+static bool has_device_with(const struct device_search *s, enum fence_method method, const char *id)
 {
-    for (guint i = 0; i < s->devices->len; i++)
-        if (find_fence_agent(&g_array_index(s->devices, struct obstacle_need, i).resource)
-                ->fence_method == method)
+    NEEDS_FOREACH(device, s->devices)
+    {
+        if (find_fence_agent(&device->resource)->fence_method == method &&
+            (!id || strcmp(device->resource.id, id) == 0))
             return true;
+    }
     return false;
 }
 
@@ -90,6 +93,8 @@ static const char *explain_useless_device(const struct device_search *s,
         return "succeeds only after a kernel crash";
     if (method == FENCE_WATCHDOG && !s->view->state->has_watchdog_fencing)
         return "needs SBD and stonith-watchdog-timeout";
+    if (method == FENCE_WATCHDOG && strcmp(device->id, "watchdog") != 0)
+        return "is ignored, because its id is not 'watchdog'";
     return NULL;
 }
 
@@ -157,9 +162,9 @@ static bool has_executor(const struct device_search *s, const struct obstacle_ne
 static bool has_implicit_watchdog(const struct device_search *s)
 {
     const struct cluster_state *state = s->view->state;
-    if (has_device_with(s, FENCE_WATCHDOG))
+    if (has_device_with(s, FENCE_WATCHDOG, "watchdog"))
         return false;
-    if (!state->has_watchdog_fencing && !has_device_with(s, FENCE_SBD_DISK) &&
+    if (!state->has_watchdog_fencing && !has_device_with(s, FENCE_SBD_DISK, NULL) &&
         cib_true(obstacle_cluster_option(state, "have-watchdog"), false))
         reason_add(s->reasons, (struct risk_reason){.kind = "fencing"},
                    "SBD runs, but its watchdog fences only with stonith-watchdog-timeout");
@@ -235,7 +240,7 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
     collect_devices(&s, cib_first(cib_first(view->cib, "configuration"), "resources"));
     /* SBD distrusts the quorum of two_node, whatever other devices there are. */
     if (view->is_two_node && target->kind == CIB_NODE_MEMBER && view->state->has_watchdog_fencing &&
-        !has_device_with(&s, FENCE_SBD_DISK)) {
+        !has_device_with(&s, FENCE_SBD_DISK, NULL)) {
         reason_add(reasons, (struct risk_reason){.kind = "fencing"},
                    "SBD without a disk resets the last of two nodes too; add a quorum device or a "
                    "shared disk");
@@ -280,6 +285,18 @@ static int64_t find_fixed_delay_ms(const struct device_search *s, const struct c
     return longest;
 }
 
+/* The delay protects the node whose resources have the higher priority, so it needs a resource that has one. */
+static bool has_priority_delay(const struct risk_view *view)
+{
+    const struct cluster_state *s = view->state;
+    if (cib_duration_ms(obstacle_cluster_option(s, "priority-fencing-delay")) <= 0)
+        return false;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (r->owner && cib_number(obstacle_read_meta(s, view->cib, r, "priority"), 0) != 0)
+            return true;
+    return false;
+}
+
 bool devices_can_race(const struct risk_view *view)
 {
     const struct cluster_state *state = view->state;
@@ -289,8 +306,7 @@ bool devices_can_race(const struct risk_view *view)
     const bool act_alone =
         view->is_two_node ||
         g_strcmp0(obstacle_cluster_option(state, "no-quorum-policy"), "ignore") == 0;
-    if (members != 2 || !act_alone ||
-        cib_duration_ms(obstacle_cluster_option(state, "priority-fencing-delay")) > 0)
+    if (members != 2 || !act_alone || has_priority_delay(view))
         return false;
     g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     json_auto_t *ignored = json_must(json_array());

@@ -176,6 +176,10 @@ class Risks(unittest.TestCase):
             (FENCED + sbd, None, broken, "SBD runs, but its watchdog fences only with stonith-watchdog-timeout"),
             (FENCED + sbd + device("watchdog", agent="fence_watchdog"), None, broken,
              "the fence device watchdog needs SBD and stonith-watchdog-timeout"),
+            (FENCED + sbd + timeout + device(agent="fence_watchdog", pcmk_host_list="node2"), "node2"),
+            (FENCED + sbd + timeout + device(agent="fence_watchdog") + levels("target=node1 devices=power"), None, broken,
+             "the fence device power is ignored, because its id is not 'watchdog'",
+             "fencing level 1 of node1 needs power, which cannot fence it"),
             (FENCED + sbd + device(agent="fence_sbd"), "node2"),
             (FENCED + sbd + timeout, "node2"),
             (TWO + FENCED + sbd + timeout, None, diskless),
@@ -187,7 +191,8 @@ class Risks(unittest.TestCase):
         for sketch, can_race in (
                 (TWO + device(), True), (TWO + device(pcmk_delay_base=5), True), (device(), False), (TWO + device(pcmk_delay_max=9), False),
                 (TWO + device(pcmk_delay_base="node1:5"), False), (TWO + device(agent="fence_scsi"), False),
-                (TWO + device() + "options(priority-fencing-delay=9)", False),
+                (TWO + device() + "options(priority-fencing-delay=9)", True),
+                (TWO + device() + "options(priority-fencing-delay=9) rsc_defaults(meta_attributes(d priority=1))", False),
                 (TWO + device("one", pcmk_host_list="node1", delay=5) + device("two", pcmk_host_list="node2"), False)):
             self.assertEqual(["each other" in each["text"] for each in assess(FENCED + sketch)["warnings"]], [True] * can_race, sketch)
 
