@@ -34,7 +34,7 @@ struct stock_agent {
     struct {
         const char *before, *parameter, *after;
     } missing;
-    /* The parameters that name its program and its configuration file. `usual` is the common default, or NULL. */
+    /* The parameters that name its program and its configuration file. `usual` is the default on Debian, or NULL. */
     struct {
         const char *parameter, *usual;
     } files[2];

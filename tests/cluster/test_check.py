@@ -4,16 +4,20 @@
 must run. The configurations of one test are independent groups that share one loss."""
 
 import json
+import os
 import re
 import shutil
 import unittest
 import xml.etree.ElementTree as ET
 
 import nodes
-from harness import until
+from harness import SOURCE, until
 from nodes import Nodes, lab, primitive
 
 DUMMY, STATEFUL = "ocf:pacemaker:Dummy", "ocf:pacemaker:Stateful"
+os.environ["DBUS_SYSTEM_BUS_ADDRESS"] = "unix:path=/run/bus"  # the bus of each node's systemd, if it has one
+INIT_SCRIPT = """#!/bin/sh
+case $1 in start) touch /run/old ;; stop) rm -f /run/old ;; status) [ -e /run/old ] || exit 3 ;; esac"""
 
 
 def dummy(name, **meta):
@@ -281,7 +285,7 @@ class TwoNodes(Losses):
         self.create_all(dummy("app") + dummy("banned"), at("banned", "node2"), on_node1=("app", "banned"))
         self.compare({"app": "node2", "banned": {"constraint"}}, cured=["banned"])
 
-    def test_file_that_the_standby_lacks(self):
+    def test_files_that_the_standby_lacks(self):
         def daemon(name, program):
             return primitive(name, "ocf:heartbeat:anything", binfile=program, cmdline_options="infinity")
 
@@ -289,17 +293,29 @@ class TwoNodes(Losses):
             answer = json.loads(self.attempt("node1", "check", "--format", "json", *options).stdout or "{}")
             if answer.get("state") != "current":
                 return None
-            return [(each["node"], each["text"]) for each in answer["warnings"] if "file" in each["kind"]]
+            return sorted((each["node"], each["text"]) for each in answer["warnings"] if "file" in each["kind"])
 
         def expect(expected, *options):
             until(lambda: warnings(*options) == expected, lambda: f"{expected}, and not {warnings(*options)}")
 
-        install = "mkdir /run/app-local && ln -s /bin/sleep /run/app-local/sleep"
-        self.shell("node1", install)
+        files = {"/run/app-local/sleep": "ln -s /bin/sleep {0}",
+                 "/etc/init.d/old": f"echo '{INIT_SCRIPT}' >{{0}} && chmod +x {{0}}",
+                 "/run/systemd/system/task.service": r"printf '[Service]\nExecStart=sleep infinity\n' >{0}"}
+        install = " && ".join(command.format(path) for path, command in files.items())
+        for node in self.nodes:
+            self.inside(node, "python3", SOURCE + "/bench/on_node.py", "prepare", "unit")
+            self.shell(node, "mkdir /run/app-local /run/disk /run/mounted && cp /bin/sleep /run/disk && "
+                       f"mount -t tmpfs tmpfs /etc/init.d && {install}")
         link = primitive("link", "ocf:heartbeat:symlink", link="/run/app", target="/bin")
-        self.create_all(f'<group id="app">{link}{daemon("provided", "/run/app/sleep")}{daemon("local", "/run/app-local/sleep")}</group>',
+        disk = primitive("disk", "ocf:heartbeat:Filesystem", device="/run/disk", directory="/run/mounted", fstype="none", options="bind")
+        self.create_all(f'<group id="app">{link}{disk}{daemon("linked", "/run/app/sleep")}{daemon("mounted", "/run/mounted/sleep")}'
+                        f'{daemon("local", "/run/app-local/sleep")}{primitive("old", "lsb:old")}{primitive("task", "systemd:task")}</group>',
                         on_node1=["app"])
-        expect([("node2", "/run/app-local/sleep of resource local is missing here, but exists on node1")])
+        self.wait(["node1"], "state=online", "group", "app")
+        # Pacemaker itself notices an agent that is missing when it probes.
+        self.shell("node2", "rm " + " ".join(files))
+        expect(sorted(("node2", f"{name} of resource {resource} is missing here, but exists on node1") for name, resource in (
+            ("/run/app-local/sleep", "local"), ("/etc/init.d/old", "old"), ("systemd:task", "task"))))
         expect([], "--timeout", "0")
         self.shell("node2", install)
         expect([])
