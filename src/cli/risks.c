@@ -20,8 +20,15 @@ static void add_group_risks(json_t *rows, const json_t *forecast)
     {
         json_object_set(entries, json_text_field(group, "id"), group);
     }
+    json_t *stopped = or_exit(json_object()), *id;
+    json_array_foreach(json_object_get(forecast, "stopped_by_design"), i, id)
+    {
+        json_object_set_new(stopped, json_string_value(id), json_true());
+    }
     json_array_foreach(rows, i, group)
     {
+        json_object_set(group, "stopped_by_design",
+                        json_object_get(stopped, json_text_field(group, "id")));
         const json_t *entry = json_object_get(entries, json_text_field(group, "id"));
         const char *summary = json_text_field(entry, "summary");
         const bool is_at_risk = json_is_true(json_object_get(entry, "at_risk"));
@@ -33,6 +40,7 @@ static void add_group_risks(json_t *rows, const json_t *forecast)
         if (forecast_has_outcome(entry, "down"))
             json_object_set_new(group, "down", json_string(summary));
     }
+    json_decref(stopped);
     json_decref(entries);
 }
 

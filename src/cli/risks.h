@@ -9,8 +9,8 @@
 
 /* These functions put the stored forecast into the result of cluster_status(), and read it there. */
 
-/* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group; "down" says what is missing of one that should run. It adds nothing on a single machine,
- * or if the service is too old. */
+/* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group; "down" says what is missing of one that
+ * should run, and "stopped_by_design" marks one whose stopped resources should not. It adds nothing on a single machine, or if the service is too old. */
 void status_add_risks(json_t *status, HCLUSTER cluster);
 /* Returns whether a group of the forecast has this "outcome". A leader of release 1.0 reports none. */
 bool forecast_has_outcome(const json_t *group, const char *outcome);

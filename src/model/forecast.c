@@ -7,7 +7,7 @@
 
 /* The state changes much more often than the rest, so it has a note of its own. */
 #define NOTE_STATE "forecast state"   /* {"state", "detail", "leader"} */
-#define NOTE_GROUPS "forecast groups" /* {"groups", "warnings"}, as the adapter has reported them */
+#define NOTE_GROUPS "forecast groups" /* the lists, as the adapter has reported them */
 #define NOTE_MEMORY "forecast memory"
 #define NOTE_RISKS "forecast risks" /* an object whose keys are the ids of the groups at risk */
 
@@ -114,8 +114,9 @@ void forecast_record_report(struct model *m, const char *leader, const json_t *r
         model_record_json_note(m, NOTE_MEMORY, memory);
     if (!json_is_array(groups) || strcmp(forecast_text(report, "state"), "unknown") == 0)
         return;
-    json_auto_t *note =
-        json_pack("{s:O, s:O*}", "groups", groups, "warnings", json_object_get(report, "warnings"));
+    json_auto_t *note = json_pack("{s:O, s:O*, s:O*}", "groups", groups, "warnings",
+                                  json_object_get(report, "warnings"), "stopped_by_design",
+                                  json_object_get(report, "stopped_by_design"));
     model_record_json_note(m, NOTE_GROUPS, note);
     forecast_record_risks(m);
 }
@@ -154,7 +155,8 @@ static int add_single_machine_entries(const struct model *m, json_t *list)
     return r;
 }
 
-static int add_stored_entries(const struct model *m, json_t *list, json_t *warnings)
+static int add_stored_entries(const struct model *m, json_t *list, json_t *warnings,
+                              json_t *stopped)
 {
     json_auto_t *stored = NULL;
     json_t *entry;
@@ -168,12 +170,15 @@ static int add_stored_entries(const struct model *m, json_t *list, json_t *warni
     }
     json_array_foreach(json_object_get(stored, "warnings"), i, entry) r =
         r < 0 ? r : json_array_append(warnings, entry);
+    json_array_foreach(json_object_get(stored, "stopped_by_design"), i, entry) r =
+        r < 0 ? r : json_array_append(stopped, entry);
     return r;
 }
 
 json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt)
 {
-    json_auto_t *note = NULL, *groups = json_array(), *warnings = json_array();
+    json_auto_t *note = NULL, *groups = json_array(), *warnings = json_array(),
+                *stopped = json_array();
     const bool is_single = !m->cluster->is_mirror;
     int r = model_parse_note(m, NOTE_STATE, &note);
     const char *state = forecast_text(note, "state"), *detail = forecast_text(note, "detail");
@@ -189,8 +194,9 @@ json_t *forecast_describe(const struct model *m, const char *leader, const char 
         state = "unknown";
     if (r == 0 && strcmp(state, "unknown") != 0)
         r = is_single ? add_single_machine_entries(m, groups)
-                      : add_stored_entries(m, groups, warnings);
+                      : add_stored_entries(m, groups, warnings, stopped);
     return r < 0 ? NULL
-                 : json_pack("{s:s, s:s, s:b, s:O, s:O}", "state", state, "detail", detail,
-                             "single_machine", is_single, "warnings", warnings, "groups", groups);
+                 : json_pack("{s:s, s:s, s:b, s:O, s:O, s:O}", "state", state, "detail", detail,
+                             "single_machine", is_single, "warnings", warnings, "groups", groups,
+                             "stopped_by_design", stopped);
 }

@@ -11,7 +11,7 @@
 #include "cli/cli.h"
 #include "cli/object.h"
 #include "cli/output.h"
-#include "cli/properties.h"
+#include "cli/overtaken.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
@@ -47,8 +47,28 @@ char *status_counts(const json_t *status)
     return text;
 }
 
+/* An outdated forecast excuses nothing, because the reason for a stop may have changed. */
+static bool is_offline_by_design(const json_t *status, const json_t *resource)
+{
+    size_t i;
+    json_t *group;
+    json_array_foreach(json_object_get(status, "groups"), i, group)
+    {
+        if (json_object_get(group, "stopped_by_design") &&
+            json_equal(json_object_get(group, "name"), json_object_get(resource, "group")))
+            return !status_has_doubtful_forecast(status);
+    }
+    return false;
+}
+
+static bool is_wanted_online(HCLUSTER cluster, enum cli_object_type type, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cluster, type, name);
+    return has_persistent_state(&o, true);
+}
+
 /* Returns whether a resource with a note is online with a problem, or offline against the last request. */
-static bool is_note_a_problem(HCLUSTER cluster, const json_t *row)
+static bool is_note_a_problem(HCLUSTER cluster, const json_t *status, const json_t *row)
 {
     const char *note = json_text_field(row, "detail");
     if (!cluster || !*note)
@@ -59,15 +79,9 @@ static bool is_note_a_problem(HCLUSTER cluster, const json_t *row)
         return bits > 0 &&
                bits & (json_int_t)(CLUSPORT_STATUS_DEGRADED | CLUSPORT_STATUS_NEEDS_RESTART);
     }
-    if (!row_has_state(row, "Offline") ||
-        strncmp(note, "last failure at ", strlen("last failure at ")) == 0)
-        return false;
-    _cleanup_object_ struct cli_object o =
-        cli_object_find(cluster, CLI_RESOURCE, json_text_field(row, "name"));
-    json_t *common = ask_properties(o.handle, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES);
-    const bool is_wanted = json_integer_value(json_object_get(common, "PersistentState")) != 0;
-    json_decref(common);
-    return is_wanted;
+    return row_has_state(row, "Offline") && !is_offline_by_design(status, row) &&
+           is_wanted_online(cluster, CLI_RESOURCE, json_text_field(row, "name")) &&
+           is_wanted_online(cluster, CLI_GROUP, json_text_field(row, "group"));
 }
 
 static bool has_failed_resource(const json_t *status, const json_t *group)
@@ -143,7 +157,7 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
     }
     json_array_foreach(resources, i, row)
     {
-        if (is_note_a_problem(cluster, row))
+        if (is_note_a_problem(cluster, status, row))
             add_problem(problems, status, "resource", row);
     }
     return problems;

@@ -424,6 +424,20 @@ static void add_cluster_warnings(const struct assessment *a)
                    "Corosync does not report its votes, so the forecast assumes that quorum stays");
 }
 
+static json_t *list_stopped_by_design(const struct assessment *a)
+{
+    const struct cluster_snapshot *s = a->q->snapshot;
+    json_t *ids = json_must(json_array());
+    GROUPS_FOREACH(g, a)
+    {
+        if (g->is_stopped_by_design &&
+            json_array_append_new(
+                ids, json_string(objects_group_id(s->objects, s->state, g->group))) < 0)
+            abort();
+    }
+    return ids;
+}
+
 json_t *risk_assess(const struct risk_question *q)
 {
     const struct cluster_state *s = q->snapshot->state;
@@ -450,6 +464,8 @@ json_t *risk_assess(const struct risk_question *q)
         if (worst[i].json && json_array_append_new(entries, worst[i].json) < 0)
             abort();
     xmlFreeDoc(base);
-    return is_known ? json_must(json_pack("{s:O, s:O}", "groups", entries, "warnings", warnings))
-                    : NULL;
+    return is_known
+               ? json_must(json_pack("{s:O, s:O, s:o}", "groups", entries, "warnings", warnings,
+                                     "stopped_by_design", list_stopped_by_design(&a)))
+               : NULL;
 }

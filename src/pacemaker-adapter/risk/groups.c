@@ -53,18 +53,20 @@ static GArray *list_prerequisites(const struct risk_view *view, const struct obs
     return needs;
 }
 
-static void add_if_missing(const struct risk_view *view, const struct obstacle_need *need,
+/* Returns whether the resource is wanted and lacks its role, even if that is by design. */
+static bool add_if_missing(const struct risk_view *view, const struct obstacle_need *need,
                            struct risk_group *g)
 {
     if (!need->resource.wanted || !is_service(&need->resource) || is_need_met(view->state, need))
-        return;
+        return false;
     g_autoptr(GArray) needs = list_prerequisites(view, need);
     NEEDS_FOREACH(each, needs)
     {
         if (!is_need_met(view->state, each) && obstacle_is_by_design(view->state, view->cib, each))
-            return;
+            return true;
     }
     g_array_append_vals(g->missing, need, 1);
+    return true;
 }
 
 /* An agent sets its promotion score when it has started, which the scheduler cannot foresee. */
@@ -128,10 +130,13 @@ static void read_risk_group(const struct risk_view *view, struct risk_group *g)
             g_array_append_vals(needs, &(struct obstacle_need){.resource = *r}, 1);
     }
     const struct cib_resource *first = g->members->len > 0 ? g->members->pdata[0] : NULL;
+    bool has_absent = false;
     NEEDS_FOREACH(need, needs)
     {
-        add_if_missing(view, need, g);
+        has_absent = add_if_missing(view, need, g) || has_absent;
     }
+    /* The instances of a running clone may be missing for any reason. */
+    g->is_stopped_by_design = has_absent && g->missing->len == 0 && !(first && first->is_instance);
     if (first && first->awaits_promotion && !g->is_promoted)
         add_if_missing(view, &(struct obstacle_need){.resource = *first, .is_promoted = true}, g);
 }
@@ -152,7 +157,7 @@ GArray *risk_groups_find(const struct risk_view *view)
                                .members = g_ptr_array_new(),
                                .missing = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need))};
         read_risk_group(view, &g);
-        if (g.members->len + g.missing->len > 0)
+        if (g.members->len + g.missing->len > 0 || g.is_stopped_by_design)
             g_array_append_val(groups, g);
         else
             clear_risk_group(&g);

@@ -11,10 +11,11 @@ struct risk_group {
     GPtrArray *members; /* resources that run; if one is promoted, only the promoted ones */
     GArray *missing;    /* struct obstacle_need: what should run or be promoted, and is not */
     bool is_promoted;
-    bool is_spread; /* its members are instances on several machines */
+    bool is_spread;            /* its members are instances on several machines */
+    bool is_stopped_by_design; /* it has stopped resources, and none of them should run now */
 };
 
-/* Returns an array of struct risk_group. Fence devices, and resources that are stopped by design, are left out. */
+/* Returns an array of struct risk_group. Fence devices are left out, and a resource that is stopped by design is not missing. */
 GArray *risk_groups_find(const struct risk_view *view);
 
 /* Returns whether a member runs on this node, or on one of its guests. */

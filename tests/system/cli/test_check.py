@@ -65,6 +65,14 @@ if node2 fails, groups on other nodes STOP too: web
             self.assertIn("IS DOWN ALREADY: no instance of pg is promoted\n1 of 1 group is down already\n", text)
             self.assertIn("\n  group 'db' is down: no instance of pg is promoted;", self.done("status"))
 
+    def test_a_stop_by_design_is_no_problem(self):
+        self.report(groups=[group("idle", "Offline")], resources=[resource("off", "idle", "Offline", detail="needs a ticket")])
+        for state, ids, is_problem in ("current", [], True), ("current", [group("idle")["id"]], False), ("outdated", [group("idle")["id"]], True):
+            self.forecast(state=state, groups=[], stopped_by_design=ids)
+            self.assertEqual("resource 'off' is Offline: needs a ticket" in self.done("status"), is_problem, (state, ids))
+        self.report(groups=[group("idle", "Offline", wanted=False)])
+        self.assertNotIn("resource 'off' is Offline", self.done("status"))
+
     def test_doubts_fail_only_a_strict_check(self):
         self.forecast(groups=[fate("db", "remote", "node3", outcome="unknown", promoted=True, summary="an agent decides")])
         self.assertIn("cannot tell: an agent decides\ncannot tell for 1 of 1 group\n", self.done("check"))

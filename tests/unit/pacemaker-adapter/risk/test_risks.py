@@ -275,6 +275,15 @@ class Risks(unittest.TestCase):
         self.outcomes([(DATABASE + REPLICAS + more, {"all": "continues"}) for more in (
             "transient(2 master-db=5)", "constraints(rsc_ticket(t rsc=all rsc-role=Promoted ticket=site))")])
 
+    def test_which_stops_are_by_design(self):
+        ticket = "constraints(rsc_ticket(t rsc=app ticket=site))"
+        for sketch, count in (("resources(app) " + ticket, 1), ("resources(group(web ip app)) ip@1(runs) " + ticket, 1), ("resources(app)", 0),
+                              (APP, 0), ("resources(group(web ip app)) transient(1,2,3 fail-count-ip#start_0=INFINITY) " + ticket, 0)):
+            self.assertEqual(len(assess(sketch)["stopped_by_design"]), count, sketch)
+
+    def test_only_the_first_child_of_a_clone_counts(self):
+        self.outcomes([("top(validate-with=none) resources(clone(all app group(ignored ip))) app@1,2,3(runs)", {"all": "continues"})])
+
     def test_a_date_that_does_not_decide_is_no_design(self):
         self.outcomes([("resources(app) constraints(rsc_location(ban rsc=app rule(r score=-INFINITY boolean-op=or "
                         "expression(e attribute=ping operation=not_defined) date_expression(d operation=lt end=2020-01-01))))",
