@@ -308,9 +308,13 @@ typedef struct CLUSPORT_INCIDENT_FILTER {
  *     "cause_id": 17, "caused_by": null, "has_gap": false, "advice": null, "steps_left_out": 0, "steps": [
  *       {"kind": "stop", "offset_ms": 0, "duration_ms": 120, "text": "app stopped", "resource": "app", "node": "node2"}]}],
  *    "gaps": [{"began": "2026-12-01T08:00:00.000Z", "ended": "2026-12-01T08:05:00.000Z", "text": "no majority ..."}]}
+ * "downtime_ms" is what is known, and "max_downtime_ms" the most that it can be. The outcome "superseded" is no recovery: a worse
+ * incident began, whose "supersedes" has this one's id. Incidents that release 1.0 recorded lack both fields.
  * "gaps" are the last times without a record; "began" is null for the time before the first release that recorded incidents.
+ * While this node has no quorum, the last gap has an "ended" of null: nothing is known since its beginning.
  * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place of "group" and "group_id",
- * and the ids of outages are a series of their own.
+ * and the ids of outages are a series of their own. Its "affected" has the ids of the incidents that it caused.
+ * A service of release 1.0 gives neither that field nor the gap that has not ended.
  *   pFilter  NULL returns all incidents, with their steps
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszIncidents is NULL, cbSize is wrong, or a flag is unknown),
  * ERROR_NOT_ENOUGH_MEMORY, or the service's error. */

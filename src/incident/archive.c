@@ -24,6 +24,12 @@ void archive_row_key(bool is_outage, enum archive_row row, int64_t id, char ret[
              words[row], id);
 }
 
+int64_t archive_id_of_key(const char *key)
+{
+    const char *digits = strrchr(key, ' ');
+    return digits ? strtoll(digits, NULL, 10) : 0;
+}
+
 /* ---- the index ---- */
 
 char *archive_encode_name(const char *name)
@@ -104,11 +110,11 @@ bool archive_matches(const struct archive_filter *f, const char *index, size_t s
            (f->cause_id == 0 || f->cause_id == numbers[INDEX_CAUSE_ID]);
 }
 
-bool archive_is_open(const char *index, size_t size)
+struct archive_period archive_read_period(const char *index, size_t size)
 {
     int64_t numbers[INDEX_NUMBERS];
     read_index_numbers(index, size, numbers);
-    return numbers[INDEX_ENDED] == 0;
+    return (struct archive_period){numbers[INDEX_BEGAN], numbers[INDEX_ENDED]};
 }
 
 /* ---- rows ---- */
@@ -216,18 +222,39 @@ static int advise_on_open(const struct model *m, struct incident *i)
     return 0;
 }
 
+/* Returns 0, -ENOENT or -ENOMEM. */
+static int read_incident_note(const struct model *m, bool is_outage, int64_t id,
+                              struct incident **ret)
+{
+    _cleanup_free_ char *key = archive_note_key(is_outage, id);
+    const char *note = key ? map_get(model_notes(m), key) : NULL;
+    const int r = !key ? -ENOMEM : note ? incident_decode_note(note, ret) : -ENOENT;
+    return r == -EBADMSG ? -ENOENT : r;
+}
+
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
                         const struct incident_clock *clock, int64_t now_ns, struct buffer *out)
 {
-    _cleanup_free_ char *key = archive_note_key(is_outage, id);
     _cleanup_(incident_freep) struct incident *i = NULL;
-    const char *note = key ? map_get(model_notes(m), key) : NULL;
-    int r = !key ? -ENOMEM : note ? incident_decode_note(note, &i) : -ENOENT;
+    int r = read_incident_note(m, is_outage, id, &i);
     if (r == 0 && i->outcome == OUTCOME_ONGOING) {
         incident_advance(i, incident_offset(i, clock, now_ns));
         r = advise_on_open(m, i);
     }
-    return r == -EBADMSG ? -ENOENT : r < 0 ? r : incident_encode(i, out);
+    return r < 0 ? r : incident_encode(i, out);
+}
+
+int archive_encode_last_known(const struct model *m, bool is_outage, int64_t id,
+                              const struct incident_clock *clock, int64_t now_ns,
+                              int64_t unknown_ms, struct buffer *out)
+{
+    _cleanup_(incident_freep) struct incident *i = NULL;
+    const int r = read_incident_note(m, is_outage, id, &i);
+    if (r == 0 && i->outcome == OUTCOME_ONGOING) {
+        incident_advance(i, MAX(incident_offset(i, clock, now_ns) - unknown_ms, i->duration_ms));
+        i->has_gap = true;
+    }
+    return r < 0 ? r : incident_encode(i, out);
 }
 
 static void put_gap_time(struct buffer *out, const char *name, int64_t ns)
@@ -241,6 +268,29 @@ static void put_gap_time(struct buffer *out, const char *name, int64_t ns)
         json_put_null(out);
 }
 
+static void put_matching_gap(const struct archive_filter *f, int64_t began_ns, int64_t ended_ns,
+                             const char *text, struct buffer *out)
+{
+    if (!text || !overlaps_filter(f, began_ns / NS_PER_MS, ended_ns / NS_PER_MS))
+        return;
+    json_begin(out, '{');
+    put_gap_time(out, "began", began_ns);
+    put_gap_time(out, "ended", ended_ns);
+    json_key(out, "text");
+    json_put_text(out, text);
+    json_end(out, '}');
+}
+
+void archive_add_open_gap(const struct archive_filter *f, int64_t began_ns, const char *text,
+                          struct buffer *gaps)
+{
+    if (buffer_failed(gaps))
+        return;
+    gaps->size--; /* reopens the array */
+    put_matching_gap(f, began_ns, 0, text, gaps);
+    json_end(gaps, ']');
+}
+
 int archive_encode_gaps(const struct model *m, const struct archive_filter *f, struct buffer *out)
 {
     json_auto_t *gaps = NULL;
@@ -251,17 +301,9 @@ int archive_encode_gaps(const struct model *m, const struct archive_filter *f, s
     buffer_append(out, "[", 1);
     json_array_foreach(gaps, k, gap)
     {
-        const int64_t began_ns = json_integer_value(json_array_get(gap, 0));
-        const int64_t ended_ns = json_integer_value(json_array_get(gap, 1));
-        const char *text = json_string_value(json_array_get(gap, 2));
-        if (!text || !overlaps_filter(f, began_ns / NS_PER_MS, ended_ns / NS_PER_MS))
-            continue;
-        json_begin(out, '{');
-        put_gap_time(out, "began", began_ns);
-        put_gap_time(out, "ended", ended_ns);
-        json_key(out, "text");
-        json_put_text(out, text);
-        json_end(out, '}');
+        put_matching_gap(f, json_integer_value(json_array_get(gap, 0)),
+                         json_integer_value(json_array_get(gap, 1)),
+                         json_string_value(json_array_get(gap, 2)), out);
     }
     json_end(out, ']');
     return buffer_failed(out) ? -ENOMEM : 0;

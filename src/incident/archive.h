@@ -26,6 +26,11 @@ char *archive_note_key(bool is_outage, int64_t id);
 
 enum archive_row { ARCHIVE_WHOLE, ARCHIVE_BRIEF, ARCHIVE_INDEX, ARCHIVE_ROW_COUNT };
 void archive_row_key(bool is_outage, enum archive_row row, int64_t id, char ret[ARCHIVE_KEY_SIZE]);
+int64_t archive_id_of_key(const char *key); /* 0 if the key has none */
+
+struct archive_period {
+    int64_t began_ms, ended_ms; /* since 1970; `ended_ms` is 0 while it lasts */
+};
 
 struct archive_filter {
     /* An incident must have one of these names, from archive_encode_name(). The first is NULL for all incidents. */
@@ -38,14 +43,21 @@ struct archive_filter {
 char *archive_encode_name(const char *name);
 /* These read an index row, which need not end with a NUL. Any thread may call them. */
 bool archive_matches(const struct archive_filter *f, const char *index, size_t size);
-bool archive_is_open(const char *index, size_t size);
+struct archive_period archive_read_period(const char *index, size_t size);
 /* Removes the steps from the JSON of one incident. */
 void archive_cut_steps(struct buffer *json);
 
 /* Appends the JSON of an open incident as it is now. Returns 0, -ENOENT if the model has no note of it, or -ENOMEM. */
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
                         const struct incident_clock *clock, int64_t now_ns, struct buffer *out);
+/* Works as archive_encode_open() on a node that has known nothing for `unknown_ms`: the incident is as it was then, with a gap. */
+int archive_encode_last_known(const struct model *m, bool is_outage, int64_t id,
+                              const struct incident_clock *clock, int64_t now_ns,
+                              int64_t unknown_ms, struct buffer *out);
 /* Appends the array of the times without a record that match the filter. Returns 0 or -ENOMEM. */
 int archive_encode_gaps(const struct model *m, const struct archive_filter *f, struct buffer *out);
+/* Adds a gap that has not ended to that array, which is the end of `gaps`, if it matches. `began_ns` is 0 if it is unknown. */
+void archive_add_open_gap(const struct archive_filter *f, int64_t began_ns, const char *text,
+                          struct buffer *gaps);
 
 #endif

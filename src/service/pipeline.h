@@ -91,6 +91,9 @@ void pipeline_reply(struct pipeline *p, uint64_t number, uint32_t code,
 const char *pipeline_no_leader_reason(const struct pipeline *p);
 /* Returns false without quorum: then the model has only the last known states. */
 bool pipeline_knows_states(const struct pipeline *p);
+/* Returns until when this node knew the states, in nanoseconds since 1970, or 0 if it never did. It applies while
+ * pipeline_knows_states() is false. */
+int64_t pipeline_knew_states_until(const struct pipeline *p);
 /* Returns whether another node leads or is about to, so that this node's model may be behind. */
 bool pipeline_may_lag(const struct pipeline *p);
 /* Returns Corosync's number of the leader, or 0 if there is no leader or no cluster. */

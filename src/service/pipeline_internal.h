@@ -71,6 +71,7 @@ struct pipeline {
     const char *no_leader_reason; /* a sentence for the user, or NULL if there is a leader */
     char *no_leader_text;         /* its memory; NULL also if the sentence could not be copied */
     enum knowledge knowledge;
+    int64_t knew_until_ns; /* time of the last loss of quorum; 0 if the states were never known */
     struct pipeline_wait check; /* the wait for the leader's answer, while ASKS_LEADER */
     bool is_compared; /* RUNNING: the engine has brought the model up to date with the cluster */
     struct buffer early_syncs;          /* numbers of the requests that wait for is_compared */

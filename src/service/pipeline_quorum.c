@@ -91,6 +91,11 @@ bool pipeline_knows_states(const struct pipeline *p)
     return feed_has_quorum(p->feed);
 }
 
+int64_t pipeline_knew_states_until(const struct pipeline *p)
+{
+    return p->knew_until_ns > 0 ? p->knew_until_ns : model_time(p->model);
+}
+
 bool pipeline_may_lag(const struct pipeline *p)
 {
     return p->phase == PHASE_FOLLOWING && !p->no_leader_reason;
@@ -156,6 +161,8 @@ void pipeline_show_quorum(struct pipeline *p)
     else
         log_warning("quorum_lost reason=%s consequence=%s", log_quote(pipeline_trouble(p)),
                     log_quote("ClusPort accepts no requests on this node meanwhile"));
+    if (!is_quorate)
+        p->knew_until_ns = MIN(p->options.engine.recorded_until_ns, clock_now_ns(CLOCK_REALTIME));
     feed_set_quorum(p->writer, is_quorate);
     p->options.published(p->options.context);
 }

@@ -6,6 +6,7 @@
 #include "engine/recorder.h"
 #include "incident/archive.h"
 #include "service/journal_reader.h"
+#include "service/ops/incident_effects.h"
 #include "service/request.h"
 
 /* The operations for incidents. The reader's thread searches the archive, and the loop adds what only the model knows. */
@@ -28,14 +29,9 @@ struct incident_search {
         size_t end; /* end of its JSON in job.records */
     } matches[PAGE_COUNT];
     size_t count, max_count;
-    struct journal *journal; /* only for the reader's thread */
+    struct outage_effects effects; /* has one outage for each match, or none for incidents */
+    struct journal *journal;       /* only for the reader's thread */
 };
-
-static int append_incident(struct buffer *out, const void *json, size_t size)
-{
-    buffer_append(out, json, size);
-    return buffer_append(out, "\n", 1);
-}
 
 /* ---- on the reader's thread ---- */
 
@@ -54,7 +50,7 @@ static int on_incident_row(void *context, _unused_ enum object_type type, _unuse
                            const char *json, size_t size)
 {
     struct incident_search *s = context;
-    return append_incident(&s->job.records, json, size);
+    return buffer_append(&s->job.records, json, size);
 }
 
 static int on_index_row(void *context, _unused_ enum object_type type, const char *key,
@@ -62,15 +58,18 @@ static int on_index_row(void *context, _unused_ enum object_type type, const cha
 {
     struct incident_search *s = context;
     char row_key[ARCHIVE_KEY_SIZE];
-    const char *digits = strrchr(key, ' ');
-    if (!digits)
-        return 0;
-    const int64_t id = strtoll(digits, NULL, 10);
+    const int64_t id = archive_id_of_key(key);
+    const struct archive_period period = archive_read_period(json, size);
+    const struct buffer *records = &s->job.records;
+    const size_t begin = records->size;
     archive_row_key(s->args->flags & OF_NODES,
                     s->args->flags & WITH_STEPS ? ARCHIVE_WHOLE : ARCHIVE_BRIEF, id, row_key);
     int r = journal_read_archive(s->journal, row_key, on_incident_row, s);
-    s->matches[s->count++] =
-        (struct incident_match){id, archive_is_open(json, size), s->job.records.size};
+    s->matches[s->count++] = (struct incident_match){id, period.ended_ms == 0, records->size};
+    if (r == 0 && s->args->flags & OF_NODES)
+        r = outage_effects_add(&s->effects,
+                               records->size > begin ? (const char *)records->data + begin : NULL,
+                               records->size - begin, period);
     return r < 0 ? r : is_page_full(s);
 }
 
@@ -87,36 +86,64 @@ static int search_archive(struct journal_reader_job *job, struct journal *j)
                                               on_index_row, s};
     s->journal = j;
     const int r = journal_scan_archive(j, &scan);
-    return MIN(r, 0);
+    return r < 0 ? r : outage_effects_search(&s->effects, j);
 }
 
 /* ---- on the loop ---- */
 
-/* Appends the rows that were read, with the present state of open incidents in place of theirs. */
+/* Appends an open incident as it is now, or as this node last knew it. Returns 0, -ENOENT or -ENOMEM. */
+static int encode_open_match(const struct incident_search *s, int64_t id,
+                             const struct incident_clock *clock, struct buffer *out)
+{
+    const struct pipeline *p = s->request->service->pipeline;
+    const struct model *m = request_model(s->request);
+    const bool is_outage = s->args->flags & OF_NODES;
+    const int64_t now_ns = clock_now_ns(CLOCK_REALTIME);
+    if (pipeline_knows_states(p))
+        return archive_encode_open(m, is_outage, id, clock, now_ns, out);
+    const int64_t unknown_ms = MAX(now_ns - pipeline_knew_states_until(p), 0) / NS_PER_MS;
+    return archive_encode_last_known(m, is_outage, id, clock, now_ns, unknown_ms, out);
+}
+
+/* Appends a line for each row that was read, with the present state of open incidents in place of theirs. */
 static int append_matches(const struct incident_search *s, struct buffer *out)
 {
-    const struct request *r = s->request;
     _cleanup_(buffer_fini) struct buffer open = {0};
     struct incident_clock clock = {0};
     for (size_t i = 0, begin = 0; i < s->count; begin = s->matches[i++].end) {
         const struct incident_match *m = &s->matches[i];
         if (m->is_open && !*clock.name)
-            recorder_read_clock(r->service->options->state_dir, &clock);
+            recorder_read_clock(s->request->service->options->state_dir, &clock);
         buffer_clear(&open);
-        const int result =
-            m->is_open ? archive_encode_open(request_model(r), s->args->flags & OF_NODES, m->id,
-                                             &clock, clock_now_ns(CLOCK_REALTIME), &open)
-                       : -ENOENT;
+        const int result = m->is_open ? encode_open_match(s, m->id, &clock, &open) : -ENOENT;
         if (!(s->args->flags & WITH_STEPS))
             archive_cut_steps(&open);
         if (result == 0)
-            append_incident(out, open.data, open.size);
+            buffer_append(out, open.data, open.size);
         else if (result != -ENOENT)
             return result;
         else if (m->end > begin)
             buffer_append(out, s->job.records.data + begin, m->end - begin);
+        else
+            continue; /* the row is damaged */
+        if (s->args->flags & OF_NODES)
+            outage_effects_put(&s->effects, i, out);
+        buffer_append(out, "\n", 1);
     }
     return buffer_failed(out) ? -ENOMEM : 0;
+}
+
+/* Appends the stored gaps, and the one in which this node is now. */
+static int append_gaps(const struct incident_search *s, struct buffer *out)
+{
+    const struct pipeline *p = s->request->service->pipeline;
+    const int r = archive_encode_gaps(request_model(s->request), &s->filter, out);
+    if (r == 0 && !pipeline_knows_states(p))
+        archive_add_open_gap(&s->filter, pipeline_knew_states_until(p),
+                             pipeline_lacks_only_leader(p) ? "this node has no ClusPort leader"
+                                                           : "this node has no quorum",
+                             out);
+    return buffer_failed(out) ? -ENOMEM : r;
 }
 
 static uint32_t set_found_incidents(const struct incident_search *s)
@@ -127,8 +154,7 @@ static uint32_t set_found_incidents(const struct incident_search *s)
     _cleanup_(buffer_fini) struct buffer gaps = {0};
     if (s->job.result < 0)
         return s->job.result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_IO_DEVICE;
-    if (append_matches(s, &incidents) < 0 ||
-        archive_encode_gaps(request_model(r), &s->filter, &gaps) < 0)
+    if (append_matches(s, &incidents) < 0 || append_gaps(s, &gaps) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     if (is_page_full(s))
         a->next = s->matches[s->count - 1].id;
@@ -138,8 +164,9 @@ static uint32_t set_found_incidents(const struct incident_search *s)
 
 static void on_archive_searched(struct journal_reader_job *job)
 {
-    const struct incident_search *s = container_of(job, struct incident_search, job);
+    struct incident_search *s = container_of(job, struct incident_search, job);
     const uint32_t code = set_found_incidents(s);
+    outage_effects_fini(&s->effects);
     buffer_fini(&job->records);
     request_answer(s->request, code);
 }
