@@ -6,6 +6,7 @@ import email
 import email.policy
 import glob
 import os
+import re
 import runpy
 import subprocess
 import tempfile
@@ -59,7 +60,47 @@ class Rules(unittest.TestCase):
         lines = self.program["describe_episode"]("prod", state, "still open")
         self.assertEqual(lines[:3] + lines[21:], [
             "Cluster prod: incident of g49 still open: node2 was lost", "g49 (incident 49): began 2026-12-24 18:00:00 UTC",
-            "g0 (incident 0): began 2026-12-24 18:00:00 UTC, down for 3 min, moved", "and 30 more groups", "Details: clusport why 49"])
+            "g0 (incident 0): began 2026-12-24 18:00:00 UTC, down for 3 min 0 s, moved", "and 30 more groups", "Details: clusport why 49"])
+
+    def texts(self, *changes):
+        """A change has a time, a group, the id of an incident and more facts; an end has an outcome. Returns all messages."""
+        events = [{"revision": revision, "at": 1e9 + at, "kind": "incident.ended" if "outcome" in facts else "incident.began", "id": name,
+                   "name": name, "cluster": "prod",
+                   "new": {"id": number, "cause_id": number, "planned": False, "cause": "node-lost", "summary": f"cause {number}", "count": 1,
+                           "began": "2026-12-24T18:00:00.000Z", "downtime_ms": 2000, **facts}}
+                  for revision, (at, name, number, facts) in enumerate(changes, 1)]
+        texts = []
+        for event in events:
+            verdict = self.program["judge"](event["revision"], events, 600)
+            if verdict and (verdict.number or verdict.is_last):
+                texts.append("\n".join(self.program["message_at_once" if verdict.number else "message_after_quiet"](event, verdict, 600)))
+        return [text for text in texts if text]
+
+    def test_a_superseded_incident_is_no_recovery(self):
+        for first, second in ({}, {}), ({}, {"cause_id": 1}), ({}, {"planned": True}), ({"planned": True}, {}):
+            texts = self.texts((0, "db", 1, first), (50, "db", 1, {**first, "outcome": "superseded"}), (50, "db", 2, {**second, "supersedes": 1}),
+                               (90, "db", 2, {**second, "supersedes": 1, "outcome": "promoted"}))
+            self.assertEqual([re.search("incident of db (began|ended)", text)[1] for text in texts],
+                             ["began", "ended"] if first else ["began", "began", "ended"], (first, second))
+            self.assertRegex(texts[-2], "began: cause 2\n.*supersedes incident 1")
+            self.assertIn("promoted", texts[-1])
+
+    def test_groups_of_one_cause_of_which_one_gets_worse(self):
+        began = (0, "web", 1, {}), (0, "db", 2, {"cause_id": 1})
+        for moved_at, superseded_at in (10, 20), (20, 10):
+            ends = (moved_at, "web", 1, {"outcome": "moved"}), (superseded_at, "db", 2, {"outcome": "superseded"})
+            _, last = self.texts(*began, *sorted(ends))
+            self.assertRegex(last, r"^Cluster prod: incident of web ended .*\ndb .*NOT recovered")
+        self.assertEqual(len(self.texts(*began, (10, "web", 1, {"outcome": "superseded"}), (20, "db", 2, {"outcome": "superseded"}))), 1)
+
+    def test_an_uncertain_downtime(self):
+        def end(**bounds):
+            return self.texts((0, "db", 1, {}), (30, "db", 1, {"outcome": "restarted", **bounds}))[1]
+        self.assertRegex(end(downtime_ms=1200, max_downtime_ms=26000), r"after 1.2 s to 26 s of downtime.*\n.*1.2 s to 26 s \(the exact time is unknown\)")
+        for bounds in {"max_downtime_ms": 50000}, {}:
+            self.assertIn("down for 40 s, restarted", end(downtime_ms=40000, **bounds))
+        self.assertEqual([self.program["duration"](ms) for ms in (0, 99, 100, 2149, 9950, 119499, 119500, 3599999, 180000000)],
+                         ["0 s", "99 ms", "0.1 s", "2.1 s", "10 s", "119 s", "2 min 0 s", "1 h 0 min", "2 d 2 h"])
 
     def test_the_configuration_as_people_write_it(self):
         def recipients(text, encoding="utf-8"):
@@ -122,7 +163,7 @@ class Delivery(PacemakerTest):
         self.change(["last"], "Offline", "2", summary=HOSTILE)
         began, ended, last = self.webhook.await_messages(3)
         self.assertRegex(began, r"^```\nCluster prod: incidents of 3 groups began: node2 was lost\n(g\d .* UTC on node2\n){3}Details")
-        self.assertRegex(ended, r"3 groups ended after up to [\d.]+ s of downtime: node2 was lost\ng\d+ .* down for [\d.]+ s, moved, now on node3\n")
+        self.assertRegex(ended, r"3 groups ended after up to [\d.]+ m?s of downtime: node2 was lost\ng\d+ .* down for [\d.]+ m?s, moved, now on node3\n")
         self.assertIn("incident of last began: &lt;!channel&gt; @\u200ball ''' *b*", last)
         self.assertEqual((last.count("`"), last.count("\n")), (6, 4))
         self.assertIsNone(second.poll())
