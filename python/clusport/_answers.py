@@ -43,11 +43,11 @@ class Incident:
     began: datetime  #: UTC
     ended: Optional[datetime]  #: None while it lasts
     duration_ms: int
-    downtime_ms: int
+    downtime_ms: int  #: what is known, from the first sign
     planned: bool
     cause: str  #: "request", "resource-failed", "node-lost", ...
     summary: str
-    outcome: str  #: "ongoing", "moved", "restarted", ...
+    outcome: str  #: "ongoing", "moved", "restarted", ...; "superseded" is no recovery
     from_node: Optional[str]  #: "from" in JSON
     to_node: Optional[str]  #: "to" in JSON
     by: Optional[str]
@@ -59,6 +59,8 @@ class Incident:
     advice: Optional[str]
     steps_left_out: int
     steps: tuple[Step, ...]
+    max_downtime_ms: Optional[int] = None  #: the most that the downtime can be; None if release 1.0 recorded the incident
+    supersedes: Optional[int] = None  #: the id of the incident that ended because this worse one began
 
 
 @dataclass(frozen=True)
