@@ -2,7 +2,9 @@
 #include "cli/answer.h"
 
 #include <stdlib.h>
+#include <string.h>
 
+#include "cli/text.h"
 #include "cli/utf8.h"
 
 /* Parses and frees the answer of a call that has returned `error`. */
@@ -41,8 +43,8 @@ json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD
     return take_field(parse_answer(r, answer, ret_error), "actions");
 }
 
-DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
-                         char **ret)
+static DWORD ask_for_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
+                               char **ret)
 {
     WCHAR *wide = wide_from_text(name);
     filter.cbSize = sizeof(filter);
@@ -52,16 +54,82 @@ DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, cons
     return r;
 }
 
+/* Cuts an answer after its incidents, and returns its gaps. Within a string the quotes of the key would be escaped. */
+static json_t *cut_off_gaps(char *answer)
+{
+    static const char key[] = ",\"gaps\":";
+    char *found = strstr(answer, key);
+    json_t *gaps = found ? json_loads(found + strlen(key), JSON_DISABLE_EOF_CHECK, NULL) : NULL;
+    if (gaps)
+        *found = '\0';
+    return gaps;
+}
+
+const json_t *find_open_gap(const json_t *gaps)
+{
+    const json_t *last = json_array_get(gaps, json_array_size(gaps) - 1);
+    return json_is_null(json_object_get(last, "ended")) ? last : NULL;
+}
+
+/* A service of release 1.0 does not report the gap in which it is. A later one does so for the present time. */
+static void add_unreported_gap(HCLUSTER cluster, json_t *gaps)
+{
+    BOOL has_quorum;
+    char *answer = NULL;
+    DWORD error;
+    if (find_open_gap(gaps) || ClusportGetQuorum(cluster, &has_quorum) != ERROR_SUCCESS ||
+        has_quorum)
+        return;
+    error = ask_for_incidents(
+        cluster, (CLUSPORT_INCIDENT_FILTER){.llSince = INT64_MAX, .dwNewest = 1}, NULL, &answer);
+    json_auto_t *present = parse_answer(error, answer, &error);
+    if (!find_open_gap(json_object_get(present, "gaps")))
+        json_array_append_new(gaps, json_pack("{s:n, s:n, s:s}", "began", "ended", "text",
+                                              "this node has no quorum"));
+}
+
+/* The incidents stay text: parsed, 10,000 of them would take ten times the memory, and several times as long as the search. */
+DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
+                         char **ret)
+{
+    const bool has_outages = !(filter.dwFlags & CLUSPORT_INCIDENTS_NODES) && filter.ullId == 0;
+    char *incidents = NULL, *outages = NULL;
+    DWORD r = ask_for_incidents(cluster, filter, name, &incidents);
+    filter.dwFlags |= CLUSPORT_INCIDENTS_NODES;
+    if (r == ERROR_SUCCESS && has_outages)
+        r = ask_for_incidents(cluster, filter, name, &outages);
+    json_auto_t *gaps = incidents ? cut_off_gaps(incidents) : NULL;
+    json_auto_t *same_gaps = outages ? cut_off_gaps(outages) : NULL;
+    if (r == ERROR_SUCCESS && (!gaps || (outages && !same_gaps)))
+        r = ERROR_INVALID_DATA;
+    if (r == ERROR_SUCCESS) {
+        add_unreported_gap(cluster, gaps);
+        char *gap_text = or_exit(json_dumps(gaps, JSON_COMPACT));
+        *ret = formatted_text("%s%s%s,\"gaps\":%s}", incidents, outages ? ",\"outages\":" : "",
+                              outages ? outages + strlen("{\"incidents\":") : "", gap_text);
+        free(gap_text);
+    }
+    LocalFree(outages);
+    LocalFree(incidents);
+    return r;
+}
+
 json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                       DWORD *ret_error)
 {
-    char *answer = NULL;
-    const DWORD r = fetch_history_text(cluster, filter, name, &answer);
-    return parse_answer(r, answer, ret_error);
+    char *text = NULL;
+    const DWORD r = fetch_history_text(cluster, filter, name, &text);
+    json_t *history = text ? json_loads(text, 0, NULL) : NULL;
+    free(text);
+    if (!history)
+        *ret_error = r != ERROR_SUCCESS ? r : ERROR_INVALID_DATA;
+    return history;
 }
 
 json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                         DWORD *ret_error)
 {
-    return take_field(fetch_history(cluster, filter, name, ret_error), "incidents");
+    char *answer = NULL;
+    const DWORD r = ask_for_incidents(cluster, filter, name, &answer);
+    return take_field(parse_answer(r, answer, ret_error), "incidents");
 }

@@ -11,14 +11,17 @@
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error);
 /* Returns the array of actions. `node` may be NULL. */
 json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error);
-/* Returns the object with "incidents" and "gaps". `name` may be NULL; it takes the place of filter.pszName. */
+/* Returns the object with "incidents" and "gaps", and with "outages" unless the filter has an id or asks for those alone.
+ * `name` may be NULL; it takes the place of filter.pszName. */
 json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                       DWORD *ret_error);
-/* Sets *ret to the same object as a string, for LocalFree(). Returns a Win32 code. */
+/* Sets *ret to the same object as a malloc'ed string. Returns a Win32 code. */
 DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                          char **ret);
 /* Works as fetch_history(), and returns only the array of incidents. */
 json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                         DWORD *ret_error);
+/* Returns the gap that has not ended, or NULL if this node knows the present. */
+const json_t *find_open_gap(const json_t *gaps);
 
 #endif

@@ -175,6 +175,9 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
         json_object_del(event, "new_digits"); /* its numbers are too small to be rounded */
         convert_to_boolean(json_object_get(event, "new"), "planned");
         convert_to_boolean(json_object_get(event, "new"), "at_risk");
+        /* A property list has 0 in place of a missing id. */
+        if (json_number_field(json_object_get(event, "new"), "supersedes") == 0)
+            json_object_del(json_object_get(event, "new"), "supersedes");
     }
     set_event_text(event, "detail", n->pszDetail);
     if (n->ullRevision && !n->fInitial)
@@ -294,8 +297,11 @@ static char *describe_report_event(const CLUSPORT_NOTIFICATION *n)
 {
     json_t *facts = event_value_to_json(n->pszObject, NO_STATE, &n->NewValue);
     const long long id = json_number_field(facts, "id");
-    char *text = id > 0 ? formatted_text("%ls [incident %lld]", n->pszDetail, id)
-                        : text_from_wide(n->pszDetail);
+    const long long earlier = json_number_field(facts, "supersedes");
+    char *text = earlier > 0 ? formatted_text("%ls [incident %lld, supersedes %lld]", n->pszDetail,
+                                              id, earlier)
+                 : id > 0    ? formatted_text("%ls [incident %lld]", n->pszDetail, id)
+                             : text_from_wide(n->pszDetail);
     json_decref(facts);
     return text;
 }

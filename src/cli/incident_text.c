@@ -48,9 +48,27 @@ char *incident_what(const json_t *incident)
     return counted;
 }
 
+int64_t incident_max_downtime_ms(const json_t *incident)
+{
+    return MAX(json_number_field(incident, "max_downtime_ms"),
+               json_number_field(incident, "downtime_ms"));
+}
+
+char *downtime_text(int64_t least_ms, int64_t most_ms)
+{
+    char *text = duration_text(least_ms);
+    if (most_ms - least_ms > MAX(least_ms / 4, 1000)) {
+        char *most = duration_text(most_ms);
+        append_piece(&text, " to ", most);
+        free(most);
+    }
+    return text;
+}
+
 char *incident_downtime(const json_t *incident)
 {
-    char *text = duration_text(json_number_field(incident, "downtime_ms"));
+    char *text = downtime_text(json_number_field(incident, "downtime_ms"),
+                               incident_max_downtime_ms(incident));
     if (json_is_true(json_object_get(incident, "has_gap")))
         append_piece(&text, "", "?");
     return text;
@@ -66,12 +84,18 @@ char *incident_why(const json_t *incident)
 
 static json_t *incident_row(const json_t *incident)
 {
+    const long long earlier = json_number_field(incident, "supersedes");
+    char *why = incident_why(incident);
+    if (earlier > 0) {
+        char *note = formatted_text("(supersedes %lld)", earlier);
+        append_piece(&why, " ", note);
+        free(note);
+    }
     return or_exit(json_pack(
         "{s:I, s:s, s:o, s:o, s:o, s:o}", "id", json_number_field(incident, "id"), "group",
         json_text_field(incident, "group"), "when", json_take_text(incident_when(incident)), "what",
         json_take_text(incident_what(incident)), "down",
-        json_take_text(incident_downtime(incident)), "why",
-        json_take_text(incident_why(incident))));
+        json_take_text(incident_downtime(incident)), "why", json_take_text(why)));
 }
 
 static json_t *gap_row(const json_t *gap)
@@ -83,8 +107,10 @@ static json_t *gap_row(const json_t *gap)
     char *why =
         formatted_text("no record until %s: %s", end ? end : "now", json_text_field(gap, "text"));
     free(end);
-    return or_exit(json_pack("{s:o, s:s, s:o}", "when", json_take_text(incident_when(gap)), "what",
-                             "GAP", "why", json_take_text(why)));
+    json_t *when =
+        *json_text_field(gap, "began") ? json_take_text(incident_when(gap)) : json_string("");
+    return or_exit(
+        json_pack("{s:o, s:s, s:o}", "when", when, "what", "GAP", "why", json_take_text(why)));
 }
 
 /* Appends the row to the list with this malloc'ed key, and frees the key. */
@@ -122,6 +148,39 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps)
     return rows;
 }
 
+json_t *outage_rows(const json_t *outages)
+{
+    json_t *rows = or_exit(json_array());
+    const json_t *outage;
+    size_t i;
+    json_array_foreach(outages, i, outage)
+    {
+        const json_t *affected = json_object_get(outage, "affected");
+        json_t *row = incident_row(outage);
+        json_object_set_new(row, "node", json_string(json_text_field(outage, "node")));
+        json_object_set_new(
+            row, "what", json_string(*json_text_field(outage, "ended") ? "back again" : "ONGOING"));
+        json_object_set_new(row, "affected",
+                            affected
+                                ? json_take_text(formatted_text("%zu", json_array_size(affected)))
+                                : json_string("?"));
+        json_array_append_new(rows, row);
+    }
+    return rows;
+}
+
+char *describe_open_gap(const json_t *gap)
+{
+    char *when = incident_when(gap);
+    const bool has_began = *json_text_field(gap, "began");
+    char *text = formatted_text("NOTHING IS KNOWN %s%s: %s, so groups may be down or have moved. "
+                                "`clusport status` says more.",
+                                has_began ? "since " : "about the present", has_began ? when : "",
+                                json_text_field(gap, "text"));
+    free(when);
+    return text;
+}
+
 /* ---- steps ---- */
 
 static void add_timeline_row(json_t *rows, int64_t at_ms, int64_t duration_ms, const char *text)
@@ -132,13 +191,28 @@ static void add_timeline_row(json_t *rows, int64_t at_ms, int64_t duration_ms, c
                                 "took", took, "text", text)));
 }
 
-static void add_wait_row(json_t *rows, const json_t *incident, int64_t from_ms, int64_t to_ms)
+/* Returns a malloc'ed text for the time before a step, or NULL unless the step is an operation for which the group waits. */
+static char *describe_wait_for(const json_t *step)
 {
+    static const char *const operations[] = {"fence", "stop", "start", "promote", "demote"};
+    const char *kind = json_text_field(step, "kind");
+    const char *object = json_text_field(step, strcmp(kind, "fence") == 0 ? "node" : "resource");
+    for (size_t i = 0; *object && i < ARRAY_SIZE(operations); i++)
+        if (strcmp(kind, operations[i]) == 0)
+            return formatted_text("waited for the cluster to %s %s", kind, object);
+    return NULL;
+}
+
+static void add_wait_row(json_t *rows, const json_t *incident, int64_t from_ms, const json_t *step)
+{
+    const int64_t wait_ms = json_number_field(step, "offset_ms") - from_ms;
     /* The group of a crash loop runs between its failures. */
     const bool is_waiting = json_number_field(incident, "count") <= 1 &&
                             json_number_field(incident, "steps_left_out") == 0;
-    if (is_waiting && to_ms - from_ms >= SHORTEST_WAIT_MS)
-        add_timeline_row(rows, incident_began_ms(incident) + from_ms, to_ms - from_ms, "(waiting)");
+    char *text = is_waiting && wait_ms >= SHORTEST_WAIT_MS ? describe_wait_for(step) : NULL;
+    if (text)
+        add_timeline_row(rows, incident_began_ms(incident) + from_ms, wait_ms, text);
+    free(text);
 }
 
 static const char *mark_of_step(const json_t *step)
@@ -184,13 +258,11 @@ json_t *incident_timeline(const json_t *incident)
     {
         const int64_t offset_ms = json_number_field(step, "offset_ms");
         const int64_t duration_ms = json_number_field(step, "duration_ms");
-        add_wait_row(rows, incident, covered_ms, offset_ms);
+        add_wait_row(rows, incident, covered_ms, step);
         char *text = describe_step(step, needs_nodes);
         add_timeline_row(rows, began_ms + offset_ms, duration_ms, text);
         free(text);
         covered_ms = MAX(covered_ms, offset_ms + duration_ms);
     }
-    if (json_array_size(rows) > 0)
-        add_wait_row(rows, incident, covered_ms, json_number_field(incident, "duration_ms"));
     return rows;
 }

@@ -2,6 +2,8 @@
 #ifndef CLI_INCIDENT_TEXT_H
 #define CLI_INCIDENT_TEXT_H
 
+#include <stdint.h>
+
 #include <jansson.h>
 
 /* These functions describe an incident of fetch_incidents() for people. The strings are malloc'ed, and may have control
@@ -14,7 +16,15 @@ char *incident_why(const json_t *incident);      /* "planned: moved by root ("ke
 /* Returns an array with a row of these four for each incident, and its "id" and "group". Incidents with the same cause follow
  * the first of them. The gaps of fetch_history() get rows in their place; `gaps` may be NULL. */
 json_t *incident_rows(const json_t *incidents, const json_t *gaps);
-/* Returns an array with a row for each step and for each wait between steps: "time", "took" and "text". */
+/* Returns such rows for outages, with "node" and the number of "affected" incidents. */
+json_t *outage_rows(const json_t *outages);
+/* Returns the upper bound of the downtime. The records of release 1.0 have only one value. */
+int64_t incident_max_downtime_ms(const json_t *incident);
+/* Returns "41 s", or "1.2 s to 26 s" if the bounds differ by more than a second and by more than a quarter of the lower one. */
+char *downtime_text(int64_t least_ms, int64_t most_ms);
+/* Returns the warning for a gap that has not ended. */
+char *describe_open_gap(const json_t *gap);
+/* Returns an array with a row for each step and for each wait for an operation: "time", "took" and "text". */
 json_t *incident_timeline(const json_t *incident);
 
 #endif

@@ -45,6 +45,7 @@ static double take_unit(const char **text)
         {" m min mins minute minutes ", MINUTE_MS},
         {" h hr hrs hour hours ", HOUR_MS},
         {" d day days ", 24 * HOUR_MS},
+        {" w week weeks ", 7 * 24 * HOUR_MS},
     };
     char word[LONGEST_NUMBER];
     size_t length = 0;

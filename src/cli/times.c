@@ -7,6 +7,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/clock.h"
+#include "base/macro.h"
 #include "cli/quantity.h"
 #include "cli/text.h"
 
@@ -36,12 +38,42 @@ static void go_back_days(struct tm *day, int days)
     day->tm_hour = 0;
 }
 
-/* Reads "today", "yesterday", the latest day with a name such as "Monday", or "2026-12-24". Returns the rest of the text, or
+/* A time as it was typed. One that recurs, such as "18:00", "Monday" or "Dec 3", stands for its latest occurrence. */
+struct typed_time {
+    time_t at;
+    bool is_whole_day; /* it has no time of day */
+    int recurs_days;   /* the next occurrence follows within this many days; 0 if there is none */
+};
+
+static bool is_real_day(const struct tm *day)
+{
+    struct tm real = *day;
+    go_back_days(&real, 0);
+    return real.tm_mday == day->tm_mday;
+}
+
+/* Reads "Dec 3" as the latest such day. Returns the rest of the text, or NULL. */
+static const char *take_day_of_year(const char *text, struct tm *day)
+{
+    struct tm given = *day;
+    const char *rest = strptime(text, "%b %d", &given);
+    if (!rest || isdigit((unsigned char)*rest))
+        return NULL;
+    if (given.tm_mon * 32 + given.tm_mday > day->tm_mon * 32 + day->tm_mday)
+        given.tm_year--;
+    if (!is_real_day(&given))
+        return NULL;
+    *day = given;
+    return rest + (*rest == ',');
+}
+
+/* Reads "today", "yesterday", the latest day such as "Monday" or "Dec 3", or "2026-12-24". Returns the rest of the text, or
  * NULL if it begins with no day. */
-static const char *take_day(const char *text, struct tm *day)
+static const char *take_day(const char *text, struct tm *day, int *ret_recurs_days)
 {
     struct tm given = *day;
     const char *rest;
+    *ret_recurs_days = 0;
     if (strncasecmp(text, "today", 5) == 0)
         return text + 5;
     if (strncasecmp(text, "yesterday", 9) == 0) {
@@ -50,14 +82,15 @@ static const char *take_day(const char *text, struct tm *day)
     }
     if ((rest = strptime(text, "%a", &given))) {
         go_back_days(day, (day->tm_wday - given.tm_wday + 7) % 7);
+        *ret_recurs_days = 7;
         return rest;
     }
-    rest = strptime(text, "%Y-%m-%d", &given);
-    if (!rest)
-        return NULL;
-    struct tm real = given;
-    go_back_days(&real, 0);
-    if (real.tm_mday != given.tm_mday) /* a day such as 30 February */
+    if ((rest = take_day_of_year(text, day))) {
+        *ret_recurs_days = 366;
+        return rest;
+    }
+    rest = is_ambiguous_date(text) ? NULL : strptime(text, "%Y-%m-%d", &given);
+    if (!rest || !is_real_day(&given))
         return NULL;
     *day = given;
     return rest;
@@ -105,18 +138,21 @@ static bool parse_ago(const char *text, time_t now, time_t *ret)
     return is_good;
 }
 
-bool parse_point_in_time(const char *text, time_t now, time_t *ret)
+static bool parse_typed_time(const char *text, time_t now, struct typed_time *ret)
 {
     struct tm fields;
+    *ret = (struct typed_time){.at = now};
     text += strspn(text, " ");
-    if (parse_ago(text, now, ret))
+    if ((strncasecmp(text, "now", 3) == 0 && !text[3 + strspn(text + 3, " ")]) ||
+        parse_ago(text, now, &ret->at))
         return true;
     localtime_r(&now, &fields);
     fields.tm_hour = fields.tm_min = fields.tm_sec = 0;
-    const char *day = take_day(text, &fields), *rest = day ? day : text;
+    const char *day = take_day(text, &fields, &ret->recurs_days), *rest = day ? day : text;
     rest += *rest == 'T' ? 1 : strspn(rest, " ");
     if (day && !*rest) {
-        *ret = time_of_fields(&fields);
+        ret->at = time_of_fields(&fields);
+        ret->is_whole_day = true;
         return true;
     }
     rest = take_clock(rest, &fields);
@@ -127,17 +163,97 @@ bool parse_point_in_time(const char *text, time_t now, time_t *ret)
         long offset;
         if (!day || !parse_time_zone(rest, &offset))
             return false;
-        *ret = timegm(&fields) - offset;
+        ret->at = timegm(&fields) - offset;
         return true;
     }
-    *ret = time_of_fields(&fields);
-    if (!day && *ret > now) { /* the time has not come today, so yesterday's is meant */
+    ret->at = time_of_fields(&fields);
+    if (!day)
+        ret->recurs_days = 1;
+    if (!day && ret->at > now) { /* the time has not come today, so yesterday's is meant */
         const struct tm clock = fields;
         go_back_days(&fields, 1);
         fields.tm_hour = clock.tm_hour;
-        *ret = time_of_fields(&fields);
+        ret->at = time_of_fields(&fields);
     }
     return true;
+}
+
+bool parse_point_in_time(const char *text, time_t now, time_t *ret)
+{
+    struct typed_time typed;
+    if (!parse_typed_time(text, now, &typed))
+        return false;
+    *ret = typed.at;
+    return true;
+}
+
+bool is_ambiguous_date(const char *text)
+{
+    text += strspn(text, " ");
+    const size_t digits = strspn(text, "0123456789");
+    const char *next = text + digits;
+    if (digits == 0 || digits > 3 || !*next || !strchr("-./", *next) ||
+        !isdigit((unsigned char)next[1]))
+        return false;
+    return *next != '.' || next[1 + strspn(next + 1, "0123456789")] == '.'; /* "1.5h" is no date */
+}
+
+char *describe_bad_time(const char *option, const char *text)
+{
+    if (is_ambiguous_date(text))
+        return formatted_text(
+            "%s: the date '%s' is ambiguous; write it as YYYY-MM-DD, or as in 'Dec 24'", option,
+            text);
+    return formatted_text(
+        "%s must be a time such as 1w, '2h ago', 18:00, 'yesterday 18:00', 'Dec 24' or "
+        "'2026-12-24 18:00', not '%s'",
+        option, text);
+}
+
+/* ---- periods ---- */
+
+/* Returns the last second of the local day that is this many days after a time. */
+static time_t end_of_day(time_t at, int days_later)
+{
+    struct tm fields;
+    localtime_r(&at, &fields);
+    go_back_days(&fields, -1 - days_later);
+    fields.tm_min = fields.tm_sec = 0;
+    return time_of_fields(&fields) - 1;
+}
+
+/* Returns the first reading of `until` with which the period is not empty, or else the plain one. */
+static time_t find_period_end(const char *text, struct typed_time until, time_t since)
+{
+    if (until.at > since || (until.at == since && !until.is_whole_day))
+        return until.at;
+    if (until.is_whole_day && end_of_day(until.at, 0) >= since)
+        return end_of_day(until.at, 0);
+    struct typed_time next;
+    return until.recurs_days > 0 &&
+                   parse_typed_time(text, end_of_day(until.at, until.recurs_days), &next)
+               ? next.at
+               : until.at;
+}
+
+static int64_t limited_nanoseconds(time_t at)
+{
+    return MIN(MAX((int64_t)at, 0), INT64_MAX / NS_PER_S - 1) * NS_PER_S;
+}
+
+const char *parse_period(const char *since, const char *until, time_t now, struct period *ret)
+{
+    struct typed_time first = {0}, last;
+    if (since && !parse_typed_time(since, now, &first))
+        return since;
+    if (until && !parse_typed_time(until, now, &last))
+        return until;
+    *ret = (struct period){.since_ns = limited_nanoseconds(first.at)};
+    if (until) /* its whole second counts, because tables show whole seconds */
+        ret->until_ns =
+            limited_nanoseconds(since ? find_period_end(until, last, first.at) : last.at) +
+            NS_PER_S - 1;
+    return NULL;
 }
 
 bool parse_json_time(const char *text, int64_t *ret_ms)

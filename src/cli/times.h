@@ -6,8 +6,20 @@
 #include <stdint.h>
 #include <time.h>
 
-/* Reads a time such as "18:00", "yesterday 18:00", "2026-12-24 18:00" or "2h ago". */
+/* Reads a time such as "now", "18:00", "yesterday 18:00", "Dec 24 18:00", "2026-12-24 18:00" or "2h ago". */
 bool parse_point_in_time(const char *text, time_t now, time_t *ret);
+/* Returns whether a text begins with a date such as 01/02/26, whose order differs between countries. */
+bool is_ambiguous_date(const char *text);
+/* Returns a malloc'ed message about a value that is no time. */
+char *describe_bad_time(const char *option, const char *text);
+
+struct period {
+    int64_t since_ns, until_ns; /* since 1970; 0 is no limit */
+};
+/* Reads two times, each of which may be NULL. If the period would be empty, `until` means the end of its day, or else its next
+ * occurrence; the period can still be empty. Returns NULL, or the argument that is no time. */
+const char *parse_period(const char *since, const char *until, time_t now, struct period *ret);
+
 /* Returns the local time of day, after the date if that is not today. The text is malloc'ed. */
 char *local_time_text(time_t at);
 /* Returns a malloc'ed copy in which each time of the service, such as "2026-12-24 18:00:00 UTC", is a local time. */

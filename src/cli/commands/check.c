@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "cli/commands/check.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -82,8 +84,8 @@ static int find_remedy_column(const json_t *reasons, int indent)
     return column + widest_remedy <= MIN(terminal_width(), LINE_WIDTH) ? column : 0;
 }
 
-/* Prints each reason after the prefix. A remedy is never wrapped, because people paste it. */
-static void print_risk_reasons(const json_t *reasons, int indent, const char *prefix)
+/* A remedy is never wrapped, because people paste it. */
+void print_risk_reasons(const json_t *reasons, int indent, const char *prefix)
 {
     const int remedy_column = find_remedy_column(reasons, indent + text_width(prefix));
     const json_t *reason;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include <clusport.h>
 #include <jansson.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "cli/answer.h"
 #include "cli/cli.h"
@@ -16,24 +18,24 @@
 #include "cli/incident_text.h"
 #include "cli/options.h"
 #include "cli/output.h"
-#include "cli/quantity.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
 static void print_history_totals(const json_t *incidents)
 {
     size_t i, unplanned = 0;
-    int64_t downtime_ms = 0;
+    int64_t downtime_ms = 0, max_downtime_ms = 0;
     bool has_gap = false;
     const json_t *incident;
     json_array_foreach(incidents, i, incident)
     {
         unplanned += !json_is_true(json_object_get(incident, "planned"));
         downtime_ms += json_number_field(incident, "downtime_ms");
+        max_downtime_ms += incident_max_downtime_ms(incident);
         has_gap = has_gap || json_is_true(json_object_get(incident, "has_gap"));
     }
     const size_t count = json_array_size(incidents);
-    char *downtime = duration_text(downtime_ms);
+    char *downtime = downtime_text(downtime_ms, max_downtime_ms);
     printf("%zu %s, %zu unplanned, %s down\n", count, count == 1 ? "incident" : "incidents",
            unplanned, downtime);
     free(downtime);
@@ -41,10 +43,46 @@ static void print_history_totals(const json_t *incidents)
         puts("A time with a '?' has a gap in its record: `clusport why ID` shows where.");
 }
 
-static int print_history(struct cli *cli, json_t *history, const char *name, bool is_limited)
+static void print_outages(struct cli *cli, const json_t *outages)
 {
-    json_t *incidents = json_object_get(history, "incidents"),
-           *gaps = json_object_get(history, "gaps");
+    putchar('\n');
+    print_list(cli, "outages", outage_rows(outages),
+               (struct column[]){{"OUTAGE", "id"},
+                                 {"WHEN", "when"},
+                                 {"NODE", "node"},
+                                 {"WHAT", "what"},
+                                 {"DOWN", "down"},
+                                 {"INCIDENTS", "affected"},
+                                 {"WHY", "why"},
+                                 {NULL, NULL}});
+    const size_t count = json_array_size(outages);
+    printf("%zu node %s; `clusport why --outage ID` explains one\n", count,
+           count == 1 ? "outage" : "outages");
+}
+
+static void print_period(const CLUSPORT_INCIDENT_FILTER *filter)
+{
+    char *since = local_moment_text(filter->llSince / NS_PER_MS),
+         *until = local_moment_text(filter->llUntil / NS_PER_MS);
+    printf("Period: from %s until %s\n", filter->llSince ? since : "the first record",
+           filter->llUntil ? until : "now");
+    free(until);
+    free(since);
+}
+
+static void print_history(struct cli *cli, const json_t *history, const char *name,
+                          const CLUSPORT_INCIDENT_FILTER *filter)
+{
+    const json_t *incidents = json_object_get(history, "incidents"),
+                 *outages = json_object_get(history, "outages"),
+                 *gaps = json_object_get(history, "gaps"), *open_gap = find_open_gap(gaps);
+    const bool is_limited = filter->llSince || filter->llUntil;
+    if (open_gap) {
+        char *warning = describe_open_gap(open_gap);
+        print_sentence(warning, 0, 0);
+        putchar('\n');
+        free(warning);
+    }
     if (json_array_size(incidents) + json_array_size(gaps) > 0)
         print_list(cli, "incidents", incident_rows(incidents, gaps),
                    (struct column[]){{"ID", "id"},
@@ -57,61 +95,63 @@ static int print_history(struct cli *cli, json_t *history, const char *name, boo
     if (json_array_size(incidents) > 0) {
         print_history_totals(incidents);
     } else {
-        char *text = formatted_text("%s%sno incidents%s", name ? name : "", name ? " has " : "",
+        char *text = formatted_text("%s%sno %sincidents%s", name ? name : "", name ? " has " : "",
+                                    json_array_size(gaps) > 0 ? "recorded " : "",
                                     is_limited ? " in that time" : "");
         print_sentence(text, 0, 2);
         free(text);
     }
-    return EXIT_DONE;
+    if (json_array_size(outages) > 0)
+        print_outages(cli, outages);
+    if (is_limited)
+        print_period(filter);
 }
 
-/* Prints the library's JSON on one line. Parsing and indenting the steps would take several times as long as the search. */
+/* Prints a limit of the period as a field that another one follows. */
+static void print_limit_field(const char *key, int64_t at_ns)
+{
+    const time_t at = (time_t)(at_ns / NS_PER_S);
+    struct tm fields;
+    char text[32];
+    if (at_ns > 0 && strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", gmtime_r(&at, &fields)) > 0)
+        printf("\"%s\":\"%s.%03dZ\",", key, text, (int)(at_ns % NS_PER_S / NS_PER_MS));
+}
+
+/* Prints the JSON on one line. Parsing and indenting the steps would take several times as long as the search. */
 static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, const char *name)
 {
     static const char empty[] = "{\"incidents\":[]";
-    char *answer = NULL;
+    _cleanup_free_ char *answer = NULL;
     const DWORD error = fetch_history_text(cli->cluster, filter, name, &answer);
     if (error != ERROR_SUCCESS)
         return cli_fail_new_call(cli, error, "cannot read the history");
-    int exit_code =
-        name && strncmp(answer, empty, strlen(empty)) == 0 ? check_history_name(cli, name) : 0;
-    if (exit_code == 0) {
-        char *safe = escape_controls(answer + 1, "");
-        fputs("{\"version\":1,", stdout);
-        exit_code = puts(safe) < 0 || fflush(stdout) != 0 ? EXIT_ERROR : EXIT_DONE;
-        free(safe);
-    }
-    LocalFree(answer);
-    return exit_code;
-}
-
-/* Reads the value of an option as the start of a second, in nanoseconds. Returns 0 or an exit code. */
-static int parse_history_time(struct cli *cli, const char *option, const char *text, LONGLONG *ret)
-{
-    const int64_t latest = INT64_MAX / 1000000000 - 1;
-    time_t at;
-    if (!parse_point_in_time(text, time(NULL), &at))
-        return cli_usage(cli,
-                         "%s must be a time such as 30d, '2h ago', 18:00, 'yesterday 18:00' or "
-                         "'2026-12-24 18:00', not '%s'",
-                         option, text);
-    *ret = MIN(MAX((int64_t)at, 0), latest) * 1000000000;
-    return 0;
+    if (name && strncmp(answer, empty, strlen(empty)) == 0 && check_history_name(cli, name) != 0)
+        return EXIT_ERROR;
+    _cleanup_free_ char *safe = escape_controls(answer + 1, "");
+    fputs("{\"version\":1,", stdout);
+    print_limit_field("since", filter.llSince);
+    print_limit_field("until", filter.llUntil);
+    return puts(safe) < 0 || fflush(stdout) != 0 ? EXIT_ERROR : EXIT_DONE;
 }
 
 /* `since` and `until` may be NULL. Returns 0 or an exit code. */
 static int parse_history_times(struct cli *cli, const char *since, const char *until,
                                CLUSPORT_INCIDENT_FILTER *filter)
 {
-    if ((since && parse_history_time(cli, "--since", since, &filter->llSince) != 0) ||
-        (until && parse_history_time(cli, "--until", until, &filter->llUntil) != 0))
-        return EXIT_USAGE;
-    if (filter->llSince / 1000000000 > time(NULL))
+    const time_t now = time(NULL);
+    struct period period;
+    const char *wrong = parse_period(since, until, now, &period);
+    if (wrong) {
+        _cleanup_free_ char *message =
+            describe_bad_time(wrong == since ? "--since" : "--until", wrong);
+        return cli_usage(cli, "%s", message);
+    }
+    if (period.since_ns / NS_PER_S > now)
         return cli_usage(cli, "--since: '%s' is in the future", since);
-    if (until && filter->llUntil < filter->llSince)
+    if (until && period.until_ns < period.since_ns)
         return cli_usage(cli, "--until '%s' is before --since '%s'", until, since);
-    if (until) /* its whole second counts, because the table shows whole seconds */
-        filter->llUntil += 999999999;
+    filter->llSince = period.since_ns;
+    filter->llUntil = period.until_ns;
     return 0;
 }
 
@@ -143,7 +183,7 @@ static int verb_history(struct cli *cli, int argc, char **argv)
     if (name && json_array_size(json_object_get(history, "incidents")) == 0)
         exit_code = check_history_name(cli, name);
     if (exit_code == 0)
-        exit_code = print_history(cli, history, name, since || until);
+        print_history(cli, history, name, &filter);
     json_decref(history);
     return exit_code;
 }
@@ -154,9 +194,10 @@ const struct command command_history = {
     .summary = "list failovers and outages, with their causes",
     .help = "Lists incidents, oldest first. An incident begins when a group stops being fully\n"
             "online, or changes its node or its promoted instance. NAME is a group, resource\n"
-            "or node, even a deleted one. `clusport why ID` explains one incident.\n"
+            "or node, even a deleted one. `clusport why ID` explains one incident. The\n"
+            "outages of nodes follow in a table of their own.\n"
             "\n"
-            "--since, --until  a time such as 30d, '2h ago', 18:00, 'yesterday 18:00' or\n"
-            "                  '2026-12-24 18:00'",
+            "--since, --until  a time such as 1w, '2h ago', 18:00, 'yesterday 18:00', now,\n"
+            "                  'Dec 24' or '2026-12-24 18:00'",
     .run = verb_history,
 };

@@ -13,6 +13,7 @@
 #include <clusport.h>
 #include <jansson.h>
 
+#include "base/macro.h"
 #include "cli/actor.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
@@ -84,6 +85,10 @@ static int parse_since(struct cli *cli, const char *text, struct watch_arguments
     o->has_since_time = parse_point_in_time(text, now, &o->since_time);
     if (o->has_since_time && o->since_time > now)
         return cli_usage(cli, "--since: '%s' is in the future", text);
+    if (!o->has_since_time && is_ambiguous_date(text)) {
+        _cleanup_free_ char *message = describe_bad_time("--since", text);
+        return cli_usage(cli, "%s", message);
+    }
     return o->has_since_time
                ? EXIT_DONE
                : cli_usage(

@@ -52,12 +52,12 @@ static void setenv_json(const char *name, const json_t *value)
 static void set_fact_variables(const json_t *event)
 {
     static const struct {
-        const char *kinds, *prefix, *keys[14];
+        const char *kinds, *prefix, *keys[16];
     } all[] = {
         {"incident.",
          "CLUSPORT_INCIDENT_",
          {"id", "cause", "cause_id", "planned", "summary", "began", "ended", "outcome", "from",
-          "to", "by", "reason", "count", "downtime_ms"}},
+          "to", "by", "reason", "count", "downtime_ms", "max_downtime_ms", "supersedes"}},
         {"group.at-risk", "CLUSPORT_", {"at_risk", "would_run_on"}},
         {"node.fenc",
          "CLUSPORT_FENCING_",
@@ -216,7 +216,9 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, c
     if (pid < 0)
         return cli_fail(cli, 0, "cannot start '%s': %s", h->command, strerror(errno));
     if (!await_process_end(pid, (int)h->limit_ms, &status)) {
-        cli_fail(cli, 0, "'%s' takes longer than %u ms", h->command, (unsigned)h->limit_ms);
+        char *limit = duration_text(h->limit_ms);
+        cli_fail(cli, 0, "'%s' takes longer than %s", h->command, limit);
+        free(limit);
         hook_terminate(pid, &status);
         report_hook_exit(cli, h, event, status);
         return EXIT_DONE;

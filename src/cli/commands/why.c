@@ -6,8 +6,10 @@
 #include <jansson.h>
 
 #include "base/macro.h"
+#include "cli/answer.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
+#include "cli/commands/check.h"
 #include "cli/commands/history_names.h"
 #include "cli/commands/why_lookup.h"
 #include "cli/connection.h"
@@ -20,12 +22,24 @@
 #include "cli/text.h"
 #include "cli/times.h"
 
+#define LABEL_WIDTH 7
+
 /* Prints a line such as "Why:  node2 was lost", and frees the text. */
 static void print_labeled(const char *label, char *text)
 {
-    const int column = printf("%-7s", label);
+    const int column = printf("%-*s", LABEL_WIDTH, label);
     print_sentence(text, column, column);
     free(text);
+}
+
+/* Prints a line about the incident before or after this one. `other` is NULL if only its id is known. */
+static void print_succession(const char *label, const char *relation, long long id,
+                             const json_t *other)
+{
+    char *why = other ? incident_why(other) : NULL;
+    print_labeled(label, formatted_text("%s incident %lld%s%s", relation, id, why ? ": " : "",
+                                        why ? why : ""));
+    free(why);
 }
 
 static void print_incident_head(const struct explanation *e)
@@ -34,9 +48,14 @@ static void print_incident_head(const struct explanation *e)
     const bool is_ongoing = !*json_text_field(incident, "ended");
     char *what = incident_what(incident), *downtime = incident_downtime(incident);
     char *when = incident_when(incident);
+    const bool is_last_known = is_ongoing && find_open_gap(e->gaps);
     if (e->is_about_node)
-        print_labeled("Node:", formatted_text("%s, %s", json_text_field(incident, "node"),
-                                              is_ongoing ? "STILL DOWN" : "back again"));
+        print_labeled("Node:",
+                      formatted_text("%s, %s (outage %lld)", json_text_field(incident, "node"),
+                                     is_last_known ? "DOWN when last seen"
+                                     : is_ongoing  ? "STILL DOWN"
+                                                   : "back again",
+                                     (long long)json_number_field(incident, "id")));
     else
         print_labeled("Group:",
                       formatted_text("%s, %s (incident %lld)", json_text_field(incident, "group"),
@@ -45,8 +64,15 @@ static void print_incident_head(const struct explanation *e)
     if (json_number_field(incident, "caused_by") > 0)
         print_labeled("", formatted_text("`clusport why %lld` tells about that group",
                                          (long long)json_number_field(incident, "caused_by")));
-    print_labeled("When:",
-                  formatted_text("%s, down for %s%s", when, downtime, is_ongoing ? " so far" : ""));
+    print_labeled("When:", formatted_text("%s, down for %s%s", when, downtime,
+                                          is_last_known ? " when last seen"
+                                          : is_ongoing  ? " so far"
+                                                        : ""));
+    if (json_number_field(incident, "supersedes") > 0)
+        print_succession("After:", "this superseded", json_number_field(incident, "supersedes"),
+                         e->earlier);
+    if (e->later)
+        print_succession("Then:", "it got worse, in", json_number_field(e->later, "id"), e->later);
     free(when);
     free(downtime);
     free(what);
@@ -72,7 +98,8 @@ static void print_explanation(struct cli *cli, const struct explanation *e)
     print_incident_head(e);
     print_incident_steps(cli, e->incident);
     if (json_array_size(e->related) > 0) {
-        puts(e->is_about_node ? "\nIt hit these groups:" : "\nThe same cause hit these groups:");
+        puts(e->is_about_node ? "\nAffected groups:"
+                              : "\nOther groups affected by the same cause:");
         print_list(cli, "related", incident_rows(e->related, NULL),
                    (struct column[]){{"ID", "id"},
                                      {"GROUP", "group"},
@@ -80,6 +107,8 @@ static void print_explanation(struct cli *cli, const struct explanation *e)
                                      {"DOWN", "down"},
                                      {NULL, NULL}});
     }
+    if (e->is_about_node && !json_object_get(e->incident, "affected"))
+        puts("\nThe service is too old to name the affected groups: see `clusport history NODE`.");
     if (*json_text_field(e->incident, "advice")) {
         /* The advice is not wrapped, because people paste its command. */
         char *local = with_local_times(json_text_field(e->incident, "advice"));
@@ -88,6 +117,23 @@ static void print_explanation(struct cli *cli, const struct explanation *e)
         free(advice);
         free(local);
     }
+}
+
+static void print_down_groups(const struct explanation *e)
+{
+    const json_t *group;
+    size_t i;
+    if (json_array_size(e->down) > 0 || e->doubt)
+        putchar('\n');
+    json_array_foreach(e->down, i, group)
+    {
+        print_labeled("Now:", formatted_text("%s is down: %s", json_text_field(group, "name"),
+                                             json_text_field(group, "summary")));
+        print_risk_reasons(json_object_get(group, "reasons"), LABEL_WIDTH, "");
+    }
+    if (e->doubt)
+        print_labeled(json_array_size(e->down) > 0 ? "" : "Now:",
+                      formatted_text("the present obstacles are uncertain, because %s", e->doubt));
 }
 
 static bool has_failed_object(HCLUSTER cluster, const char *name)
@@ -99,16 +145,29 @@ static bool has_failed_object(HCLUSTER cluster, const char *name)
     return resource.handle && cli_object_state(&resource) == ClusterResourceFailed;
 }
 
+static bool has_any_outage(HCLUSTER cluster)
+{
+    const CLUSPORT_INCIDENT_FILTER filter = {.dwFlags = CLUSPORT_INCIDENTS_NODES, .dwNewest = 1};
+    DWORD error;
+    json_auto_t *found = fetch_incidents(cluster, filter, NULL, &error);
+    return json_array_size(found) > 0;
+}
+
 static void print_lack_of_incidents(struct cli *cli, const struct explanation *e,
                                     const char *subject)
 {
-    char *text = !subject ? or_exit(strdup("no incidents"))
-                 : e->is_about_node
-                     ? formatted_text("%s has no outages; `clusport history NODE` lists the groups "
-                                      "that left or reached a node",
-                                      subject)
-                     : formatted_text("%s has no incidents", subject);
-    if (subject && !e->is_about_node && has_failed_object(cli->cluster, subject))
+    const char *before = find_open_gap(e->gaps) ? " recorded before that" : "";
+    char *text =
+        !subject ? formatted_text("no incidents%s", before)
+        : e->is_about_node
+            ? formatted_text("%s has no outages%s; `clusport history NODE` lists the groups "
+                             "that left or reached a node",
+                             subject, before)
+            : formatted_text("%s has no incidents%s", subject, before);
+    if (!subject && has_any_outage(cli->cluster))
+        append_piece(&text, "", "; `clusport history` lists the outages of nodes");
+    if (subject && !e->is_about_node && !*before && json_array_size(e->down) == 0 &&
+        has_failed_object(cli->cluster, subject))
         append_piece(&text, "", ", but is Failed; `clusport status` shows the reason");
     print_sentence(text, 0, 2);
     free(text);
@@ -124,11 +183,32 @@ static int check_why_subject(struct cli *cli, const char *subject)
     return check_history_name(cli, subject);
 }
 
+static void print_why(struct cli *cli, const struct explanation *e, const char *subject)
+{
+    if (find_open_gap(e->gaps)) {
+        char *warning = describe_open_gap(find_open_gap(e->gaps));
+        print_sentence(warning, 0, 0);
+        putchar('\n');
+        free(warning);
+    }
+    if (e->incident)
+        print_explanation(cli, e);
+    else
+        print_lack_of_incidents(cli, e, subject);
+    print_down_groups(e);
+}
+
 static int verb_why(struct cli *cli, int argc, char **argv)
 {
-    int exit_code = cli_take_options(cli, &argc, argv, (struct option[]){{0}}, 0);
-    if (exit_code == 0 && argc > 2)
-        exit_code = cli_bad_argument(cli, argv[2]);
+    const char *outage = NULL;
+    uint64_t outage_id = 0;
+    int exit_code = cli_take_options(
+        cli, &argc, argv, (struct option[]){{.name = "--outage", .text = &outage}, {0}}, 0);
+    if (exit_code == 0 && argc > (outage ? 1 : 2))
+        exit_code = cli_bad_argument(cli, argv[outage ? 1 : 2]);
+    if (exit_code == 0 && outage && (!parse_unsigned(outage, &outage_id) || outage_id == 0))
+        exit_code =
+            cli_usage(cli, "--outage must be a number from `clusport history`, not '%s'", outage);
     if (exit_code == 0 && argc == 2 && !*argv[1])
         exit_code = cli_usage(cli, "NAME is empty");
     if (exit_code == 0)
@@ -138,28 +218,31 @@ static int verb_why(struct cli *cli, int argc, char **argv)
 
     const char *subject = argc == 2 ? argv[1] : NULL;
     _cleanup_(explanation_fini) struct explanation e = {0};
-    const DWORD r = explanation_read(&e, cli->cluster, subject);
+    const DWORD r = explanation_read(&e, cli->cluster, subject, outage_id);
     if (r != ERROR_SUCCESS)
         return cli_fail_new_call(cli, r, "cannot read the history");
     if (subject && !e.incident && check_why_subject(cli, subject) != 0)
         return EXIT_ERROR;
+    if (outage && !e.incident)
+        return cli_fail(cli, ERROR_SUCCESS, "there is no outage %s; `clusport history` lists them",
+                        outage);
     if (cli->json)
-        return print_object(cli, json_pack("{s:i, s:O?, s:O}", "version", 1, "incident", e.incident,
-                                           "related", e.related));
-    if (e.incident)
-        print_explanation(cli, &e);
-    else
-        print_lack_of_incidents(cli, &e, subject);
+        return print_object(cli, json_pack("{s:i, s:O?, s:O, s:O, s:O, s:s?}", "version", 1,
+                                           "incident", e.incident, "related", e.related, "gaps",
+                                           e.gaps, "down", e.down, "doubt", e.doubt));
+    print_why(cli, &e, subject);
     return EXIT_DONE;
 }
 
 const struct command command_why = {
     .name = "why",
-    .arguments = "[NAME|ID]",
+    .arguments = "[NAME|ID] [--outage ID]",
     .summary = "explain the cause and the steps of an incident",
     .help = "Explains the latest incident of a group or resource, the incident with this ID,\n"
             "or the latest of all: its cause, its steps with their times, the other groups\n"
-            "affected, and what is left to do. For a node, it explains why the node was lost\n"
-            "or fenced. `clusport history` lists the incidents.",
+            "affected, and what keeps the group down now. For a node, it explains why the\n"
+            "node was last lost or fenced. `clusport history` lists incidents and outages.\n"
+            "\n"
+            "--outage  explain the outage of a node that has this ID",
     .run = verb_why,
 };

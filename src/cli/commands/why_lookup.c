@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/commands/why_lookup.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "cli/answer.h"
 #include "cli/object.h"
+#include "cli/properties.h"
 #include "cli/quantity.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
-#define NS_PER_MS 1000000
-#define SLACK_MS 1000
-#define SHUTDOWN_MS 600000 /* groups may leave this long before their node shuts down */
+#define FORECAST_WAIT_MS 2000
 
 /* Sets e->incident to the newest match, if there is one. */
 static DWORD read_newest_incident(struct explanation *e, HCLUSTER cluster, DWORD flags, uint64_t id,
@@ -50,53 +52,149 @@ static DWORD read_incident_of(struct explanation *e, HCLUSTER cluster, const cha
     return read_newest_incident(e, cluster, 0, 0, subject);
 }
 
-static bool has_same_field(const json_t *a, const json_t *b, const char *key)
+/* ---- the incidents around it ---- */
+
+/* Returns the incident without its steps, or NULL if it is no longer kept or *ret_error is set. */
+static json_t *fetch_incident_by_id(HCLUSTER cluster, json_int_t id, DWORD *ret_error)
 {
-    return json_equal(json_object_get(a, key), json_object_get(b, key));
+    const CLUSPORT_INCIDENT_FILTER filter = {.ullId = (ULONGLONG)id};
+    json_auto_t *found = id > 0 ? fetch_incidents(cluster, filter, NULL, ret_error) : NULL;
+    return json_incref(json_array_get(found, 0));
 }
 
-static bool is_related_incident(const struct explanation *e, const json_t *other)
+static DWORD read_affected_incidents(struct explanation *e, HCLUSTER cluster)
 {
-    if (!e->is_about_node)
-        return !has_same_field(e->incident, other, "id");
-    const char *cause = json_text_field(other, "cause");
-    return strcmp(json_text_field(other, "from"), json_text_field(e->incident, "node")) == 0 &&
-           (has_same_field(e->incident, other, "cause") || strcmp(cause, "node-lost") == 0 ||
-            strcmp(cause, "fenced") == 0 || strcmp(cause, "quorum-lost") == 0);
+    const json_t *ids = json_object_get(e->incident, "affected");
+    DWORD r = ERROR_SUCCESS;
+    for (size_t i = 0; i < json_array_size(ids) && r == ERROR_SUCCESS; i++) {
+        json_t *incident =
+            fetch_incident_by_id(cluster, json_integer_value(json_array_get(ids, i)), &r);
+        if (incident)
+            json_array_append_new(e->related, incident);
+    }
+    return r;
 }
 
-/* Returns a filter for the incidents that have the same cause as this one, or that overlap this outage. */
-static CLUSPORT_INCIDENT_FILTER filter_for_related(const struct explanation *e)
+static DWORD read_same_cause(struct explanation *e, HCLUSTER cluster)
 {
-    const json_t *incident = e->incident;
-    if (!e->is_about_node)
-        return (CLUSPORT_INCIDENT_FILTER){.dwFlags = CLUSPORT_INCIDENTS_SAME_CAUSE,
-                                          .ullId =
-                                              (ULONGLONG)json_number_field(incident, "cause_id")};
-    const bool is_shutdown = strcmp(json_text_field(incident, "cause"), "standby") == 0;
-    int64_t began_ms = 0, ended_ms = 0;
-    parse_json_time(json_text_field(incident, "began"), &began_ms);
-    const bool has_ended = parse_json_time(json_text_field(incident, "ended"), &ended_ms);
-    return (CLUSPORT_INCIDENT_FILTER){
-        .llSince = (began_ms - (is_shutdown ? SHUTDOWN_MS : SLACK_MS)) * NS_PER_MS,
-        .llUntil = has_ended ? (ended_ms + SLACK_MS) * NS_PER_MS : 0};
-}
-
-DWORD explanation_read(struct explanation *e, HCLUSTER cluster, const char *subject)
-{
-    *e = (struct explanation){.related = or_exit(json_array())};
-    DWORD r = read_incident_of(e, cluster, subject);
-    if (r != ERROR_SUCCESS || !e->incident)
-        return r;
-    const char *node = e->is_about_node ? json_text_field(e->incident, "node") : NULL;
-    json_t *candidates = fetch_incidents(cluster, filter_for_related(e), node, &r), *other;
+    const CLUSPORT_INCIDENT_FILTER filter = {
+        .dwFlags = CLUSPORT_INCIDENTS_SAME_CAUSE,
+        .ullId = (ULONGLONG)json_number_field(e->incident, "cause_id")};
+    DWORD r = ERROR_SUCCESS;
+    json_auto_t *found = fetch_incidents(cluster, filter, NULL, &r);
+    json_t *other;
     size_t i;
-    json_array_foreach(candidates, i, other)
+    json_array_foreach(found, i, other)
     {
-        if (is_related_incident(e, other))
+        if (json_number_field(other, "id") != json_number_field(e->incident, "id"))
             json_array_append(e->related, other);
     }
-    json_decref(candidates);
+    return r;
+}
+
+static DWORD read_succession(struct explanation *e, HCLUSTER cluster)
+{
+    DWORD r = ERROR_SUCCESS;
+    int64_t began_ms = 0;
+    e->earlier = fetch_incident_by_id(cluster, json_number_field(e->incident, "supersedes"), &r);
+    if (r != ERROR_SUCCESS || strcmp(json_text_field(e->incident, "outcome"), "superseded") != 0)
+        return r;
+    parse_json_time(json_text_field(e->incident, "began"), &began_ms);
+    json_auto_t *found =
+        fetch_incidents(cluster, (CLUSPORT_INCIDENT_FILTER){.llSince = began_ms * NS_PER_MS},
+                        json_text_field(e->incident, "group_id"), &r);
+    json_t *other;
+    size_t i;
+    json_array_foreach(found, i, other)
+    {
+        if (!e->later &&
+            json_number_field(other, "supersedes") == json_number_field(e->incident, "id"))
+            e->later = json_incref(other);
+    }
+    return r;
+}
+
+/* ---- the present ---- */
+
+static DWORD read_open_gap(struct explanation *e, HCLUSTER cluster)
+{
+    const CLUSPORT_INCIDENT_FILTER endless = {
+        .dwFlags = CLUSPORT_INCIDENTS_NODES, .llSince = INT64_MAX, .dwNewest = 1};
+    DWORD r = ERROR_SUCCESS;
+    json_auto_t *history = fetch_history(cluster, endless, NULL, &r);
+    json_array_extend(e->gaps, json_object_get(history, "gaps"));
+    return r;
+}
+
+static bool has_forecast_state(const json_t *forecast, const char *state)
+{
+    return strcmp(json_text_field(forecast, "state"), state) == 0;
+}
+
+/* Returns whether the subject is this group, or one of its resources. */
+static bool is_group_of_subject(HCLUSTER cluster, const char *group_id, const char *subject)
+{
+    _cleanup_object_ struct cli_object group = cli_object_find(cluster, CLI_GROUP, subject);
+    _cleanup_object_ struct cli_object resource = cli_object_find(cluster, CLI_RESOURCE, subject);
+    _cleanup_object_ struct cli_object candidate = cli_object_find(cluster, CLI_GROUP, group_id);
+    if (group.handle) {
+        json_auto_t *id = ask_text(group.group, CLUSCTL_GROUP_GET_ID);
+        return json_is_string(id) && strcmp(json_string_value(id), group_id) == 0;
+    }
+    if (!resource.handle || !candidate.handle)
+        return false;
+    json_auto_t *name = ask_text(resource.resource, CLUSCTL_RESOURCE_GET_NAME),
+                *members = cli_object_resource_names(&candidate);
+    for (size_t i = 0; i < json_array_size(members); i++)
+        if (json_equal(json_array_get(members, i), name))
+            return true;
+    return false;
+}
+
+/* Finds what keeps groups down: those of the subject and of an open incident, or all without a subject. An error is no reason to
+ * withhold the history. */
+static void read_down_groups(struct explanation *e, HCLUSTER cluster, const char *subject)
+{
+    const bool is_open = json_is_null(json_object_get(e->incident, "ended"));
+    DWORD error;
+    json_auto_t *forecast = fetch_forecast(cluster, 0, &error);
+    if (has_forecast_state(forecast, "outdated")) {
+        json_decref(forecast);
+        forecast = fetch_forecast(cluster, FORECAST_WAIT_MS, &error);
+    }
+    json_t *group;
+    size_t i;
+    json_array_foreach(json_object_get(forecast, "groups"), i, group)
+    {
+        const char *id = json_text_field(group, "id");
+        if (forecast_has_outcome(group, "down") &&
+            (!subject || (is_open && strcmp(id, json_text_field(e->incident, "group_id")) == 0) ||
+             is_group_of_subject(cluster, id, subject)))
+            json_array_append(e->down, group);
+    }
+    if (forecast && !has_forecast_state(forecast, "current") &&
+        (is_open || json_array_size(e->down) > 0))
+        e->doubt = describe_forecast_doubt(forecast);
+}
+
+DWORD explanation_read(struct explanation *e, HCLUSTER cluster, const char *subject,
+                       uint64_t outage_id)
+{
+    *e = (struct explanation){.is_about_node = outage_id > 0,
+                              .related = or_exit(json_array()),
+                              .gaps = or_exit(json_array()),
+                              .down = or_exit(json_array())};
+    DWORD r = outage_id > 0
+                  ? read_newest_incident(e, cluster, CLUSPORT_INCIDENTS_NODES, outage_id, NULL)
+                  : read_incident_of(e, cluster, subject);
+    if (r == ERROR_SUCCESS && e->incident)
+        r = e->is_about_node ? read_affected_incidents(e, cluster) : read_same_cause(e, cluster);
+    if (r == ERROR_SUCCESS && e->incident && !e->is_about_node)
+        r = read_succession(e, cluster);
+    if (r == ERROR_SUCCESS)
+        r = read_open_gap(e, cluster);
+    if (r == ERROR_SUCCESS && !e->is_about_node && !find_open_gap(e->gaps))
+        read_down_groups(e, cluster, subject);
     return r;
 }
 
@@ -104,4 +202,9 @@ void explanation_fini(struct explanation *e)
 {
     json_decref(e->incident);
     json_decref(e->related);
+    json_decref(e->earlier);
+    json_decref(e->later);
+    json_decref(e->gaps);
+    json_decref(e->down);
+    free(e->doubt);
 }

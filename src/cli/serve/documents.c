@@ -7,7 +7,6 @@
 
 #include <clusport.h>
 
-#include "base/clock.h"
 #include "base/macro.h"
 #include "cli/answer.h"
 #include "cli/cluster_status.h"
@@ -17,7 +16,7 @@
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"
 #include "cli/text.h"
-#include "cli/utf8.h"
+#include "cli/times.h"
 #include "openapi.h" /* generated from the table of kinds */
 
 #define MAX_WAIT_S 30 /* the server cannot end while a request waits */
@@ -76,16 +75,21 @@ enum MHD_Result send_api_check(struct MHD_Connection *connection)
     return send_and_close(connection, cluster, check, error);
 }
 
-/* Reads a time as nanoseconds, with `fraction_ns` after the start of its second. A missing one leaves *ret unchanged. */
-static bool parse_incident_time(const char *text, LONGLONG fraction_ns, LONGLONG *ret)
+/* Returns NULL, or a malloc'ed message for the client. */
+static char *read_incident_period(const char *since, const char *until,
+                                  CLUSPORT_INCIDENT_FILTER *filter)
 {
-    time_t at;
-    if (!text)
-        return true;
-    if (!query_parse_time(text, time(NULL), &at))
-        return false;
-    *ret = MIN(MAX((int64_t)at, 0), INT64_MAX / NS_PER_S - 1) * NS_PER_S + fraction_ns;
-    return true;
+    _cleanup_free_ char *first = query_repair_time(since), *last = query_repair_time(until);
+    struct period period;
+    const char *wrong = parse_period(first, last, time(NULL), &period);
+    if (wrong)
+        return is_ambiguous_date(wrong)
+                   ? describe_bad_time(wrong == first ? "'since'" : "'until'", wrong)
+                   : or_exit(strdup("each of 'since' and 'until' must be " QUERY_TIME_EXAMPLES));
+    filter->llSince = period.since_ns;
+    filter->llUntil = period.until_ns;
+    return until && period.until_ns < period.since_ns ? or_exit(strdup("'until' is before 'since'"))
+                                                      : NULL;
 }
 
 static bool parse_positive_number(const char *text, uint64_t *ret)
@@ -110,16 +114,11 @@ static char *read_incident_query(struct MHD_Connection *connection,
         return why;
     if (!parse_positive_number(id, &number) || !parse_positive_number(limit, &newest))
         return or_exit(strdup("'id' and 'limit' must be numbers above 0"));
-    if (!parse_incident_time(since, 0, &filter->llSince) ||
-        !parse_incident_time(until, NS_PER_S - 1, &filter->llUntil))
-        return or_exit(strdup("each of 'since' and 'until' must be " QUERY_TIME_EXAMPLES));
-    if (until && filter->llUntil < filter->llSince)
-        return or_exit(strdup("'until' is before 'since'"));
     filter->ullId = number;
     filter->dwNewest = (DWORD)MIN(newest, UINT32_MAX);
     filter->dwFlags =
         (has_steps ? CLUSPORT_INCIDENTS_STEPS : 0) | (are_outages ? CLUSPORT_INCIDENTS_NODES : 0);
-    return NULL;
+    return read_incident_period(since, until, filter);
 }
 
 enum MHD_Result send_api_incidents(struct MHD_Connection *connection)
@@ -129,16 +128,14 @@ enum MHD_Result send_api_incidents(struct MHD_Connection *connection)
     char *why = read_incident_query(connection, &filter, &name), *answer = NULL;
     if (why)
         return query_refuse(connection, why);
-    _cleanup_free_ WCHAR *wide = wide_from_text(name);
-    filter.pszName = wide;
     HCLUSTER cluster = OpenCluster(NULL);
-    const DWORD error = cluster ? ClusportGetIncidents(cluster, &filter, &answer) : GetLastError();
+    const DWORD error =
+        cluster ? fetch_history_text(cluster, filter, name, &answer) : GetLastError();
     if (!answer)
         return send_and_close(connection, cluster, NULL, error);
     CloseCluster(cluster);
-    /* The library's object is passed on as text: parsed, 10,000 incidents would take ten times the memory. */
-    char *text = join_two("{\"version\":1,", answer + (*answer == '{'), "\n");
-    LocalFree(answer);
+    char *text = join_two("{\"version\":1,", answer + 1, "\n");
+    free(answer);
     return send_http_text(connection, MHD_HTTP_OK, "application/json", text);
 }
 

@@ -66,15 +66,19 @@ char *query_read(struct MHD_Connection *connection, const struct query_parameter
     return q.why;
 }
 
+char *query_repair_time(const char *value)
+{
+    time_t at;
+    char *text = value ? or_exit(strdup(value)) : NULL, *space = text ? strrchr(text, ' ') : NULL;
+    if (space && !parse_point_in_time(text, time(NULL), &at))
+        *space = '+';
+    return text;
+}
+
 bool query_parse_time(const char *value, time_t now, time_t *ret)
 {
-    if (parse_point_in_time(value, now, ret))
-        return true;
-    _cleanup_free_ char *text = or_exit(strdup(value));
-    char *space = strrchr(text, ' ');
-    if (space)
-        *space = '+';
-    return space && parse_point_in_time(text, now, ret);
+    _cleanup_free_ char *text = query_repair_time(value);
+    return parse_point_in_time(text, now, ret);
 }
 
 enum MHD_Result query_refuse(struct MHD_Connection *connection, char *why)

@@ -20,7 +20,10 @@ struct query_parameter {
 
 /* Fills the places. `parameters` ends with an entry without a name. Returns NULL, or a malloc'ed message for the client. */
 char *query_read(struct MHD_Connection *connection, const struct query_parameter *parameters);
-/* Reads a point in time. It also takes a zone such as +01:00 whose sign was not encoded, and so has become a space. */
+/* Returns a malloc'ed copy of a time, or NULL for NULL. It restores the sign of a zone such as +01:00, which becomes a space if it
+ * is not encoded. */
+char *query_repair_time(const char *value);
+/* Reads a point in time after that repair. */
 bool query_parse_time(const char *value, time_t now, time_t *ret);
 /* Answers with 400, and frees the message. */
 enum MHD_Result query_refuse(struct MHD_Connection *connection, char *why);

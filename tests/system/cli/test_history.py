@@ -6,7 +6,7 @@ import re
 
 from commands import USER, CommandTest, run
 from harness import main, until
-from scripted_adapter import NODES, PacemakerTest, group, guid, resource
+from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
 
 
 class OneMachine(CommandTest):
@@ -33,9 +33,16 @@ class OneMachine(CommandTest):
         began = self.stop_with_reason("")["began"]
         for options, count in (("--since", "365d"), 1), (("--until", began), 1), (("--until", "9999-01-01"), 1), (("--until", "1960-01-01"), 0):
             self.assertEqual(len(self.json("history", self.group, *options)["incidents"]), count, options)
-        self.assertEqual(self.done("history", self.group, "--until", "1d"), "times has no incidents in that time\n")
+        self.assertRegex(self.done("history", self.group, "--until", "1d"),
+                         r"^times has no incidents in that time\nPeriod: from the first record until [\w-]+ [\d :]+\n$")
+        printed = re.search(r"\n\d+ +(\w+ \d\d [\d:]+) ", self.done("history", self.group))[1]
+        for options in ("--since", printed, "--until", printed), ("--since", printed[:6], "--until", printed[:6]), ("--since", "1w", "--until", "now"):
+            self.assertIn("1 incident, ", self.done("history", self.group, *options))
+        period = self.json("history", "--since", "2020-01-01 10:00Z", "--until", "2020-01-02 12:00+01:00")
+        self.assertEqual((period["since"], period["until"]), ("2020-01-01T10:00:00.000Z", "2020-01-02T11:00:00.999Z"))
         for options, message in ((("--since", "soon"), "must be a time"), (("--since", "9999-01-01"), "in the future"),
-                                 (("--since", "1d", "--until", "2d"), "is before"), (("a", "b"), "not understood"), (("",), "empty")):
+                                 (("--since", "1d", "--until", "2d"), "is before"), (("a", "b"), "not understood"), (("",), "empty"),
+                                 (("--until", "01-02-26"), "ambiguous"), (("--since", "1/2/2026"), "ambiguous")):
             self.assertIn(message, self.refused(2, "history", *options))
 
     def test_names(self):
@@ -43,6 +50,8 @@ class OneMachine(CommandTest):
             self.assertEqual(self.done(command, self.group), "names has no incidents\n")
         self.assertIn("node1 has no outages", self.done("why", "node1"))
         self.assertIn("there is no incident 99999", self.refused(1, "why", "99999"))
+        self.assertIn("there is no outage 1", self.refused(1, "why", "--outage", "1"))
+        self.assertIn("must be a number", self.refused(2, "why", "--outage", "node1"))
         self.assertIn("at most 1,000", self.refused(2, "group", "offline", self.group, "--reason", "x" * 1001))
         self.stop_with_reason("the end")
         self.done("group", "delete", self.group, "--recursive")
@@ -89,12 +98,83 @@ class Pacemaker(PacemakerTest):
         until(lambda: len(self.history("--filter", "incident.ended")) == 2)
 
         self.assertRegex(self.done("history", "node2"), r"(.* node2 → node3 .* node2 was lost\n){2}2 incidents, 2 unplanned, ")
-        self.assertRegex(self.done("why", "w1"), r"(?s)3\.0 s +Corosync noticed it \(estimated\)\n[^\n]* s +\(waiting\)\n.*"
-                                                 r"The same cause hit these groups:\n[^\n]*\n\d+ +d2 +node2 → node3 [^\n]*\n\nWhat to do: Start node2.\n$")
-        self.assertRegex(self.done("why", "node2"), r"(?s)^Node:  node2, STILL DOWN\nWhy:   node2 was lost\n.*It hit these groups:")
+        self.assertRegex(self.done("why", "w1"), r"(?s)3\.0 s +Corosync noticed it \(estimated\)\n[^\n]* s +waited for the cluster to \w+ .*"
+                                                 r"by the same cause:\n[^\n]*\n\d+ +d2 +node2 → node3 [^\n]*\n\nWhat to do: Start node2.\n$")
+        self.assertRegex(self.done("why", "node2"), r"(?s)^Node:  node2, STILL DOWN \(outage 1\)\nWhy:   node2 was lost\n.*Affected groups:")
+        history = self.json("history")
+        self.assertEqual([(o["node"], o["affected"]) for o in history["outages"]], [("node2", [i["id"] for i in history["incidents"]])])
         self.assertEqual(sorted(i["group"] for i in self.json("why", "node2")["related"]), sorted(names))
         self.assertEqual(run("watch", "--since", "0", "--filter", "node.fenced", "--count", "1", "--exec",
                              "echo $CLUSPORT_NAME $CLUSPORT_FENCING_ACTION $CLUSPORT_FENCING_REASON").stdout, "node2 reboot it is gone\n")
+
+    def take_node2_down(self, cause, summary, **more):
+        """Returns when the outage is recorded."""
+        count = len(self.json("history")["outages"])
+        self.causes["2"] = {"cause": cause, "planned": cause == "standby", "summary": summary, "node": "2", "key": summary, **more}
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        until(lambda: len(self.json("history")["outages"]) > count)
+
+    def bring_node2_back(self):
+        self.report(nodes=[NODES[1]])
+        until(lambda: all(outage["ended"] for outage in self.json("history")["outages"]))
+
+    def test_outages_of_a_passive_node(self):
+        self.start()
+        self.take_node2_down("node-lost", "node2 was lost")
+        self.bring_node2_back()
+        self.take_node2_down("standby", "node2 was shut down")
+        self.assertRegex(self.done("history"), r"^no incidents\n\nOUTAGE .*\n1 .* node2 +back again .* 0 +node2 was lost\n"
+                                               r"2 .* node2 +ONGOING .* planned: node2 was shut down\n2 node outages")
+        self.assertIn("node2 was lost", self.done("history", "node2"))
+        self.assertEqual(self.json("history", "node3")["outages"], [])
+        self.assertIn("lists the outages", self.done("why"))
+        self.assertIn("node2 was shut down", self.done("why", "node2"))
+        self.assertIn("node2 was lost", self.done("why", "--outage", "1"))
+
+    def test_a_shutdown_affects_the_groups_that_left_for_it(self):
+        """Both groups leave node2 a while before its shutdown, but one of them because of an earlier loss."""
+        causes = {"lost": "node-lost", "left": "standby"}
+        self.start(groups=[group(name, owner="2") for name in causes], resources=[resource(f"r{name[:3]}", name, node="2") for name in causes])
+        for count, (name, cause) in enumerate(causes.items(), 1):
+            self.causes[guid(name)] = {"cause": cause, "planned": cause == "standby", "summary": cause, "node": "2", "key": cause}
+            for state, node in ("Offline", "2"), ("Online", "3"):
+                self.report(groups=[group(name, state, node)], resources=[resource(f"r{name[:3]}", name, state, node)])
+            until(lambda: len(self.history("--filter", "incident.ended")) == count)
+        until(lambda: not self.json("history", "--since", "2s")["incidents"])
+        self.take_node2_down("standby", "node2 was shut down")
+        self.assertEqual([i["group"] for i in self.json("why", "node2")["related"]], ["left"])
+
+    def test_what_keeps_a_group_down(self):
+        self.start(groups=[group("web"), group("db")], resources=[resource("page", "web"), resource("data", "db")])
+        self.report_web("Offline")
+        until(lambda: self.history("--filter", "incident.began"))
+        ban = {"kind": "constraint", "text": "page was banned", "node": "node2", "remedy": "pcs resource clear page"}
+        self.forecast(groups=[fate("web", "1", None, outcome="down", summary="page can run nowhere", reasons=[ban]), fate("db", "1", "2")])
+        for subject in (), ("web",), ("page",), ("1",):
+            self.assertRegex(self.done("why", *subject), r"(?s)\nNow: +web is down: page can run nowhere\n.*page was banned.*pcs resource clear page\n$")
+        self.assertEqual([each["name"] for each in self.json("why", "web")["down"]], ["web"])
+        self.assertEqual(self.done("why", "db"), "db has no incidents\n")
+        self.forecast(state="unknown", detail="the scheduler failed", groups=[])
+        self.assertRegex(self.done("why", "web"), r"(?s)Now: .*uncertain.*scheduler")
+
+    def test_without_quorum(self):
+        self.start(groups=[group("web"), group("db")], resources=[resource("page", "web"), resource("data", "db")])
+        self.report_web("Offline")
+        until(lambda: self.history("--filter", "incident.began"))
+        self.send(report="quorum", quorate=False)
+        gap, = until(lambda: self.json("history")["gaps"])
+        self.assertIsNone(gap["ended"])
+        incident, = self.json("history")["incidents"]
+        self.assertGreaterEqual(gap["began"], incident["began"])
+        self.assertTrue(incident["has_gap"])
+        self.assertEqual(self.json("why", "db")["gaps"], [gap])
+        for command in ("history",), ("history", "db"), ("why",), ("why", "db"), ("why", "node2"):
+            text = self.done(*command)
+            self.assertRegex(text, r"^NOTHING IS KNOWN since \w+ \d\d [\d:]+: this node has no quorum")
+            self.assertNotRegex(text, r"(?m)no incidents$|so far")
+        self.assertEqual(self.json("history", "--until", "1d")["gaps"], [])
+        self.send(report="quorum", quorate=True)
+        until(lambda: all(gap["ended"] for gap in self.json("history")["gaps"]))
 
 
 if __name__ == "__main__":

@@ -140,7 +140,7 @@ class Hooks(CommandTest):
         self.assertRegex(self.ended(watch), r"ended with exit code 3 at group.added fails \(revision \d+\)")
         watch = self.watch("--filter", "group.added", "--count", "1", "--limit", "200ms", "--exec", "exec sleep 60")
         self.make_groups(["hangs"])
-        self.assertIn("takes longer than 200 ms", self.ended(watch))
+        self.assertIn("takes longer than 0.2 s", self.ended(watch))
 
         before = lines_of(self.position)
         self.make_groups(["not dealt with"])

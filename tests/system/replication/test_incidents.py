@@ -3,6 +3,7 @@
 """All nodes tell the same incident, although its leader is lost: test_incidents.py BUILD"""
 
 import json
+from datetime import datetime, timezone
 
 from files import write, write_script
 from harness import main, until
@@ -39,6 +40,10 @@ def incidents(node):
     return json.loads(result.stdout)["incidents"] if result.returncode == 0 else []
 
 
+def open_gaps(node):
+    return [gap for gap in json.loads(node.run("history", "--format", "json").stdout)["gaps"] if not gap["ended"]]
+
+
 class Incidents(ClusterTest):
     def test_the_next_leader_ends_an_incident(self):
         write(f"{self.folder}/application", "Online Online true\n")
@@ -61,6 +66,22 @@ class Incidents(ClusterTest):
         self.compare_journals()
         for node in self.nodes:
             until(lambda: incidents(node) == ended, lambda: f"{ended} on {node.name}: {incidents(node)}")
+
+    def test_a_minority_says_since_when_it_knows_nothing(self):
+        self.start_all()
+        leader = next(node for node in self.nodes if node.name == node.journals()["leader"])
+        alone = next(node for node in self.nodes if node != leader)
+        self.assertEqual(open_gaps(alone), [])
+        before = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S")
+        for node in self.nodes:
+            if node != alone:
+                node.kill()
+        gap, = until(lambda: open_gaps(alone))
+        self.assertGreaterEqual(gap["began"], before)
+        for command in "why", "history":
+            self.assertIn("NOTHING IS KNOWN since", alone.run(command).stdout)
+        self.start_all()
+        until(lambda: not open_gaps(alone))
 
 
 if __name__ == "__main__":

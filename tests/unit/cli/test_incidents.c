@@ -96,21 +96,48 @@ static void test_rows_of_one_cause_stand_together(void **state)
         "2020-07-02 12:00:00|GAP|no record until now: old");
 }
 
-static void test_timeline_accounts_for_all_time(void **state)
+static json_t *rows_without_gaps(const json_t *incidents)
+{
+    return incident_rows(incidents, NULL);
+}
+
+static void test_bounds_are_shown_if_they_differ_much(void **state)
+{
+    (void)state;
+    assert_rows(
+        rows_without_gaps,
+        "[{'group': 'a', 'began': '2020-07-01T10:00:00Z', 'outcome': 'superseded',"
+        "  'downtime_ms': 1200, 'max_downtime_ms': 26000, 'summary': 'hung'},"
+        " {'group': 'a', 'began': '2020-07-01T10:00:01Z', 'outcome': 'restarted',"
+        "  'supersedes': 4, 'downtime_ms': 40000, 'max_downtime_ms': 50000, 'summary': 'lost'},"
+        " {'group': 'b', 'began': '2020-07-01T10:00:02Z', 'outcome': 'restarted',"
+        "  'supersedes': null, 'downtime_ms': 200, 'max_downtime_ms': 1200, 'summary': 'died'},"
+        " {'group': 'c', 'began': '2020-07-01T10:00:03Z', 'outcome': 'recovered', 'has_gap': true,"
+        "  'downtime_ms': 0, 'max_downtime_ms': 9000, 'summary': 'unknown'}]",
+        "a|2020-07-01 12:00:00|superseded|1.2 s to 26 s|hung\n"
+        "a|2020-07-01 12:00:01|restarted|40 s|lost (supersedes 4)\n"
+        "b|2020-07-01 12:00:02|restarted|0.2 s|died\n"
+        "c|2020-07-01 12:00:03|recovered|0 s to 9.0 s?|unknown");
+}
+
+static void test_timeline_says_what_each_wait_was_for(void **state)
 {
     (void)state;
     assert_rows(incident_timeline,
                 "{'began': '2020-07-01T10:00:00.5Z', 'count': 1, 'duration_ms': 20000, 'steps': ["
                 " {'offset_ms': 0, 'duration_ms': 4000, 'text': 'noticed', 'estimated': true},"
                 " {'offset_ms': 1000, 'duration_ms': 0, 'text': 'meanwhile'},"
-                " {'offset_ms': 6000, 'duration_ms': 1000, 'text': 'fenced'},"
-                " {'offset_ms': 7099, 'duration_ms': 2901, 'text': 'no leader', 'kind': 'gap'}]}",
+                " {'offset_ms': 6000, 'duration_ms': 1000, 'text': 'n2 fenced', 'kind': 'fence', "
+                "'node': 'n2'},"
+                " {'offset_ms': 8000, 'duration_ms': 2000, 'text': 'no leader', 'kind': 'gap'},"
+                " {'offset_ms': 10099, 'duration_ms': 1, 'text': 'a started', 'kind': 'start', "
+                "'resource': 'a'}]}",
                 "12:00:00.500|4.0 s|noticed (estimated)\n"
                 "12:00:01.500||meanwhile\n"
-                "12:00:04.500|2.0 s|(waiting)\n"
-                "12:00:06.500|1.0 s|fenced\n"
-                "12:00:07.599|2.9 s|no leader (GAP)\n"
-                "12:00:10.500|10 s|(waiting)");
+                "12:00:04.500|2.0 s|waited for the cluster to fence n2\n"
+                "12:00:06.500|1.0 s|n2 fenced\n"
+                "12:00:08.500|2.0 s|no leader (GAP)\n"
+                "12:00:10.599|1 ms|a started");
 }
 
 static void test_timeline_of_a_move_names_the_nodes(void **state)
@@ -129,7 +156,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_durations_for_people),
         cmocka_unit_test(test_rows_of_one_cause_stand_together),
-        cmocka_unit_test(test_timeline_accounts_for_all_time),
+        cmocka_unit_test(test_bounds_are_shown_if_they_differ_much),
+        cmocka_unit_test(test_timeline_says_what_each_wait_was_for),
         cmocka_unit_test(test_timeline_of_a_move_names_the_nodes),
     };
     setenv("TZ", "Europe/Berlin", 1);

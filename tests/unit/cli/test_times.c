@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <time.h>
 
+#include "base/clock.h"
 #include "cli/times.h"
 #include "support/test.h"
 
@@ -43,6 +44,11 @@ static void test_words(void **state)
     assert_time("15:00:01", NOW, "2026-12-22 14:00:01");
     assert_time("TODAY 18:00", NOW, "2026-12-23 17:00:00");
     assert_time("today", NOW + 754, "2026-12-22 23:00:00");
+    assert_time("now", NOW, "2026-12-23 14:00:00");
+    assert_time("1w", NOW, "2026-12-16 14:00:00");
+    assert_time("Dec 03 18:00:05", NOW, "2026-12-03 17:00:05");
+    assert_time("dec 24", NOW, "2025-12-23 23:00:00");
+    assert_time("1.5h", NOW, "2026-12-23 12:30:00");
     assert_time("Monday", NOW, "2026-12-20 23:00:00");
     assert_time("2026-12-20 18:00 -0330", NOW, "2026-12-20 21:30:00");
     assert_time("2026-12-20 18:00+05", NOW, "2026-12-20 13:00:00");
@@ -65,6 +71,10 @@ static void test_what_is_no_time(void **state)
                                         "noon",
                                         "24.12.2026",
                                         "12/24/2026",
+                                        "31-12-26",
+                                        "Feb 30",
+                                        "Dec 2026",
+                                        "nowhere",
                                         "1.5",
                                         "2026-02-30",
                                         "25:00",
@@ -82,6 +92,31 @@ static void test_what_is_no_time(void **state)
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         if (parse_point_in_time(texts[i], NOW, &at))
             fail_msg("'%s' is taken", texts[i]);
+}
+
+static void assert_period(const char *since, const char *until, const char *first, const char *last)
+{
+    struct period period;
+    time_t expected;
+    assert_null(parse_period(since, until, NOW, &period));
+    assert_true(parse_point_in_time(first, NOW, &expected));
+    assert_int_equal(period.since_ns, expected * NS_PER_S);
+    assert_true(parse_point_in_time(last, NOW, &expected));
+    assert_int_equal(period.until_ns, (expected + 1) * NS_PER_S - 1);
+}
+
+static void test_until_moves_only_if_the_period_would_be_empty(void **state)
+{
+    (void)state;
+    assert_period("2026-12-01", "2026-12-02", "2026-12-01 00:00", "2026-12-02 00:00");
+    assert_period("17:00", "18:00", "2026-12-22 17:00", "2026-12-22 18:00");
+    assert_period("08:00", "08:00", "2026-12-23 08:00", "2026-12-23 08:00");
+    assert_period("2026-12-01", "2026-12-01", "2026-12-01 00:00", "2026-12-01 23:59:59");
+    assert_period("08:00", "today", "2026-12-23 08:00", "2026-12-23 23:59:59");
+    assert_period("08:00", "18:00", "2026-12-23 08:00", "2026-12-23 18:00");
+    assert_period("Monday", "Friday", "2026-12-21 00:00", "2026-12-25 00:00");
+    assert_period("Dec 20", "Dec 31", "2026-12-20 00:00", "2026-12-31 00:00");
+    assert_period("1d", "2d", "2026-12-22 15:00", "2026-12-21 15:00");
 }
 
 static void test_local_times(void **state)
@@ -111,6 +146,7 @@ int main(void)
         cmocka_unit_test(test_words),
         cmocka_unit_test(test_daylight_saving),
         cmocka_unit_test(test_what_is_no_time),
+        cmocka_unit_test(test_until_moves_only_if_the_period_would_be_empty),
         cmocka_unit_test(test_local_times),
     };
     setenv("TZ", "Europe/Berlin", 1);

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_COMMANDS_CHECK_H
+#define CLI_COMMANDS_CHECK_H
+
+#include <jansson.h>
+
+/* Prints each reason of a forecast after the prefix, with its remedy. */
+void print_risk_reasons(const json_t *reasons, int indent, const char *prefix);
+
+#endif
