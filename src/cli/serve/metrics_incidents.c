@@ -10,6 +10,7 @@
 #include "base/map.h"
 #include "cli/answer.h"
 #include "cli/event.h"
+#include "cli/incident_text.h"
 #include "cli/text.h"
 
 /* Events supply the counts, so a scrape asks only for the ongoing incidents. A crash loop begins and ends several times with one
@@ -24,16 +25,18 @@ static const char *const causes[] = {"unknown",   "request", "resource-failed", 
                                      "fenced",    "standby", "quorum-lost",     "configuration",
                                      "attribute", "time",    "dependency",      "rebalance"};
 
+enum downtime_bound { LEAST_DOWNTIME, MOST_DOWNTIME, DOWNTIME_BOUNDS };
+
 struct incident_counters {
     int64_t incidents;
-    int64_t downtime_ms; /* downtime that events have reported */
-    int64_t
-        shown_ms; /* highest downtime that a scrape has shown, with that of an ongoing incident */
+    int64_t downtime_ms[DOWNTIME_BOUNDS]; /* downtime that events have reported */
+    /* highest downtime that a scrape has shown, with that of an ongoing incident */
+    int64_t shown_ms[DOWNTIME_BOUNDS];
 };
 
 struct group_tally {
     char *name; /* name in the last scrape, or NULL */
-    int64_t last_id, last_downtime_ms;
+    int64_t last_id, last_downtime_ms[DOWNTIME_BOUNDS];
     struct incident_counters by_planned[2];
 };
 
@@ -76,12 +79,19 @@ static void forget_group_tally(const char *group_id)
     free(t);
 }
 
-static int64_t uncounted_downtime_ms(const struct group_tally *t, const json_t *incident)
+static int64_t read_downtime_bound(const json_t *incident, enum downtime_bound bound)
+{
+    return bound == MOST_DOWNTIME ? incident_max_downtime_ms(incident)
+                                  : json_number_field(incident, "downtime_ms");
+}
+
+static int64_t uncounted_downtime_ms(const struct group_tally *t, const json_t *incident,
+                                     enum downtime_bound bound)
 {
     const int64_t id = json_number_field(incident, "id");
-    const int64_t downtime_ms = json_number_field(incident, "downtime_ms");
+    const int64_t downtime_ms = read_downtime_bound(incident, bound);
     if (id == t->last_id)
-        return MAX(downtime_ms - t->last_downtime_ms, 0);
+        return MAX(downtime_ms - t->last_downtime_ms[bound], 0);
     return id > t->last_id ? downtime_ms : 0;
 }
 
@@ -97,14 +107,16 @@ void metrics_incidents_begin(HCLUSTER cluster)
         t->last_id = 0; /* a new history may use the ids again */
         for (size_t planned = 0; planned < 2; planned++) {
             struct incident_counters *c = &t->by_planned[planned];
-            c->downtime_ms = MAX(c->downtime_ms, c->shown_ms);
+            for (enum downtime_bound b = 0; b < DOWNTIME_BOUNDS; b++)
+                c->downtime_ms[b] = MAX(c->downtime_ms[b], c->shown_ms[b]);
         }
     }
     json_array_foreach(incidents, i, incident)
     {
         struct group_tally *t = ensure_group_tally(json_text_field(incident, "group_id"));
         t->last_id = json_number_field(incident, "id");
-        t->last_downtime_ms = json_number_field(incident, "downtime_ms");
+        for (enum downtime_bound b = 0; b < DOWNTIME_BOUNDS; b++)
+            t->last_downtime_ms[b] = read_downtime_bound(incident, b);
     }
     pthread_mutex_unlock(&lock);
     json_decref(incidents);
@@ -124,13 +136,15 @@ static void count_incident_facts(struct group_tally *t, const json_t *incident)
     const int64_t id = json_number_field(incident, "id");
     if (id > t->last_id) {
         t->last_id = id;
-        t->last_downtime_ms = 0;
+        memset(t->last_downtime_ms, 0, sizeof(t->last_downtime_ms));
         t->by_planned[is_planned].incidents++;
         cause_counts[index_of_cause(json_text_field(incident, "cause"))][is_planned]++;
     }
-    const int64_t more_ms = uncounted_downtime_ms(t, incident);
-    t->last_downtime_ms += more_ms;
-    t->by_planned[is_planned].downtime_ms += more_ms;
+    for (enum downtime_bound b = 0; b < DOWNTIME_BOUNDS; b++) {
+        const int64_t more_ms = uncounted_downtime_ms(t, incident, b);
+        t->last_downtime_ms[b] += more_ms;
+        t->by_planned[is_planned].downtime_ms[b] += more_ms;
+    }
 }
 
 void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n)
@@ -182,11 +196,13 @@ static void update_group_tally(struct group_tally *t, const char *name, const js
     }
     for (size_t planned = 0; planned < 2; planned++) {
         struct incident_counters *c = &t->by_planned[planned];
-        int64_t downtime_ms = c->downtime_ms;
-        if (ongoing && is_incident_planned(ongoing) == planned)
-            downtime_ms += uncounted_downtime_ms(t, ongoing);
-        /* An incident is no longer ongoing a moment before its last event is counted. */
-        c->shown_ms = MAX(c->shown_ms, downtime_ms);
+        for (enum downtime_bound b = 0; b < DOWNTIME_BOUNDS; b++) {
+            int64_t downtime_ms = c->downtime_ms[b];
+            if (ongoing && is_incident_planned(ongoing) == planned)
+                downtime_ms += uncounted_downtime_ms(t, ongoing, b);
+            /* An incident is no longer ongoing a moment before its last event is counted. */
+            c->shown_ms[b] = MAX(c->shown_ms[b], downtime_ms);
+        }
     }
 }
 
@@ -197,7 +213,12 @@ static double read_incident_count(const struct incident_counters *c)
 
 static double read_downtime_seconds(const struct incident_counters *c)
 {
-    return (double)c->shown_ms / 1000;
+    return (double)c->shown_ms[LEAST_DOWNTIME] / 1000;
+}
+
+static double read_max_downtime_seconds(const struct incident_counters *c)
+{
+    return (double)c->shown_ms[MOST_DOWNTIME] / 1000;
 }
 
 static void put_group_counter(const struct metrics_page *p, const json_t *rows, const char *metric,
@@ -264,6 +285,8 @@ void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const
                       "Incidents of the group. A crash loop counts once.");
     put_group_counter(p, group_rows, "clusport_group_downtime_seconds_total", read_downtime_seconds,
                       "How long the group was down in its incidents, including an ongoing one.");
+    put_group_counter(p, group_rows, "clusport_group_max_downtime_seconds_total",
+                      read_max_downtime_seconds, "The most that the downtime of the group can be.");
     pthread_mutex_unlock(&lock);
     json_decref(ongoing);
 }

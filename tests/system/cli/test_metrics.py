@@ -50,7 +50,7 @@ def counted_causes(samples):
 class OneMachine(CommandTest):
     def test_counters_exist_before_the_first_incident(self):
         samples = Target(self).scrape()
-        for metric in "incidents_total", "downtime_seconds_total", "in_incident":
+        for metric in "incidents_total", "downtime_seconds_total", "max_downtime_seconds_total", "in_incident":
             self.assertEqual([samples[of_group(metric, self.group, planned)] for planned in ("false", "true")], [0, 0])
         with open(f"{SOURCE}/docs/man/clusport-history.1") as page:
             section = page.read().partition(".SH CAUSES")[2].partition(".SH")[0].replace("\\", "")
@@ -109,7 +109,9 @@ class Pacemaker(PacemakerTest):
         samples = target.await_events("incident.began", 3)
         self.assertEqual(counted_causes(samples), {'cause="resource-failed",planned="false"': 1, 'cause="standby",planned="true"': 1})
         self.assertEqual([samples[of_group(metric, "web")] for metric in ("incidents_total", "in_incident")], [1, 0])
-        self.assertEqual(samples[of_group("downtime_seconds_total", "web")], self.json("history")["incidents"][0]["downtime_ms"] / 1000)
+        loop = self.json("history")["incidents"][0]
+        self.assertEqual([samples[of_group(metric, "web")] for metric in ("downtime_seconds_total", "max_downtime_seconds_total")],
+                         [loop["downtime_ms"] / 1000, loop.get("max_downtime_ms", loop["downtime_ms"]) / 1000])
 
     def test_a_new_process_counts_only_further_downtime(self):
         first, downtime = Target(self), of_group("downtime_seconds_total", "web")
