@@ -156,6 +156,7 @@ class Page(unittest.TestCase):
                 ("???ddddddd", "Down", 0, {"changes": [{"time": 3, "old": None}]}),
                 ("OOOggOOOOO", "Online", 0, {"gaps": [{"from": 3, "to": 5}]}),
                 ("??dOOOOOOO", "Online", 8, {"incidents": [incident(2, 3, "moved")]}),
+                ("??d?????oo", "Offline", 8, {"incidents": [incident(2, 3, "superseded")]}),
                 ("??pooooooo", "Offline", 8, {"incidents": [stop]}),
                 ("??p?????OO", "Online", 8, {"incidents": [stop]}),
                 ("??p??poooo", "Offline", 8, {"incidents": [stop, incident(5, 6, "offline")]}),
@@ -165,6 +166,12 @@ class Page(unittest.TestCase):
             layers = self.browser.run(f"layersOf(stretchesOf({json.dumps(known)}), {{from: 0, to: 10}})")
             looks = [["?", *(look for look, runs in layers if any(left < x < right for left, right in runs))][-1] for x in range(50, 1000, 100)]
             self.assertEqual("".join("O" if look == "online" else look[0] for look in looks), expected, known)
+
+    def test_durations_read_as_on_the_command_line(self):
+        self.assertEqual(self.browser.run("[0, 99, 100, 2149, 9950, 119499, 119500, 3599999, 180000000].map(durationText)"),
+                         ["0 s", "99 ms", "0.1 s", "2.1 s", "10 s", "119 s", "2 min 0 s", "1 h 0 min", "2 d 2 h"])
+        bounds = [{"downtime_ms": 1200, "max_downtime_ms": 26000}, {"downtime_ms": 40000, "max_downtime_ms": 50000}, {"downtime_ms": 200}]
+        self.assertEqual(self.browser.run(f"{json.dumps(bounds)}.map(downtimeOf)"), ["1.2 s to 26 s", "40 s", "0.2 s"])
 
     def test_names_are_text(self):
         done("group", "create", HOSTILE)
@@ -258,7 +265,7 @@ class Cluster(ClusterInBrowser):
             self.wait_for_look(name, minutes_ago, look)
 
         self.browser.click("#group-list .mark")
-        self.assertRegex(self.browser.wait_for_text("incident-body", "Corosync noticed it"), r"(?s)\(estimated\)\s+3\.0 s.*\(waiting\).*hit 1 other group")
+        self.assertRegex(self.browser.wait_for_text("incident-body", "Corosync noticed it"), r"(?s)\(estimated\)\s+3\.0 s.*waited for the cluster to start .*Other groups affected")
         notice, wait = self.browser.run("[...document.querySelectorAll('.span')].slice(0, 2).map(e => e.getBoundingClientRect().toJSON())")
         self.assertAlmostEqual(notice["right"], wait["left"], delta=1)
         self.assertGreater(wait["width"], notice["width"])
@@ -269,7 +276,7 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for("location.search")
         self.browser.wait_for_text("incident-title", title)
         self.assertTrue(self.browser.run("$('incident').scrollWidth <= $('incident').clientWidth && document.documentElement.scrollWidth <= 360"))
-        for fragment, text in ("outage=1", "hit 2 groups"), ("incident=99", "no such incident"), ("outage=<b>", "no such outage"):
+        for fragment, text in ("outage=1", "Affected groups"), ("incident=99", "no such incident"), ("outage=<b>", "no such outage"):
             self.browser.run(f"location.hash = '{fragment}'")
             self.browser.wait_for_text("incident-body", text)
 

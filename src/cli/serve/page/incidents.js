@@ -3,12 +3,14 @@
 /* This file shows the list of incidents, and one incident with its steps. The outage of a node is shown in the same way. */
 
 const SHORTEST_WAIT = 100; // a shorter time between two steps gets no row
+const OPERATIONS = ["fence", "stop", "start", "promote", "demote"];
 const LOOK_OF_STEP = {fail: "down", fence: "down", notice: "partial", wait: "partial", start: "online", promote: "online", gap: "gap"};
 
 const incidentLink = (i, look, ...content) => link({[i.kind]: i.id}, look, ...content);
 const ongoingOf = incidents => incidents?.find(i => !i.ended);
 const symbolOf = i => i.planned ? "◇" : "▼";
-const downtimeOf = i => durationText(i.downtime_ms) + (i.has_gap ? "?" : "");
+const maxDowntimeOf = i => Math.max(i.max_downtime_ms ?? 0, i.downtime_ms);
+const downtimeOf = i => downtimeText(i.downtime_ms, maxDowntimeOf(i)) + (i.has_gap ? "?" : "");
 const whyOf = i => (i.planned ? "planned: " : "") + withLocalTimes(i.summary ?? "") + (i.reason ? ` (“${i.reason}”)` : "");
 
 function whatOf(i) {
@@ -19,9 +21,7 @@ function whatOf(i) {
     return outcome + (i.count > 1 ? ` (${i.count}×)` : "");
 }
 
-/* Returns whether an outage has caused an incident. */
-const isHitBy = (outage, i) => i.from === outage.name && ["node-lost", "fenced", "standby"].includes(i.cause) &&
-    i.time.to >= outage.time.from && i.time.from <= outage.time.to;
+const isHitBy = (outage, i) => outage.affected?.includes(i.id) ?? false; // a service of release 1.0 does not tell
 
 /* ---- the list ---- */
 
@@ -30,7 +30,7 @@ function incidentElement(i) {
         element("span", "", element("span", i.planned ? "off" : "bad", symbolOf(i)), " ", timeOf(i.time.from, momentText)),
         element("b", "", nameOf(i)),
         element("span", i.ended ? "" : "state bad", whatOf(i)),
-        weak(i.ended && (i.downtime_ms > 0 || i.has_gap) && `${downtimeOf(i)} down`),
+        weak(i.ended && (maxDowntimeOf(i) > 0 || i.has_gap) && `${downtimeOf(i)} down`),
         element("span", "name", whyOf(i))));
 }
 
@@ -47,6 +47,7 @@ function showIncidents({status, incidents, outages, record}, hasProblems) {
     setText("no-incidents",
         record.errors.incidents ? `✕ The incidents cannot be read. ${record.errors.incidents}`
         : !record.hasIncidents ? "Reading the incidents …"
+        : record.gaps.some(gap => gap.to === Infinity) ? "This node has no record of the present, so incidents may be missing."
         : wanted.length ? ""
         : view.words.length ? `No incident of the last ${view.range} matches the search.`
         : hasProblems ? `The problems above have no incident in the last ${view.range}: only the interruption of a running ` +
@@ -56,28 +57,26 @@ function showIncidents({status, incidents, outages, record}, hasProblems) {
 
 /* ---- one incident ---- */
 
-/* Returns the steps, and the waits between them. Steps may overlap. */
+/* Returns the steps, and the waits for operations. Steps may overlap. */
 function stepsWithWaits(i) {
     // The group of a crash loop runs between its failures, so those times are no waits.
     if (i.count > 1 || i.steps_left_out)
         return i.steps;
-    const text = "(waiting)", rows = [];
+    const rows = [];
     let covered = 0;
-    const waitUntil = offset => {
-        if (offset - covered >= SHORTEST_WAIT)
-            rows.push({kind: "between", offset_ms: covered, duration_ms: offset - covered, text});
-    };
     for (const step of i.steps) {
-        waitUntil(step.offset_ms);
+        const object = OPERATIONS.includes(step.kind) && (step.kind === "fence" ? step.node : step.resource);
+        if (object && step.offset_ms - covered >= SHORTEST_WAIT)
+            rows.push({kind: "between", offset_ms: covered, duration_ms: step.offset_ms - covered,
+                text: `waited for the cluster to ${step.kind} ${object}`});
         rows.push(step);
         covered = Math.max(covered, step.offset_ms + step.duration_ms);
     }
-    waitUntil(i.duration_ms);
     return rows;
 }
 
 function waterfallElement(i) {
-    const steps = stepsWithWaits(i), total = Math.max(1, ...steps.map(step => step.offset_ms + step.duration_ms));
+    const steps = stepsWithWaits(i), total = Math.max(1, i.duration_ms, ...steps.map(step => step.offset_ms + step.duration_ms));
     return element("ol", "rows", ...steps.map(step => {
         const look = step.kind === "between" ? "offline" : LOOK_OF_STEP[step.kind] ?? "planned";
         const span = element("span", `span is-${look}`);
@@ -105,17 +104,20 @@ function factsElement(i) {
         value && element("div", "", element("dt", "weak", name), element("dd", "", value))));
 }
 
-function incidentBody({incident: i, related, earlier, later}) {
+function incidentBody({incident: i, related, successor, earlier, later}) {
     return [
         element("p", "name", whyOf(i)),
         factsElement(i),
         i.has_gap && element("p", "busy", "A part of this time has no record, so the downtime is uncertain."),
         i.advice && element("p", "card risk", element("b", "", "What to do: "), withLocalTimes(i.advice)),
         i.caused_by && element("p", "", "It followed from ", link({incident: i.caused_by}, "", `incident ${i.caused_by}`), "."),
+        i.supersedes && element("p", "", "It superseded ", link({incident: i.supersedes}, "", `incident ${i.supersedes}`), "."),
+        i.outcome === "superseded" && element("p", "busy", "The group did not recover. It got worse, in ",
+            successor ? incidentLink(successor, "", `incident ${successor.id}`) : "a later incident", "."),
         element("div", "", element("h3", "", "Steps"), waterfallElement(i),
             i.steps_left_out > 0 && element("p", "weak", `${countText(i.steps_left_out, "more step")} not kept`)),
         related.length > 0 && element("div", "",
-            element("h3", "", `The same cause hit ${countText(related.length, i.kind === "outage" ? "group" : "other group")}`),
+            element("h3", "", i.kind === "outage" ? "Affected groups" : "Other groups affected by the same cause"),
             element("ol", "rows", ...related.slice(0, MORE).map(incidentElement))),
         element("p", "row",
             element("span", "", earlier && incidentLink(earlier, "", `← Earlier ${i.kind} of `, nameOf(i))),
@@ -127,15 +129,22 @@ async function readWithRelated(kind, id) {
     const [incident] = /^[1-9]\d*$/.test(id) ? (await readIncidents(kind, {id})).incidents : [];
     if (!incident)
         throw new Error(`The cluster has no such ${kind}. It keeps the newest 10,000.`);
-    const until = Math.min(incident.time.to + MINUTE, incident.time.from + HOUR);
-    const {incidents} = await readIncidents("incident",
-        {since: timeParameter(incident.time.from - MINUTE), until: timeParameter(until), steps: 0});
-    const related = incidents.filter(i =>
-        kind === "outage" ? isHitBy(incident, i) : i.cause_id === incident.cause_id && i.id !== incident.id);
-    return {incident, related};
+    const around = (from, to, more) =>
+        readIncidents("incident", {since: timeParameter(from), until: timeParameter(Math.min(to, now() + MINUTE)), steps: 0, ...more})
+            .then(answer => answer.incidents);
+    const {from, to} = incident.time;
+    if (kind === "outage")
+        return {incident, related: (await around(from - HOUR, to + MINUTE)).filter(i => isHitBy(incident, i))};
+    const others = await around(from - MINUTE, Math.min(to + MINUTE, from + HOUR));
+    const later = incident.outcome === "superseded" ? await around(from, to + MINUTE, {name: incident.group_id}) : [];
+    return {
+        incident,
+        related: others.filter(i => i.cause_id === incident.cause_id && i.id !== incident.id),
+        successor: later.find(i => i.supersedes === incident.id),
+    };
 }
 
-let opened = null; // what the dialog shows: `kind` and `id`, and `incident` and `related` or `error` once they are read
+let opened = null; // what the dialog shows: `kind` and `id`, and the result of readWithRelated() or `error` once it is read
 
 /* Opens the incident that the address names, or closes the dialog. It is read again only while it can have changed. */
 async function updateOpenIncident(record) {
@@ -160,13 +169,13 @@ async function updateOpenIncident(record) {
 function showOpenIncident(record) {
     if (!opened)
         return;
-    const {kind, id, incident, related, error} = opened;
+    const {kind, id, incident, related, successor, error} = opened;
     setText("incident-title", `${kind === "outage" ? "Outage" : "Incident"} ${id}` +
         (incident ? ` · ${incident.name}: ${whatOf(incident)}` : ""));
     if (incident) {
         const own = (record?.since(kind, 0) ?? []).filter(i => (i.group_id ?? i.name) === (incident.group_id ?? incident.name));
         const earlier = own.filter(i => i.id < incident.id).at(-1), later = own.find(i => i.id > incident.id);
-        const parts = incidentBody({incident, related, earlier, later});
+        const parts = incidentBody({incident, related, successor, earlier, later});
         draw("incident-body", parts.map((part, index) => ({index, markup: part.outerHTML})), ({index}) => parts[index]);
     } else {
         draw("incident-body", [error ?? "Reading …"], text => element("p", "", text));

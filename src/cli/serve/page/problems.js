@@ -62,7 +62,9 @@ function affectedBy(p, incident, {status, incidents, resourcesOf}) {
 function sinceOf(p, group, incident, {record, period, lastTrusted}) {
     if (p.kind === "Cluster")
         return p.state === "No quorum" && lastTrusted ? `Last seen with quorum at ${timeText(lastTrusted)}` : "";
-    const agoText = time => now() - time < MINUTE ? "less than a minute" : durationText(now() - time - (now() - time) % MINUTE);
+    // Whole minutes keep the text steady.
+    const agoText = time => now() - time < MINUTE ? "less than a minute"
+        : now() - time < HOUR ? `${Math.floor((now() - time) / MINUTE)} min` : durationText(now() - time);
     const time = incident?.time.from ?? record.changes.get(p.id)?.at(-1)?.time ??
         (Date.parse(record.events.filter(e => e.id === p.id && e.kind === "resource.state").at(-1)?.time) ||
             record.changes.get(group?.id)?.at(-1)?.time);

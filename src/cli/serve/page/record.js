@@ -75,7 +75,9 @@ class ClusterRecord {
             for (const i of known.values())
                 if (i.time.to < now() - this.length)
                     known.delete(i.id);
-            this.gaps = [...this.gaps.filter(gap => !answer.gaps.some(other => other.from === gap.from)), ...answer.gaps];
+            // A gap without an end is in each answer for as long as it lasts.
+            const isKept = gap => gap.to < Infinity && !answer.gaps.some(other => other.from === gap.from);
+            this.gaps = [...this.gaps.filter(isKept), ...answer.gaps];
         }
         this.hasIncidents = true;
     }

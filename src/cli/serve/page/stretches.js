@@ -15,7 +15,7 @@ const LOOK_OF_STATE = {Online: "online", Up: "online", Offline: "offline", Pause
 const BAR_UNITS = 1000, NARROWEST = 4; // a bar's width, and that of the shortest disturbance
 
 const barLookOf = state => state ? LOOK_OF_STATE[state] ?? "partial" : "gap";
-const hasRecovered = incident => !["ongoing", "offline", "deleted"].includes(incident.outcome);
+const hasRecovered = incident => !["ongoing", "offline", "deleted", "superseded"].includes(incident.outcome);
 
 function lookOfIncident(incident) {
     if (incident.planned)
@@ -44,7 +44,7 @@ function stretchesOf({state, incidents, changes, changesFrom, gaps}) {
         stretches.push({...incident.time, look: lookOfIncident(incident)});
         if (hasRecovered(incident))
             stretches.push({...after, look: "online"});
-        else if (next >= changesFrom && isOfflineAtFirstChange)
+        else if (incident.outcome !== "superseded" && next >= changesFrom && isOfflineAtFirstChange)
             stretches.push({...after, look: "offline"});
     });
     return stretches.filter(s => s.from <= s.to && s.from < Infinity);

@@ -20,19 +20,20 @@ const withLocalTimes = text => text.replace(/(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) 
     return Number.isNaN(ms) ? all : timeText(ms);
 });
 
+/* Gives the same text as duration_text() of the command line. */
 function durationText(ms) {
-    const inTwoUnits = (large, largeName, small, smallName) => {
-        const rest = Math.floor(ms % large / small);
-        return `${Math.floor(ms / large)} ${largeName}` + (rest ? ` ${rest} ${smallName}` : "");
-    };
-    if (ms < SECOND)
-        return `${Math.max(0, Math.round(ms))} ms`;
-    if (ms < MINUTE)
-        return `${(ms / SECOND).toFixed(ms < 10 * SECOND ? 1 : 0)} s`;
-    if (ms < HOUR)
-        return inTwoUnits(MINUTE, "min", SECOND, "s");
-    return ms < DAY ? inTwoUnits(HOUR, "h", MINUTE, "min") : inTwoUnits(DAY, "d", HOUR, "h");
+    const tenths = Math.round(ms / 100), seconds = Math.max(0, Math.round(ms / SECOND));
+    const minutes = Math.floor(seconds / 60), hours = Math.floor(minutes / 60);
+    if (ms > 0 && tenths < 100)
+        return ms < 100 ? `${Math.round(ms)} ms` : `${(tenths / 10).toFixed(1)} s`;
+    if (minutes < 60)
+        return seconds < 120 ? `${seconds} s` : `${minutes} min ${seconds % 60} s`;
+    return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
+
+/* Gives both bounds only if they differ much, as downtime_text() of the command line does. */
+const downtimeText = (least, most) =>
+    durationText(least) + (most - least > Math.max(least / 4, SECOND) ? ` to ${durationText(most)}` : "");
 
 const countText = (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 
