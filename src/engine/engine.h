@@ -14,6 +14,8 @@
 struct engine;
 
 #define ENGINE_ANSWERS_LATER UINT32_MAX
+/* A restore gives the node this boot id, so that the next start counts as a boot, but not as a crash. */
+#define ENGINE_BOOT_RESTORED "restored"
 
 /* An engine performs an action as soon as the decision for it is durable. The engine's own type begins with this
  * struct. */

@@ -121,7 +121,7 @@ static int forget_boot(const struct backup *b, struct model *m)
     uint32_t code = model_apply(m, &(struct model_command){.kind = COMMAND_NODE_STARTED,
                                                            .object_id = FIRST_NODE_ID,
                                                            .name = o->node_name,
-                                                           .new_id = "restored"});
+                                                           .new_id = ENGINE_BOOT_RESTORED});
     int r = model_end(m);
     if (r == 0)
         r = code ? -EBADMSG : batch_add(&batch, &out, NULL);

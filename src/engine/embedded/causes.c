@@ -35,6 +35,11 @@ void embedded_explain_incident(void *engine, const struct incident_question *q)
                                    .is_planned = is_planned,
                                    .summary = summary,
                                    .key = key};
+    } else if (m->occasion == OCCASION_RESTORE) {
+        fact = (struct cause_fact){.cause = CAUSE_REQUEST,
+                                   .is_planned = true,
+                                   .summary = "a backup was restored",
+                                   .key = key};
     } else if (m->occasion == OCCASION_REQUEST) {
         fact = (struct cause_fact){
             .cause = CAUSE_REQUEST, .is_planned = true, .is_own = true, .summary = "requested"};

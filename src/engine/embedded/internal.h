@@ -10,7 +10,13 @@ struct links;
 struct destruction;
 
 /* The reason of a transaction, as far as it explains an incident that begins in it. */
-enum occasion { OCCASION_OTHER, OCCASION_REQUEST, OCCASION_START, OCCASION_SHUTDOWN };
+enum occasion {
+    OCCASION_OTHER,
+    OCCASION_REQUEST,
+    OCCASION_START,
+    OCCASION_RESTORE,
+    OCCASION_SHUTDOWN
+};
 
 struct embedded {
     struct engine e;

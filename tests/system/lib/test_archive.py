@@ -50,6 +50,14 @@ class Kept(CliTest):
         self.done("backup", "--restore", folder)
         self.assert_continues()
 
+    def test_a_restore_is_planned(self):
+        self.start_with_incident()
+        folder = f"{self.service.folder}/backup"
+        os.mkdir(folder, 0o700)
+        self.do("group online web --wait", f"backup {folder}", f"backup --restore {folder}", "wait --for state=online group web")
+        self.assertEqual([(i["cause"], i["planned"], i["summary"], i["outcome"]) for i in self.incidents()[1:]],
+                         [("request", True, "a backup was restored", "restarted")])
+
     def test_after_damage(self):
         self.start_with_incident()
         self.done("group", "create", "to-be-damaged")
