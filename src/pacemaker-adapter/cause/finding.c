@@ -39,12 +39,19 @@ bool finding_add_outage(struct comparison *c, const char *node_id)
     return true;
 }
 
+bool finding_follows_shutdown(const struct comparison *c, const struct cib_node *n)
+{
+    const struct outage *o = outages_find(c->past->outages, n->id);
+    return o && cause_answer_is(o->answer, CAUSE_STANDBY) && o->began_ms <= c->at_ms &&
+           (!o->ended_ms || c->at_ms - o->ended_ms < RETURN_MS);
+}
+
 void finding_add_return(struct comparison *c, const struct cib_node *n, const char *what)
 {
     json_t *answer = cause_answer_create(CAUSE_REBALANCE, "%s %s", n->name, what);
     json_set_text(answer, "node", n->id);
     /* Only the end of a standby has an author, and somebody has asked for that. */
-    json_set_value(answer, "planned", json_boolean(c->author));
+    json_set_value(answer, "planned", json_boolean(c->author || finding_follows_shutdown(c, n)));
     cause_answer_set_author(answer, c->author);
     scope_add_located(c->after, finding_add(c, answer)->groups);
 }

@@ -16,6 +16,8 @@ struct finding *finding_add(struct comparison *c, json_t *answer);
 void finding_destroy(void *finding);
 /* Adds the outage of the node with this id. Returns false if the node was not down at the time of the comparison. */
 bool finding_add_outage(struct comparison *c, const char *node_id);
+/* Returns whether the node is just coming back from a clean shutdown. */
+bool finding_follows_shutdown(const struct comparison *c, const struct cib_node *n);
 void finding_add_return(struct comparison *c, const struct cib_node *n, const char *what);
 
 /* failure.c */
