@@ -170,6 +170,12 @@ static void reload_configuration(struct service *s)
     pipeline_reload(s->pipeline);
 }
 
+static void on_pacemaker_stopped(void *context)
+{
+    const struct service *s = context;
+    pipeline_stop(s->pipeline);
+}
+
 static void stop_or_shut_down(void *context, bool machine_shuts_down)
 {
     struct service *s = context;
@@ -182,6 +188,15 @@ static void stop_or_shut_down(void *context, bool machine_shuts_down)
     if (!machine_shuts_down) {
         sd_notify(0, "STOPPING=1\nSTATUS=Leaving the cluster; applications keep running.");
         pipeline_stop(s->pipeline);
+        return;
+    }
+    /* The history needs this node's service, and its vote, while Pacemaker stops the resources. */
+    if (s->options->use_pacemaker && s->shutdown) {
+        log_info("machine_shuts_down consequence=%s",
+                 log_quote("the service runs until Pacemaker has stopped"));
+        sd_notify(0, "STOPPING=1\nSTATUS=The machine is shutting down; waiting for Pacemaker.");
+        shutdown_hold(s->shutdown);
+        shutdown_await_pacemaker(s->shutdown, on_pacemaker_stopped);
         return;
     }
     log_info("machine_shuts_down consequence=%s",

@@ -15,6 +15,8 @@ int shutdown_ask(sd_event *loop, void (*answer)(void *context, bool shuts_down),
                  struct shutdown **ret);
 /* Makes systemd wait for as long as the service needs to end. */
 void shutdown_hold(struct shutdown *s);
+/* Calls done() once, when Pacemaker's unit has stopped, has not begun to stop within five seconds, or its state is unknown. */
+void shutdown_await_pacemaker(struct shutdown *s, void (*done)(void *context));
 void shutdown_free(struct shutdown *s); /* accepts NULL */
 
 #endif

@@ -30,6 +30,23 @@ After=clusportd.service
 [Service]
 ExecStart=sleep infinity
 """
+# This stand-in for Pacemaker stops slowly too, and then notes whether the service still answers.
+PACEMAKER = f"""[Service]
+ExecStart=sleep infinity
+ExecStop=sh -c 'sleep 3; {CLUSPORT} node list && touch /srv/answered'
+"""
+ON_PACEMAKER = f"""[Service]
+ExecStart=
+ExecStart={CLUSPORTD} --state /srv/mirror --types {SOURCE}/agents/types --engine pacemaker \\
+    --adapter {SOURCE}/tests/support/single_node_adapter --corosync {BUILD}/tests/support/lone-group.so
+"""
+# This service neither gets ready nor stops.
+HUNG = """[Service]
+ExecStart=
+ExecStart=env --ignore-signal=TERM sleep infinity
+TimeoutSec=infinity
+WatchdogSec=0
+"""
 
 
 def boot(unit):
@@ -159,6 +176,27 @@ class Life(CliTest):
         self.assertIn("incident of paged began", began)
         self.assertIn("incident of paged ended after", ended)
         self.done("group", "delete", "paged", "--recursive")
+        m.shut_down()
+
+    def add_pacemaker(self, unit, override):
+        for name, text in ("pacemaker.service", unit), ("clusportd.service.d/with-pacemaker.conf", override):
+            machine.write_unit(name, text)
+            self.addCleanup(os.remove, f"{machine.UNITS}/{name}")
+
+    def test_the_service_outlasts_pacemaker(self):
+        self.add_pacemaker(PACEMAKER, ON_PACEMAKER)
+        m = boot("clusportd")
+        m.start("pacemaker")
+        m.shut_down()
+        self.assertTrue(os.path.exists("/srv/answered"))
+
+    def test_pacemaker_does_not_wait_for_a_hung_service(self):
+        self.add_pacemaker("[Service]\nExecStart=sleep infinity\n", HUNG)
+        m = boot("dbus")
+        for verb, states in ("start", ["activating", "active"]), ("stop", ["deactivating", "inactive"]):
+            machine.systemctl(verb, "--no-block", "clusportd", "pacemaker")
+            until(lambda: machine.systemctl("is-active", "clusportd", "pacemaker").stdout.split() == states, f"Pacemaker's {verb}")
+        machine.systemctl("kill", "--signal=KILL", "clusportd")
         m.shut_down()
 
     def test_life(self):

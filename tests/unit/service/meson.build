@@ -1,6 +1,6 @@
 stage_args = []
 foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'time', 'strerror', 'gethostname', 'geteuid',
-                    'getgrnam', 'guid_make', 'log_write', 'shutdown_ask',
+                    'getgrnam', 'guid_make', 'log_write', 'shutdown_ask', 'shutdown_await_pacemaker',
                     'shutdown_hold', 'rpc_server_create', 'worker_submit', 'worker_abandon', 'ndr_encode',
                     'rpc_arena_alloc', 'rpc_arena_text',
                     'account_groups', 'agent_control', 'feed_writer_create', 'journal_read', 'journal_reader_create', 'link',

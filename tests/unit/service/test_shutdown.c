@@ -13,6 +13,7 @@
 static sd_event *loop;
 static sd_bus *systemd;
 static const char *machine_state; /* NULL if systemd refuses the question */
+static const char *pacemaker_state;
 static int bus_error;
 static unsigned holds;
 
@@ -22,8 +23,10 @@ static int on_question(sd_bus_message *m, _unused_ void *context, _unused_ sd_bu
     if (!sd_bus_message_is_method_call(m, "org.freedesktop.DBus.Properties", "Get"))
         return 0;
     assert_string_equal(sd_bus_message_get_destination(m), "org.freedesktop.systemd1");
-    assert_string_equal(sd_bus_message_get_path(m), "/org/freedesktop/systemd1");
     assert_true(sd_bus_message_read(m, "ss", &interface, &property) > 0);
+    if (strcmp(property, "ActiveState") == 0)
+        return sd_bus_reply_method_return(m, "v", "s", pacemaker_state);
+    assert_string_equal(sd_bus_message_get_path(m), "/org/freedesktop/systemd1");
     assert_string_equal(interface, "org.freedesktop.systemd1.Manager");
     assert_string_equal(property, "SystemState");
     return machine_state ? sd_bus_reply_method_return(m, "v", "s", machine_state)
@@ -85,8 +88,49 @@ static void only_a_stopping_machine_shuts_down(_unused_ void **state)
     sd_event_unref(loop);
 }
 
+static void on_done(void *context)
+{
+    *(int *)context = 2;
+}
+
+/* Returns whether the wait has ended within the time. */
+static bool has_ended_within(const int *answer, const char *state, unsigned ms)
+{
+    pacemaker_state = state;
+    for (unsigned passed = 0; passed < ms; passed += 250) {
+        clock_run_ms(250);
+        while (sd_event_run(loop, 0) > 0)
+            continue;
+    }
+    return *answer == 2;
+}
+
+static void the_wait_lasts_only_while_pacemaker_stops(_unused_ void **state)
+{
+    static const char *const last_states[] = {"inactive", "failed", "active"};
+    assert_true(sd_event_new(&loop) >= 0);
+    machine_state = "stopping";
+    bus_error = 0;
+    for (size_t i = 0; i < ARRAY_SIZE(last_states); i++) {
+        struct shutdown *s = NULL;
+        int answer = -1;
+        assert_int_equal(shutdown_ask(loop, on_answer, &answer, &s), 0);
+        while (answer < 0)
+            assert_true(sd_event_run(loop, UINT64_MAX) >= 0);
+        shutdown_await_pacemaker(s, on_done);
+        assert_false(has_ended_within(&answer, "active", 4000));
+        if (i < 2)
+            assert_false(has_ended_within(&answer, "deactivating", 120000));
+        assert_true(has_ended_within(&answer, last_states[i], i < 2 ? 500 : 2000));
+        shutdown_free(s);
+        sd_bus_close_unref(systemd);
+    }
+    sd_event_unref(loop);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(only_a_stopping_machine_shuts_down)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(only_a_stopping_machine_shuts_down),
+                                       cmocka_unit_test(the_wait_lasts_only_while_pacemaker_stops)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

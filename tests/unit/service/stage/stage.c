@@ -177,6 +177,14 @@ WRAP(void, shutdown_hold, struct shutdown *s)
     say("systemd is told to wait\n");
 }
 
+static void (*on_pacemaker_stop)(void *context);
+
+WRAP(void, shutdown_await_pacemaker, struct shutdown *s, void (*done)(void *context))
+{
+    PRE(s);
+    on_pacemaker_stop = done;
+}
+
 static bool (*is_trusted)(void *context, const struct principal *client);
 
 WRAP(int, rpc_server_create, const struct rpc_server_options *options, struct rpc_server **ret)
@@ -353,6 +361,11 @@ static void play_machine(char **words)
     on_machine_state(service, number_of(words[0]));
 }
 
+static void play_pacemaker_stop(_unused_ char **words)
+{
+    on_pacemaker_stop(service);
+}
+
 static void play_options(char **words)
 {
     const struct pipeline_options *o = &service->pipeline->options;
@@ -434,6 +447,7 @@ static void play_step(char **words)
         {"options", play_options},
         {"shell", play_shell},
         {"machine", play_machine, true},
+        {"pacemaker-stops", play_pacemaker_stop, true},
         {"engine", play_engine, true},
         {"peers", play_peers, true},
         {"stored", play_stored, true},
