@@ -101,6 +101,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_check.py $(abspath $(BUILD))
 	@tests/cluster/test_preview.py $(abspath $(BUILD))
 	@tests/cluster/test_why.py $(abspath $(BUILD))
+	@CLUSPORT_SEED=1 CLUSPORT_ROUNDS=12 tests/cluster/test_incidents.py $(abspath $(BUILD))
 	@tests/cluster/test_on_call.py $(abspath $(BUILD)) Minute
 	@tests/cluster/test_shown.py $(abspath $(BUILD))
 	@tests/cluster/test_remote.py $(abspath $(BUILD))
@@ -110,7 +111,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 check-release: setup build-tests ## programs, commands and stored data of released versions with today's (root)
 	@tests/compat/release/check $(abspath $(BUILD))
 
-long-run: setup build-tests ## the tests that take long: about 16 hours; PARTS="fuzz" for some only (tools/long-run --help)
+long-run: setup build-tests ## the tests that take long: about 17 hours; PARTS="fuzz" for some only (tools/long-run --help)
 	@tools/long-run $(BUILD) $(PARTS)
 
 check-page: build ## the page of `clusport serve` in a browser

@@ -17,35 +17,38 @@ from judge import plans, report, steps, verdict
 from judge.site import Site
 from nodes import FOLDER, main
 
+# The judge accepts the cause `unknown`, so each scenario also names a cause that its history must have.
 SCENARIOS = {
-    "stop_times_out_in_standby": "three: hang-stop app web; standby web",
-    "start_fails_after_offline": "two: fail-start app all; offline web for 3",
-    "start_fails_in_restart": "two: fail-start app web; restart app",
-    "primary_is_lost_beside_broken_replica": "three: fail-start db replica; crash db replica; +15 switch-over primary for 6; "
-                                             "+16 power primary",
-    "no_replica_is_promoted": "two: fail-promote db replica for 12; power primary",
-    "power_fails": "two: power all for 10",
-    "switch_fails": "three: cut all for 15",
-    "application_hangs": "two: hang app web; hang db primary",
-    "primary_is_killed": "two: crash db primary",
-    "controller_is_killed": "three: kill pacemaker-controld web",
-    "node_reboots": "qdevice: shutdown web for 5",
-    "node_leaves_and_returns": "two: leave web for 5",
-    "all_nodes_reboot": "two: shutdown all for 10",
+    "standby_and_failback": ("rebalance", "two: standby web for 4"),
+    "stop_times_out_in_standby": ("standby", "three: hang-stop app web; standby web"),
+    "start_fails_after_offline": ("resource-failed", "two: fail-start app all; offline web for 3"),
+    "start_fails_in_restart": ("resource-failed", "two: fail-start app web; restart app"),
+    "primary_is_lost_beside_broken_replica": (
+        "node-lost", "three: fail-start db replica; crash db replica; +15 switch-over primary for 6; +16 power primary"),
+    "no_replica_is_promoted": ("node-lost", "two: fail-promote db replica for 12; power primary"),
+    "each_node_is_lost": ("node-lost", "three: power node1 for 6; +20 power node2 for 6; +20 power node3 for 6"),
+    "power_fails": (None, "two: power all for 10"),
+    "switch_fails": ("quorum-lost", "three: cut all for 15"),
+    "applications_hang": ("resource-failed", "two: hang app web; hang db primary"),
+    "primary_is_killed": ("resource-failed", "two: crash db primary"),
+    "controller_is_killed": (None, "three: kill pacemaker-controld web"),
+    "node_reboots": ("standby", "qdevice: shutdown web for 5"),
+    "node_leaves_and_returns": ("rebalance", "two: leave web for 5"),
+    "all_nodes_reboot": ("standby", "two: shutdown all for 10"),
 }
 
 
 class Judged(unittest.TestCase):
     records = []
 
-    def play(self, name, text, seed=None):
+    def play(self, name, text, seed=None, cause=None):
         """Each plan gets new nodes. They cost no more than a thorough repair, and no incident continues one of the previous plan."""
         print(f"{name}: {text}", file=sys.stderr)
         site = Site(plans.Plan(text))
         kept = f"{os.environ['CLUSPORT_KEEP']}/{name}" if "CLUSPORT_KEEP" in os.environ else f"{FOLDER}-{name}"
         try:
             site.start()
-            record = {"seed": seed, **steps.play(site)}
+            record = {"seed": seed, "expected_cause": cause, **steps.play(site)}
             self.records.append(record)
             complaints = verdict.judge(record)
             if complaints or "CLUSPORT_KEEP" in os.environ:
@@ -63,8 +66,8 @@ class Scenarios(Judged):
     pass
 
 
-for scenario, plan in SCENARIOS.items():
-    setattr(Scenarios, f"test_{scenario}", lambda self, name=scenario, text=plan: self.play(name, text))
+for scenario in SCENARIOS:
+    setattr(Scenarios, f"test_{scenario}", lambda self, name=scenario: self.play(name, SCENARIOS[name][1], cause=SCENARIOS[name][0]))
 
 
 class Seeds(Judged):

@@ -98,6 +98,13 @@ class Verdict(unittest.TestCase):
         self.standby["downtime_ms"] = 5500
         self.assert_fails("bounds")
 
+    def test_a_group_that_is_offline_on_request_needs_no_incident(self):
+        self.record["steps"][1] = {**step("offline", "web", None, 100), "undoing": 150, "undone": 150}
+        self.record["operations"][-1].update(began=150, ended=152)
+        self.record["answers"][-1]["time"] = 152
+        self.standby.update(cause="request", outcome="offline", steps=[])
+        self.assert_fails()
+
     def test_a_node_tells_another_history(self):
         self.record["histories"]["node2"] = {**self.history, "incidents": [self.hang]}
         self.assert_fails("agree")

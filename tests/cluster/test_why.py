@@ -5,12 +5,10 @@
 
 import datetime
 import json
-import os
 import subprocess
-import time
 
 from harness import until
-from nodes import FOLDER, LAB, Nodes, lab, main, primitive
+from nodes import LAB, Nodes, lab, main, primitive
 
 DUMMY = "ocf:pacemaker:Dummy"
 FREE = {"resource-stickiness": 0}  # such a resource goes wherever the scores are highest
@@ -151,17 +149,6 @@ class Long(Causes):
         self.tool("crm_attribute -n stop-all-resources -v true")
         self.expect("other", "configuration", "option stop-all-resources")
 
-    def test_standby_and_rebalance(self):
-        self.place("roamer", "node2", meta=FREE)
-        self.tool("crm_standby -N node2 -v on")
-        self.expect("roamer", "standby", "node2 was put in standby")
-        self.tool("crm_standby -N node2 -D")
-        self.expect("roamer", "rebalance", "node2")
-        self.stop_daemon("node2", "pacemakerd")
-        self.expect("roamer", "standby", "node2 was shut down")
-        lab("start", "node2", check=True)
-        self.expect("roamer", "rebalance", "node2 came back")
-
     def test_time(self):
         self.place("leader", "node2", monitors=OFTEN, meta={**FREE, "migration-threshold": 1, "failure-timeout": "8s"})
         self.place("follower", "node2", meta=FREE)
@@ -293,28 +280,6 @@ class Long(Causes):
         self.assertEqual((ended["began"], ended["summary"]), (began["began"], began["summary"]))
         self.make_whole()
         until(lambda: self.history("homeless", leader) == [ended], f"the same history on {leader}")
-
-    def test_each_node_is_lost(self):
-        """One of them is the leader, and one the DC. The client sees the state file of the resource, as the agent does."""
-        for node in self.nodes:
-            observer, name = self.others(node)[0], f"on-{node}"
-            self.place(name, node, meta={"resource-stickiness": 1000}, state=f"{FOLDER}/{name}.state")
-            self.place(f"after-{node}", observer, meta={"resource-stickiness": 1000})
-            self.configure("constraints", f'<rsc_order id="{name}-first" first="{name}" then="after-{node}"/>')
-            self.settle()
-            lab("kill", node, check=True)
-            died = time.monotonic()
-            os.unlink(f"{FOLDER}/{name}.state")
-            until(lambda name=name: os.path.exists(f"{FOLDER}/{name}.state"), f"the start of {name}")
-            seen_ms = (time.monotonic() - died) * 1000
-            self.expect(name, "node-lost", f"{node} was lost", observer)
-            self.expect(f"after-{node}", "dependency", name, observer)
-            told_ms = self.ended(name, observer)["downtime_ms"]
-            print(f"{node}: the history has {told_ms} ms, and the client saw {seen_ms:.0f} ms")
-            # Without the time that Corosync takes to notice, the ratio would be far below a half.
-            self.assertTrue(0.5 < told_ms / seen_ms < 2)
-            os.unlink(f"{FOLDER}/{name}.state")  # otherwise the probe of the returning node would find it running
-            self.clear_cluster()
 
 
 if __name__ == "__main__":

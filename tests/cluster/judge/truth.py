@@ -72,9 +72,22 @@ class Truth:
     def outages(self, group):
         return without([self.run], [span for node in self.nodes for span in self.answered(group, node)])
 
+    def offline_on_request(self, group):
+        """Returns when a group was offline as requested, until it served again or its start failed. That needs no incident. It may
+        be part of one, because the two requests can be a restart."""
+        found = []
+        for step in self.named("offline", "disable"):
+            for outage in self.outages(group):
+                if step["what"] == group and touches(outage, [(step["began"], step["undone"])]):
+                    failures = [each["span"][1] for each in self.failed if each["group"] == group and
+                                each["action"] in ("start", "promote") and each["began"] > step["undoing"]]
+                    found.append((max(step["began"], outage[0]), min([outage[1], *failures])))
+        return found
+
     def surely_down(self, group):
-        """Returns the outages without what no monitor can have reported: a short pause of a node, and the first seconds of a crash
-        or hang if the resource was stopped for another reason, or lost its node, before Pacemaker acted on it."""
+        """Returns the outages without the time offline on request, and without what no monitor can have reported: a short pause of a
+        node, and the first seconds of a crash or hang if the resource was stopped for another reason, or lost its node, before
+        Pacemaker acted on it."""
         hidden = [(step["began"], min(step["undone"], step["began"] + self.blind_time(group))) for step in self.named("pause")
                   if not self.fencings_during(step)]
         for step in self.named("crash", "hang"):
@@ -83,7 +96,7 @@ class Truth:
                     touches(each["span"], [(step["began"], step["done"] + self.blind_time(group))]) and self.was_acted_on(each)
                     for each in self.failed):
                 hidden.append((step["began"], step["done"] + self.blind_time(group)))
-        return without(self.outages(group), hidden)
+        return without(self.outages(group), hidden + self.offline_on_request(group))
 
     def maybe_down(self, group):
         """Returns the outages, and the time in which only a node answered that the cluster had to give up. Nobody inside can know

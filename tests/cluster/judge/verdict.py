@@ -47,7 +47,7 @@ def outages_are_told(case):
     """Each outage that outlasted a monitor's interval and timeout lies in an incident of its own, or in a gap."""
     for group in case.truth.groups:
         blind = case.truth.blind_time(group)
-        told = [case.reach(each) for each in case.of(group)] + case.gaps
+        told = [case.reach(each) for each in case.of(group)] + case.gaps + case.truth.offline_on_request(group)
         for outage in case.truth.outages(group):
             # How much of its first seconds an incident must own up to is a matter of the bounds.
             untold = without([(outage[0] + blind, outage[1])], told)
@@ -102,7 +102,8 @@ def planned_means_planned(case):
     for group in truth.groups:
         planned = [each["span"] for each in case.of(group) if each["planned"]]
         for outage in truth.planned_outages(group):
-            if not touches(widen(outage, 1), planned) or length(without([outage], planned + case.gaps)) > truth.slack(outage):
+            rest = without([outage], planned + case.gaps + truth.offline_on_request(group))
+            if not touches(widen(outage, 1), planned) or length(rest) > truth.slack(outage):
                 yield f"planned work kept {group} down from {case.show(outage)}, which planned incidents do not cover"
     for each in case.incidents:
         if each["planned"] and each["cause"] in ("resource-failed", "node-lost", "fenced"):
@@ -111,7 +112,9 @@ def planned_means_planned(case):
 
 def causes_were_injected(case):
     """The cause, and the node that it blames, were injected, or the cause is unknown."""
-    truth = case.truth
+    truth, expected = case.truth, case.record.get("expected_cause")
+    if expected and all(each["cause"] != expected for each in case.incidents):
+        yield f"no incident has the cause {expected}"
     for incident in case.incidents:
         began, cause = incident["span"][0], incident["cause"]
         # The beginning may be an estimate, or the beginning of a gap.
