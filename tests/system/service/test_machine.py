@@ -33,11 +33,14 @@ ExecStart=sleep infinity
 # This stand-in for Pacemaker stops slowly too, and then notes whether the service still answers.
 PACEMAKER = f"""[Service]
 ExecStart=sleep infinity
+Environment=CLUSPORT_SOCKET=/run/mirror.sock
 ExecStop=sh -c 'sleep 3; {CLUSPORT} node list && touch /srv/answered'
 """
+# The history checker tells journals apart by their sockets.
+MIRROR_SOCKET = "[Socket]\nListenStream=\nListenStream=/run/mirror.sock\n"
 ON_PACEMAKER = f"""[Service]
 ExecStart=
-ExecStart={CLUSPORTD} --state /srv/mirror --types {SOURCE}/agents/types --engine pacemaker \\
+ExecStart={CLUSPORTD} --state /srv/mirror --socket /run/mirror.sock --types {SOURCE}/agents/types --engine pacemaker \\
     --adapter {SOURCE}/tests/support/single_node_adapter --corosync {BUILD}/tests/support/lone-group.so
 """
 # This service neither gets ready nor stops.
@@ -179,7 +182,8 @@ class Life(CliTest):
         m.shut_down()
 
     def add_pacemaker(self, unit, override):
-        for name, text in ("pacemaker.service", unit), ("clusportd.service.d/with-pacemaker.conf", override):
+        for name, text in (("pacemaker.service", unit), ("clusportd.service.d/with-pacemaker.conf", override),
+                           ("clusportd.socket.d/with-pacemaker.conf", MIRROR_SOCKET)):
             machine.write_unit(name, text)
             self.addCleanup(os.remove, f"{machine.UNITS}/{name}")
 
