@@ -285,6 +285,14 @@ class TwoNodes(Losses):
         self.create_all(dummy("app") + dummy("banned"), at("banned", "node2"), on_node1=("app", "banned"))
         self.compare({"app": "node2", "banned": {"constraint"}}, cured=["banned"])
 
+    def test_a_stop_by_design_is_no_problem(self):
+        def problems():
+            return re.findall(r"(?m)^  (?:group|resource) '(\w+)' is", self.attempt("node1", "status").stdout)
+
+        self.create_all(dummy("ticketed") + dummy("banned"),
+                        '<rsc_ticket id="ticket" rsc="ticketed" ticket="site"/>' + at("banned", "node1") + at("banned", "node2"))
+        until(lambda: set(problems()) == {"banned"} and "banned" in self.forecast(), lambda: f"only banned, and not {problems()}")
+
     def test_files_that_the_standby_lacks(self):
         def daemon(name, program):
             return primitive(name, "ocf:heartbeat:anything", binfile=program, cmdline_options="infinity")
@@ -311,6 +319,8 @@ class TwoNodes(Losses):
         self.create_all(f'<group id="app">{link}{disk}{daemon("linked", "/run/app/sleep")}{daemon("mounted", "/run/mounted/sleep")}'
                         f'{daemon("local", "/run/app-local/sleep")}{primitive("old", "lsb:old")}{primitive("task", "systemd:task")}</group>',
                         on_node1=["app"])
+        # Deleted members stop in any order, and Filesystem kills all users of /run if its mount is still busy.
+        self.addCleanup(self.clusport, "node1", "group", "offline", "app", "--wait")
         self.wait(["node1"], "state=online", "group", "app")
         # Pacemaker itself notices an agent that is missing when it probes.
         self.shell("node2", "rm " + " ".join(files))
