@@ -227,8 +227,9 @@ class Input(CommandTest):
                 continue  # midnight may have been a moment ago
             result = run("watch", "--since", since, "--timeout", "0", "--filter", "group.deleted", env=zone)
             self.assertIn("brief", result.stdout, (since, result.stderr))
-        for since in "some day", "2026-02-30", "25:00", "1.5", "01/02/2026", "":
+        for since in "some day", "2026-02-30", "25:00", "1.5", "":
             self.assertIn("--since must be a revision, or a time", self.refused(2, "watch", "--since", since))
+        self.assertIn("ambiguous", self.refused(2, "watch", "--since", "01/02/2026"))
         self.assertIn("in the future", self.refused(2, "watch", "--since", f"{now + datetime.timedelta(days=2):%Y-%m-%d}"))
 
 
