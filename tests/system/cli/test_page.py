@@ -87,7 +87,7 @@ class Page(unittest.TestCase):
         self.browser.open(self.url, 1200)
         self.browser.wait_for_text("cluster", "testcluster")
         self.browser.run("window.isSamePage = true")
-        self.browser.click("#events summary")
+        self.browser.run("$('events').open = true")  # a click could miss while the page still grows
 
     def tearDown(self):
         self.assertTrue(self.browser.run("window.isSamePage"), "the page was loaded again")
