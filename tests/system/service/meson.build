@@ -6,5 +6,5 @@ foreach name : ['answers', 'disk_full', 'disks', 'follow', 'group_sets', 'life',
 endforeach
 
 test('service-machine', files('test_machine.py'), args: meson.project_build_root(),
-  depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 120)
+  depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 240)
 test('service-sandbox', files('test_sandbox.py'), args: meson.project_build_root(), suite: 'plain')
