@@ -169,7 +169,7 @@ static void note_node_state(struct followed_node *f, const struct cluster_snapsh
     if (!is_down && f->is_down && f->outage)
         f->outage->ended_ms = now_ms;
     /* The attribute "shutdown" can be erased before the node is reported as down. */
-    f->is_stopping = !is_down && (n->stopping || (f->is_stopping && !n->online));
+    f->is_stopping = !is_down && (n->stopping || (f->is_stopping && (!n->online || n->is_erased)));
     f->is_down = is_down;
 }
 

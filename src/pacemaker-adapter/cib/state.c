@@ -38,6 +38,7 @@ static void read_member(struct cib *c, struct machine *m)
     bool lost = false;
 
     n->stopping = is_attribute_set(machine_attribute(c, m, "shutdown"));
+    n->is_erased = !cib_first(m->state, "transient_attributes");
     if (!c->fencing) {
         n->online = member && peer && joined;
         lost = member && !peer && wanted;

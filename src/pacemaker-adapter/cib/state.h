@@ -40,6 +40,7 @@ struct cib_node {
     bool is_idle;      /* Corosync runs on the node, but Pacemaker does not */
     bool connecting;   /* Pacemaker is still connecting to this remote or guest node */
     bool stopping;     /* the node is leaving cleanly */
+    bool is_erased;    /* it has no transient attributes, as in the last moment of a shutdown */
     bool is_dismissed; /* Pacemaker does not expect the node to be up: it has left, or is fenced */
     bool standby;      /* the node runs no resources */
     bool closed;       /* the node keeps its groups and takes no others (plan/pause.c) */

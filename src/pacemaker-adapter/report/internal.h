@@ -35,6 +35,7 @@ struct reported_object {
     char *last_node; /* id of the node whose parameters a resource shows; NULL if there is none */
     char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */
+    bool is_stopping;         /* the node was last reported as shutting down */
     bool is_unmanaged;        /* Pacemaker did not manage the resource when it was last active */
     bool is_unheard;          /* the node was down, and has not yet reported what runs there */
     bool recovers;            /* the resource has failed, and `given_up_at` has not come */

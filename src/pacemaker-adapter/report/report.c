@@ -71,7 +71,8 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     const char *fencing = json_field_text(b->external->fenced, n->name);
     bool is_down = strcmp(state, "Down") == 0;
     bool was_down = strcmp(json_field_text(e->last, "state"), "Down") == 0;
-    if (n->stopping && !is_down)
+    e->is_stopping = !is_down && (n->stopping || (e->is_stopping && n->is_erased));
+    if (e->is_stopping)
         add_note(notes, "shutting down");
     if (n->maintenance)
         add_note(notes, "maintenance");
