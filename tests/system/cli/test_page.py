@@ -256,6 +256,8 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for_text("summary", "3 problems")
         self.assertRegex(self.browser.wait_for_text("problem-list", "Open outage 1"),
                          r"(?s)^node2 Node.*Also affected: \w+ \(ongoing\), \w+ \(ongoing\)\s+Since .*Also affected: web-r \(Offline\), group db")
+        self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=True, error="", reason="it is gone", executor="node1",
+                  origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
         self.report_groups(names, "Online", "3")
         self.browser.wait_for_text("problem-list", "web (node2 → node3)")
 
@@ -265,7 +267,7 @@ class Cluster(ClusterInBrowser):
             self.wait_for_look(name, minutes_ago, look)
 
         self.browser.click("#group-list .mark")
-        self.assertRegex(self.browser.wait_for_text("incident-body", "Corosync noticed it"), r"(?s)\(estimated\)\s+3\.0 s.*waited for the cluster to start .*Other groups affected")
+        self.assertRegex(self.browser.wait_for_text("incident-body", "Corosync noticed it"), r"(?s)\(estimated\)\s+3\.0 s.*waited for the cluster to fence node2.*Other groups affected")
         notice, wait = self.browser.run("[...document.querySelectorAll('.span')].slice(0, 2).map(e => e.getBoundingClientRect().toJSON())")
         self.assertAlmostEqual(notice["right"], wait["left"], delta=1)
         self.assertGreater(wait["width"], notice["width"])

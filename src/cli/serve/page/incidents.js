@@ -50,8 +50,7 @@ function showIncidents({status, incidents, outages, record}, hasProblems) {
         : record.gaps.some(gap => gap.to === Infinity) ? "This node has no record of the present, so incidents may be missing."
         : wanted.length ? ""
         : view.words.length ? `No incident of the last ${view.range} matches the search.`
-        : hasProblems ? `The problems above have no incident in the last ${view.range}: only the interruption of a running ` +
-            "group is one. The single events tell more."
+        : hasProblems ? `The problems above have no incident in the last ${view.range}. The single events tell more.`
         : `No incident is recorded for the last ${view.range}.`);
 }
 
