@@ -13,15 +13,21 @@ static bool has_failed_again(const struct incidents *t, const struct incident *i
 
 static void continue_incident(struct incidents *t, struct incident *i)
 {
-    /* If the cause is still awaited, programs have not seen it end. */
-    i->is_repeated = i->id > 0;
-    i->needs_cause = true;
-    i->question = i->is_repeated ? 0 : i->question;
+    /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it goes on. */
+    if (i->needs_cause && !i->is_repeated) {
+        incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
+        if (!i->is_outage && !i->setback.is_pending)
+            setback_mark(t, i);
+    } else {
+        i->is_repeated = i->needs_cause = true;
+        i->question = 0;
+        i->report = tracker_report(t);
+        i->transaction = t->transaction;
+    }
     i->failure_ns = 0;
     i->has_ended = false;
     i->is_row_outdated = true;
     i->outcome = OUTCOME_ONGOING;
-    i->transaction = t->transaction;
     free(TAKE_PTR(i->to));
 }
 
@@ -36,7 +42,8 @@ void begin_after_restart(struct incidents *t, struct incident *i)
     i->outcome = OUTCOME_ONGOING;
 }
 
-static struct incident *create_incident(struct incidents *t, const struct object *o)
+static struct incident *create_incident(struct incidents *t, const struct object *o,
+                                        int64_t earliest_ms)
 {
     _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
     if (!i)
@@ -51,10 +58,13 @@ static struct incident *create_incident(struct incidents *t, const struct object
                            .is_down = o->type == OBJECT_NODE,
                            .began_down = o->type == OBJECT_NODE,
                            .needs_cause = true,
-                           .transaction = t->transaction};
+                           .transaction = t->transaction,
+                           .report = tracker_report(t),
+                           .earliest_ms = earliest_ms,
+                           .gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0};
     if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
         return NULL;
-    if (t->resumed_after_gap && t->transaction == t->resumed_in)
+    if (i->gap_ms > 0)
         steps_add_first_gap(t, i);
     return TAKE_PTR(i);
 }
@@ -62,8 +72,10 @@ static struct incident *create_incident(struct incidents *t, const struct object
 struct incident *begin_incident(struct incidents *t, const struct object *o)
 {
     struct incident *i = map_get(t->latest, o->id);
-    if (i && !incident_is_open(i) && (i->id == 0 || has_failed_again(t, i)))
+    if (i && !incident_is_open(i) &&
+        (i->id == 0 || i->setback.is_pending || has_failed_again(t, i)))
         continue_incident(t, i);
+    const int64_t earliest_ms = i ? i->began_ms + i->duration_ms : INT64_MIN;
     if (i && !incident_is_open(i)) {
         map_remove(t->latest, o->id);
         i->is_replaced = true;
@@ -74,7 +86,7 @@ struct incident *begin_incident(struct incidents *t, const struct object *o)
         }
     }
     if (!map_get(t->latest, o->id))
-        i = create_incident(t, o);
+        i = create_incident(t, o, earliest_ms);
     if (i)
         tracker_touch(t, i);
     else
@@ -86,7 +98,7 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
                                       const char *node_id)
 {
     struct incident *i = begin_incident(t, &g->o);
-    if (i && !i->from) {
+    if (i && !i->from && i->transaction == t->transaction) {
         tracker_set_string(t, &i->from, name_of_node(model_node(t->model, node_id)));
         tracker_set_string(t, &i->promoted_from, name_of_node(outcome_read_condition(g).promoted));
     }

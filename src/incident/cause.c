@@ -5,24 +5,7 @@
 #include "incident/archive.h"
 #include "incident/internal.h"
 
-/* Takes the engine's facts: the causes of incidents, and fencings. */
-
-#define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
-
-static bool has_text(const char *s)
-{
-    return s && *s;
-}
-
-static bool is_same_text(const char *a, const char *b)
-{
-    return a && b && strcmp(a, b) == 0;
-}
-
-static int64_t limit_time(int64_t ms)
-{
-    return MIN(MAX(ms, 0), LONGEST_AGO_MS);
-}
+/* Asks the engine for the causes of incidents and of their setbacks, and takes its answers. */
 
 /* Pacemaker passes on what agents say, and an agent may repeat its password. */
 static void hide_group_secrets(const struct incidents *t, const struct incident *i, char *text)
@@ -32,19 +15,33 @@ static void hide_group_secrets(const struct incidents *t, const struct incident 
         hide_secrets(g->resources.items[k], text);
 }
 
-/* ---- causes ---- */
+/* ---- the first cause ---- */
 
+static struct incident_question ask_about(const struct incident *i)
+{
+    const struct setback *s = i->id > 0 && i->setback.is_pending ? &i->setback : NULL;
+    const char *node_id = i->is_outage ? i->object_id : s ? s->node_id : i->lost_node_id;
+    return (struct incident_question){.number = i->question,
+                                      .type = node_id ? OBJECT_NODE : OBJECT_GROUP,
+                                      .id = node_id ? node_id : i->object_id,
+                                      .report = node_id ? 0
+                                                : s     ? s->report
+                                                        : i->report,
+                                      .is_setback = !node_id && (s || i->is_repeated),
+                                      .is_failure = s ? s->resource_id != NULL
+                                                      : i->began_by_failure && i->id == 0};
+}
+
+/* An answer that comes at once can raise the next question about the same incident. */
 bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret)
 {
-    while (t->next_to_ask < t->changed.count) {
-        struct incident *i = t->changed.items[t->next_to_ask++];
+    for (; t->next_to_ask < t->changed.count; t->next_to_ask++) {
+        struct incident *i = t->changed.items[t->next_to_ask];
         if (!i->needs_cause || i->question)
             continue;
         i->question = number;
         i->asked_ms = t->clock.now_ms;
-        *ret = (struct incident_question){.number = i->question,
-                                          .type = i->is_outage ? OBJECT_NODE : OBJECT_GROUP,
-                                          .id = i->object_id};
+        *ret = ask_about(i);
         return true;
     }
     return false;
@@ -97,12 +94,31 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
         i->failure_ns = r->failure_time_ns;
 }
 
+/* Adds the time before the first sign to the upper bound. Further failures cannot make that exceed the whole incident. */
+static void add_unnoticed(struct incident *i, int64_t ms)
+{
+    const int64_t by_ms = MIN(ms, MAX(i->duration_ms + ms - i->max_downtime_ms, 0));
+    i->max_downtime_ms += by_ms;
+    if (i->setback.is_pending)
+        i->setback.max_downtime_ms += by_ms;
+}
+
 static void take_times(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     const int64_t now_ms = t->clock.now_ms;
+    /* The loss of a replica's node has not interrupted the primary, whatever has done so since. */
+    const struct node *lost =
+        f->cause == CAUSE_NODE_LOST && f->node_id ? model_node(t->model, f->node_id) : NULL;
+    if (lost && i->promoted_from && !is_same_text(i->promoted_from, lost->o.name) &&
+        i->is_unnoticed)
+        i->began_down = false;
     if (f->began_ago_ms > 0)
         steps_begin_earlier(i, now_ms - limit_time(f->began_ago_ms));
-    if (f->ended_ago_ms > 0 && !incident_is_open(i))
+    if (f->has_gap || (i->gap_ms > 0 && f->began_ago_ms == 0))
+        add_unnoticed(i, (i->gap_ms > 0 ? i->gap_ms : ELECTION_MS) + limit_time(f->unnoticed_ms));
+    else if (i->is_unnoticed)
+        add_unnoticed(i, limit_time(f->unnoticed_ms));
+    if (f->ended_ago_ms > 0 && !incident_is_open(i) && !i->setback.is_pending)
         steps_end_earlier(i, MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0), true);
     /* The estimate of when a resource failed is of no use if its loss was seen. */
     const bool has_seen_loss = i->resource_id && steps_last_end(i, STEP_NOTICE) >= 0;
@@ -119,21 +135,6 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
     }
     for (size_t k = 0; f->step_count > 0 && k < i->step_count; k++)
         hide_group_secrets(t, i, i->steps[k].text);
-}
-
-/* A fencing on request can be over before the groups of its node are seen to be down. */
-static void take_earlier_fencings(struct incidents *t, struct incident *i, const char *node_id)
-{
-    const struct incident *outage = node_id ? map_get(t->latest, node_id) : NULL;
-    if (!outage || !is_same_text(outage->name, i->from) || steps_last_end(i, STEP_FENCE) >= 0)
-        return;
-    for (size_t k = 0; k < outage->step_count; k++) {
-        struct incident_step step = outage->steps[k];
-        step.offset_ms += outage->began_ms - i->began_ms;
-        if (step.kind == STEP_FENCE && step.text &&
-            (incident_is_open(i) || step.offset_ms <= i->duration_ms))
-            steps_add(t, i, step, "%s", step.text);
-    }
 }
 
 /* Returns whether `other`, the latest incident of the group on which i depends, is the one that has caused i. Either may have
@@ -184,7 +185,7 @@ static void link_related(struct incidents *t, struct incident *i)
         link_by_key(t, i);
     tracker_set_string(t, &t->last_explained, i->object_id);
     /* Only Pacemaker stops a group because of another one. */
-    if (!model_cluster(t->model)->is_mirror)
+    if (!tracker_is_mirror(t))
         return;
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
         if (e->value != i && has_caused(i, e->value))
@@ -196,6 +197,7 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
     const struct known_request *q = find_causing_request(t, i, f);
     i->id = i->cause_id = ledger_next_id(t->ledger, i->is_outage);
     archive_make_room(t->model, i->is_outage, i->id);
+    free(TAKE_PTR(i->lost_node_id));
     i->cause = f->cause;
     i->is_planned = f->is_planned;
     i->may_restart = f->may_restart;
@@ -211,7 +213,7 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
         steps_add_first_gap(t, i);
     take_times(t, i, f);
     if (!i->is_outage && (f->cause == CAUSE_FENCED || f->cause == CAUSE_NODE_LOST))
-        take_earlier_fencings(t, i, f->node_id);
+        fencing_take_earlier(t, i, f->node_id);
     if (q && f->cause != CAUSE_RESOURCE_FAILED)
         steps_add(t, i, (struct incident_step){.kind = STEP_REQUEST}, "%s", q->summary);
     steps_trim(i);
@@ -219,86 +221,121 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
         link_related(t, i);
 }
 
+/* ---- the cause of a setback ---- */
+
+static bool is_trouble(const struct incident *i, const struct cause_fact *f)
+{
+    return i->setback.resource_id || f->cause == CAUSE_RESOURCE_FAILED ||
+           f->cause == CAUSE_NODE_LOST || f->cause == CAUSE_FENCED || f->cause == CAUSE_QUORUM_LOST;
+}
+
+static bool is_new_incident(const struct incident *i, const struct cause_fact *f)
+{
+    if (i->is_planned && is_trouble(i, f))
+        return true;
+    const bool is_same_cause =
+        is_same_text(f->key, i->key) || is_same_text(f->resource_id, i->resource_id) ||
+        (f->cause == CAUSE_UNKNOWN && !f->has_gap && i->setback.offset_ms < ELECTION_MS);
+    return i->setback.takes_down && !is_same_cause;
+}
+
+static void supersede(struct incidents *t, struct incident *i, const struct cause_fact *f);
+
+/* The groups that were stopped for planned work on this one now wait for what has gone wrong. */
+static void supersede_dependents(struct incidents *t, const struct incident *cause)
+{
+    _cleanup_free_ char *summary =
+        text_format("depends on %s: %s", cause->name, cause->summary ? cause->summary : "");
+    tracker_check(t, summary ? 0 : -ENOMEM);
+    for (struct map_entry *e = map_first(t->latest); e && summary; e = map_next(t->latest, e)) {
+        struct incident *i = e->value;
+        if (!incident_is_open(i) || !i->is_planned || i->caused_by != cause->supersedes)
+            continue;
+        outcome_update(t, i);
+        setback_mark(t, i);
+        i->needs_cause = false;
+        supersede(t, i,
+                  &(struct cause_fact){.cause = CAUSE_DEPENDENCY,
+                                       .summary = summary,
+                                       .key = cause->key,
+                                       .group_id = cause->object_id,
+                                       .began_ago_ms = tracker_offset(t, cause)});
+    }
+}
+
+static void supersede(struct incidents *t, struct incident *i, const struct cause_fact *f)
+{
+    const bool was_down = i->setback.was_down;
+    i->is_unnoticed = i->is_unnoticed && i->setback.takes_down;
+    struct incident *earlier = setback_split(t, i);
+    if (!earlier)
+        return;
+    take_first_cause(t, i, f);
+    steps_end_earlier(earlier, i->began_ms - earlier->began_ms, was_down);
+    if (earlier->is_planned && !i->is_planned)
+        supersede_dependents(t, i);
+}
+
+static void take_further_cause(struct incidents *t, struct incident *i, const struct cause_fact *f)
+{
+    _cleanup_free_ char *failed = i->setback.resource_id ? strdup(i->setback.resource_id) : NULL;
+    /* A failure that was seen is the cause, whatever the engine knows. */
+    const struct cause_fact failure = {.cause = CAUSE_RESOURCE_FAILED, .resource_id = failed};
+    if (failed && f->cause != CAUSE_RESOURCE_FAILED)
+        f = &failure;
+    if (i->setback.is_pending && is_new_incident(i, f)) {
+        supersede(t, i, f);
+        return;
+    }
+    const bool has_gone_down = i->setback.takes_down || !i->setback.is_pending;
+    setback_clear(i);
+    if (has_gone_down && i->is_unnoticed)
+        add_unnoticed(i, limit_time(f->unnoticed_ms));
+    if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->resource_id))
+        set_summary(t, i, f, NULL); /* this failure may be the one that reaches a limit */
+}
+
+/* Returns the resource whose failure is the first thing that was seen, or NULL. */
+static const struct resource *find_first_failure(const struct incidents *t,
+                                                 const struct incident *i)
+{
+    const struct incident_step *s = i->steps;
+    while (s && s < i->steps + i->step_count && (s->kind == STEP_NOTICE || s->kind == STEP_GAP))
+        s++;
+    return s && s < i->steps + i->step_count && s->kind == STEP_FAIL && s->resource
+               ? model_resource(t->model, s->resource)
+               : NULL;
+}
+
 void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
+    const struct resource *failed =
+        i->id == 0 && f->cause == CAUSE_UNKNOWN ? find_first_failure(t, i) : NULL;
+    const struct cause_fact failure = {.cause = CAUSE_RESOURCE_FAILED,
+                                       .resource_id = failed ? failed->o.id : NULL,
+                                       .has_gap = f->has_gap};
+    f = failed ? &failure : f;
     i->needs_cause = false;
     tracker_touch(t, i);
-    if (i->id == 0)
-        take_first_cause(t, i, f);
-    else if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->resource_id))
-        set_summary(t, i, f, NULL); /* this failure may be the one that reaches a limit */
+    if (i->id > 0) {
+        take_further_cause(t, i, f);
+        return;
+    }
+    if (!f->is_planned && !i->setback.takes_down)
+        setback_clear(i);
+    take_first_cause(t, i, f);
+    i->needs_cause = i->setback.is_pending;
+    i->question = i->needs_cause ? 0 : i->question;
 }
 
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact)
 {
     /* An engine that knows the cause at once answers for the incident that was asked last. */
-    struct incident *i = t->next_to_ask > 0 ? t->changed.items[t->next_to_ask - 1] : NULL;
+    struct incident *i =
+        t->next_to_ask < t->changed.count ? t->changed.items[t->next_to_ask] : NULL;
     for (struct map_entry *e = map_first(t->latest); e && !(i && i->question == question);
          e = map_next(t->latest, e))
         i = e->value;
     if (i && i->question == question && i->needs_cause)
         cause_take(t, i, fact);
-}
-
-/* ---- fencings ---- */
-
-static void record_fencing_event(struct incidents *t, const struct node *n,
-                                 const struct fencing_fact *f, const char *sentence)
-{
-    const char *const values[][2] = {{"action", f->action},     {"reason", f->reason},
-                                     {"executor", f->executor}, {"origin", f->origin},
-                                     {"client", f->client},     {"error", f->error}};
-    _cleanup_(property_table_fini) struct property_table properties = {0};
-    for (size_t k = 0; k < ARRAY_SIZE(values); k++)
-        if (has_text(values[k][1]))
-            tracker_check(t, property_set_text(&properties, values[k][0], values[k][1]));
-    model_record_event(
-        t->model,
-        &(struct change){.kind = f->has_succeeded ? CHANGE_NODE_FENCED : CHANGE_NODE_FENCING_FAILED,
-                         .object_id = n->o.id,
-                         .node_id = n->o.id,
-                         .name = n->o.name,
-                         .detail = sentence},
-        &properties);
-}
-
-static char *describe_fencing_fact(const struct fencing_fact *f)
-{
-    const char *why = f->has_succeeded ? f->reason : f->error;
-    const bool has_executor = f->has_succeeded && has_text(f->executor);
-    return text_format("%s %s%s%s%s%s", f->node,
-                       f->has_succeeded ? "was fenced" : "could not be fenced",
-                       has_executor ? " by " : "", has_executor ? f->executor : "",
-                       has_text(why) ? ": " : "", has_text(why) ? why : "");
-}
-
-void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
-{
-    const struct node *n = model_node(t->model, f->node);
-    if (!n || !t->resumed_in || !ledger_add_fencing(t, f->id))
-        return;
-    _cleanup_free_ char *sentence = describe_fencing_fact(f);
-    if (!sentence) {
-        model_fail(t->model);
-        return;
-    }
-    record_fencing_event(t, n, f, sentence);
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
-        struct incident *i = e->value;
-        const int64_t duration_ms = limit_time(f->duration_ms);
-        const int64_t offset_ms = tracker_offset(t, i) - limit_time(f->ago_ms) - duration_ms;
-        /* The report may come after the incident's end. Its beginning is not certain until the cause is known. */
-        if ((!incident_is_open(i) && offset_ms > i->duration_ms) ||
-            (i->id > 0 && offset_ms + duration_ms < 0) ||
-            !is_same_text(i->is_outage ? i->name : i->from, n->o.name))
-            continue;
-        steps_add(t, i,
-                  (struct incident_step){.kind = STEP_FENCE,
-                                         .offset_ms = offset_ms,
-                                         .duration_ms = duration_ms,
-                                         .node = n->o.name},
-                  "%s", sentence);
-        if (i->id > 0)
-            steps_trim(i);
-    }
 }

@@ -18,7 +18,7 @@
  *
  * The group may be back before the cause is known; both events then follow together. An incident that has begun again reports
  * its end only after a quiet minute, so a crash loop makes four events. The outage of a node takes the same way, without
- * events. Until its last event an incident is also a note of the model, from which the next leader continues it.
+ * events. When things get worse, the incident ends as superseded, and a new one begins: see setback.c. Until its last event an incident is also a note of the model, from which the next leader continues it.
  *
  * All functions but the first two belong in a transaction, which fails if they run out of memory. Each transaction begins with
  * incidents_set_time(), and ends with incidents_observe() and incidents_commit(). */
@@ -83,7 +83,8 @@ struct cause_fact {
     /* These name the resource that has failed, the group on which it depends, and the node that was lost, drained or resumed. */
     const char *resource_id, *group_id, *node_id;
     int64_t began_ago_ms, ended_ago_ms; /* 0 unless the engine knows an earlier time */
-    int64_t decided_ago_ms;             /* with `is_own`, the age of the request's change */
+    int64_t unnoticed_ms;   /* the cause may have lasted this long before that beginning */
+    int64_t decided_ago_ms; /* with `is_own`, the age of the request's change */
     const struct step_fact *steps;
     size_t step_count;
 };
@@ -95,10 +96,22 @@ struct fencing_fact {
     int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
 };
 
+/* An operation of Pacemaker that has ended. */
+struct operation_fact {
+    int64_t id;          /* the same on all nodes */
+    enum step_kind kind; /* STEP_START, STEP_STOP, STEP_PROMOTE, STEP_DEMOTE or STEP_FAIL */
+    const char *resource_id, *node_id;
+    int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
+    bool is_repeated;            /* an earlier report had it, so an earlier leader may know it */
+};
+
 struct incident_question {
     uint64_t number;
     enum object_type type; /* OBJECT_GROUP or OBJECT_NODE */
     const char *id;
+    int64_t report;  /* the report that has shown what is asked about; 0 if that is unknown */
+    bool is_setback; /* it is about a turn for the worse, and not about the beginning */
+    bool is_failure; /* it is about the operation that has failed */
 };
 
 /* Creates a tracker that continues the incidents in the model's notes. Returns 0 or -ENOMEM. */
@@ -107,9 +120,14 @@ void incidents_destroy(struct incidents *t); /* accepts NULL */
 
 void incidents_set_time(struct incidents *t, int64_t now_ms);
 /* Begins to record, before the first changes of the transaction. There has been a record until the given time: 0 if that is
- * unknown, INT64_MAX if another leader has kept it until now. The tracker ignores the changes of earlier transactions.
- * A further call only makes it repeat the questions that have no answer. */
-void incidents_resume(struct incidents *t, int64_t recorded_until_ns);
+ * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
+ * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */
+void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
+/* Notes that the engine does not see the cluster. The time is as for incidents_resume(), if that was not called yet. */
+void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
+/* These give the number of the engine's report that the transaction applies, and then its operations, in their order. */
+void incidents_set_report(struct incidents *t, int64_t number);
+void incidents_add_operation(struct incidents *t, const struct operation_fact *fact);
 void incidents_observe(struct incidents *t, const struct buffer *changes);
 /* Ends the incidents of groups that another tool no longer wants online, which may change no state. */
 void incidents_review(struct incidents *t);

@@ -4,19 +4,21 @@
 
 #include "incident/record.h"
 
-/* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes;
- * begin.c begins incidents; outcome.c ends them; cause.c takes the engine's facts; request.c remembers requests; steps.c adds
- * steps; ledger.c keeps the counters and the times without a record. */
+/* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
+ * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c and fencing.c take the engine's
+ * facts; setback.c splits incidents; outcome.c ends them; request.c remembers requests; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
-#define QUIET_MS 60000 /* a failure within this time after a recovery continues the incident */
+#define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
+#define ELECTION_MS 10000 /* an election or a restart of the service takes less */
+#define QUIET_MS 60000    /* a failure within this time after a recovery continues the incident */
 
 /* The recent past of a resource, from which the durations of steps follow. */
 struct resource_past {
-    int64_t changed_ms;     /* time of its last change of state or detail */
-    int64_t step_began_ms;  /* beginning of what that change has ended */
-    uint64_t transaction;   /* the transaction of its last change of state */
-    bool has_stayed_active; /* it is OnlinePending, and was Online before */
-    char *loss;             /* what it has lost while it is still online, or NULL */
+    int64_t changed_ms;   /* time of its last change of state or detail */
+    uint64_t transaction; /* the transaction of its last change of state */
+    /* These are the last transactions in which an operation failed, stopped or demoted it, and undid that. */
+    uint64_t failed_in, stopped_in, restarted_in;
+    char *loss; /* what it has lost while it is still online, or NULL */
     int64_t loss_ms;
     char *node;    /* name of its node at its last change of state, or NULL */
     char *failure; /* its last failure that is a step, or NULL */
@@ -33,7 +35,7 @@ struct known_request {
 };
 
 struct group_condition {
-    bool has_instances;
+    bool has_instances, is_promotable;
     bool has_online;
     bool is_as_wanted; /* each resource is online or offline, as it is wanted */
     bool is_all_wanted;
@@ -43,16 +45,18 @@ struct group_condition {
 struct incidents {
     struct model *model;
     struct incident_clock clock;
-    uint64_t transaction; /* counts the transactions */
-    uint64_t resumed_in;  /* the transaction of incidents_resume(); 0 before */
-    bool resumed_after_gap;
-    int64_t last_change_ns;      /* time of the model when the tracker was created */
-    struct map *latest;          /* id of a group or node → its latest struct incident */
-    struct pointer_list changed; /* the incidents that incidents_commit() has to store */
-    size_t next_to_ask;          /* index in `changed` for incidents_next_question() */
-    struct map *resources;       /* id → struct resource_past */
-    struct map *requests;        /* id of a group or node → struct known_request */
-    char *last_explained;        /* id of the group whose incident got its cause last, or NULL */
+    uint64_t transaction;           /* counts the transactions */
+    uint64_t resumed_in;            /* the transaction of incidents_resume(); 0 before */
+    int64_t gap_ms;                 /* length of the gap before that, or 0 */
+    int64_t report;                 /* see incidents_set_report() */
+    int64_t last_change_ns;         /* time of the model when the tracker was created */
+    struct map *latest;             /* id of a group or node → its latest struct incident */
+    struct pointer_list changed;    /* the incidents that incidents_commit() has to store */
+    size_t next_to_ask;             /* index in `changed` for incidents_next_question() */
+    struct map *resources;          /* id → struct resource_past */
+    struct pointer_list operations; /* those of this transaction */
+    struct map *requests;           /* id of a group or node → struct known_request */
+    char *last_explained;           /* id of the group whose incident got its cause last, or NULL */
     int64_t deadline_ms;
     struct ledger *ledger;
 };
@@ -76,7 +80,8 @@ static inline bool incident_is_open(const struct incident *i)
 /* Returns whether the incident has ended with the group online. */
 static inline bool incident_has_recovered(const struct incident *i)
 {
-    return !incident_is_open(i) && i->outcome != OUTCOME_OFFLINE && i->outcome != OUTCOME_DELETED;
+    return !incident_is_open(i) && i->outcome != OUTCOME_OFFLINE && i->outcome != OUTCOME_DELETED &&
+           i->outcome != OUTCOME_SUPERSEDED;
 }
 
 static inline const struct object *tracker_object(const struct incidents *t,
@@ -90,13 +95,55 @@ static inline int64_t tracker_offset(const struct incidents *t, const struct inc
     return t->clock.now_ms - i->began_ms;
 }
 
+/* A new leader's first report sums up what its engine has seen in many. */
+static inline int64_t tracker_report(const struct incidents *t)
+{
+    return t->transaction == t->resumed_in ? 0 : t->report;
+}
+
+static inline bool tracker_is_mirror(const struct incidents *t)
+{
+    return model_cluster(t->model)->is_mirror;
+}
+
+static inline bool has_text(const char *s)
+{
+    return s && *s;
+}
+
+static inline bool is_same_text(const char *a, const char *b)
+{
+    return a && b && strcmp(a, b) == 0;
+}
+
+static inline int64_t limit_time(int64_t ms)
+{
+    return MIN(MAX(ms, 0), LONGEST_AGO_MS);
+}
+
 static inline const char *name_of_node(const struct node *n)
 {
     return n ? n->o.name : NULL;
 }
 
-/* observe.c */
-void observe_forget_resources(struct incidents *t);
+/* operation.c */
+/* Notes in the resources' past what the operations of this transaction will tell. */
+void operation_look_ahead(struct incidents *t);
+void operation_add_steps(struct incidents *t);
+void operation_forget_all(struct incidents *t);
+
+/* past.c */
+/* Returns whether the resource can have a part in incidents. Accepts NULL. */
+bool past_is_followed(const struct resource *r);
+struct resource_past *past_of_resource(struct incidents *t, const char *id); /* or NULL */
+/* Takes the failures in the model as recorded. */
+void past_inherit(struct incidents *t);
+bool past_has_new_failure(const struct resource *r, const struct resource_past *past);
+/* Adds the resource's failure to its group's incident, or begins one. The step's offset is a time of the tracker's clock. */
+void past_add_failure(struct incidents *t, const struct resource *r, struct resource_past *past,
+                      struct incident_step step);
+void past_forget(struct incidents *t, const char *id);
+void past_forget_all(struct incidents *t);
 
 /* begin.c */
 /* These return the open incident of a group or node, and begin one if there is none. They return NULL if out of memory. */
@@ -106,15 +153,36 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
 /* Opens the incident again if another tool has taken the group offline only to restart it. */
 void begin_after_restart(struct incidents *t, struct incident *i);
 
+/* cause.c */
+void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f);
+
+/* fencing.c */
+/* Copies the fencings of the node's outage: one on request can be over before its groups are seen to be down. */
+void fencing_take_earlier(struct incidents *t, struct incident *i, const char *node_id);
+
+/* setback.c */
+void setback_mark(struct incidents *t, struct incident *i);
+/* These mark a setback unless the incident is known to be unplanned. */
+void setback_note_failure(struct incidents *t, struct incident *i, const struct resource *r);
+void setback_note_node(struct incidents *t, struct incident *i, const struct object *node);
+/* Notes that what this transaction shows had its first sign at this time. */
+void setback_note_sign(struct incident *i, int64_t at_ms);
+/* Decides after the changes of a transaction whether the group has gone down, and since when. */
+void setback_review(struct incidents *t, struct incident *i);
+/* Makes `i` a new incident, without a cause, that begins at its setback. Returns what came before, or NULL if out of memory. */
+struct incident *setback_split(struct incidents *t, struct incident *i);
+void setback_clear(struct incident *i);
+
 /* outcome.c */
 struct group_condition outcome_read_condition(const struct group *g);
+/* Returns whether the group is down, or has changed its primary since the incident's last update. */
+bool outcome_is_interrupted(const struct incident *i, const struct group *g);
+/* Names the outcome of a recovery anew, after the incident's origin has changed. */
+void outcome_rename(struct incidents *t, struct incident *i);
 /* Brings the incident up to date with the model, and ends it if the group or node is back. */
 void outcome_update(struct incidents *t, struct incident *i);
 /* Returns whether outcome_update() would end this incident of a group. Accepts NULL. */
 bool outcome_is_reached(const struct incidents *t, const struct incident *i);
-
-/* cause.c */
-void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f);
 
 /* request.c */
 /* Returns the request for this object that may have caused something just now, or NULL. Accepts an id of NULL. */
@@ -136,10 +204,13 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
 void steps_add_first_gap(struct incidents *t, struct incident *i);
 /* Returns the offset at which the last step of this kind ended, or -1. */
 int64_t steps_last_end(const struct incident *i, enum step_kind kind);
+bool steps_name_node(const struct incident *i, const char *node);
 /* Moves the beginning of the incident back to this time of the tracker's clock, if that is earlier. */
 void steps_begin_earlier(struct incident *i, int64_t began_ms);
 /* Moves the end of a closed incident back to this offset, if that is earlier. */
 void steps_end_earlier(struct incident *i, int64_t offset_ms, bool was_down);
+/* Keeps the steps that ended before the offset, or else the others, whose offsets then count from there. */
+void steps_keep_side(struct incident *i, int64_t offset_ms, bool is_later);
 /* Cuts off what lies before the beginning. */
 void steps_trim(struct incident *i);
 /* Returns a malloc'ed clause about the resource's last failure, or NULL if out of memory. */
@@ -154,8 +225,12 @@ int64_t ledger_last_id(const struct ledger *l, bool is_outage);
 bool ledger_add_fencing(struct incidents *t, const char *id);
 /* Notes that the tracker has seen the states of this transaction. */
 void ledger_mark_seen(struct ledger *l, int64_t time_ns);
-/* Records the time before the tracker began, if it has no record. Returns when that began, or 0 if there is no such time. */
-int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns);
+void ledger_mark_operation(struct ledger *l, int64_t id);
+int64_t ledger_last_operation(const struct ledger *l);
+/* Notes that the leader does not see the cluster from now on. */
+void ledger_mark_blind(struct ledger *l, int64_t time_ns);
+/* Records the time before incidents_resume(), if it has no record. Returns when that began, or 0 if there is no such time. */
+int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
 void ledger_store(struct incidents *t);
 
 #endif

@@ -9,18 +9,18 @@
 
 /* Keeps what outlasts single incidents, in three notes:
  *
- *   NOTE_COUNTERS  [last id of an incident, last id of an outage, time of the last states that a tracker has seen]
+ *   NOTE_COUNTERS  [last id of an incident, last id of an outage, time of the last states that a tracker has seen,
+ *                   id of the last operation, time since when the leader has not seen the cluster or 0]
  *   NOTE_FENCINGS  the ids of the last fencings
  *   NOTE_GAPS      [[began, ended, text], ...]: the last times without a record */
 
 #define NOTE_COUNTERS "counters"
 #define NOTE_FENCINGS "fencings"
 #define KEPT_IN_LIST 100
-#define SHORTEST_GAP_NS (10 * NS_PER_S) /* an election or a restart of the service takes less */
 
 struct ledger {
     int64_t last_ids[2];
-    int64_t seen_ns;
+    int64_t seen_ns, last_operation, blind_ns;
     bool is_changed;
 };
 
@@ -38,7 +38,9 @@ int ledger_create(const struct model *m, struct ledger **ret)
     if (!l)
         return -ENOMEM;
     *l = (struct ledger){.last_ids = {read_counter(counters, 0), read_counter(counters, 1)},
-                         .seen_ns = read_counter(counters, 2)};
+                         .seen_ns = read_counter(counters, 2),
+                         .last_operation = read_counter(counters, 3),
+                         .blind_ns = read_counter(counters, 4)};
     *ret = l;
     return 0;
 }
@@ -65,6 +67,23 @@ void ledger_mark_seen(struct ledger *l, int64_t time_ns)
     l->seen_ns = MAX(l->seen_ns, time_ns);
 }
 
+void ledger_mark_operation(struct ledger *l, int64_t id)
+{
+    l->is_changed = true;
+    l->last_operation = id;
+}
+
+int64_t ledger_last_operation(const struct ledger *l)
+{
+    return l->last_operation;
+}
+
+void ledger_mark_blind(struct ledger *l, int64_t time_ns)
+{
+    l->is_changed = l->is_changed || !l->blind_ns;
+    l->blind_ns = l->blind_ns ? l->blind_ns : time_ns;
+}
+
 void ledger_store(struct incidents *t)
 {
     struct ledger *l = t->ledger;
@@ -76,6 +95,8 @@ void ledger_store(struct incidents *t)
     json_put_number(&json, l->last_ids[0]);
     json_put_number(&json, l->last_ids[1]);
     json_put_number(&json, l->seen_ns);
+    json_put_number(&json, l->last_operation);
+    json_put_number(&json, l->blind_ns);
     json_end(&json, ']');
     model_record_note(t->model, NOTE_COUNTERS, &json);
 }
@@ -116,7 +137,7 @@ static bool has_unseen_states(const struct incidents *t)
     return false;
 }
 
-int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns)
+int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms)
 {
     const int64_t now_ns = model_time(t->model);
     int64_t began_ns = recorded_until_ns > 0 ? recorded_until_ns : t->last_change_ns;
@@ -124,11 +145,21 @@ int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns)
                        : model_cluster(t->model)->is_mirror
                            ? "for some or all of this time, no majority of the nodes ran clusportd"
                            : "for some or all of this time, clusportd did not run";
+    /* What the engine has seen in a short time without a leader, it tells afterwards. */
+    const int64_t seen_since_ns = now_ns - MIN(seen_ms, now_ns / NS_PER_MS) * NS_PER_MS;
+    const int64_t blind_ns = t->ledger->blind_ns;
+    if (blind_ns > 0 && blind_ns < MIN(began_ns, seen_since_ns)) {
+        began_ns = blind_ns;
+        text = "the leading node had no connection to Pacemaker";
+    }
+    t->ledger->is_changed = t->ledger->is_changed || blind_ns > 0;
+    t->ledger->blind_ns = 0;
     if (has_unseen_states(t)) {
         began_ns = t->ledger->seen_ns;
         text = "a release that records no incidents was in charge";
         ledger_mark_seen(t->ledger, now_ns);
-    } else if (began_ns == 0 || began_ns > now_ns - SHORTEST_GAP_NS) {
+    } else if (began_ns == 0 ||
+               began_ns >= MAX(now_ns - ELECTION_MS * NS_PER_MS + 1, seen_since_ns)) {
         return 0;
     }
     append_to_note(t, NOTE_GAPS,

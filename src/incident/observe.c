@@ -9,51 +9,12 @@
 
 /* ---- resources ---- */
 
-static bool is_fence_device(const struct resource *r)
-{
-    return strncmp(r->resource_type->agent, "stonith:", 8) == 0;
-}
-
-static struct resource_past *past_of_resource(struct incidents *t, const char *id)
-{
-    struct resource_past *past = map_get(t->resources, id);
-    if (past)
-        return past;
-    past = malloc(sizeof(*past));
-    if (!past || map_put(t->resources, id, past) < 0) {
-        free(past);
-        model_fail(t->model);
-        return NULL;
-    }
-    *past = (struct resource_past){.changed_ms = t->clock.now_ms};
-    return past;
-}
-
-static void resource_past_free(struct resource_past *past)
-{
-    if (!past)
-        return;
-    free(past->loss);
-    free(past->node);
-    free(past->failure);
-    free(past);
-}
-
-void observe_forget_resources(struct incidents *t)
-{
-    for (struct map_entry *e = t->resources ? map_first(t->resources) : NULL; e;
-         e = map_next(t->resources, e))
-        resource_past_free(e->value);
-    map_destroy(TAKE_PTR(t->resources));
-}
-
-/* Returns when the operation of a pending resource began. A resource is also pending while it waits for other resources, or for
- * the fencing of its node. */
+/* Returns when the operation of a pending resource began. A resource is also pending while it waits for other resources. */
 static int64_t find_operation_begin(const struct incidents *t, const struct incident *i,
                                     const struct resource_past *past,
                                     const struct pointer_list *awaited)
 {
-    int64_t began_ms = MAX(past->changed_ms, i->began_ms + MAX(steps_last_end(i, STEP_FENCE), 0));
+    int64_t began_ms = MAX(past->changed_ms, i->began_ms);
     for (size_t k = 0; k < awaited->count; k++) {
         const struct resource_past *other =
             map_get(t->resources, ((const struct object *)awaited->items[k])->id);
@@ -63,89 +24,75 @@ static int64_t find_operation_begin(const struct incidents *t, const struct inci
     return MIN(began_ms, t->clock.now_ms);
 }
 
-/* Returns a step of the resource that ends now. */
-static struct incident_step step_of_resource(const struct incidents *t, const struct incident *i,
+/* Returns a step of the resource that ends now. Its offset counts from `origin_ms`. */
+static struct incident_step step_of_resource(const struct incidents *t, int64_t origin_ms,
                                              const struct change *c, enum step_kind kind,
                                              int64_t began_ms)
 {
     return (struct incident_step){.kind = kind,
-                                  .offset_ms = began_ms - i->began_ms,
+                                  .offset_ms = began_ms - origin_ms,
                                   .duration_ms = t->clock.now_ms - began_ms,
                                   .resource = (char *)c->name,
                                   .node = (char *)name_of_node(model_node(t->model, c->node_id))};
 }
 
-static bool is_failure_recorded(const struct resource *r, const struct resource_past *past)
+/* The embedded engine changes a state only with an operation. */
+static void add_own_operation(struct incidents *t, const struct change *c, const struct resource *r,
+                              struct resource_past *past)
 {
-    return r->failure && past->failure && r->failure_time_ns == past->failure_ns &&
-           strcmp(r->failure, past->failure) == 0;
-}
-
-static void add_failure_step(struct incidents *t, struct incident *i, const struct resource *r,
-                             struct resource_past *past, struct incident_step step)
-{
-    tracker_set_string(t, &past->failure, r->failure);
-    past->failure_ns = r->failure_time_ns;
-    _cleanup_free_ char *text = steps_describe_failure(r);
-    if (text)
-        steps_add(t, i, step, "%s", text);
-    else
-        model_fail(t->model);
-    if (i->resource_id && strcmp(i->resource_id, r->o.id) == 0 &&
-        i->failure_ns != r->failure_time_ns) {
-        i->failure_ns = r->failure_time_ns;
-        i->count++;
-    }
-}
-
-static void add_state_step(struct incidents *t, struct incident *i, const struct change *c,
-                           const struct resource *r, struct resource_past *past)
-{
+    struct incident *i = map_get(t->latest, r->group->o.id);
     const uint32_t from = c->old_value.number, to = c->new_value.number;
     const bool was_stopping = from == RESOURCE_OFFLINE_PENDING;
-    past->step_began_ms =
-        was_stopping || from == RESOURCE_ONLINE_PENDING
+    const int64_t began_ms =
+        incident_is_open(i) && (was_stopping || from == RESOURCE_ONLINE_PENDING)
             ? find_operation_begin(t, i, past, was_stopping ? &r->dependents : &r->providers)
             : t->clock.now_ms;
-    struct incident_step step = step_of_resource(t, i, c, STEP_FAIL, past->step_began_ms);
-    /* A short start or stop may end before Pacemaker has shown it. */
-    const bool has_failed =
-        to == RESOURCE_FAILED || (from == RESOURCE_ONLINE && c->actor.reason == REASON_FAILURE);
-    /* Pacemaker shows a resource as failed again when it has stopped it. */
-    if (has_failed && !(was_stopping && is_failure_recorded(r, past))) {
-        add_failure_step(t, i, r, past, step);
-    } else if (was_stopping || (from == RESOURCE_ONLINE && to == RESOURCE_OFFLINE)) {
-        step.kind = STEP_STOP;
-        step.node = was_stopping && past->node ? past->node : step.node; /* it may have moved on */
-        steps_add(t, i, step, "%s stopped", c->name);
-    } else if (from == RESOURCE_FAILED && to == RESOURCE_ONLINE_PENDING &&
-               !model_cluster(t->model)->is_mirror) {
-        steps_add(t, i, step_of_resource(t, i, c, STEP_WAIT, MAX(past->changed_ms, i->began_ms)),
-                  "%s was cleaned up, and waited for its restart", c->name);
-    }
-    if (to == RESOURCE_ONLINE && !(r->is_instance && past->has_stayed_active)) {
-        step = step_of_resource(t, i, c, STEP_START,
-                                was_stopping ? t->clock.now_ms : past->step_began_ms);
-        steps_add(t, i, step, "%s started", c->name);
-        past->step_began_ms = t->clock.now_ms;
-    }
+    if ((to == RESOURCE_FAILED && (!was_stopping || past_has_new_failure(r, past))) ||
+        (from == RESOURCE_ONLINE && c->actor.reason == REASON_FAILURE))
+        past_add_failure(t, r, past, step_of_resource(t, 0, c, STEP_FAIL, began_ms));
+    else if (!incident_is_open(i))
+        return;
+    else if (was_stopping || (from == RESOURCE_ONLINE && to == RESOURCE_OFFLINE))
+        steps_add(t, i, step_of_resource(t, i->began_ms, c, STEP_STOP, began_ms), "%s stopped",
+                  c->name);
+    else if (from == RESOURCE_FAILED && to == RESOURCE_ONLINE_PENDING)
+        steps_add(
+            t, i,
+            step_of_resource(t, i->began_ms, c, STEP_WAIT, MAX(past->changed_ms, i->began_ms)),
+            "%s was cleaned up, and waited for its restart", c->name);
+    if (to == RESOURCE_ONLINE && incident_is_open(i))
+        steps_add(t, i,
+                  step_of_resource(t, i->began_ms, c, STEP_START,
+                                   was_stopping ? t->clock.now_ms : began_ms),
+                  "%s started", c->name);
 }
 
-/* Lets a new incident begin when the resource lost what it relies on, and not when a check noticed that. */
+/* Adds a failure that only the state shows, because the engine has missed the operation or there was none. A failure that a new
+ * leader finds in a group at rest may be old. */
+static void add_shown_failure(struct incidents *t, const struct change *c, const struct resource *r,
+                              struct resource_past *past)
+{
+    const bool has_just_failed = c->kind == CHANGE_RESOURCE_STATE &&
+                                 c->old_value.number == RESOURCE_ONLINE &&
+                                 c->new_value.number == RESOURCE_FAILED;
+    const bool is_open = incident_is_open(map_get(t->latest, r->group->o.id));
+    if (past->failed_in != t->transaction &&
+        (is_open || (t->transaction != t->resumed_in && r->o.state == RESOURCE_FAILED)) &&
+        ((has_just_failed && !r->failure) ||
+         (c->actor.reason == REASON_FAILURE && past_has_new_failure(r, past))))
+        past_add_failure(t, r, past, step_of_resource(t, 0, c, STEP_FAIL, t->clock.now_ms));
+}
+
+/* The trouble began when the resource lost what it relies on, and not when a check noticed that. */
 static void add_loss_step(struct incidents *t, struct incident *i, const struct change *c,
                           const struct resource_past *past)
 {
-    if (!past->loss || i->transaction != t->transaction)
+    if (!past->loss || i->is_down)
         return;
-    if (i->is_repeated) {
-        incident_advance(i, MAX(past->loss_ms - i->began_ms, i->duration_ms));
-        i->is_down = i->began_down;
-    } else {
-        i->began_down = !outcome_read_condition(model_group(t->model, i->object_id)).has_instances;
-        steps_begin_earlier(i, past->loss_ms);
-    }
-    steps_add(t, i, step_of_resource(t, i, c, STEP_NOTICE, past->loss_ms), "%s: %s", c->name,
-              past->loss);
+    i->has_seen_loss = true;
+    setback_note_sign(i, past->loss_ms);
+    steps_add(t, i, step_of_resource(t, i->began_ms, c, STEP_NOTICE, past->loss_ms), "%s: %s",
+              c->name, past->loss);
 }
 
 static void observe_resource_state(struct incidents *t, const struct change *c,
@@ -168,44 +115,36 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
     }
     if (i && c->old_value.number == RESOURCE_OFFLINE && r->want_online)
         begin_after_restart(t, i);
-    if (incident_is_open(i))
-        add_state_step(t, i, c, r, past);
-    tracker_set_string(t, &past->node, name_of_node(node));
+    if (tracker_is_mirror(t))
+        add_shown_failure(t, c, r, past);
+    else
+        add_own_operation(t, c, r, past);
+    if (node)
+        tracker_set_string(t, &past->node, node->o.name);
     free(TAKE_PTR(past->loss));
-    past->has_stayed_active =
-        c->old_value.number == RESOURCE_ONLINE && c->new_value.number == RESOURCE_ONLINE_PENDING;
     past->changed_ms = t->clock.now_ms;
     past->transaction = t->transaction;
 }
 
-static void observe_resource_role(struct incidents *t, const struct change *c,
-                                  const struct resource *r, const struct resource_past *past)
+static void observe_demotion(struct incidents *t, const struct change *c, const struct resource *r)
 {
-    struct incident *i = r->is_promoted ? map_get(t->latest, r->group->o.id)
-                                        : begin_group_incident(t, r->group, c->node_id);
-    if (!incident_is_open(i))
-        return;
-    const int64_t began_ms = past->transaction == t->transaction ? past->step_began_ms
-                             : past->has_stayed_active           ? past->changed_ms
-                                                                 : t->clock.now_ms;
-    const struct incident_step step = step_of_resource(
-        t, i, c, r->is_promoted ? STEP_PROMOTE : STEP_DEMOTE, MAX(began_ms, i->began_ms));
+    struct incident *i = begin_group_incident(t, r->group, c->node_id);
     /* If one report has the whole switch, the model already shows the next promoted instance. */
-    if (!r->is_promoted && (!i->promoted_from || (i->transaction == t->transaction && i->id == 0)))
-        tracker_set_string(t, &i->promoted_from, step.node);
-    steps_add(t, i, step, r->is_promoted ? "%s was promoted" : "%s is no longer promoted", c->name);
+    if (i && (!i->promoted_from || (i->transaction == t->transaction && i->id == 0)))
+        tracker_set_string(t, &i->promoted_from, name_of_node(model_node(t->model, c->node_id)));
 }
 
 /* A new detail of a pending resource says that it no longer waits. That of an online one may be a loss. */
 static void observe_resource_detail(struct incidents *t, const struct change *c,
                                     const struct resource *r, struct resource_past *past)
 {
-    struct incident *i = map_get(t->latest, r->group->o.id);
+    const struct incident *i = map_get(t->latest, r->group->o.id);
     /* After a failed stop the resource is pending until its node is fenced. Pacemaker dates failures in whole seconds. */
-    if (incident_is_open(i) && r->o.state == RESOURCE_OFFLINE_PENDING && r->failure &&
-        r->failure_time_ns > i->began_ns - NS_PER_S && !is_failure_recorded(r, past))
-        add_failure_step(t, i, r, past,
-                         step_of_resource(t, i, c, STEP_FAIL, MAX(past->changed_ms, i->began_ms)));
+    if (incident_is_open(i) && r->o.state != RESOURCE_ONLINE && past->failed_in != t->transaction &&
+        r->failure_time_ns > i->began_ns - NS_PER_S && past_has_new_failure(r, past) &&
+        (tracker_is_mirror(t) || r->o.state == RESOURCE_OFFLINE_PENDING))
+        past_add_failure(t, r, past,
+                         step_of_resource(t, 0, c, STEP_FAIL, MAX(past->changed_ms, i->began_ms)));
     if (r->o.state != RESOURCE_ONLINE) {
         if (r->o.state != RESOURCE_FAILED)
             past->changed_ms = t->clock.now_ms;
@@ -220,13 +159,13 @@ static void observe_resource(struct incidents *t, const struct change *c)
 {
     const struct resource *r =
         (const struct resource *)model_object(t->model, OBJECT_RESOURCE, c->object_id);
-    struct resource_past *past = r && !is_fence_device(r) ? past_of_resource(t, r->o.id) : NULL;
+    struct resource_past *past = past_is_followed(r) ? past_of_resource(t, r->o.id) : NULL;
     if (!past)
-        resource_past_free(map_remove(t->resources, c->object_id));
+        past_forget(t, c->object_id);
     else if (c->kind == CHANGE_RESOURCE_STATE)
         observe_resource_state(t, c, r, past);
-    else if (c->kind == CHANGE_RESOURCE_ROLE)
-        observe_resource_role(t, c, r, past);
+    else if (c->kind == CHANGE_RESOURCE_ROLE && !r->is_promoted)
+        observe_demotion(t, c, r);
     else if (c->kind == CHANGE_RESOURCE_COMMON_PROPERTY)
         observe_resource_detail(t, c, r, past);
 }
@@ -239,7 +178,7 @@ static bool has_moved_unseen(const struct incidents *t, const struct group *g)
     for (size_t k = 0; k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
         const struct resource_past *past = map_get(t->resources, r->o.id);
-        if (r->o.state == RESOURCE_ONLINE && !is_fence_device(r) &&
+        if (r->o.state == RESOURCE_ONLINE && past_is_followed(r) &&
             !(past && past->transaction == t->transaction))
             return true;
     }
@@ -268,12 +207,52 @@ static void observe_owner(struct incidents *t, const struct change *c)
         tracker_set_string(t, &i->from, name_of_node(model_node(t->model, from)));
 }
 
+/* After a gap in which all nodes were off, Pacemaker no longer knows the instances that a clone had. */
+static void observe_group_state(struct incidents *t, const struct change *c)
+{
+    const struct group *g = model_group(t->model, c->object_id);
+    if (g && t->transaction == t->resumed_in && tracker_is_mirror(t) && g->resources.count == 0 &&
+        g->want_online && c->old_value.number != GROUP_OFFLINE && g->o.state == GROUP_OFFLINE)
+        begin_group_incident(t, g, NULL);
+}
+
+/* Returns whether a resource of the group was being started, stopped or promoted on the node. */
+static bool was_busy_on(const struct incidents *t, const struct group *g, const char *node)
+{
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const struct resource_past *past = map_get(t->resources, r->o.id);
+        if (past && is_same_text(past->node, node) &&
+            (r->o.state == RESOURCE_ONLINE_PENDING || r->o.state == RESOURCE_OFFLINE_PENDING))
+            return true;
+    }
+    return false;
+}
+
+/* What was online on the node changes its state, but what was under way there may only take longer. */
+static void note_work_on_node(struct incidents *t, const struct object *node)
+{
+    const struct map *groups = model_objects(t->model, OBJECT_GROUP);
+    for (struct map_entry *e = map_first(groups); e; e = map_next(groups, e)) {
+        const struct group *g = e->value;
+        struct incident *i = map_get(t->latest, g->o.id);
+        if (incident_is_open(i) && i->transaction == t->transaction)
+            continue;
+        const bool was_busy = was_busy_on(t, g, node->name);
+        if (incident_is_open(i) && (was_busy || (i->is_down && (is_same_text(i->from, node->name) ||
+                                                                steps_name_node(i, node->name)))))
+            setback_note_node(t, i, node);
+        else if (was_busy && (i = begin_group_incident(t, g, NULL)))
+            tracker_set_string(t, &i->lost_node_id, node->id);
+    }
+}
+
 /* On a single machine the node is down whenever the service is, which is no outage. */
 static void observe_node_state(struct incidents *t, const struct change *c)
 {
     const struct object *o = model_object(t->model, OBJECT_NODE, c->object_id);
     const bool was_up = c->old_value.number == NODE_UP || c->old_value.number == NODE_PAUSED;
-    if (o && was_up && c->new_value.number == NODE_DOWN && model_cluster(t->model)->is_mirror)
+    if (o && was_up && c->new_value.number == NODE_DOWN && tracker_is_mirror(t))
         begin_incident(t, o);
 }
 
@@ -302,6 +281,8 @@ static void observe_change(struct incidents *t, const struct change *c)
         observe_resource(t, c);
     else if (c->kind == CHANGE_GROUP_OWNER_NODE)
         observe_owner(t, c);
+    else if (c->kind == CHANGE_GROUP_STATE)
+        observe_group_state(t, c);
     else if (c->kind == CHANGE_NODE_STATE)
         observe_node_state(t, c);
     if (c->kind == CHANGE_GROUP_STATE || c->kind == CHANGE_GROUP_OWNER_NODE)
@@ -317,8 +298,23 @@ void incidents_observe(struct incidents *t, const struct buffer *changes)
     struct change c;
     if (!t->resumed_in)
         return;
+    operation_look_ahead(t);
     for (size_t at = 0; at < changes->size; at += change_size(changes->data + at))
         if (concerns_incidents(change_peek_kind(changes->data + at)) &&
             change_decode(changes->data + at, changes->size - at, &c) == 0)
             observe_change(t, &c);
+    operation_add_steps(t);
+    /* The list grows meanwhile. */
+    for (size_t k = 0; k < t->changed.count; k++) {
+        const struct incident *i = t->changed.items[k];
+        if (i->is_outage && i->transaction == t->transaction && tracker_object(t, i))
+            note_work_on_node(t, tracker_object(t, i));
+    }
+    for (size_t k = 0; k < t->changed.count; k++) {
+        struct incident *i = t->changed.items[k];
+        if (!i->is_outage && incident_is_open(i))
+            setback_review(t, i);
+        if (i->id > 0)
+            steps_trim(i);
+    }
 }

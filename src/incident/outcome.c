@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/clock.h"
 #include "incident/internal.h"
 
 /* Decides from the model whether an incident has ended, and how. */
@@ -10,6 +11,7 @@ struct group_condition outcome_read_condition(const struct group *g)
         const struct resource *r = g->resources.items[k];
         const bool is_online = r->o.state == RESOURCE_ONLINE;
         c.has_instances |= r->is_instance;
+        c.is_promotable |= r->is_promotable;
         c.has_online |= is_online;
         c.is_as_wanted &= is_online || (r->o.state == RESOURCE_OFFLINE && !r->want_online);
         c.is_all_wanted &= r->want_online;
@@ -21,17 +23,28 @@ struct group_condition outcome_read_condition(const struct group *g)
     return c;
 }
 
-/* A clone serves its clients as long as one instance runs, or the promoted one if it has had one. */
+/* A clone serves its clients as long as one instance runs, or the promoted one if it is to have one. */
 static bool is_group_down(const struct incident *i, const struct group_condition *c)
 {
-    return !c->has_instances || !c->has_online || (i->promoted_from && !c->promoted);
+    return !c->has_instances || !c->has_online ||
+           ((i->promoted_from || c->is_promotable) && !c->promoted);
 }
 
-/* Pacemaker restarts a resource by asking for it to be offline for a moment. */
+bool outcome_is_interrupted(const struct incident *i, const struct group *g)
+{
+    const struct group_condition c = outcome_read_condition(g);
+    const char *primary = i->primary ? i->primary : i->promoted_from;
+    return is_group_down(i, &c) ||
+           (primary && c.promoted && !is_same_text(primary, c.promoted->o.name));
+}
+
+/* To restart a resource, or to let a failed one try again, ClusPort asks Pacemaker for it to be offline for a moment. */
 static bool is_being_restarted(const struct incidents *t, const struct group *g)
 {
     const struct known_request *q = request_recent(t, g->o.id);
-    return q && q->kind == COMMAND_RESTART_RESOURCE && q->ended_ms == INT64_MAX;
+    return q && q->ended_ms == INT64_MAX &&
+           (q->kind == COMMAND_RESTART_RESOURCE || q->kind == COMMAND_ONLINE_GROUP ||
+            q->kind == COMMAND_ONLINE_RESOURCE);
 }
 
 /* Returns whether a resource that is offline has stopped during the incident. One that was offline before does not keep its group
@@ -48,24 +61,53 @@ static bool has_lost_resource(const struct incidents *t, const struct incident *
     return false;
 }
 
+/* Returns whether a clone serves, and lacks only instances that had failed before the incident. */
+static bool is_as_before(const struct incident *i, const struct group *g,
+                         const struct group_condition *c)
+{
+    bool has_failed = false;
+    if (g->o.state == GROUP_PENDING || is_group_down(i, c))
+        return false;
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        if (r->o.state == RESOURCE_ONLINE || r->o.state == RESOURCE_OFFLINE)
+            continue;
+        if (r->o.state != RESOURCE_FAILED || r->o.state_ns > i->began_ns - NS_PER_S)
+            return false;
+        has_failed = true;
+    }
+    return has_failed;
+}
+
+static enum incident_outcome outcome_of_recovery(const struct incidents *t,
+                                                 const struct incident *i, const struct group *g,
+                                                 const struct group_condition *c)
+{
+    if (i->promoted_from && c->promoted && strcmp(i->promoted_from, c->promoted->o.name) != 0)
+        return OUTCOME_PROMOTED;
+    if (!c->has_instances && i->from && g->owner && strcmp(i->from, g->owner->o.name) != 0)
+        return OUTCOME_MOVED;
+    return (i->downtime_ms > 0 && !tracker_is_mirror(t)) || steps_last_end(i, STEP_START) >= 0 ||
+                   steps_last_end(i, STEP_PROMOTE) >= 0
+               ? OUTCOME_RESTARTED
+               : OUTCOME_RECOVERED;
+}
+
 static enum incident_outcome outcome_of_group(const struct incidents *t, const struct incident *i,
                                               const struct group *g,
                                               const struct group_condition *c)
 {
-    if (g->o.state != GROUP_ONLINE) {
+    /* A clone has no resources until Pacemaker has started an instance. */
+    if (g->resources.count == 0 && g->o.state != GROUP_ONLINE && g->want_online &&
+        tracker_is_mirror(t))
+        return OUTCOME_ONGOING;
+    if (g->o.state != GROUP_ONLINE && !is_as_before(i, g, c)) {
         if (!c->is_as_wanted || c->is_all_wanted || is_being_restarted(t, g))
             return OUTCOME_ONGOING;
         if (!c->has_online || has_lost_resource(t, i, g))
             return OUTCOME_OFFLINE;
     }
-    if (i->promoted_from && c->promoted && strcmp(i->promoted_from, c->promoted->o.name) != 0)
-        return OUTCOME_PROMOTED;
-    if (!c->has_instances && i->from && g->owner && strcmp(i->from, g->owner->o.name) != 0)
-        return OUTCOME_MOVED;
-    return i->downtime_ms > 0 || steps_last_end(i, STEP_START) >= 0 ||
-                   steps_last_end(i, STEP_PROMOTE) >= 0
-               ? OUTCOME_RESTARTED
-               : OUTCOME_RECOVERED;
+    return outcome_of_recovery(t, i, g, c);
 }
 
 bool outcome_is_reached(const struct incidents *t, const struct incident *i)
@@ -78,19 +120,65 @@ bool outcome_is_reached(const struct incidents *t, const struct incident *i)
     return outcome_of_group(t, i, g, &c) != OUTCOME_ONGOING;
 }
 
+static void name_nodes(struct incidents *t, struct incident *i, const struct group *g,
+                       const struct group_condition *c)
+{
+    if (i->outcome == OUTCOME_PROMOTED) {
+        tracker_set_string(t, &i->from, i->promoted_from);
+        tracker_set_string(t, &i->to, c->promoted->o.name);
+    } else if (incident_has_recovered(i)) {
+        tracker_set_string(t, &i->to, c->has_instances ? NULL : name_of_node(g->owner));
+    }
+}
+
+void outcome_rename(struct incidents *t, struct incident *i)
+{
+    const struct group *g = model_group(t->model, i->object_id);
+    if (!g || !incident_has_recovered(i))
+        return;
+    const struct group_condition c = outcome_read_condition(g);
+    i->outcome = outcome_of_recovery(t, i, g, &c);
+    name_nodes(t, i, g, &c);
+}
+
+/* The group has come back before a new leader saw it: with the last start that was seen, or at some time without a record. */
+static void date_unseen_return(struct incident *i)
+{
+    const int64_t started_ms = MAX(steps_last_end(i, STEP_START), steps_last_end(i, STEP_PROMOTE));
+    if (started_ms < i->duration_ms - i->unseen_ms)
+        i->downtime_ms = MAX(i->downtime_ms - i->unseen_ms, 0);
+    else if (incident_is_open(i))
+        incident_add_downtime(i, MIN(started_ms - i->duration_ms, 0));
+    else
+        steps_end_earlier(i, started_ms, true);
+}
+
+/* Returns whether Pacemaker only did not know the state for a while, as when a node's controller has crashed. */
+static bool was_only_unknown(const struct incidents *t, const struct incident *i)
+{
+    for (size_t k = 0; k < i->step_count; k++)
+        if (i->steps[k].kind != STEP_NOTICE && i->steps[k].kind != STEP_WAIT &&
+            i->steps[k].kind != STEP_GAP)
+            return false;
+    return i->outcome == OUTCOME_RECOVERED && !i->has_gap && tracker_is_mirror(t);
+}
+
 static void update_group_outcome(struct incidents *t, struct incident *i, const struct group *g)
 {
     const struct group_condition c = outcome_read_condition(g);
+    const bool was_down = i->is_down;
     i->outcome = outcome_of_group(t, i, g, &c);
-    i->is_down = is_group_down(i, &c);
-    if (i->transaction == t->transaction && !i->is_repeated)
-        i->began_down = i->is_down || i->outcome == OUTCOME_PROMOTED;
-    if (i->outcome == OUTCOME_PROMOTED) {
-        tracker_set_string(t, &i->from, i->promoted_from);
-        tracker_set_string(t, &i->to, c.promoted->o.name);
-    } else if (incident_has_recovered(i) && !c.has_instances) {
-        tracker_set_string(t, &i->to, name_of_node(g->owner));
+    i->is_down = is_group_down(i, &c) && incident_is_open(i);
+    if (was_down && !i->is_down && i->unseen_ms > 0)
+        date_unseen_return(i);
+    i->unseen_ms = 0;
+    if (was_only_unknown(t, i) && !i->setback.is_pending) {
+        i->downtime_ms = 0;
+        i->began_down = false;
     }
+    if (c.promoted)
+        tracker_set_string(t, &i->primary, c.promoted->o.name);
+    name_nodes(t, i, g, &c);
     /* Only a failure after the end continues the incident. */
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
     if (r && !incident_is_open(i))

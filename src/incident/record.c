@@ -13,8 +13,9 @@ static const char *const cause_names[] = {
     "unknown",     "request",       "resource-failed", "node-lost", "fenced",     "standby",
     "quorum-lost", "configuration", "attribute",       "time",      "dependency", "rebalance",
     NULL};
-static const char *const outcome_names[] = {"ongoing",  "moved",   "restarted", "recovered",
-                                            "promoted", "offline", "deleted",   NULL};
+static const char *const outcome_names[] = {"ongoing",   "moved",      "restarted",
+                                            "recovered", "promoted",   "offline",
+                                            "deleted",   "superseded", NULL};
 static const char *const step_names[] = {"wait",  "request", "notice", "fence", "fail", "stop",
                                          "start", "promote", "demote", "gap",   NULL};
 
@@ -43,6 +44,7 @@ struct record_field {
 static const struct record_field public_fields[] = {
     {FIELD("duration_ms", NUMBER, duration_ms)},
     {FIELD("downtime_ms", NUMBER, downtime_ms), .event = IN_ENDED},
+    {FIELD("max_downtime_ms", NUMBER, max_downtime_ms), .event = IN_ENDED},
     {FIELD("planned", FLAG, is_planned), .event = IN_BOTH_EVENTS},
     {FIELD("cause", NAME, cause), .event = IN_BOTH_EVENTS, .names = cause_names},
     {FIELD("summary", STRING, summary), .event = IN_BOTH_EVENTS},
@@ -54,6 +56,7 @@ static const struct record_field public_fields[] = {
     {FIELD("count", NUMBER, count), .event = IN_BOTH_EVENTS},
     {FIELD("cause_id", ID, cause_id), .event = IN_BOTH_EVENTS},
     {FIELD("caused_by", ID, caused_by)},
+    {FIELD("supersedes", ID, supersedes), .event = IN_BOTH_EVENTS},
     {FIELD("has_gap", FLAG, has_gap)},
     {FIELD("advice", STRING, advice)},
     {FIELD("steps_left_out", NUMBER, steps_left_out)},
@@ -78,6 +81,21 @@ static const struct record_field note_fields[] = {
     {FIELD("failure_ns", TIME, failure_ns)},
     {FIELD("other_group_id", STRING, other_group_id)},
     {FIELD("promoted_from", STRING, promoted_from)},
+    {FIELD("primary", STRING, primary)},
+    {FIELD("unnoticed", FLAG, is_unnoticed)},
+    {FIELD("gap_ms", NUMBER, gap_ms)},
+    {0},
+};
+static const struct record_field setback_fields[] = {
+    {FIELD("setback", FLAG, setback.is_pending)},
+    {FIELD("setback_was_down", FLAG, setback.was_down)},
+    {FIELD("setback_takes_down", FLAG, setback.takes_down)},
+    {FIELD("setback_offset_ms", NUMBER, setback.offset_ms)},
+    {FIELD("setback_downtime_ms", NUMBER, setback.downtime_ms)},
+    {FIELD("setback_max_downtime_ms", NUMBER, setback.max_downtime_ms)},
+    {FIELD("setback_resource_id", STRING, setback.resource_id)},
+    {FIELD("setback_node_id", STRING, setback.node_id)},
+    {FIELD("setback_from", STRING, setback.from)},
     {0},
 };
 #undef FIELD
@@ -134,9 +152,11 @@ void incident_free(struct incident *i)
         return;
     free_record_strings(public_fields, i);
     free_record_strings(note_fields, i);
+    free_record_strings(setback_fields, i);
     for (size_t k = 0; k < i->step_count; k++)
         incident_step_fini(&i->steps[k]);
     free(i->steps);
+    free(i->lost_node_id);
     free(i->note);
     free(i);
 }
@@ -161,10 +181,16 @@ int64_t incident_offset(const struct incident *i, const struct incident_clock *c
     return MIN(MAX(offset, i->duration_ms), LONGEST_MS);
 }
 
+void incident_add_downtime(struct incident *i, int64_t ms)
+{
+    i->downtime_ms = MAX(i->downtime_ms + ms, 0);
+    i->max_downtime_ms = MAX(i->max_downtime_ms + ms, i->downtime_ms);
+}
+
 void incident_advance(struct incident *i, int64_t offset_ms)
 {
     if (i->is_down)
-        i->downtime_ms += offset_ms - i->duration_ms;
+        incident_add_downtime(i, offset_ms - i->duration_ms);
     i->duration_ms = offset_ms;
 }
 
@@ -234,6 +260,8 @@ int incident_encode_note(const struct incident *i, struct buffer *out)
 {
     buffer_append(out, "{", 1);
     put_record_fields(out, note_fields, i);
+    if (i->setback.is_pending)
+        put_record_fields(out, setback_fields, i);
     return finish_record(i, out);
 }
 
@@ -273,8 +301,12 @@ int incident_decode_note(const char *text, struct incident **ret)
         r = read_record_fields(public_fields, json, i);
     if (r == 0)
         r = read_record_fields(note_fields, json, i);
+    if (r == 0)
+        r = read_record_fields(setback_fields, json, i);
     if (r < 0)
         return r;
+    i->max_downtime_ms = MAX(i->max_downtime_ms, i->downtime_ms); /* 1.0.0 has only one bound */
+    i->earliest_ms = INT64_MIN;
     const json_t *steps = json_object_get(json, "steps");
     if (!i->name || !i->object_id || !i->clock || json_array_size(steps) > INCIDENT_MAX_STEPS)
         return -EBADMSG;

@@ -20,6 +20,7 @@ enum incident_outcome {
     OUTCOME_PROMOTED,
     OUTCOME_OFFLINE,
     OUTCOME_DELETED,
+    OUTCOME_SUPERSEDED,
 };
 
 struct incident_step {
@@ -29,17 +30,27 @@ struct incident_step {
     bool is_estimated;
 };
 
+/* A turn for the worse whose cause is awaited: see setback.c. The times are those of the incident at that moment. */
+struct setback {
+    bool is_pending, was_down, takes_down;
+    int64_t offset_ms, downtime_ms, max_downtime_ms;
+    char *resource_id, *node_id; /* the resource that has failed, or the node that went down */
+    char *from;                  /* name of the node that served, unless the group was down */
+    uint64_t transaction;        /* this and `report` are not stored */
+    int64_t report;
+};
+
 /* Strings that do not apply are NULL. An offset is a time since the beginning. */
 struct incident {
     int64_t id; /* 0 until the cause is known */
     bool is_outage;
     char *name, *object_id; /* the group or node */
     int64_t began_ns;
-    int64_t duration_ms, downtime_ms; /* both count up to the last update */
-    unsigned cause, outcome;          /* an enum incident_cause, and an enum incident_outcome */
+    int64_t duration_ms, downtime_ms, max_downtime_ms; /* these count up to the last update */
+    unsigned cause, outcome; /* an enum incident_cause, and an enum incident_outcome */
     bool is_planned, has_gap;
     char *summary, *from, *to, *by, *reason, *advice;
-    int64_t count, cause_id, caused_by, steps_left_out;
+    int64_t count, cause_id, caused_by, supersedes, steps_left_out;
     struct incident_step *steps; /* in the order of their offsets */
     size_t step_count;
 
@@ -54,16 +65,27 @@ struct incident {
     int64_t failure_ns;   /* time of its last failure that was counted */
     char *other_group_id; /* the group on which it depends */
     char *promoted_from;  /* name of the node that had the promoted instance */
+    char *primary;        /* the same for the last one that had it */
+    bool is_unnoticed;    /* the group went down, maybe before the first sign of it */
+    int64_t gap_ms;       /* length of the time without a record in which it began, or 0 */
+    struct setback setback;
 
     /* These fields are not stored. */
     uint64_t question; /* 0 until the engine has been asked */
     int64_t asked_ms;
     uint64_t transaction; /* the transaction in which it began, or began again */
-    char *note;           /* key of its note, or NULL if it has none */
-    bool may_restart;     /* see struct cause_fact */
-    bool has_ended;       /* incident.ended has been sent */
-    bool is_row_outdated; /* what the index has of it has changed */
-    bool is_replaced;     /* a newer incident of its object has begun */
+    int64_t report;       /* see struct incident_question */
+    int64_t earliest_ms;  /* it has not begun before this time, which its predecessor has */
+    int64_t unseen_ms;    /* a new leader has not seen this much of its end */
+    int64_t sign_ms;      /* with `has_sign`, the first sign of what this transaction shows */
+    bool has_sign, has_seen_loss;
+    bool began_by_failure; /* nothing that was online has changed its state */
+    char *lost_node_id;    /* the same, for the loss of this node */
+    char *note;            /* key of its note, or NULL if it has none */
+    bool may_restart;      /* see struct cause_fact */
+    bool has_ended;        /* incident.ended has been sent */
+    bool is_row_outdated;  /* what the index has of it has changed */
+    bool is_replaced;      /* a newer incident of its object has begun */
 };
 
 void incident_free(struct incident *i); /* accepts NULL */
@@ -82,6 +104,8 @@ static inline int64_t incident_end_ns(const struct incident *i)
 /* Returns the offset of the present time. Only if the incident began on another clock, the wall clock decides. */
 int64_t incident_offset(const struct incident *i, const struct incident_clock *clock,
                         int64_t now_ns);
+/* Changes both bounds. `ms` may be negative. */
+void incident_add_downtime(struct incident *i, int64_t ms);
 /* Lets the durations count up to an offset. */
 void incident_advance(struct incident *i, int64_t offset_ms);
 

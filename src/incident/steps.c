@@ -8,6 +8,7 @@
 
 #define LONGEST_STRING 4000 /* in bytes; the longest reason of a request fits */
 #define LONGEST_STEP 400
+#define REPORT_MS 1000 /* the usual time from an operation's end to its report is far shorter */
 
 /* Returns the length of the longest beginning of s that has whole characters and at most `max` bytes. */
 static size_t length_within(const char *s, size_t max)
@@ -92,14 +93,27 @@ int64_t steps_last_end(const struct incident *i, enum step_kind kind)
     return end;
 }
 
+bool steps_name_node(const struct incident *i, const char *node)
+{
+    for (size_t k = 0; k < i->step_count; k++)
+        if (is_same_text(i->steps[k].node, node))
+            return true;
+    return false;
+}
+
 void steps_begin_earlier(struct incident *i, int64_t began_ms)
 {
-    const int64_t by_ms = MAX(i->began_ms - began_ms, 0);
+    const int64_t by_ms = MAX(i->began_ms - MAX(began_ms, i->earliest_ms), 0);
     i->began_ms -= by_ms;
     i->began_ns -= by_ms * NS_PER_MS;
     i->duration_ms += by_ms;
     if (i->began_down)
-        i->downtime_ms += by_ms;
+        incident_add_downtime(i, by_ms);
+    if (i->setback.is_pending) {
+        i->setback.offset_ms += by_ms;
+        i->setback.downtime_ms += i->began_down ? by_ms : 0;
+        i->setback.max_downtime_ms += i->began_down ? by_ms : 0;
+    }
     for (size_t k = 0; k < i->step_count; k++)
         i->steps[k].offset_ms += by_ms;
 }
@@ -109,10 +123,28 @@ void steps_end_earlier(struct incident *i, int64_t offset_ms, bool was_down)
     const int64_t by_ms = MAX(i->duration_ms - offset_ms, 0);
     i->duration_ms -= by_ms;
     if (was_down)
-        i->downtime_ms = MAX(i->downtime_ms - by_ms, 0);
+        incident_add_downtime(i, -by_ms);
     for (struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++) {
         s->offset_ms = MIN(s->offset_ms, i->duration_ms);
         s->duration_ms = MIN(s->duration_ms, i->duration_ms - s->offset_ms);
+    }
+}
+
+void steps_keep_side(struct incident *i, int64_t offset_ms, bool is_later)
+{
+    i->has_gap = false;
+    for (size_t k = i->step_count; k > 0; k--) {
+        struct incident_step *s = &i->steps[k - 1];
+        const int64_t end_ms = s->offset_ms + s->duration_ms;
+        /* A failure is reported a moment after its end. */
+        const bool belongs_later =
+            s->kind != STEP_REQUEST && end_ms >= offset_ms - (s->kind == STEP_FAIL ? REPORT_MS : 0);
+        if (belongs_later != is_later) {
+            remove_step(i, k - 1);
+            continue;
+        }
+        s->offset_ms -= is_later ? offset_ms : 0;
+        i->has_gap = i->has_gap || s->kind == STEP_GAP;
     }
 }
 
@@ -125,8 +157,9 @@ void steps_trim(struct incident *i)
         const int64_t end_ms = s->offset_ms + s->duration_ms;
         s->offset_ms = 0;
         s->duration_ms = MAX(end_ms, 0);
-        /* A new leader hears of earlier fencings too. */
-        if (end_ms < 0 && s->kind == STEP_FENCE)
+        /* A new leader hears of earlier fencings and starts too. */
+        if ((end_ms < 0 && s->kind == STEP_FENCE) ||
+            (end_ms < -REPORT_MS && (s->kind == STEP_START || s->kind == STEP_PROMOTE)))
             remove_step(i, k - 1);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "base/clock.h"
 #include "base/text.h"
@@ -8,18 +9,24 @@
 #include "incident/internal.h"
 
 #define ANSWER_MS 30000 /* the longest wait for a cause */
+#define NOTABLE_MS 1000 /* a sentence names both bounds of the downtime if they differ this much */
 
 /* ---- events, rows and notes ---- */
 
 static char *describe_end(const struct incident *i)
 {
-    const char *how = i->outcome == OUTCOME_OFFLINE    ? "offline as requested"
+    char most[40] = "";
+    if (i->max_downtime_ms >= i->downtime_ms + NOTABLE_MS)
+        snprintf(most, sizeof(most), " to %" PRId64 ".%" PRId64, i->max_downtime_ms / 1000,
+                 i->max_downtime_ms % 1000 / 100);
+    const char *how = i->outcome == OUTCOME_SUPERSEDED ? "superseded by a new incident"
+                      : i->outcome == OUTCOME_OFFLINE  ? "offline as requested"
                       : i->outcome == OUTCOME_DELETED  ? "deleted"
                       : i->outcome == OUTCOME_PROMOTED ? "promoted"
                                                        : "online";
-    return text_format("%s%s%s after %" PRId64 ".%" PRId64 " s of downtime: %s", how,
+    return text_format("%s%s%s after %" PRId64 ".%" PRId64 "%s s of downtime: %s", how,
                        i->to ? " on " : "", i->to ? i->to : "", i->downtime_ms / 1000,
-                       i->downtime_ms % 1000 / 100, i->summary);
+                       i->downtime_ms % 1000 / 100, most, i->summary);
 }
 
 static void record_incident_event(struct incidents *t, const struct incident *i,
@@ -77,7 +84,8 @@ static void commit_incident(struct incidents *t, struct incident *i)
 {
     const bool was_open = incident_is_open(i);
     outcome_update(t, i);
-    const bool begins = !i->is_announced && !i->needs_cause && !i->has_ended;
+    const bool has_cause = i->id > 0 && (!i->needs_cause || i->setback.is_pending);
+    const bool begins = !i->is_announced && has_cause && !i->has_ended;
     if (begins) {
         i->is_announced = true;
         record_incident_event(t, i, CHANGE_INCIDENT_BEGAN);
@@ -104,10 +112,11 @@ static void take_due_incidents(struct incidents *t)
         const int64_t deadline_ms = incident_deadline(i);
         if (deadline_ms > t->clock.now_ms)
             t->deadline_ms = MIN(t->deadline_ms, deadline_ms);
-        else if (i->needs_cause && i->question)
-            cause_take(t, i, &(struct cause_fact){.cause = CAUSE_UNKNOWN});
         else
             tracker_touch(t, i);
+        /* An engine that does not answer is not asked about the setback either. */
+        for (bool is_due = deadline_ms <= t->clock.now_ms && i->question; is_due && i->needs_cause;)
+            cause_take(t, i, &(struct cause_fact){.cause = CAUSE_UNKNOWN});
     }
 }
 
@@ -126,9 +135,14 @@ void incidents_commit(struct incidents *t)
         return;
     if (t->clock.now_ms >= t->deadline_ms)
         take_due_incidents(t);
+    /* An incident ends before the one that supersedes it begins. */
+    for (size_t k = 0; k < t->changed.count; k++)
+        if (((struct incident *)t->changed.items[k])->outcome == OUTCOME_SUPERSEDED)
+            commit_incident(t, t->changed.items[k]);
     for (size_t k = 0; k < t->changed.count; k++) {
         struct incident *i = t->changed.items[k];
-        commit_incident(t, i);
+        if (i->outcome != OUTCOME_SUPERSEDED)
+            commit_incident(t, i);
         if (i->has_ended && !i->is_replaced && !tracker_object(t, i)) {
             map_remove(t->latest, i->object_id);
             i->is_replaced = true;
@@ -147,6 +161,11 @@ int64_t incidents_deadline(const struct incidents *t)
 void incidents_set_time(struct incidents *t, int64_t now_ms)
 {
     t->clock.now_ms = now_ms;
+}
+
+void incidents_set_report(struct incidents *t, int64_t number)
+{
+    t->report = number;
 }
 
 void incidents_review(struct incidents *t)
@@ -177,19 +196,24 @@ static void end_unseen(struct incidents *t, struct incident *i, int64_t offset_m
         steps_end_earlier(i, MAX(i->duration_ms - ago_ms, offset_ms), was_down);
 }
 
-static void resume_incident(struct incidents *t, struct incident *i, int64_t gap_began_ns)
+static void resume_incident(struct incidents *t, struct incident *i)
 {
     const int64_t now_ns = model_time(t->model), seen_ms = i->duration_ms;
     const int64_t offset_ms = incident_offset(i, &t->clock, now_ns);
     i->began_ms = t->clock.now_ms - offset_ms;
     tracker_set_string(t, &i->clock, t->clock.name);
+    i->question = 0;
+    i->report = i->setback.report = 0;
     tracker_touch(t, i);
     if (!incident_is_open(i))
         return;
     end_unseen(t, i, seen_ms);
-    if (gap_began_ns == 0)
+    const int64_t from_ms = MAX(offset_ms - (t->gap_ms > 0 ? t->gap_ms : ELECTION_MS), seen_ms);
+    i->unseen_ms = offset_ms - from_ms;
+    if (t->gap_ms == 0)
         return;
-    const int64_t from_ms = MAX(offset_ms - (now_ns - gap_began_ns) / NS_PER_MS, seen_ms);
+    if (!i->is_down && incident_is_open(i))
+        i->max_downtime_ms += i->unseen_ms;
     i->has_gap = true;
     steps_add(t, i,
               (struct incident_step){.kind = STEP_GAP,
@@ -198,27 +222,34 @@ static void resume_incident(struct incidents *t, struct incident *i, int64_t gap
               "there is no record of this time");
 }
 
-static void repeat_questions(struct incidents *t)
+/* A leader may have been gone for a while when the others notice that. */
+static int64_t estimate_last_record(const struct incidents *t, int64_t noticed_ns)
 {
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
-        struct incident *i = e->value;
-        i->question = 0;
-        if (i->needs_cause)
-            tracker_touch(t, i);
-    }
+    return MIN(MAX(t->last_change_ns, noticed_ns - ELECTION_MS * NS_PER_MS), noticed_ns);
 }
 
-void incidents_resume(struct incidents *t, int64_t recorded_until_ns)
+void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms)
 {
-    if (t->resumed_in) {
-        repeat_questions(t);
-        return;
-    }
-    const int64_t gap_began_ns = ledger_add_gap(t, recorded_until_ns);
+    const int64_t gap_began_ns =
+        ledger_add_gap(t, t->resumed_in ? INT64_MAX : recorded_until_ns, MAX(seen_ms, 0));
+    const int64_t gap_ns = model_time(t->model) - estimate_last_record(t, gap_began_ns);
+    if (!t->resumed_in)
+        past_inherit(t);
     t->resumed_in = t->transaction;
-    t->resumed_after_gap = gap_began_ns > 0;
+    t->gap_ms = gap_began_ns > 0 ? MAX(limit_time(gap_ns / NS_PER_MS), 1) : 0;
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
-        resume_incident(t, e->value, gap_began_ns);
+        resume_incident(t, e->value);
+}
+
+void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)
+{
+    const int64_t now_ns = model_time(t->model);
+    if (t->resumed_in)
+        t->last_change_ns = now_ns;
+    ledger_mark_blind(t->ledger, estimate_last_record(t, recorded_until_ns > 0 && !t->resumed_in
+                                                             ? MIN(recorded_until_ns, now_ns)
+                                                             : t->last_change_ns));
+    ledger_store(t);
 }
 
 /* A note that this release cannot read stays as it is. */
@@ -270,7 +301,8 @@ void incidents_destroy(struct incidents *t)
          e = map_next(t->latest, e))
         incident_free(e->value);
     map_destroy(t->latest);
-    observe_forget_resources(t);
+    operation_forget_all(t);
+    past_forget_all(t);
     request_forget_all(t);
     ledger_destroy(t->ledger);
     free(t->last_explained);

@@ -125,7 +125,8 @@ void model_record_verified(struct model *m, const struct resource *r, bool verif
 void model_record_warning(struct model *m, const char *detail);
 /* Records whether r is an instance of a clone. Such an instance has no owner while it is offline; other
  * resources have the owner of their group. */
-void model_record_instance(struct model *m, const struct resource *r, bool is_instance);
+void model_record_instance(struct model *m, const struct resource *r, bool is_instance,
+                           bool is_promotable);
 /* Records whether the instance of a promotable clone is promoted, and emits an event when that changes. */
 void model_record_role(struct model *m, const struct resource *r, bool is_promoted,
                        enum change_reason reason);

@@ -80,8 +80,10 @@ void model_record_node(struct model *m, const struct resource *r, const struct n
     object_touch(m, &((struct resource *)r)->o);
 }
 
-void model_record_instance(struct model *m, const struct resource *r, bool is_instance)
+void model_record_instance(struct model *m, const struct resource *r, bool is_instance,
+                           bool is_promotable)
 {
+    ((struct resource *)r)->is_promotable = is_promotable;
     if (r->is_instance == is_instance)
         return;
     ((struct resource *)r)->is_instance = is_instance;

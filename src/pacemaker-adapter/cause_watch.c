@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cause/inquiry.h"
+#include "pacemaker-adapter/cause/operations.h"
 #include "pacemaker-adapter/corosync_timeouts.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
@@ -15,11 +16,13 @@
 #define MAX_REPLAYS 256
 #define FENCING_MEMORY_MS 600000
 #define MAX_FENCINGS 64
+#define REPEATED_MS 60000 /* a new leader hears of the operations of this time */
 
 struct question {
     json_int_t number;
     struct disturbance *disturbance;
     int64_t deadline_ms;
+    bool is_about_failure;
 };
 
 struct past_fencing {
@@ -33,6 +36,10 @@ struct cause_watch {
     const struct cluster_snapshot *snapshot;
     struct report_output *output;
     struct recollection past;
+    struct operations *operations;
+    int64_t report_count;
+    int64_t
+        seeing_ms; /* since then this node has seen the cluster, with quorum; 0 if it does not */
     uint64_t reported; /* position in the timeline of the last state */
     bool is_after_gap; /* the CIB was read again since then */
     bool leads;
@@ -111,10 +118,35 @@ static void report_cause(const struct cause_watch *w, json_int_t question, json_
     report_output_line(w->output, answer);
 }
 
-static json_t *describe_outage_now(const struct outage *o, int64_t shown_ms)
+/* Only the monitor of its connection notices the loss of a remote node. */
+static void add_connection_monitor(const struct timeline *t, const struct outage *o, json_t *answer)
+{
+    for (uint64_t n = timeline_last(t); timeline_get(t, n); n--) {
+        const struct timeline_entry *e = timeline_get(t, n);
+        if (e->at_ms < o->began_ms - REPEATED_MS)
+            return;
+        TIMELINE_FOREACH_OPERATION(op, e)
+        {
+            if (e->at_ms > o->began_ms || !op->has_failed || op->interval_ms == 0 ||
+                strcmp(op->resource, o->node) != 0)
+                continue;
+            cause_answer_add_monitor(answer, o->node, op->interval_ms + op->duration_ms);
+            const json_t *steps = json_object_get(answer, "steps");
+            json_set_value(json_array_get(steps, json_array_size(steps) - 1), "ago_ms",
+                           json_integer(adapter_now_ms() - o->began_ms));
+            return;
+        }
+    }
+}
+
+static json_t *describe_outage_now(const struct cause_watch *w, const struct outage *o,
+                                   int64_t shown_ms)
 {
     const int64_t silence_ms = o->has_left_corosync ? corosync_estimate_silence_ms(o->had_link) : 0;
-    return outage_describe(o, silence_ms, shown_ms, adapter_now_ms());
+    json_t *answer = outage_describe(o, silence_ms, shown_ms, adapter_now_ms());
+    if (!o->has_left_corosync && cause_answer_is(answer, CAUSE_NODE_LOST))
+        add_connection_monitor(w->past.timeline, o, answer);
+    return answer;
 }
 
 static json_t *describe_unseen(void)
@@ -124,23 +156,51 @@ static json_t *describe_unseen(void)
     return answer;
 }
 
+/* Without quorum this node knows only when it has stopped its own resources. Clients that were cut off too have been without
+ * them since before it noticed. */
+static void date_loss_of_quorum(const struct timeline *t, const struct disturbance *d,
+                                json_t *answer)
+{
+    const int64_t silence_ms = corosync_estimate_silence_ms(false);
+    for (uint64_t n = d->since + 1; !d->is_of_clone && timeline_get(t, n); n++) {
+        const struct timeline_entry *e = timeline_get(t, n);
+        TIMELINE_FOREACH_OPERATION(o, e)
+        {
+            if (o->kind != TIMELINE_STOP || !g_hash_table_contains(d->members, o->resource))
+                continue;
+            json_set_value(answer, "began_ago_ms", json_integer(adapter_now_ms() - e->at_ms));
+            json_set_value(answer, "unnoticed_ms",
+                           json_integer(silence_ms + MAX(e->at_ms - d->began_ms, 0)));
+            return;
+        }
+    }
+    json_object_del(answer, "began_ago_ms");
+    json_set_value(answer, "has_gap", json_true());
+    json_set_value(answer, "unnoticed_ms", json_integer(silence_ms));
+}
+
 /* Takes the result's answer, and returns it with its times. */
-static json_t *date_answer(struct inquiry_result result, const struct disturbance *d)
+static json_t *date_answer(const struct cause_watch *w, struct inquiry_result result,
+                           const struct disturbance *d)
 {
     json_t *answer = result.answer, *step;
     size_t i;
     if (result.outage && result.outage == d->outage) {
         json_decref(answer);
-        answer = describe_outage_now(d->outage, d->began_ms);
+        answer = describe_outage_now(w, d->outage, d->began_ms);
     } else {
         const int64_t ago_ms = adapter_now_ms() - d->began_ms;
         json_set_value(answer, "began_ago_ms", json_integer(ago_ms));
         json_array_foreach(json_object_get(answer, "steps"), i, step)
             json_set_value(step, "ago_ms", json_integer(ago_ms));
     }
+    if (cause_answer_is(answer, CAUSE_QUORUM_LOST) && !result.outage)
+        date_loss_of_quorum(w->past.timeline, d, answer);
     if (json_object_get(answer, "own"))
         json_set_value(answer, "decided_ago_ms",
                        json_integer(adapter_now_ms() - result.decided_ms));
+    if (d->is_after_gap)
+        json_set_value(answer, "has_gap", json_true());
     if (d->ended_ms)
         json_set_value(answer, "ended_ago_ms", json_integer(adapter_now_ms() - d->ended_ms));
     return answer;
@@ -156,14 +216,16 @@ static void free_question(void *question)
 /* Returns false if the question waits for the scheduler. */
 static bool try_to_answer(struct cause_watch *w, const struct question *q)
 {
-    struct inquiry_result result = inquiry_explain(&w->past, &w->cache, q->disturbance);
+    struct inquiry_result result =
+        (q->is_about_failure ? inquiry_explain_failure : inquiry_explain)(&w->past, &w->cache,
+                                                                          q->disturbance);
     if (!result.answer && adapter_now_ms() < q->deadline_ms) {
         request_replay(w, result.needed, q->deadline_ms);
         return false;
     }
     if (!result.answer)
         result.answer = cause_answer_create(CAUSE_UNKNOWN, "the scheduler took too long to tell");
-    report_cause(w, q->number, date_answer(result, q->disturbance));
+    report_cause(w, q->number, date_answer(w, result, q->disturbance));
     return true;
 }
 
@@ -171,16 +233,24 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
 {
     const json_int_t number = json_integer_value(json_object_get(command, "question"));
     const struct outage *o = outages_find(w->past.outages, json_field_text(command, "node"));
-    struct disturbance *d =
-        disturbances_find(w->past.disturbances, json_field_text(command, "group"));
+    const char *group = json_field_text(command, "group");
+    const json_int_t report = json_integer_value(json_object_get(command, "state"));
+    const bool is_about_failure = json_is_true(json_object_get(command, "failure"));
+    const bool is_about_setback = json_is_true(json_object_get(command, "setback"));
+    struct disturbance *d = disturbances_find_in_report(w->past.disturbances, group, report);
+    /* A new leader sees in one report what this node has followed before. */
+    if (!d || (report == 0 && !is_about_setback))
+        d = is_about_setback ? disturbances_find_in_report(w->past.disturbances, group, 0)
+                             : disturbances_find(w->past.disturbances, group);
     if (!d) {
-        report_cause(w, number, o ? describe_outage_now(o, 0) : describe_unseen());
+        report_cause(w, number, o ? describe_outage_now(w, o, 0) : describe_unseen());
         return;
     }
     struct question *q = g_new(struct question, 1);
-    *q = (struct question){number, disturbance_ref(d), adapter_now_ms() + ANSWER_MS};
-    /* The loss of a node seldom needs the scheduler, so it waits for no other question. */
-    g_queue_push_nth(&w->questions, q, d->outage ? 0 : -1);
+    *q = (struct question){number, disturbance_ref(d), adapter_now_ms() + ANSWER_MS,
+                           is_about_failure};
+    /* A failure or the loss of a node seldom needs the scheduler, so it waits for no other question. */
+    g_queue_push_nth(&w->questions, q, d->outage || is_about_failure ? 0 : -1);
     continue_soon(w);
 }
 
@@ -300,15 +370,51 @@ void cause_watch_patch(struct cause_watch *w, const xmlNode *patch)
                        read_wall_seconds());
 }
 
-void cause_watch_report(struct cause_watch *w, const json_t *report)
+/* A report that follows a new connection is whole. */
+static void note_view(struct cause_watch *w, bool is_whole, int64_t now_ms)
 {
+    const struct external_state *external = &w->snapshot->external;
+    if (external->cluster && !external->is_quorate)
+        w->seeing_ms = 0;
+    else if (!w->seeing_ms || (is_whole && w->is_after_gap))
+        w->seeing_ms = now_ms;
+}
+
+/* Operations get a report even if they have changed no state. */
+static void add_operations(struct cause_watch *w, json_t **report, bool is_whole, int64_t now_ms)
+{
+    const int64_t repeats_ms =
+        is_whole && w->seeing_ms ? MAX(now_ms - REPEATED_MS, w->seeing_ms) : INT64_MAX;
+    operations_note_state(w->operations, w->snapshot, *report);
+    json_t *list = operations_list(w->operations, w->past.timeline, w->reported, repeats_ms);
+    if (json_array_size(list) == 0) {
+        json_decref(list);
+        return;
+    }
+    if (!*report)
+        *report = json_must(json_pack("{s:s, s:s}", "report", "state", "reason", "engine"));
+    json_set_value(*report, "operations", list);
+}
+
+void cause_watch_report(struct cause_watch *w, json_t **report)
+{
+    const bool is_whole = json_is_true(json_object_get(*report, "whole"));
     const struct disturbance now = {.since = w->reported,
                                     .position = timeline_last(w->past.timeline),
+                                    .report = ++w->report_count,
+                                    .is_after_gap = is_whole && w->is_after_gap,
                                     .time = read_wall_seconds(),
                                     .began_ms = adapter_now_ms()};
-    outages_note_state(w->past.outages, w->snapshot, json_object_get(report, "nodes"), now.position,
-                       w->is_after_gap, now.began_ms);
-    disturbances_note_state(w->past.disturbances, w->snapshot, report, w->past.outages, &now);
+    note_view(w, is_whole, now.began_ms);
+    add_operations(w, report, is_whole, now.began_ms);
+    if (*report)
+        json_set_value(*report, "number", json_integer(now.report));
+    if (is_whole)
+        json_set_value(*report, "seen_ms",
+                       json_integer(w->seeing_ms ? now.began_ms - w->seeing_ms : 0));
+    outages_note_state(w->past.outages, w->snapshot, json_object_get(*report, "nodes"),
+                       now.position, w->is_after_gap, now.began_ms);
+    disturbances_note_state(w->past.disturbances, w->snapshot, *report, w->past.outages, &now);
     w->reported = now.position;
     w->is_after_gap = false;
 }
@@ -320,6 +426,7 @@ struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
     *w = (struct cause_watch){.snapshot = snapshot,
                               .output = output,
                               .past = {timeline_create(), outages_create(), disturbances_create()},
+                              .operations = operations_create(),
                               .cache.replays = g_ptr_array_new_with_free_func(replay_destroy)};
     return w;
 }
@@ -333,6 +440,7 @@ void cause_watch_destroy(struct cause_watch *w)
     g_list_free_full(w->fencings.head, free_past_fencing);
     clear_inquiry_cache(w);
     g_ptr_array_unref(w->cache.replays);
+    operations_destroy(w->operations);
     disturbances_destroy(w->past.disturbances);
     outages_destroy(w->past.outages);
     timeline_destroy(w->past.timeline);

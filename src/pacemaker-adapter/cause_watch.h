@@ -20,7 +20,7 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command);
 /* These follow struct cib_events and struct fencer_events. */
 void cause_watch_reread(struct cause_watch *w);
 void cause_watch_patch(struct cause_watch *w, const xmlNode *patch);
-void cause_watch_report(struct cause_watch *w, const json_t *report);
+void cause_watch_report(struct cause_watch *w, json_t **report);
 void cause_watch_pending_fencings(struct cause_watch *w, const json_t *pending);
 void cause_watch_fencing(struct cause_watch *w, const struct fencing_event *e);
 

@@ -137,7 +137,7 @@ static void report_now(struct cib_connection *c)
     c->is_whole = false;
     json_t *report = report_state(snapshot->objects, snapshot->state, snapshot->tree,
                                   &snapshot->external, adapter_now_ms(), &until);
-    c->events.report(c->events.context, report);
+    c->events.report(c->events.context, &report);
     if (report && c->protocol == 1)
         properties_convert_to_protocol_1(report);
     if (report)

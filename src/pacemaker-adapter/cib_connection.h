@@ -13,8 +13,8 @@ struct cib_connection;
 struct cib_events {
     void (*read)(void *context);                        /* the whole CIB was read */
     void (*patch)(void *context, const xmlNode *patch); /* the patch is about to be applied */
-    /* The state was derived, and this report is about to be sent. It is NULL if nothing differs. */
-    void (*report)(void *context, const json_t *report);
+    /* The state was derived, and this report is about to be sent. It is NULL if nothing differs, and may be completed or created. */
+    void (*report)(void *context, json_t **report);
     /* The state was derived and reported, or the snapshot has no tree because Pacemaker has become unavailable. */
     void (*state)(void *context);
     void *context;

@@ -133,7 +133,7 @@ static void on_cib_patching(void *adapter, const xmlNode *patch)
     cause_watch_patch(a->causes, patch);
 }
 
-static void on_cib_reporting(void *adapter, const json_t *report)
+static void on_cib_reporting(void *adapter, json_t **report)
 {
     const struct adapter *a = adapter;
     cause_watch_report(a->causes, report);

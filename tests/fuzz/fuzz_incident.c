@@ -62,7 +62,7 @@ static void play_line(struct leader *l, char *line)
     }
     if (!l->tracker) {
         CHECK(incidents_create(l->model, &l->clock, &l->tracker) == 0);
-        incidents_resume(l->tracker, 0);
+        incidents_resume(l->tracker, 0, 0);
     }
     incidents_set_time(l->tracker, l->clock.now_ms);
     if (!key && json_text_parse(line, strlen(line), NULL, &report) == 0)

@@ -99,6 +99,10 @@ static void handle_check_result(struct failover *f, struct managed_resource *m, 
 {
     bool is_as_before =
         agent_is_running(exit_code) && agent_is_degraded(exit_code) == m->r->degraded;
+    if (agent_is_running(exit_code))
+        m->looked_ms = f->now_ms;
+    if (agent_is_running(exit_code) == (m->operation_kind == OPERATION_IS_ALIVE))
+        m->sound_ms = m->looked_ms;
     if ((m->must_check_again && agent_is_running(exit_code)) ||
         (m->operation_kind == OPERATION_LOOKS_ALIVE && is_agent_answer(exit_code) &&
          !is_as_before)) {
@@ -106,9 +110,20 @@ static void handle_check_result(struct failover *f, struct managed_resource *m, 
     } else if (agent_is_running(exit_code)) {
         record_running(f, m, exit_code, detail);
     } else {
+        const uint64_t sound_ms = MAX(m->sound_ms, m->online_ms);
         record_failed_check(f, m, exit_code, detail);
+        m->unnoticed_ms = sound_ms > 0 ? f->now_ms - sound_ms : 0;
         managed_fail(f, m, REASON_FAILURE, true);
     }
+}
+
+uint64_t failover_take_unnoticed_ms(struct failover *f, const struct resource *r)
+{
+    struct managed_resource *m = managed_of(f, r);
+    const uint64_t ms = m && m->failed_ms == f->now_ms ? m->unnoticed_ms : 0;
+    if (m)
+        m->unnoticed_ms = 0;
+    return ms;
 }
 
 static void handle_operation_result(struct failover *f, uint64_t operation, int exit_code,

@@ -44,7 +44,10 @@ void embedded_explain_incident(void *engine, const struct incident_question *q)
         fact = (struct cause_fact){
             .cause = CAUSE_REQUEST, .is_planned = true, .is_own = true, .summary = "requested"};
     } else if (failed) {
-        fact = (struct cause_fact){.cause = CAUSE_RESOURCE_FAILED, .resource_id = failed->o.id};
+        fact = (struct cause_fact){.cause = CAUSE_RESOURCE_FAILED,
+                                   .resource_id = failed->o.id,
+                                   .unnoticed_ms =
+                                       (int64_t)failover_take_unnoticed_ms(m->failover, failed)};
     }
     incidents_explain(m->recorder.tracker, q->number, &fact);
 }

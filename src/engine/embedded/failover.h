@@ -44,6 +44,8 @@ uint32_t failover_preview(const struct failover *f, const struct model_command *
  * that is no longer awaited changes nothing. */
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,
                              const char *detail);
+/* Returns how long a failure that a check has just found may have lasted; 0 for other failures. */
+uint64_t failover_take_unnoticed_ms(struct failover *f, const struct resource *r);
 void failover_timer(struct failover *f, uint64_t timer);
 /* Restarts a failed resource as soon as it is stopped, because what it lacked is back. Its failures so far no longer
  * count. One that does not restart automatically stays Failed. */

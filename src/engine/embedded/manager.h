@@ -32,7 +32,11 @@ struct managed_resource {
     uint64_t online_ms; /* time when it became Online; 0 if that was before the service started */
     uint64_t failed_ms; /* time of the last failure; failed_ns has it by the wall clock */
     int64_t failed_ns;
-    bool is_counted;            /* this failure counts as a restart of the current RestartPeriod */
+    /* These are the times of the last good check of any kind, and of the last one that the present trouble would have failed. */
+    uint64_t looked_ms, sound_ms;
+    uint64_t
+        unnoticed_ms; /* a check found the failure at `failed_ms`, which may be this much older */
+    bool is_counted;  /* this failure counts as a restart of the current RestartPeriod */
     bool has_prerequisite_back; /* what it lacked at this failure is back, so it restarts at once */
     bool waits_to_start;        /* it is OnlinePending, and providers are not online yet */
     bool waits_to_stop;         /* it is to be stopped, and dependents or an operation still run */

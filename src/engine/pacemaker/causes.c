@@ -12,8 +12,27 @@ static int64_t reported_number(const json_t *o, const char *name)
 
 json_t *causes_encode_question(const struct incident_question *q)
 {
-    return json_pack("{s:s, s:I, s:s}", "command", "why", "question", (json_int_t)q->number,
-                     q->type == OBJECT_NODE ? "node" : "group", q->id);
+    return json_pack("{s:s, s:I, s:s, s:o*, s:o*, s:o*}", "command", "why", "question",
+                     (json_int_t)q->number, q->type == OBJECT_NODE ? "node" : "group", q->id,
+                     "state", q->report ? json_integer(q->report) : NULL, "setback",
+                     q->is_setback ? json_true() : NULL, "failure",
+                     q->is_failure ? json_true() : NULL);
+}
+
+void causes_apply_state(struct incidents *t, const json_t *report)
+{
+    const json_t *o;
+    size_t i;
+    incidents_set_report(t, reported_number(report, "number"));
+    json_array_foreach(json_object_get(report, "operations"), i, o) incidents_add_operation(
+        t, &(struct operation_fact){.id = reported_number(o, "id"),
+                                    .kind = step_kind_of_name(reported_text(o, "kind")),
+                                    .resource_id = reported_text(o, "resource"),
+                                    .node_id = reported_text(o, "node"),
+                                    .ago_ms = reported_number(o, "ago_ms"),
+                                    .duration_ms = reported_number(o, "duration_ms"),
+                                    .is_repeated = json_is_true(json_object_get(o, "repeated"))});
+    incidents_review(t);
 }
 
 void causes_apply_cause(struct incidents *t, const json_t *report)
@@ -47,6 +66,7 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
                                     .node_id = reported_text(report, "node"),
                                     .began_ago_ms = reported_number(report, "began_ago_ms"),
                                     .ended_ago_ms = reported_number(report, "ended_ago_ms"),
+                                    .unnoticed_ms = reported_number(report, "unnoticed_ms"),
                                     .decided_ago_ms = reported_number(report, "decided_ago_ms"),
                                     .steps = steps,
                                     .step_count = step_count};

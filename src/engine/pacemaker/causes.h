@@ -10,7 +10,8 @@
 
 /* Returns the command `why`, or NULL if out of memory. */
 json_t *causes_encode_question(const struct incident_question *q);
-/* These pass on the reports `cause` and `fenced`, within a transaction. */
+/* These pass on the reports `state`, `cause` and `fenced`, within a transaction. The model has the state already. */
+void causes_apply_state(struct incidents *t, const json_t *report);
 void causes_apply_cause(struct incidents *t, const json_t *report);
 void causes_apply_fencing(struct incidents *t, const json_t *report);
 

@@ -39,6 +39,7 @@ struct pacemaker {
     struct local_watch *local;
     struct recorder recorder; /* is open while the node leads */
     struct adapter_waits waits;
+    bool is_suspended;  /* the tracker knows that the engine does not see the cluster */
     bool adapter_leads; /* the current adapter process knows that the node leads */
 };
 
@@ -93,12 +94,13 @@ void record_while_leading(struct pacemaker *p,
                           void (*record)(struct pacemaker *p, const json_t *line),
                           const json_t *line);
 void record_forecast(struct pacemaker *p, const json_t *line);
-void record_lost_forecast(struct pacemaker *p, const json_t *line);
+void record_lost_view(
+    struct pacemaker *p); /* the node leads, but has lost its adapter or Pacemaker */
 void record_cause(struct pacemaker *p, const json_t *line);
 void record_fencing(struct pacemaker *p, const json_t *line);
 int open_pacemaker_recorder(struct pacemaker *p);
 /* Lets the adapter compute forecasts and report fencings. Runs within the transaction of a whole report, before the first
  * question. */
-void begin_to_record(struct pacemaker *p);
+void begin_to_record(struct pacemaker *p, const json_t *report);
 
 #endif

@@ -422,7 +422,8 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
     model_record_maintenance(c->m, r, json_is_true(json_object_get(o, "maintenance")));
     if (is_promoted)
         model_record_role(c->m, r, true, c->reason);
-    model_record_instance(c->m, r, json_is_true(json_object_get(o, "instance")));
+    model_record_instance(c->m, r, json_is_true(json_object_get(o, "instance")),
+                          json_is_true(json_object_get(o, "promotable")));
     model_record_node(c->m, r, node);
 }
 

@@ -8,6 +8,7 @@
 #include "base/guid.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "engine/pacemaker/causes.h"
 #include "engine/pacemaker/internal.h"
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/mismatch.h"
@@ -104,7 +105,7 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     }
     pacemaker_begin(p, &actor, &out);
     if (model_cluster(p->options->model))
-        begin_to_record(p);
+        begin_to_record(p, line);
     const bool is_renumbered = mismatch_remove_renumbered(p->options->model, line);
     mirror_apply(p->options->model, line);
     /* Only a whole report has the objects that the model has missed, or that belong to a renumbered node. */
@@ -113,7 +114,7 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     if (has_change_of_kind(&out.changes, CHANGE_GROUP_PRIVATE_PROPERTY))
         forecast_record_risks(p->options->model);
     if (p->recorder.tracker)
-        incidents_review(p->recorder.tracker);
+        causes_apply_state(p->recorder.tracker, line);
     pacemaker_end(p, &out);
     if (is_whole && !p->model_is_broken)
         pending_hand_over(p);
@@ -131,7 +132,7 @@ static void handle_unavailable_report(struct pacemaker *p, const char *detail)
     announce_availability(p, false);
     if (!p->leads || !model_cluster(p->options->model))
         return;
-    record_while_leading(p, record_lost_forecast, NULL);
+    record_lost_view(p);
     const struct node *own = model_node(p->options->model, p->options->node_name);
     if (own)
         apply_observation(p, &(struct model_command){.kind = COMMAND_NODE_SEEN,
@@ -230,7 +231,7 @@ static void on_end_of_adapter(void *context)
     if (p->adapter_lags) /* the next adapter may hang too, so another node should lead */
         announce_availability(p, false);
     waits_end_all(&p->waits, host, ERR_CAN_NOT_COMPLETE, "clusport-pacemaker has ended");
-    record_while_leading(p, record_lost_forecast, NULL);
+    record_lost_view(p);
     local_watch_forget_all(p->local);
     for (struct watched_node *w = p->watched; w; w = w->next) {
         if (w->is_fenced && host->fenced)

@@ -113,10 +113,19 @@ void record_forecast(struct pacemaker *p, const json_t *line)
     forecast_record_report(p->options->model, p->options->node_name, line);
 }
 
-void record_lost_forecast(struct pacemaker *p, _unused_ const json_t *line)
+void record_lost_view(struct pacemaker *p)
 {
-    forecast_record_outdated(p->options->model, p->options->node_name,
-                             "the leading node has lost its connection to Pacemaker");
+    const struct change_actor actor = engine_actor(p->options, REASON_ENGINE);
+    struct model_output out = {0};
+    if (!p->recorder.tracker || p->model_is_broken || !model_cluster(p->options->model))
+        return;
+    p->is_suspended = true;
+    pacemaker_begin(p, &actor, &out);
+    incidents_suspend(p->recorder.tracker, p->options->recorded_until_ns);
+    if (!p->awaits_whole_report)
+        forecast_record_outdated(p->options->model, p->options->node_name,
+                                 "the leading node has lost its connection to Pacemaker");
+    pacemaker_end(p, &out);
 }
 
 void record_cause(struct pacemaker *p, const json_t *line)
@@ -139,10 +148,14 @@ static void on_recorder_due(void *engine)
     record_while_leading(engine, NULL, NULL);
 }
 
-void begin_to_record(struct pacemaker *p)
+void begin_to_record(struct pacemaker *p, const json_t *report)
 {
     struct model *m = p->options->model;
     json_t *memory = NULL;
+    if (p->recorder.tracker && (!p->adapter_leads || p->is_suspended))
+        incidents_resume(p->recorder.tracker, p->options->recorded_until_ns,
+                         json_integer_value(json_object_get(report, "seen_ms")));
+    p->is_suspended = false;
     if (p->adapter_leads)
         return;
     if (!p->recorder.tracker || forecast_read_memory(m, &memory) < 0) {
@@ -150,7 +163,6 @@ void begin_to_record(struct pacemaker *p)
         return;
     }
     p->adapter_leads = true;
-    incidents_resume(p->recorder.tracker, p->options->recorded_until_ns);
     forecast_record_outdated(m, p->options->node_name, "it is being computed");
     json_t *lead =
         json_pack("{s:s, s:b, s:o*}", "command", "lead", "leads", true, "memory", memory);

@@ -5,12 +5,16 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 
+#define MAX_RECENT 16 /* the service asks soon after the report, or after its previous question */
+
 /* A group or resource as it was last reported. */
 struct followed_object {
     char *name; /* XML id of a group, `name` of a resource; NULL if it was never active */
     char *node;
     bool is_group, is_online, is_promoted;
+    char *group;                /* id of a resource's group in the reports */
     struct disturbance *latest; /* only groups have one */
+    GQueue recent; /* the last disturbances, with those within others; the newest first */
 };
 
 struct disturbances {
@@ -56,17 +60,24 @@ static void note_outage_of_host(struct disturbance *d, const struct cluster_snap
                            ? outages_find(outages, node)
                            : NULL;
     if (o && !d->outage && !o->ended_ms &&
-        (cause_answer_is(o->answer, CAUSE_NODE_LOST) || cause_answer_is(o->answer, CAUSE_FENCED)))
+        (cause_answer_is(o->answer, CAUSE_NODE_LOST) || cause_answer_is(o->answer, CAUSE_FENCED) ||
+         o->is_minority_view))
         d->outage = outage_ref(o);
 }
 
 /* `node` is the id of the node that the disturbed group or resource was on. */
-static void begin_disturbance(struct followed_object *group,
-                              const struct cluster_snapshot *snapshot, const struct cib_group *g,
+static void begin_disturbance(const struct disturbances *all,
+                              const struct cluster_snapshot *snapshot, const char *group_id,
                               const char *node, const struct outages *outages,
                               const struct disturbance *now)
 {
-    struct disturbance *d = g_rc_box_new(struct disturbance);
+    struct followed_object *group = g_hash_table_lookup(all->objects, group_id);
+    const struct cib_object *in = cluster_snapshot_find(snapshot, group_id);
+    const struct cib_group *g = in ? in->group : NULL;
+    struct disturbance *d = group ? g_queue_peek_head(&group->recent) : NULL;
+    if (!group || !g || (d && d->report == now->report))
+        return;
+    d = g_rc_box_new(struct disturbance);
     *d = *now;
     d->group = g_strdup(g->id);
     d->members = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -76,11 +87,17 @@ static void begin_disturbance(struct followed_object *group,
     {
         if (r->in != g)
             continue;
+        d->is_of_clone = d->is_of_clone || r->is_instance;
         g_hash_table_add(d->members, g_strndup(r->id, strcspn(r->id, ":")));
         note_outage_of_host(d, snapshot, outages, r->owner ? r->owner->id : NULL);
     }
+    g_queue_push_head(&group->recent, d);
+    if (group->recent.length > MAX_RECENT)
+        disturbance_unref(g_queue_pop_tail(&group->recent));
+    if (group->latest && !group->latest->is_over)
+        return;
     disturbance_unref(group->latest);
-    group->latest = d;
+    group->latest = disturbance_ref(d);
 }
 
 static bool is_group_at_rest(const struct cluster_snapshot *snapshot, const struct cib_group *g)
@@ -108,7 +125,6 @@ static void note_reported_object(struct disturbances *all, const struct cluster_
     const bool is_online = strcmp(json_field_text(reported, "state"), "Online") == 0;
     const bool is_promoted = json_is_true(json_object_get(reported, "promoted"));
     const struct cib_object *object = cluster_snapshot_find(snapshot, id);
-    const struct cib_object *in = cluster_snapshot_find(snapshot, group_id);
     struct followed_object *f = g_hash_table_lookup(all->objects, id);
     if (!f) {
         f = g_new0(struct followed_object, 1);
@@ -116,12 +132,11 @@ static void note_reported_object(struct disturbances *all, const struct cluster_
         g_hash_table_insert(all->objects, g_strdup(id), f);
     }
 
-    struct followed_object *group = g_hash_table_lookup(all->objects, group_id);
     const bool has_moved = f->node && *f->node && *node && strcmp(f->node, node) != 0;
     const bool is_worse =
         is_group ? has_moved : (f->is_online && !is_online) || (f->is_promoted && !is_promoted);
-    if (is_worse && group && in && in->group && (!group->latest || group->latest->is_over))
-        begin_disturbance(group, snapshot, in->group, f->node, outages, now);
+    if (is_worse)
+        begin_disturbance(all, snapshot, group_id, f->node, outages, now);
 
     if (object && (object->group || object->resource)) {
         g_free(f->name);
@@ -129,8 +144,24 @@ static void note_reported_object(struct disturbances *all, const struct cluster_
     }
     g_free(f->node);
     f->node = g_strdup(node);
+    g_free(f->group);
+    f->group = g_strdup(group_id);
     f->is_online = is_online;
     f->is_promoted = is_promoted;
+}
+
+/* A failed start makes nothing worse that was online, and a quick restart may be over before it is reported. */
+static void note_reported_operation(const struct disturbances *all,
+                                    const struct cluster_snapshot *snapshot,
+                                    const json_t *operation, const struct outages *outages,
+                                    const struct disturbance *now)
+{
+    const char *kind = json_field_text(operation, "kind");
+    const struct followed_object *f =
+        g_hash_table_lookup(all->objects, json_field_text(operation, "resource"));
+    if (f && !json_is_true(json_object_get(operation, "repeated")) &&
+        (strcmp(kind, "fail") == 0 || (strcmp(kind, "stop") == 0 && f->is_online)))
+        begin_disturbance(all, snapshot, f->group, NULL, outages, now);
 }
 
 static void note_group_recovery(const struct disturbances *all,
@@ -144,6 +175,10 @@ static void note_group_recovery(const struct disturbances *all,
         return;
     d->is_over = d->is_over || f->is_online || is_group_at_rest(snapshot, object->group);
     d->ended_ms = f->is_online ? now_ms : 0;
+    for (const GList *each = f->recent.head; d->ended_ms && each; each = each->next) {
+        struct disturbance *within = each->data;
+        within->ended_ms = within->ended_ms ? within->ended_ms : now_ms;
+    }
 }
 
 void disturbances_note_state(struct disturbances *all, const struct cluster_snapshot *snapshot,
@@ -152,16 +187,26 @@ void disturbances_note_state(struct disturbances *all, const struct cluster_snap
 {
     const json_t *groups = json_object_get(report, "groups");
     const json_t *resources = json_object_get(report, "resources");
+    const json_t *operations = json_object_get(report, "operations");
     const json_t *each;
     size_t i;
     json_array_foreach(groups, i, each)
         note_reported_object(all, snapshot, each, true, outages, now);
     json_array_foreach(resources, i, each)
         note_reported_object(all, snapshot, each, false, outages, now);
+    json_array_foreach(operations, i, each)
+        note_reported_operation(all, snapshot, each, outages, now);
     json_array_foreach(groups, i, each)
         note_group_recovery(all, snapshot, json_field_text(each, "id"), now->began_ms);
     json_array_foreach(resources, i, each)
         note_group_recovery(all, snapshot, json_field_text(each, "group"), now->began_ms);
+    json_array_foreach(operations, i, each)
+    {
+        const struct followed_object *f =
+            g_hash_table_lookup(all->objects, json_field_text(each, "resource"));
+        if (f)
+            note_group_recovery(all, snapshot, f->group, now->began_ms);
+    }
     json_array_foreach(json_object_get(report, "gone"), i, each)
         g_hash_table_remove(all->objects, json_string_value(each));
 }
@@ -170,6 +215,16 @@ struct disturbance *disturbances_find(const struct disturbances *all, const char
 {
     const struct followed_object *f = id ? g_hash_table_lookup(all->objects, id) : NULL;
     return f ? f->latest : NULL;
+}
+
+struct disturbance *disturbances_find_in_report(const struct disturbances *all, const char *id,
+                                                int64_t report)
+{
+    const struct followed_object *f = g_hash_table_lookup(all->objects, id);
+    for (const GList *each = f ? f->recent.head : NULL; each; each = each->next)
+        if (report == 0 || ((const struct disturbance *)each->data)->report == report)
+            return each->data;
+    return NULL;
 }
 
 static const char *find_reported_id(const struct disturbances *all, const char *name, bool is_group)
@@ -199,6 +254,9 @@ static void free_followed_object(void *object)
 {
     struct followed_object *f = object;
     disturbance_unref(f->latest);
+    while (!g_queue_is_empty(&f->recent))
+        disturbance_unref(g_queue_pop_head(&f->recent));
+    g_free(f->group);
     g_free(f->name);
     g_free(f->node);
     g_free(f);

@@ -5,17 +5,20 @@
 #include "pacemaker-adapter/cause/outage.h"
 
 /* Follows the groups through the `state` reports, and so sees what the service sees. A disturbance begins when a group changes
- * its node, or one of its resources stops being online or promoted. It lasts until all that is wanted of the group runs. */
+ * its node, or one of its resources stops being online or promoted. It lasts until all that is wanted of the group runs. Each further report in
+ * which that happens, or an operation fails, is a disturbance of its own within the first. */
 
 struct disturbance {
     char *group;         /* XML id */
     GHashTable *members; /* XML ids of its resources, with its anchor and the parts of a bundle */
     /* The report that showed it covers the entries of the timeline after `since`, up to `position`. */
     uint64_t since, position;
+    int64_t report;             /* its number */
     int64_t time;               /* when it began, in seconds since 1970 */
     int64_t began_ms, ended_ms; /* ended_ms is 0 until the group is online again */
     struct outage *outage;      /* its node was lost or is to be fenced; or NULL */
-    bool is_over;
+    bool is_over, is_of_clone;
+    bool is_after_gap; /* it began while there was no connection to Pacemaker */
 };
 
 struct disturbances;
@@ -23,13 +26,17 @@ struct disturbances;
 struct disturbances *disturbances_create(void);
 void disturbances_destroy(struct disturbances *all);
 
-/* Reads a `state` report, after `outages` has. The fields of `now` from `since` to `began_ms` describe the present. */
+/* Reads a `state` report with its operations, after `outages` has. The fields of `now` from `since` to `began_ms` describe the present. */
 void disturbances_note_state(struct disturbances *all, const struct cluster_snapshot *snapshot,
                              const json_t *report, const struct outages *outages,
                              const struct disturbance *now);
 
 /* Returns the latest disturbance of the group with this id in the reports, or NULL. */
 struct disturbance *disturbances_find(const struct disturbances *all, const char *id);
+/* Returns the one that the report with this number has shown, even within another one; or NULL. The number 0 stands
+ * for the last such report. */
+struct disturbance *disturbances_find_in_report(const struct disturbances *all, const char *id,
+                                                int64_t report);
 struct disturbance *disturbance_ref(struct disturbance *d);
 void disturbance_unref(struct disturbance *d); /* accepts NULL */
 

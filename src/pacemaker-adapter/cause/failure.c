@@ -66,16 +66,6 @@ static json_t *describe_resource_failure(const struct comparison *c, const struc
     return answer;
 }
 
-/* The resource may have been dead since the monitor's previous run. */
-static void add_monitor_step(json_t *answer, const struct cib_node *n, int64_t interval_ms)
-{
-    g_autofree char *text =
-        g_strdup_printf("a monitor found the failure, which may have happened up to %g s earlier",
-                        (double)interval_ms / 1000);
-    json_set_value(cause_answer_add_step(answer, "notice", text, n->name, 0, 0), "estimated",
-                   json_true());
-}
-
 static void add_failed_operation(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->after, o->node);
@@ -86,7 +76,7 @@ static void add_failed_operation(struct comparison *c, const struct timeline_ope
     json_t *answer =
         describe_resource_failure(c, r, n, cib_read_failures(n->state, r->id).count + 1);
     if (o->interval_ms > 0)
-        add_monitor_step(answer, n, o->interval_ms);
+        cause_answer_add_monitor(answer, n->name, o->interval_ms + o->duration_ms);
     struct finding *f = finding_add(c, answer);
     scope_add_named(c->after, o->resource, f->groups);
     if (n->failed_resource && n->on_fail == ON_FAIL_STANDBY)

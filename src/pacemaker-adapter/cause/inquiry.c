@@ -229,6 +229,10 @@ static json_t *complete_dependency(const struct comparison *c, json_t *answer, s
                                         ? find_earlier_failure(c, &cache, tie.root)
                                         : NULL;
     add_root_cause(answer, (failure ? failure : root)->answer);
+    /* What runs inside a guest node has ended with it. Other dependents serve until they are stopped. */
+    if (!tie.constraint && !failure && json_object_get(root->answer, "unnoticed_ms"))
+        json_set_value(answer, "unnoticed_ms",
+                       json_incref(json_object_get(root->answer, "unnoticed_ms")));
     comparison_destroy(cache.comparison);
     return answer;
 }
@@ -466,4 +470,19 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
         return explain_turning_point(past, cache, d, found, goal.end);
     return give_up_inquiry(found.outcome == SEARCH_UNANSWERED ? "the scheduler gave no answer"
                                                               : "no change explains it");
+}
+
+struct inquiry_result inquiry_explain_failure(const struct recollection *past,
+                                              struct inquiry_cache *cache,
+                                              const struct disturbance *d)
+{
+    for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
+        {
+            if (o->has_failed && g_hash_table_contains(d->members, o->resource) &&
+                find_direct_finding(compare_entry(past, cache, n), d->group))
+                return conclude_directly(compare_entry(past, cache, n), d->group);
+        }
+    }
+    return give_up_inquiry("the failure was not seen");
 }

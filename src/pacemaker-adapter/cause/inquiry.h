@@ -24,5 +24,9 @@ struct inquiry_result {
 /* Steps of the answer are dated as if the disturbance had just begun. */
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
                                       const struct disturbance *d);
+/* The same for the first failure of an operation that the report has shown, whatever was under way. It needs no replay. */
+struct inquiry_result inquiry_explain_failure(const struct recollection *past,
+                                              struct inquiry_cache *cache,
+                                              const struct disturbance *d);
 
 #endif

@@ -6,6 +6,7 @@ cause_sources = files(
   'failure.c',
   'finding.c',
   'inquiry.c',
+  'operations.c',
   'outage.c',
   'scope.c',
   'search.c',

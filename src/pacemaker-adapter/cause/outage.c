@@ -8,7 +8,8 @@
 
 /* A fencing that has been pending for longer is stuck, and does not explain a loss. */
 #define MAX_FENCING_MS 120000
-#define MIN_WAIT_MS 100 /* a shorter wait is not worth a step */
+#define QUORUM_LAG_MS 2000 /* Corosync reports the loss of quorum after that of the members */
+#define MIN_WAIT_MS 100    /* a shorter wait is not worth a step */
 
 struct followed_node {
     char *id, *name;
@@ -173,6 +174,19 @@ static void note_node_state(struct followed_node *f, const struct cluster_snapsh
     f->is_down = is_down;
 }
 
+/* A node without quorum cannot tell whether the others have failed, or it was cut off from them. */
+static void note_minority_view(const struct followed_node *f, int64_t now_ms)
+{
+    struct outage *o = f ? f->outage : NULL;
+    if (!o || o->ended_ms || !o->has_left_corosync || now_ms - o->began_ms > QUORUM_LAG_MS ||
+        !cause_answer_is(o->answer, CAUSE_NODE_LOST))
+        return;
+    json_t *answer = cause_answer_create(CAUSE_QUORUM_LOST, "the cluster lost quorum");
+    json_object_update(o->answer, answer);
+    json_decref(answer);
+    o->is_minority_view = true;
+}
+
 void outages_note_state(struct outages *all, const struct cluster_snapshot *snapshot,
                         const json_t *nodes, uint64_t position, bool is_after_gap, int64_t now_ms)
 {
@@ -197,9 +211,11 @@ void outages_note_state(struct outages *all, const struct cluster_snapshot *snap
     }
     for (i = 0; i < snapshot->state->node_count; i++) {
         const struct cib_node *n = &snapshot->state->nodes[i];
-        struct followed_node *f = n->unclean ? g_hash_table_lookup(all->nodes, n->id) : NULL;
-        if (f && (!f->fencing_client || !f->fencing.position))
+        struct followed_node *f = g_hash_table_lookup(all->nodes, n->id);
+        if (f && n->unclean && (!f->fencing_client || !f->fencing.position))
             f->fencing.position = position;
+        if (snapshot->external.cluster && !snapshot->external.is_quorate)
+            note_minority_view(f, now_ms);
     }
 }
 
@@ -267,6 +283,11 @@ json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t show
     json_t *answer = json_must(json_deep_copy(o->answer));
     const bool is_lost = cause_answer_is(answer, CAUSE_NODE_LOST);
     int64_t died_ms = o->began_ms;
+    if (o->is_minority_view) {
+        json_set_value(answer, "has_gap", json_true());
+        json_set_value(answer, "unnoticed_ms", json_integer(silence_ms));
+        return answer;
+    }
     if (o->has_left_corosync && (is_lost || o->not_before_ms))
         died_ms = MAX(o->began_ms - silence_ms, o->not_before_ms);
     json_set_value(answer, "began_ago_ms", json_integer(now_ms - died_ms));

@@ -6,6 +6,7 @@
 
 #include <crm/common/xml.h>
 
+#include "pacemaker-adapter/cib/monitors.h"
 #include "pacemaker-adapter/cib/xml.h"
 
 /* The entries form segments, each of which begins with a whole CIB. So rebuilding applies few patches, and forgetting none. */
@@ -14,7 +15,7 @@
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 #define MAX_REWRITE_MS 5000
 
-enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1 };
+enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1, STATUS_TIMEOUT = 2 };
 
 struct timeline {
     struct timeline_entry ring[MAX_ENTRIES];
@@ -61,8 +62,27 @@ static bool has_operation_failed(const xmlNode *record, int64_t expected)
            !(is_probe_record(record) && (result == 0 || result == 7 || result == 8));
 }
 
-static void note_operation(struct timeline_entry *e, const xmlNode *record, const char *resource,
-                           const char *node)
+/* Returns the result for struct timeline_operation. A migration is a start on its target. */
+static const char *name_result(const xmlNode *record, bool has_failed)
+{
+    static const char *const names[] = {"start", "stop", "promote", "demote"};
+    if (has_failed)
+        return "fail";
+    if (cib_number(cib_attribute(record, "op-status"), STATUS_DONE) != STATUS_DONE)
+        return NULL;
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+        if (cib_has(record, "operation", names[i]))
+            return names[i];
+    return cib_has(record, "operation", "migrate_from") ? "start" : NULL;
+}
+
+static int64_t read_duration_ms(const xmlNode *record, const char *name)
+{
+    return CLAMP(cib_number(cib_attribute(record, name), 0), 0, INT32_MAX);
+}
+
+static void note_operation(struct timeline_entry *e, const xmlNode *cib, const xmlNode *record,
+                           const char *resource, const char *node, bool is_new)
 {
     static const char *const stops[] = {"stop", "demote", "migrate_to", NULL};
     static const char *const starts[] = {"start", "promote", NULL};
@@ -72,21 +92,31 @@ static void note_operation(struct timeline_entry *e, const xmlNode *record, cons
     g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
     const bool has_key = g_strv_length(parts) == 4;
     const bool has_failed = has_operation_failed(record, has_key ? cib_number(parts[2], 0) : 0);
+    const char *result = name_result(record, has_failed);
     if (!resource || !node ||
-        !(has_failed || is_listed_word(name, stops) || is_listed_word(name, starts) ||
+        !(result || is_listed_word(name, stops) || is_listed_word(name, starts) ||
           has_found_stopped(record)))
         return;
-    const struct timeline_operation o = {
+    struct timeline_operation o = {
         .kind = is_listed_word(name, stops) ? TIMELINE_STOP
                 : has_failed                ? TIMELINE_FAILURE
                 : has_found_stopped(record) ? TIMELINE_ABSENCE
                                             : TIMELINE_START,
         .resource = g_strndup(resource, strcspn(resource, ":")),
+        .history = g_strdup(resource),
         .node = g_strdup(node),
         .transition = has_key ? g_strconcat(parts[1], ":", parts[3], NULL) : NULL,
         .interval_ms = cib_number(cib_attribute(record, "interval"), 0),
+        .duration_ms =
+            read_duration_ms(record, "exec-time") + read_duration_ms(record, "queue-time"),
+        .result = is_new ? result : NULL,
+        .id = g_str_hash(key ? key : e->version),
         .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
         .has_failed = has_failed};
+    /* Pacemaker records no duration for a monitor that has timed out. */
+    if (o.interval_ms > 0 && cib_number(cib_attribute(record, "op-status"), 0) == STATUS_TIMEOUT)
+        o.duration_ms =
+            MAX(o.duration_ms, monitors_read_timeout_ms(cib, o.resource, o.interval_ms, e->time));
     g_array_append_val(e->operations, o);
     e->is_input = e->is_input || has_failed;
 }
@@ -122,6 +152,7 @@ static void note_erasure(struct timeline_entry *e, const xmlNode *cib, const cha
         return;
     const struct timeline_operation o = {.kind = TIMELINE_ERASURE,
                                          .resource = g_strndup(resource, strcspn(resource, ":")),
+                                         .history = g_strdup(resource),
                                          .node = g_strdup(node)};
     g_array_append_val(e->operations, o);
 }
@@ -134,6 +165,28 @@ static bool is_shown_as_member(const xmlNode *cib, const char *node)
     return cib_true(in_ccm, false) || cib_number(in_ccm, 0) > 0;
 }
 
+/* Returns whether the change creates a record, or gives it another result. */
+static bool brings_result(const xmlNode *change)
+{
+    static const char *const decisive[] = {"call-id", "op-status", "transition-magic", NULL};
+    CIB_FOREACH (a, cib_first(change, "change-list"), "change-attr") {
+        if (is_listed_word(cib_attribute(a, "name"), decisive))
+            return true;
+    }
+    return !cib_first(change, "change-list");
+}
+
+/* A node writes each result by itself. A patch with those of several resources restores old ones, as after a partition. */
+static void forget_old_results(const struct timeline_entry *e)
+{
+    struct timeline_operation *all = (void *)e->operations->data;
+    bool has_several = false;
+    for (guint i = 1; i < e->operations->len; i++)
+        has_several = has_several || strcmp(all[i].history, all[0].history) != 0;
+    for (guint i = 0; has_several && i < e->operations->len; i++)
+        all[i].result = NULL;
+}
+
 /* A node's whole history is written anew after an election. It has only old results, so it is skipped. */
 static void note_history_change(struct timeline_entry *e, const xmlNode *cib, const xmlNode *change,
                                 const char *path)
@@ -143,7 +196,8 @@ static void note_history_change(struct timeline_entry *e, const xmlNode *cib, co
     const xmlNode *result = cib_first(change, "change-result");
     const xmlNode *created = cib_first(change, "lrm_resource");
     CIB_FOREACH (record, created ? created : result ? result : change, "lrm_rsc_op") {
-        note_operation(e, record, created ? cib_attribute(created, "id") : resource, node);
+        note_operation(e, cib, record, created ? cib_attribute(created, "id") : resource, node,
+                       brings_result(change));
     }
     if (resource && node && cib_has(change, "operation", "delete"))
         note_erasure(e, cib, resource, node);
@@ -214,6 +268,7 @@ static void clear_timeline_operation(void *operation)
 {
     const struct timeline_operation *o = operation;
     g_free(o->resource);
+    g_free(o->history);
     g_free(o->node);
     g_free(o->transition);
 }
@@ -310,6 +365,7 @@ void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *p
         if (g_str_has_prefix(path, "/cib/configuration") && !e->author)
             e->author = json_incref(author);
     }
+    forget_old_results(e);
 }
 
 uint64_t timeline_first(const struct timeline *t)

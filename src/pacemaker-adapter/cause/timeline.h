@@ -19,9 +19,13 @@ enum timeline_operation_kind {
 struct timeline_operation {
     enum timeline_operation_kind kind;
     char *resource;   /* XML id, without the number of an instance */
+    char *history;    /* the same with that number */
     char *node;       /* id of the node */
     char *transition; /* the same for all operations that one run of the scheduler has planned */
-    int64_t interval_ms;
+    int64_t interval_ms, duration_ms;
+    /* "start", "stop", "promote", "demote" or "fail" if the operation has ended just now; otherwise NULL. */
+    const char *result;
+    uint32_t id; /* the same on all nodes */
     bool is_pending, has_failed;
 };
 

@@ -3,7 +3,10 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/xml.h"
+
+#define DEFAULT_TIMEOUT_MS 20000
 
 #define OPERATION "lrm_rsc_op"
 /* These are values of "op-status". */
@@ -103,4 +106,41 @@ void monitors_find(const xmlNode *cib, const char *node,
         CIB_FOREACH (resource, cib_first(cib_first(state, "lrm"), "lrm_resources"), "lrm_resource")
             examine_history(resource, found, context);
     }
+}
+
+/* Returns the configured monitor of a primitive or template, or NULL. */
+static const xmlNode *find_configured_monitor(const xmlNode *resource, int64_t interval_ms)
+{
+    CIB_FOREACH (op, cib_resolve(cib_first(resource, "operations"), NULL), "op") {
+        if (cib_has(op, "name", "monitor") &&
+            cib_duration_ms(cib_attribute(op, "interval")) == interval_ms)
+            return op;
+    }
+    return NULL;
+}
+
+int64_t monitors_read_timeout_ms(const xmlNode *cib, const char *resource, int64_t interval_ms,
+                                 int64_t now)
+{
+    const xmlNode *configuration = cib_first(cib, "configuration");
+    const xmlNode *resources = cib_first(configuration, "resources");
+    const xmlNode *primitive = cib_find_primitive(resources, resource);
+    const xmlNode *op = find_configured_monitor(primitive, interval_ms);
+    const char *template_id = cib_attribute(primitive, "template");
+    CIB_FOREACH (each, resources, "template") {
+        if (!op && template_id && cib_has(each, "id", template_id))
+            op = find_configured_monitor(each, interval_ms);
+    }
+    const struct cib_subject about = {.now = now,
+                                      .class_ = cib_attribute(primitive, "class"),
+                                      .provider = cib_attribute(primitive, "provider"),
+                                      .agent = cib_attribute(primitive, "type"),
+                                      .operation = "monitor",
+                                      .interval_ms = interval_ms};
+    const char *timeout = cib_attribute(op, "timeout");
+    timeout = timeout ? timeout : cib_option(op, "meta_attributes", "timeout", NULL, &about);
+    timeout = timeout ? timeout
+                      : cib_option(cib_first(configuration, "op_defaults"), "meta_attributes",
+                                   "timeout", NULL, &about);
+    return cib_duration_ms(timeout) > 0 ? cib_duration_ms(timeout) : DEFAULT_TIMEOUT_MS;
 }

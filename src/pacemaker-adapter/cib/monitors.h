@@ -23,4 +23,8 @@ struct running_resource {
 void monitors_find(const xmlNode *cib, const char *node,
                    void (*found)(void *context, const struct running_resource *r), void *context);
 
+/* Returns the timeout of the resource's monitor with this interval. */
+int64_t monitors_read_timeout_ms(const xmlNode *cib, const char *resource, int64_t interval_ms,
+                                 int64_t now);
+
 #endif

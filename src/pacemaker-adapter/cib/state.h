@@ -128,11 +128,12 @@ struct cib_group {
     enum cib_condition condition;
     /* The owner is the node of the anchor, else of the promoted resource, else of the first active one; or NULL. */
     const struct cib_node *owner;
-    bool wanted;         /* one of its resources is wanted */
-    bool has_anchor;     /* the group was made through ClusPort */
-    bool lacks_promoted; /* the group runs, but none of its instances is promoted */
-    bool touched;        /* the last cib_state_update() changed it */
-    const xmlNode *xml;  /* <group>, <clone>, <bundle> or <primitive>; NULL if not configured */
+    bool wanted;           /* one of its resources is wanted */
+    bool awaits_instances; /* it is a clone that is wanted, but has no resources yet */
+    bool has_anchor;       /* the group was made through ClusPort */
+    bool lacks_promoted;   /* the group runs, but none of its instances is promoted */
+    bool touched;          /* the last cib_state_update() changed it */
+    const xmlNode *xml;    /* <group>, <clone>, <bundle> or <primitive>; NULL if not configured */
 };
 
 struct cluster_state {

@@ -88,6 +88,7 @@ static void count_resource(struct cib_group *g, struct tally *t, const struct ci
     if (r->part != CIB_PART_RESOURCE)
         return;
     g->wanted = g->wanted || r->wanted;
+    g->awaits_instances = false;
     g->condition = t->has_resources ? join_conditions(g->condition, r->condition) : r->condition;
     if (r->owner && (!g->owner || (promoted && !t->has_promoted)))
         g->owner = r->owner;
@@ -127,6 +128,12 @@ int cib_view_groups(struct cib *c, struct cluster_state *s)
         if (!s->groups[found].id || cib_put(&by_id, NULL, s->groups[found].id, &s->groups[found]))
             return -ENOMEM;
         found++;
+    }
+    for (const struct primitive *p = c->primitives; p; p = p->next) {
+        const char *clone = p->per_node ? cib_attribute(p->clone, "id") : NULL;
+        struct cib_group *g = clone ? cib_get(&by_id, NULL, clone) : NULL;
+        if (g && !text_is(cib_meta(c, p, "target-role"), "Stopped"))
+            g->awaits_instances = true;
     }
     for (size_t i = 0; i < s->resource_count; i++) {
         struct cib_resource *r = &s->resources[i];

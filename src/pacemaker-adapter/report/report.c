@@ -143,10 +143,11 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     struct cib_object o = {.kind = OBJECT_GROUP, .group = g};
     bool has_owner = g->owner && !(e->last && b->has_unknown[g - b->state->groups]);
     json_t *failed = json_object_get(b->failed, g->id);
-    json_t *j = json_must(json_pack(
-        "{s:s, s:s, s:s, s:b, s:o}", "id", id, "state", reported_group_state(b, g, e), "owner",
-        has_owner ? report_node_id(g->owner) : json_field_text(e->last, "owner"), "wanted",
-        g->wanted, "failed", failed ? json_incref(failed) : json_must(json_object())));
+    json_t *j = json_must(
+        json_pack("{s:s, s:s, s:s, s:b, s:o}", "id", id, "state", reported_group_state(b, g, e),
+                  "owner", has_owner ? report_node_id(g->owner) : json_field_text(e->last, "owner"),
+                  "wanted", g->wanted || g->awaits_instances, "failed",
+                  failed ? json_incref(failed) : json_must(json_object())));
     if (report_is_known(b, e, j)) {
         json_decref(j);
         report_show(b, "groups", o, json_incref(e->last));

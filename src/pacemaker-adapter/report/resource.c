@@ -425,6 +425,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                                     "promoted", resource_is_promoted(r), "instance", r->is_instance,
                                     "wanted", r->wanted, "depends", reported_providers(b, r)));
     json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
+    json_set_value(j, "promotable", json_boolean(r->awaits_promotion));
     b->has_failover = b->has_failover || held == HELD_FAILOVER;
     if (b->state->has_ruled_parameters)
         put_ruled_parameters(b, e, j, r);

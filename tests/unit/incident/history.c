@@ -59,8 +59,8 @@ static long long number_of(const json_t *o, const char *name)
 /* Appends the fields that most incidents do not have. */
 static void append_rare_fields(const json_t *i, struct buffer *out)
 {
-    static const char *const names[] = {"planned",   "by",      "reason",        "advice",
-                                        "caused_by", "has_gap", "steps_left_out"};
+    static const char *const names[] = {"planned",   "by",         "reason",  "advice",
+                                        "caused_by", "supersedes", "has_gap", "steps_left_out"};
     for (size_t k = 0; k < ARRAY_SIZE(names); k++) {
         const json_t *value = json_object_get(i, names[k]);
         if (json_is_true(value))
@@ -70,6 +70,8 @@ static void append_rare_fields(const json_t *i, struct buffer *out)
         else if (json_integer_value(value))
             buffer_printf(out, ", %s=%lld", names[k], number_of(i, names[k]));
     }
+    if (number_of(i, "max_downtime_ms") != number_of(i, "downtime_ms"))
+        buffer_printf(out, ", at most %lld", number_of(i, "max_downtime_ms"));
     if (number_of(i, "count") != 1)
         buffer_printf(out, ", count=%lld", number_of(i, "count"));
     if (number_of(i, "cause_id") != number_of(i, "id"))

@@ -24,6 +24,7 @@ static struct stage {
     struct engine_options options;
     struct adapter_events adapter;
     json_t *state; /* the whole report */
+    int64_t operation_count;
     uint64_t last_request;
     uint8_t machine;
     bool is_old_release;
@@ -171,12 +172,32 @@ static void change_states(char *words)
     }
 }
 
+/* Takes words like start:a@2+300, which add the operations to the next report. `-MS` says how long ago one has ended, in an earlier
+ * report. */
+static void add_operations(char *words)
+{
+    if (!json_object_get(the.state, "operations"))
+        json_object_set_new(the.state, "operations", json_array());
+    for (char *word; (word = strsep(&words, " ")) && *word;) {
+        const char *duration = strchr(word, '+'), *ago = strchr(word, '-');
+        const char *kind = strsep(&word, ":"), *resource = strsep(&word, "@");
+        assert_non_null(word);
+        json_array_append_new(json_object_get(the.state, "operations"),
+                              json_pack("{s:I, s:s, s:s, s:s%, s:i, s:i, s:b}", "id",
+                                        ++the.operation_count, "kind", kind, "resource", resource,
+                                        "node", word, strcspn(word, "+-"), "duration_ms",
+                                        duration ? atoi(duration) : 0, "ago_ms",
+                                        ago ? -atoi(ago) : 0, "repeated", ago != NULL));
+    }
+}
+
 static void report_state(void)
 {
     const struct change_actor actor = engine_actor(&the.options, REASON_ENGINE);
     struct model_output out = {0};
     if (!the.is_old_release) {
         the.adapter.line(the.adapter.context, the.state);
+        json_object_del(the.state, "operations");
         return;
     }
     engine_begin(&the.options, &actor, &out);
@@ -273,6 +294,10 @@ static void play_step(const char *word, char *rest)
     if (strcmp(word, "report") == 0) {
         change_states(rest);
         report_state();
+    } else if (strcmp(word, "done") == 0) {
+        add_operations(rest);
+    } else if (strcmp(word, "seen") == 0) {
+        json_object_set_new(the.state, "seen_ms", json_integer(atoi(rest)));
     } else if (strcmp(word, "unseen") == 0) {
         change_states(rest);
     } else if (strcmp(word, "mark") == 0 || strcmp(word, "say") == 0) {
@@ -313,7 +338,7 @@ static bool play_scenario(sd_event *loop)
     history_clear();
     the = (struct stage){
         .state = parse_members("'report':'state','whole':true,'cluster':'lab','cluster_id':'c',"
-                               "'groups':[],'resources':[],'nodes':["
+                               "'seen_ms':3600000,'groups':[],'resources':[],'nodes':["
                                "{'id':'1','name':'node1','state':'Up'},"
                                "{'id':'2','name':'node2','state':'Up'},"
                                "{'id':'3','name':'node3','state':'Up'}]"),

@@ -100,7 +100,7 @@ static void test_each_flag_of_a_resource(void **state)
         RECORD_TWICE(f, model_record_restarting(f->m, a, on));
         expect_status_bits(f, a, on ? STATUS_DEGRADED | STATUS_RESTARTS : STATUS_PROMOTED);
         RECORD_TWICE(f, model_record_role(f->m, a, on, REASON_ENGINE));
-        RECORD_TWICE(f, model_record_instance(f->m, a, on));
+        RECORD_TWICE(f, model_record_instance(f->m, a, on, false));
         RECORD_TWICE(f, model_record_wanted(f->m, &a->o, on));
         assert_string_equal(property_text(f, &a->group->o, PROPERTIES_COMMON, "PersistentState"),
                             "0");
@@ -483,7 +483,7 @@ static void test_a_node_that_is_gone_runs_nothing(void **state)
     STEP(f, 0, NODE_GONE, .object_id = "2");
     assert_ptr_equal(resource_node(a), model_node(f->m, "1"));
     assert_ptr_equal(resource_node(b), model_node(f->m, "3"));
-    RECORD(f, model_record_instance(f->m, a, true));
+    RECORD(f, model_record_instance(f->m, a, true, false));
     assert_null(resource_node(a));
     forget_log(f);
     STEP(f, 0, NODE_GONE, .object_id = "1");

@@ -202,6 +202,10 @@ class Stage:
                 is_namesake = kind == "resource" and any(node["name"] == each["name"] for node in lists["node"])
                 name = (kind + ":" if kind == "group" or is_namesake else "") + each["name"]
                 self.ids[name], self.names[each["id"]] = each["id"], name
+        for each in lists["resource"]:
+            each.pop("promotable", None)
+        for name in "number", "seen_ms", "operations":  # the scenarios of causes show them
+            report.pop(name, None)
         is_whole, gone, actor = report.pop("whole", False), report.pop("gone", []), report.pop("actor", {})
         self.note(" ".join(["whole state," if is_whole else "state,", report.pop("reason"), *actor.values()]))
         if report:

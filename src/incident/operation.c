@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
+#include "base/clock.h"
+#include "incident/internal.h"
+
+/* Makes steps of the operations that Pacemaker has reported. Its states do not tell them: a resource also becomes offline when its
+ * node is fenced, and online when a controller that has crashed is back. */
+
+#define CLOCK_TOLERANCE_NS NS_PER_S
+
+struct seen_operation {
+    struct operation_fact fact; /* without its strings */
+    const struct node *node;    /* NULL if users do not see it */
+    char resource_id[];
+};
+
+void incidents_add_operation(struct incidents *t, const struct operation_fact *f)
+{
+    const struct resource *r = model_resource(t->model, f->resource_id);
+    if (!t->resumed_in || !past_is_followed(r) ||
+        (f->is_repeated && t->resumed_in != t->transaction))
+        return;
+    const size_t size = strlen(r->o.id) + 1;
+    struct seen_operation *o = malloc(sizeof(*o) + size);
+    if (!o || list_append(&t->operations, o) < 0) {
+        free(o);
+        model_fail(t->model);
+        return;
+    }
+    o->fact = (struct operation_fact){.id = f->id,
+                                      .kind = f->kind,
+                                      .ago_ms = limit_time(f->ago_ms),
+                                      .duration_ms = limit_time(f->duration_ms),
+                                      .is_repeated = f->is_repeated};
+    o->node = model_node(t->model, f->node_id);
+    memcpy(o->resource_id, r->o.id, size);
+}
+
+void operation_forget_all(struct incidents *t)
+{
+    for (size_t k = 0; k < t->operations.count; k++)
+        free(t->operations.items[k]);
+    list_fini(&t->operations);
+}
+
+/* Returns how many of the operations an earlier leader has recorded. Only if its last one is not among them, the clocks decide. */
+static size_t count_recorded(const struct incidents *t)
+{
+    const int64_t recorded_ago_ns = model_time(t->model) - t->last_change_ns - CLOCK_TOLERANCE_NS;
+    size_t count = 0;
+    for (size_t k = t->resumed_in == t->transaction ? t->operations.count : 0; k > 0; k--) {
+        const struct operation_fact *f =
+            &((struct seen_operation *)t->operations.items[k - 1])->fact;
+        if (f->id == ledger_last_operation(t->ledger))
+            return k;
+        if (count == 0 && f->is_repeated && f->ago_ms * NS_PER_MS > recorded_ago_ns)
+            count = k;
+    }
+    return count;
+}
+
+static bool is_way_down(enum step_kind kind)
+{
+    return kind == STEP_STOP || kind == STEP_DEMOTE;
+}
+
+void operation_look_ahead(struct incidents *t)
+{
+    for (size_t k = count_recorded(t); k < t->operations.count; k++) {
+        const struct seen_operation *o = t->operations.items[k];
+        const struct resource *r = model_resource(t->model, o->resource_id);
+        struct resource_past *past = r ? past_of_resource(t, r->o.id) : NULL;
+        if (!past)
+            continue;
+        if (o->fact.kind == STEP_FAIL)
+            past->failed_in = t->transaction;
+        else if (is_way_down(o->fact.kind))
+            past->stopped_in = t->transaction;
+        else if (past->stopped_in == t->transaction && r->o.state == RESOURCE_ONLINE)
+            past->restarted_in = t->transaction;
+    }
+}
+
+static void add_operation_step(struct incidents *t, const struct seen_operation *o,
+                               const struct resource *r, struct resource_past *past)
+{
+    static const char *const words[] = {[STEP_START] = "started",
+                                        [STEP_STOP] = "stopped",
+                                        [STEP_PROMOTE] = "was promoted",
+                                        [STEP_DEMOTE] = "was demoted"};
+    const struct node *node = o->node ? o->node : resource_node(r);
+    const int64_t began_ms = t->clock.now_ms - o->fact.ago_ms - o->fact.duration_ms;
+    struct incident_step step = {.kind = o->fact.kind,
+                                 .offset_ms = began_ms,
+                                 .duration_ms = o->fact.duration_ms,
+                                 .resource = r->o.name,
+                                 .node = (char *)name_of_node(node)};
+    if (step.kind == STEP_FAIL && past_has_new_failure(r, past))
+        past_add_failure(t, r, past, step);
+    struct incident *i = map_get(t->latest, r->group->o.id);
+    /* The states do not show a restart that is over within one report. */
+    if (!incident_is_open(i) && is_way_down(step.kind) && past->restarted_in == t->transaction)
+        i = begin_group_incident(t, r->group, node ? node->o.id : NULL);
+    if (!incident_is_open(i) || step.kind >= ARRAY_SIZE(words) || !words[step.kind])
+        return;
+    if (is_way_down(step.kind) && i->transaction == t->transaction)
+        setback_note_sign(i, began_ms);
+    step.offset_ms -= i->began_ms;
+    steps_add(t, i, step, "%s %s", r->o.name, words[step.kind]);
+}
+
+void operation_add_steps(struct incidents *t)
+{
+    for (size_t k = count_recorded(t); k < t->operations.count; k++) {
+        const struct seen_operation *o = t->operations.items[k];
+        const struct resource *r = model_resource(t->model, o->resource_id);
+        struct resource_past *past = map_get(t->resources, o->resource_id);
+        if (r && past)
+            add_operation_step(t, o, r, past);
+        ledger_mark_operation(t->ledger, o->fact.id);
+    }
+    operation_forget_all(t);
+}

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: MIT */
+#include "incident/internal.h"
+
+/* Remembers the recent past of each resource, and makes a step of each failure once. */
+
+bool past_is_followed(const struct resource *r)
+{
+    return r && strncmp(r->resource_type->agent, "stonith:", 8) != 0;
+}
+
+struct resource_past *past_of_resource(struct incidents *t, const char *id)
+{
+    struct resource_past *past = map_get(t->resources, id);
+    if (past)
+        return past;
+    past = malloc(sizeof(*past));
+    if (!past || map_put(t->resources, id, past) < 0) {
+        free(past);
+        model_fail(t->model);
+        return NULL;
+    }
+    *past = (struct resource_past){.changed_ms = t->clock.now_ms};
+    return past;
+}
+
+void past_forget(struct incidents *t, const char *id)
+{
+    struct resource_past *past = map_remove(t->resources, id);
+    if (!past)
+        return;
+    free(past->loss);
+    free(past->node);
+    free(past->failure);
+    free(past);
+}
+
+void past_forget_all(struct incidents *t)
+{
+    for (struct map_entry *e; t->resources && (e = map_first(t->resources));)
+        past_forget(t, e->key);
+    map_destroy(TAKE_PTR(t->resources));
+}
+
+static void remember_failure(struct incidents *t, const struct resource *r,
+                             struct resource_past *past)
+{
+    tracker_set_string(t, &past->failure, r->failure);
+    past->failure_ns = r->failure_time_ns;
+}
+
+void past_inherit(struct incidents *t)
+{
+    const struct map *resources = model_objects(t->model, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        const bool is_pending = r->o.state == RESOURCE_ONLINE_PENDING;
+        struct resource_past *past =
+            past_is_followed(r) && (r->failure || is_pending) ? past_of_resource(t, r->o.id) : NULL;
+        if (!past)
+            continue;
+        remember_failure(t, r, past);
+        tracker_set_string(t, &past->node, name_of_node(r->node));
+    }
+}
+
+/* Pacemaker shows a failure again after the stop, and an older one when the node of the latest has lost its history. */
+bool past_has_new_failure(const struct resource *r, const struct resource_past *past)
+{
+    return r->failure && !r->degraded &&
+           (!past->failure || r->failure_time_ns > past->failure_ns ||
+            (r->failure_time_ns == past->failure_ns && strcmp(r->failure, past->failure) != 0));
+}
+
+void past_add_failure(struct incidents *t, const struct resource *r, struct resource_past *past,
+                      struct incident_step step)
+{
+    struct incident *i = map_get(t->latest, r->group->o.id);
+    remember_failure(t, r, past);
+    if (!incident_is_open(i)) {
+        i = begin_group_incident(t, r->group, NULL);
+        if (!i)
+            return;
+        i->began_by_failure = true;
+    } else if (!i->began_by_failure || i->transaction != t->transaction) {
+        setback_note_failure(t, i, r);
+    }
+    _cleanup_free_ char *text = steps_describe_failure(r);
+    step.kind = STEP_FAIL;
+    step.offset_ms -= i->began_ms;
+    if (text)
+        steps_add(t, i, step, "%s", text);
+    else
+        model_fail(t->model);
+    if (is_same_text(i->resource_id, r->o.id) && i->failure_ns != r->failure_time_ns) {
+        i->failure_ns = r->failure_time_ns;
+        i->count++;
+    }
+}

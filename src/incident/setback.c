@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/clock.h"
+#include "incident/internal.h"
+
+/* A setback is a turn for the worse within an incident: a failure or a lost node during planned work, or a clone that stops
+ * serving. Only its cause tells whether it is a new incident. So the tracker marks the place, asks the engine, and splits the
+ * incident there afterwards. */
+
+void setback_clear(struct incident *i)
+{
+    free(i->setback.resource_id);
+    free(i->setback.node_id);
+    free(i->setback.from);
+    i->setback = (struct setback){0};
+}
+
+static void place_mark(const struct incidents *t, struct incident *i, int64_t offset_ms)
+{
+    const int64_t down_ms = i->is_down ? offset_ms - i->duration_ms : 0;
+    i->setback.offset_ms = offset_ms;
+    i->setback.downtime_ms = i->downtime_ms + down_ms;
+    i->setback.max_downtime_ms = i->max_downtime_ms + down_ms;
+    i->setback.was_down = i->is_down;
+    i->setback.transaction = t->transaction;
+}
+
+void setback_mark(struct incidents *t, struct incident *i)
+{
+    struct setback *s = &i->setback;
+    if (!s->is_pending && !i->is_down)
+        tracker_set_string(t, &s->from, i->primary ? i->primary : i->to);
+    place_mark(t, i, MAX(tracker_offset(t, i), i->duration_ms));
+    s->is_pending = true;
+    s->report = tracker_report(t);
+    i->needs_cause = true;
+    i->question = i->id > 0 ? 0 : i->question;
+    tracker_touch(t, i);
+}
+
+/* While a group is down unplanned, further trouble is a step. */
+static bool may_be_planned(const struct incident *i)
+{
+    return i->id == 0 || i->is_planned || i->setback.is_pending;
+}
+
+void setback_note_failure(struct incidents *t, struct incident *i, const struct resource *r)
+{
+    if (!may_be_planned(i) || i->setback.resource_id)
+        return;
+    setback_mark(t, i);
+    free(TAKE_PTR(i->setback.node_id));
+    tracker_set_string(t, &i->setback.resource_id, r->o.id);
+}
+
+void setback_note_node(struct incidents *t, struct incident *i, const struct object *node)
+{
+    if (!may_be_planned(i) || i->setback.resource_id || i->setback.node_id)
+        return;
+    setback_mark(t, i);
+    tracker_set_string(t, &i->setback.node_id, node->id);
+}
+
+void setback_note_sign(struct incident *i, int64_t at_ms)
+{
+    i->sign_ms = i->has_sign ? MIN(i->sign_ms, at_ms) : at_ms;
+    i->has_sign = true;
+}
+
+void setback_review(struct incidents *t, struct incident *i)
+{
+    const struct group *g = model_group(t->model, i->object_id);
+    const int64_t sign_ms = i->has_sign ? i->sign_ms : t->clock.now_ms;
+    const bool has_seen_loss = i->has_seen_loss;
+    i->has_sign = i->has_seen_loss = false;
+    if (!g || i->is_down)
+        return;
+    const bool has_begun = i->transaction == t->transaction;
+    const bool is_first = has_begun && !i->is_repeated;
+    const bool takes_down =
+        outcome_is_interrupted(i, g) || (is_first && steps_last_end(i, STEP_DEMOTE) >= 0);
+    if (has_begun || takes_down)
+        i->is_unnoticed = takes_down && !has_seen_loss;
+    if (is_first) {
+        i->began_down = takes_down;
+        steps_begin_earlier(i, sign_ms);
+        return;
+    }
+    if (!takes_down)
+        return;
+    incident_advance(i, MAX(sign_ms - i->began_ms, i->duration_ms));
+    if (!has_begun && !i->setback.is_pending)
+        setback_mark(t, i);
+    if (i->setback.transaction == t->transaction)
+        place_mark(t, i, i->duration_ms);
+    i->setback.takes_down = i->setback.is_pending;
+    i->is_down = true;
+}
+
+/* ---- splitting ---- */
+
+static struct incident *copy_incident(const struct incident *i)
+{
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    struct incident *copy = NULL;
+    if (incident_encode_note(i, &json) == 0 && buffer_append(&json, "", 1) == 0)
+        incident_decode_note((const char *)json.data, &copy);
+    return copy;
+}
+
+/* Leaves what came before the setback. The request belongs to that, whenever it was made. */
+static void keep_earlier_part(struct incident *i, const struct setback *s)
+{
+    steps_keep_side(i, s->offset_ms, false);
+    i->duration_ms = s->offset_ms;
+    i->downtime_ms = s->downtime_ms;
+    i->max_downtime_ms = s->max_downtime_ms;
+    i->outcome = OUTCOME_SUPERSEDED;
+    i->needs_cause = i->is_down = false;
+    i->is_replaced = true;
+    free(TAKE_PTR(i->to));
+}
+
+static void keep_later_part(struct incidents *t, struct incident *i)
+{
+    const struct setback *s = &i->setback;
+    char **const of_cause[] = {&i->summary, &i->by,          &i->reason,        &i->advice,
+                               &i->key,     &i->resource_id, &i->other_group_id};
+    for (size_t k = 0; k < ARRAY_SIZE(of_cause); k++)
+        free(TAKE_PTR(*of_cause[k]));
+    steps_keep_side(i, s->offset_ms, true);
+    i->supersedes = i->id;
+    i->id = i->cause_id = i->caused_by = i->steps_left_out = 0;
+    i->count = 1;
+    i->earliest_ms = i->began_ms;
+    i->began_ms += s->offset_ms;
+    i->began_ns += s->offset_ms * NS_PER_MS;
+    i->duration_ms = MAX(i->duration_ms - s->offset_ms, 0);
+    i->downtime_ms = MAX(i->downtime_ms - s->downtime_ms, 0);
+    i->max_downtime_ms = MAX(i->max_downtime_ms - s->max_downtime_ms, i->downtime_ms);
+    i->began_down = s->was_down || s->takes_down;
+    i->is_announced = i->is_repeated = i->has_ended = false;
+    i->gap_ms = 0;
+    if (!s->was_down) {
+        tracker_set_string(t, &i->from, s->from);
+        tracker_set_string(t, &i->promoted_from, i->promoted_from ? s->from : NULL);
+    }
+    outcome_rename(t, i);
+}
+
+struct incident *setback_split(struct incidents *t, struct incident *i)
+{
+    struct incident *earlier = copy_incident(i);
+    if (!earlier || list_append(&t->changed, earlier) < 0) {
+        incident_free(earlier);
+        model_fail(t->model);
+        return NULL;
+    }
+    earlier->note = TAKE_PTR(i->note);
+    if (!incident_is_open(i))
+        incident_advance(i, MAX(i->duration_ms, i->setback.offset_ms));
+    keep_earlier_part(earlier, &i->setback);
+    keep_later_part(t, i);
+    setback_clear(i);
+    return earlier;
+}

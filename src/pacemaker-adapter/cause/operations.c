@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/cause/operations.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/json_fields.h"
+
+/* A history names a resource by its XML id, which the instances of an anonymous clone and the replicas of a bundle share. They
+ * differ by their node. A stop ends when the state no longer has the instance, so the ids are remembered. */
+struct operations {
+    GHashTable *ids; /* "XML id" or "XML id@id of a node" → id in the reports */
+};
+
+struct operations *operations_create(void)
+{
+    struct operations *all = g_new(struct operations, 1);
+    all->ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    return all;
+}
+
+void operations_destroy(struct operations *all)
+{
+    g_hash_table_destroy(all->ids);
+    g_free(all);
+}
+
+static void note_resource_id(struct operations *all, const struct cib_resource *r, const char *id)
+{
+    if (!r->is_instance || strchr(r->id, ':')) {
+        g_hash_table_insert(all->ids, g_strdup(r->id), g_strdup(id));
+        return;
+    }
+    for (size_t i = 0; i < r->node_count; i++)
+        g_hash_table_insert(all->ids, g_strconcat(r->id, "@", r->nodes[i]->id, NULL), g_strdup(id));
+}
+
+static gboolean is_gone(void *key, void *id, void *gone)
+{
+    (void)key;
+    return g_hash_table_contains(gone, id);
+}
+
+void operations_note_state(struct operations *all, const struct cluster_snapshot *snapshot,
+                           const json_t *report)
+{
+    g_autoptr(GHashTable) gone = g_hash_table_new(g_str_hash, g_str_equal);
+    const json_t *each;
+    size_t i;
+    json_array_foreach(json_object_get(report, "gone"), i, each)
+        g_hash_table_add(gone, (char *)json_string_value(each));
+    if (g_hash_table_size(gone) > 0)
+        g_hash_table_foreach_remove(all->ids, is_gone, gone);
+    json_array_foreach(json_object_get(report, "resources"), i, each)
+    {
+        const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(each, "id"));
+        if (o && o->resource)
+            note_resource_id(all, o->resource, o->id);
+    }
+}
+
+/* Returns NULL for the resources that users do not see. */
+static const char *find_resource_id(const struct operations *all,
+                                    const struct timeline_operation *o)
+{
+    g_autofree char *on_node = g_strconcat(o->history, "@", o->node, NULL);
+    const char *id = g_hash_table_lookup(all->ids, on_node);
+    return id ? id : g_hash_table_lookup(all->ids, o->history);
+}
+
+json_t *operations_list(const struct operations *all, const struct timeline *t, uint64_t reported,
+                        int64_t repeats_ms)
+{
+    json_t *list = json_must(json_array());
+    uint64_t first = MAX(reported + 1, timeline_first(t));
+    while (timeline_get(t, first - 1) && timeline_get(t, first - 1)->at_ms >= repeats_ms)
+        first--;
+    for (uint64_t n = first; n <= timeline_last(t); n++) {
+        const struct timeline_entry *e = timeline_get(t, n);
+        TIMELINE_FOREACH_OPERATION(o, e)
+        {
+            const char *resource = o->result ? find_resource_id(all, o) : NULL;
+            if (resource &&
+                json_array_append_new(
+                    list,
+                    json_pack("{s:I, s:s, s:s, s:s, s:I, s:I, s:b}", "id", (json_int_t)o->id,
+                              "kind", o->result, "resource", resource, "node", o->node, "ago_ms",
+                              (json_int_t)(adapter_now_ms() - e->at_ms), "duration_ms",
+                              (json_int_t)o->duration_ms, "repeated", n <= reported)) < 0)
+                abort();
+        }
+    }
+    return list;
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CAUSE_OPERATIONS_H
+#define PACEMAKER_ADAPTER_CAUSE_OPERATIONS_H
+
+#include "pacemaker-adapter/cause/timeline.h"
+#include "pacemaker-adapter/snapshot.h"
+
+/* Turns the results in the timeline into the list "operations" of a `state` report (README.md). */
+struct operations;
+
+struct operations *operations_create(void);
+void operations_destroy(struct operations *all);
+
+/* Learns the ids of the resources in a `state` report, which may be NULL. */
+void operations_note_state(struct operations *all, const struct cluster_snapshot *snapshot,
+                           const json_t *report);
+/* Returns the operations that have ended after the position `reported`. Those that have ended before it, but since `repeats_ms`,
+ * are repeated. */
+json_t *operations_list(const struct operations *all, const struct timeline *t, uint64_t reported,
+                        int64_t repeats_ms);
+
+#endif
