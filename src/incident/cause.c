@@ -336,6 +336,9 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
     for (struct map_entry *e = map_first(t->latest); e && !(i && i->question == question);
          e = map_next(t->latest, e))
         i = e->value;
-    if (i && i->question == question && i->needs_cause)
-        cause_take(t, i, fact);
+    if (!i || i->question != question || !i->needs_cause)
+        return;
+    struct cause_fact completed = *fact;
+    _cleanup_free_ _unused_ char *summary = departures_complete_cause(t, i, &completed);
+    cause_take(t, i, &completed);
 }

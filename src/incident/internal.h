@@ -5,7 +5,7 @@
 #include "incident/record.h"
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
- * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c and fencing.c take the engine's
+ * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c and fencing.c take the engine's
  * facts; setback.c splits incidents; outcome.c ends them; request.c remembers requests; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
@@ -42,6 +42,13 @@ struct group_condition {
     const struct node *promoted; /* node of the promoted instance, if that is online */
 };
 
+/* The nodes that were shutting down, or were off after a shutdown, when the record last ended. */
+struct departures {
+    struct json_t *names;      /* an array, or NULL */
+    bool is_everybody;         /* no other node was up */
+    uint64_t last_transaction; /* they explain no incident that begins later */
+};
+
 struct incidents {
     struct model *model;
     struct incident_clock clock;
@@ -59,6 +66,7 @@ struct incidents {
     char *last_explained;           /* id of the group whose incident got its cause last, or NULL */
     int64_t deadline_ms;
     struct ledger *ledger;
+    struct departures departures;
 };
 
 static inline void tracker_check(struct incidents *t, int r)
@@ -183,6 +191,14 @@ void outcome_rename(struct incidents *t, struct incident *i);
 void outcome_update(struct incidents *t, struct incident *i);
 /* Returns whether outcome_update() would end this incident of a group. Accepts NULL. */
 bool outcome_is_reached(const struct incidents *t, const struct incident *i);
+
+/* departure.c */
+void departures_suspend(struct incidents *t);
+void departures_resume(struct incidents *t);
+void departures_forget(struct incidents *t);
+/* Changes the fact if a shutdown explains it. Returns its new summary, which the caller frees, or NULL. */
+char *departures_complete_cause(struct incidents *t, const struct incident *i,
+                                struct cause_fact *f);
 
 /* request.c */
 /* Returns the request for this object that may have caused something just now, or NULL. Accepts an id of NULL. */

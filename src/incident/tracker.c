@@ -235,6 +235,7 @@ void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t se
     const int64_t gap_ns = model_time(t->model) - estimate_last_record(t, gap_began_ns);
     if (!t->resumed_in)
         past_inherit(t);
+    departures_resume(t);
     t->resumed_in = t->transaction;
     t->gap_ms = gap_began_ns > 0 ? MAX(limit_time(gap_ns / NS_PER_MS), 1) : 0;
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
@@ -244,6 +245,7 @@ void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t se
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)
 {
     const int64_t now_ns = model_time(t->model);
+    departures_suspend(t);
     if (t->resumed_in)
         t->last_change_ns = now_ns;
     ledger_mark_blind(t->ledger, estimate_last_record(t, recorded_until_ns > 0 && !t->resumed_in
