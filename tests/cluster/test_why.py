@@ -73,7 +73,7 @@ class Causes(Nodes):
         self.assertEqual(incident["cause"], cause, incident)
         self.assertRegex(incident["summary"], pattern)
         if cause != "dependency":
-            is_asked_for = cause in ("request", "standby", "configuration") or "out of standby" in incident["summary"]
+            is_asked_for = cause in ("request", "standby", "configuration", "rebalance")
             self.assertEqual(incident["planned"], is_asked_for)
         return incident
 
