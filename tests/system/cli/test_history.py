@@ -3,6 +3,7 @@
 """What happened: `clusport history` and `clusport why`, --reason, and the events of incidents and fencing."""
 
 import re
+import time
 
 from commands import USER, CommandTest, run
 from harness import main, until
@@ -63,7 +64,7 @@ class OneMachine(CommandTest):
         self.done("resource", "create", "absent", "--group", self.group, "--type", "Generic Application", "CommandLine=/nonexistent",
                   "RestartAction=0")
         self.done("group", "online", self.group)
-        until(lambda: "no incidents, but is Failed" in self.done("why", self.group))
+        self.assertIn("absent", until(lambda: self.json("why", self.group)["incident"])["summary"])
 
     def test_events(self):
         since = self.revision()
@@ -156,6 +157,22 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(self.done("why", "db"), "db has no incidents\n")
         self.forecast(state="unknown", detail="the scheduler failed", groups=[])
         self.assertRegex(self.done("why", "web"), r"(?s)Now: .*uncertain.*scheduler")
+
+    def test_planned_work_that_fails(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.causes[guid("web")] = {"cause": "standby", "planned": True, "summary": "node1 is in standby"}
+        self.report_web("OfflinePending")
+        until(lambda: self.history("--filter", "incident.began"))
+        self.causes[guid("web")] = {"cause": "resource-failed", "planned": False, "summary": "page did not stop"}
+        self.report_web("Failed", failure="stop on node1 timed out", failure_time=int(time.time()))
+        until(lambda: len(self.history("--filter", "incident.began")) == 2)
+        self.assertRegex(self.done("history"), r"\n1 .* superseded .* planned: node1 is in standby\n2 .* ONGOING .* \(supersedes 1\)\n")
+        self.assertIn("\nThen:  it got worse, in incident 2: page did not stop\n", self.done("why", "1"))
+        self.assertIn("\nAfter: this superseded incident 1: planned: node1 is in standby\n", self.done("why", "web"))
+        self.assertIn("[incident 2, supersedes 1]", self.history_text("--filter", "incident.began"))
+        hook = "echo $CLUSPORT_INCIDENT_ID ${CLUSPORT_INCIDENT_OUTCOME--} ${CLUSPORT_INCIDENT_SUPERSEDES--} ${CLUSPORT_INCIDENT_MAX_DOWNTIME_MS--}"
+        self.assertEqual(self.history_text("--filter", "incident.*", "--exec", hook),
+                         f"1 - - -\n1 superseded - {self.json('why', '1')['incident']['max_downtime_ms']}\n2 - 1 -\n")
 
     def test_without_quorum(self):
         self.start(groups=[group("web"), group("db")], resources=[resource("page", "web"), resource("data", "db")])

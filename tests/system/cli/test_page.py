@@ -104,7 +104,7 @@ class Page(unittest.TestCase):
         self.browser.wait_for_text("event-list", "Online gave exit code 1")
 
     def test_a_failure_is_not_buried(self):
-        """A start that fails is no incident. Other changes push its events beyond the first revisions that the page reads."""
+        """Other changes push the events of a failed start beyond the first revisions that the page reads."""
         done("group", "create", "web")
         done("resource", "create", "server", "--group", "web", "--type", "Generic Script",
              "ScriptFilepath=" + write_script(f"{self.service.folder}/agent", "[ $1 != Online ]"))
@@ -115,7 +115,7 @@ class Page(unittest.TestCase):
         self.browser.open(self.url + "?again", 1200)
         self.browser.wait_for("location.search && document.querySelector('#problem-list li')")
         self.browser.run("window.isSamePage = true")
-        self.browser.wait_for_text("no-incidents", "The problems above have no incident")
+        self.browser.wait_for_text("incident-list", "web")
         self.browser.wait_for("/Since \\d+.\\d\\d.\\d\\d \\(/.test($('problem-list').innerText)")
         self.assertEqual(self.browser.run("$('event-list').children.length"), 0)
         self.browser.click("#events summary")
