@@ -13,8 +13,11 @@ from replicated import ClusterTest
 ADAPTER = r"""
 state() {
     read -r group state wanted <"$TEST_NETWORK/../application"
+    operations=
+    [ "$state" != Offline ] || operations='{"id":1,"kind":"stop","resource":"r","node":"1","ago_ms":0,"duration_ms":1}'
     echo '{"report":"state","whole":true,"cluster":"prod","cluster_id":"c-1","quorate":true,"nodes":[
         {"id":"1","name":"node1","state":"Up"},{"id":"2","name":"node2","state":"Up"},{"id":"3","name":"node3","state":"Up"}],
+        "operations":['$operations'],
         "groups":[{"id":"g","name":"web","owner":"1","state":"'$group'","wanted":'$wanted'}],
         "resources":[{"id":"r","name":"app","group":"g","agent":"ocf:a:b","node":"1","state":"'$state'","wanted":'$wanted'}]}' | xargs -d '\n'
 }
