@@ -64,6 +64,7 @@ static struct incident *create_incident(struct incidents *t, const struct object
                            .gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0};
     if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
         return NULL;
+    i->was_unseen = i->gap_ms > 0;
     if (i->gap_ms > 0)
         steps_add_first_gap(t, i);
     return TAKE_PTR(i);

@@ -233,9 +233,10 @@ static bool is_new_incident(const struct incident *i, const struct cause_fact *f
 {
     if (i->is_planned && is_trouble(i, f))
         return true;
-    const bool is_same_cause =
-        is_same_text(f->key, i->key) || is_same_text(f->resource_id, i->resource_id) ||
-        (f->cause == CAUSE_UNKNOWN && !f->has_gap && i->setback.offset_ms < ELECTION_MS);
+    const bool is_same_cause = is_same_text(f->key, i->key) ||
+                               is_same_text(f->resource_id, i->resource_id) ||
+                               (i->setback.node_id && !is_trouble(i, f)) ||
+                               (f->cause == CAUSE_UNKNOWN && i->setback.offset_ms < ELECTION_MS);
     return i->setback.takes_down && !is_same_cause;
 }
 

@@ -17,6 +17,7 @@
 #define NOTE_COUNTERS "counters"
 #define NOTE_FENCINGS "fencings"
 #define KEPT_IN_LIST 100
+#define SHORTEST_GAP_NS NS_PER_S
 
 struct ledger {
     int64_t last_ids[2];
@@ -158,7 +159,7 @@ int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t s
         began_ns = t->ledger->seen_ns;
         text = "a release that records no incidents was in charge";
         ledger_mark_seen(t->ledger, now_ns);
-    } else if (began_ns == 0 ||
+    } else if (began_ns == 0 || began_ns > now_ns - SHORTEST_GAP_NS ||
                began_ns >= MAX(now_ns - ELECTION_MS * NS_PER_MS + 1, seen_since_ns)) {
         return 0;
     }

@@ -123,7 +123,7 @@ bool outcome_is_reached(const struct incidents *t, const struct incident *i)
 static void name_nodes(struct incidents *t, struct incident *i, const struct group *g,
                        const struct group_condition *c)
 {
-    if (i->outcome == OUTCOME_PROMOTED) {
+    if (i->outcome == OUTCOME_PROMOTED && c->promoted) {
         tracker_set_string(t, &i->from, i->promoted_from);
         tracker_set_string(t, &i->to, c->promoted->o.name);
     } else if (incident_has_recovered(i)) {
@@ -141,12 +141,15 @@ void outcome_rename(struct incidents *t, struct incident *i)
     name_nodes(t, i, g, &c);
 }
 
-/* The group has come back before a new leader saw it: with the last start that was seen, or at some time without a record. */
-static void date_unseen_return(struct incident *i)
+/* The group is back after a time that no leader has seen. Without a start since then it has come back at some time within that,
+ * however long Pacemaker has taken to show it. */
+static void date_unseen_return(const struct incidents *t, struct incident *i)
 {
     const int64_t started_ms = MAX(steps_last_end(i, STEP_START), steps_last_end(i, STEP_PROMOTE));
-    if (started_ms < i->duration_ms - i->unseen_ms)
-        i->downtime_ms = MAX(i->downtime_ms - i->unseen_ms, 0);
+    if (started_ms < i->unseen_at_ms)
+        i->downtime_ms = MAX(i->downtime_ms - MAX(i->duration_ms - i->unseen_at_ms, 0), 0);
+    else if (t->transaction != t->resumed_in)
+        return;
     else if (incident_is_open(i))
         incident_add_downtime(i, MIN(started_ms - i->duration_ms, 0));
     else
@@ -169,9 +172,10 @@ static void update_group_outcome(struct incidents *t, struct incident *i, const 
     const bool was_down = i->is_down;
     i->outcome = outcome_of_group(t, i, g, &c);
     i->is_down = is_group_down(i, &c) && incident_is_open(i);
-    if (was_down && !i->is_down && i->unseen_ms > 0)
-        date_unseen_return(i);
-    i->unseen_ms = 0;
+    if (was_down && !i->is_down && i->was_unseen &&
+        (incident_is_open(i) || incident_has_recovered(i)))
+        date_unseen_return(t, i);
+    i->was_unseen = i->was_unseen && i->is_down;
     if (was_only_unknown(t, i) && !i->setback.is_pending) {
         i->downtime_ms = 0;
         i->began_down = false;

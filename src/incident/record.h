@@ -76,8 +76,9 @@ struct incident {
     uint64_t transaction; /* the transaction in which it began, or began again */
     int64_t report;       /* see struct incident_question */
     int64_t earliest_ms;  /* it has not begun before this time, which its predecessor has */
-    int64_t unseen_ms;    /* a new leader has not seen this much of its end */
-    int64_t sign_ms;      /* with `has_sign`, the first sign of what this transaction shows */
+    int64_t unseen_at_ms; /* with `was_unseen`, the offset from which a leader has not seen it */
+    bool was_unseen;
+    int64_t sign_ms; /* with `has_sign`, the first sign of what this transaction shows */
     bool has_sign, has_seen_loss;
     bool began_by_failure; /* nothing that was online has changed its state */
     char *lost_node_id;    /* the same, for the loss of this node */

@@ -140,6 +140,7 @@ static void keep_later_part(struct incidents *t, struct incident *i)
     i->began_down = s->was_down || s->takes_down;
     i->is_announced = i->is_repeated = i->has_ended = false;
     i->gap_ms = 0;
+    i->unseen_at_ms = MAX(i->unseen_at_ms - s->offset_ms, 0);
     if (!s->was_down) {
         tracker_set_string(t, &i->from, s->from);
         tracker_set_string(t, &i->promoted_from, i->promoted_from ? s->from : NULL);

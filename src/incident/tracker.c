@@ -209,11 +209,12 @@ static void resume_incident(struct incidents *t, struct incident *i)
         return;
     end_unseen(t, i, seen_ms);
     const int64_t from_ms = MAX(offset_ms - (t->gap_ms > 0 ? t->gap_ms : ELECTION_MS), seen_ms);
-    i->unseen_ms = offset_ms - from_ms;
+    i->unseen_at_ms = i->was_unseen ? i->unseen_at_ms : from_ms;
+    i->was_unseen = true;
     if (t->gap_ms == 0)
         return;
     if (!i->is_down && incident_is_open(i))
-        i->max_downtime_ms += i->unseen_ms;
+        i->max_downtime_ms += offset_ms - from_ms;
     i->has_gap = true;
     steps_add(t, i,
               (struct incident_step){.kind = STEP_GAP,

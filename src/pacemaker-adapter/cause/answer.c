@@ -75,9 +75,10 @@ json_t *cause_answer_add_step(json_t *answer, const char *kind, const char *text
 
 void cause_answer_add_monitor(json_t *answer, const char *node, int64_t unnoticed_ms)
 {
+    const int64_t tenths = (unnoticed_ms + 50) / 100;
     g_autofree char *text =
         g_strdup_printf("a monitor found the failure, which may have happened up to %g s earlier",
-                        (double)((unnoticed_ms + 50) / 100) / 10);
+                        (double)tenths / 10);
     json_set_value(cause_answer_add_step(answer, "notice", text, node, 0, 0), "estimated",
                    json_true());
     json_set_value(answer, "unnoticed_ms", json_integer(unnoticed_ms));

@@ -14,6 +14,7 @@
 #define MAX_ENTRIES 4096
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 #define MAX_REWRITE_MS 5000
+#define MAX_DELAY_S 60 /* a result that seems to be later comes from a node with a wrong clock */
 
 enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1, STATUS_TIMEOUT = 2 };
 
@@ -81,6 +82,18 @@ static int64_t read_duration_ms(const xmlNode *record, const char *name)
     return CLAMP(cib_number(cib_attribute(record, name), 0), 0, INT32_MAX);
 }
 
+/* Returns the time from the beginning of a failed monitor until its result arrived. Pacemaker records no duration for one that has
+ * timed out. While Corosync waits for a lost node no result arrives, which the date shows in whole seconds. */
+static int64_t estimate_monitor_ms(const struct timeline_entry *e, const xmlNode *cib,
+                                   const xmlNode *record, const struct timeline_operation *o)
+{
+    const int64_t late_s = e->time - MAX(cib_number(cib_attribute(record, "last-rc-change"), 0), 0);
+    const bool has_timed_out = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_TIMEOUT;
+    return MAX(has_timed_out ? monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time)
+                             : 0,
+               late_s > 1 && late_s <= MAX_DELAY_S ? late_s * 1000 : 0);
+}
+
 static void note_operation(struct timeline_entry *e, const xmlNode *cib, const xmlNode *record,
                            const char *resource, const char *node, bool is_new)
 {
@@ -113,10 +126,8 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
         .id = g_str_hash(key ? key : e->version),
         .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
         .has_failed = has_failed};
-    /* Pacemaker records no duration for a monitor that has timed out. */
-    if (o.interval_ms > 0 && cib_number(cib_attribute(record, "op-status"), 0) == STATUS_TIMEOUT)
-        o.duration_ms =
-            MAX(o.duration_ms, monitors_read_timeout_ms(cib, o.resource, o.interval_ms, e->time));
+    if (has_failed && o.interval_ms > 0)
+        o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, record, &o));
     g_array_append_val(e->operations, o);
     e->is_input = e->is_input || has_failed;
 }
