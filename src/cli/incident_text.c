@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/duration.h"
 #include "base/macro.h"
 #include "cli/quantity.h"
 #include "cli/text.h"
@@ -56,13 +57,8 @@ int64_t incident_max_downtime_ms(const json_t *incident)
 
 char *downtime_text(int64_t least_ms, int64_t most_ms)
 {
-    char *text = duration_text(least_ms);
-    if (most_ms - least_ms > MAX(least_ms / 4, 1000)) {
-        char *most = duration_text(most_ms);
-        append_piece(&text, " to ", most);
-        free(most);
-    }
-    return text;
+    char text[DURATION_TEXT_SIZE];
+    return formatted_text("%s", duration_format_bounds(least_ms, most_ms, text));
 }
 
 char *incident_downtime(const json_t *incident)

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/duration.h"
 #include "cli/text.h"
 
 /* This file reads numbers and durations as people type them, and formats them. */
@@ -116,19 +117,8 @@ bool parse_long_duration(const char *text, double *ret_ms)
 
 char *duration_text(int64_t ms)
 {
-    const int64_t tenths = (ms + 50) / 100, seconds = (ms + 500) / 1000, minutes = seconds / 60,
-                  hours = minutes / 60;
-    if (ms > 0 && ms < 100)
-        return formatted_text("%" PRId64 " ms", ms);
-    if (ms > 0 && tenths < 100)
-        return formatted_text("%" PRId64 ".%" PRId64 " s", tenths / 10, tenths % 10);
-    if (seconds < 120)
-        return formatted_text("%" PRId64 " s", seconds);
-    if (minutes < 60)
-        return formatted_text("%" PRId64 " min %" PRId64 " s", minutes, seconds % 60);
-    if (hours < 48)
-        return formatted_text("%" PRId64 " h %" PRId64 " min", hours, minutes % 60);
-    return formatted_text("%" PRId64 " d %" PRId64 " h", hours / 24, hours % 24);
+    char text[DURATION_TEXT_SIZE];
+    return formatted_text("%s", duration_format(ms, text));
 }
 
 /* ---- properties ---- */

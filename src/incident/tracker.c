@@ -1,32 +1,27 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
-#include <inttypes.h>
-#include <stdio.h>
 
 #include "base/clock.h"
+#include "base/duration.h"
 #include "base/text.h"
 #include "incident/archive.h"
 #include "incident/internal.h"
 
 #define ANSWER_MS 30000 /* the longest wait for a cause */
-#define NOTABLE_MS 1000 /* a sentence names both bounds of the downtime if they differ this much */
 
 /* ---- events, rows and notes ---- */
 
 static char *describe_end(const struct incident *i)
 {
-    char most[40] = "";
-    if (i->max_downtime_ms >= i->downtime_ms + NOTABLE_MS)
-        snprintf(most, sizeof(most), " to %" PRId64 ".%" PRId64, i->max_downtime_ms / 1000,
-                 i->max_downtime_ms % 1000 / 100);
+    char downtime[DURATION_TEXT_SIZE];
     const char *how = i->outcome == OUTCOME_SUPERSEDED ? "superseded by a new incident"
                       : i->outcome == OUTCOME_OFFLINE  ? "offline as requested"
                       : i->outcome == OUTCOME_DELETED  ? "deleted"
                       : i->outcome == OUTCOME_PROMOTED ? "promoted"
                                                        : "online";
-    return text_format("%s%s%s after %" PRId64 ".%" PRId64 "%s s of downtime: %s", how,
-                       i->to ? " on " : "", i->to ? i->to : "", i->downtime_ms / 1000,
-                       i->downtime_ms % 1000 / 100, most, i->summary);
+    return text_format(
+        "%s%s%s after %s of downtime: %s", how, i->to ? " on " : "", i->to ? i->to : "",
+        duration_format_bounds(i->downtime_ms, i->max_downtime_ms, downtime), i->summary);
 }
 
 static void record_incident_event(struct incidents *t, const struct incident *i,

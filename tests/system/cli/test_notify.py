@@ -184,7 +184,7 @@ class Delivery(PacemakerTest):
         self.change(["web"], "Online", "3")
         until(lambda: len(glob.glob(f"{self.folder}/mail?")) == 2)
         self.assertEqual(read(f"{self.folder}/arguments"), "-oi -- a@example.org b@example.org\n")
-        for number, verb in enumerate(("began", r"ended after [\d.]+ s of downtime")):
+        for number, verb in enumerate(("began", r"ended after [\d.]+ m?s of downtime")):
             with open(f"{self.folder}/mail{number}", "rb") as file:
                 mail = email.message_from_binary_file(file, policy=email.policy.default)
             self.assertEqual((mail["To"], mail["Bcc"], mail.defects), ("a@example.org, b@example.org", None, []))
