@@ -8,11 +8,11 @@ A failure keeps its record and the nodes' logs. With CLUSPORT_KEEP, a directory,
 import json
 import os
 import random
+import shutil
 import sys
 import unittest
 
 from files import write
-from harness import need
 from judge import plans, report, steps, verdict
 from judge.site import Site
 from nodes import FOLDER, main
@@ -45,6 +45,8 @@ class Judged(unittest.TestCase):
         """Each plan gets new nodes. They cost no more than a thorough repair, and no incident continues one of the previous plan."""
         print(f"{name}: {text}", file=sys.stderr)
         site = Site(plans.Plan(text))
+        if site.plan.site == "qdevice" and not shutil.which("corosync-qnetd"):
+            self.skipTest("corosync-qnetd is missing; 'tools/setup cluster' installs it")
         kept = f"{os.environ['CLUSPORT_KEEP']}/{name}" if "CLUSPORT_KEEP" in os.environ else f"{FOLDER}-{name}"
         try:
             site.start()
@@ -76,7 +78,7 @@ class Seeds(Judged):
             self.play(f"plan-{os.getpid()}", os.environ["CLUSPORT_PLAN"])
             return
         is_long = "CLUSPORT_LONG_RUN" in os.environ
-        first = int(os.environ.get("CLUSPORT_SEED", random.randrange(1 << 32) if is_long else 1))
+        first = int(os.environ.get("CLUSPORT_SEED", random.randrange(1 << 32) if is_long else 3))
         for seed in range(first, first + int(os.environ.get("CLUSPORT_ROUNDS", 75 if is_long else 1))):
             with self.subTest(seed=seed):
                 self.play(f"seed-{seed}", plans.draw(seed), seed)
@@ -87,5 +89,4 @@ def tearDownModule():
 
 
 if __name__ == "__main__":
-    need("corosync-qnetd")
     main()
