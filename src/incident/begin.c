@@ -15,9 +15,9 @@ static void continue_incident(struct incidents *t, struct incident *i)
 {
     /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it goes on. */
     if (i->needs_cause && !i->is_repeated) {
-        incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
         if (!i->is_outage && !i->setback.is_pending)
             setback_mark(t, i);
+        incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
     } else {
         i->is_repeated = i->needs_cause = true;
         i->question = 0;

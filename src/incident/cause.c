@@ -103,17 +103,25 @@ static void add_unnoticed(struct incident *i, int64_t ms)
         i->setback.max_downtime_ms += by_ms;
 }
 
+/* The primary has then gone down for another reason, at some time while Pacemaker was busy with that loss. */
+static bool is_loss_of_replica(const struct incidents *t, const struct incident *i,
+                               const struct cause_fact *f)
+{
+    const struct node *lost =
+        f->cause == CAUSE_NODE_LOST && f->node_id ? model_node(t->model, f->node_id) : NULL;
+    return lost && i->promoted_from && !is_same_text(i->promoted_from, lost->o.name);
+}
+
 static void take_times(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     const int64_t now_ms = t->clock.now_ms;
-    /* The loss of a replica's node has not interrupted the primary, whatever has done so since. */
-    const struct node *lost =
-        f->cause == CAUSE_NODE_LOST && f->node_id ? model_node(t->model, f->node_id) : NULL;
-    if (lost && i->promoted_from && !is_same_text(i->promoted_from, lost->o.name) &&
-        i->is_unnoticed)
-        i->began_down = false;
+    const int64_t shown_ms = i->began_ms;
+    const bool is_doubtful = i->is_unnoticed && is_loss_of_replica(t, i, f);
+    i->began_down = i->began_down && !is_doubtful;
     if (f->began_ago_ms > 0)
         steps_begin_earlier(i, now_ms - limit_time(f->began_ago_ms));
+    if (is_doubtful)
+        add_unnoticed(i, shown_ms - i->began_ms);
     if (f->has_gap || (i->gap_ms > 0 && f->began_ago_ms == 0))
         add_unnoticed(i, (i->gap_ms > 0 ? i->gap_ms : ELECTION_MS) + limit_time(f->unnoticed_ms));
     else if (i->is_unnoticed)
@@ -229,6 +237,12 @@ static bool is_trouble(const struct incident *i, const struct cause_fact *f)
            f->cause == CAUSE_NODE_LOST || f->cause == CAUSE_FENCED || f->cause == CAUSE_QUORUM_LOST;
 }
 
+/* Returns whether the setback can be a new incident even if the present one is unplanned. */
+static bool stands_alone(const struct setback *s)
+{
+    return s->takes_down || s->outcome != OUTCOME_ONGOING;
+}
+
 static bool is_new_incident(const struct incident *i, const struct cause_fact *f)
 {
     if (i->is_planned && is_trouble(i, f))
@@ -237,7 +251,7 @@ static bool is_new_incident(const struct incident *i, const struct cause_fact *f
                                is_same_text(f->resource_id, i->resource_id) ||
                                (i->setback.node_id && !is_trouble(i, f)) ||
                                (f->cause == CAUSE_UNKNOWN && i->setback.offset_ms < ELECTION_MS);
-    return i->setback.takes_down && !is_same_cause;
+    return stands_alone(&i->setback) && !is_same_cause;
 }
 
 static void supersede(struct incidents *t, struct incident *i, const struct cause_fact *f);
@@ -273,7 +287,7 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
         return;
     take_first_cause(t, i, f);
     steps_end_earlier(earlier, i->began_ms - earlier->began_ms, was_down);
-    if (earlier->is_planned && !i->is_planned)
+    if (i->supersedes && earlier->is_planned && !i->is_planned)
         supersede_dependents(t, i);
 }
 
@@ -322,7 +336,7 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
         take_further_cause(t, i, f);
         return;
     }
-    if (!f->is_planned && !i->setback.takes_down)
+    if (!f->is_planned && !stands_alone(&i->setback))
         setback_clear(i);
     take_first_cause(t, i, f);
     i->needs_cause = i->setback.is_pending;

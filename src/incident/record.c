@@ -95,6 +95,9 @@ static const struct record_field setback_fields[] = {
     {FIELD("setback_max_downtime_ms", NUMBER, setback.max_downtime_ms)},
     {FIELD("setback_resource_id", STRING, setback.resource_id)},
     {FIELD("setback_node_id", STRING, setback.node_id)},
+    {FIELD("setback_gap_ms", NUMBER, setback.gap_ms)},
+    {FIELD("setback_outcome", NAME, setback.outcome), .names = outcome_names},
+    {FIELD("setback_ended_ms", NUMBER, setback.ended_ms)},
     {FIELD("setback_from", STRING, setback.from)},
     {0},
 };

@@ -36,6 +36,9 @@ struct setback {
     int64_t offset_ms, downtime_ms, max_downtime_ms;
     char *resource_id, *node_id; /* the resource that has failed, or the node that went down */
     char *from;                  /* name of the node that served, unless the group was down */
+    int64_t gap_ms;              /* see struct incident */
+    unsigned outcome;            /* if the incident had ended before, this is how, */
+    int64_t ended_ms;            /* and this is the offset of that end */
     uint64_t transaction;        /* this and `report` are not stored */
     int64_t report;
 };

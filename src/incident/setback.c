@@ -27,8 +27,12 @@ static void place_mark(const struct incidents *t, struct incident *i, int64_t of
 void setback_mark(struct incidents *t, struct incident *i)
 {
     struct setback *s = &i->setback;
-    if (!s->is_pending && !i->is_down)
+    if (!s->is_pending && !i->is_down) {
         tracker_set_string(t, &s->from, i->primary ? i->primary : i->to);
+        s->gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0;
+        s->outcome = i->outcome;
+        s->ended_ms = i->duration_ms;
+    }
     place_mark(t, i, MAX(tracker_offset(t, i), i->duration_ms));
     s->is_pending = true;
     s->report = tracker_report(t);
@@ -108,16 +112,16 @@ static struct incident *copy_incident(const struct incident *i)
 }
 
 /* Leaves what came before the setback. The request belongs to that, whenever it was made. */
-static void keep_earlier_part(struct incident *i, const struct setback *s)
+static void keep_earlier_part(struct incidents *t, struct incident *i, const struct setback *s)
 {
     steps_keep_side(i, s->offset_ms, false);
-    i->duration_ms = s->offset_ms;
+    i->duration_ms = s->outcome == OUTCOME_ONGOING ? s->offset_ms : s->ended_ms;
     i->downtime_ms = s->downtime_ms;
     i->max_downtime_ms = s->max_downtime_ms;
-    i->outcome = OUTCOME_SUPERSEDED;
+    i->outcome = s->outcome == OUTCOME_ONGOING ? OUTCOME_SUPERSEDED : s->outcome;
     i->needs_cause = i->is_down = false;
     i->is_replaced = true;
-    free(TAKE_PTR(i->to));
+    tracker_set_string(t, &i->to, incident_has_recovered(i) ? s->from : NULL);
 }
 
 static void keep_later_part(struct incidents *t, struct incident *i)
@@ -128,10 +132,10 @@ static void keep_later_part(struct incidents *t, struct incident *i)
     for (size_t k = 0; k < ARRAY_SIZE(of_cause); k++)
         free(TAKE_PTR(*of_cause[k]));
     steps_keep_side(i, s->offset_ms, true);
-    i->supersedes = i->id;
+    i->supersedes = s->outcome == OUTCOME_ONGOING ? i->id : 0;
     i->id = i->cause_id = i->caused_by = i->steps_left_out = 0;
     i->count = 1;
-    i->earliest_ms = i->began_ms;
+    i->earliest_ms = i->began_ms + (i->supersedes ? 0 : s->ended_ms);
     i->began_ms += s->offset_ms;
     i->began_ns += s->offset_ms * NS_PER_MS;
     i->duration_ms = MAX(i->duration_ms - s->offset_ms, 0);
@@ -139,7 +143,7 @@ static void keep_later_part(struct incidents *t, struct incident *i)
     i->max_downtime_ms = MAX(i->max_downtime_ms - s->max_downtime_ms, i->downtime_ms);
     i->began_down = s->was_down || s->takes_down;
     i->is_announced = i->is_repeated = i->has_ended = false;
-    i->gap_ms = 0;
+    i->gap_ms = s->gap_ms;
     i->unseen_at_ms = MAX(i->unseen_at_ms - s->offset_ms, 0);
     if (!s->was_down) {
         tracker_set_string(t, &i->from, s->from);
@@ -159,7 +163,7 @@ struct incident *setback_split(struct incidents *t, struct incident *i)
     earlier->note = TAKE_PTR(i->note);
     if (!incident_is_open(i))
         incident_advance(i, MAX(i->duration_ms, i->setback.offset_ms));
-    keep_earlier_part(earlier, &i->setback);
+    keep_earlier_part(t, earlier, &i->setback);
     keep_later_part(t, i);
     setback_clear(i);
     return earlier;

@@ -112,6 +112,7 @@ void steps_begin_earlier(struct incident *i, int64_t began_ms)
     i->unseen_at_ms += by_ms;
     if (i->setback.is_pending) {
         i->setback.offset_ms += by_ms;
+        i->setback.ended_ms += by_ms;
         i->setback.downtime_ms += i->began_down ? by_ms : 0;
         i->setback.max_downtime_ms += i->began_down ? by_ms : 0;
     }

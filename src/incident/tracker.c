@@ -130,13 +130,13 @@ void incidents_commit(struct incidents *t)
         return;
     if (t->clock.now_ms >= t->deadline_ms)
         take_due_incidents(t);
-    /* An incident ends before the one that supersedes it begins. */
+    /* An incident ends before the next one of its group begins. */
     for (size_t k = 0; k < t->changed.count; k++)
-        if (((struct incident *)t->changed.items[k])->outcome == OUTCOME_SUPERSEDED)
+        if (((struct incident *)t->changed.items[k])->is_replaced)
             commit_incident(t, t->changed.items[k]);
     for (size_t k = 0; k < t->changed.count; k++) {
         struct incident *i = t->changed.items[k];
-        if (i->outcome != OUTCOME_SUPERSEDED)
+        if (!i->is_replaced)
             commit_incident(t, i);
         if (i->has_ended && !i->is_replaced && !tracker_object(t, i)) {
             map_remove(t->latest, i->object_id);

@@ -129,15 +129,17 @@ static void add_attribute_edit(struct comparison *c, const struct cib_node *n, c
         return;
     }
     json_t *answer;
-    if (!c->author && !old && has_just_returned(c, n) && cib_number(to, 0) > 0)
+    if (!c->author && !old && has_just_returned(c, n) && cib_number(to, 0) > 0) {
         answer = cause_answer_create(
             CAUSE_REBALANCE, "%s came back, and set its attribute %s to %s", n->name, name, to);
-    else
+        json_set_value(answer, "planned", json_boolean(finding_follows_shutdown(c, n)));
+    } else {
         answer = cause_answer_create(choose_edit_kind(c, strcmp(name, "maintenance") == 0
                                                              ? CAUSE_CONFIGURATION
                                                              : CAUSE_ATTRIBUTE),
                                      "attribute %s of %s was changed from %s to %s", name, n->name,
                                      from ? from : "unset", to ? to : "unset");
+    }
     cause_answer_set_author(answer, c->author);
     add_attribute_readers(c, n, name, finding_add(c, answer)->groups);
 }
