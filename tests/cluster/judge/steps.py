@@ -174,9 +174,15 @@ class Run:
     def repair(self):
         """Does what an administrator would, and no more: each of these commands could excuse an incident."""
         site = self.site
-        for _ in range(3):
+        for attempt in range(3):
             if site.is_whole() and site.lab("node1", "crm_resource", "--wait", "--timeout", "10") is not None and site.is_whole():
                 return site.await_rest(1)
+            if attempt == 2:  # Pacemaker 2.1.5 may wait for ever before it respawns a daemon
+                entry = self.note("power", None, site.nodes)
+                entry["has_worked"], switch_on = self.power("power", None, site.nodes)
+                entry["done"] = entry["undoing"] = time.time()
+                switch_on()
+                entry["undone"] = time.time()
             entry = self.note("repair", None, [node for node in site.nodes if not site.is_on(node)])
             site.lab("start", *site.nodes, limit=120)
             for command in self.undoings:  # a node may have taken the first attempt with it
