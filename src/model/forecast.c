@@ -175,6 +175,23 @@ static int add_stored_entries(const struct model *m, json_t *list, json_t *warni
     return r;
 }
 
+/* The forecast takes a resource for running until Pacemaker has checked it. */
+static int add_loss_warnings(const struct model *m, json_t *warnings)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        if (!r->loss || !r->node)
+            continue;
+        _cleanup_free_ char *text = text_format("%s may be down already: %s", r->o.name, r->loss);
+        if (!text || json_array_append_new(warnings, json_pack("{s:s, s:s, s:s, s:n, s:n}", "kind",
+                                                               "other", "node", r->node->o.name,
+                                                               "text", text, "time", "remedy")) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
 json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt)
 {
     json_auto_t *note = NULL, *groups = json_array(), *warnings = json_array(),
@@ -195,6 +212,8 @@ json_t *forecast_describe(const struct model *m, const char *leader, const char 
     if (r == 0 && strcmp(state, "unknown") != 0)
         r = is_single ? add_single_machine_entries(m, groups)
                       : add_stored_entries(m, groups, warnings, stopped);
+    if (r == 0 && !is_single)
+        r = add_loss_warnings(m, warnings);
     return r < 0 ? NULL
                  : json_pack("{s:s, s:s, s:b, s:O, s:O, s:O}", "state", state, "detail", detail,
                              "single_machine", is_single, "warnings", warnings, "groups", groups,

@@ -93,7 +93,8 @@ static void add_failures(json_t *reasons, const struct cib_resource *r, const st
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
     else if (f.count >= CIB_INFINITY)
-        reason_add(reasons, reason, "%s failed to start", name);
+        reason_add(reasons, reason, "%s failed to start%s", name,
+                   r->awaits_promotion ? ", so it may lack recent data when it is promoted" : "");
     else if (f.count <= 2)
         reason_add(reasons, reason, "%s failed %s", name, f.count == 1 ? "once" : "twice");
     else
