@@ -242,6 +242,9 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     if (!d || (report == 0 && !is_about_setback))
         d = is_about_setback ? disturbances_find_in_report(w->past.disturbances, group, 0)
                              : disturbances_find(w->past.disturbances, group);
+    /* What was over before this node saw the cluster again is not what the service has found. */
+    if (d && d->ended_ms && d->ended_ms < w->seeing_ms)
+        d = NULL;
     if (!d) {
         report_cause(w, number, o ? describe_outage_now(w, o, 0) : describe_unseen());
         return;

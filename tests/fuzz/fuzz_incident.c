@@ -29,14 +29,16 @@ static void check_json(const void *text, size_t size)
 static void apply_report(struct leader *l, const json_t *report)
 {
     const char *kind = reported_text(report, "report");
-    if (strcmp(kind, "state") == 0)
+    if (strcmp(kind, "state") == 0) {
         mirror_apply(l->model, report);
-    else if (strcmp(kind, "cause") == 0)
+        causes_apply_state(l->tracker, report);
+    } else if (strcmp(kind, "cause") == 0) {
         causes_apply_cause(l->tracker, report);
-    else if (strcmp(kind, "fenced") == 0)
+    } else if (strcmp(kind, "fenced") == 0) {
         causes_apply_fencing(l->tracker, report);
-    else if (strcmp(kind, "forecast") == 0)
+    } else if (strcmp(kind, "forecast") == 0) {
         forecast_record_report(l->model, "n1", report);
+    }
 }
 
 static void play_line(struct leader *l, char *line)

@@ -131,10 +131,38 @@ static size_t count_active_nodes(const struct scope *s, const char *name)
     return 0;
 }
 
+/* Returns a promoted instance of the same resource as `r`, on the node or, with `is_elsewhere`, on another one; or NULL. */
+static const struct cib_resource *find_primary(const struct scope *s, const struct cib_resource *r,
+                                               bool is_elsewhere)
+{
+    SCOPE_FOREACH_RESOURCE(other, s)
+    {
+        if (other->role == CIB_PROMOTED && other->owner && is_instance_of(other, r->id) &&
+            (strcmp(other->owner->id, r->owner->id) != 0) == is_elsewhere)
+            return other;
+    }
+    return NULL;
+}
+
+/* A promotion by Pacemaker is pending first. So this finds one that it has not made. */
+static void add_second_primary(struct comparison *c, const struct cib_resource *r)
+{
+    const bool is_new = r->role == CIB_PROMOTED && r->owner && !r->pending_operation &&
+                        !find_primary(c->before, r, false);
+    const struct cib_resource *first = is_new ? find_primary(c->after, r, true) : NULL;
+    if (!first || !find_primary(c->before, first, false))
+        return;
+    json_t *answer =
+        cause_answer_create(CAUSE_RESOURCE_FAILED, "%s was found promoted on both %s and %s", r->id,
+                            first->owner->name, r->owner->name);
+    g_hash_table_add(finding_add(c, answer)->groups, (char *)r->group);
+}
+
 void findings_add_second_copies(struct comparison *c)
 {
     SCOPE_FOREACH_RESOURCE(r, c->after)
     {
+        add_second_primary(c, r);
         /* The instances of a deleted clone become one orphan on several nodes. */
         if (r->node_count < 2 || r->pending_operation || r->orphan ||
             count_active_nodes(c->before, r->name) > 1)

@@ -98,9 +98,9 @@ class CauseStage(base.Stage):
         if ends:
             self.apply(lambda cib: self.replace_status(cib, status))
 
-    def do_fail(self, resource, node, operation="monitor", count=1):
+    def do_fail(self, resource, node, operation="monitor", count=1, status=0):
         call = 1 + max(int(each.get("call-id")) for each in self.cib.iterfind(f"status/node_state[@id='{node}']//lrm_rsc_op"))
-        self.apply(lambda cib: self.record(cib, resource, f"node{node}", "last_failure_0", f"{operation}=1,call-id={call}"))
+        self.apply(lambda cib: self.record(cib, resource, f"node{node}", "last_failure_0", f"{operation}=1,call-id={call},op-status={status}"))
         name = f"{resource}#{operation}_{10000 if operation == 'monitor' else 0}"
         self.play(f"change transient({node} fail-count-{name}={count} last-failure-{name}={self.now()})")
 
@@ -128,17 +128,20 @@ class CauseStage(base.Stage):
 
     # ---- the service ----
 
-    def do_why(self, *names):
+    def do_why(self, *names, **fields):
         for name in names:
             self.questions.append(name)
             subject = {"node": name} if name.startswith("node") else {"group": "group:" + name}
-            self.do_tell("why", question=len(self.questions) - 1, **subject)
+            self.do_tell("why", question=len(self.questions) - 1, **subject, **fields)
 
     def collect(self):
         for line in self.output:
             report = json.loads(line)
             kind = report.pop("report")
             if kind == "state":
+                for each in report.get("operations", []) if "operations" in self.shown else []:
+                    self.note(f"{each['kind']} {self.names[each['resource']]} on {each['node']}, {each['ago_ms']} ms ago" +
+                              ", repeated" * each["repeated"])
                 self.is_quiet = True
                 self.note_state(report)
                 self.is_quiet = False
