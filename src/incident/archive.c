@@ -189,12 +189,16 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
     if (r->o.detail && strstr(r->o.detail, "clusport resource "))
         return strdup(""); /* the engine has already named a command */
     if (r->o.state == RESOURCE_FAILED && !r->restarts)
-        return text_format("When the reason is gone, 'clusport resource %s %s' lets it try again.",
-                           model_cluster(m)->is_mirror ? "cleanup" : "online",
-                           shell_escaped_name(r->o.name));
+        return text_format(
+            "When the reason is gone, 'clusport resource %s %s' lets it try again.%s",
+            model_cluster(m)->is_mirror ? "cleanup" : "online", shell_escaped_name(r->o.name),
+            i->is_down && i->promoted_from
+                ? " It may then be promoted, so make sure first that it has all data."
+                : "");
     if (r->o.state == RESOURCE_OFFLINE)
         return strdup("");
-    if (i->cause == CAUSE_RESOURCE_FAILED && i->count > 1 && r->want_online)
+    if (i->cause == CAUSE_RESOURCE_FAILED && i->count > 1 && r->want_online &&
+        (i->is_down || !r->is_instance))
         return text_format("It keeps failing. Remove the reason that the steps name, or end the "
                            "attempts with 'clusport group offline %s'.",
                            shell_escaped_name(i->name));

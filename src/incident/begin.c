@@ -7,7 +7,9 @@
 static bool has_failed_again(const struct incidents *t, const struct incident *i)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    return r && incident_has_recovered(i) && tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
+    /* A primary that was replaced is a replica now, whose trouble is another one. */
+    return r && incident_has_recovered(i) && i->outcome != OUTCOME_PROMOTED &&
+           tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
            (r->o.state == RESOURCE_FAILED || (r->failure && r->failure_time_ns != i->failure_ns));
 }
 

@@ -63,29 +63,38 @@ static const struct known_request *find_causing_request(const struct incidents *
     return f->is_own && (f->cause == CAUSE_REQUEST || is_for_node) ? q : NULL;
 }
 
-/* Returns a malloc'ed clause about the failure that is the cause, or NULL if out of memory. The recovery can fail too before the
- * engine answers. A crash loop is described by its latest failure. */
-static char *describe_causing_failure(const struct incident *i, const struct resource *r)
+/* Returns the text of the resource's first failure, or NULL. A crash loop is described by its latest one instead. */
+static const char *find_failure_step(const struct incident *i, const struct resource *r)
 {
     for (size_t k = 0; !i->is_repeated && k < i->step_count; k++)
         if (i->steps[k].kind == STEP_FAIL && i->steps[k].text &&
             is_same_text(i->steps[k].resource, r->o.name))
-            return strdup(i->steps[k].text);
-    return steps_describe_failure(r);
+            return i->steps[k].text;
+    return NULL;
+}
+
+/* Returns a malloc'ed clause about the failure that is the cause, or NULL if out of memory. The recovery can fail too before the
+ * engine answers. */
+static char *describe_causing_failure(const struct incident *i, const struct resource *r)
+{
+    const char *text = find_failure_step(i, r);
+    return text ? strdup(text) : steps_describe_failure(r);
 }
 
 static void set_summary(struct incidents *t, struct incident *i, const struct cause_fact *f,
                         const struct known_request *q)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    _cleanup_free_ char *failure = r && r->failure ? describe_causing_failure(i, r) : NULL;
+    /* A fencing erases the failure with the node's history. */
+    const bool is_failure_known = r && (r->failure || find_failure_step(i, r));
+    _cleanup_free_ char *failure = is_failure_known ? describe_causing_failure(i, r) : NULL;
     _cleanup_free_ char *summary = text_format("%s%s",
                                                failure                ? failure
                                                : q                    ? q->summary
                                                : has_text(f->summary) ? f->summary
                                                                       : "the cause is unknown",
                                                f->addition ? f->addition : "");
-    tracker_check(t, summary && (failure || !r || !r->failure) ? 0 : -ENOMEM);
+    tracker_check(t, summary && (failure || !is_failure_known) ? 0 : -ENOMEM);
     tracker_set_string(t, &i->summary, summary);
     tracker_set_string(t, &i->advice, f->advice);
     hide_group_secrets(t, i, i->summary);
@@ -124,6 +133,9 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
         add_unnoticed(i, shown_ms - i->began_ms);
     if (f->has_gap || (i->gap_ms > 0 && f->began_ago_ms == 0))
         add_unnoticed(i, (i->gap_ms > 0 ? i->gap_ms : ELECTION_MS) + limit_time(f->unnoticed_ms));
+    else if (i->gap_ms - (shown_ms - i->began_ms) >
+             ELECTION_MS) /* it may not be the first trouble of the gap */
+        add_unnoticed(i, i->gap_ms - (shown_ms - i->began_ms));
     else if (i->is_unnoticed)
         add_unnoticed(i, limit_time(f->unnoticed_ms));
     if (f->ended_ago_ms > 0 && !incident_is_open(i) && !i->setback.is_pending)

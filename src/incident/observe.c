@@ -229,6 +229,14 @@ static bool was_busy_on(const struct incidents *t, const struct group *g, const 
     return false;
 }
 
+/* Returns whether the loss of the node can keep a group down for longer. While Pacemaker works on the group, that of any node can:
+ * it may be the target, and Pacemaker waits for its fencing. */
+static bool may_delay(const struct incidents *t, const struct incident *i, const char *node)
+{
+    return i->is_down && (tracker_offset(t, i) < QUIET_MS || is_same_text(i->from, node) ||
+                          steps_name_node(i, node));
+}
+
 /* What was online on the node changes its state, but what was under way there may only take longer. */
 static void note_work_on_node(struct incidents *t, const struct object *node)
 {
@@ -239,8 +247,7 @@ static void note_work_on_node(struct incidents *t, const struct object *node)
         if (incident_is_open(i) && i->transaction == t->transaction)
             continue;
         const bool was_busy = was_busy_on(t, g, node->name);
-        if (incident_is_open(i) && (was_busy || (i->is_down && (is_same_text(i->from, node->name) ||
-                                                                steps_name_node(i, node->name)))))
+        if (incident_is_open(i) && (was_busy || may_delay(t, i, node->name)))
             setback_note_node(t, i, node);
         else if (was_busy && (i = begin_group_incident(t, g, NULL)))
             tracker_set_string(t, &i->lost_node_id, node->id);

@@ -146,11 +146,13 @@ void outcome_rename(struct incidents *t, struct incident *i)
 static void date_unseen_return(const struct incidents *t, struct incident *i)
 {
     const int64_t started_ms = MAX(steps_last_end(i, STEP_START), steps_last_end(i, STEP_PROMOTE));
-    if (started_ms < i->unseen_at_ms)
+    if (started_ms < i->unseen_at_ms) {
         i->downtime_ms = MAX(i->downtime_ms - MAX(i->duration_ms - i->unseen_at_ms, 0), 0);
-    else if (t->transaction != t->resumed_in)
         return;
-    else if (incident_is_open(i))
+    }
+    if (t->transaction != t->resumed_in)
+        return;
+    if (incident_is_open(i))
         incident_add_downtime(i, MIN(started_ms - i->duration_ms, 0));
     else
         steps_end_earlier(i, started_ms, true);

@@ -109,7 +109,7 @@ void steps_begin_earlier(struct incident *i, int64_t began_ms)
     i->duration_ms += by_ms;
     if (i->began_down)
         incident_add_downtime(i, by_ms);
-    i->unseen_at_ms += by_ms;
+    i->unseen_at_ms += i->unseen_at_ms > 0 ? by_ms : 0;
     if (i->setback.is_pending) {
         i->setback.offset_ms += by_ms;
         i->setback.ended_ms += by_ms;
