@@ -190,7 +190,7 @@ class Truth:
                 # Operations that were under way fail, and the node loses its attributes, with the promotion score.
                 add(began, undone, {"node-lost", "resource-failed", "attribute"}, False, nodes=step["nodes"])
             elif name == "repair":  # it clears failures, and repeats the undoing of planned work
-                add(began, undone, {"rebalance", "configuration"}.union(*(WORK[each["name"]] for each in self.named(*WORK))), None)
+                add(began, undone, {"rebalance", "configuration", "attribute"}.union(*(WORK[each["name"]] for each in self.named(*WORK))), None)
             if name in ("power", "cut", "pause") or step in self.kills(False):
                 add(step["undoing"], undone, {"rebalance"}, None)
         for each in self.failed:
