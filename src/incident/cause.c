@@ -103,41 +103,9 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
         i->failure_ns = r->failure_time_ns;
 }
 
-/* Adds the time before the first sign to the upper bound. Further failures cannot make that exceed the whole incident. */
-static void add_unnoticed(struct incident *i, int64_t ms)
-{
-    const int64_t by_ms = MIN(ms, MAX(i->duration_ms + ms - i->max_downtime_ms, 0));
-    i->max_downtime_ms += by_ms;
-    if (i->setback.is_pending)
-        i->setback.max_downtime_ms += by_ms;
-}
-
-/* The primary has then gone down for another reason, at some time while Pacemaker was busy with that loss. */
-static bool is_loss_of_replica(const struct incidents *t, const struct incident *i,
-                               const struct cause_fact *f)
-{
-    const struct node *lost =
-        f->cause == CAUSE_NODE_LOST && f->node_id ? model_node(t->model, f->node_id) : NULL;
-    return lost && i->promoted_from && !is_same_text(i->promoted_from, lost->o.name);
-}
-
 static void take_times(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
-    const int64_t now_ms = t->clock.now_ms;
-    const int64_t shown_ms = i->began_ms;
-    const bool is_doubtful = i->is_unnoticed && is_loss_of_replica(t, i, f);
-    i->began_down = i->began_down && !is_doubtful;
-    if (f->began_ago_ms > 0)
-        steps_begin_earlier(i, now_ms - limit_time(f->began_ago_ms));
-    if (is_doubtful)
-        add_unnoticed(i, shown_ms - i->began_ms);
-    if (f->has_gap || (i->gap_ms > 0 && f->began_ago_ms == 0))
-        add_unnoticed(i, (i->gap_ms > 0 ? i->gap_ms : ELECTION_MS) + limit_time(f->unnoticed_ms));
-    else if (i->gap_ms - (shown_ms - i->began_ms) >
-             ELECTION_MS) /* it may not be the first trouble of the gap */
-        add_unnoticed(i, i->gap_ms - (shown_ms - i->began_ms));
-    else if (i->is_unnoticed)
-        add_unnoticed(i, limit_time(f->unnoticed_ms));
+    bounds_take_beginning(t, i, f);
     if (f->ended_ago_ms > 0 && !incident_is_open(i) && !i->setback.is_pending)
         steps_end_earlier(i, MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0), true);
     /* The estimate of when a resource failed is of no use if its loss was seen. */
@@ -317,7 +285,7 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
     const bool has_gone_down = i->setback.takes_down || !i->setback.is_pending;
     setback_clear(i);
     if (has_gone_down && i->is_unnoticed)
-        add_unnoticed(i, limit_time(f->unnoticed_ms));
+        bounds_add_unnoticed(i, limit_time(f->unnoticed_ms));
     if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->resource_id))
         set_summary(t, i, f, NULL); /* this failure may be the one that reaches a limit */
 }

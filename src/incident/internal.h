@@ -6,7 +6,7 @@
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
  * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c and fencing.c take the engine's
- * facts; setback.c splits incidents; outcome.c ends them; request.c remembers requests; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
+ * facts; bounds.c dates them; setback.c splits incidents; outcome.c ends them; request.c remembers requests; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
 #define ELECTION_MS 10000 /* an election or a restart of the service takes less */
@@ -167,6 +167,12 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
 /* fencing.c */
 /* Copies the fencings of the node's outage: one on request can be over before its groups are seen to be down. */
 void fencing_take_earlier(struct incidents *t, struct incident *i, const char *node_id);
+
+/* bounds.c */
+void bounds_take_beginning(const struct incidents *t, struct incident *i,
+                           const struct cause_fact *f);
+/* Adds a time before the first sign to the upper bound. */
+void bounds_add_unnoticed(struct incident *i, int64_t ms);
 
 /* setback.c */
 void setback_mark(struct incidents *t, struct incident *i);

@@ -146,7 +146,7 @@ int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t s
                        : model_cluster(t->model)->is_mirror
                            ? "for some or all of this time, no majority of the nodes ran clusportd"
                            : "for some or all of this time, clusportd did not run";
-    /* What the engine has seen in a short time without a leader, it tells afterwards. */
+    /* A short time without a leader is no gap if the engine has seen it, because it tells that afterwards. */
     const int64_t seen_since_ns = now_ns - MIN(seen_ms, now_ns / NS_PER_MS) * NS_PER_MS;
     const int64_t blind_ns = t->ledger->blind_ns;
     if (blind_ns > 0 && blind_ns < MIN(began_ns, seen_since_ns)) {

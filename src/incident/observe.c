@@ -237,7 +237,7 @@ static bool may_delay(const struct incidents *t, const struct incident *i, const
                           steps_name_node(i, node));
 }
 
-/* What was online on the node changes its state, but what was under way there may only take longer. */
+/* A resource that was online on the node changes its state, but work that was under way there may only take longer. */
 static void note_work_on_node(struct incidents *t, const struct object *node)
 {
     const struct map *groups = model_objects(t->model, OBJECT_GROUP);
