@@ -229,7 +229,7 @@ static json_t *complete_dependency(const struct comparison *c, json_t *answer, s
                                         ? find_earlier_failure(c, &cache, tie.root)
                                         : NULL;
     add_root_cause(answer, (failure ? failure : root)->answer);
-    /* What runs inside a guest node has ended with it. Other dependents serve until they are stopped. */
+    /* A group inside a guest node has ended with it. Other dependents serve until they are stopped. */
     if (!tie.constraint && !failure && json_object_get(root->answer, "unnoticed_ms"))
         json_set_value(answer, "unnoticed_ms",
                        json_incref(json_object_get(root->answer, "unnoticed_ms")));
