@@ -218,7 +218,7 @@ static bool is_trouble(const struct incident *i, const struct cause_fact *f)
 }
 
 /* Returns whether the setback can be a new incident even if the present one is unplanned. */
-static bool stands_alone(const struct setback *s)
+static bool is_apart_from_incident(const struct setback *s)
 {
     return s->takes_down || s->outcome != OUTCOME_ONGOING;
 }
@@ -231,7 +231,7 @@ static bool is_new_incident(const struct incident *i, const struct cause_fact *f
                                is_same_text(f->resource_id, i->resource_id) ||
                                (i->setback.node_id && !is_trouble(i, f)) ||
                                (f->cause == CAUSE_UNKNOWN && i->setback.offset_ms < ELECTION_MS);
-    return stands_alone(&i->setback) && !is_same_cause;
+    return is_apart_from_incident(&i->setback) && !is_same_cause;
 }
 
 static void supersede(struct incidents *t, struct incident *i, const struct cause_fact *f);
@@ -316,7 +316,7 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
         take_further_cause(t, i, f);
         return;
     }
-    if (!f->is_planned && !stands_alone(&i->setback))
+    if (!f->is_planned && !is_apart_from_incident(&i->setback))
         setback_clear(i);
     take_first_cause(t, i, f);
     i->needs_cause = i->setback.is_pending;
