@@ -212,9 +212,9 @@ class Truth:
         trouble = [widen(each.span, 0, self.blind_time(group) - AFTERMATH) if each.causes == {"resource-failed"} else each.span
                    for each in self.events() if group in each.groups and (each.is_planned is False or "quorum-lost" in each.causes)]
         trouble += [(step["began"], step["undone"] + NOTICE) for step in self.kills(True)]
-        # The failback to a node that was fenced is no planned work, whatever else the repair repeats.
-        trouble += [(step["began"], step["undone"] + AFTERMATH) for step in self.named("repair")
-                    if any(each["is_done"] and each["node"] in step["nodes"] for each in self.fencings)]
+        # The failback to a node that was fenced is no planned work, whichever step has switched it on.
+        trouble += [(step["undoing"] or step["began"], step["undone"] + AFTERMATH) for step in self.named("repair", *CLEAN_STOPS)
+                    if any(each["is_done"] and each["node"] in step["nodes"] and each["time"] < step["undone"] for each in self.fencings)]
         work = [each.span for each in self.events() if each.is_planned and group in each.groups]
         return [outage for outage in self.outages(group) if touches(outage, work) and not touches(outage, trouble) and
                 any(self.has_done(action, group, None, widen((outage[0], outage[0]), 0.3)) for action in ("stop", "demote"))]
