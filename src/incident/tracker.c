@@ -302,6 +302,7 @@ void incidents_destroy(struct incidents *t)
     operation_forget_all(t);
     past_forget_all(t);
     request_forget_all(t);
+    departures_forget(t);
     ledger_destroy(t->ledger);
     free(t->last_explained);
     free(t);
