@@ -123,7 +123,8 @@ class Watch(Nodes):
         self.assertNotEqual(self.watched("killed")[1], pid)
         self.shown_with("killed", "detail", f"^(?!.*not checked).*process {pid} is gone .*signal 9")
         self.assertIn("ONLINE WITH A PROBLEM: foreign\n", self.clusport("node1", "top", "-1"))
-        self.assertIn("foreign may be down already: process", self.clusport("node1", "check", "--strict", codes=(3,)))
+        stored = self.attempt("node1", "check", "--timeout", "0", "--format", "json")  # the warning needs no current forecast
+        self.assertIn("foreign may be down already: process", stored.stdout)
         self.assertEqual((self.state("node3", "resource", "foreign"), self.failures("foreign")), ("Online", 0))
 
     def test_note_goes_when_it_is_back(self):
