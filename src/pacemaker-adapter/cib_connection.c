@@ -15,10 +15,12 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/properties.h"
 #include "pacemaker-adapter/report/report.h"
+#include "pacemaker-adapter/report/unreported.h"
 
 /* Pacemaker sends each change of the CIB as a patch. A patch is applied at once, because Pacemaker drops a client that is 500
- * patches behind. The state is derived when no patch waits, so that one report covers a burst. After a gap the whole CIB is
- * read again and compared with what was reported, which gives the net difference. */
+ * patches behind. The state is derived when no patch waits, so that one report covers a burst, or before a patch that would
+ * hide the result of an operation. After a gap the whole CIB is read again and compared with what was reported, which gives the
+ * net difference. */
 
 #define RETRY_MS 250
 #define WRITE_SECONDS 60
@@ -46,6 +48,7 @@ struct cib_connection {
     struct report_output *output;
     unsigned protocol;
     struct cib_events events;
+    struct unreported_results *unreported;
     cib_t *cib; /* NULL while not connected */
     guint retry, idle, timer;
     /* These are the numbers of the query for the whole CIB that is under way (0 if none is), and of the last one. */
@@ -126,6 +129,7 @@ static void report_now(struct cib_connection *c)
         g_source_remove(c->idle);
     c->idle = 0;
     c->is_outdated = false;
+    unreported_clear(c->unreported);
     if (!snapshot->tree)
         return;
     int r = derive_state(snapshot);
@@ -254,6 +258,9 @@ static void on_cib_patch(const char *event, xmlNode *message)
     /* A refused change is announced too, with its patch. */
     if (!c->snapshot->tree || !patch || cib_number(cib_attribute(message, "cib_rc"), 0) != 0)
         return;
+    if (unreported_is_hidden_by(c->unreported, patch))
+        report_now(c);
+    unreported_note_patch(c->unreported, patch);
     read_author(c, message);
     c->events.patch(c->events.context, patch);
     note_heard_nodes(c, patch);
@@ -443,6 +450,7 @@ struct cib_connection *cib_connection_create(struct cluster_snapshot *snapshot,
     struct cib_connection *c = g_new0(struct cib_connection, 1);
     *c = (struct cib_connection){
         .snapshot = snapshot, .output = output, .protocol = protocol, .events = *events};
+    c->unreported = unreported_create();
     snapshot->external.heard = json_object();
     the_connection = c;
     g_queue_init(&c->writes);
@@ -467,6 +475,7 @@ void cib_connection_destroy(struct cib_connection *c)
     if (c->timer)
         g_source_remove(c->timer);
     json_decref(c->snapshot->external.heard);
+    unreported_destroy(c->unreported);
     g_free(c);
 }
 

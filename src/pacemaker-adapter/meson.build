@@ -66,6 +66,7 @@ if has_adapter
     'report/report.c',
     'report/resource.c',
     'report/text.c',
+    'report/unreported.c',
     'scheduler/simulated_cib.c',
     'scheduler/transition.c',
     'snapshot.c',
