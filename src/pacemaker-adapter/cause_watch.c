@@ -73,7 +73,8 @@ static void on_replay_simulated(struct scheduler_result *result, void *watch)
     w->job = NULL;
     /* If the question's time is up, the next one may still get this replay. */
     if (result->transition || !w->deadline_ms || adapter_now_ms() < w->deadline_ms)
-        g_ptr_array_add(w->cache.replays, replay_create(w->simulated, result->transition));
+        g_ptr_array_add(w->cache.replays,
+                        replay_create(w->simulated, TAKE_PTR(result->transition)));
     continue_soon(w);
 }
 
@@ -84,8 +85,8 @@ static void request_replay(struct cause_watch *w, struct moment moment, int64_t 
         return;
     const int64_t limit_ms = deadline_ms ? deadline_ms - adapter_now_ms() : ANSWER_MS;
     xmlNode *cib = timeline_rebuild(w->past.timeline, moment.position);
-    const struct scheduler_options options = {.time = (time_t)moment.time,
-                                              .limit_ms = (unsigned)MAX(limit_ms, 1)};
+    const struct scheduler_options options = {
+        .time = (time_t)moment.time, .limit_ms = (unsigned)MAX(limit_ms, 1), .explains = true};
     w->simulated = moment;
     w->deadline_ms = deadline_ms;
     w->job = cib ? scheduler_run(cib->doc, options, on_replay_simulated, w) : NULL;
@@ -275,8 +276,9 @@ static bool try_to_report_fencing(struct cause_watch *w, struct past_fencing *f)
             request_replay(w, f->moment, 0);
             return false;
         }
+        const char *node = json_field_text(f->report, "node");
         json_set_text(f->report, "reason",
-                      g_hash_table_lookup(v->fenced, json_field_text(f->report, "node")));
+                      v->transition ? g_hash_table_lookup(v->transition->fenced, node) : NULL);
         f->moment.position = 0;
     }
     json_set_value(f->report, "ago_ms", json_integer(adapter_now_ms() - f->ended_ms));

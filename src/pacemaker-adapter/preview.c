@@ -10,19 +10,16 @@
 #include "pacemaker-adapter/preview/actions.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
 #include "pacemaker-adapter/scheduler/run.h"
-#include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 #define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
 #define MAX_PREVIEWS 64        /* with those that wait */
 #define SCHEDULER_LIMIT_MS 30000
 #define MAX_TRANSITIONS 4
-#define MAX_SIMULATED_ACTIONS 100 /* stops and starts of a drain; more take too long */
 
 /* Each phase but the first waits for the scheduler. Most previews need it once.
  *
  *   QUEUED -> [STOPPING] -> SETTLING... -> [BASELINE...] -> the answer
  *   QUEUED -> MOVING -> STAYING -> [SETTLING...] -> [BASELINE...] -> the answer
- *   QUEUED -> DECIDING -> [SETTLING...] -> [BASELINE...] -> the answer
  *
  * A following request begins its own phases where the first one would be judged. */
 enum preview_phase {
@@ -30,7 +27,6 @@ enum preview_phase {
     PREVIEW_STOPPING, /* the first stage of a request stops resources */
     PREVIEW_MOVING,   /* the constraint of a move is in place */
     PREVIEW_STAYING,  /* that constraint is gone again */
-    PREVIEW_DECIDING, /* a drain may cause hundreds of actions, so they are only listed at first */
     PREVIEW_SETTLING, /* the whole request is in the copy */
     PREVIEW_BASELINE, /* something would be lost, and the scheduler runs without the request */
 };
@@ -141,8 +137,7 @@ static bool has_real_snapshot(struct preview *v)
 /* Hands the copy over to the scheduler. */
 static void simulate_copy(struct preview *v, enum preview_phase phase)
 {
-    const struct scheduler_options options = {.limit_ms = SCHEDULER_LIMIT_MS,
-                                              .executes = phase != PREVIEW_DECIDING};
+    const struct scheduler_options options = {.limit_ms = SCHEDULER_LIMIT_MS};
     v->phase = phase;
     v->job = v->copy ? scheduler_run(v->copy, options, on_preview_simulated, v) : NULL;
     rehearsal_snapshot_fini(&v->rehearsed);
@@ -155,9 +150,7 @@ static enum preview_phase phase_after_change(const struct preview *v)
 {
     if (v->plan.awaits_stop)
         return PREVIEW_STOPPING;
-    if (v->plan.move)
-        return PREVIEW_MOVING;
-    return v->intent.drained && !v->then ? PREVIEW_DECIDING : PREVIEW_SETTLING;
+    return v->plan.move ? PREVIEW_MOVING : PREVIEW_SETTLING;
 }
 
 static void carry_out_on_copy(struct preview *v)
@@ -280,16 +273,6 @@ static void judge_outcome(struct preview *v, struct placement *now, bool is_last
     }
 }
 
-static void judge_decisions(struct preview *v, const struct transition *t)
-{
-    xmlDoc *decided = cib_copy_document(xmlDocGetRootElement(v->copy));
-    if (decided)
-        simulated_cib_apply(decided, t, v->runner->snapshot->state->now);
-    struct placement *now = decided ? read_placement_of(v, decided) : NULL;
-    xmlFreeDoc(decided);
-    judge_outcome(v, now, t->decisions->len > MAX_SIMULATED_ACTIONS);
-}
-
 static void turn_to_following_request(struct preview *v)
 {
     plan_fini(&v->plan);
@@ -306,7 +289,7 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
     v->copy = TAKE_PTR(result->after);
     if (!has_real_snapshot(v))
         return;
-    if (!v->copy || !result->transition) {
+    if (!v->copy) {
         give_up_preview(v);
         return;
     }
@@ -322,12 +305,10 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
     } else if (v->phase == PREVIEW_MOVING) {
         plan_end_move_in(&v->plan, xmlDocGetRootElement(v->copy));
         simulate_copy(v, PREVIEW_STAYING);
-    } else if (v->phase == PREVIEW_DECIDING) {
-        judge_decisions(v, result->transition);
     } else if (v->then) {
         turn_to_following_request(v);
     } else {
-        judge_outcome(v, read_placement_of(v, v->copy), result->transition->decisions->len == 0);
+        judge_outcome(v, read_placement_of(v, v->copy), result->transition->actions->len == 0);
     }
 }
 

@@ -529,7 +529,7 @@ static void on_forecast(struct scheduler_result *result, void *context)
     /* A patch during the forecast may have ended the state into which the objects point. */
     cib_connection_update(r->runner->connection);
     if (after && r->runner->snapshot->tree && plan_check_forecast(&r->plan, after) &&
-        scheduler_run(after, (struct scheduler_options){.executes = true}, on_forecast, r))
+        scheduler_run(after, (struct scheduler_options){0}, on_forecast, r))
         return;
     advance_request(r);
 }
@@ -541,8 +541,7 @@ static void foresee_move(struct adapter_request *r)
         json_integer_value(json_object_get(r->in, "token")) == plan_move_token(&r->plan);
     xmlDoc *preview = is_previewed ? NULL : plan_preview_move(&r->plan);
     r->plan.has_forecast = true;
-    if (!preview ||
-        !scheduler_run(preview, (struct scheduler_options){.executes = true}, on_forecast, r))
+    if (!preview || !scheduler_run(preview, (struct scheduler_options){0}, on_forecast, r))
         advance_request(r);
     xmlFreeDoc(preview);
 }

@@ -179,11 +179,13 @@ static GHashTable *list_affected_groups(const struct scope *s, const struct repl
 {
     GHashTable *groups = g_hash_table_new(g_str_hash, g_str_equal);
     GHashTableIter i;
-    void *id, *planned;
-    g_hash_table_iter_init(&i, v->actions);
-    while (g_hash_table_iter_next(&i, &id, &planned))
-        if (GPOINTER_TO_UINT(planned) & kinds)
-            scope_add_named(s, id, groups);
+    void *id;
+    g_hash_table_iter_init(&i, v->transition->stopping);
+    while (kinds & TIMELINE_STOP && g_hash_table_iter_next(&i, &id, NULL))
+        scope_add_named(s, id, groups);
+    g_hash_table_iter_init(&i, v->transition->starting);
+    while (kinds & TIMELINE_START && g_hash_table_iter_next(&i, &id, NULL))
+        scope_add_named(s, id, groups);
     return groups;
 }
 
@@ -341,12 +343,12 @@ static const struct comparison *find_own_death(const struct recollection *past,
 }
 
 /* A resource that was started by hand has no start in the timeline, but the scheduler knows that it runs. */
-static bool awaits_start(const struct timeline_entry *e, const struct replay *v)
+static bool awaits_start(const struct timeline_entry *e, const struct transition *t)
 {
     TIMELINE_FOREACH_OPERATION(o, e)
     {
-        if (o->kind == TIMELINE_ERASURE &&
-            GPOINTER_TO_UINT(g_hash_table_lookup(v->actions, o->resource)) == TIMELINE_START)
+        if (o->kind == TIMELINE_ERASURE && t && g_hash_table_contains(t->starting, o->resource) &&
+            !g_hash_table_contains(t->stopping, o->resource))
             return true;
     }
     return false;
@@ -360,7 +362,7 @@ static json_t *explain_by_death(const struct recollection *past, struct inquiry_
     const struct replay *v = replay_find(cache->replays, end);
     unsigned count = 0;
     for (uint64_t n = last; v && (n = timeline_find_death(past->timeline, n, end.position)); n--) {
-        if (!awaits_start(timeline_get(past->timeline, n), v))
+        if (!awaits_start(timeline_get(past->timeline, n), v->transition))
             continue;
         if (++count > MAX_HIDDEN_INPUTS)
             return cause_answer_create(CAUSE_UNKNOWN,

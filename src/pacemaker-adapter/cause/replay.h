@@ -14,13 +14,11 @@ struct moment {
 /* A replay says what the scheduler would do at a moment. */
 struct replay {
     struct moment moment;
-    bool is_known;       /* false if the scheduler gave no answer */
-    GHashTable *actions; /* XML id of a resource → TIMELINE_STOP, TIMELINE_START or both */
-    GHashTable *fenced;  /* name of a node → reason for fencing it */
+    struct transition *transition; /* only its decisions; NULL if the scheduler gave no answer */
 };
 
-/* Indexes a transition, which is NULL if the scheduler gave no answer. */
-struct replay *replay_create(struct moment moment, const struct transition *t);
+/* Takes the transition. */
+struct replay *replay_create(struct moment moment, struct transition *t);
 void replay_destroy(void *replay);
 
 /* Returns the replay for this moment from a list of them, or NULL. */

@@ -75,7 +75,7 @@ static void list_candidates(struct search *s, const struct timeline *t)
 static bool is_wanted_then(struct search *s, struct moment moment)
 {
     const struct replay *v = replay_find(s->replays, moment);
-    if (v && v->is_known)
+    if (v && v->transition)
         return replay_has_action(v, s->goal->resources, s->goal->kind);
     if (!s->is_interrupted)
         s->result = (struct search_result){.outcome = v ? SEARCH_UNANSWERED : SEARCH_NEEDS_REPLAY,

@@ -10,12 +10,14 @@
 
 #include "base/log.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
 
-enum scheduler_file { FILE_INPUT, FILE_AFTER, FILE_GRAPH, FILE_SUMMARY, FILE_COUNT };
+enum scheduler_file { FILE_INPUT, FILE_OUTPUT, FILE_GRAPH, FILE_SUMMARY, FILE_COUNT };
 
 struct scheduler_job {
     scheduler_done *done; /* NULL if the job blocks, or is cancelled */
     void *context;
+    bool explains;
     GPid pid;
     guint limit;
     int files[FILE_COUNT]; /* descriptors of files in memory */
@@ -45,8 +47,7 @@ static bool create_scheduler_files(struct scheduler_job *job, const xmlDoc *cib)
     return is_ready;
 }
 
-static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler_options options,
-                                             bool needs_summary)
+static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler_options options)
 {
     struct scheduler_job *job = g_new0(struct scheduler_job, 1);
     const bool has_files = create_scheduler_files(job, cib);
@@ -60,14 +61,14 @@ static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler
         local ? g_date_time_format(local, "--set-datetime=%Y-%m-%d %H:%M:%S %:z") : NULL;
     /* Without --save-output, crm_simulate works on a file in Pacemaker's directory, which stays there if it is killed. */
     const char *argv[] = {"crm_simulate",
-                          options.executes ? "--simulate" : "--run",
+                          "--run",
                           "--xml-file",
                           paths[FILE_INPUT],
                           "--save-output",
-                          paths[FILE_AFTER],
+                          paths[FILE_OUTPUT],
                           "--save-graph",
                           paths[FILE_GRAPH],
-                          needs_summary ? "--output-as=xml" : "--quiet",
+                          options.explains ? "--output-as=xml" : "--quiet",
                           date,
                           NULL};
     g_autoptr(GError) error = NULL;
@@ -82,27 +83,36 @@ static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler
     return NULL;
 }
 
-static xmlDoc *read_scheduler_file(const struct scheduler_job *job, enum scheduler_file which)
+/* Returns NULL if the scheduler has failed, or has written no XML. */
+static xmlDoc *read_scheduler_file(const struct scheduler_job *job, enum scheduler_file which,
+                                   int status)
 {
     g_autoptr(GMappedFile) file = g_mapped_file_new_from_fd(job->files[which], FALSE, NULL);
-    const size_t size = file ? g_mapped_file_get_length(file) : 0;
+    const size_t size = file && status == 0 ? g_mapped_file_get_length(file) : 0;
     xmlDoc *doc = NULL;
-    return size > 0 && cib_parse(g_mapped_file_get_contents(file), size, &doc) == 0 ? doc : NULL;
+    if (size > 0 && cib_parse(g_mapped_file_get_contents(file), size, &doc) == 0)
+        return doc;
+    log_warning("no_forecast program=crm_simulate status=%d", status);
+    return NULL;
+}
+
+static struct transition *read_transition(const struct scheduler_job *job, int status)
+{
+    return job->explains ? transition_parse(NULL, read_scheduler_file(job, FILE_SUMMARY, status))
+                         : transition_parse(read_scheduler_file(job, FILE_GRAPH, status), NULL);
 }
 
 static void on_scheduler_exited(GPid pid, gint status, gpointer context)
 {
     struct scheduler_job *job = context;
-    struct scheduler_result result = {0};
+    struct scheduler_result result = {.transition =
+                                          job->done ? read_transition(job, status) : NULL};
     g_spawn_close_pid(pid);
-    if (job->done && status == 0) {
-        xmlDoc *summary = read_scheduler_file(job, FILE_SUMMARY);
-        result.transition =
-            summary ? transition_parse(read_scheduler_file(job, FILE_GRAPH), summary) : NULL;
-        result.after = read_scheduler_file(job, FILE_AFTER);
-    }
-    if (job->done && !result.after)
-        log_warning("no_forecast program=crm_simulate status=%d", status);
+    if (result.transition && !job->explains)
+        result.after = read_scheduler_file(job, FILE_OUTPUT, status);
+    /* crm_simulate --simulate would copy the whole CIB for each action, which takes minutes for the drain of a large node. */
+    if (result.after)
+        simulated_cib_apply(result.after, result.transition, time(NULL));
     if (job->done)
         job->done(&result, job->context);
     transition_destroy(result.transition);
@@ -121,11 +131,12 @@ static gboolean on_scheduler_limit(gpointer context)
 struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options options,
                                     scheduler_done *done, void *context)
 {
-    struct scheduler_job *job = spawn_scheduler(cib, options, true);
+    struct scheduler_job *job = spawn_scheduler(cib, options);
     if (!job)
         return NULL;
     job->done = done;
     job->context = context;
+    job->explains = options.explains;
     if (options.limit_ms)
         job->limit = g_timeout_add(options.limit_ms, on_scheduler_limit, job);
     g_child_watch_add(job->pid, on_scheduler_exited, job);
@@ -142,16 +153,13 @@ void scheduler_cancel(struct scheduler_job *job)
 
 struct transition *scheduler_run_blocking(const xmlDoc *cib)
 {
-    struct scheduler_job *job = spawn_scheduler(cib, (struct scheduler_options){0}, false);
+    struct scheduler_job *job = spawn_scheduler(cib, (struct scheduler_options){0});
     int status = -1;
     if (!job)
         return NULL;
     while (waitpid(job->pid, &status, 0) < 0 && errno == EINTR)
         continue;
-    struct transition *t =
-        status == 0 ? transition_parse(read_scheduler_file(job, FILE_GRAPH), NULL) : NULL;
-    if (!t)
-        log_warning("no_forecast program=crm_simulate status=%d", status);
+    struct transition *t = read_transition(job, status);
     scheduler_job_free(job);
     return t;
 }

@@ -8,19 +8,17 @@
 
 /* Runs Pacemaker's scheduler, through crm_simulate, on a copy of the CIB. The copy has passwords, so it exists only in memory. */
 
-/* All zero means: only plan, for the present, without a time limit. */
+/* All zero means: the actions, for the present, without a time limit. */
 struct scheduler_options {
     time_t time;       /* what the scheduler takes for the present */
     unsigned limit_ms; /* after this time the result is unknown */
-    /* crm_simulate also records the success of each action, even of probes and monitors. It copies the CIB for each action, so
-     * simulated_cib_apply() is far quicker. */
-    bool executes;
+    bool explains;     /* the result has only the decisions, instead of the actions and `after` */
 };
 
 /* A field is NULL if it is unknown. Both are freed after the callback, which may keep one by setting its field to NULL. */
 struct scheduler_result {
     struct transition *transition;
-    xmlDoc *after; /* the CIB; with `executes` as it is after the transition */
+    xmlDoc *after; /* the CIB when each action has succeeded */
 };
 
 struct scheduler_job;
@@ -33,7 +31,7 @@ struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options 
 /* Ends a job without its callback. Accepts NULL. */
 void scheduler_cancel(struct scheduler_job *job);
 
-/* Returns the next transition without its `decisions`, or NULL if it is unknown. It blocks, so it is not for the main loop. */
+/* Returns the actions of the next transition, or NULL if they are unknown. It blocks, so it is not for the main loop. */
 struct transition *scheduler_run_blocking(const xmlDoc *cib);
 
 #endif

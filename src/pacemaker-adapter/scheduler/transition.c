@@ -80,24 +80,18 @@ static void read_graph_action(struct transition *t, const xmlNode *n)
             add_graph_action(t, words[i].kind, n);
 }
 
-static void add_decision(struct transition *t, enum action_kind kind, const xmlNode *n,
-                         const char *subject)
-{
-    const struct transition_decision d = {kind, subject, keep_attribute(t, n, "reason", "")};
-    if (subject)
-        g_array_append_val(t->decisions, d);
-}
-
 static void read_decision(struct transition *t, const xmlNode *n)
 {
     const char *task = cib_attribute(n, "task");
+    const char *resource = keep_attribute(t, n, "resource", ":");
     /* The name of a guest node is followed by that of its container. */
-    if (task && g_str_has_prefix(task, "Fence"))
-        add_decision(t, strcmp(task, "Fence (on)") == 0 ? ACTION_UNFENCE : ACTION_FENCE, n,
-                     keep_attribute(t, n, "node", " "));
-    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+    const char *node = keep_attribute(t, n, "node", " ");
+    if (task && node && g_str_has_prefix(task, "Fence") && strcmp(task, "Fence (on)") != 0)
+        g_hash_table_insert(t->fenced, (void *)node, (void *)keep_attribute(t, n, "reason", ""));
+    for (size_t i = 0; resource && i < ARRAY_SIZE(words); i++)
         if (cib_has(n, "action", words[i].word))
-            add_decision(t, words[i].kind, n, keep_attribute(t, n, "resource", ":"));
+            g_hash_table_add(words[i].kind < ACTION_START ? t->stopping : t->starting,
+                             (void *)resource);
 }
 
 static gint compare_action_kinds(gconstpointer a, gconstpointer b)
@@ -108,10 +102,12 @@ static gint compare_action_kinds(gconstpointer a, gconstpointer b)
 
 struct transition *transition_parse(xmlDoc *graph, xmlDoc *summary)
 {
-    struct transition *t = graph ? g_new(struct transition, 1) : NULL;
+    struct transition *t = graph || summary ? g_new(struct transition, 1) : NULL;
     if (t) {
         t->actions = g_array_new(FALSE, FALSE, sizeof(struct transition_action));
-        t->decisions = g_array_new(FALSE, FALSE, sizeof(struct transition_decision));
+        t->stopping = g_hash_table_new(g_str_hash, g_str_equal);
+        t->starting = g_hash_table_new(g_str_hash, g_str_equal);
+        t->fenced = g_hash_table_new(g_str_hash, g_str_equal);
         t->strings = g_string_chunk_new(4096);
         CIB_FOREACH (synapse, xmlDocGetRootElement(graph), "synapse") {
             read_graph_action(t, cib_first(cib_first(synapse, "action_set"), NULL));
@@ -131,7 +127,9 @@ void transition_destroy(struct transition *t)
     if (!t)
         return;
     g_array_unref(t->actions);
-    g_array_unref(t->decisions);
+    g_hash_table_unref(t->stopping);
+    g_hash_table_unref(t->starting);
+    g_hash_table_unref(t->fenced);
     g_string_chunk_free(t->strings);
     g_free(t);
 }

@@ -32,21 +32,16 @@ struct transition_action {
     const char *digest; /* checksum of the parameters, as a history records it */
 };
 
-/* Something that the scheduler wants, even if it is blocked, or if a fencing implies it. */
-struct transition_decision {
-    enum action_kind kind;
-    const char
-        *subject; /* name of the node, or id of the resource without the number of an instance */
-    const char *reason; /* may be NULL */
-};
-
 struct transition {
-    GArray *actions;   /* struct transition_action, sorted by kind */
-    GArray *decisions; /* struct transition_decision */
+    GArray *actions; /* struct transition_action, sorted by kind */
+    /* The decisions are what the scheduler wants, even if it is blocked, or if a fencing implies it. The sets hold the ids of
+     * resources without the number of an instance. A demotion counts as a stop, and a promotion as a start. */
+    GHashTable *stopping, *starting;
+    GHashTable *fenced; /* name of a node → reason, which may be NULL */
     GStringChunk *strings;
 };
 
-/* Reads and frees the outputs of crm_simulate's --save-graph and --output-as=xml. Both may be NULL. Returns NULL if `graph` is. */
+/* Reads and frees crm_simulate's --save-graph (the actions) and --output-as=xml (the decisions). Returns NULL if both are NULL. */
 struct transition *transition_parse(xmlDoc *graph, xmlDoc *summary);
 void transition_destroy(struct transition *t); /* accepts NULL */
 

@@ -150,6 +150,21 @@ static void a_start_follows_its_cleanups(void **state)
     expect_preview(c, "'command':'online','objects':['app']", "start app/app >node2");
 }
 
+/* crm_simulate --simulate would take the cancelled monitor for a sign that the resource still runs on its old node. */
+static void a_failed_resource_moves(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(
+        c,
+        DUMMY("db", "<operations><op id='m' name='monitor' interval='10s'/></operations>" OPTION(
+                        "resource-stickiness", "100")),
+        LIKES("db", "node1"));
+    cluster_edit(c, "//op", "interval", "20s");
+    cluster_edit(c, "//lrm_rsc_op[@interval='10000']", "rc-code", "1");
+    expect_preview(c, "'command':'move','group':'group:db','node':'node2'",
+                   "move db/db node1>node2");
+}
+
 static void a_preview_is_refused_like_its_request(void **state)
 {
     static const char *const requests[] = {
@@ -186,6 +201,7 @@ int main(void)
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),
         CLUSTER_TEST(a_start_follows_its_cleanups),
+        CLUSTER_TEST(a_failed_resource_moves),
         CLUSTER_TEST(a_preview_is_refused_like_its_request),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
 
-#include "pacemaker-adapter/cause/replay.h"
+#include "pacemaker-adapter/cause/timeline.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
 #include <crm/common/logging.h>
@@ -11,13 +11,13 @@
 
 static void on_fencings_simulated(struct scheduler_result *result, void *loop)
 {
-    struct replay *v = replay_create((struct moment){0}, result->transition);
     GHashTableIter i;
     void *node, *reason;
-    g_hash_table_iter_init(&i, v->fenced);
-    while (g_hash_table_iter_next(&i, &node, &reason))
-        printf("%s\t%s\n", (const char *)node, reason ? (const char *)reason : "");
-    replay_destroy(v);
+    if (result->transition) {
+        g_hash_table_iter_init(&i, result->transition->fenced);
+        while (g_hash_table_iter_next(&i, &node, &reason))
+            printf("%s\t%s\n", (const char *)node, reason ? (const char *)reason : "");
+    }
     g_main_loop_quit(loop);
 }
 
@@ -29,7 +29,7 @@ int main(int argc, char *argv[])
         return 2;
     struct timeline *t = timeline_create();
     g_autoptr(GMainLoop) loop = g_main_loop_new(NULL, FALSE);
-    const struct scheduler_options options = {.time = time(NULL)};
+    const struct scheduler_options options = {.time = time(NULL), .explains = true};
     timeline_add_cib(t, xmlDocGetRootElement(doc), options.time);
     xmlNode *cib = timeline_rebuild(t, timeline_last(t));
     const bool is_started = cib && scheduler_run(cib->doc, options, on_fencings_simulated, loop);

@@ -76,10 +76,6 @@ static void test_search_needs_few_replays(void **state)
         unsigned max_replays;
     } cases[] = {{1001, 2}, {998, 5}, {900, 20}, {2, 26}, {1, 26}};
     struct timeline *t = create_long_timeline(1000);
-    struct transition *idle = transition_parse(parse_formatted("<transition_graph/>"), NULL);
-    struct transition *stop = transition_parse(
-        parse_formatted("<transition_graph/>"),
-        parse_formatted("<r><actions><rsc_action action='stop' resource='app:1'/></actions></r>"));
     g_autoptr(GHashTable) resources = g_hash_table_new(g_str_hash, g_str_equal);
     const struct search_goal goal = {resources, TIMELINE_STOP, {timeline_last(t), 0}};
     (void)state;
@@ -89,7 +85,10 @@ static void test_search_needs_few_replays(void **state)
         struct search_result r;
         while ((r = search_turning_point(t, replays, &goal)).outcome == SEARCH_NEEDS_REPLAY) {
             const bool is_wanted = r.after.position >= cases[i].cause;
-            g_ptr_array_add(replays, replay_create(r.after, is_wanted ? stop : idle));
+            xmlDoc *summary = parse_formatted(
+                "<r><actions><rsc_action action='%s' resource='app:1'/></actions></r>",
+                is_wanted ? "stop" : "start");
+            g_ptr_array_add(replays, replay_create(r.after, transition_parse(NULL, summary)));
         }
         assert_in_range(replays->len, 1, cases[i].max_replays);
         /* Nothing is known about the time before the first entry. */
@@ -97,8 +96,6 @@ static void test_search_needs_few_replays(void **state)
         if (r.outcome == SEARCH_FOUND)
             assert_int_equal(r.after.position, cases[i].cause);
     }
-    transition_destroy(idle);
-    transition_destroy(stop);
     timeline_destroy(t);
 }
 
