@@ -203,3 +203,13 @@ struct cib_resource obstacle_resource_of(const struct obstacle_search *s, const 
         r.in = state->groups[i].xml == top ? &state->groups[i] : r.in;
     return r;
 }
+
+bool obstacle_is_replica(const struct cluster_state *state, const xmlNode *cib,
+                         const struct cib_resource *r)
+{
+    const struct obstacle_search s = obstacle_search_for(state, cib, r);
+    const xmlNode *top = r->xml ? obstacle_outermost(r->xml) : NULL;
+    return r->awaits_promotion ||
+           (top && obstacle_has_instances(top) &&
+            (cib_is(top, "master") || cib_true(obstacle_meta(&s, top, "promotable"), false)));
+}

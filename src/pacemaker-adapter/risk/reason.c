@@ -31,9 +31,13 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
 
 /* ---- commands ---- */
 
-/* A stopped instance of a clone has no name that `clusport` is sure to know, and a connection has none at all. */
-static char *command_to_clean_up(const struct cib_resource *r, const struct cib_node *n)
+/* Returns NULL for a replica. A stopped instance of a clone has no name that `clusport` is sure to know, and a connection has none
+ * at all. */
+static char *command_to_clean_up(const struct risk_view *view, const struct cib_resource *r,
+                                 const struct cib_node *n)
 {
+    if (obstacle_is_replica(view->state, view->cib, r))
+        return NULL;
     if (r->is_instance || r->part != CIB_PART_RESOURCE)
         return g_strdup_printf("crm_resource --cleanup --resource %s --node %s",
                                shell_escaped(r->id), shell_escaped(n->name));
@@ -81,11 +85,19 @@ static const xmlNode *find_location(const struct risk_view *view, const char *id
 
 /* ---- obstacles ---- */
 
-static void add_failures(json_t *reasons, const struct cib_resource *r, const struct cib_node *n,
+static void add_replica_caution(json_t *reasons, const struct cib_resource *r,
+                                const struct cib_node *n)
+{
+    reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n},
+               "repair %s; " OBSTACLE_REPLICA_CAUTION, r->id);
+}
+
+static void add_failures(json_t *reasons, const struct risk_view *view,
+                         const struct cib_resource *r, const struct cib_node *n,
                          const struct obstacle *o)
 {
     const char *name = obstacle_resource_name(r);
-    g_autofree char *remedy = command_to_clean_up(r, n);
+    g_autofree char *remedy = command_to_clean_up(view, r, n);
     const struct cib_failures f = cib_read_failures(n->state, r->id);
     const struct risk_reason reason = {
         .kind = "failures", .node = n, .time = f.last_time, .remedy = remedy};
@@ -93,12 +105,13 @@ static void add_failures(json_t *reasons, const struct cib_resource *r, const st
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
     else if (f.count >= CIB_INFINITY)
-        reason_add(reasons, reason, "%s failed to start%s", name,
-                   r->awaits_promotion ? ", so it may lack recent data when it is promoted" : "");
+        reason_add(reasons, reason, "%s failed to start", name);
     else if (f.count <= 2)
         reason_add(reasons, reason, "%s failed %s", name, f.count == 1 ? "once" : "twice");
     else
         reason_add(reasons, reason, "%s failed %d times", name, (int)f.count);
+    if (!remedy)
+        add_replica_caution(reasons, r, n);
 }
 
 /* Adds what a rule reads, because that is what needs repair. */
@@ -156,8 +169,6 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
 
 static char *command_to_end_pause(const struct cib_node *n)
 {
-    if (n->on_fail == ON_FAIL_STANDBY && n->failed_resource)
-        return g_strdup_printf("crm_resource --cleanup --node %s", shell_escaped(n->name));
     if (n->standby &&
         cib_option_xml(cib_first(n->state, "transient_attributes"), PARAMETERS, "standby"))
         return g_strdup_printf("crm_attribute --node %s --name standby --lifetime reboot --delete",
@@ -165,15 +176,30 @@ static char *command_to_end_pause(const struct cib_node *n)
     return g_strdup_printf("clusport node resume %s", shell_escaped_name(n->name));
 }
 
-static void add_pause(json_t *reasons, const struct cib_node *n)
+/* The command names the resource, because a cleanup of the whole node would include its replicas. */
+static void add_standby_by_failure(json_t *reasons, const struct risk_view *view,
+                                   const struct cib_node *n)
 {
-    const char *failed = n->on_fail == ON_FAIL_STANDBY ? n->failed_resource : NULL;
+    const xmlNode *resources = cib_first(cib_first(view->cib, "configuration"), "resources");
+    g_autofree char *id = g_strndup(n->failed_resource, strcspn(n->failed_resource, ":"));
+    const struct cib_resource failed = {
+        .id = id, .xml = cib_find_primitive(resources, id), .is_instance = true};
+    g_autofree char *remedy = command_to_clean_up(view, &failed, n);
+    reason_add(reasons, (struct risk_reason){.kind = "standby", .node = n, .remedy = remedy},
+               "the node is in standby, because %s failed", n->failed_resource);
+    if (!remedy)
+        add_replica_caution(reasons, &failed, n);
+}
+
+static void add_pause(json_t *reasons, const struct risk_view *view, const struct cib_node *n)
+{
+    if (n->on_fail == ON_FAIL_STANDBY && n->failed_resource) {
+        add_standby_by_failure(reasons, view, n);
+        return;
+    }
     g_autofree char *remedy = command_to_end_pause(n);
-    const struct risk_reason reason = {.kind = "standby", .node = n, .remedy = remedy};
-    if (failed)
-        reason_add(reasons, reason, "the node is in standby, because %s failed", failed);
-    else
-        reason_add(reasons, reason, "the node is paused%s", n->standby ? " (standby)" : "");
+    reason_add(reasons, (struct risk_reason){.kind = "standby", .node = n, .remedy = remedy},
+               "the node is paused%s", n->standby ? " (standby)" : "");
 }
 
 static void add_advice(json_t *reasons, struct risk_reason reason, const char *subject,
@@ -228,7 +254,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         reason_add(reasons, reason, "the node is %s", n->online ? "shutting down" : "down");
         break;
     case OBSTACLE_PAUSED:
-        add_pause(reasons, n);
+        add_pause(reasons, view, n);
         break;
     case OBSTACLE_MAINTENANCE:
         reason.kind = "maintenance";
@@ -239,7 +265,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         break;
     case OBSTACLE_CONSTRAINT:
         if (g_str_has_prefix(o->subject, PAUSE_PREFIX))
-            add_pause(reasons, n);
+            add_pause(reasons, view, n);
         else
             add_ban(reasons, view, r, n, o->subject);
         break;
@@ -254,7 +280,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         break;
     case OBSTACLE_FAILURES:
     case OBSTACLE_AGENT:
-        add_failures(reasons, r, n, o);
+        add_failures(reasons, view, r, n, o);
         break;
     case OBSTACLE_APART:
         reason_add(reasons, reason, "%s must not run with %s%s (constraint %s)", name, role,
@@ -285,9 +311,11 @@ void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
     } else if (r->blocked && r->failed && r->owner) {
         reason.kind = "failures";
         reason.time = r->failed_time;
-        remedy = command_to_clean_up(r, r->owner);
+        remedy = command_to_clean_up(view, r, r->owner);
         reason.remedy = remedy;
         reason_add(reasons, reason, "%s has been blocked since it failed", name);
+        if (!remedy)
+            add_replica_caution(reasons, r, r->owner);
     } else if (r->blocked) { /* is-managed would not end this */
         reason_add(reasons, reason, "Pacemaker has blocked %s", name);
     } else {

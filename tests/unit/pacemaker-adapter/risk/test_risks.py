@@ -134,6 +134,28 @@ class Risks(unittest.TestCase):
                      "rsc_colocation(apart rsc=app with-rsc=all score=-INFINITY))", None,
                      *(f"node{n} | app must not run with all (constraint apart)" for n in (2, 3)))])
 
+    def test_no_command_cleans_up_a_replica(self):
+        """With its primary gone, a replica that is cleaned up is promoted with whatever data it has."""
+        primary = f"db@1(probe=7 start=0 promote=0 {STATEFUL}) transient(1 master-db=10) "
+        failed = "transient(2,3 fail-count-db#start_0=INFINITY) "
+
+        def clone(more="migration-threshold=2", around="{}"):
+            return f"resources(clone(all promotable=true {around.format(f'primitive(db {STATEFUL} {more})')})) "
+        for sketch in (clone() + primary + failed, clone() + failed + "node(1 off)", clone(around="group(both {})") + failed + "node(1 off)",
+                       clone() + primary + "transient(2,3 fail-count-db#monitor_10000=2)",
+                       clone() + primary + f"db@2,3(probe=5 {STATEFUL})",
+                       clone("on-fail(standby)") + primary + f"db@2,3(failed {STATEFUL})"):
+            with self.subTest(sketch):
+                told = "\n".join(reasons(forecast(sketch)["all"]))
+                self.assertRegex(told, r"node2 \| repair db; its data may be old.* make sure that a primary really runs")
+                self.assertNotRegex(told, "--cleanup|resource cleanup")
+
+    def test_other_failures_keep_their_command(self):
+        self.check([("resources(clone(all app)) app@1(runs) transient(2,3 fail-count-app#start_0=INFINITY)", None,
+                     *(f"node{n} | app failed to start | crm_resource --cleanup --resource app --node node{n}" for n in (2, 3)))], name="all")
+        group = forecast(APP + ONLY_2 + "constraints(location(no2 app node2)) resources(primitive(log on-fail(standby))) log@2(failed)")["app"]
+        self.assertIn("node2 | the node is in standby, because log failed | crm_resource --cleanup --resource log --node node2", reasons(group))
+
     def test_failures_count_until_they_expire(self):
         failed = "app@1(runs) transient(2,3 fail-count-app#monitor_10000=2 last-failure-app#monitor_10000=1700000000) "
         self.check([(failed + "resources(primitive(app migration-threshold=2))", None,
