@@ -251,7 +251,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * does not occur. With Pacemaker and a leader newer than 1.0, a group also has an "outcome": "moves", "continues" (other
  * instances remain), "stays-down", "unknown" (an agent decides after the loss, and "would_run_on" is only a candidate) or "down"
  * (it should run and does not, or has no promoted instance; "node" is ""). "stopped_by_design" has the ids of groups
- * whose stopped resources are all kept stopped by a ticket, a time rule, a disabled dependency or maintenance.
+ * whose stopped resources are all kept stopped by a ticket, a time rule, a disabled dependency or maintenance. "health" has the
+ * "name", "id" and "health" of every group as it is now: "whole", "degraded", "down", "offline" or "unknown", which
+ * clusport-status(1) describes. A service of release 1.0 does not report it.
  *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer.
  *                   Otherwise the nodes get 3 more seconds to look for the resources' files, which may add warnings of the
  *                   kinds "missing-file" and "files-unchecked"

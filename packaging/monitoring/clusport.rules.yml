@@ -61,11 +61,24 @@ groups:
         annotations:
           summary: 'Resource {{ $labels.resource }} failed {{ printf "%.0f" $value }} times within an hour'
       - alert: ClusterGroupNotOnline
-        expr: clusport_group_wanted_online == 1 unless on (instance, group) clusport_group_state{state="Online"} == 1
+        # The state decides only where the health is unknown, as with a service of release 1.0.
+        expr: |
+          clusport_group_wanted_online == 1
+          unless on (instance, group) clusport_group_health{health=~"whole|degraded|offline"} == 1
+          unless on (instance, group) (
+            clusport_group_state{state="Online"} == 1 unless on (instance, group) clusport_group_health{health="down"} == 1
+          )
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "Group {{ $labels.group }} should be online but is not"
+      - alert: ClusterGroupDegraded
+        expr: clusport_group_health{health="degraded"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} serves, but lacks an instance or reports a problem"
+          description: "`clusport status` says which."
       - alert: ClusterGroupAtRisk
         expr: clusport_group_at_risk == 1
         for: 5m

@@ -40,6 +40,28 @@ tests:
             exp_annotations: {summary: "Group web should be online but is not"}
   - interval: 1m
     input_series:
+      - {series: 'clusport_group_wanted_online{instance="a",group="ticketed"}', values: '1+0x10'}
+      - {series: 'clusport_group_health{instance="a",group="ticketed",health="offline"}', values: '1+0x10'}
+      - {series: 'clusport_group_wanted_online{instance="a",group="db"}', values: '1+0x10'}
+      - {series: 'clusport_group_health{instance="a",group="db",health="degraded"}', values: '1+0x10'}
+      - {series: 'clusport_group_wanted_online{instance="a",group="pair"}', values: '1+0x10'}
+      - {series: 'clusport_group_state{instance="a",group="pair",state="Online"}', values: '1+0x10'}
+      - {series: 'clusport_group_health{instance="a",group="pair",health="down"}', values: '1+0x10'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: ClusterGroupNotOnline
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, group: pair}
+            exp_annotations: {summary: "Group pair should be online but is not"}
+      - eval_time: 6m
+        alertname: ClusterGroupDegraded
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, group: db, health: degraded}
+            exp_annotations:
+              summary: "Group db serves, but lacks an instance or reports a problem"
+              description: "`clusport status` says which."
+  - interval: 1m
+    input_series:
       - series: 'clusport_group_at_risk{instance="a",group="web"}'
         values: '1+0x20'
       - series: 'clusport_group_at_risk{instance="a",group="mail"}'

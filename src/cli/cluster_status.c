@@ -277,6 +277,7 @@ json_t *stored_cluster_status(const char *state)
 {
     json_t *objects = read_stored_objects(state);
     json_t *summary = objects ? build_status(objects, true, json_null(), json_null()) : NULL;
+    status_add_health(summary, NULL);
     json_decref(objects);
     return summary;
 }

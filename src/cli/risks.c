@@ -44,10 +44,40 @@ static void add_group_risks(json_t *rows, const json_t *forecast)
     json_decref(entries);
 }
 
+json_t *forecast_health_by_id(const json_t *forecast)
+{
+    json_t *by_id = or_exit(json_object()), *entry;
+    size_t i;
+    json_array_foreach(json_object_get(forecast, "health"), i, entry)
+    {
+        json_object_set(by_id, json_text_field(entry, "id"), json_object_get(entry, "health"));
+    }
+    return by_id;
+}
+
+void status_add_health(json_t *status, const json_t *forecast)
+{
+    const bool is_stale = json_is_true(json_object_get(status, "stale"));
+    json_t *by_id = forecast_health_by_id(is_stale ? NULL : forecast), *group;
+    size_t i;
+    json_array_foreach(json_object_get(status, "groups"), i, group)
+    {
+        const char *health = json_text_field(by_id, json_text_field(group, "id"));
+        json_object_set_new(group, "health", json_string(*health ? health : "unknown"));
+    }
+    json_decref(by_id);
+}
+
+bool group_has_health(const json_t *group, const char *health)
+{
+    return strcmp(json_text_field(group, "health"), health) == 0;
+}
+
 void status_add_risks(json_t *status, HCLUSTER cluster)
 {
     DWORD error;
     json_t *forecast = fetch_forecast(cluster, 0, &error);
+    status_add_health(status, forecast);
     if (forecast && !json_is_true(json_object_get(forecast, "single_machine"))) {
         add_group_risks(json_object_get(status, "groups"), forecast);
         json_object_set_new(status, "forecast",

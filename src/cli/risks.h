@@ -10,8 +10,14 @@
 /* These functions put the stored forecast into the result of cluster_status(), and read it there. */
 
 /* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group; "down" says what is missing of one that
- * should run, and "stopped_by_design" marks one whose stopped resources should not. It adds nothing on a single machine, or if the service is too old. */
+ * should run, and "stopped_by_design" marks one whose stopped resources should not.
+ * On a single machine, or if the service is too old, it only calls status_add_health(). */
 void status_add_risks(json_t *status, HCLUSTER cluster);
+/* Adds "health" to each group. It is "unknown" if the status is stale, or if the forecast is NULL or does not tell. */
+void status_add_health(json_t *status, const json_t *forecast);
+/* Returns an object that maps the id of each group to its health. `forecast` may be NULL. */
+json_t *forecast_health_by_id(const json_t *forecast);
+bool group_has_health(const json_t *group, const char *health);
 /* Returns whether a group of the forecast has this "outcome". A leader of release 1.0 reports none. */
 bool forecast_has_outcome(const json_t *group, const char *outcome);
 /* Returns whether the status has a forecast that is outdated or unknown. */

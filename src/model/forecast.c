@@ -3,6 +3,7 @@
 
 #include <errno.h>
 
+#include "model/health.h"
 #include "model/internal.h"
 
 /* The state changes much more often than the rest, so it has a note of its own. */
@@ -114,9 +115,12 @@ void forecast_record_report(struct model *m, const char *leader, const json_t *r
         model_record_json_note(m, NOTE_MEMORY, memory);
     if (!json_is_array(groups) || strcmp(forecast_text(report, "state"), "unknown") == 0)
         return;
-    json_auto_t *note = json_pack("{s:O, s:O*, s:O*}", "groups", groups, "warnings",
-                                  json_object_get(report, "warnings"), "stopped_by_design",
-                                  json_object_get(report, "stopped_by_design"));
+    json_auto_t *note =
+        json_pack("{s:O, s:O*, s:O*, s:O*, s:O*}", "groups", groups, "warnings",
+                  json_object_get(report, "warnings"), "stopped_by_design",
+                  json_object_get(report, "stopped_by_design"), "unpromoted_by_design",
+                  json_object_get(report, "unpromoted_by_design"), "complete_clones",
+                  json_object_get(report, "complete_clones"));
     model_record_json_note(m, NOTE_GROUPS, note);
     forecast_record_risks(m);
 }
@@ -218,4 +222,55 @@ json_t *forecast_describe(const struct model *m, const char *leader, const char 
                  : json_pack("{s:s, s:s, s:b, s:O, s:O, s:O}", "state", state, "detail", detail,
                              "single_machine", is_single, "warnings", warnings, "groups", groups,
                              "stopped_by_design", stopped);
+}
+
+/* ---- health ---- */
+
+static bool has_group_id(const json_t *ids, const struct group *g)
+{
+    for (size_t i = 0; i < json_array_size(ids); i++)
+        if (strcmp(text_or_empty(json_string_value(json_array_get(ids, i))), g->o.id) == 0)
+            return true;
+    return false;
+}
+
+/* Returns the ids of the groups that are down already, or NULL if out of memory. */
+static json_t *list_stuck_groups(const json_t *stored)
+{
+    json_auto_t *ids = json_array();
+    const json_t *entry;
+    size_t i;
+    json_array_foreach(json_object_get(stored, "groups"), i, entry)
+    {
+        if (strcmp(forecast_text(entry, "outcome"), "down") == 0 &&
+            json_array_append_new(ids, json_string(forecast_text(entry, "id"))) < 0)
+            return NULL;
+    }
+    return json_incref(ids);
+}
+
+int forecast_add_health(const struct model *m, bool knows_states, json_t *answer)
+{
+    const struct map *groups = model_objects(m, OBJECT_GROUP);
+    const bool is_current = strcmp(forecast_text(answer, "state"), "current") == 0;
+    json_auto_t *stored = NULL;
+    if (model_parse_note(m, NOTE_GROUPS, &stored) < 0)
+        return -ENOMEM;
+    json_auto_t *stuck = list_stuck_groups(stored), *list = json_array();
+    if (!stuck)
+        return -ENOMEM;
+    for (struct map_entry *e = map_first(groups); e; e = map_next(groups, e)) {
+        const struct group *g = e->value;
+        const struct health_facts facts = {
+            .is_stuck = has_group_id(stuck, g),
+            .is_stopped = has_group_id(json_object_get(stored, "stopped_by_design"), g),
+            .is_unpromoted = has_group_id(json_object_get(stored, "unpromoted_by_design"), g),
+            .is_complete = has_group_id(json_object_get(stored, "complete_clones"), g)};
+        const enum group_health health =
+            knows_states ? health_if_certain(m, g, facts, is_current) : HEALTH_UNKNOWN;
+        if (json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "name", g->o.name, "id",
+                                                  g->o.id, "health", health_name(health))) < 0)
+            return -ENOMEM;
+    }
+    return json_object_set(answer, "health", list) < 0 ? -ENOMEM : 0;
 }

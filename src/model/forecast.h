@@ -21,5 +21,7 @@ int forecast_read_memory(const struct model *m, json_t **ret);
 /* Returns the answer of ClusportGetForecast(), or NULL if out of memory. `leader` is the name of the leading node, or NULL if that
  * is unknown. `doubt` says why the stored forecast may be outdated, or is NULL. */
 json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt);
+/* Adds "health" to that answer: how each group is doing now. Without `knows_states` it is unknown. Returns 0 or -ENOMEM. */
+int forecast_add_health(const struct model *m, bool knows_states, json_t *answer);
 
 #endif

@@ -313,6 +313,8 @@ static int load_resource(struct model *m, struct object *o, const json_t *j)
     if (result == 0)
         result = row_get_optional_flag(j, "promoted", &r->is_promoted);
     if (result == 0)
+        result = row_get_optional_flag(j, "promotable", &r->is_promotable);
+    if (result == 0)
         result = row_get_optional_flag(j, "degraded", &r->degraded);
     if (result == 0)
         result = row_get_optional_flag(j, "restarts", &r->restarts);

@@ -179,8 +179,7 @@ struct resource {
     bool awaits_block_device; /* true only until a new disk has its properties: disk.h */
     bool is_instance;         /* an instance of a clone, which has its own node or none */
     bool is_promoted;
-    bool
-        is_promotable; /* one instance of its clone is to be promoted; only the leader knows this */
+    bool is_promotable; /* one instance of its clone is to be promoted */
     struct resource_type *resource_type;
     uint32_t flags;                   /* flags of CreateClusterResource */
     struct pointer_list providers;    /* it depends on these */

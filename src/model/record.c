@@ -83,9 +83,9 @@ void model_record_node(struct model *m, const struct resource *r, const struct n
 void model_record_instance(struct model *m, const struct resource *r, bool is_instance,
                            bool is_promotable)
 {
-    ((struct resource *)r)->is_promotable = is_promotable;
-    if (r->is_instance == is_instance)
+    if (r->is_instance == is_instance && r->is_promotable == is_promotable)
         return;
+    ((struct resource *)r)->is_promotable = is_promotable;
     ((struct resource *)r)->is_instance = is_instance;
     object_touch(m, &((struct resource *)r)->o);
 }

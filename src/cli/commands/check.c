@@ -202,6 +202,43 @@ static void print_verdict(const json_t *groups)
         printf("%zu of %zu %s %s down already\n", c.down, all, noun, c.down == 1 ? "is" : "are");
 }
 
+static bool is_listed_as_down(const json_t *forecast, const json_t *id)
+{
+    const json_t *group;
+    size_t i;
+    json_array_foreach(json_object_get(forecast, "groups"), i, group)
+    {
+        if (forecast_has_outcome(group, "down") && json_equal(json_object_get(group, "id"), id))
+            return true;
+    }
+    return false;
+}
+
+/* Returns the names of the groups with this health, without those that the table shows as down. */
+static json_t *list_groups_with_health(const json_t *forecast, const char *health)
+{
+    json_t *names = or_exit(json_array()), *group;
+    size_t i;
+    json_array_foreach(json_object_get(forecast, "health"), i, group)
+    {
+        if (group_has_health(group, health) &&
+            !is_listed_as_down(forecast, json_object_get(group, "id")))
+            json_array_append(names, json_object_get(group, "name"));
+    }
+    return names;
+}
+
+static void print_groups_with_health(const json_t *forecast, const char *health, const char *label)
+{
+    json_auto_t *groups = list_groups_with_health(forecast, health);
+    char *names = join_texts(groups, ", ");
+    char *text = formatted_text("%s: %s; see `clusport status`", label, names);
+    if (*names)
+        print_sentence(text, 0, 2);
+    free(text);
+    free(names);
+}
+
 static void print_other_stops(const json_t *by_node)
 {
     const char *node;
@@ -256,6 +293,8 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
     } else {
         puts("no running group depends on one node");
     }
+    print_groups_with_health(forecast, "down", "DOWN NOW");
+    print_groups_with_health(forecast, "degraded", "degraded now");
 
     if (is_single_machine)
         puts(count_outcomes(groups).at_risk > 0
@@ -287,10 +326,15 @@ static int check_groups(struct cli *cli, const char *only, const struct check_op
     const json_t *groups = json_object_get(forecast, "groups");
     const bool is_current = strcmp(json_text_field(forecast, "state"), "current") == 0;
     const struct check_counts counts = count_outcomes(groups);
-    const size_t doubts = counts.unknown + json_array_size(json_object_get(forecast, "warnings")) +
+    json_auto_t *also_down = list_groups_with_health(forecast, "down");
+    /* Pacemaker is about to start such a group. On a single machine no forecast says that. */
+    const size_t failures =
+        counts.down + counts.at_risk +
+        (has_true_field(forecast, "single_machine") ? json_array_size(also_down) : 0);
+    const size_t doubts = counts.unknown + json_array_size(also_down) +
+                          json_array_size(json_object_get(forecast, "warnings")) +
                           json_object_size(json_object_get(forecast, "other_stops"));
-    int exit_code =
-        counts.down + counts.at_risk > 0 || (o->is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
+    int exit_code = failures > 0 || (o->is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
     if (cli->json) {
         print_object(cli, json_incref(forecast));
     } else if (is_current) {

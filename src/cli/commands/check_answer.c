@@ -27,9 +27,8 @@ static json_t *list_other_stops(const json_t *groups, const char *only)
     return by_node;
 }
 
-static void keep_forecast_of(json_t *forecast, const char *group)
+static void keep_entry_of(json_t *groups, const char *group)
 {
-    json_t *groups = json_object_get(forecast, "groups");
     for (size_t i = json_array_size(groups); i > 0; i--)
         if (strcmp(json_text_field(json_array_get(groups, i - 1), "name"), group) != 0)
             json_array_remove(groups, i - 1);
@@ -41,8 +40,10 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
         return NULL;
     json_object_set_new(forecast, "other_stops",
                         list_other_stops(json_object_get(forecast, "groups"), only));
-    if (only)
-        keep_forecast_of(forecast, only);
+    if (only) {
+        keep_entry_of(json_object_get(forecast, "groups"), only);
+        keep_entry_of(json_object_get(forecast, "health"), only);
+    }
     DWORD ignored;
     json_t *status = json_is_true(json_object_get(forecast, "single_machine"))
                          ? NULL

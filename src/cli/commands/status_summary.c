@@ -47,18 +47,26 @@ char *status_counts(const json_t *status)
     return text;
 }
 
-/* An outdated forecast excuses nothing, because the reason for a stop may have changed. */
-static bool is_offline_by_design(const json_t *status, const json_t *resource)
+/* Returns the first row that has this string in a field, and this state unless that is NULL. Returns NULL if there is none. */
+static const json_t *find_status_row(const json_t *rows, const char *key, const char *value,
+                                     const char *state)
 {
     size_t i;
-    json_t *group;
-    json_array_foreach(json_object_get(status, "groups"), i, group)
+    const json_t *row;
+    json_array_foreach(rows, i, row)
     {
-        if (json_object_get(group, "stopped_by_design") &&
-            json_equal(json_object_get(group, "name"), json_object_get(resource, "group")))
-            return !status_has_doubtful_forecast(status);
+        if (strcmp(json_text_field(row, key), value) == 0 && (!state || row_has_state(row, state)))
+            return row;
     }
-    return false;
+    return NULL;
+}
+
+/* A group that is whole or offline misses none of its stopped resources. */
+static bool is_offline_by_design(const json_t *status, const json_t *resource)
+{
+    const json_t *group = find_status_row(json_object_get(status, "groups"), "name",
+                                          json_text_field(resource, "group"), NULL);
+    return group_has_health(group, "whole") || group_has_health(group, "offline");
 }
 
 static bool is_wanted_online(HCLUSTER cluster, enum cli_object_type type, const char *name)
@@ -84,19 +92,6 @@ static bool is_note_a_problem(HCLUSTER cluster, const json_t *status, const json
            is_wanted_online(cluster, CLI_GROUP, json_text_field(row, "group"));
 }
 
-static bool has_failed_resource(const json_t *status, const json_t *group)
-{
-    size_t i;
-    json_t *row;
-    json_array_foreach(json_object_get(status, "resources"), i, row)
-    {
-        if (row_has_state(row, "Failed") &&
-            json_equal(json_object_get(row, "group"), json_object_get(group, "name")))
-            return true;
-    }
-    return false;
-}
-
 static void add_problem(json_t *problems, const json_t *status, const char *type, const json_t *row)
 {
     const char *note = json_text_field(row, "detail");
@@ -107,13 +102,24 @@ static void add_problem(json_t *problems, const json_t *status, const char *type
                                        *note ? ": " : "", note)));
 }
 
-static void add_down_problem(json_t *problems, const json_t *status, const json_t *group)
+/* A failed resource speaks for its group. A group that is on its way up is no problem, unless the forecast says that it is stuck. */
+static void add_group_problem(json_t *problems, const json_t *status, const json_t *group)
 {
-    json_array_append_new(
-        problems, or_exit(json_sprintf("group '%s' is down%s: %s; see `clusport check`",
-                                       json_text_field(group, "name"),
-                                       status_has_doubtful_forecast(status) ? " (outdated)" : "",
-                                       json_text_field(group, "down"))));
+    const char *name = json_text_field(group, "name");
+    if (row_has_state(group, "Failed")) {
+        if (!find_status_row(json_object_get(status, "resources"), "group", name, "Failed"))
+            add_problem(problems, status, "group", group);
+    } else if (json_object_get(group, "down")) {
+        json_array_append_new(
+            problems,
+            or_exit(json_sprintf("group '%s' is down%s: %s; see `clusport check`", name,
+                                 status_has_doubtful_forecast(status) ? " (outdated)" : "",
+                                 json_text_field(group, "down"))));
+    } else if (!row_has_state(group, "Pending") &&
+               (group_has_health(group, "down") || group_has_health(group, "degraded"))) {
+        json_array_append_new(problems, or_exit(json_sprintf("group '%s' is %s", name,
+                                                             json_text_field(group, "health"))));
+    }
 }
 
 static void add_risk_problem(json_t *problems, const json_t *status, const json_t *group)
@@ -145,10 +151,7 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
     }
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
-        if (row_has_state(row, "Failed") && !has_failed_resource(status, row))
-            add_problem(problems, status, "group", row);
-        else if (json_object_get(row, "down") && !row_has_state(row, "Failed"))
-            add_down_problem(problems, status, row);
+        add_group_problem(problems, status, row);
     }
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {

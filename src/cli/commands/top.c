@@ -316,6 +316,24 @@ static char *failed_names(const json_t *status, size_t *ret_count)
     return all;
 }
 
+/* The line before it has the failures. */
+static void add_down_line(const struct top *t, struct picture *p)
+{
+    char *names = or_exit(strdup(""));
+    const json_t *group;
+    size_t i;
+    json_array_foreach(json_object_get(t->status, "groups"), i, group)
+    {
+        if (group_has_health(group, "down") && !row_has_failed(group))
+            append_piece(&names, ", ", json_text_field(group, "name"));
+    }
+    char *line = join_two("DOWN", ": ", names);
+    if (*names)
+        add_line(p, color_of_state(t->cli, "Failed"), line);
+    free(line);
+    free(names);
+}
+
 static void add_risk_lines(const struct top *t, struct picture *p)
 {
     const bool is_doubtful = status_has_doubtful_forecast(t->status);
@@ -360,6 +378,7 @@ static void add_head(const struct top *t, struct picture *p)
         add_line(p, count ? red : "", count ? line : "nothing has failed");
     if (t->degraded)
         add_line(p, red, t->degraded);
+    add_down_line(t, p);
     add_risk_lines(t, p);
     add_wrapped(p, 0, t->away_reason);
     if (*json_text_field(t->status, "warning"))

@@ -96,12 +96,25 @@ static void put_state_metrics(const struct metrics_page *p, const char *object, 
     free(metric);
 }
 
+static void put_health_metrics(const struct metrics_page *p, const json_t *rows)
+{
+    static const char *const values[] = {"whole", "degraded", "down", "offline", "unknown"};
+    size_t i;
+    json_t *row;
+    metrics_put_header(p, "clusport_group_health", "gauge", "Whether the group has this health.");
+    for (size_t k = 0; k < ARRAY_SIZE(values); k++)
+        json_array_foreach(rows, i, row)
+            metrics_put_sample(p, "clusport_group_health", group_has_health(row, values[k]),
+                               "group", json_text_field(row, "name"), "health", values[k], NULL);
+}
+
 static void put_group_metrics(const struct metrics_page *p, const json_t *properties,
                               const json_t *rows)
 {
     size_t i;
     json_t *row;
     put_state_metrics(p, "group", rows);
+    put_health_metrics(p, rows);
     metrics_put_header(p, "clusport_group_owner", "gauge",
                        "The node that has the group: always 1.");
     json_array_foreach(rows, i, row)

@@ -424,18 +424,27 @@ static void add_cluster_warnings(const struct assessment *a)
                    "Corosync does not report its votes, so the forecast assumes that quorum stays");
 }
 
-static json_t *list_stopped_by_design(const struct assessment *a)
+static void append_id_if(json_t *ids, const char *id, bool applies)
+{
+    if (applies && json_array_append_new(ids, json_string(id)) < 0)
+        abort();
+}
+
+static json_t *build_assessment(const struct assessment *a, json_t *entries)
 {
     const struct cluster_snapshot *s = a->q->snapshot;
-    json_t *ids = json_must(json_array());
+    json_t *stopped = json_must(json_array()), *unpromoted = json_must(json_array()),
+           *complete = json_must(json_array());
     GROUPS_FOREACH(g, a)
     {
-        if (g->is_stopped_by_design &&
-            json_array_append_new(
-                ids, json_string(objects_group_id(s->objects, s->state, g->group))) < 0)
-            abort();
+        const char *id = objects_group_id(s->objects, s->state, g->group);
+        append_id_if(stopped, id, g->is_stopped_by_design);
+        append_id_if(unpromoted, id, g->is_unpromoted_by_design);
+        append_id_if(complete, id, g->is_complete);
     }
-    return ids;
+    return json_must(json_pack("{s:O, s:O, s:o, s:o, s:o}", "groups", entries, "warnings",
+                               a->warnings, "stopped_by_design", stopped, "unpromoted_by_design",
+                               unpromoted, "complete_clones", complete));
 }
 
 json_t *risk_assess(const struct risk_question *q)
@@ -464,8 +473,5 @@ json_t *risk_assess(const struct risk_question *q)
         if (worst[i].json && json_array_append_new(entries, worst[i].json) < 0)
             abort();
     xmlFreeDoc(base);
-    return is_known
-               ? json_must(json_pack("{s:O, s:O, s:o}", "groups", entries, "warnings", warnings,
-                                     "stopped_by_design", list_stopped_by_design(&a)))
-               : NULL;
+    return is_known ? build_assessment(&a, entries) : NULL;
 }

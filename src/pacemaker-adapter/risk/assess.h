@@ -21,7 +21,7 @@ struct risk_question {
     void (*progress)(unsigned done, unsigned total);
 };
 
-/* Returns an object with the "groups", "warnings" and "stopped_by_design" of the report `forecast`, or NULL if the scheduler gives no answer. */
+/* Returns an object with the lists of the report `forecast`, or NULL if the scheduler gives no answer. */
 json_t *risk_assess(const struct risk_question *q);
 
 /* Returns whether the scheduler needs more than a moment for this cluster. */

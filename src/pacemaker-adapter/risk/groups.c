@@ -113,6 +113,19 @@ static void add_running_member(struct risk_group *g, const struct cib_resource *
     g_ptr_array_add(g->members, (void *)r);
 }
 
+static bool has_all_instances(const struct risk_view *view, const struct cib_resource *instance,
+                              const GArray *needs)
+{
+    const int64_t limit =
+        cib_number(obstacle_read_meta(view->state, view->cib, instance, "clone-max"), CIB_INFINITY);
+    NEEDS_FOREACH(need, needs)
+    {
+        if ((int64_t)count_serving(view->state, &need->resource, false, false) < limit)
+            return false;
+    }
+    return true;
+}
+
 static void read_risk_group(const struct risk_view *view, struct risk_group *g)
 {
     const struct cluster_state *s = view->state;
@@ -138,7 +151,11 @@ static void read_risk_group(const struct risk_view *view, struct risk_group *g)
     /* The instances of a running clone may be missing for any reason. */
     g->is_stopped_by_design = has_absent && g->missing->len == 0 && !(first && first->is_instance);
     if (first && first->awaits_promotion && !g->is_promoted)
-        add_if_missing(view, &(struct obstacle_need){.resource = *first, .is_promoted = true}, g);
+        g->is_unpromoted_by_design =
+            add_if_missing(view, &(struct obstacle_need){.resource = *first, .is_promoted = true},
+                           g) &&
+            g->missing->len == 0;
+    g->is_complete = is_clone && first && has_all_instances(view, first, needs);
 }
 
 static void clear_risk_group(void *group)

@@ -13,6 +13,8 @@ struct risk_group {
     bool is_promoted;
     bool is_spread;            /* its members are instances on several machines */
     bool is_stopped_by_design; /* it has stopped resources, and none of them should run now */
+    bool is_unpromoted_by_design;
+    bool is_complete; /* it is a clone with as many instances as clone-max allows */
 };
 
 /* Returns an array of struct risk_group. Fence devices are left out, and a resource that is stopped by design is not missing. */

@@ -95,7 +95,8 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
         doubt = mismatch;
     json_auto_t *forecast =
         forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
-    if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0)
+    if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
+        forecast_add_health(request_model(r), pipeline_knows_states(p), forecast) < 0)
         return NULL;
     return json_incref(forecast);
 }

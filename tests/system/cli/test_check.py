@@ -8,7 +8,7 @@ import re
 import subprocess
 
 from commands import CommandTest, open_url, outcome, run
-from harness import BUILD, main
+from harness import BUILD, main, until
 from scripted_adapter import PacemakerTest, fate, group, resource
 
 REASONS = [{"kind": "failures", "node": "node2", "text": "app failed twice", "time": "2020-12-03T23:30:00.000Z",
@@ -31,10 +31,10 @@ class Pacemaker(PacemakerTest):
                    resources=[resource("app", "web", fail_counts={"node2": "2", "node3": "INFINITY"}), resource("pg", "db", node="2"),
                               resource("off", "idle", "Offline", wanted=False)])
 
-    def metrics(self):
+    def metrics(self, names=("clusport_forecast", "clusport_group_at")):
         url = self.spawn("serve", "--listen", "127.0.0.1:0").stdout.readline().strip()
         with open_url(url + "metrics") as response:
-            return [line for line in response.read().decode().splitlines() if line.startswith(("clusport_forecast", "clusport_group_at"))]
+            return [line for line in response.read().decode().splitlines() if line.startswith(names)]
 
     def test_check_explains(self):
         self.forecast(groups=FATES, warnings=[WARNING])
@@ -72,6 +72,58 @@ if node2 fails, groups on other nodes STOP too: web
             self.assertEqual("resource 'off' is Offline: needs a ticket" in self.done("status"), is_problem, (state, ids))
         self.report(groups=[group("idle", "Offline", wanted=False)])
         self.assertNotIn("resource 'off' is Offline", self.done("status"))
+
+    def health(self, name):
+        """Returns the health of a group, on which all readers must agree."""
+        health, = (g["health"] for g in self.json("status")["groups"] if g["name"] == name)
+        self.assertEqual([g["health"] for g in json.loads(outcome("check", name, "--timeout", "0", "--format", "json")[1])["health"]], [health])
+        return health
+
+    def test_health_of_a_group(self):
+        for state, more, health in (("Online", {}, "whole"), ("Online", {"degraded": True}, "degraded"), ("Failed", {}, "down"),
+                                    ("OnlinePending", {}, "down"), ("Offline", {}, "down"), ("Offline", {"wanted": False}, "whole"),
+                                    ("Failed", {"wanted": False}, "down")):
+            self.report(resources=[resource("log", "web", state, **more)])
+            self.forecast()
+            self.assertEqual(self.health("web"), health, (state, more))
+        self.assertEqual(self.health("idle"), "offline")
+        self.report(resources=[resource("off", "idle", "Offline")])
+        for state, ids, health in ("current", [], "down"), ("current", [group("idle")["id"]], "offline"), ("outdated", [group("idle")["id"]], "unknown"):
+            self.forecast(state=state, stopped_by_design=ids)
+            self.assertEqual((self.health("idle"), self.health("db")), (health, "whole"))
+        self.send(report="quorum", quorate=False)
+        until(lambda: self.json("status")["stale"])
+        self.assertEqual(self.health("db"), "unknown")
+
+    def report_clone(self, state, first, second, promoted, **forecast):
+        self.report(groups=[group("sql", state)],
+                    resources=[resource(f"s@n{n}", "sql", each, str(n), instance=True, promotable=True, promoted=n == promoted,
+                                        detail="it is stopped" * (each == "Offline")) for n, each in ((1, first), (2, second))])
+        self.forecast(**{"groups": [], "complete_clones": [], "unpromoted_by_design": [], **forecast})
+
+    def test_health_of_a_clone(self):
+        ids, stuck = [group("sql")["id"]], [fate("sql", "", None, outcome="down", summary="log does not run")]
+        for *states, forecast, health in (("Online", "Online", "Online", 1, {}, "whole"),
+                                          ("PartialOnline", "Online", "Failed", 1, {"complete_clones": ids}, "degraded"),
+                                          ("Online", "Online", "Offline", 1, {}, "degraded"),
+                                          ("Online", "Online", "Offline", 1, {"complete_clones": ids}, "whole"),
+                                          ("Online", "Online", "Online", 1, {"groups": stuck}, "down"),
+                                          ("PartialOnline", "Failed", "Online", None, {}, "down"),
+                                          ("PartialOnline", "Online", "Online", None, {}, "down"),
+                                          ("PartialOnline", "Online", "Online", None, {"unpromoted_by_design": ids}, "whole"),
+                                          ("Offline", "Offline", "Offline", None, {"complete_clones": ids}, "down")):
+            with self.subTest((states, forecast)):
+                self.report_clone(*states, **forecast)
+                self.assertEqual(self.health("sql"), health)
+                text = self.done("status", "sql")
+                self.assertEqual(re.findall(r"group 'sql' is (\w+)", text), [health] * (health != "whole"))
+                self.assertEqual("\n  resource " in text, health != "whole" and states[1:3] != ["Online"] * 2)
+                self.assertEqual("\nDOWN: sql\n" in self.done("top", "-1"), health == "down")
+        self.assertIn('clusport_group_health{group="sql",health="down"} 1', self.metrics("clusport_group_health"))
+        self.assertIn("\nDOWN NOW: sql;", self.done("check"))
+        self.assertEqual(outcome("check", "--strict", "--timeout", "0")[0], 3)
+        self.report_clone("PartialOnline", "Online", "Failed", 1)
+        self.assertIn("\ndegraded now: sql;", self.done("check"))
 
     def test_doubts_fail_only_a_strict_check(self):
         self.forecast(groups=[fate("db", "remote", "node3", outcome="unknown", promoted=True, summary="an agent decides")])
@@ -179,6 +231,15 @@ class OneMachine(CommandTest):
         self.do(f"group set {self.group} SingleNode=0")
         self.assertIs(json.loads(run("check", "--format", "json").stdout)["groups"][0]["at_risk"], True)
         self.refused(1, "cluster", "maintenance", "on")
+
+    def test_a_failed_group_fails_the_check(self):
+        self.done("resource", "create", "absent", "--group", self.group, "--type", "Generic Application", "CommandLine=/nonexistent",
+                  "RestartAction=0")
+        self.assertEqual([g["health"] for g in self.json("status", self.group)["groups"]], ["offline"])
+        self.done("group", "online", self.group)
+        code, text, _ = outcome("check", self.group)
+        self.assertEqual((code, f"\nDOWN NOW: {self.group};" in text), (3, True))
+        self.done("group", "delete", self.group, "--recursive")
 
     def test_dry_run(self):
         self.do(f"resource depend {self.dummy('top')} {self.dummy('base')}", "resource online top --wait")

@@ -282,6 +282,21 @@ class Cluster(ClusterInBrowser):
             self.browser.run(f"location.hash = '{fragment}'")
             self.browser.wait_for_text("incident-body", text)
 
+    def test_problems_follow_the_health(self):
+        def report_replica(state):
+            self.report(groups=[group("sql")], resources=[
+                resource(f"s@n{n}", "sql", each, str(n), instance=True, promotable=True, promoted=n == 1) for n, each in ((1, "Online"), (2, state))])
+
+        self.start(groups=[group("web", "Offline")], resources=[resource("page", "web", "Offline")])
+        report_replica("Online")
+        self.open()
+        self.assertRegex(self.browser.wait_for_text("problem-list", "Down"), "^web ")
+        self.forecast(stopped_by_design=[group("web")["id"]])
+        report_replica("Offline")
+        self.assertNotIn("web", self.browser.wait_for_text("problem-list", "Degraded"))
+        report_replica("Online")
+        self.browser.wait_for_text("summary", "No problems")
+
     def test_keys(self):
         self.start(groups=[group("web"), group("db")], resources=[resource("web-r", "web"), resource("db-r", "db")])
         self.report(groups=[group("web", "Offline", wanted=False)], resources=[resource("web-r", "web", "Offline", wanted=False)])

@@ -25,10 +25,11 @@ function problemsOfCluster(status) {
 function problemsOf({status, incidentsOf}) {
     const failed = failuresOf(status.resources), groupsOfFailed = new Set(failed.map(r => r.group));
     const others = (kind, objects, isProblem = isBad) => objects.filter(isProblem).map(o => ({...o, kind}));
-    /* A group that should run and has no node for it is only offline. A planned move in progress is no problem. */
+    /* A start or a planned move in progress is no problem. Where the health is unknown, only an incident tells. */
     const isInterrupted = g => {
         const incident = ongoingOf(incidentsOf.get(g.id));
-        return incident && g.state !== "Online" && !(incident.planned && g.state === "Pending");
+        const isHurt = g.health === "unknown" ? g.down || (incident && g.state !== "Online") : ["down", "degraded"].includes(g.health);
+        return isHurt && (g.state !== "Pending" || g.down || (incident && !incident.planned));
     };
     return [
         ...problemsOfCluster(status), ...others("Node", status.nodes), ...failed,
@@ -79,7 +80,8 @@ function describeProblem(p, cluster) {
     const incident = ongoingOf(p.kind === "Node" ? cluster.outages.filter(o => o.name === p.name) : cluster.incidentsOf.get(group?.id));
     return {
         ...p,
-        detail: p.detail || (incident ? whyOf(incident) : ""),
+        state: p.kind === "Group" && !isBad(p) && {down: "Down", degraded: "Degraded"}[p.health] || p.state,
+        detail: p.detail || (incident ? whyOf(incident) : p.down ?? ""),
         since: sinceOf(p, group, incident, cluster),
         affected: shortListText(affectedBy(p, incident, cluster)),
         incident: incident && {kind: incident.kind, id: incident.id},

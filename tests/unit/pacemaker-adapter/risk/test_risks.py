@@ -303,6 +303,15 @@ class Risks(unittest.TestCase):
                               (APP, 0), ("resources(group(web ip app)) transient(1,2,3 fail-count-ip#start_0=INFINITY) " + ticket, 0)):
             self.assertEqual(len(assess(sketch)["stopped_by_design"]), count, sketch)
 
+    def test_what_a_clone_lacks_by_design(self):
+        ticket = "constraints(rsc_ticket(t rsc=all rsc-role=Promoted ticket=site))"
+        for sketch, *counts in ((DATABASE + REPLICAS + ticket, 1, 0), (DATABASE + REPLICAS, 0, 0), (PROMOTED, 0, 0),
+                                ("resources(clone(all clone-max=2 app)) app@1,2(runs)", 0, 1),
+                                ("resources(clone(all clone-max=2 app)) app@1(runs)", 0, 0),
+                                ("resources(clone(all clone-max=2 group(both ip app))) ip@1,2(runs) app@1(runs)", 0, 0)):
+            answer = assess(sketch)
+            self.assertEqual([len(answer[key]) for key in ("unpromoted_by_design", "complete_clones")], counts, sketch)
+
     def test_only_the_first_child_of_a_clone_counts(self):
         self.outcomes([("top(validate-with=none) resources(clone(all app group(ignored ip))) app@1,2,3(runs)", {"all": "continues"})])
 
