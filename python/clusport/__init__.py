@@ -14,7 +14,7 @@ the cluster again.
 """
 
 from . import _events
-from ._answers import Forecast, GroupForecast, Incident, Obstacle, Step
+from ._answers import Forecast, Gap, GroupForecast, GroupHealth, Incident, Obstacle, Outage, Step
 from ._cluster import Cluster, Status, watch, watch_async
 from ._errors import Error, NotFound, Timeout
 from ._events import Event, kinds
@@ -22,8 +22,8 @@ from ._objects import Group, Info, Node, Resource
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
-__all__ = ["AsyncWatch", "Cluster", "Error", "Event", "Forecast", "Group", "GroupForecast", "Incident", "Info", "Node",
-           "NotFound", "Obstacle", "Resource", "Status", "Step", "Timeout", "Value", "Watch", "kinds", "watch",
-           "watch_async"]
+__all__ = ["AsyncWatch", "Cluster", "Error", "Event", "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident",
+           "Info", "Node", "NotFound", "Obstacle", "Outage", "Resource", "Status", "Step", "Timeout", "Value", "Watch", "kinds",
+           "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new

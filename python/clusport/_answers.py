@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Incidents and forecasts, built from the library's JSON replies."""
+"""Incidents, outages, gaps and forecasts, built from the library's JSON replies."""
 
 # Annotations are evaluated here, because typing.get_type_hints() would look their names up in `clusport`.
 import json
@@ -64,6 +64,43 @@ class Incident:
 
 
 @dataclass(frozen=True)
+class Outage:
+    """A period in which a node was down. clusport-history(1) describes the fields."""
+
+    __module__ = "clusport"
+
+    id: int  #: outages have ids of their own
+    node: str
+    began: datetime  #: UTC
+    ended: Optional[datetime]  #: None while it lasts
+    duration_ms: int
+    downtime_ms: int
+    planned: bool
+    cause: str  #: "node-lost", "fenced", "standby", ...
+    summary: str
+    outcome: str  #: "ongoing", "recovered" or "deleted"
+    by: Optional[str]
+    reason: Optional[str]
+    has_gap: bool
+    advice: Optional[str]
+    steps_left_out: int
+    steps: tuple[Step, ...]
+    max_downtime_ms: Optional[int] = None  #: None if release 1.0 recorded the outage
+    affected: Optional[tuple[int, ...]] = None  #: the ids of the incidents that it caused; None with a service of release 1.0
+
+
+@dataclass(frozen=True)
+class Gap:
+    """A period without a record, in which groups may have been down."""
+
+    __module__ = "clusport"
+
+    began: Optional[datetime]  #: UTC; None if that is unknown
+    ended: Optional[datetime]  #: None while this node does not know the present
+    text: str  #: why there is no record
+
+
+@dataclass(frozen=True)
 class Obstacle:
     """A reason why a group would run nowhere, or a warning."""
 
@@ -96,6 +133,17 @@ class GroupForecast:
 
 
 @dataclass(frozen=True)
+class GroupHealth:
+    """How a group is doing now."""
+
+    __module__ = "clusport"
+
+    name: str
+    id: str
+    health: str  #: "whole", "degraded", "down", "offline" or "unknown": see clusport-status(1)
+
+
+@dataclass(frozen=True)
 class Forecast:
     """The answer of Cluster.check(). It predicts placement, not whether a start would succeed."""
 
@@ -106,10 +154,13 @@ class Forecast:
     single_machine: bool
     groups: tuple[GroupForecast, ...]
     warnings: tuple[Obstacle, ...]
+    health: tuple[GroupHealth, ...] = ()  #: all groups; empty with a service of release 1.0
 
     @property
     def ok(self) -> bool:
         """Whether the answer is current, and no group is at risk or down."""
+        if self.single_machine and any(group.health == "down" for group in self.health):
+            return False  # there `groups` has only those that run
         return self.state == "current" and not any(group.at_risk or group.outcome == "down" for group in self.groups)
 
 
@@ -139,10 +190,21 @@ def _nanoseconds(limit: Optional[datetime]) -> int:
     return min(max(round(limit.timestamp() * 1e6) * 1000, 1), _LATEST_NS) if limit else 0
 
 
+def _period(given: dict[str, Any]) -> dict[str, Any]:
+    return {"began": _time(given["began"]), "ended": _time(given["ended"])}
+
+
+def _steps(given: dict[str, Any]) -> tuple[Step, ...]:
+    return tuple(Step(**_known(Step, step)) for step in given["steps"])
+
+
 def _incident(given: dict[str, Any]) -> Incident:
-    return Incident(**_known(Incident, given, began=_time(given["began"]), ended=_time(given["ended"]),
-                             from_node=given["from"], to_node=given["to"],
-                             steps=tuple(Step(**_known(Step, step)) for step in given["steps"])))
+    return Incident(**_known(Incident, given, **_period(given), from_node=given["from"], to_node=given["to"], steps=_steps(given)))
+
+
+def _outage(given: dict[str, Any]) -> Outage:
+    return Outage(**_known(Outage, given, **_period(given), steps=_steps(given),
+                           affected=tuple(given["affected"]) if "affected" in given else None))
 
 
 def _obstacles(given: list[dict[str, Any]]) -> tuple[Obstacle, ...]:
@@ -154,16 +216,31 @@ def _group_forecast(given: dict[str, Any]) -> GroupForecast:
                                   reasons=_obstacles(given["reasons"])))
 
 
+def _ask_history(cluster: int, flags: int, name: Optional[str], since: Optional[datetime], until: Optional[datetime]) -> Any:
+    wanted = _api.IncidentFilter(size=sizeof(_api.IncidentFilter), flags=flags, name=name,
+                                 since=_nanoseconds(since), until=_nanoseconds(until))
+    return _ask(lambda place: int(lib.ClusportGetIncidents(cluster, byref(wanted), place)), "cannot read the history")
+
+
 def read_incidents(cluster: int, name: Optional[str], since: Optional[datetime],
                    until: Optional[datetime]) -> list[Incident]:
-    wanted = _api.IncidentFilter(size=sizeof(_api.IncidentFilter), flags=_api.INCIDENTS_STEPS, name=name,
-                                 since=_nanoseconds(since), until=_nanoseconds(until))
-    answer = _ask(lambda place: int(lib.ClusportGetIncidents(cluster, byref(wanted), place)), "cannot read the history")
-    return [_incident(each) for each in answer["incidents"]]
+    return [_incident(each) for each in _ask_history(cluster, _api.INCIDENTS_STEPS, name, since, until)["incidents"]]
+
+
+def read_outages(cluster: int, name: Optional[str], since: Optional[datetime], until: Optional[datetime]) -> list[Outage]:
+    answer = _ask_history(cluster, _api.INCIDENTS_STEPS | _api.INCIDENTS_NODES, name, since, until)
+    return [_outage(each) for each in answer["incidents"]]
+
+
+def read_gaps(cluster: int, since: Optional[datetime], until: Optional[datetime]) -> list[Gap]:
+    """Every answer has the gaps. That with the outages is the shorter one."""
+    answer = _ask_history(cluster, _api.INCIDENTS_NODES, None, since, until)
+    return [Gap(**_known(Gap, each, **_period(each))) for each in answer["gaps"]]
 
 
 def read_forecast(cluster: int, timeout: float) -> Forecast:
     ms = int(min(max(timeout * 1000, 0), _api.INFINITE))
     answer = _ask(lambda place: int(lib.ClusportGetForecast(cluster, ms, place)), "cannot get the failover forecast")
     return Forecast(**_known(Forecast, answer, groups=tuple(map(_group_forecast, answer["groups"])),
-                             warnings=_obstacles(answer["warnings"])))
+                             warnings=_obstacles(answer["warnings"]),
+                             health=tuple(GroupHealth(**_known(GroupHealth, each)) for each in answer.get("health", ()))))

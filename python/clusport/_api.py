@@ -35,6 +35,7 @@ STATUS_BEING_CHECKED = 1 << 60
 STATUS_RESTARTS = 1 << 62
 
 INCIDENTS_STEPS = 1
+INCIDENTS_NODES = 2
 
 
 class Kind(ctypes.Structure):

@@ -13,7 +13,7 @@ from datetime import datetime
 from typing import Optional
 
 from . import _api, _values
-from ._answers import Forecast, Incident, read_forecast, read_incidents
+from ._answers import Forecast, Gap, Incident, Outage, read_forecast, read_gaps, read_incidents, read_outages
 from ._api import lib
 from ._errors import Error, check_code, check_handle
 from ._objects import Group, Info, Node, Resource, _Object, _Objects, to_info
@@ -114,6 +114,15 @@ class Cluster:
                 until: Optional[datetime] = None) -> list[Incident]:
         """Returns the incidents, oldest first: all, or those of a group, resource or node, even a deleted one."""
         return read_incidents(self._handle, name, since, until)
+
+    def outages(self, node: Optional[str] = None, *, since: Optional[datetime] = None,
+                until: Optional[datetime] = None) -> list[Outage]:
+        """Returns the outages of all nodes or of one, oldest first."""
+        return read_outages(self._handle, node, since, until)
+
+    def gaps(self, *, since: Optional[datetime] = None, until: Optional[datetime] = None) -> list[Gap]:
+        """Returns the periods without a record, oldest first. A lack of incidents says nothing about them."""
+        return read_gaps(self._handle, since, until)
 
     @contextmanager
     def reason(self, text: str) -> Iterator[None]:

@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: MIT
 """Incidents, reasons and forecasts in the Python package."""
 
+import time
 from datetime import datetime, timedelta, timezone
 
 import clusport
 from commands import CommandTest
-from harness import LIMIT, main
-from scripted_adapter import PacemakerTest, fate, group, guid, resource
+from harness import LIMIT, main, until
+from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
 
 
 class History(CommandTest):
@@ -49,8 +50,49 @@ class Check(PacemakerTest):
             self.assertFalse(cluster.check().ok)
             self.forecast(groups=[fate("web", "node1", "node2")])
             self.assertTrue(cluster.check().ok)
+            self.assertIn(clusport.GroupHealth("web", guid("web"), "whole"), cluster.check().health)
             self.forecast(state="outdated")
             self.assertFalse(cluster.check(timeout=0).ok)
+
+
+class Records(PacemakerTest):
+    def test_outages(self):
+        self.start(groups=[group("web", owner="2")], resources=[resource("page", "web", node="2")])
+        lost = {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "2", "key": "loss",
+                "steps": [{"kind": "notice", "text": "Corosync noticed it", "ago_ms": 0, "duration_ms": 0}]}
+        self.causes = {"2": lost, guid("web"): lost}
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        self.report_web("Offline", "2")
+        with clusport.Cluster() as cluster:
+            incident, = until(cluster.history)
+            outage, = until(lambda: cluster.outages("node2"))
+            self.assertEqual((outage.node, outage.cause, outage.ended, outage.affected), ("node2", "node-lost", None, (incident.id,)))
+            self.assertIn("Corosync noticed it", [step.text for step in outage.steps])
+            self.report(nodes=[NODES[1]])
+            self.assertGreaterEqual(until(lambda: cluster.outages()[0].ended), outage.began)
+            self.assertEqual(cluster.outages("node3") + cluster.outages(until=outage.began - timedelta(days=1)), [])
+
+    def test_an_incident_that_gets_worse(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.causes[guid("web")] = {"cause": "standby", "planned": True, "summary": "node1 is in standby"}
+        self.report_web("OfflinePending")
+        with clusport.Cluster() as cluster:
+            until(cluster.history)
+            self.causes[guid("web")] = {"cause": "resource-failed", "planned": False, "summary": "page did not stop"}
+            self.report_web("Failed", failure="stop on node1 timed out", failure_time=int(time.time()))
+            until(lambda: len(cluster.history()) == 2)
+            first, second = cluster.history()
+        self.assertEqual((first.outcome, first.supersedes, second.supersedes), ("superseded", None, first.id))
+        self.assertEqual(first.max_downtime_ms, self.json("history")["incidents"][0]["max_downtime_ms"])
+
+    def test_gaps(self):
+        self.start()
+        with clusport.Cluster() as cluster:
+            self.assertEqual(cluster.gaps(), [])
+            self.send(report="quorum", quorate=False)
+            gap, = until(cluster.gaps)
+            self.assertEqual((gap.ended, gap.text), (None, "this node has no quorum"))
+            self.assertEqual(cluster.gaps(until=gap.began - timedelta(days=1)), [])
 
 
 if __name__ == "__main__":
