@@ -11,6 +11,7 @@
 #include "cli/times.h"
 
 #define SHORTEST_WAIT_MS 100 /* a shorter time between two steps gets no row */
+#define MAX_TOTALS 3         /* `history NAME` has the total of any other group */
 
 static int64_t incident_began_ms(const json_t *incident)
 {
@@ -24,13 +25,25 @@ char *incident_when(const json_t *incident)
     return local_moment_text(incident_began_ms(incident));
 }
 
+void incident_note_health(json_t *incident, const json_t *health_by_id)
+{
+    const char *health = json_text_field(health_by_id, json_text_field(incident, "group_id"));
+    if (json_is_null(json_object_get(incident, "ended")) && strcmp(health, "degraded") == 0)
+        json_object_set_new(incident, "is_serving", json_true());
+}
+
+bool incident_is_serving(const json_t *incident)
+{
+    return json_is_true(json_object_get(incident, "is_serving"));
+}
+
 static char *describe_outcome(const json_t *incident)
 {
     const char *outcome = json_text_field(incident, "outcome");
     const char *from = json_text_field(incident, "from"), *to = json_text_field(incident, "to");
     const bool has_two_nodes = *from && *to && strcmp(from, to) != 0;
     if (strcmp(outcome, "ongoing") == 0)
-        return or_exit(strdup("ONGOING"));
+        return or_exit(strdup(incident_is_serving(incident) ? "DEGRADED" : "ONGOING"));
     if (strcmp(outcome, "moved") == 0 && has_two_nodes)
         return join_two(from, " → ", to);
     if (strcmp(outcome, "promoted") == 0 && has_two_nodes)
@@ -68,6 +81,22 @@ char *incident_downtime(const json_t *incident)
     if (json_is_true(json_object_get(incident, "has_gap")))
         append_piece(&text, "", "?");
     return text;
+}
+
+char *incident_length(const json_t *incident, bool is_last_known)
+{
+    const bool is_ongoing = !*json_text_field(incident, "ended");
+    const char *until = is_last_known ? " when last seen" : is_ongoing ? " so far" : "";
+    const int64_t duration_ms = json_number_field(incident, "duration_ms");
+    const bool was_down = incident_max_downtime_ms(incident) > 0 ||
+                          json_is_true(json_object_get(incident, "has_gap"));
+    _cleanup_free_ char *downtime = incident_downtime(incident);
+    _cleanup_free_ char *duration = duration_text(duration_ms);
+    if (incident_is_serving(incident) && was_down)
+        return formatted_text("serving again after %s of downtime", downtime);
+    if (!was_down && (incident_is_serving(incident) || duration_ms > 0))
+        return formatted_text("%s%s, without downtime", duration, until);
+    return formatted_text("down for %s%s", downtime, until);
 }
 
 char *incident_why(const json_t *incident)
@@ -174,6 +203,69 @@ char *describe_open_gap(const json_t *gap)
                                 has_began ? "since " : "about the present", has_began ? when : "",
                                 json_text_field(gap, "text"));
     free(when);
+    return text;
+}
+
+/* ---- totals ---- */
+
+/* Returns an object that maps the id of each group to its last "group" name and the sums of both bounds. */
+static json_t *sum_downtime_by_group(const json_t *incidents)
+{
+    json_t *sums = or_exit(json_object());
+    const json_t *each;
+    size_t i;
+    json_array_foreach(incidents, i, each)
+    {
+        const char *id = json_text_field(each, "group_id");
+        const json_t *sum = json_object_get(sums, id);
+        json_object_set_new(
+            sums, id,
+            or_exit(json_pack(
+                "{s:s, s:I, s:I}", "group", json_text_field(each, "group"), "downtime_ms",
+                json_number_field(sum, "downtime_ms") + json_number_field(each, "downtime_ms"),
+                "max_downtime_ms",
+                json_number_field(sum, "max_downtime_ms") + incident_max_downtime_ms(each))));
+    }
+    return sums;
+}
+
+static const char *find_longest_downtime(json_t *sums)
+{
+    const char *id, *longest = NULL;
+    const json_t *sum;
+    int64_t longest_ms = -1;
+    json_object_foreach(sums, id, sum)
+    {
+        if (json_number_field(sum, "downtime_ms") > longest_ms) {
+            longest_ms = json_number_field(sum, "downtime_ms");
+            longest = id;
+        }
+    }
+    return longest;
+}
+
+char *describe_total_downtime(const json_t *incidents)
+{
+    json_auto_t *sums = sum_downtime_by_group(incidents);
+    const bool has_several = json_object_size(sums) > 1;
+    char *text = or_exit(strdup(""));
+    const char *id;
+    for (size_t named = 0; named < MAX_TOTALS && (id = find_longest_downtime(sums)); named++) {
+        const json_t *sum = json_object_get(sums, id);
+        _cleanup_free_ char *downtime = incident_downtime(sum);
+        _cleanup_free_ char *piece =
+            has_several
+                ? formatted_text("%s%s %s", named ? "" : "down: ", json_text_field(sum, "group"),
+                                 downtime)
+                : formatted_text("%s down", downtime);
+        append_piece(&text, ", ", piece);
+        json_object_del(sums, id);
+    }
+    const size_t rest = json_object_size(sums);
+    _cleanup_free_ char *more =
+        formatted_text("and %zu more %s", rest, rest == 1 ? "group" : "groups");
+    if (rest > 0)
+        append_piece(&text, ", ", more);
     return text;
 }
 

@@ -2,6 +2,7 @@
 #ifndef CLI_INCIDENT_TEXT_H
 #define CLI_INCIDENT_TEXT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include <jansson.h>
@@ -22,6 +23,13 @@ json_t *outage_rows(const json_t *outages);
 int64_t incident_max_downtime_ms(const json_t *incident);
 /* Returns "41 s", or "1.2 s to 26 s" if the bounds differ by more than a second and by more than a quarter of the lower one. */
 char *downtime_text(int64_t least_ms, int64_t most_ms);
+/* Returns "down for 41 s so far", or other words if the group serves. `is_last_known` says that the present is unknown. */
+char *incident_length(const json_t *incident, bool is_last_known);
+/* Returns "44 s down", or "down: db 41 s, ip 40 s". Groups are often down at the same time, so there is no sum of all. */
+char *describe_total_downtime(const json_t *incidents);
+/* Marks an ongoing incident whose group is only degraded now, for the texts above. Accepts NULL. */
+void incident_note_health(json_t *incident, const json_t *health_by_id);
+bool incident_is_serving(const json_t *incident);
 /* Returns the warning for a gap that has not ended. */
 char *describe_open_gap(const json_t *gap);
 /* Returns an array with a row for each step and for each wait for an operation: "time", "took" and "text". */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/answer.h"
+#include "cli/incident_text.h"
 #include "cli/text.h"
 
 bool forecast_has_outcome(const json_t *group, const char *outcome)
@@ -44,7 +45,8 @@ static void add_group_risks(json_t *rows, const json_t *forecast)
     json_decref(entries);
 }
 
-json_t *forecast_health_by_id(const json_t *forecast)
+/* Returns an object that maps the id of each group to its health. `forecast` may be NULL. */
+static json_t *forecast_health_by_id(const json_t *forecast)
 {
     json_t *by_id = or_exit(json_object()), *entry;
     size_t i;
@@ -64,6 +66,22 @@ void status_add_health(json_t *status, const json_t *forecast)
     {
         const char *health = json_text_field(by_id, json_text_field(group, "id"));
         json_object_set_new(group, "health", json_string(*health ? health : "unknown"));
+    }
+    json_decref(by_id);
+}
+
+void note_present_health(HCLUSTER cluster, const json_t *incidents)
+{
+    json_t *by_id = NULL, *incident;
+    size_t i;
+    json_array_foreach(incidents, i, incident)
+    {
+        if (!by_id && json_is_null(json_object_get(incident, "ended"))) {
+            DWORD error;
+            json_auto_t *forecast = fetch_forecast(cluster, 0, &error);
+            by_id = forecast_health_by_id(forecast);
+        }
+        incident_note_health(incident, by_id);
     }
     json_decref(by_id);
 }

@@ -15,8 +15,8 @@
 void status_add_risks(json_t *status, HCLUSTER cluster);
 /* Adds "health" to each group. It is "unknown" if the status is stale, or if the forecast is NULL or does not tell. */
 void status_add_health(json_t *status, const json_t *forecast);
-/* Returns an object that maps the id of each group to its health. `forecast` may be NULL. */
-json_t *forecast_health_by_id(const json_t *forecast);
+/* Calls incident_note_health() for each ongoing incident of the array. */
+void note_present_health(HCLUSTER cluster, const json_t *incidents);
 bool group_has_health(const json_t *group, const char *health);
 /* Returns whether a group of the forecast has this "outcome". A leader of release 1.0 reports none. */
 bool forecast_has_outcome(const json_t *group, const char *outcome);

@@ -18,26 +18,26 @@
 #include "cli/incident_text.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
 static void print_history_totals(const json_t *incidents)
 {
     size_t i, unplanned = 0;
-    int64_t downtime_ms = 0, max_downtime_ms = 0;
     bool has_gap = false;
     const json_t *incident;
     json_array_foreach(incidents, i, incident)
     {
         unplanned += !json_is_true(json_object_get(incident, "planned"));
-        downtime_ms += json_number_field(incident, "downtime_ms");
-        max_downtime_ms += incident_max_downtime_ms(incident);
         has_gap = has_gap || json_is_true(json_object_get(incident, "has_gap"));
     }
     const size_t count = json_array_size(incidents);
-    char *downtime = downtime_text(downtime_ms, max_downtime_ms);
-    printf("%zu %s, %zu unplanned, %s down\n", count, count == 1 ? "incident" : "incidents",
-           unplanned, downtime);
+    char *downtime = describe_total_downtime(incidents);
+    char *text = formatted_text("%zu %s, %zu unplanned, %s", count,
+                                count == 1 ? "incident" : "incidents", unplanned, downtime);
+    print_sentence(text, 0, 2);
+    free(text);
     free(downtime);
     if (has_gap)
         puts("A time with a '?' has a gap in its record: `clusport why ID` shows where.");
@@ -83,6 +83,7 @@ static void print_history(struct cli *cli, const json_t *history, const char *na
         putchar('\n');
         free(warning);
     }
+    note_present_health(cli->cluster, incidents);
     if (json_array_size(incidents) + json_array_size(gaps) > 0)
         print_list(cli, "incidents", incident_rows(incidents, gaps),
                    (struct column[]){{"ID", "id"},

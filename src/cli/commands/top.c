@@ -417,6 +417,7 @@ static json_t *read_incident_rows(HCLUSTER cluster)
             json_array_append(ended, each);
     }
     json_t *rows = incident_rows(ended, json_object_get(history, "gaps"));
+    note_present_health(cluster, ongoing);
     json_auto_t *ongoing_rows = incident_rows(ongoing, NULL);
     json_array_foreach(ongoing_rows, i, each)
     {

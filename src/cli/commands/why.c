@@ -19,6 +19,7 @@
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/quantity.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
@@ -46,9 +47,9 @@ static void print_incident_head(const struct explanation *e)
 {
     const json_t *incident = e->incident;
     const bool is_ongoing = !*json_text_field(incident, "ended");
-    char *what = incident_what(incident), *downtime = incident_downtime(incident);
-    char *when = incident_when(incident);
     const bool is_last_known = is_ongoing && find_open_gap(e->gaps);
+    char *what = incident_what(incident), *length = incident_length(incident, is_last_known);
+    char *when = incident_when(incident);
     if (e->is_about_node)
         print_labeled("Node:",
                       formatted_text("%s, %s (outage %lld)", json_text_field(incident, "node"),
@@ -64,17 +65,14 @@ static void print_incident_head(const struct explanation *e)
     if (json_number_field(incident, "caused_by") > 0)
         print_labeled("", formatted_text("`clusport why %lld` tells about that group",
                                          (long long)json_number_field(incident, "caused_by")));
-    print_labeled("When:", formatted_text("%s, down for %s%s", when, downtime,
-                                          is_last_known ? " when last seen"
-                                          : is_ongoing  ? " so far"
-                                                        : ""));
+    print_labeled("When:", formatted_text("%s, %s", when, length));
     if (json_number_field(incident, "supersedes") > 0)
         print_succession("After:", "this superseded", json_number_field(incident, "supersedes"),
                          e->earlier);
     if (e->later)
         print_succession("Then:", "it got worse, in", json_number_field(e->later, "id"), e->later);
     free(when);
-    free(downtime);
+    free(length);
     free(what);
 }
 
@@ -95,6 +93,9 @@ static void print_incident_steps(struct cli *cli, const json_t *incident)
 
 static void print_explanation(struct cli *cli, const struct explanation *e)
 {
+    json_auto_t *shown = or_exit(json_pack("[O]", e->incident));
+    json_array_extend(shown, e->related);
+    note_present_health(cli->cluster, shown);
     print_incident_head(e);
     print_incident_steps(cli, e->incident);
     if (json_array_size(e->related) > 0) {
@@ -113,7 +114,9 @@ static void print_explanation(struct cli *cli, const struct explanation *e)
         /* The advice is not wrapped, because people paste its command. */
         char *local = with_local_times(json_text_field(e->incident, "advice"));
         char *advice = escape_controls(local, "");
-        printf("\nWhat to do: %s\n", advice);
+        printf("\n%s: %s\n",
+               *json_text_field(e->incident, "ended") ? "Advice at that time" : "What to do",
+               advice);
         free(advice);
         free(local);
     }

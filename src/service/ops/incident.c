@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "engine/recorder.h"
 #include "incident/archive.h"
+#include "model/json_text.h"
 #include "service/journal_reader.h"
 #include "service/ops/incident_effects.h"
 #include "service/request.h"
@@ -105,6 +106,27 @@ static int encode_open_match(const struct incident_search *s, int64_t id,
     return archive_encode_last_known(m, is_outage, id, clock, now_ns, unknown_ms, out);
 }
 
+/* Appends a stored row. The advice to resume the node that the group has left is dropped once that node is no longer paused. Within
+ * a string the quotes of the keys would be escaped, so most rows need not be parsed. Returns 0 or -ENOMEM. */
+static int append_stored_row(const struct model *m, const uint8_t *row, size_t size,
+                             struct buffer *out)
+{
+    static const char standby[] = "\"cause\":\"standby\"", advice[] = "\"advice\":\"";
+    json_auto_t *incident = NULL;
+    if (memmem(row, size, standby, strlen(standby)) && memmem(row, size, advice, strlen(advice)) &&
+        json_text_parse((const char *)row, size, NULL, &incident) == -ENOMEM)
+        return -ENOMEM;
+    const char *from = json_string_value(json_object_get(incident, "from"));
+    const struct node *n = from ? model_node(m, from) : NULL;
+    if (!incident || (n && n->o.state == NODE_PAUSED)) {
+        buffer_append(out, row, size);
+        return 0;
+    }
+    return json_object_set_new(incident, "advice", json_null()) < 0
+               ? -ENOMEM
+               : json_text_append(incident, out);
+}
+
 /* Appends a line for each row that was read, with the present state of open incidents in place of theirs. */
 static int append_matches(const struct incident_search *s, struct buffer *out)
 {
@@ -115,7 +137,7 @@ static int append_matches(const struct incident_search *s, struct buffer *out)
         if (m->is_open && !*clock.name)
             recorder_read_clock(s->request->service->options->state_dir, &clock);
         buffer_clear(&open);
-        const int result = m->is_open ? encode_open_match(s, m->id, &clock, &open) : -ENOENT;
+        int result = m->is_open ? encode_open_match(s, m->id, &clock, &open) : -ENOENT;
         if (!(s->args->flags & WITH_STEPS))
             archive_cut_steps(&open);
         if (result == 0)
@@ -123,9 +145,12 @@ static int append_matches(const struct incident_search *s, struct buffer *out)
         else if (result != -ENOENT)
             return result;
         else if (m->end > begin)
-            buffer_append(out, s->job.records.data + begin, m->end - begin);
+            result = append_stored_row(request_model(s->request), s->job.records.data + begin,
+                                       m->end - begin, out);
         else
             continue; /* the row is damaged */
+        if (result < 0)
+            return result;
         if (s->args->flags & OF_NODES)
             outage_effects_put(&s->effects, i, out);
         buffer_append(out, "\n", 1);

@@ -98,9 +98,9 @@ class Pacemaker(PacemakerTest):
         self.report_groups(names, "Online", "3")
         until(lambda: len(self.history("--filter", "incident.ended")) == 2)
 
-        self.assertRegex(self.done("history", "node2"), r"(.* node2 → node3 .* node2 was lost\n){2}2 incidents, 2 unplanned, ")
+        self.assertRegex(self.done("history", "node2"), r"(.* node2 → node3 .* node2 was lost\n){2}2 incidents, 2 unplanned, down: \w\d [^,]+, \w\d ")
         self.assertRegex(self.done("why", "w1"), r"(?s)3\.0 s +Corosync noticed it \(estimated\)\n[^\n]* s +waited for the cluster to \w+ .*"
-                                                 r"by the same cause:\n[^\n]*\n\d+ +d2 +node2 → node3 [^\n]*\n\nWhat to do: Start node2.\n$")
+                                                 r"by the same cause:\n[^\n]*\n\d+ +d2 +node2 → node3 [^\n]*\n\nAdvice at that time: Start node2.\n$")
         self.assertRegex(self.done("why", "node2"), r"(?s)^Node:  node2, STILL DOWN \(outage 1\)\nWhy:   node2 was lost\n.*Affected groups:")
         history = self.json("history")
         self.assertEqual([(o["node"], o["affected"]) for o in history["outages"]], [("node2", [i["id"] for i in history["incidents"]])])
@@ -173,6 +173,58 @@ class Pacemaker(PacemakerTest):
         hook = "echo $CLUSPORT_INCIDENT_ID ${CLUSPORT_INCIDENT_OUTCOME--} ${CLUSPORT_INCIDENT_SUPERSEDES--} ${CLUSPORT_INCIDENT_MAX_DOWNTIME_MS--}"
         self.assertEqual(self.history_text("--filter", "incident.*", "--exec", hook),
                          f"1 - - -\n1 superseded - {self.json('why', '1')['incident']['max_downtime_ms']}\n2 - 1 -\n")
+
+    def test_the_advice_to_resume_ends_with_the_standby(self):
+        advice = "node1 takes no groups until 'clusport node resume node1'."
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.causes[guid("web")] = {"cause": "standby", "planned": True, "summary": "node1 is in standby", "node": "1", "advice": advice}
+        self.report(nodes=[{**NODES[0], "state": "Paused"}])
+        self.report_web("Offline")
+        until(lambda: self.history("--filter", "incident.began"))
+        self.report_web("Online", "2")
+        until(lambda: self.history("--filter", "incident.ended"))
+        paused, = self.json("history")["incidents"]
+        self.assertEqual(paused["advice"], advice)
+        self.assertIn(advice, self.done("why"))
+        self.report(nodes=[NODES[0]])
+        self.forecast()
+        self.assertEqual(self.json("history")["incidents"], [{**paused, "advice": None}])
+        self.assertNotIn("resume", self.done("why"))
+
+    def report_clone(self, state, first, second, promoted=1):
+        self.report(groups=[group("sql", state)],
+                    resources=[resource(f"s@n{n}", "sql", each, str(n), instance=True, promotable=True, promoted=n == promoted)
+                               for n, each in ((1, first), (2, second))])
+        self.forecast()
+
+    def test_a_clone_that_serves_is_not_down(self):
+        self.start()
+        self.report_clone("Online", "Online", "Online")
+        self.causes[guid("sql")] = {"cause": "resource-failed", "planned": False, "summary": "the replica failed"}
+        self.report_clone("PartialOnline", "Online", "Failed")
+        until(lambda: self.history("--filter", "incident.began"))
+        text = self.done("why", "sql")
+        self.assertRegex(text, r"^Group: sql, DEGRADED .*\n.*\nWhen: .* so far, without downtime\n")
+        self.assertNotIn("group offline", text)
+        for command in ("history",), ("top", "-1"):
+            self.assertRegex(self.done(*command), r" sql +DEGRADED ")
+        self.report_clone("Failed", "Failed", "Failed", None)
+        until(lambda: len(self.history("--filter", "incident.began")) == 2)
+        self.assertRegex(self.done("why", "sql"), r"^Group: sql, ONGOING")
+
+    def test_a_replica_that_keeps_failing_does_not_stop_its_clone(self):
+        self.start()
+        self.report_clone("Online", "Online", "Online")
+        self.causes[guid("sql")] = {"cause": "resource-failed", "planned": False, "summary": "the replica failed", "resource": guid("s@n2")}
+        for count in 1, 2:
+            failure = {"failure": f"crash {count}", "failure_time": int(time.time()) + count}
+            for state, of_group in ("Failed", "PartialOnline"), ("OnlinePending", "Pending"):
+                self.report(groups=[group("sql", of_group)],
+                            resources=[resource("s@n2", "sql", state, "2", instance=True, promotable=True, restarts=True, **failure)])
+            until(lambda: (self.json("why", "sql")["incident"] or {}).get("count") == count)
+        self.forecast()
+        self.assertRegex(self.done("why", "sql"), r"\nWhat to do: s@n2: ")
+        self.assertNotIn("group offline", self.done("why", "sql"))
 
     def test_without_quorum(self):
         self.start(groups=[group("web"), group("db")], resources=[resource("page", "web"), resource("data", "db")])

@@ -45,6 +45,55 @@ static void assert_rows(json_t *(*convert)(const json_t *), const char *input, c
     json_decref(given);
 }
 
+static void assert_taken_text(char *text, const char *expected)
+{
+    assert_string_equal(text, expected);
+    free(text);
+}
+
+static void test_totals_count_no_second_twice(void **state)
+{
+    (void)state;
+    json_t *all =
+        parse_quoted("[{'group_id':'1','group':'old','downtime_ms':5000},"
+                     "{'group_id':'1','group':'db','downtime_ms':30000,'max_downtime_ms':55000},"
+                     "{'group_id':'2','group':'ip','downtime_ms':36000},"
+                     "{'group_id':'3','group':'log','downtime_ms':0},"
+                     "{'group_id':'4','group':'web','downtime_ms':12000}]");
+    assert_taken_text(describe_total_downtime(all),
+                      "down: ip 36 s, db 35 s to 60 s, web 12 s, and 1 more group");
+    while (json_array_size(all) > 2)
+        json_array_remove(all, 2);
+    assert_taken_text(describe_total_downtime(all), "35 s to 60 s down");
+    json_decref(all);
+}
+
+static void test_only_a_group_that_is_down_is_said_to_be(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"{'group_id':'1','ended':null,'duration_ms':23000,'downtime_ms':0}",
+         "23 s so far, without downtime"},
+        {"{'group_id':'1','ended':null,'duration_ms':23000,'downtime_ms':12000}",
+         "serving again after 12 s of downtime"},
+        {"{'group_id':'2','ended':null,'duration_ms':23000,'downtime_ms':23000}",
+         "down for 23 s so far"},
+        {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':12000}",
+         "down for 12 s"},
+        {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':0}",
+         "23 s, without downtime"},
+        {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':0,'has_gap':true}",
+         "down for 0 s?"}};
+    json_t *health = parse_quoted("{'1':'degraded','2':'down'}");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        json_t *incident = parse_quoted(cases[i][0]);
+        incident_note_health(incident, health);
+        assert_taken_text(incident_length(incident, false), cases[i][1]);
+        json_decref(incident);
+    }
+    json_decref(health);
+}
+
 static void test_durations_for_people(void **state)
 {
     static const struct {
@@ -155,6 +204,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_durations_for_people),
+        cmocka_unit_test(test_totals_count_no_second_twice),
+        cmocka_unit_test(test_only_a_group_that_is_down_is_said_to_be),
         cmocka_unit_test(test_rows_of_one_cause_stand_together),
         cmocka_unit_test(test_bounds_are_shown_if_they_differ_much),
         cmocka_unit_test(test_timeline_says_what_each_wait_was_for),

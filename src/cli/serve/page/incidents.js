@@ -13,11 +13,18 @@ const maxDowntimeOf = i => Math.max(i.max_downtime_ms ?? 0, i.downtime_ms);
 const downtimeOf = i => downtimeText(i.downtime_ms, maxDowntimeOf(i)) + (i.has_gap ? "?" : "");
 const whyOf = i => (i.planned ? "planned: " : "") + withLocalTimes(i.summary ?? "") + (i.reason ? ` (“${i.reason}”)` : "");
 
+let degradedGroups = new Set(); // their ids
+const isServing = i => !i.ended && degradedGroups.has(i.group_id);
+
+function noteDegradedGroups(status) {
+    degradedGroups = new Set(status.groups.filter(g => g.health === "degraded").map(g => g.id));
+}
+
 function whatOf(i) {
     if (i.kind === "outage")
         return i.ended ? "node was down" : "node is down";
     const way = i.from && i.to && i.from !== i.to && `${i.from} → ${i.to}`;
-    const outcome = way && {moved: way, promoted: `promoted: ${way}`}[i.outcome] || i.outcome;
+    const outcome = way && {moved: way, promoted: `promoted: ${way}`}[i.outcome] || (isServing(i) ? "degraded" : i.outcome);
     return outcome + (i.count > 1 ? ` (${i.count}×)` : "");
 }
 
@@ -95,7 +102,7 @@ function factsElement(i) {
     const facts = {
         Began: fullTimeText(i.time.from),
         Ended: i.ended ? timeText(i.time.to) : "not yet",
-        Down: downtimeOf(i) + (i.ended ? "" : " so far"),
+        Down: downtimeOf(i) + (i.ended ? "" : isServing(i) ? "; it serves now" : " so far"),
         Cause: i.cause,
         By: i.by,
     };
@@ -108,7 +115,7 @@ function incidentBody({incident: i, related, successor, earlier, later}) {
         element("p", "name", whyOf(i)),
         factsElement(i),
         i.has_gap && element("p", "busy", "A part of this time has no record, so the downtime is uncertain."),
-        i.advice && element("p", "card risk", element("b", "", "What to do: "), withLocalTimes(i.advice)),
+        i.advice && element("p", "card risk", element("b", "", i.ended ? "Advice at that time: " : "What to do: "), withLocalTimes(i.advice)),
         i.caused_by && element("p", "", "It followed from ", link({incident: i.caused_by}, "", `incident ${i.caused_by}`), "."),
         i.supersedes && element("p", "", "It superseded ", link({incident: i.supersedes}, "", `incident ${i.supersedes}`), "."),
         i.outcome === "superseded" && element("p", "busy", "The group did not recover. It got worse, in ",

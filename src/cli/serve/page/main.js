@@ -28,6 +28,7 @@ function describeCluster() {
 function showAll() {
     if (!record)
         return;
+    noteDegradedGroups(lastStatus);
     const cluster = describeCluster(), problems = problemsOf(cluster);
     showSummary(lastStatus, problems.length, isConnected);
     showProblems(problems, cluster);
