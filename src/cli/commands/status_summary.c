@@ -102,12 +102,15 @@ static void add_problem(json_t *problems, const json_t *status, const char *type
                                        *note ? ": " : "", note)));
 }
 
-/* A failed resource speaks for its group. A group that is on its way up is no problem, unless the forecast says that it is stuck. */
+/* A failed resource implies that its group is down, unless that is called degraded.
+ * A group that is on its way up is no problem, unless the forecast says that it is stuck. */
 static void add_group_problem(json_t *problems, const json_t *status, const json_t *group)
 {
     const char *name = json_text_field(group, "name");
+    const bool has_failure =
+        find_status_row(json_object_get(status, "resources"), "group", name, "Failed");
     if (row_has_state(group, "Failed")) {
-        if (!find_status_row(json_object_get(status, "resources"), "group", name, "Failed"))
+        if (!has_failure)
             add_problem(problems, status, "group", group);
     } else if (json_object_get(group, "down")) {
         json_array_append_new(
@@ -116,7 +119,8 @@ static void add_group_problem(json_t *problems, const json_t *status, const json
                                  status_has_doubtful_forecast(status) ? " (outdated)" : "",
                                  json_text_field(group, "down"))));
     } else if (!row_has_state(group, "Pending") &&
-               (group_has_health(group, "down") || group_has_health(group, "degraded"))) {
+               ((group_has_health(group, "down") && !has_failure) ||
+                group_has_health(group, "degraded"))) {
         json_array_append_new(problems, or_exit(json_sprintf("group '%s' is %s", name,
                                                              json_text_field(group, "health"))));
     }

@@ -319,12 +319,14 @@ static char *failed_names(const json_t *status, size_t *ret_count)
 /* The line before it has the failures. */
 static void add_down_line(const struct top *t, struct picture *p)
 {
+    json_auto_t *by_group = resources_by_group(json_object_get(t->status, "resources"));
     char *names = or_exit(strdup(""));
     const json_t *group;
     size_t i;
     json_array_foreach(json_object_get(t->status, "groups"), i, group)
     {
-        if (group_has_health(group, "down") && !row_has_failed(group))
+        if (group_has_health(group, "down") &&
+            !has_failures(group, json_object_get(by_group, json_text_field(group, "name"))))
             append_piece(&names, ", ", json_text_field(group, "name"));
     }
     char *line = join_two("DOWN", ": ", names);
