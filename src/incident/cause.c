@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "incident/archive.h"
 #include "incident/internal.h"
+#include "model/json_text.h"
 
 /* Asks the engine for the causes of incidents and of their setbacks, and takes its answers. */
 
@@ -223,6 +224,17 @@ static bool is_apart_from_incident(const struct setback *s)
     return s->takes_down || s->outcome != OUTCOME_ONGOING;
 }
 
+/* Returns whether the start that has ended the incident was under way when the node was lost. */
+static bool has_outrun_loss(const struct incidents *t, const struct incident *i,
+                            const struct cause_fact *f)
+{
+    const struct incident_step *start = steps_last_start(i);
+    return i->setback.node_id && !is_apart_from_incident(&i->setback) &&
+           incident_has_recovered(i) && start &&
+           start->offset_ms < tracker_offset(t, i) - limit_time(f->began_ago_ms) + REPORT_MS &&
+           i->duration_ms < i->setback.offset_ms;
+}
+
 static bool is_new_incident(const struct incident *i, const struct cause_fact *f)
 {
     if (i->is_planned && is_trouble(i, f))
@@ -236,15 +248,25 @@ static bool is_new_incident(const struct incident *i, const struct cause_fact *f
 
 static void supersede(struct incidents *t, struct incident *i, const struct cause_fact *f);
 
-/* The groups that were stopped for planned work on this one now wait for what has gone wrong. */
-static void supersede_dependents(struct incidents *t, const struct incident *cause)
+static bool is_waiting_for(const struct incident *i, const struct incident *cause,
+                           const struct cause_fact *f)
+{
+    for (size_t k = 0; i->is_down && k < json_array_size(f->dependents); k++)
+        if (is_same_text(json_string_value(json_array_get(f->dependents, k)), i->object_id))
+            return true;
+    return i->caused_by == cause->supersedes;
+}
+
+/* The groups that were stopped for planned work on this one, or with it, now wait for what has gone wrong. */
+static void supersede_dependents(struct incidents *t, const struct incident *cause,
+                                 const struct cause_fact *f)
 {
     _cleanup_free_ char *summary =
         text_format("depends on %s: %s", cause->name, cause->summary ? cause->summary : "");
     tracker_check(t, summary ? 0 : -ENOMEM);
     for (struct map_entry *e = map_first(t->latest); e && summary; e = map_next(t->latest, e)) {
         struct incident *i = e->value;
-        if (!incident_is_open(i) || !i->is_planned || i->caused_by != cause->supersedes)
+        if (!incident_is_open(i) || !i->is_planned || !is_waiting_for(i, cause, f))
             continue;
         outcome_update(t, i);
         setback_mark(t, i);
@@ -268,7 +290,7 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
     take_first_cause(t, i, f);
     steps_end_earlier(earlier, i->began_ms - earlier->began_ms, was_down);
     if (i->supersedes && earlier->is_planned && !i->is_planned)
-        supersede_dependents(t, i);
+        supersede_dependents(t, i, f);
 }
 
 static void take_further_cause(struct incidents *t, struct incident *i, const struct cause_fact *f)
@@ -278,7 +300,7 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
     const struct cause_fact failure = {.cause = CAUSE_RESOURCE_FAILED, .resource_id = failed};
     if (failed && f->cause != CAUSE_RESOURCE_FAILED)
         f = &failure;
-    if (i->setback.is_pending && is_new_incident(i, f)) {
+    if (i->setback.is_pending && is_new_incident(i, f) && !has_outrun_loss(t, i, f)) {
         supersede(t, i, f);
         return;
     }
@@ -336,4 +358,5 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
     struct cause_fact completed = *fact;
     _cleanup_free_ _unused_ char *summary = departures_complete_cause(t, i, &completed);
     cause_take(t, i, &completed);
+    power_loss_explain(t, i);
 }

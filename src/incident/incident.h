@@ -87,6 +87,8 @@ struct cause_fact {
     int64_t decided_ago_ms; /* with `is_own`, the age of the request's change */
     const struct step_fact *steps;
     size_t step_count;
+    const struct json_t
+        *dependents; /* an array with the ids of the groups that wait for this one */
 };
 
 struct fencing_fact {
@@ -136,6 +138,8 @@ void incidents_review(struct incidents *t);
 bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret);
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact);
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *fact);
+/* Notes that the node's machine has stopped without a shutdown before its present boot. That can explain a gap. */
+void incidents_note_power_loss(struct incidents *t, const char *node_name);
 /* Makes the events and rows. A question that has had no answer for half a minute gets the cause `unknown`. */
 void incidents_commit(struct incidents *t);
 /* Returns the time at which the tracker needs a transaction, or INT64_MAX. */

@@ -5,12 +5,13 @@
 #include "incident/record.h"
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
- * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c and fencing.c take
+ * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, power_loss.c and fencing.c take
  * the engine's facts; bounds.c dates them; setback.c splits incidents; outcome.c ends them; request.c remembers requests; steps.c
  * adds steps; ledger.c keeps the counters and the times without a record. */
 
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
 #define ELECTION_MS 10000 /* an election or a restart of the service takes less */
+#define REPORT_MS 1000    /* the usual time from an operation's end to its report is far shorter */
 #define QUIET_MS 60000    /* a failure within this time after a recovery continues the incident */
 
 /* The recent past of a resource, from which the durations of steps follow. */
@@ -207,6 +208,10 @@ void departures_forget(struct incidents *t);
 char *departures_complete_cause(struct incidents *t, const struct incident *i,
                                 struct cause_fact *f);
 
+/* power_loss.c */
+/* Replaces the unknown cause of an incident that began in a gap, if a node has reported a loss of power that explains it. */
+void power_loss_explain(struct incidents *t, struct incident *i);
+
 /* request.c */
 /* Returns the request for this object that may have caused something just now, or NULL. Accepts an id of NULL. */
 const struct known_request *request_recent(const struct incidents *t, const char *id);
@@ -227,6 +232,8 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
 void steps_add_first_gap(struct incidents *t, struct incident *i);
 /* Returns the offset at which the last step of this kind ended, or -1. */
 int64_t steps_last_end(const struct incident *i, enum step_kind kind);
+/* Returns the start or promotion that ended last, or NULL. */
+const struct incident_step *steps_last_start(const struct incident *i);
 bool steps_name_node(const struct incident *i, const char *node);
 /* Moves the beginning of the incident back to this time of the tracker's clock, if that is earlier. */
 void steps_begin_earlier(struct incident *i, int64_t began_ms);

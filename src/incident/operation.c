@@ -99,13 +99,20 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
     if (step.kind == STEP_FAIL && past_has_new_failure(r, past))
         past_add_failure(t, r, past, step);
     struct incident *i = map_get(t->latest, r->group->o.id);
+    /* A monitor that hung at the time of the loss shows that the trouble may be older. */
+    if (step.kind == STEP_FAIL && i && i->has_seen_loss && step.duration_ms > REPORT_MS &&
+        began_ms < i->sign_ms + REPORT_MS)
+        i->has_seen_loss = false;
     /* The states do not show a restart that is over within one report. */
     if (!incident_is_open(i) && is_way_down(step.kind) && past->restarted_in == t->transaction)
         i = begin_group_incident(t, r->group, node ? node->o.id : NULL);
     if (!incident_is_open(i) || step.kind >= ARRAY_SIZE(words) || !words[step.kind])
         return;
-    if (is_way_down(step.kind) && i->transaction == t->transaction)
+    /* A primary keeps its state while it is demoted. */
+    if (step.kind == STEP_DEMOTE || (step.kind == STEP_STOP && i->transaction == t->transaction))
         setback_note_sign(i, began_ms);
+    if (!is_way_down(step.kind))
+        i->started_in = t->transaction;
     step.offset_ms -= i->began_ms;
     steps_add(t, i, step, "%s %s", r->o.name, words[step.kind]);
 }

@@ -141,21 +141,26 @@ void outcome_rename(struct incidents *t, struct incident *i)
     name_nodes(t, i, g, &c);
 }
 
-/* The group is back after a time that no leader has seen. Without a start since then it has come back at some time within that,
- * however long Pacemaker has taken to show it. */
-static void date_unseen_return(const struct incidents *t, struct incident *i)
+/* The result of the last start can arrive long after its end: while Corosync waits for a lost node, or with a new leader. */
+static void date_return_by_start(struct incident *i, int64_t started_ms)
 {
-    const int64_t started_ms = MAX(steps_last_end(i, STEP_START), steps_last_end(i, STEP_PROMOTE));
-    if (started_ms < i->unseen_at_ms) {
-        i->downtime_ms = MAX(i->downtime_ms - MAX(i->duration_ms - i->unseen_at_ms, 0), 0);
-        return;
-    }
-    if (t->transaction != t->resumed_in)
-        return;
     if (incident_is_open(i))
         incident_add_downtime(i, MIN(started_ms - i->duration_ms, 0));
     else
         steps_end_earlier(i, started_ms, true);
+}
+
+/* A group that is back without a start since a time that no leader has seen has come back within that, however long Pacemaker has
+ * taken to show it. */
+static void date_return(const struct incidents *t, struct incident *i)
+{
+    const struct incident_step *start = steps_last_start(i);
+    const int64_t started_ms = start ? start->offset_ms + start->duration_ms : -1;
+    if (i->was_unseen && started_ms < i->unseen_at_ms)
+        i->downtime_ms = MAX(i->downtime_ms - MAX(i->duration_ms - i->unseen_at_ms, 0), 0);
+    else if ((i->was_unseen && t->transaction == t->resumed_in) ||
+             (i->started_in == t->transaction && started_ms < i->duration_ms - REPORT_MS))
+        date_return_by_start(i, MAX(started_ms, 0));
 }
 
 /* Returns whether Pacemaker only did not know the state for a while, as when a node's controller has crashed. */
@@ -174,9 +179,8 @@ static void update_group_outcome(struct incidents *t, struct incident *i, const 
     const bool was_down = i->is_down;
     i->outcome = outcome_of_group(t, i, g, &c);
     i->is_down = is_group_down(i, &c) && incident_is_open(i);
-    if (was_down && !i->is_down && i->was_unseen &&
-        (incident_is_open(i) || incident_has_recovered(i)))
-        date_unseen_return(t, i);
+    if (was_down && !i->is_down && (incident_is_open(i) || incident_has_recovered(i)))
+        date_return(t, i);
     i->was_unseen = i->was_unseen && i->is_down;
     if (was_only_unknown(t, i) && !i->setback.is_pending) {
         i->downtime_ms = 0;

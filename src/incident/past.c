@@ -76,6 +76,7 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
 {
     struct incident *i = map_get(t->latest, r->group->o.id);
     remember_failure(t, r, past);
+    past->failed_in = t->transaction;
     if (!incident_is_open(i)) {
         i = begin_group_incident(t, r->group, NULL);
         if (!i)

@@ -83,6 +83,7 @@ struct incident {
     bool was_unseen;
     int64_t sign_ms; /* with `has_sign`, the first sign of what this transaction shows */
     bool has_sign, has_seen_loss;
+    uint64_t started_in;   /* the last transaction that had a start or promotion */
     bool began_by_failure; /* nothing that was online has changed its state */
     char *lost_node_id;    /* the same, for the loss of this node */
     char *note;            /* key of its note, or NULL if it has none */

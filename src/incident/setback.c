@@ -70,6 +70,18 @@ void setback_note_sign(struct incident *i, int64_t at_ms)
     i->has_sign = true;
 }
 
+/* A new leader sees the failure of a primary together with all that has followed it. */
+static void note_failed_primary(struct incidents *t, struct incident *i, const struct group *g)
+{
+    for (size_t k = 0; t->transaction == t->resumed_in && k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const struct resource_past *past = map_get(t->resources, r->o.id);
+        if (past && past->failed_in == t->transaction && i->promoted_from &&
+            is_same_text(past->node, i->setback.from))
+            tracker_set_string(t, &i->setback.resource_id, r->o.id);
+    }
+}
+
 void setback_review(struct incidents *t, struct incident *i)
 {
     const struct group *g = model_group(t->model, i->object_id);
@@ -91,11 +103,18 @@ void setback_review(struct incidents *t, struct incident *i)
     }
     if (!takes_down)
         return;
-    incident_advance(i, MAX(sign_ms - i->began_ms, i->duration_ms));
+    /* It has served since its last start at least, whatever else has been noted since the sign. */
+    const struct incident_step *start = steps_last_start(i);
+    const int64_t served_ms = has_begun || i->setback.is_pending ? i->duration_ms
+                              : start ? MIN(start->offset_ms + start->duration_ms, i->duration_ms)
+                                      : 0;
+    incident_advance(i, MAX(sign_ms - i->began_ms, served_ms));
     if (!has_begun && !i->setback.is_pending)
         setback_mark(t, i);
     if (i->setback.transaction == t->transaction)
         place_mark(t, i, i->duration_ms);
+    if (i->setback.is_pending && !i->setback.resource_id)
+        note_failed_primary(t, i, g);
     i->setback.takes_down = i->setback.is_pending;
     i->is_down = true;
 }

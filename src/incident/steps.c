@@ -8,7 +8,6 @@
 
 #define LONGEST_STRING 4000 /* in bytes; the longest reason of a request fits */
 #define LONGEST_STEP 400
-#define REPORT_MS 1000 /* the usual time from an operation's end to its report is far shorter */
 
 /* Returns the length of the longest beginning of s that has whole characters and at most `max` bytes. */
 static size_t length_within(const char *s, size_t max)
@@ -91,6 +90,16 @@ int64_t steps_last_end(const struct incident *i, enum step_kind kind)
         if (i->steps[k].kind == kind)
             end = MAX(end, i->steps[k].offset_ms + i->steps[k].duration_ms);
     return end;
+}
+
+const struct incident_step *steps_last_start(const struct incident *i)
+{
+    const struct incident_step *last = NULL;
+    for (const struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++)
+        if ((s->kind == STEP_START || s->kind == STEP_PROMOTE) &&
+            (!last || s->offset_ms + s->duration_ms >= last->offset_ms + last->duration_ms))
+            last = s;
+    return last;
 }
 
 bool steps_name_node(const struct incident *i, const char *node)

@@ -243,6 +243,8 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     if (!d || (report == 0 && !is_about_setback))
         d = is_about_setback ? disturbances_find_in_report(w->past.disturbances, group, 0)
                              : disturbances_find(w->past.disturbances, group);
+    if (report == 0 && is_about_failure)
+        d = disturbances_find_failure(w->past.disturbances, group);
     /* The service cannot mean a disturbance that was over before this node saw the cluster again. */
     if (d && d->ended_ms && d->ended_ms < w->seeing_ms)
         d = NULL;

@@ -69,7 +69,8 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
                                     .unnoticed_ms = reported_number(report, "unnoticed_ms"),
                                     .decided_ago_ms = reported_number(report, "decided_ago_ms"),
                                     .steps = steps,
-                                    .step_count = step_count};
+                                    .step_count = step_count,
+                                    .dependents = json_object_get(report, "dependents")};
     incidents_explain(t, (uint64_t)reported_number(report, "question"), &fact);
 }
 

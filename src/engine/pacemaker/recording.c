@@ -78,6 +78,8 @@ uint32_t apply_in_transaction(struct pacemaker *p, const struct change_actor *ac
         return ERR_NOT_ENOUGH_MEMORY;
     pacemaker_begin(p, actor, &out);
     uint32_t code = model_apply(p->options->model, in);
+    if (!code && in->kind == COMMAND_DESCRIBE_NODE && in->number && p->recorder.tracker)
+        incidents_note_power_loss(p->recorder.tracker, in->object_id);
     pacemaker_end(p, &out);
     return p->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : code;
 }

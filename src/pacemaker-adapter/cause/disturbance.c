@@ -159,9 +159,14 @@ static void note_reported_operation(const struct disturbances *all,
     const char *kind = json_field_text(operation, "kind");
     const struct followed_object *f =
         g_hash_table_lookup(all->objects, json_field_text(operation, "resource"));
-    if (f && !json_is_true(json_object_get(operation, "repeated")) &&
-        (strcmp(kind, "fail") == 0 || (strcmp(kind, "stop") == 0 && f->is_online)))
-        begin_disturbance(all, snapshot, f->group, NULL, outages, now);
+    const bool has_failed = strcmp(kind, "fail") == 0;
+    if (!f || json_is_true(json_object_get(operation, "repeated")) ||
+        !(has_failed || (strcmp(kind, "stop") == 0 && f->is_online)))
+        return;
+    begin_disturbance(all, snapshot, f->group, NULL, outages, now);
+    struct disturbance *d = disturbances_find_in_report(all, f->group, now->report);
+    if (d && has_failed)
+        d->has_failure = true;
 }
 
 static void note_group_recovery(const struct disturbances *all,
@@ -225,6 +230,29 @@ struct disturbance *disturbances_find_in_report(const struct disturbances *all, 
         if (report == 0 || ((const struct disturbance *)each->data)->report == report)
             return each->data;
     return NULL;
+}
+
+struct disturbance *disturbances_find_failure(const struct disturbances *all, const char *id)
+{
+    const struct followed_object *f = g_hash_table_lookup(all->objects, id);
+    for (const GList *each = f ? f->recent.head : NULL; each; each = each->next)
+        if (((const struct disturbance *)each->data)->has_failure)
+            return each->data;
+    return NULL;
+}
+
+GHashTable *disturbances_list_groups(const struct disturbances *all)
+{
+    GHashTable *groups = g_hash_table_new(g_str_hash, g_str_equal);
+    GHashTableIter i;
+    void *value;
+    g_hash_table_iter_init(&i, all->objects);
+    while (g_hash_table_iter_next(&i, NULL, &value)) {
+        const struct disturbance *d = ((const struct followed_object *)value)->latest;
+        if (d && !d->is_over)
+            g_hash_table_add(groups, d->group);
+    }
+    return groups;
 }
 
 static const char *find_reported_id(const struct disturbances *all, const char *name, bool is_group)

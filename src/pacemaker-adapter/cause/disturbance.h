@@ -17,7 +17,7 @@ struct disturbance {
     int64_t time;               /* when it began, in seconds since 1970 */
     int64_t began_ms, ended_ms; /* ended_ms is 0 until the group is online again */
     struct outage *outage;      /* its node was lost or is to be fenced; or NULL */
-    bool is_over, is_of_clone;
+    bool is_over, is_of_clone, has_failure;
     bool is_after_gap; /* it began while there was no connection to Pacemaker */
 };
 
@@ -37,6 +37,10 @@ struct disturbance *disturbances_find(const struct disturbances *all, const char
  * for the last such report. */
 struct disturbance *disturbances_find_in_report(const struct disturbances *all, const char *id,
                                                 int64_t report);
+/* Returns the last one in which an operation has failed, or NULL. */
+struct disturbance *disturbances_find_failure(const struct disturbances *all, const char *id);
+/* Returns the set of the XML ids of the groups that are disturbed now. The caller frees it; the ids belong to `all`. */
+GHashTable *disturbances_list_groups(const struct disturbances *all);
 struct disturbance *disturbance_ref(struct disturbance *d);
 void disturbance_unref(struct disturbance *d); /* accepts NULL */
 

@@ -474,6 +474,24 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
                                                               : "no change explains it");
 }
 
+/* Adds the disturbed groups that depend on the one that has failed. */
+static struct inquiry_result conclude_with_dependents(const struct comparison *c, const char *group)
+{
+    const struct inquiry_result result = conclude_directly(c, group);
+    g_autoptr(GHashTable) disturbed = disturbances_list_groups(c->past->disturbances);
+    g_autoptr(GHashTable) failed = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GList) groups = g_hash_table_get_keys(disturbed);
+    json_auto_t *ids = json_must(json_array());
+    g_hash_table_add(failed, (char *)group);
+    for (const GList *g = groups; g; g = g->next)
+        if (scope_find_tie(c->after, g->data, disturbed, failed).group)
+            json_array_append_new(
+                ids, json_string(disturbances_find_group_id(c->past->disturbances, g->data)));
+    if (json_array_size(ids) > 0)
+        json_set_value(result.answer, "dependents", json_incref(ids));
+    return result;
+}
+
 struct inquiry_result inquiry_explain_failure(const struct recollection *past,
                                               struct inquiry_cache *cache,
                                               const struct disturbance *d)
@@ -483,7 +501,7 @@ struct inquiry_result inquiry_explain_failure(const struct recollection *past,
         {
             if (o->has_failed && g_hash_table_contains(d->members, o->resource) &&
                 find_direct_finding(compare_entry(past, cache, n), d->group))
-                return conclude_directly(compare_entry(past, cache, n), d->group);
+                return conclude_with_dependents(compare_entry(past, cache, n), d->group);
         }
     }
     return give_up_inquiry("the failure was not seen");

@@ -5,6 +5,9 @@
 
 #include "pacemaker-adapter/json_fields.h"
 
+#define MIN_LATE_MS 1000 /* a busy node can take this long to run the agent and to report */
+#define MAX_LATE_MS 60000
+
 /* A history names a resource by its XML id, which the instances of an anonymous clone and the replicas of a bundle share. They
  * differ by their node. A stop ends when the state no longer has the instance, so the ids are remembered. */
 struct operations {
@@ -67,6 +70,24 @@ static const char *find_resource_id(const struct operations *all,
     return id ? id : g_hash_table_lookup(all->ids, o->history);
 }
 
+/* While Corosync waits for a lost node, no result arrives. The record that the operation is pending then dates it better. */
+static int64_t find_operation_end(const struct timeline *t, uint64_t number,
+                                  const struct timeline_operation *o)
+{
+    const int64_t arrived_ms = timeline_get(t, number)->at_ms;
+    for (const struct timeline_entry *e; !o->has_failed && (e = timeline_get(t, --number)) &&
+                                         e->at_ms > arrived_ms - o->duration_ms - MAX_LATE_MS;) {
+        TIMELINE_FOREACH_OPERATION(pending, e)
+        {
+            if (!pending->is_pending || pending->id != o->id)
+                continue;
+            const int64_t ended_ms = e->at_ms + o->duration_ms;
+            return ended_ms < arrived_ms - MIN_LATE_MS ? ended_ms : arrived_ms;
+        }
+    }
+    return arrived_ms;
+}
+
 json_t *operations_list(const struct operations *all, const struct timeline *t, uint64_t reported,
                         int64_t repeats_ms)
 {
@@ -84,8 +105,9 @@ json_t *operations_list(const struct operations *all, const struct timeline *t, 
                     list,
                     json_pack("{s:I, s:s, s:s, s:s, s:I, s:I, s:b}", "id", (json_int_t)o->id,
                               "kind", o->result, "resource", resource, "node", o->node, "ago_ms",
-                              (json_int_t)(adapter_now_ms() - e->at_ms), "duration_ms",
-                              (json_int_t)o->duration_ms, "repeated", n <= reported)) < 0)
+                              (json_int_t)(adapter_now_ms() - find_operation_end(t, n, o)),
+                              "duration_ms", (json_int_t)o->duration_ms, "repeated",
+                              n <= reported)) < 0)
                 abort();
         }
     }

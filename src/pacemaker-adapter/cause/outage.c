@@ -139,6 +139,9 @@ static json_t *explain_outage(const struct followed_node *f,
         return cause_answer_create(CAUSE_NODE_LOST, "%s was lost", n->name);
     if (!n->unclean)
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker no longer runs on %s", n->name);
+    /* A node that joins with a newer configuration brings its old view of the others along. */
+    if (!cib_attribute(n->state, "in_ccm"))
+        return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker has lost its records of %s", n->name);
     if (!has_controller(n))
         return cause_answer_create(CAUSE_NODE_LOST, "Pacemaker on %s was lost", n->name);
     if (!snapshot->state->has_quorum)

@@ -296,6 +296,9 @@ static void play_step(const char *word, char *rest)
         report_state();
     } else if (strcmp(word, "done") == 0) {
         add_operations(rest);
+    } else if (strcmp(word, "late") == 0) {
+        json_object_set_new(json_array_get(json_object_get(the.state, "operations"), 0), "ago_ms",
+                            json_integer(atoi(rest)));
     } else if (strcmp(word, "seen") == 0) {
         json_object_set_new(the.state, "seen_ms", json_integer(atoi(rest)));
     } else if (strcmp(word, "unseen") == 0) {
@@ -319,6 +322,13 @@ static void play_step(const char *word, char *rest)
         report_state();
     } else if (strcmp(word, "end-adapter") == 0) {
         the.adapter.ended(the.adapter.context);
+    } else if (strcmp(word, "was-off") == 0) {
+        const struct model_command in = {.kind = COMMAND_DESCRIBE_NODE,
+                                         .object_id = rest,
+                                         .number = 1,
+                                         .data = "\0\0\0\0\0\0\0",
+                                         .size = 8};
+        assert_int_equal(the.engine->methods->request(the.engine, ++the.last_request, &in), 0);
     } else if (strcmp(word, "counters") == 0) {
         set_note("counters", rest);
     } else if (strcmp(word, "history") == 0 || strcmp(word, "outages") == 0) {

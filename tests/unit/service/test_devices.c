@@ -558,8 +558,9 @@ static void other_boot_sectors_are_no_partition_tables(void **state)
 
 static struct buffer described;
 
-void own_request(struct service *s, struct model_command *command)
+void own_request(struct service *s, struct model_command *command, void (*done)(struct service *s))
 {
+    done(s);
     struct reader r = reader_over(command->data, command->size);
     assert_true(command->kind == COMMAND_DESCRIBE_NODE &&
                 command->object_id == s->options->node_name);
@@ -575,7 +576,8 @@ static void the_firmware_describes_the_machine(void **state)
     WRITE("/sys/class/dmi/id/product_name", 0, "Box \xff\nmore\n");
     WRITE("/sys/class/dmi/id/product_serial", 0, "12");
     for (int round = 0; round < 2; round++) {
-        hardware_describe(&(struct service){.options = &(struct options){.node_name = "n1"}});
+        hardware_describe(
+            &(struct service){.options = &(struct options){.node_name = "n1", .state_dir = "."}});
         WRITE("/sys/class/dmi/id/sys_vendor", 0, "Maker\n");
     }
     buffer_append_zero(&described, 1);
