@@ -15,9 +15,13 @@ static bool has_failed_again(const struct incidents *t, const struct incident *i
 
 static void continue_incident(struct incidents *t, struct incident *i)
 {
+    const bool is_marked =
+        i->needs_cause && !i->is_repeated && !i->is_outage && !i->setback.is_pending;
+    if (!is_marked && t->transaction == t->resumed_in)
+        bounds_add_gap(t, i, tracker_offset(t, i), t->gap_ms);
     /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it goes on. */
     if (i->needs_cause && !i->is_repeated) {
-        if (!i->is_outage && !i->setback.is_pending)
+        if (is_marked)
             setback_mark(t, i);
         incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
     } else {

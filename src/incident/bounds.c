@@ -40,3 +40,28 @@ void bounds_take_beginning(const struct incidents *t, struct incident *i,
     else if (i->is_unnoticed)
         bounds_add_unnoticed(i, unnoticed_ms);
 }
+
+void bounds_add_gap(struct incidents *t, struct incident *i, int64_t offset_ms, int64_t gap_ms)
+{
+    const int64_t from_ms = MAX(offset_ms - gap_ms, 0);
+    if (gap_ms == 0)
+        return;
+    i->max_downtime_ms += offset_ms - from_ms;
+    steps_add_gap(t, i, from_ms, offset_ms);
+}
+
+void bounds_take_setback(struct incidents *t, struct incident *i, const struct cause_fact *f)
+{
+    const struct setback *s = &i->setback;
+    if (s->is_pending && !s->takes_down)
+        return;
+    if (s->outcome != OUTCOME_ONGOING)
+        bounds_add_gap(t, i, s->offset_ms, s->gap_ms);
+    /* The last instance of a clone can look online long after its node was lost. */
+    const int64_t cause_ms = MAX(tracker_offset(t, i) - limit_time(f->began_ago_ms), 0);
+    const int64_t room_ms = i->duration_ms - i->max_downtime_ms;
+    if (s->is_pending && f->began_ago_ms > 0)
+        i->max_downtime_ms += MAX(MIN(s->offset_ms - cause_ms, room_ms), 0);
+    if (i->is_unnoticed)
+        bounds_add_unnoticed(i, limit_time(f->unnoticed_ms));
+}

@@ -64,12 +64,13 @@ static const struct known_request *find_causing_request(const struct incidents *
     return f->is_own && (f->cause == CAUSE_REQUEST || is_for_node) ? q : NULL;
 }
 
-/* Returns the text of the resource's first failure, or NULL. A crash loop is described by its latest one instead. */
+/* Returns the text of the resource's first failure, or NULL. A crash loop is described by its latest one instead. `r` is NULL for an
+ * instance that Pacemaker has forgotten. */
 static const char *find_failure_step(const struct incident *i, const struct resource *r)
 {
     for (size_t k = 0; !i->is_repeated && k < i->step_count; k++)
         if (i->steps[k].kind == STEP_FAIL && i->steps[k].text &&
-            is_same_text(i->steps[k].resource, r->o.name))
+            (!r || is_same_text(i->steps[k].resource, r->o.name)))
             return i->steps[k].text;
     return NULL;
 }
@@ -87,7 +88,7 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
     /* A fencing erases the failure with the node's history. */
-    const bool is_failure_known = r && (r->failure || find_failure_step(i, r));
+    const bool is_failure_known = i->resource_id && ((r && r->failure) || find_failure_step(i, r));
     _cleanup_free_ char *failure = is_failure_known ? describe_causing_failure(i, r) : NULL;
     _cleanup_free_ char *summary = text_format("%s%s",
                                                failure                ? failure
@@ -288,6 +289,7 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
     if (!earlier)
         return;
     take_first_cause(t, i, f);
+    steps_hand_over(t, earlier, i);
     steps_end_earlier(earlier, i->began_ms - earlier->began_ms, was_down);
     if (i->supersedes && earlier->is_planned && !i->is_planned)
         supersede_dependents(t, i, f);
@@ -304,10 +306,8 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
         supersede(t, i, f);
         return;
     }
-    const bool has_gone_down = i->setback.takes_down || !i->setback.is_pending;
+    bounds_take_setback(t, i, f);
     setback_clear(i);
-    if (has_gone_down && i->is_unnoticed)
-        bounds_add_unnoticed(i, limit_time(f->unnoticed_ms));
     if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->resource_id))
         set_summary(t, i, f, NULL); /* this failure may be the one that reaches a limit */
 }

@@ -173,6 +173,10 @@ void fencing_take_earlier(struct incidents *t, struct incident *i, const char *n
 /* bounds.c */
 void bounds_take_beginning(const struct incidents *t, struct incident *i,
                            const struct cause_fact *f);
+/* Adds to the upper bound what the setback's cause says, if the setback is no new incident. */
+void bounds_take_setback(struct incidents *t, struct incident *i, const struct cause_fact *f);
+/* Notes that a group that was back is found down at this offset, at the end of a gap. */
+void bounds_add_gap(struct incidents *t, struct incident *i, int64_t offset_ms, int64_t gap_ms);
 /* Adds a time before the first sign to the upper bound. */
 void bounds_add_unnoticed(struct incident *i, int64_t ms);
 
@@ -230,6 +234,7 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
                const char *format, ...) _printf_(4, 5);
 /* Notes that the beginning has no record, unless the incident has a gap already. */
 void steps_add_first_gap(struct incidents *t, struct incident *i);
+void steps_add_gap(struct incidents *t, struct incident *i, int64_t from_ms, int64_t until_ms);
 /* Returns the offset at which the last step of this kind ended, or -1. */
 int64_t steps_last_end(const struct incident *i, enum step_kind kind);
 /* Returns the start or promotion that ended last, or NULL. */
@@ -241,6 +246,8 @@ void steps_begin_earlier(struct incident *i, int64_t began_ms);
 void steps_end_earlier(struct incident *i, int64_t offset_ms, bool was_down);
 /* Keeps the steps that ended before the offset, or else the others, whose offsets then count from there. */
 void steps_keep_side(struct incident *i, int64_t offset_ms, bool is_later);
+/* Moves the steps that began after the beginning of the later incident there. */
+void steps_hand_over(struct incidents *t, struct incident *earlier, struct incident *later);
 /* Cuts off what lies before the beginning. */
 void steps_trim(struct incident *i);
 /* Returns a malloc'ed clause about the resource's last failure, or NULL if out of memory. */

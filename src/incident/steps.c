@@ -83,6 +83,16 @@ void steps_add_first_gap(struct incidents *t, struct incident *i)
     i->has_gap = true;
 }
 
+void steps_add_gap(struct incidents *t, struct incident *i, int64_t from_ms, int64_t until_ms)
+{
+    i->has_gap = true;
+    steps_add(t, i,
+              (struct incident_step){.kind = STEP_GAP,
+                                     .offset_ms = MIN(from_ms, until_ms),
+                                     .duration_ms = until_ms - from_ms},
+              "there is no record of this time");
+}
+
 int64_t steps_last_end(const struct incident *i, enum step_kind kind)
 {
     int64_t end = -1;
@@ -156,6 +166,29 @@ void steps_keep_side(struct incident *i, int64_t offset_ms, bool is_later)
         }
         s->offset_ms -= is_later ? offset_ms : 0;
         i->has_gap = i->has_gap || s->kind == STEP_GAP;
+    }
+}
+
+static bool has_same_step(const struct incident *i, const struct incident_step *step)
+{
+    for (size_t k = 0; k < i->step_count; k++)
+        if (is_same_text(i->steps[k].text, step->text) &&
+            llabs(i->steps[k].offset_ms - step->offset_ms) < REPORT_MS)
+            return true;
+    return false;
+}
+
+void steps_hand_over(struct incidents *t, struct incident *earlier, struct incident *later)
+{
+    for (size_t k = earlier->step_count; k > 0; k--) {
+        struct incident_step step = earlier->steps[k - 1];
+        step.offset_ms -= later->began_ms - earlier->began_ms;
+        if (step.offset_ms <= 0 || step.kind == STEP_REQUEST || !step.text)
+            continue;
+        if (!has_same_step(later, &step))
+            steps_add(t, later, step, "%s", step.text);
+        later->has_gap = later->has_gap || step.kind == STEP_GAP;
+        remove_step(earlier, k - 1);
     }
 }
 

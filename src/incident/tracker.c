@@ -210,12 +210,7 @@ static void resume_incident(struct incidents *t, struct incident *i)
         return;
     if (!i->is_down && incident_is_open(i))
         i->max_downtime_ms += offset_ms - from_ms;
-    i->has_gap = true;
-    steps_add(t, i,
-              (struct incident_step){.kind = STEP_GAP,
-                                     .offset_ms = MIN(from_ms, i->duration_ms),
-                                     .duration_ms = i->duration_ms - from_ms},
-              "there is no record of this time");
+    steps_add_gap(t, i, from_ms, i->duration_ms);
 }
 
 /* A leader may have been gone for a while when the others notice that. */
