@@ -33,6 +33,9 @@ void setback_mark(struct incidents *t, struct incident *i)
         s->outcome = i->outcome;
         s->ended_ms = i->duration_ms;
     }
+    /* The mark moves on, so what comes before it no longer ends with a recovery. */
+    if (i->is_down)
+        s->outcome = OUTCOME_ONGOING;
     place_mark(t, i, MAX(tracker_offset(t, i), i->duration_ms));
     s->is_pending = true;
     s->report = tracker_report(t);

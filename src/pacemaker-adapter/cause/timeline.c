@@ -83,15 +83,16 @@ static int64_t read_duration_ms(const xmlNode *record, const char *name)
 }
 
 /* Returns the time from the beginning of a failed monitor until its result arrived. Pacemaker records no duration for one that has
- * timed out. While Corosync waits for a lost node no result arrives, which the date shows in whole seconds. */
+ * timed out. While Corosync waits for a lost node no result arrives, which the date of its end shows in whole seconds. */
 static int64_t estimate_monitor_ms(const struct timeline_entry *e, const xmlNode *cib,
                                    const xmlNode *record, const struct timeline_operation *o)
 {
     const int64_t late_s = e->time - MAX(cib_number(cib_attribute(record, "last-rc-change"), 0), 0);
     const bool has_timed_out = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_TIMEOUT;
-    return MAX(has_timed_out ? monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time)
-                             : 0,
-               late_s > 1 && late_s <= MAX_DELAY_S ? late_s * 1000 : 0);
+    const int64_t late_ms = late_s > 0 && late_s <= MAX_DELAY_S ? late_s * 1000 : 0;
+    if (has_timed_out)
+        return monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time) + late_ms;
+    return late_s > 1 ? late_ms : 0;
 }
 
 static void note_operation(struct timeline_entry *e, const xmlNode *cib, const xmlNode *record,
