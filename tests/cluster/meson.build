@@ -12,12 +12,13 @@ if has_adapter and has_corosync
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, disk_example], suite: 'plain',
       timeout: 300, priority: name in first ? 2 : -1)
   endforeach
-  # `make check-cluster` has the other scenarios.
+  # `make check-cluster` has the other scenarios. These start when the shortest of the first set have ended, because more nodes
+  # would starve each other.
   judged = {'planned': ['Scenarios.test_stop_times_out_in_standby', 'Scenarios.test_controller_is_killed'],
     'failed': ['Scenarios.test_primary_is_lost_beside_broken_replica', 'Seeds']}
   foreach name, tests : judged
     test('cluster-incidents-' + name, files('test_incidents.py'), args: [meson.project_build_root(), tests],
-      depends: [clusport, clusportd, pacemaker_adapter, corosync_module], suite: 'plain', timeout: 300, priority: 2)
+      depends: [clusport, clusportd, pacemaker_adapter, corosync_module], suite: 'plain', timeout: 300, priority: 1)
   endforeach
 endif
 
