@@ -299,7 +299,8 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
 {
     _cleanup_free_ char *failed = i->setback.resource_id ? strdup(i->setback.resource_id) : NULL;
     /* A failure that was seen is the cause, whatever the engine knows. */
-    const struct cause_fact failure = {.cause = CAUSE_RESOURCE_FAILED, .resource_id = failed};
+    const struct cause_fact failure = {
+        .cause = CAUSE_RESOURCE_FAILED, .resource_id = failed, .unnoticed_ms = f->unnoticed_ms};
     if (failed && f->cause != CAUSE_RESOURCE_FAILED)
         f = &failure;
     if (i->setback.is_pending && is_new_incident(i, f) && !has_outrun_loss(t, i, f)) {
@@ -330,7 +331,8 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
         i->id == 0 && f->cause == CAUSE_UNKNOWN ? find_first_failure(t, i) : NULL;
     const struct cause_fact failure = {.cause = CAUSE_RESOURCE_FAILED,
                                        .resource_id = failed ? failed->o.id : NULL,
-                                       .has_gap = f->has_gap};
+                                       .has_gap = f->has_gap,
+                                       .unnoticed_ms = f->unnoticed_ms};
     f = failed ? &failure : f;
     i->needs_cause = false;
     tracker_touch(t, i);

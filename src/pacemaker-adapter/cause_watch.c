@@ -5,6 +5,7 @@
 
 #include "pacemaker-adapter/cause/inquiry.h"
 #include "pacemaker-adapter/cause/operations.h"
+#include "pacemaker-adapter/cib/monitors.h"
 #include "pacemaker-adapter/corosync_timeouts.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
@@ -150,10 +151,32 @@ static json_t *describe_outage_now(const struct cause_watch *w, const struct out
     return answer;
 }
 
-static json_t *describe_unseen(void)
+/* What a monitor of the group has found in a gap may have begun before that gap. */
+static int64_t estimate_unnoticed_ms(const struct cluster_snapshot *snapshot, const char *group_id)
+{
+    const struct cib_object *o = cluster_snapshot_find(snapshot, group_id);
+    int64_t longest_ms = 0;
+    if (!o || !o->group)
+        return 0;
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (r->in != o->group || r->failed_interval_ms <= 0)
+            continue;
+        g_autofree char *id = g_strndup(r->id, strcspn(r->id, ":"));
+        const int64_t timeout_ms = monitors_read_timeout_ms(
+            snapshot->tree, id, r->failed_interval_ms, read_wall_seconds());
+        longest_ms = MAX(longest_ms, MIN(r->failed_interval_ms, INT32_MAX) + timeout_ms);
+    }
+    return longest_ms;
+}
+
+static json_t *describe_unseen(const struct cause_watch *w, const char *group_id)
 {
     json_t *answer = cause_answer_create(CAUSE_UNKNOWN, "its beginning was not seen");
+    const int64_t unnoticed_ms = estimate_unnoticed_ms(w->snapshot, group_id);
     json_set_value(answer, "has_gap", json_true());
+    if (unnoticed_ms > 0)
+        json_set_value(answer, "unnoticed_ms", json_integer(unnoticed_ms));
     return answer;
 }
 
@@ -249,7 +272,7 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     if (d && d->ended_ms && d->ended_ms < w->seeing_ms)
         d = NULL;
     if (!d) {
-        report_cause(w, number, o ? describe_outage_now(w, o, 0) : describe_unseen());
+        report_cause(w, number, o ? describe_outage_now(w, o, 0) : describe_unseen(w, group));
         return;
     }
     struct question *q = g_new(struct question, 1);

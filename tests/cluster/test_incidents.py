@@ -32,6 +32,7 @@ SCENARIOS = {
     "applications_hang": ("resource-failed", "two: hang app web; hang db primary"),
     "hung_application_is_killed": ("resource-failed", "two: hang app web; +3 crash app web"),
     "primary_hangs_before_gap": ("node-lost", "three db=node3: power node2 for 9; +1.5 fail-stop app web; crash app web; +1.5 hang db primary"),
+    "primary_fails_in_gap": (None, "three db=node1: hang db primary; +3 kill clusportd all for 1"),
     "old_node_is_lost_in_move": (None, "two failback=no: move web; +1 power web for 8"),
     "node_returns_with_newer_configuration": ("node-lost", "qdevice db=node1: disable web for 7; +3 cut all for 12"),
     "primary_is_killed": ("resource-failed", "two: crash db primary"),

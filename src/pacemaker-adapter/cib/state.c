@@ -346,6 +346,7 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
         to->failed_result = (int)cib_number(cib_attribute(i->failure, "rc-code"), 0);
         to->failed_status = (int)cib_number(cib_attribute(i->failure, "op-status"), 0);
         to->failed_time = i->failure_time;
+        to->failed_interval_ms = cib_number(cib_attribute(i->failure, "interval"), 0);
         to->failed_node = &s->nodes[i->failure_machine->index];
         if (!to->failed_operation || !to->failed_reason)
             return -ENOMEM;

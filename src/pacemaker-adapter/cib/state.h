@@ -101,7 +101,8 @@ struct cib_resource {
     int failed_result;         /* the agent's exit code */
     /* Pacemaker's status: 2 timed out, 7 not installed, ... */
     int failed_status;
-    int64_t failed_time; /* seconds since 1970; 0 if unknown */
+    int64_t failed_time;        /* seconds since 1970; 0 if unknown */
+    int64_t failed_interval_ms; /* 0 unless it is a recurring operation */
     const struct cib_node *failed_node;
     /* Pacemaker's response to a failure is still in effect. An ignored failure lasts until the operation succeeds. */
     bool has_response;
