@@ -184,17 +184,21 @@ static const struct resource *find_awaited_resource(const struct group *g)
 static char *describe_remedy(const struct model *m, const struct incident *i,
                              const struct resource *r)
 {
-    if (i->advice)
+    const struct node *left = i->from ? model_node(m, i->from) : NULL;
+    const bool is_given_up = r->o.state == RESOURCE_FAILED && !r->restarts;
+    /* The primary may be gone by the time that a command is pasted, even if Pacemaker has not noticed that yet. */
+    if (is_given_up && (r->is_promotable || (r->is_instance && i->promoted_from)))
+        return strdup(
+            "Repair it; its data may be old, and a cleanup lets it be promoted: first make "
+            "sure that a primary really runs, or that this instance has all data.");
+    if (i->advice && (i->cause != CAUSE_STANDBY || (left && left->o.state == NODE_PAUSED)))
         return strdup(i->advice);
     if (r->o.detail && strstr(r->o.detail, "clusport resource "))
         return strdup(""); /* the engine has already named a command */
-    if (r->o.state == RESOURCE_FAILED && !r->restarts)
-        return text_format(
-            "When the reason is gone, 'clusport resource %s %s' lets it try again.%s",
-            model_cluster(m)->is_mirror ? "cleanup" : "online", shell_escaped_name(r->o.name),
-            i->is_down && i->promoted_from
-                ? " It may then be promoted, so make sure first that it has all data."
-                : "");
+    if (is_given_up)
+        return text_format("When the reason is gone, 'clusport resource %s %s' lets it try again.",
+                           model_cluster(m)->is_mirror ? "cleanup" : "online",
+                           shell_escaped_name(r->o.name));
     if (r->o.state == RESOURCE_OFFLINE)
         return strdup("");
     if (i->cause == CAUSE_RESOURCE_FAILED && i->count > 1 && r->want_online &&

@@ -32,7 +32,12 @@ static const struct cib_resource *find_failed_instance(const struct scope *s, co
 
 static void advise_cleanup(json_t *answer, const struct cib_resource *r, const struct cib_node *n)
 {
-    if (r->failure_timeout_ms == 0)
+    if (r->awaits_promotion)
+        cause_answer_set(answer, "advice",
+                         "The failure keeps %s away from %s. Repair it; " OBSTACLE_REPLICA_CAUTION
+                         ".",
+                         obstacle_resource_name(r), n->name);
+    else if (r->failure_timeout_ms == 0)
         cause_answer_set(answer, "advice",
                          "The failure keeps %s away from %s. When its reason is gone, run "
                          "'crm_resource --cleanup --resource %s --node %s'.",

@@ -206,6 +206,8 @@ class Pacemaker(PacemakerTest):
         text = self.done("why", "sql")
         self.assertRegex(text, r"^Group: sql, DEGRADED .*\n.*\nWhen: .* so far, without downtime\n")
         self.assertNotIn("group offline", text)
+        self.assertNotIn("resource cleanup", text)
+        self.assertIn("make sure that a primary really runs", text)
         for command in ("history",), ("top", "-1"):
             self.assertRegex(self.done(*command), r" sql +DEGRADED ")
         self.report_clone("Failed", "Failed", "Failed", None)
