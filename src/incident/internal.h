@@ -37,7 +37,7 @@ struct known_request {
 };
 
 struct group_condition {
-    bool has_instances, is_promotable;
+    bool has_instances;
     bool has_online;
     bool is_as_wanted; /* each resource is online or offline, as it is wanted */
     bool is_all_wanted;
@@ -196,7 +196,8 @@ void setback_clear(struct incident *i);
 /* outcome.c */
 struct group_condition outcome_read_condition(const struct group *g);
 /* Returns whether the group is down, or has changed its primary since the incident's last update. */
-bool outcome_is_interrupted(const struct incident *i, const struct group *g);
+bool outcome_is_interrupted(const struct incidents *t, const struct incident *i,
+                            const struct group *g);
 /* Names the outcome of a recovery anew, after the incident's origin has changed. */
 void outcome_rename(struct incidents *t, struct incident *i);
 /* Brings the incident up to date with the model, and ends it if the group or node is back. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/clock.h"
 #include "incident/internal.h"
+#include "model/health.h"
 
 /* Decides from the model whether an incident has ended, and how. */
 
@@ -11,7 +12,6 @@ struct group_condition outcome_read_condition(const struct group *g)
         const struct resource *r = g->resources.items[k];
         const bool is_online = r->o.state == RESOURCE_ONLINE;
         c.has_instances |= r->is_instance;
-        c.is_promotable |= r->is_promotable;
         c.has_online |= is_online;
         c.is_as_wanted &= is_online || (r->o.state == RESOURCE_OFFLINE && !r->want_online);
         c.is_all_wanted &= r->want_online;
@@ -23,18 +23,22 @@ struct group_condition outcome_read_condition(const struct group *g)
     return c;
 }
 
-/* A clone serves its clients as long as one instance runs, or the promoted one if it is to have one. */
-static bool is_group_down(const struct incident *i, const struct group_condition *c)
+/* During an incident only a clone can serve. An incident does not wait for the facts of a forecast, but knows of its own whether
+ * there was a primary. */
+static bool is_group_down(const struct incidents *t, const struct incident *i,
+                          const struct group *g, const struct group_condition *c)
 {
-    return !c->has_instances || !c->has_online ||
-           ((i->promoted_from || c->is_promotable) && !c->promoted);
+    const enum group_health health = health_of_group(t->model, g, (struct health_facts){0});
+    return !c->has_instances || health == HEALTH_DOWN || health == HEALTH_OFFLINE ||
+           (i->promoted_from && !c->promoted);
 }
 
-bool outcome_is_interrupted(const struct incident *i, const struct group *g)
+bool outcome_is_interrupted(const struct incidents *t, const struct incident *i,
+                            const struct group *g)
 {
     const struct group_condition c = outcome_read_condition(g);
     const char *primary = i->primary ? i->primary : i->promoted_from;
-    return is_group_down(i, &c) ||
+    return is_group_down(t, i, g, &c) ||
            (primary && c.promoted && !is_same_text(primary, c.promoted->o.name));
 }
 
@@ -62,11 +66,11 @@ static bool has_lost_resource(const struct incidents *t, const struct incident *
 }
 
 /* Returns whether a clone serves, and lacks only instances that had failed before the incident. */
-static bool is_as_before(const struct incident *i, const struct group *g,
+static bool is_as_before(const struct incidents *t, const struct incident *i, const struct group *g,
                          const struct group_condition *c)
 {
     bool has_failed = false;
-    if (g->o.state == GROUP_PENDING || is_group_down(i, c))
+    if (g->o.state == GROUP_PENDING || is_group_down(t, i, g, c))
         return false;
     for (size_t k = 0; k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
@@ -101,7 +105,7 @@ static enum incident_outcome outcome_of_group(const struct incidents *t, const s
     if (g->resources.count == 0 && g->o.state != GROUP_ONLINE && g->want_online &&
         tracker_is_mirror(t))
         return OUTCOME_ONGOING;
-    if (g->o.state != GROUP_ONLINE && !is_as_before(i, g, c)) {
+    if (g->o.state != GROUP_ONLINE && !is_as_before(t, i, g, c)) {
         if (!c->is_as_wanted || c->is_all_wanted || is_being_restarted(t, g))
             return OUTCOME_ONGOING;
         if (!c->has_online || has_lost_resource(t, i, g))
@@ -178,7 +182,7 @@ static void update_group_outcome(struct incidents *t, struct incident *i, const 
     const struct group_condition c = outcome_read_condition(g);
     const bool was_down = i->is_down;
     i->outcome = outcome_of_group(t, i, g, &c);
-    i->is_down = is_group_down(i, &c) && incident_is_open(i);
+    i->is_down = is_group_down(t, i, g, &c) && incident_is_open(i);
     if (was_down && !i->is_down && (incident_is_open(i) || incident_has_recovered(i)))
         date_return(t, i);
     i->was_unseen = i->was_unseen && i->is_down;

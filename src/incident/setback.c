@@ -96,7 +96,7 @@ void setback_review(struct incidents *t, struct incident *i)
     const bool has_begun = i->transaction == t->transaction;
     const bool is_first = has_begun && !i->is_repeated;
     const bool takes_down =
-        outcome_is_interrupted(i, g) || (is_first && steps_last_end(i, STEP_DEMOTE) >= 0);
+        outcome_is_interrupted(t, i, g) || (is_first && steps_last_end(i, STEP_DEMOTE) >= 0);
     if (has_begun || takes_down)
         i->is_unnoticed = takes_down && !has_seen_loss;
     if (is_first) {
