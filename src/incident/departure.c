@@ -69,16 +69,29 @@ void departures_forget(struct incidents *t)
     json_decref(TAKE_PTR(t->departures.names));
 }
 
+static bool may_follow_departure(const struct incidents *t, const struct incident *i)
+{
+    return i->transaction <= t->departures.last_transaction && steps_last_end(i, STEP_FAIL) < 0 &&
+           steps_last_end(i, STEP_FENCE) < 0;
+}
+
 /* Returns the name of the node whose shutdown explains the incident, or NULL. A clone has instances on other nodes too. */
 static const char *find_departed_node(const struct incidents *t, const struct incident *i)
 {
     const struct departures *d = &t->departures;
     const struct group *g = i->is_outage ? NULL : model_group(t->model, i->object_id);
     const bool needs_everybody = i->id > 0 || (g && outcome_read_condition(g).has_instances);
-    if (i->transaction > d->last_transaction || steps_last_end(i, STEP_FAIL) >= 0 ||
-        steps_last_end(i, STEP_FENCE) >= 0 || (needs_everybody && !d->is_everybody))
+    if (!may_follow_departure(t, i) || (needs_everybody && !d->is_everybody))
         return NULL;
     return find_departure(d, i->is_outage ? i->name : i->from);
+}
+
+/* Pacemaker stops all resources on the remaining nodes then, and nobody records it. */
+static bool has_majority_departed(const struct incidents *t, const struct incident *i)
+{
+    return !i->is_outage && i->id == 0 && may_follow_departure(t, i) &&
+           2 * json_array_size(t->departures.names) >
+               map_count(model_objects(t->model, OBJECT_NODE));
 }
 
 static bool is_back_from_shutdown(const struct incidents *t, const char *node_id)
@@ -92,10 +105,12 @@ char *departures_complete_cause(struct incidents *t, const struct incident *i, s
 {
     if (f->cause == CAUSE_REBALANCE && is_back_from_shutdown(t, f->node_id))
         f->is_planned = true;
-    const char *node = f->cause == CAUSE_UNKNOWN && f->has_gap ? find_departed_node(t, i) : NULL;
-    if (!node)
+    if (f->cause != CAUSE_UNKNOWN || !f->has_gap)
         return NULL;
-    char *summary = text_format("%s was shut down", node);
+    const char *node = find_departed_node(t, i);
+    if (!node && !has_majority_departed(t, i))
+        return NULL;
+    char *summary = text_format("%s was shut down", node ? node : "the majority of the nodes");
     tracker_check(t, summary ? 0 : -ENOMEM);
     *f = (struct cause_fact){.cause = CAUSE_STANDBY,
                              .is_planned = true,
