@@ -5,9 +5,9 @@
 #include "incident/record.h"
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
- * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, power_loss.c and fencing.c take
- * the engine's facts; bounds.c dates them; setback.c splits incidents; outcome.c ends them; request.c remembers requests; steps.c
- * adds steps; ledger.c keeps the counters and the times without a record. */
+ * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, power_loss.c and
+ * fencing.c take the engine's facts; bounds.c dates them; setback.c splits incidents; outcome.c ends them; request.c remembers
+ * requests; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
 #define ELECTION_MS 10000 /* an election or a restart of the service takes less */

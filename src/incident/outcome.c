@@ -177,14 +177,30 @@ static bool was_only_unknown(const struct incidents *t, const struct incident *i
     return i->outcome == OUTCOME_RECOVERED && !i->has_gap && tracker_is_mirror(t);
 }
 
+/* What was stopped or demoted on a lost node, instead of being fenced with it, may have served until then. */
+static void discount_time_before_stop(struct incident *i)
+{
+    const char *node = i->promoted_from ? i->promoted_from : i->from;
+    if (i->cause != CAUSE_NODE_LOST || i->setback.is_pending || steps_last_end(i, STEP_FENCE) >= 0)
+        return;
+    for (const struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++) {
+        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE) && is_same_text(s->node, node)) {
+            i->downtime_ms = MIN(i->downtime_ms, MAX(i->duration_ms - s->offset_ms, 0));
+            return;
+        }
+    }
+}
+
 static void update_group_outcome(struct incidents *t, struct incident *i, const struct group *g)
 {
     const struct group_condition c = outcome_read_condition(g);
     const bool was_down = i->is_down;
     i->outcome = outcome_of_group(t, i, g, &c);
     i->is_down = is_group_down(t, i, g, &c) && incident_is_open(i);
-    if (was_down && !i->is_down && (incident_is_open(i) || incident_has_recovered(i)))
+    if (was_down && !i->is_down && (incident_is_open(i) || incident_has_recovered(i))) {
         date_return(t, i);
+        discount_time_before_stop(i);
+    }
     i->was_unseen = i->was_unseen && i->is_down;
     if (was_only_unknown(t, i) && !i->setback.is_pending) {
         i->downtime_ms = 0;

@@ -146,6 +146,10 @@ static json_t *describe_outage_now(const struct cause_watch *w, const struct out
 {
     const int64_t silence_ms = o->has_left_corosync ? corosync_estimate_silence_ms(o->had_link) : 0;
     json_t *answer = outage_describe(o, silence_ms, shown_ms, adapter_now_ms());
+    /* On a busy node the state of the link can be out of date. */
+    if (o->has_left_corosync && o->had_link && cause_answer_is(answer, CAUSE_NODE_LOST))
+        json_set_value(answer, "unnoticed_ms",
+                       json_integer(corosync_estimate_silence_ms(false) - silence_ms));
     if (!o->has_left_corosync && cause_answer_is(answer, CAUSE_NODE_LOST))
         add_connection_monitor(w->past.timeline, o, answer);
     return answer;
