@@ -20,7 +20,7 @@ if builds['clusport serve']
     'serve/rebinding.c', 'serve/response.c', 'serve/routes.c', 'serve/serve.c', 'serve/shared_names.c', 'serve/stream.c',
     'serve/target.c')
   if builds['TLS and passwords of clusport serve']
-    cli_sources += files('serve/credentials_file.c', 'serve/passwords.c', 'serve/tls.c')
+    cli_sources += files('serve/credentials_file.c', 'serve/password_file.c', 'serve/passwords.c', 'serve/tls.c')
     cli_dependencies += [gnutls_dep, crypt_dep]
     if get_option('b_sanitize') != 'none' # Sanitizers wrap crypt_r(), so the linker would drop the library that they call.
       cli_dependencies += declare_dependency(link_args: '-Wl,--push-state,--no-as-needed,-lcrypt,--pop-state')

@@ -19,6 +19,7 @@
 #include "base/macro.h"
 #include "cli/diagnostics.h"
 #include "cli/serve/credentials_file.h"
+#include "cli/serve/password_file.h"
 #include "cli/text.h"
 
 /* The file is read for each request, so a change applies at once.
@@ -47,51 +48,6 @@ static struct {
     struct digest accepted[REMEMBERED], refused[REMEMBERED];
 } logins = {.turn = PTHREAD_MUTEX_INITIALIZER, .lock = PTHREAD_MUTEX_INITIALIZER};
 
-/* ---- the file ---- */
-
-/* Takes the next line that is neither empty nor a comment from *rest, and cuts it into the user and the hash. The hash is ""
- * if the line has none. Returns false at the end. */
-static bool take_password_line(char **rest, const char **ret_user, const char **ret_hash)
-{
-    while (*rest) {
-        char *line = strsep(rest, "\r\n");
-        if (!*line || *line == '#')
-            continue;
-        *ret_user = strsep(&line, ":");
-        *ret_hash = line ? strsep(&line, ": \t") : "";
-        return true;
-    }
-    return false;
-}
-
-/* libcrypt would take a password in plain text for a hash of DES, which ignores all but eight characters. */
-static bool has_hash_prefix(const char *hash)
-{
-    return *hash == '$';
-}
-
-static bool is_usable_hash(const char *hash)
-{
-    const char *other = has_hash_prefix(hash) ? crypt_r("", hash, logins.work) : NULL;
-    return other && strlen(other) == strlen(hash) && *other == '$';
-}
-
-/* Returns NULL, or a malloc'ed error message. It quotes no line, which may be a password. */
-static char *check_password_file(const char *path)
-{
-    _cleanup_free_ char *text = read_credentials_file(path);
-    if (!text)
-        return formatted_text("cannot read '%s': %s", path, strerror(errno));
-    const char *user, *hash;
-    int count = 0;
-    for (char *rest = text; take_password_line(&rest, &user, &hash); count++)
-        if (!is_usable_hash(hash))
-            return formatted_text("entry %d of '%s' is not USER:HASH with a hash that this system "
-                                  "supports; create it with `htpasswd -B` or `openssl passwd -6`",
-                                  count + 1, path);
-    return count > 0 ? NULL : formatted_text("'%s' has no line USER:HASH", path);
-}
-
 char *passwords_start(const char *path)
 {
     if (gnutls_rnd(GNUTLS_RND_KEY, logins.key, sizeof(logins.key)) < 0)
@@ -100,7 +56,12 @@ char *passwords_start(const char *path)
         pthread_mutex_init(&logins.lanes[i], NULL);
     logins.work = or_exit(calloc(1, sizeof(*logins.work)));
     logins.path = path;
-    return check_password_file(path);
+    return password_file_check(path);
+}
+
+bool passwords_watch(void)
+{
+    return !logins.path || password_file_watch();
 }
 
 /* ---- a login ---- */
@@ -111,17 +72,6 @@ struct login {
     bool is_known;
     struct digest digest; /* of all that decides the result */
 };
-
-static void find_login_hash(char *file, const char *name, struct login *l)
-{
-    const char *user, *hash;
-    while (!l->is_known && take_password_line(&file, &user, &hash)) {
-        if (!has_hash_prefix(hash))
-            continue;
-        l->is_known = strcmp(user, name) == 0;
-        l->hash = hash;
-    }
-}
 
 /* Returns the digest of the malloc'ed text, and frees that. */
 static struct digest digest_and_free(char *text)
@@ -185,10 +135,9 @@ static pthread_mutex_t *find_login_lane(int socket, const char *user)
 
 static enum login_result check_login(int socket, char *file, const char *user, const char *password)
 {
-    struct login l = {.password = password};
-    find_login_hash(file, user, &l);
-    if (!l.hash)
-        return LOGIN_REFUSED;
+    const char *hash = password_file_find_hash(file, user);
+    _cleanup_free_ char *decoy = hash ? NULL : password_file_copy_decoy();
+    struct login l = {.password = password, .hash = hash ? hash : decoy, .is_known = hash != NULL};
     l.digest = digest_and_free(formatted_text("%d:%s:%s:%s", l.is_known, l.hash, user, password));
     enum login_result result = recall_login(&l.digest);
     if (result != LOGIN_BUSY)
@@ -236,5 +185,8 @@ enum login_result passwords_check(int socket, const char *authorization)
         return LOGIN_UNAVAILABLE;
     char *password = login;
     const char *user = strsep(&password, ":");
-    return check_login(socket, file, user, password);
+    const enum login_result result = check_login(socket, file, user, password);
+    if (result == LOGIN_REFUSED) /* the reason may be a line that was just added */
+        password_file_check_soon();
+    return result;
 }

@@ -99,7 +99,7 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
     complain_without_waiting();
     const struct connection_limits limits = connections_set_limits();
     _cleanup_close_ int end = eventfd(0, EFD_CLOEXEC); /* is readable from the signal on */
-    if (end < 0 || !metrics_start(cli, end))
+    if (end < 0 || !passwords_watch() || !metrics_start(cli, end))
         return cli_fail(cli, 0, "cannot start: %s", strerror(errno));
     streams_configure(limits.readers, end, cli->host || cli->name);
 

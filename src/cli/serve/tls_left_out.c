@@ -15,6 +15,11 @@ char *passwords_start(const char *path)
     return or_exit(strdup(LEFT_OUT));
 }
 
+bool passwords_watch(void)
+{
+    return true;
+}
+
 enum login_result passwords_check(int socket, const char *authorization)
 {
     return LOGIN_ACCEPTED;

@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import os
 import pathlib
+import re
 import select
 import shutil
 import ssl
@@ -146,6 +147,34 @@ class Access(CommandTest):
             change()
             self.assertEqual(gateway.get("/status", **login("ann", "other"))[0], status)
         self.assertEqual(gateway.end(), 0)
+
+    def test_an_unusable_line_locks_out_only_its_user(self):
+        file, log = pathlib.Path(self.path("passwords")), pathlib.Path(self.path("log"))
+        good = output_of("openssl", "passwd", "-6", "secret").strip()
+        hashes = {option: output_of("htpasswd", "-nb" + option, "x", "secret").strip()[2:] for option in "msdp"}  # m is the default
+        hashes.update(cut=good[:-1], empty="", locked="!" + good, other="$none$secret")
+        lines = [*(f"{user}:{text}" for user, text in hashes.items()), "secret", f"s:{good}", f"ann:{hashes['m']}"]
+        file.write_text(f"# comment\r\n\r\nann:{good}\r\n")
+
+        def start():
+            with log.open("w") as errors:
+                return Gateway(self, *LISTEN, "--passwords", str(file), stderr=errors)
+
+        def check(gateway, expected):
+            until(lambda: re.findall(r"line (\d+) of .*(cannot log in|same user)", log.read_text()) == expected, log.read_text)
+            for user, text in hashes.items():
+                self.assertEqual({gateway.get("/status", **login(user, word))[0] for word in ("secret", text, "")}, {401}, user)
+            self.assertEqual([gateway.get("/status", **login(*each))[0] for each in (("ann", "secret"), ("secret", ""))], [200, 401])
+            self.assertEqual(gateway.end(), 0)
+            self.assertEqual(len(log.read_text().splitlines()), len(expected))
+            self.assertNotIn("secret", log.read_text())
+
+        running = start()
+        pathlib.Path(f"{file}.new").write_bytes(file.read_bytes() + "\n".join(lines).encode())
+        os.replace(f"{file}.new", file)
+        reports = [(str(number), "cannot log in" if number < 13 else "same user") for number in range(4, 15)]
+        check(running, reports)
+        check(start(), reports)
 
     def test_a_known_password_does_not_wait_for_wrong_ones(self):
         file = pathlib.Path(self.path("passwords"))
