@@ -19,7 +19,7 @@
 
 #define EVENT_STREAM "text/event-stream"
 #define NO_SUCH_KIND "there is no such kind of event; `clusport watch --kinds` lists them"
-#define TOO_MANY_READERS "too many event streams are open; close a page, or try again later"
+#define TOO_MANY_READERS "too many event streams are open; try again later"
 
 /* Opens the cluster, and reads its history and last revision. *cluster may be set after a failure too. */
 static DWORD open_cluster_for_stream(HCLUSTER *cluster, struct stream_request *request)
@@ -114,14 +114,15 @@ static char *read_stream_query(struct MHD_Connection *connection, struct stream_
 {
     struct value_list filters = {0};
     const char *since = NULL;
-    const struct query_parameter parameters[] = {{"filter", .list = &filters},
-                                                 {"object", .list = &request->objects},
-                                                 {"since", .text = &since},
-                                                 {"initial", .flag = &request->is_initial},
-                                                 {0}};
+    bool follows = true;
+    const struct query_parameter parameters[] = {
+        {"filter", .list = &filters}, {"object", .list = &request->objects},
+        {"since", .text = &since},    {"initial", .flag = &request->is_initial},
+        {"follow", .flag = &follows}, {0}};
     char *why = query_read(connection, parameters);
     if (why)
         return why;
+    request->ends_at_marker = !follows;
     for (int i = 0; i < filters.count; i++)
         append_piece(kinds, ",", filters.items[i]);
     if (**kinds && !selection_has_known_kinds(*kinds))

@@ -37,7 +37,7 @@ struct stream {
     bool is_catching_up;         /* the marker "caught-up" is still to be sent */
     ULONGLONG head;              /* revision after which the marker belongs */
     CLUSPORT_NOTIFICATION *held; /* comes after the marker */
-    bool has_ended;
+    bool ends_at_marker, has_ended;
     char *text; /* the message that is being sent */
     size_t sent;
 };
@@ -182,6 +182,7 @@ static char *next_stream_text(struct stream *s)
             return NULL;
         if (s->is_catching_up && has_caught_up(s, n)) {
             s->is_catching_up = s->is_in_snapshot = false;
+            s->has_ended = s->ends_at_marker;
             s->held = n;
             return format_marker(s);
         }
@@ -283,6 +284,7 @@ DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster
                          .objects.count = request->objects.count,
                          .is_in_snapshot = request->is_initial,
                          .is_catching_up = request->is_api,
+                         .ends_at_marker = request->ends_at_marker,
                          .head = MAX(request->info.ullLastRevision, request->since)};
     memcpy(s->history, request->info.szHistory, sizeof(s->history));
     for (int i = 0; i < s->objects.count; i++)
@@ -294,5 +296,7 @@ DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster
     MHD_set_connection_option(connection, MHD_CONNECTION_OPTION_TIMEOUT, STALLED_S);
     *ret = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_SIZE, on_stream_wants_text, s,
                                              on_stream_ended);
+    /* nginx would hold the events back until its buffer is full. */
+    MHD_add_response_header(or_exit(*ret), "X-Accel-Buffering", "no");
     return ERROR_SUCCESS;
 }

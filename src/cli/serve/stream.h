@@ -17,6 +17,7 @@ struct stream_request {
     const char *kinds; /* NULL for all */
     struct value_list objects;
     bool is_initial;
+    bool ends_at_marker;        /* the stream ends after "caught-up" */
     ULONGLONG since;            /* unless is_initial */
     CLUSPORT_SERVICE_INFO info; /* the history of `since`, and its last revision */
 };

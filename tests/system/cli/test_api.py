@@ -149,6 +149,13 @@ class OneMachine(CliTest):
         heartbeat = f"id: {self.revision()}@{history}\n".encode()
         until(lambda: stream.readline() == heartbeat)
 
+    def test_a_stream_that_does_not_follow(self):
+        self.do("group create stored")
+        for start, names in ("", []), ("&since=0", ["stored"]), ("&initial=1", ["stored"]):
+            stream = self.api.stream("follow=0&filter=group.added&object=group/stored" + start)
+            self.assertEqual([data["name"] for _, kind, data in self.api.past(stream) if not kind], names)
+            self.assertEqual(stream.readline(), b"")
+
     def test_another_history(self):
         stream = self.api.stream()
         old = self.api.past(stream)[-1]

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Whom `clusport serve` answers: hosts, TLS, passwords, and clients that misbehave."""
+"""Whom `clusport serve` answers: hosts, TLS, passwords, proxies, and clients that misbehave."""
 
 import base64
 import concurrent.futures
@@ -197,6 +197,30 @@ class Access(CommandTest):
         for content in "", "ann:plain secret", "secret", output_of("htpasswd", "-nbm", "ann", "secret"):
             file.write_text(content)
             self.assertRegex(self.refused(1, "serve", *LISTEN, "--passwords", file), "^(?!.*secret).*USER:HASH")
+
+    def test_events_pass_a_plain_nginx(self):
+        if not shutil.which("nginx"):
+            self.skipTest("this test needs nginx in PATH; tools/setup installs it")
+        gateway, folder = Gateway(self), self.path("nginx")
+        os.mkdir(folder)
+        temporary = " ".join(f"{kind}_temp_path {folder};" for kind in ("proxy", "client_body", "fastcgi", "uwsgi", "scgi"))
+        pathlib.Path(folder, "conf").write_text(f"""daemon off; master_process off; pid {folder}/pid; error_log stderr; events {{}}
+            http {{ access_log off; {temporary} server {{
+                listen unix:{folder}/web;
+                location /plain/ {{ proxy_pass {gateway.url}; }}
+                location /buffered/ {{ proxy_pass {gateway.url}; proxy_ignore_headers X-Accel-Buffering; }} }} }}""")
+        self.spawn_program("nginx", "-c", f"{folder}/conf", stderr=None)
+        until(lambda: os.path.exists(f"{folder}/pid"))
+
+        def stream(path):
+            return self.spawn_program("curl", "-sN", "-m", str(LIMIT), "--unix-socket", f"{folder}/web", "http://localhost" + path, text=False).stdout
+
+        for number, route in enumerate(("events", "api/v1/events")):
+            events = stream(f"/plain/{route}?filter=group.added")
+            self.assertEqual(next_event(events)[1], "begin")
+            self.do(f"group create proxied{number}")
+            until(lambda: next_event(events)[2].get("name") == f"proxied{number}")
+        self.assertRegex(stream("/buffered/api/v1/events?since=0&follow=0").read(), rb"(?s)proxied1.*event: caught-up")
 
     def test_idle_connections_make_room(self):
         gateway = Gateway(self, max_files=490)  # room for 161 connections
