@@ -25,7 +25,12 @@ class Browser:
             pass_fds=high, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         for fd in (its_in, its_out, *high):
             os.close(fd)
-        self.pipe, self.out, self.buffer, self.count, self.session = ours_in, ours_out, b"", 0, None
+        self.pipe, self.out, self.buffer, self.count = ours_in, ours_out, b"", 0
+        self.add_tab()
+
+    def add_tab(self):
+        """Opens a tab, to which later calls go. Assigning an earlier `session` returns to its tab."""
+        self.session = None
         target = self.call("Target.createTarget", url="about:blank")["targetId"]
         self.session = self.call("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
         self.call("Page.enable")

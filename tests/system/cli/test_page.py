@@ -103,6 +103,20 @@ class Page(unittest.TestCase):
         self.browser.wait_for_text("summary", "1 problem")
         self.browser.wait_for_text("event-list", "Online gave exit code 1")
 
+    def test_more_tabs_than_a_browser_has_connections(self):
+        tabs = [self.browser.session]
+        for _ in range(7):
+            self.browser.add_tab()
+            self.browser.open(self.url, 1200)
+            self.browser.wait_for_text("cluster", "testcluster")
+            self.browser.run("window.isSamePage = true; $('events').open = true")
+            tabs.append(self.browser.session)
+        done("group", "create", "everywhere")
+        for self.browser.session in tabs:
+            self.browser.wait_for_text("event-list", "everywhere")
+            self.browser.wait_for_text("group-list", "everywhere")
+            self.assertEqual(self.browser.text("connection"), "")
+
     def test_a_failure_is_not_buried(self):
         """Other changes push the events of a failed start beyond the first revisions that the page reads."""
         done("group", "create", "web")

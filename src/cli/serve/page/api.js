@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 
-/* This file reads from `clusport serve`. */
+/* This file reads from `clusport serve`. A browser has six connections to a server for all of its tabs, so no request stays open
+ * to wait for events: six tabs would leave none for the status. */
 
 let clockOffset = 0;
 
@@ -26,7 +27,8 @@ const timeParameter = ms => new Date(ms).toISOString();
 async function request(route, parameters, signal) {
     let response;
     try {
-        response = await fetch(apiAddress(route, parameters), {signal});
+        // The status must not time out in the browser's queue, behind the long reads of tabs that load.
+        response = await fetch(apiAddress(route, parameters), {signal, priority: route === "status" ? "high" : "low"});
     } catch (error) {
         throw new Error(error.name === "TimeoutError" ? "The cluster service does not answer."
             : "No connection to clusport serve.");
@@ -68,10 +70,10 @@ function parseMessage(text) {
     };
 }
 
-/* Passes server-sent events to `take` until that returns true. Unlike EventSource it also passes those that have only an id,
- * which tell how far the stream has come. */
+/* Passes server-sent events to `take` until that returns true, which it must at "caught-up". Unlike EventSource it also passes
+ * those that have only an id, which tell how far the stream has come. */
 async function readStream(parameters, signal, take) {
-    const response = await request("events", parameters, signal);
+    const response = await request("events", {...parameters, follow: 0}, signal);
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     for (let rest = "";;) {
         const {value, done} = await reader.read();

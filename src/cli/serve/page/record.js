@@ -5,6 +5,7 @@
 const STATE_KINDS = ["node.added", "node.state", "group.added", "group.state", "network.state", "netinterface.state"];
 const EVENT_KINDS = "quorum.state,cluster.*,node.*,group.*,resource.*,network.*,netinterface.*,incident.*";
 const MAX_EVENTS = 100;
+const POLL = SECOND; // the pause between two requests for new events
 /* An incident is stored when its cause is known, which can take half a minute. For an outage no event tells that. */
 const OVERLAP = {incident: 10 * SECOND, outage: MINUTE};
 
@@ -25,6 +26,7 @@ class ClusterRecord {
     #firstRevision;
     #lastRevision;
     #history = null;
+    #hasQuorum = true;
 
     /* Changes up to the revision are read from the journal, and later ones as they happen. `onEvent` is called when the cluster
      * has changed, and `onRead` when the record has more. */
@@ -123,22 +125,35 @@ class ClusterRecord {
     }
 
     async #follow() {
+        while (!this.isObsolete && !this.#abort.signal.aborted) {
+            await this.#readNewEvents();
+            await new Promise(done => setTimeout(done, POLL));
+        }
+    }
+
+    async #readNewEvents() {
         const since = this.#lastRevision + (this.#history ? `@${this.#history}` : "");
-        await readStream({filter: EVENT_KINDS, since}, this.#abort.signal, ({type, data, revision}) => {
+        let hasQuorum = true; // a node without quorum says so in each answer
+        await readStream({filter: EVENT_KINDS, since}, AbortSignal.timeout(MINUTE), ({type, data, revision}) => {
             this.#lastRevision = revision || this.#lastRevision;
             if (type === "begin")
                 this.#history = data.history;
-            if (type === "change")
+            if (type === "change") {
                 this.#addEvent(data);
-            if (!["begin", "bookmark", "caught-up", "lost"].includes(type))
                 this.onEvent();
-            return type === "lost";
+            }
+            if (type.startsWith("quorum-"))
+                hasQuorum = type === "quorum-regained";
+            this.isObsolete = type === "lost";
+            return this.isObsolete || type === "caught-up";
         }).catch(error => {
             if (!error.isGone)
                 throw error;
+            this.isObsolete = true;
         });
-        this.isObsolete = true;
-        this.onEvent();
+        if (this.isObsolete || hasQuorum !== this.#hasQuorum)
+            this.onEvent();
+        this.#hasQuorum = hasQuorum;
     }
 
     #addEvent(e) {
