@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 # Alerts for Prometheus: list this file under rule_files in prometheus.yml.
 #
+# Failures alert soon. What planned work also causes waits for 10 minutes, like the default of QUIET in clusport-notify(1).
+#
 # increase() misses what a new series has counted before its first sample. So the rules for counters that come with a new object
 # have a second part: the series is above the limit, did not exist before the window, and is younger than its target.
 groups:
@@ -14,14 +16,17 @@ groups:
           summary: "The cluster service on {{ $labels.instance }} does not answer"
           description: "Look at `systemctl status clusportd` on that machine."
       - alert: ClusterMetricsMissing
-        expr: last_over_time(clusport_up[1d]) unless clusport_up
+        # The second part keeps the alert beyond a day, for as long as Prometheus tries that target.
+        expr: |
+          last_over_time(clusport_up[1d]) unless clusport_up
+          or up == 0 and on (job, instance) ALERTS{alertname="ClusterMetricsMissing"}
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} no longer reports cluster metrics"
           description: "The machine is down, or `clusport serve` is not running there."
       - alert: ClusterWithoutQuorum
-        expr: clusport_quorate == 0
+        expr: clusport_quorate == 0 or clusport_stale == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -35,8 +40,9 @@ groups:
           summary: "The whole cluster has been in maintenance mode for an hour"
           description: "Nothing is started, stopped or checked. `clusport cluster maintenance off` ends it."
       - alert: ClusterNodeDown
+        # This allows for a reboot. ClusterNodeLost does not wait.
         expr: clusport_node_state{state="Down"} == 1
-        for: 1m
+        for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} is down"
@@ -60,28 +66,54 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Resource {{ $labels.resource }} failed {{ printf "%.0f" $value }} times within an hour'
-      - alert: ClusterGroupNotOnline
-        # The state decides only where the health is unknown, as with a service of release 1.0.
+      - alert: ClusterGroupDown
+        # The parts: nothing starts it; it has not recovered from an unplanned incident; it was down when this node last knew.
         expr: |
-          clusport_group_wanted_online == 1
+          max without (health, planned, alertname, alertstate, severity) (
+            clusport_group_health{health="down"} == 1
+              unless on (instance, group) clusport_group_state{state="Pending"} == 1
+              unless on (instance, group) clusport_group_in_incident{planned="true"} == 1
+            or clusport_group_in_incident{planned="false"} == 1
+              unless on (instance, group) clusport_group_health{health=~"whole|degraded|offline"} == 1
+              unless on (instance, group) (
+                clusport_group_state{state="Online"} == 1 unless on (instance, group) clusport_group_health{health="down"} == 1
+              )
+            or ALERTS{alertname="ClusterGroupDown"} and on (instance) (clusport_up == 0 or clusport_stale == 1 or up == 0)
+          )
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "Group {{ $labels.group }} is down"
+          description: "`clusport why` with the group's name shows what keeps it down."
+      - alert: ClusterGroupNotOnline
+        # This holds whatever the cause, so it also reports planned work that lasts. The state decides only where the health is
+        # unknown, as with a service of release 1.0.
+        expr: |
+          max without (health) (clusport_group_wanted_online == 1 or clusport_group_health{health="down"} == 1)
           unless on (instance, group) clusport_group_health{health=~"whole|degraded|offline"} == 1
           unless on (instance, group) (
             clusport_group_state{state="Online"} == 1 unless on (instance, group) clusport_group_health{health="down"} == 1
           )
-        for: 5m
+        for: 10m
         labels: {severity: critical}
         annotations:
           summary: "Group {{ $labels.group }} should be online but is not"
       - alert: ClusterGroupDegraded
         expr: clusport_group_health{health="degraded"} == 1
-        for: 5m
+        for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} serves, but lacks an instance or reports a problem"
           description: "`clusport status` says which."
       - alert: ClusterGroupAtRisk
-        expr: clusport_group_at_risk == 1
-        for: 5m
+        # A node that is down has its own alert. A paused node explains the risk only if it leaves no second node that is up.
+        expr: |
+          clusport_group_at_risk == 1
+          unless on (instance) clusport_node_state{state="Down"} == 1
+          unless on (instance) (
+            clusport_node_state{state="Paused"} == 1 and on (instance) sum by (instance) (clusport_node_state{state="Up"}) < 2
+          )
+        for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} would not survive the loss of its node"
@@ -124,6 +156,12 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} had more than 5 minutes of unplanned downtime within an hour"
           description: "`clusport history --since 1h` lists the incidents."
+      - alert: ClusterNodeLost
+        expr: max without (instance) (clusport_node_lost) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} is lost"
+          description: "`clusport why` with the node's name shows the cause, and the groups that it ran."
       - alert: ClusterNodeFenced
         expr: max without (instance) (increase(clusport_node_fencings_total[10m])) > 0
         labels: {severity: warning}

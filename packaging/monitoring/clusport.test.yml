@@ -9,13 +9,13 @@ tests:
       - series: 'clusport_resource_state{instance="a",resource="disk",group="web",state="Failed"}'
         values: '0 0 1 1 1 1 0 0 0'
       - series: 'clusport_group_wanted_online{instance="a",group="web"}'
-        values: '1+0x10'
+        values: '1+0x15'
       - series: 'clusport_group_wanted_online{instance="a",group="mail"}'
-        values: '1+0x10'
+        values: '1+0x15'
       - series: 'clusport_group_state{instance="a",group="web",state="Online"}'
-        values: '0+0x10'
+        values: '0+0x15'
       - series: 'clusport_group_state{instance="a",group="mail",state="Online"}'
-        values: '1+0x10'
+        values: '1+0x15'
     alert_rule_test:
       - {eval_time: 0m, alertname: ClusterServiceDown, exp_alerts: []}
       - eval_time: 3m
@@ -33,27 +33,27 @@ tests:
               summary: "Resource disk of group web failed"
               description: "`clusport status` says why."
       - {eval_time: 7m, alertname: ClusterResourceFailed, exp_alerts: []}
-      - eval_time: 6m
+      - eval_time: 11m
         alertname: ClusterGroupNotOnline
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, group: web}
             exp_annotations: {summary: "Group web should be online but is not"}
   - interval: 1m
     input_series:
-      - {series: 'clusport_group_wanted_online{instance="a",group="ticketed"}', values: '1+0x10'}
-      - {series: 'clusport_group_health{instance="a",group="ticketed",health="offline"}', values: '1+0x10'}
-      - {series: 'clusport_group_wanted_online{instance="a",group="db"}', values: '1+0x10'}
-      - {series: 'clusport_group_health{instance="a",group="db",health="degraded"}', values: '1+0x10'}
-      - {series: 'clusport_group_wanted_online{instance="a",group="pair"}', values: '1+0x10'}
-      - {series: 'clusport_group_state{instance="a",group="pair",state="Online"}', values: '1+0x10'}
-      - {series: 'clusport_group_health{instance="a",group="pair",health="down"}', values: '1+0x10'}
+      - {series: 'clusport_group_wanted_online{instance="a",group="ticketed"}', values: '1+0x15'}
+      - {series: 'clusport_group_health{instance="a",group="ticketed",health="offline"}', values: '1+0x15'}
+      - {series: 'clusport_group_wanted_online{instance="a",group="db"}', values: '1+0x15'}
+      - {series: 'clusport_group_health{instance="a",group="db",health="degraded"}', values: '1+0x15'}
+      - {series: 'clusport_group_wanted_online{instance="a",group="pair"}', values: '1+0x15'}
+      - {series: 'clusport_group_state{instance="a",group="pair",state="Online"}', values: '1+0x15'}
+      - {series: 'clusport_group_health{instance="a",group="pair",health="down"}', values: '1+0x15'}
     alert_rule_test:
-      - eval_time: 6m
+      - eval_time: 11m
         alertname: ClusterGroupNotOnline
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, group: pair}
             exp_annotations: {summary: "Group pair should be online but is not"}
-      - eval_time: 6m
+      - eval_time: 11m
         alertname: ClusterGroupDegraded
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, group: db, health: degraded}
@@ -69,7 +69,7 @@ tests:
       - series: 'clusport_forecast_current{instance="a"}'
         values: '1 0+0x19'
     alert_rule_test:
-      - eval_time: 6m
+      - eval_time: 11m
         alertname: ClusterGroupAtRisk
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, group: web}
@@ -178,3 +178,131 @@ tests:
             exp_annotations:
               summary: "Node node3 was fenced"
               description: "`clusport why` with the node's name shows the cause."
+  - name: groups that are down, by failure and by planned work
+    interval: 1m
+    input_series:
+      - {series: 'clusport_group_health{instance="a",group="left",health="down"}', values: '1+0x15'}
+      - {series: 'clusport_group_health{instance="a",group="starting",health="down"}', values: '1+0x15'}
+      - {series: 'clusport_group_state{instance="a",group="starting",state="Pending"}', values: '1+0x15'}
+      - {series: 'clusport_group_health{instance="a",group="drained",health="down"}', values: '1+0x15'}
+      - {series: 'clusport_group_in_incident{instance="a",group="drained",planned="true"}', values: '1+0x15'}
+      - {series: 'clusport_group_health{instance="a",group="moved",health="down"}', values: '1+0x8 0+0x6'}
+      - {series: 'clusport_group_in_incident{instance="a",group="moved",planned="true"}', values: '1+0x8 0+0x6'}
+      - {series: 'clusport_group_health{instance="a",group="unfenced",health="unknown"}', values: '1+0x15'}
+      - {series: 'clusport_group_state{instance="a",group="unfenced",state="Pending"}', values: '1+0x15'}
+      - {series: 'clusport_group_in_incident{instance="a",group="unfenced",planned="false"}', values: '1+0x4 0+0x10'}
+      - {series: 'clusport_group_health{instance="a",group="serving",health="degraded"}', values: '1+0x15'}
+      - {series: 'clusport_group_in_incident{instance="a",group="serving",planned="false"}', values: '1+0x15'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: ClusterGroupDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, group: left}
+            exp_annotations:
+              summary: "Group left is down"
+              description: "`clusport why` with the group's name shows what keeps it down."
+          - exp_labels: {severity: critical, instance: a, group: unfenced}
+            exp_annotations:
+              summary: "Group unfenced is down"
+              description: "`clusport why` with the group's name shows what keeps it down."
+      - eval_time: 5m
+        alertname: ClusterGroupDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, group: left}
+            exp_annotations:
+              summary: "Group left is down"
+              description: "`clusport why` with the group's name shows what keeps it down."
+      - {eval_time: 9m, alertname: ClusterGroupNotOnline, exp_alerts: []}
+      - eval_time: 10m
+        alertname: ClusterGroupNotOnline
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, group: left}
+            exp_annotations: {summary: "Group left should be online but is not"}
+          - exp_labels: {severity: critical, instance: a, group: starting}
+            exp_annotations: {summary: "Group starting should be online but is not"}
+          - exp_labels: {severity: critical, instance: a, group: drained}
+            exp_annotations: {summary: "Group drained should be online but is not"}
+  - name: a group does not recover because its node can no longer tell
+    interval: 1m
+    input_series:
+      - {series: 'clusport_group_health{instance="a",group="web",health="down"}', values: '1 1 stale _x6 0'}
+      - {series: 'clusport_stale{instance="a"}', values: '0 0 1 1 1 stale _x3 0'}
+      - {series: 'clusport_up{instance="a"}', values: '1 1 1 1 1 0 0 stale _ 1'}
+      - {series: 'up{instance="a"}', values: '1+0x6 0 0 1'}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: ClusterWithoutQuorum
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: "a has no quorum"
+              description: "Corosync has no quorum, or clusportd runs on too few nodes; `clusport status` says which."
+      - eval_time: 8m
+        alertname: ClusterGroupDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, group: web}
+            exp_annotations:
+              summary: "Group web is down"
+              description: "`clusport why` with the group's name shows what keeps it down."
+      - {eval_time: 9m, alertname: ClusterGroupDown, exp_alerts: []}
+  - name: a machine whose last metrics are a day old, and whose alert has fired
+    interval: 1m
+    input_series:
+      - {series: 'ALERTS{alertname="ClusterMetricsMissing",instance="a"}', values: '1 stale'}
+      - {series: 'up{instance="a"}', values: '0+0x5 stale'}
+      - {series: 'up{instance="other-exporter"}', values: '0+0x7'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ClusterMetricsMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: "a no longer reports cluster metrics"
+              description: "The machine is down, or `clusport serve` is not running there."
+      - {eval_time: 7m, alertname: ClusterMetricsMissing, exp_alerts: []}
+  - name: a lost node, and one that reboots
+    interval: 1m
+    input_series:
+      - {series: 'clusport_node_lost{instance="a",node="node3"}', values: '0 1+0x11 0'}
+      - {series: 'clusport_node_lost{instance="b",node="node3"}', values: '0 1+0x11 0'}
+      - {series: 'clusport_node_state{instance="a",node="node3",state="Down"}', values: '0 1+0x11 0'}
+      - {series: 'clusport_node_lost{instance="a",node="node4"}', values: '0+0x13'}
+      - {series: 'clusport_node_state{instance="a",node="node4",state="Down"}', values: '0 1+0x8 0+0x3'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: ClusterNodeLost
+        exp_alerts:
+          - exp_labels: {severity: warning, node: node3}
+            exp_annotations:
+              summary: "Node node3 is lost"
+              description: "`clusport why` with the node's name shows the cause, and the groups that it ran."
+      - {eval_time: 9m, alertname: ClusterNodeDown, exp_alerts: []}
+      - eval_time: 11m
+        alertname: ClusterNodeDown
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, node: node3, state: Down}
+            exp_annotations: {summary: "Node node3 is down"}
+      - {eval_time: 13m, alertname: ClusterNodeLost, exp_alerts: []}
+  - name: risks that a stopped or paused node explains, and one beside a paused spare
+    interval: 1m
+    input_series:
+      - {series: 'clusport_group_at_risk{instance="stopped",group="web"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="stopped",node="node1",state="Up"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="stopped",node="node2",state="Up"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="stopped",node="node3",state="Down"}', values: '1+0x15'}
+      - {series: 'clusport_group_at_risk{instance="paused",group="web"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="paused",node="node1",state="Up"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="paused",node="node2",state="Paused"}', values: '1+0x15'}
+      - {series: 'clusport_group_at_risk{instance="spare",group="web"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="spare",node="node1",state="Up"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="spare",node="node2",state="Up"}', values: '1+0x15'}
+      - {series: 'clusport_node_state{instance="spare",node="node3",state="Paused"}', values: '1+0x15'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ClusterGroupAtRisk, exp_alerts: []}
+      - eval_time: 10m
+        alertname: ClusterGroupAtRisk
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: spare, group: web}
+            exp_annotations:
+              summary: "Group web would not survive the loss of its node"
+              description: "`clusport check` says why, and what to do."

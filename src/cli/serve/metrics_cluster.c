@@ -238,6 +238,7 @@ static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster, c
         json_t *of_groups = read_all_group_properties(cluster);
         json_t *of_resources = read_all_resource_properties(cluster);
         put_state_metrics(p, "node", json_object_get(status, "nodes"));
+        metrics_put_outages(p, cluster, json_object_get(status, "nodes"));
         put_group_metrics(p, of_groups, json_object_get(status, "groups"));
         put_risk_metrics(p, status);
         put_resource_metrics(p, of_resources, json_object_get(status, "resources"));

@@ -265,6 +265,32 @@ static void put_ongoing_incidents(const struct metrics_page *p, const json_t *ro
     }
 }
 
+void metrics_put_outages(const struct metrics_page *p, HCLUSTER cluster, const json_t *node_rows)
+{
+    DWORD error;
+    const CLUSPORT_INCIDENT_FILTER filter = {.dwFlags = CLUSPORT_INCIDENTS_NODES,
+                                             .llSince = clock_now_ns(CLOCK_REALTIME)};
+    json_t *outages = fetch_incidents(cluster, filter, NULL, &error), *row, *outage;
+    size_t i, k;
+    metrics_put_header(p, "clusport_node_lost", "gauge",
+                       "Whether the node is down without having been stopped cleanly.");
+    if (!outages)
+        return;
+    json_array_foreach(node_rows, i, row)
+    {
+        const char *name = json_text_field(row, "name");
+        bool is_lost = false;
+        json_array_foreach(outages, k, outage)
+        {
+            is_lost |= strcmp(json_text_field(outage, "node"), name) == 0 &&
+                       json_is_null(json_object_get(outage, "ended")) &&
+                       !is_incident_planned(outage);
+        }
+        metrics_put_sample(p, "clusport_node_lost", is_lost, "node", name, NULL);
+    }
+    json_decref(outages);
+}
+
 void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const json_t *group_rows,
                            bool is_stale)
 {

@@ -16,5 +16,7 @@ void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events 
 /* The rows are those of cluster_status(). With `is_stale` it is unknown which incidents last, and only counters are written. */
 void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const json_t *group_rows,
                            bool is_stale);
+/* Writes which nodes have an ongoing outage that was not planned. */
+void metrics_put_outages(const struct metrics_page *p, HCLUSTER cluster, const json_t *node_rows);
 
 #endif

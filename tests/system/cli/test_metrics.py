@@ -11,7 +11,7 @@ import urllib.request
 
 from commands import CliTest, CommandTest, open_url
 from harness import LIMIT, SOURCE, main, until
-from scripted_adapter import PacemakerTest, group, guid, resource
+from scripted_adapter import NODES, PacemakerTest, group, guid, resource
 
 
 class Target:
@@ -128,6 +128,24 @@ class Pacemaker(PacemakerTest):
         self.report(whole=True, nodes=self.first["nodes"], groups=[], resources=[])
         samples = target.await_events("incident.ended", 1)
         self.assertEqual((list(counted_causes(samples).values()), [name for name in samples if 'group="web"' in name]), ([1], []))
+
+    def test_a_lost_node_and_a_stopped_one(self):
+        def lost():
+            samples = target.scrape()
+            return [samples[f'clusport_node_lost{{node="{node["name"]}"}}'] for node in NODES]
+
+        target = Target(self)
+        self.causes["2"] = {"cause": "node-lost", "planned": False, "summary": "node2 was lost"}
+        self.causes["3"] = {"cause": "standby", "planned": True, "summary": "node3 was shut down"}
+        self.assertEqual(lost(), [0, 0, 0])
+        self.report(nodes=[{**node, "state": "Down"} for node in NODES[1:]])
+        until(lambda: len(self.json("history")["outages"]) == 2)
+        self.assertEqual(lost(), [0, 1, 0])
+        self.report(nodes=NODES)
+        until(lambda: lost() == [0, 0, 0])
+        self.report(quorate=False)
+        until(lambda: target.scrape()["clusport_stale"])
+        self.assertEqual([name for name in target.last if name.startswith("clusport_node_lost")], [])
 
     def test_fencing(self):
         target = Target(self)
