@@ -38,6 +38,7 @@ SCENARIOS = {
     "primary_is_killed": ("resource-failed", "two: crash db primary"),
     "controller_is_killed": (None, "three: kill pacemaker-controld web"),
     "node_reboots": ("standby", "qdevice: shutdown web for 5"),
+    "power_fails_in_shutdown": ("node-lost", "qdevice db=node1: shutdown primary for 13; +0.5 power primary for 6"),
     "node_leaves_and_returns": ("rebalance", "two: leave web for 5"),
     "nodes_are_shut_down_in_turn": ("standby", "three web=node3 db=node3: shutdown node1 for 16; +7 shutdown node2 for 9; +8 shutdown node3 for 1"),
     "all_nodes_reboot": ("standby", "two: shutdown all for 10"),

@@ -114,6 +114,19 @@ static bool is_fenced_on_request(const struct followed_node *f, int64_t now_ms)
            now_ms - f->fencing.began_ms < MAX_FENCING_MS;
 }
 
+/* A shutdown stops all managed resources before the node leaves Corosync. */
+static bool has_left_resources_behind(const struct cluster_snapshot *snapshot,
+                                      const struct cib_node *n)
+{
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        for (size_t i = 0; r->managed && i < r->node_count; i++)
+            if (r->nodes[i] == n)
+                return has_left_corosync(&snapshot->external, n);
+    }
+    return false;
+}
+
 /* Returns whether another node is coming back to Corosync. */
 static bool is_other_returning(const struct outages *all, const struct followed_node *f,
                                const struct external_state *external, int64_t now_ms)
@@ -143,7 +156,7 @@ static json_t *explain_outage(const struct outages *all, const struct followed_n
     if (cib_true(cib_node_attribute(n, "terminate"), false))
         return cause_answer_create(
             CAUSE_FENCED, "%s was fenced because its attribute terminate was set", n->name);
-    if ((n->stopping || f->is_stopping) && !n->unclean)
+    if ((n->stopping || f->is_stopping) && !n->unclean && !has_left_resources_behind(snapshot, n))
         return cause_answer_create(CAUSE_STANDBY, "%s was shut down", n->name);
     /* A Pacemaker that has just started takes all nodes for unclean that it has not seen yet. */
     if (is_after_gap && !(n->unclean && cib_has(n->state, "expected", "member")))
