@@ -177,7 +177,7 @@ static bool was_only_unknown(const struct incidents *t, const struct incident *i
     return i->outcome == OUTCOME_RECOVERED && !i->has_gap && tracker_is_mirror(t);
 }
 
-/* What was stopped or demoted on a lost node, instead of being fenced with it, may have served until then. */
+/* A resource that was stopped or demoted on a lost node, and not fenced with it, may have served until then. */
 static void discount_time_before_stop(struct incident *i)
 {
     const char *node = i->promoted_from ? i->promoted_from : i->from;

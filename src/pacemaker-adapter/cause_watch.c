@@ -155,7 +155,7 @@ static json_t *describe_outage_now(const struct cause_watch *w, const struct out
     return answer;
 }
 
-/* What a monitor of the group has found in a gap may have begun before that gap. */
+/* A failure that a monitor of the group has found in a gap may have begun before that gap. */
 static int64_t estimate_unnoticed_ms(const struct cluster_snapshot *snapshot, const char *group_id)
 {
     const struct cib_object *o = cluster_snapshot_find(snapshot, group_id);
