@@ -147,6 +147,7 @@ subdir('examples')
 subdir('python')
 subdir('docs/man')
 if builds['clusportd']
+  subdir('src/notify')
   subdir('packaging')
 else
   meson.add_install_script('packaging/after-install', skip_if_destdir: true)

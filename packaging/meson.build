@@ -11,7 +11,6 @@ foreach unit : units
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
 
-install_data('clusport-notify', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
 install_data('clusport.sysusers', rename: 'clusport.conf', install_dir: prefix / 'lib/sysusers.d')
 
 meson.add_install_script('after-install', skip_if_destdir: true)

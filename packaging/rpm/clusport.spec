@@ -78,9 +78,10 @@ Requires:       iputils
 Requires:       kmod
 Requires:       psmisc
 Requires:       resource-agents
-# clusport-notify needs these for HTTPS and for mail. rpm finds its interpreter automatically.
+# clusport-notify needs these for HTTPS, for mail and for other services. rpm finds its interpreter automatically.
 Recommends:     ca-certificates
 Suggests:       /usr/sbin/sendmail
+Suggests:       python3-apprise
 Suggests:       %{name}-pacemaker
 Suggests:       %{name}-remote
 %{?systemd_requires}
@@ -223,6 +224,10 @@ fi
 %else
 %systemd_postun_with_restart %{services}
 %endif
+
+%posttrans
+# The macros do not restart the instances of a template.
+[ ! -d /run/systemd/system ] || systemctl try-restart 'clusport-notify@*' || :
 
 %if 0%{?suse_version}
 %pre remote

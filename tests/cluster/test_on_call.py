@@ -44,7 +44,7 @@ class Short(Nodes):
         for name, node in ("web", "node3"), ("db", "node3"), ("marker", "node1"):
             self.place(name, node)
         sender = self.notify("node3")
-        until(lambda: self.clusport("node3", "ports").count("incident.began") == 2)
+        until(lambda: "incident.began" in self.clusport("node3", "ports"))
         for node in "node1", "node2":
             self.notify(node)
 
@@ -60,7 +60,10 @@ class Short(Nodes):
         self.make_whole()
         self.notify("node3")
         self.inside("node1", "crm_resource", "--fail", "--resource", "marker", "--node", "node1")
-        began, ended, marker, _ = webhook.await_messages(4)[:4]
+        until(lambda: any("marker" in text for text in webhook.messages), lambda: webhook.messages)
+        # On a slow machine, a node can also say that it has lost sight of the cluster.
+        began, ended, marker = [text for text in webhook.messages if re.search("incidents? of", text)][:3]
+        until(lambda: any(re.search(r"node3 \(node\): .* recovered", text) for text in webhook.messages), lambda: webhook.messages)
         self.assertRegex(began, "incidents of 2 groups began: node3 was lost")
         self.assertRegex(ended, r"incidents of 2 groups ended after up to [\d.]+ (s|min) of downtime: node3 was lost")
         self.assertRegex(marker, "incident of marker began")

@@ -8,25 +8,30 @@ import threading
 
 from harness import CLUSPORT, SOURCE, until
 
-NOTIFY = f"{SOURCE}/packaging/clusport-notify"
+NOTIFY = f"{SOURCE}/src/notify/clusport-notify"
 SECRET = "s3cret-key"
 
 
 def notify_environment(environment, *folders):
-    """Returns an environment in which clusport-notify finds the build's clusport, and uses no proxy."""
-    return {**environment, "PATH": ":".join([*folders, os.path.dirname(CLUSPORT), environment["PATH"]]), "no_proxy": "*"}
+    """Returns an environment in which clusport-notify finds the build's clusport, uses no proxy, and is no unit."""
+    kept = {name: value for name, value in environment.items() if not name.lower().endswith("_proxy") and name != "INVOCATION_ID"}
+    return {**kept, "PATH": ":".join([*folders, os.path.dirname(CLUSPORT), environment["PATH"]])}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body, status = json.loads(self.rfile.read(int(self.headers["Content-Length"]))), self.server.status
-        assert (self.path, self.headers["Content-Type"]) == (f"/hooks/{SECRET}", "application/json")
-        (self.server.messages if status == 200 else self.server.refused).append(body["text"])
+        assert self.path.endswith(f"/hooks/{SECRET}") and self.headers["Content-Type"] == "application/json"
+        text = body.get("text") or body["message"]  # the second is of Apprise's json://
+        status = 400 if self.server.refuses(text) else status
+        (self.server.messages if status == 200 else self.server.refused).append(text)
         self.send_response(status)
         self.send_header("Location", self.path)
         self.end_headers()
+        self.wfile.write(b"" if status == 200 else f"no database for {self.path}".encode())
 
     def do_GET(self):
+        self.server.visits.append(self.path)
         self.send_response(200)
         self.end_headers()
 
@@ -41,6 +46,7 @@ class Webhook(http.server.HTTPServer):
         super().__init__(("127.0.0.1", 0), Handler, bind_and_activate=False)
         self.server_bind()
         self.test, self.status, self.messages, self.refused = test, 200, [], []
+        self.visits, self.refuses = [], lambda text: False
         self.url = f"http://127.0.0.1:{self.server_port}/hooks/{SECRET}"
         test.addCleanup(self.server_close)
 

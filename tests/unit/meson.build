@@ -1,4 +1,4 @@
 foreach part : ['base', 'change', 'model', 'journal', 'feed', 'port', 'rpc', 'agent', 'engine', 'incident', 'replication',
-  'service', 'windows', 'lib', 'cli', 'remote', 'pacemaker-adapter']
+  'service', 'windows', 'lib', 'cli', 'notify', 'remote', 'pacemaker-adapter']
   subdir(part)
 endforeach

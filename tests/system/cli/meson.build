@@ -33,10 +33,14 @@ endforeach
 test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group, net_group], suite: 'plain', timeout: 180)
 
-foreach name : ['check', 'history', 'notify', 'metrics', 'site']
+foreach name : ['check', 'history', 'metrics', 'site']
   test('cli-' + name, files('test_@0@.py'.format(name)), args: meson.project_build_root(),
     depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 180)
 endforeach
+
+# Python cannot load a library that was built with a sanitizer.
+test('cli-notify', files('test_notify.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)
 
 # The checker of promises would object to the changes that this test destroys.
 test('cli-damage', files('test_damage.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],

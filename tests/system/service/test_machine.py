@@ -172,7 +172,7 @@ class Life(CliTest):
         write("/etc/default/clusport-notify", f"WEBHOOK={webhook.url}\n")
         m = boot("clusportd")
         m.start("clusport-notify@webhook")
-        until(lambda: run("ports").stdout.count("incident.began") == 2)
+        until(lambda: "incident.began" in run("ports").stdout)
         self.do("group create paged", "resource create pager --group paged --type ocf:heartbeat:Dummy", "group online paged --wait",
                 "resource fail pager")
         began, ended = webhook.await_messages(2)

@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: MIT
+"""Makes one attempt to deliver a message. It runs in a process of its own, so each module is imported only where it is needed."""
+
+import json
+import re
+import subprocess
+import time
+from typing import Any, List, Optional
+
+from .commands import find_program
+from .outbox import Result
+from .text import ZERO_WIDTH, code_block, plain, without_mentions
+
+ANSWER_S = 15  # the longest silence of an HTTP server
+NO_SENDMAIL = "there is no program sendmail; install a mail server, or a client such as msmtp"
+NO_APPRISE = "the Python library Apprise is not installed; its package is apprise or python3-apprise"
+# These services interpret markup although Apprise sends them plain text.
+CHATS = ("discord", "guilded", "mattermost", "rocket", "slack", "teams", "zulip", "google chat", "ryver", "gitter")
+
+
+def describe_reason(text: str, secret: str) -> str:
+    """Returns a receiver's words for the log, without any part of its URL."""
+    for part in sorted(re.findall(r"[^/:@?&=]{4,}", secret.partition("://")[2]), key=len, reverse=True):
+        text = text.replace(part, "...")
+    reason = " ".join(plain(text).split())[:200]
+    return f": {reason}" if reason else ""
+
+
+def parse_retry_after(value: str, now: float) -> float:
+    import email.utils
+
+    if re.fullmatch(r"\d{1,9}(\.\d+)?", value.strip()):
+        return float(value)
+    try:
+        date = email.utils.parsedate_tz(value)
+        return max(email.utils.mktime_tz(date) - now, 0) if date else 0
+    except (ValueError, OverflowError, IndexError):
+        return 0
+
+
+def request(name: str, url: str, body: Optional[bytes]) -> Result:
+    import http.client
+    import urllib.error
+    import urllib.request
+
+    class NoRedirection(urllib.request.HTTPRedirectHandler):
+        """A redirection would turn the request into a GET, which succeeds without the message."""
+
+        def redirect_request(self, *_: Any, **__: Any) -> None:
+            return None
+
+    headers = {"User-Agent": "clusport-notify", **({"Content-Type": "application/json"} if body else {})}
+    try:
+        urllib.request.build_opener(NoRedirection).open(urllib.request.Request(url, body, headers), timeout=ANSWER_S).close()
+    except urllib.error.HTTPError as error:
+        try:
+            reason = describe_reason(error.read(2000).decode(errors="replace"), url)
+        except (OSError, http.client.HTTPException):
+            reason = ""
+        return Result(f"{name} answered with status {error.code}{reason}", error.code not in (408, 429, 502, 503, 504),
+                      parse_retry_after(error.headers.get("Retry-After", ""), time.time()))
+    except (OSError, ValueError, http.client.HTTPException) as error:
+        cause = error.reason if isinstance(error, urllib.error.URLError) else error
+        return Result(f"cannot reach {name}: {getattr(cause, 'strerror', None) or type(cause).__name__}")
+    return Result()
+
+
+def send_to_webhook(url: str, lines: List[str]) -> Result:
+    # Slack reads <...> even in a block of code.
+    text = without_mentions("\n".join(lines).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;"))
+    return request("the webhook", url, json.dumps({"text": code_block(text)}).encode())
+
+
+def send_mail(recipient: str, everybody: List[str], lines: List[str]) -> Result:
+    """Each recipient gets a mail of their own, because some programs give up at the first address that is refused."""
+    import email.header
+    import email.utils
+    import os
+    import tempfile
+    import textwrap
+
+    sendmail = find_program("sendmail")
+    if not sendmail:
+        return Result(NO_SENDMAIL)
+    is_literal = re.fullmatch("[ -~]*", lines[0]) and "=?" not in lines[0]  # a reader would decode "=?...?="
+    subject = email.header.Header(lines[0][:250], "us-ascii" if is_literal else "utf-8", header_name="Subject").encode()
+    head = [f"To: {', '.join(everybody)}", f"Subject: {subject}", f"Date: {email.utils.formatdate()}",
+            "Auto-Submitted: auto-generated", "MIME-Version: 1.0", "Content-Type: text/plain; charset=utf-8",
+            "Content-Transfer-Encoding: 8bit"]
+    body = [textwrap.fill(line, 240) for line in lines]  # a line of a mail has at most 998 bytes
+    with tempfile.TemporaryFile() as log:  # a pipe would stay open while a child of sendmail delivers in the background
+        code = subprocess.run([sendmail, "-oi", "--", recipient.encode()], input="\n".join([*head, "", *body, ""]).encode(),
+                              stdout=log, stderr=log).returncode
+        log.seek(0)
+        reason = describe_reason(log.read(2000).decode(errors="replace"), "")
+    error = f"sendmail ended with exit code {code} for {recipient}{reason}" if code else ""
+    return Result(error, code in (os.EX_DATAERR, os.EX_NOUSER, os.EX_UNAVAILABLE, os.EX_NOPERM))
+
+
+def send_with_apprise(url: str, lines: List[str], is_alarm: bool) -> Result:
+    import importlib
+    import io
+    import logging
+
+    try:
+        apprise = importlib.import_module("apprise")
+    except ImportError:
+        return Result(NO_APPRISE)
+    log = io.StringIO()
+    logging.basicConfig(stream=log, level=logging.WARNING, format="%(message)s")
+    name, services = f"Apprise's service {url.partition(':')[0]}", apprise.Apprise()
+    if not services.add(url):
+        return Result(f"Apprise does not accept the URL that begins with {url.partition(':')[0]}://")
+    text = without_mentions("\n".join(lines)).replace("<", "<" + ZERO_WIDTH)
+    service = services[0]
+    if service.notify_format == "markdown" or any(chat in str(service.service_name).lower() for chat in CHATS):
+        text = code_block(text[:max(service.body_maxlen - 50, 100)])  # Apprise would cut off the end of the block
+    # Services interpret titles in many ways, so the title has none of the users' strings. Apprise escapes the body for HTML.
+    if services.notify(body=text, title="ClusPort", notify_type="failure" if is_alarm else "success", body_format="text"):
+        return Result()
+    return Result(f"{name} has not accepted the message{describe_reason(log.getvalue(), url)}", True)
+
+
+def attempt(channel: str, recipient: str, everybody: List[str], lines: List[str], is_alarm: bool) -> Result:
+    if channel == "heartbeat":
+        return request("the heartbeat's address", recipient, None)
+    if channel == "apprise":
+        return send_with_apprise(recipient, lines, is_alarm)
+    return send_mail(recipient, everybody, lines) if channel == "mail" else send_to_webhook(recipient, lines)

@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: MIT
+"""Reads the cluster with `clusport`, and this node's Pacemaker with `crm_mon`. No call waits longer than its limit."""
+
+import json
+import os
+import shutil
+import subprocess
+import threading
+import time
+from typing import Any, List, Optional
+
+from .log import complain_once
+from .pacemaker import View, parse_view
+from .problems import Json
+
+LIMIT_S = 5
+EXIT_TIMED_OUT = 124
+WAKING_KINDS = "incident.*,node.state,group.state,resource.state,group.at-risk"
+
+
+def find_program(name: str) -> Optional[str]:
+    return shutil.which(name, path=os.environ.get("PATH", os.defpath) + ":/usr/sbin:/usr/lib")
+
+
+def find_clusport(program: str) -> Optional[str]:
+    beside = os.path.join(os.path.dirname(program), "clusport")
+    return beside if os.path.isfile(beside) else find_program("clusport")
+
+
+def read_output(command: List[str], limit_s: float = LIMIT_S, success: int = 0) -> Optional[bytes]:
+    """Returns None if the command fails."""
+    subject = " ".join([os.path.basename(command[0]), command[1]])
+    try:
+        result = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=limit_s)
+        reason = result.stderr.decode(errors="replace").strip().split("\n")[0] or f"exit code {result.returncode}"
+        error = "" if result.returncode == success else reason
+    except subprocess.TimeoutExpired:
+        error = f"no answer within {limit_s} s"
+    except OSError as failure:
+        error = str(failure)
+    complain_once(subject, error and f"'{subject}' failed: {error}")
+    return None if error else result.stdout
+
+
+def parse_json(text: Optional[bytes], **options: Any) -> Optional[Json]:
+    try:
+        return dict(json.loads((text or b"").decode(errors="replace"), **options))
+    except ValueError:
+        return None
+
+
+def summarize_steps(record: Json) -> Json:
+    """Replaces the steps while the history is parsed, because they would take most of the memory."""
+    if "steps" in record:
+        steps = record.pop("steps")
+        record["failed"] = sorted({step["resource"] for step in steps if step["kind"] == "fail" and step["resource"]})
+        record["was_fenced"] = any(step["kind"] == "fence" for step in steps)
+    return record
+
+
+def read_status(clusport: str) -> Optional[Json]:
+    """Without the service the command would open its database, which may be in the middle of an upgrade or a recovery."""
+    return parse_json(read_output([clusport, "status", "--format", "json", "--state", os.devnull]))
+
+
+def read_history(clusport: str, since: float) -> Optional[Json]:
+    start = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
+    return parse_json(read_output([clusport, "history", "--format", "json", "--since", start]), object_hook=summarize_steps)
+
+
+def read_incident_events(clusport: str, since: int) -> Optional[List[Json]]:
+    output = read_output([clusport, "watch", "--filter", "incident.*", "--format", "json", "--timeout", "0", "--since", str(since)],
+                         success=EXIT_TIMED_OUT)
+    if output is None:
+        return None
+    return [event for event in map(parse_json, output.splitlines()) if event and event["kind"].startswith("incident.")]
+
+
+def read_view() -> Optional[View]:
+    crm_mon = find_program("crm_mon")
+    is_local = "CLUSPORT_CLUSTER" not in os.environ
+    output = read_output([crm_mon, "--output-as=xml", "--inactive"], 3) if crm_mon and is_local else None
+    return parse_view(output) if output else None
+
+
+class Events:
+    """Sets `changed` at each event. Events only say when to look, so it does no harm if some are missed."""
+
+    def __init__(self, clusport: str, changed: threading.Event) -> None:
+        self.clusport, self.changed = clusport, changed
+        self.watch: Optional["subprocess.Popen[bytes]"] = None
+        self.last_incident = 0  # revision of the last event of an incident
+        self.last_at = 0.0  # monotonic time of the last event
+
+    def read(self, watch: "subprocess.Popen[bytes]") -> None:
+        assert watch.stdout
+        with watch.stdout:
+            for line in watch.stdout:
+                event = (parse_json(line) if b'"incident.' in line or b'"port.lost"' in line else None) or {}
+                if event.get("kind", "").startswith(("incident.", "port.lost")):
+                    self.last_incident = event.get("revision") or 0
+                self.last_at = time.monotonic()
+                self.changed.set()
+
+    def keep_running(self) -> None:
+        if self.watch and self.watch.poll() is None:
+            return
+        try:
+            self.watch = subprocess.Popen([self.clusport, "watch", "--filter", WAKING_KINDS, "--format", "json"],
+                                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        except OSError:
+            return  # the regular checks go on
+        threading.Thread(target=self.read, args=[self.watch], daemon=True).start()
+
+    def stop(self) -> None:
+        if self.watch:
+            self.watch.kill()
+            self.watch.wait()

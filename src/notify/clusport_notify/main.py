@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: MIT
+"""The command line."""
+
+import argparse
+import importlib.util
+import json
+import os
+import shlex
+import signal
+import sys
+from typing import Dict
+
+from . import channels, commands, machine
+from .courier import Attempt, run_attempt
+from .log import complain
+from .settings import CONFIGURATION, BadSettings, Settings, read_settings, select_proxies
+from .text import plain
+
+
+def find_test_proxies(channel: str, path: str, settings: Settings) -> Dict[str, str]:
+    """Returns the proxies that the unit would use. Only the default file belongs to a unit."""
+    shell = select_proxies(dict(os.environ))
+    units = machine.show_units([f"clusport-notify@{channel}"], "LoadState,Environment") if path == CONFIGURATION else []
+    has_unit = bool(units) and units[0].get("LoadState") == "loaded"
+    pairs = (word.partition("=") for word in shlex.split(units[0].get("Environment", ""))) if has_unit else iter(())
+    proxies = {**(select_proxies({name: value for name, _, value in pairs}) if has_unit else shell), **settings.proxies}
+    for name in sorted(shell.keys() - settings.proxies.keys()) if channel != "mail" or settings.heartbeat else []:
+        if not has_unit:
+            complain(f"the test uses {name} of this shell, which a unit does not get; add it to {path}")
+        elif name not in proxies:
+            complain(f"the test ignores {name} of this shell, because the unit does not get it; if it is needed, add it to {path}")
+    return proxies
+
+
+def send_test(program: str, channel: str, path: str, settings: Settings) -> int:
+    lines, proxies = [f"This is a test of clusport-notify on {plain(os.uname().nodename)}"], find_test_proxies(channel, path, settings)
+    attempts = [Attempt(channel, recipient, settings.recipients, lines) for recipient in settings.recipients]
+    attempts += [Attempt("heartbeat", settings.heartbeat)] * bool(settings.heartbeat)
+    errors = [run_attempt(program, attempt, proxies).error for attempt in attempts] + settings.warnings
+    for error in filter(None, errors):
+        complain(error)
+    return int(any(errors[:len(attempts)]))
+
+
+def check_requirements(channel: str, path: str, settings: Settings) -> None:
+    if (channel != "mail" or settings.heartbeat) and os.stat(path).st_mode & 0o004:
+        complain(f"all users can read the receiver's address; run 'chmod 600 {path}'")
+    if channel == "mail" and not commands.find_program("sendmail"):
+        raise BadSettings(channels.NO_SENDMAIL)
+    if channel == "apprise" and not importlib.util.find_spec("apprise"):
+        raise BadSettings(channels.NO_APPRISE)
+
+
+def run(program: str, options: argparse.Namespace) -> int:
+    path = os.path.abspath(options.config)
+    settings = read_settings(path, options.channel)
+    if not options.event:
+        check_requirements(options.channel, path, settings)
+    if options.test:
+        return send_test(program, options.channel, path, settings)
+    clusport = commands.find_clusport(program)
+    if not clusport:
+        raise BadSettings("there is no program clusport")
+    # A notifier of release 1.0 that runs on after an upgrade calls this program for each event.
+    revision = (commands.parse_json(sys.stdin.buffer.read()) or {}).get("revision") if options.event else None
+    if options.event == "late" or (options.event and not revision):
+        return 0
+    from .notifier import Notifier
+    notifier = Notifier(program, clusport, options.channel, path, settings, revision and revision - 1)
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        signal.signal(number, lambda *_: setattr(notifier, "must_stop", True))
+    if options.event:
+        return 0 if notifier.run_as_hook() else os.EX_TEMPFAIL
+    notifier.run()
+    return 0
+
+
+def main(program: str) -> int:
+    parser = argparse.ArgumentParser(prog="clusport-notify",
+                                     description="Tells the person on call what is wrong with the cluster. See clusport-notify(8).")
+    parser.add_argument("channel", choices=["webhook", "mail", "apprise"])
+    parser.add_argument("--config", default=CONFIGURATION, metavar="FILE",
+                        help=f"has WEBHOOK=URL, MAIL=ADDRESS or APPRISE=URL ({CONFIGURATION})")
+    parser.add_argument("--test", action="store_true", help="sends one message, and exits")
+    parser.add_argument("--event", choices=["now", "late"], help=argparse.SUPPRESS)
+    parser.add_argument("--attempt", action="store_true", help=argparse.SUPPRESS)
+    options = parser.parse_args()
+    if options.attempt:
+        print(json.dumps(channels.attempt(*json.loads(sys.stdin.buffer.read().decode()))))
+        return 0
+    try:
+        return run(program, options)
+    except (BadSettings, OSError) as error:
+        complain(str(error))
+        return os.EX_TEMPFAIL if options.event else 1

@@ -1,0 +1,70 @@
+# SPDX-License-Identifier: MIT
+"""Reads what this node's own Pacemaker shows, from the XML of crm_mon. It does no I/O."""
+
+from typing import List, NamedTuple, Optional
+from xml.etree import ElementTree
+
+from .text import name_some, plain
+
+
+class View(NamedTuple):
+    losses: List[str] = []  # sentences about what no orderly stop explains
+    troubles: List[str] = []  # sentences about other things that are not well
+    notes: List[str] = []
+
+
+def is_true(element: ElementTree.Element, name: str) -> bool:
+    return element.get(name) == "true"
+
+
+def describe_nodes(root: ElementTree.Element, view: View) -> None:
+    options = root.find("summary/cluster_options")
+    is_unfenced = options is not None and "false" in (options.get("stonith-enabled"), options.get("fencing-enabled"))
+    failed = {event.get("target") for event in root.iterfind("fence_history/fence_event") if event.get("status") == "failed"}
+    for node in root.iterfind("nodes/node"):
+        name = plain(node.get("name", ""))
+        if is_true(node, "unclean"):
+            view.losses.append(f"{name} is lost and " + ("its fencing fails" if node.get("name") in failed else "not fenced yet"))
+        elif not is_true(node, "online") and is_unfenced and is_true(node, "expected_up"):
+            view.losses.append(f"{name} is lost, and may still run its resources because fencing is disabled")
+        elif not is_true(node, "online"):
+            view.notes.append(f"{name} is offline")
+
+
+def describe_resource(top: ElementTree.Element, healthy: List[str], view: View) -> None:
+    """What runs on a lost node does not count as running."""
+    name, members = plain(top.get("id", "")), list(top.iter("resource"))
+    if is_true(top, "disabled") or not members or members[0].get("resource_agent", "").startswith("stonith:"):
+        return
+    wanted = [each for each in members if each.get("target_role") != "Stopped" and not is_true(each, "orphaned")]
+    hosts = [[node.get("name", "") for node in each.iterfind("node") if node.get("name") in healthy and not is_true(each, "failed")]
+             for each in wanted]
+    primaries = sorted({node for each, nodes in zip(wanted, hosts) if each.get("role") in ("Promoted", "Master") for node in nodes})
+    failed = [each.get("id", "") for each in wanted if is_true(each, "failed") and not is_true(each, "failure_ignored")]
+    if failed:
+        view.losses.append(f"{name_some(failed)} has failed")
+    if wanted and not (all(hosts) if top.tag in ("group", "resource") else any(hosts)):
+        view.troubles.append(f"{name} is down")
+    elif wanted and is_true(top, "multi_state") and not primaries:
+        view.troubles.append(f"{name} has no primary")
+    elif primaries:
+        view.notes.append(f"{name} has its primary on {name_some(primaries)}")
+
+
+def parse_view(xml: bytes) -> Optional[View]:
+    """Returns None unless Pacemaker has answered."""
+    try:
+        root = ElementTree.fromstring(xml)
+    except ElementTree.ParseError:
+        return None
+    dc = root.find("summary/current_dc")
+    if dc is None:
+        return None
+    if not is_true(dc, "present"):
+        return View([], ["Pacemaker has no DC"], [])  # before an election, all nodes look lost
+    view = View([], [] if is_true(dc, "with_quorum") else ["Pacemaker has no quorum"], [])
+    describe_nodes(root, view)
+    healthy = [node.get("name", "") for node in root.iterfind("nodes/node") if is_true(node, "online") and not is_true(node, "unclean")]
+    for top in root.iterfind("resources/*"):
+        describe_resource(top, healthy, view)
+    return view

@@ -1,0 +1,1 @@
+test('notifier-rules', files('test_rules.py'), args: meson.project_build_root(), suite: 'plain', timeout: 120)
