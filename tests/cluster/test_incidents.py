@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The history is true when several things go wrong: test_incidents.py BUILD [TEST...]. judge/ says how that is decided.
+"""The history and the alerts are true when several things go wrong: test_incidents.py BUILD [TEST...]. judge/ says how that is decided.
 
 Seeds plays CLUSPORT_ROUNDS drawn plans, from CLUSPORT_SEED on, or the one in CLUSPORT_PLAN. Scenarios has the plans that once failed.
 A failure keeps its record and the nodes' logs. With CLUSPORT_KEEP, a directory, they are kept there, and so are all other records."""
 
+import contextlib
 import json
 import os
 import random
@@ -13,7 +14,8 @@ import sys
 import unittest
 
 from files import write
-from judge import plans, report, steps, verdict
+from harness import until
+from judge import alerts, plans, report, steps, verdict
 from judge.site import Site
 from nodes import FOLDER, main
 
@@ -42,11 +44,25 @@ SCENARIOS = {
     "node_leaves_and_returns": ("rebalance", "two: leave web for 5"),
     "nodes_are_shut_down_in_turn": ("standby", "three web=node3 db=node3: shutdown node1 for 16; +7 shutdown node2 for 9; +8 shutdown node3 for 1"),
     "all_nodes_reboot": ("standby", "two: shutdown all for 10"),
+    "cluster_is_stopped": (None, "three: leave all for 25"),
+    "node_is_lost_after_shutdown": (None, "three: shutdown node1 for 65; +15 power dc for 50"),
+    "fencing_fails_on_two_nodes": ("node-lost", "two: fail-fencing for 45; power primary for 50"),
+    "only_one_node_reaches_receiver": ("resource-failed", "two: mute node1 for 40; crash app web"),
+    "only_other_node_reaches_receiver": ("resource-failed", "two: mute node2 for 40; crash app web"),
 }
 
 
 class Judged(unittest.TestCase):
     records = []
+
+    @staticmethod
+    def await_alarms(site, record):
+        """The time for an alarm can outlast the run."""
+        def are_heard():
+            record["messages"] = site.messages()
+            return not any(alerts.outages_are_heard(verdict.Case(record)))
+        with contextlib.suppress(TimeoutError):
+            until(are_heard, limit=alerts.PROMISED_WITHOUT_MAJORITY)
 
     def play(self, name, text, seed=None, cause=None):
         """Each plan gets new nodes. They cost no more than a thorough repair, and no incident continues one of the previous plan."""
@@ -58,6 +74,7 @@ class Judged(unittest.TestCase):
         try:
             site.start()
             record = {"seed": seed, "expected_cause": cause, **steps.play(site)}
+            self.await_alarms(site, record)
             self.records.append(record)
             complaints = verdict.judge(record)
             if complaints or "CLUSPORT_KEEP" in os.environ:

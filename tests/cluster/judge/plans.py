@@ -92,4 +92,6 @@ def draw(seed):
     web, db = (dice.randint(1, SITES[site]) for _ in range(2))
     text = "; ".join(steps)
     stays = "move web" in text  # ClusPort refuses a move that would not last
+    if dice.random() < 0.2:
+        text = f"mute {pick(['all', 'node1', 'node2'])} {lasting(15, 25)}; {text}"
     return f"{site} web=node{web} db=node{db}{' failback=no' * stays}: {text}"

@@ -7,6 +7,7 @@ import json
 import statistics
 import sys
 
+from judge.alerts import messages_per_fault
 from judge.verdict import Case, judge
 
 
@@ -31,6 +32,7 @@ def describe(record):
     timeline += [(outage[0], f"client {group} is down until {outage[1] - began:.1f}, for {outage[1] - outage[0]:.1f} s")
                  for group in record["groups"] for outage in case.truth.outages(group)]
     timeline += [(first, f"client gets no CPU for {last - first:.1f} s") for first, last in record["stalls"] if last - first > 0.3]
+    timeline += [(each["time"], f"ALERT  from {each['node']}: {' | '.join(each['text'].splitlines())}") for each in record.get("messages", [])]
     lines = [describe_complaints(record), f"  The truth, from {began:.1f} s after 1970, at a load of {record['load']:.1f}:"]
     lines += [f"  {time - began:6.1f} {text}" for time, text in sorted(timeline) if time >= began]
     lines += ["  The history:", *(f"    gap from {case.show(gap)}" for gap in case.gaps)]
@@ -50,7 +52,8 @@ def tally(records):
     return (f"{len(records)} sequences, {sum(map(bool, verdicts))} failed"
             f" ({', '.join(f'{name} {count}' for name, count in failures.most_common()) or 'no assertion'}); "
             f"{sum(each['cause'] == 'unknown' for each in incidents)} of {len(incidents)} causes unknown; "
-            f"median width of the bounds {statistics.median(widths or [0]):.1f} s")
+            f"median width of the bounds {statistics.median(widths or [0]):.1f} s; "
+            f"at most {max(map(messages_per_fault, records), default=0)} messages per fault")
 
 
 def main():

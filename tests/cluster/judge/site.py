@@ -10,12 +10,14 @@ import shutil
 import subprocess
 import time
 
-from files import read, write
+from files import read, write, write_script
 from harness import BUILD, CLUSPORT, LIMIT, until
 from nodes import FOLDER, LAB, Nodes, lab
+from webhook import NOTIFY
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS, EVERY_NODE = "10.0.0.100", "10.0.0.255"
+RECEIVER, RECEIVER_PORT = "10.0.0.254", "8080"
 MONITOR_TIMEOUT, TIMEOUT = 3, 6  # seconds; the second is that of all other operations
 # The verdict reads this from the record. `interval` is that of the slowest monitor.
 GROUPS = {"web": {"resources": ["address", "app"], "interval": 2, "is_promotable": False},
@@ -62,7 +64,7 @@ def whole_lines(path):
 class Site:
     def __init__(self, plan):
         self.plan, self.nodes = plan, plan.nodes
-        self.client = None
+        self.client = self.receiver = None
 
     def start(self):
         lab("up", str(len(self.nodes)), "--untidy", *["--qdevice"] * (self.plan.site == "qdevice"), check=True, capture_output=True)
@@ -79,13 +81,25 @@ class Site:
         lab("node1", "sh", "-ec", 'cibadmin --upgrade --force; cibadmin --modify --allow-create --scope configuration --xml-text "$0"',
             configuration(self.plan.options), check=True, capture_output=True)
         until(self.is_whole, "the first start of the applications")
+        self.start_notifiers()
         self.await_rest(1.5)
+
+    def start_notifiers(self):
+        with open(f"{FOLDER}/messages", "w", encoding="utf-8") as log:
+            self.receiver = subprocess.Popen([*LAB, "outside", "nice", "-n", "-10", "python3", "-IS", f"{HERE}/receiver.py", RECEIVER,
+                                              RECEIVER_PORT, FOLDER], stdin=subprocess.DEVNULL, stdout=log)
+        os.chmod(write(f"{FOLDER}/notify", f"WEBHOOK=http://{RECEIVER}:{RECEIVER_PORT}/\nno_proxy=*\n"), 0o600)
+        write_script(f"{FOLDER}/on-start", f"setsid -f flock -n /run/notify {NOTIFY} webhook --config {FOLDER}/notify >>/var/log/notify 2>&1")
+        for node in self.nodes:
+            self.lab(node, f"{FOLDER}/on-start")
+        until(lambda: all("incident.began" in (self.clusport(node, "ports") or "") for node in self.nodes) and
+              self.clusport("node1", "registry", "get", "ClusPort\\Notify", "webhook"), "the notifiers")
 
     def stop(self):
         lab("down", check=True)
-        if self.client:
-            self.client.kill()
-            self.client.wait()
+        for process in filter(None, [self.client, self.receiver]):
+            process.kill()
+            process.wait()
 
     # ---- running commands, which may fail or hang while the site is disturbed ----
 
@@ -115,6 +129,10 @@ class Site:
     @staticmethod
     def client_log():
         return [json.loads(line) for line in whole_lines(f"{FOLDER}/answers")]
+
+    @staticmethod
+    def messages():
+        return [json.loads(line) for line in whole_lines(f"{FOLDER}/messages")]
 
     def answers(self):
         """Returns who answers now: group → node → whether it is promoted."""
@@ -151,6 +169,11 @@ class Site:
             return time.time() - max([since, *ends]) > seconds
         until(rests, "the agents to rest", limit)
 
+    def await_silence(self, seconds):
+        """Waits until no message has come for that long, because only time shows that none is on its way."""
+        since = time.time()
+        until(lambda: time.time() - max([since, *(each["time"] for each in self.messages())]) > seconds, "the last message")
+
     def histories(self):
         """Returns each node's history, or None for it. Nodes get a moment to end their incidents and to catch up."""
         found = {}
@@ -171,5 +194,5 @@ class Site:
             with open(f"{folder}/{node}/events", "w", encoding="utf-8") as events:
                 subprocess.run([CLUSPORT, "watch", "--since", "0", "--timeout", "0"], stdout=events, stderr=subprocess.STDOUT,
                                env={**Nodes.environment(node), "TZ": "UTC"}, timeout=LIMIT)
-        for name in "log", "operations", "answers", "failed-commands":
+        for name in "log", "operations", "answers", "messages", "failed-commands":
             shutil.copy(f"{FOLDER}/{name}", folder)

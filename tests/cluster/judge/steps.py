@@ -29,6 +29,7 @@ WORK = {
 WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing"}
 TRAP = re.compile("(fail|hang)-(start|stop|promote|demote)")
 REST = max(group["interval"] for group in GROUPS.values()) + MONITOR_TIMEOUT  # by then a monitor has noticed any fault
+SILENCE = 7  # seconds; a notifier has sent by then what it knows
 
 
 class Run:
@@ -120,11 +121,16 @@ class Run:
     def fail_fencing(self, *_):
         return self.site.lab("fencing", "fail") is not None, lambda: self.site.lab("fencing", "works")
 
+    def mute(self, _, __, nodes):
+        """These nodes do not reach the receiver of the alerts."""
+        paths = [write(f"{FOLDER}/mute.{node}") for node in nodes]
+        return True, lambda: [os.remove(path) for path in paths]
+
     def function_of(self, name):
         if name in WORK or TRAP.fullmatch(name):
             return self.work if name in WORK else self.trap
         return {"shutdown": self.stop_cleanly, "leave": self.stop_cleanly, "crash": self.crash, "hang": self.hang, "kill": self.kill,
-                "power": self.power, "cut": self.cut, "pause": self.pause, "fail-fencing": self.fail_fencing}[name]
+                "power": self.power, "cut": self.cut, "pause": self.pause, "fail-fencing": self.fail_fencing, "mute": self.mute}[name]
 
     # ---- the run ----
 
@@ -162,7 +168,7 @@ class Run:
                     what = step.arguments[0] if len(step.arguments) > bool(nodes) else None
                     entry = self.note(step.name, what, nodes)
                     jobs.append(pool.submit(self.take, step, entry))
-                    if TRAP.fullmatch(step.name) or step.name == "fail-fencing":
+                    if TRAP.fullmatch(step.name) or step.name in ("fail-fencing", "mute"):
                         until(lambda: entry["done"], "the trap")
                 concurrent.futures.wait([job for job, step in zip(jobs, self.site.plan.steps) if step.seconds])
                 self.await_rest()
@@ -203,9 +209,10 @@ def play(site):
     except TimeoutError as timeout:
         error = str(timeout)
     histories = site.histories()
+    site.await_silence(SILENCE)
     clients = site.client_log()
     return {"plan": site.plan.text, "site": site.plan.site, "nodes": site.nodes, "groups": GROUPS, "load": os.getloadavg()[0],
             "monitor_timeout": MONITOR_TIMEOUT, "timeout": TIMEOUT, "began": began, "ended": time.time(), "error": error,
             "steps": run.log, "operations": site.operations(), "fencings": site.fencings(),
             "answers": [line for line in clients if "answers" in line], "stalls": [line["stall"] for line in clients if "stall" in line],
-            "histories": histories}
+            "histories": histories, "messages": site.messages()}

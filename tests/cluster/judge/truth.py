@@ -164,7 +164,8 @@ class Truth:
         losses = [((step["began"], step["done"] + NOTICE), node) for step in self.named("power") for node in step["nodes"]]
         losses += [((each["time"] - 0.5, each["time"] + 2), each["node"]) for each in self.fencings if each["is_done"]]
         for span, node in losses:
-            found += [Failure(span, group, f"{node} was lost while it served {group}", touches(widen(span, 0, -1), self.outages(group)))
+            found += [Failure(span, group, f"{node} was lost while it served {group}",
+                              touches(widen(span, 0, -1), without(self.outages(group), self.offline_on_request(group))))
                       for group in self.groups if touches((span[0] - 0.2, span[0]), self.answered(group, node)) and
                       not self.has_done("stop", group, node, widen(span, 0.2, -2))]
         return found

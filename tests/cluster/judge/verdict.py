@@ -4,6 +4,7 @@
 import datetime
 import re
 
+from judge.alerts import outages_are_heard, planned_work_is_silent
 from judge.spans import length, touches, unite, widen, within, without
 from judge.truth import NOTICE, Truth
 
@@ -174,7 +175,8 @@ def nodes_agree(case):
 
 
 ASSERTIONS = {"told": outages_are_told, "invented": nothing_is_invented, "planned": planned_means_planned,
-              "cause": causes_were_injected, "bounds": downtime_is_within_bounds, "agree": nodes_agree}
+              "cause": causes_were_injected, "bounds": downtime_is_within_bounds, "agree": nodes_agree,
+              "heard": outages_are_heard, "silent": planned_work_is_silent}
 
 
 def judge(record):
