@@ -63,8 +63,8 @@ static bool has_drain_begun(HNODE node)
 static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE target, bool waits,
                       DWORD timeout_ms)
 {
-    json_t *groups = waits ? groups_to_drain(cli, name) : NULL;
-    if (waits && !groups)
+    json_t *before = waits ? read_drain_status(cli) : NULL;
+    if (waits && !before)
         return EXIT_ERROR;
     const DWORD r = PauseClusterNodeEx(node, TRUE, 0, target);
     int exit_code = EXIT_FALSE;
@@ -72,12 +72,12 @@ static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE targe
         exit_code = cli_fail(cli, r, "cannot pause '%s'", name);
     else if (!waits)
         exit_code = print_paused_node(cli, name);
-    else if (json_array_size(groups) == 0 || has_drain_begun(node))
-        exit_code = wait_for_drain(cli, name, groups, timeout_ms);
+    else if (!has_groups_to_drain(before, name) || has_drain_begun(node))
+        exit_code = wait_for_drain(cli, name, before, timeout_ms);
     else
         cli_fail(cli, ERROR_SUCCESS,
                  "'%s' is paused, but its groups stay: the cluster has no other node", name);
-    json_decref(groups);
+    json_decref(before);
     return exit_code;
 }
 
@@ -157,7 +157,7 @@ const struct command command_node = {
     .help = "A paused node starts no resources. Running ones stay online or, with --drain,\n"
             "move to other nodes, preferably to the one given with --to.\n"
             "--wait waits until all groups have left and run elsewhere (exit code 124 on\n"
-            "timeout, 3 if a group runs nowhere).\n"
+            "timeout, 3 if a group runs nowhere, or a resource or the node fails).\n"
             "An evicted node leaves the cluster permanently.\n"
             "\n"
             "--reason   record a reason, which `clusport history` shows\n"

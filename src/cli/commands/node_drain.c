@@ -7,12 +7,14 @@
 #include <clusport.h>
 
 #include "base/macro.h"
+#include "base/quote.h"
 #include "cli/cluster_status.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/outages.h"
 #include "cli/output.h"
 #include "cli/reasons.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 
 /* This file reports which resources still run on a node that is being drained, and whether its groups arrive elsewhere. */
@@ -50,7 +52,7 @@ static json_t *active_resources(const json_t *status, const char *node)
     return names_on_node(json_object_get(status, "resources"), node, states);
 }
 
-static json_t *read_drain_status(struct cli *cli)
+json_t *read_drain_status(struct cli *cli)
 {
     DWORD error = ERROR_SUCCESS;
     json_t *status = cluster_status(cli->cluster, &error);
@@ -59,13 +61,16 @@ static json_t *read_drain_status(struct cli *cli)
     return status;
 }
 
-json_t *groups_to_drain(struct cli *cli, const char *node)
+static json_t *active_groups(const json_t *status, const char *node)
 {
     static const char *const states[] = {"Online", "PartialOnline", "Pending", NULL};
-    json_t *status = read_drain_status(cli);
-    json_t *groups = status ? names_on_node(json_object_get(status, "groups"), node, states) : NULL;
-    json_decref(status);
-    return groups;
+    return names_on_node(json_object_get(status, "groups"), node, states);
+}
+
+bool has_groups_to_drain(const json_t *status, const char *node)
+{
+    json_auto_t *groups = active_groups(status, node);
+    return json_array_size(groups) > 0;
 }
 
 int print_paused_node(struct cli *cli, const char *node)
@@ -90,15 +95,58 @@ int print_paused_node(struct cli *cli, const char *node)
 
 struct drain {
     const char *node;
-    json_t *groups;  /* names of the groups that ran on the node, as keys */
-    json_t *running; /* names of the resources that still run there */
-    json_t *pending; /* names of groups that have left and not arrived */
-    json_t *lost;    /* names of groups that run nowhere */
+    json_t *groups;    /* names of the groups that ran on the node, as keys */
+    json_t *resources; /* names of the resources that ran there, as keys */
+    json_t *failed;    /* names of those that have failed there */
+    json_t *running;   /* names of the resources that still run there */
+    json_t *pending;   /* names of groups that have left and not arrived */
+    json_t *lost;      /* names of groups that run nowhere */
     bool is_resumed;
+    bool went_down; /* stays true if the node comes back */
 };
+
+/* Frees the names. */
+static json_t *names_as_keys(json_t *names)
+{
+    json_t *keys = or_exit(json_object());
+    for (size_t i = 0; i < json_array_size(names); i++)
+        json_object_set_new(keys, json_string_value(json_array_get(names, i)), json_true());
+    json_decref(names);
+    return keys;
+}
+
+static bool is_node_in_state(const json_t *status, const char *node, const char *state)
+{
+    const json_t *row;
+    size_t i;
+    json_array_foreach(json_object_get(status, "nodes"), i, row)
+    {
+        if (strcmp(json_text_field(row, "name"), node) == 0)
+            return strcmp(json_text_field(row, "state"), state) == 0;
+    }
+    return false;
+}
+
+/* Returns the list that a group belongs in, or NULL if it has arrived. A clone that lacks its primary is PartialOnline, and only the
+ * forecast tells whether one is about to be promoted. */
+static json_t *choose_drain_list(const struct drain *d, const json_t *status, const json_t *group)
+{
+    const char *state = json_text_field(group, "state"),
+               *forecast = json_text_field(json_object_get(status, "forecast"), "state");
+    if (strcmp(state, "Pending") == 0)
+        return d->pending;
+    if (strcmp(state, "Offline") == 0 || strcmp(state, "Failed") == 0)
+        return d->lost;
+    if (!group_has_health(group, "down"))
+        return NULL;
+    if (strcmp(forecast, "current") == 0)
+        return json_object_get(group, "down") ? d->lost : d->pending;
+    return strcmp(forecast, "outdated") == 0 ? d->pending : NULL;
+}
 
 static void drain_free_lists(struct drain *d)
 {
+    json_decref(d->failed);
     json_decref(d->running);
     json_decref(d->pending);
     json_decref(d->lost);
@@ -117,18 +165,17 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
     d->lost = or_exit(json_array());
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
-        const char *state = json_text_field(row, "state");
-        json_t *into = strcmp(state, "Pending") == 0                                   ? d->pending
-                       : strcmp(state, "Offline") == 0 || strcmp(state, "Failed") == 0 ? d->lost
-                                                                                       : NULL;
+        json_t *into = choose_drain_list(d, status, row);
         if (into && json_object_get(d->groups, json_text_field(row, "name")))
             json_array_append(into, json_object_get(row, "name"));
     }
-    json_array_foreach(json_object_get(status, "nodes"), i, row)
-    {
-        if (strcmp(json_text_field(row, "name"), d->node) == 0)
-            d->is_resumed = strcmp(json_text_field(row, "state"), "Up") == 0;
-    }
+    d->failed = names_on_node(json_object_get(status, "resources"), d->node,
+                              (const char *const[]){"Failed", NULL});
+    for (i = json_array_size(d->failed); i > 0; i--)
+        if (!json_object_get(d->resources, json_string_value(json_array_get(d->failed, i - 1))))
+            json_array_remove(d->failed, i - 1);
+    d->is_resumed = is_node_in_state(status, d->node, "Up");
+    d->went_down |= is_node_in_state(status, d->node, "Down");
     json_decref(status);
     return ERROR_SUCCESS;
 }
@@ -143,11 +190,23 @@ static char *describe_drain(const struct drain *d)
     return text;
 }
 
-/* Prints the result of a finished drain. Returns an exit code: EXIT_FALSE if a group runs nowhere. */
+/* Prints the result of a finished drain. Returns an exit code: EXIT_FALSE unless all went well, so that a script does not go on
+ * to restart the node. */
 static int report_drain(struct cli *cli, const struct drain *d)
 {
     size_t i;
     json_t *name;
+    if (d->went_down)
+        cli_fail(cli, ERROR_SUCCESS,
+                 "'%s' went down during the drain, so its resources may not have stopped cleanly; "
+                 "see `clusport why %s`",
+                 d->node, shell_escaped_name(d->node));
+    json_array_foreach(d->failed, i, name)
+    {
+        cli_fail(cli, ERROR_SUCCESS,
+                 "resource '%s' has failed on '%s' and may still run there; see `clusport status`",
+                 json_string_value(name), d->node);
+    }
     json_array_foreach(d->lost, i, name)
     {
         const char *group = json_string_value(name);
@@ -155,7 +214,9 @@ static int report_drain(struct cli *cli, const struct drain *d)
         if (!print_failure_reasons(cli, CLI_GROUP, group))
             print_wait_reasons(cli, CLI_GROUP, group);
     }
-    return json_array_size(d->lost) > 0 ? EXIT_FALSE : print_done(cli, "drained", d->node);
+    return d->went_down || json_array_size(d->failed) > 0 || json_array_size(d->lost) > 0
+               ? EXIT_FALSE
+               : print_done(cli, "drained", d->node);
 }
 
 /* Waits for an event, and discards those that wait behind it: one reading of the status serves them all. */
@@ -168,14 +229,15 @@ static DWORD await_drain_events(HCHANGE port, DWORD timeout_ms)
     return r == WAIT_TIMEOUT ? ERROR_SUCCESS : r;
 }
 
-int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD timeout_ms)
+int wait_for_drain(struct cli *cli, const char *node, const json_t *before, DWORD timeout_ms)
 {
     struct deadline deadline = deadline_after(timeout_ms),
                     next_report = deadline_after(FIRST_REPORT_MS);
-    struct drain d = {.node = node, .groups = or_exit(json_object())};
-    for (size_t i = 0; i < json_array_size(groups); i++)
-        json_object_set_new(d.groups, json_string_value(json_array_get(groups, i)), json_true());
-    CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = "resource.state,group.state"};
+    struct drain d = {.node = node,
+                      .groups = names_as_keys(active_groups(before, node)),
+                      .resources = names_as_keys(active_resources(before, node))};
+    CLUSPORT_FILTER filter = {.cbSize = sizeof(filter),
+                              .pszKinds = "node.state,resource.state,group.state"};
     HCHANGE port = NULL;
     char *reported = or_exit(strdup(""));
     DWORD r = ClusportCreatePort(cli->cluster, &filter, 1, NULL, &port);
@@ -216,6 +278,7 @@ int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD time
     }
     drain_free_lists(&d);
     json_decref(d.groups);
+    json_decref(d.resources);
     free(reported);
     if (port)
         CloseClusterNotifyPort(port);

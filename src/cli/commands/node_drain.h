@@ -7,12 +7,13 @@
 
 #include "cli/cli.h"
 
-/* Returns the names of the groups that run on the node, or NULL after printing the error. */
-json_t *groups_to_drain(struct cli *cli, const char *node);
+/* Returns the cluster's status, or NULL after printing the error. */
+json_t *read_drain_status(struct cli *cli);
+bool has_groups_to_drain(const json_t *status, const char *node);
 /* Prints that the node is paused, and the resources that still run there. */
 int print_paused_node(struct cli *cli, const char *node);
-/* Waits until these groups have left the node and run elsewhere, and reports the progress. Returns EXIT_FALSE if one of them
- * runs nowhere, or the node is resumed before that. */
-int wait_for_drain(struct cli *cli, const char *node, json_t *groups, DWORD timeout_ms);
+/* Waits until what ran on the node in the status `before` has left it and runs elsewhere, and reports the progress. Returns
+ * EXIT_FALSE if a group runs nowhere, a resource fails on the node, or the node goes down or is resumed before that. */
+int wait_for_drain(struct cli *cli, const char *node, const json_t *before, DWORD timeout_ms);
 
 #endif

@@ -8,7 +8,7 @@ import re
 from commands import USER, CliTest, open_url, outcome, run, run_shell
 from harness import LIMIT, main, until
 from network import Network
-from scripted_adapter import NODES, PacemakerTest, group, guid, resource
+from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
 
 WEB = {"groups": [group("web")], "resources": [resource("page", "web")]}
 CLONE = group("dbs", kind="clone", settings={"kind": "clone"})
@@ -57,6 +57,42 @@ class Pacemaker(PacemakerTest):
         _, errors = drain.communicate(timeout=LIMIT)
         self.assertEqual(drain.returncode, 3)
         self.assertIn("group 'web' has left 'node1' and runs nowhere\nclusport: node: resource 'page' failed: no disk\n", errors)
+
+    def test_a_drain_that_ends_with_a_fencing(self):
+        self.start(**WEB)
+        drain = self.begin_drain()
+        self.assertEqual(drain.stderr.readline(), "clusport: still running there: page\n")
+        self.report(nodes=[{**NODES[0], "state": "Down"}])
+        self.report_web("Online", "2")
+        output, errors = drain.communicate(timeout=LIMIT)
+        self.assertEqual((drain.returncode, output), (3, ""))
+        self.assertIn("'node1' went down during the drain", errors)
+
+    def begin_drain_of_primary(self):
+        self.start(groups=[CLONE], resources=[self.replica(1, "Online", True), self.replica(2, "Online")])
+        self.forecast(groups=[])
+        drain = self.begin_drain()
+        self.assertEqual(drain.stderr.readline(), "clusport: still running there: db@n1\n")
+        return drain
+
+    def replica(self, node, state, promoted=False):
+        return resource(f"db@n{node}", "dbs", state, str(node), instance=True, promotable=True, promoted=promoted)
+
+    def test_a_drain_in_which_a_demotion_fails(self):
+        drain = self.begin_drain_of_primary()
+        self.report(groups=[{**CLONE, "state": "PartialOnline", "owner": "2"}], resources=[self.replica(1, "Failed"), self.replica(2, "Online", True)])
+        output, errors = drain.communicate(timeout=LIMIT)
+        self.assertEqual((drain.returncode, output), (3, ""))
+        self.assertIn("resource 'db@n1' has failed on 'node1' and may still run there", errors)
+
+    def test_a_drain_after_which_nothing_is_promoted(self):
+        drain = self.begin_drain_of_primary()
+        self.report(groups=[{**CLONE, "state": "PartialOnline", "owner": "2"}], resources=[self.replica(1, "Offline")])
+        self.assertIn("clusport: not yet running elsewhere: dbs\n", iter(drain.stderr.readline, ""))
+        self.forecast(groups=[fate("dbs", "", None, outcome="down", summary="no instance of db is promoted")])
+        output, errors = drain.communicate(timeout=LIMIT)
+        self.assertEqual((drain.returncode, output), (3, ""))
+        self.assertIn("group 'dbs' has left 'node1' and runs nowhere", errors)
 
     def test_which_states_a_drain_waits_for(self):
         self.start(groups=[group("a", "PartialOnline"), group("b", "Pending"), group("c", "Failed")],
