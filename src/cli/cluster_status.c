@@ -247,8 +247,7 @@ static void add_service_warning(json_t *summary)
 const char *status_name_lack(const json_t *summary)
 {
     return json_is_true(json_object_get(json_object_get(summary, "journals"), "lacks_only_leader"))
-               ? "WITHOUT A CLUSPORT LEADER: no requests are accepted here; Pacemaker does not "
-                 "need one"
+               ? "WITHOUT A CLUSPORT LEADER: groups may be down, and no requests are accepted here"
                : "WITHOUT QUORUM: ClusPort accepts no requests here";
 }
 

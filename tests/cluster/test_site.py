@@ -39,7 +39,7 @@ class Site(Nodes):
             self.stop_daemon(node, "clusportd")
         advice = f"start clusportd on {self.name_of('node2')} and {self.name_of('node3')}"
         until(lambda: advice in self.clusport("node1", "status"), lambda: self.clusport("node1", "status"))
-        self.assertIn("WITHOUT A CLUSPORT LEADER", self.clusport("node1", "status"))
+        self.assertIn("WITHOUT A CLUSPORT LEADER: groups may be down", self.clusport("node1", "status"))
 
     def start_by_hand(self, state, *options):
         """Starts a service on node3."""
