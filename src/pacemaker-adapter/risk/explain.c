@@ -29,9 +29,10 @@ static void explain_promotion(const struct risk_view *after, const struct cib_re
     g_autofree char *attribute = g_strconcat("master-", r->id, NULL);
     if (has_instance_on(after->state, r, n) && !cib_is(r->xml->parent, "bundle") &&
         cib_number(cib_node_attribute(n, attribute), -1) < 0)
-        reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n},
-                   "the agent of %s does not offer this instance for promotion (%s)", r->id,
-                   attribute);
+        reason_add(
+            reasons, (struct risk_reason){.kind = "promotion", .node = n},
+            "the agent of %s does not offer this instance for promotion (%s); its data may be old",
+            r->id, attribute);
 }
 
 /* An obstacle that depends on the places of other resources counts only if nothing but maintenance rules out the node. Maintenance

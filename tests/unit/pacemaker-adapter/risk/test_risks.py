@@ -111,7 +111,7 @@ class Risks(unittest.TestCase):
             (APP + ONLY_2 + closed + "resources(db) db@2(runs) constraints(rsc_colocation(apart rsc=app with-rsc=db score=-INFINITY))", None,
              held, "node2 | app must not run with db (constraint apart)", no3)])
         self.check([(PROMOTED + closed + "constraints(location(no3 all node3))", None, held,
-                     "node2 | the agent of app does not offer this instance for promotion (master-app)",
+                     "node2 | the agent of app does not offer this instance for promotion (master-app); its data may be old",
                      "node3 | all was banned by the constraint no3")], name="all")
 
     def test_a_simulated_start_is_not_repeated(self):
@@ -248,7 +248,7 @@ class Risks(unittest.TestCase):
     def test_promotion(self):
         self.check([(PROMOTED + "transient(3 master-app=5)", "node3"),
                     (PROMOTED + "transient(3 master-app=5) constraints(location(no all node3 role=Promoted))", None,
-                     "node2 | the agent of app does not offer this instance for promotion (master-app)",
+                     "node2 | the agent of app does not offer this instance for promotion (master-app); its data may be old",
                      "node3 | all was banned by the constraint no")], name="all")
 
     def outcomes(self, cases, **options):
@@ -285,7 +285,8 @@ class Risks(unittest.TestCase):
             ("resources(app) transient(1,2 fail-count-app#start_0=INFINITY) permanent(3 maintenance=true)", {"app": "down"}),
             ("resources(app) constraints(ruled(cli-ban-app app $future))", {"app": "down"}),
             (DATABASE + REPLICAS, {"all": "down", "ip": "down"})])
-        self.assertIn("node2 | the agent of db does not offer this instance for promotion (master-db)", reasons(forecast(DATABASE + REPLICAS)["all"]))
+        self.assertIn("node2 | the agent of db does not offer this instance for promotion (master-db); its data may be old",
+                      reasons(forecast(DATABASE + REPLICAS)["all"]))
 
     def test_groups_that_are_starting_or_stopped_by_design(self):
         off = "primitive(db target-role=Stopped)"
