@@ -17,8 +17,13 @@ static void continue_incident(struct incidents *t, struct incident *i)
 {
     const bool is_marked =
         i->needs_cause && !i->is_repeated && !i->is_outage && !i->setback.is_pending;
-    if (!is_marked && t->transaction == t->resumed_in)
-        bounds_add_gap(t, i, tracker_offset(t, i), t->gap_ms);
+    const int64_t gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0;
+    const int64_t gap_at_ms = MAX(tracker_offset(t, i) - gap_ms, i->duration_ms);
+    /* A step would go to the wrong side of a setback. */
+    if (is_marked)
+        spans_add(&i->spans, SPAN_DOUBT, gap_at_ms, tracker_offset(t, i));
+    else if (gap_ms > 0)
+        steps_add_gap(t, i, gap_at_ms, tracker_offset(t, i));
     /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it goes on. */
     if (i->needs_cause && !i->is_repeated) {
         if (is_marked)
@@ -73,6 +78,8 @@ static struct incident *create_incident(struct incidents *t, const struct object
     i->was_unseen = i->gap_ms > 0;
     if (i->gap_ms > 0)
         steps_add_first_gap(t, i);
+    if (!t->has_seen_gap)
+        spans_add(&i->spans, SPAN_DOUBT, -i->gap_ms, 0);
     return TAKE_PTR(i);
 }
 

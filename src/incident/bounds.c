@@ -1,16 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* Dates the beginning of an incident by its cause, and adds to the upper bound of the downtime what nobody can know. */
+/* Collects what casts doubt on the states, and derives both bounds of the downtime from the spans and the steps. */
 
-/* Further failures cannot make the upper bound exceed the whole incident by more than this. */
-void bounds_add_unnoticed(struct incident *i, int64_t ms)
-{
-    const int64_t by_ms = MIN(ms, MAX(i->duration_ms + ms - i->max_downtime_ms, 0));
-    i->max_downtime_ms += by_ms;
-    if (i->setback.is_pending)
-        i->setback.max_downtime_ms += by_ms;
-}
+/* ---- doubts ---- */
 
 /* The primary has then gone down for another reason, at some time while Pacemaker was busy with that loss. */
 static bool is_loss_of_replica(const struct incidents *t, const struct incident *i,
@@ -29,39 +22,135 @@ void bounds_take_beginning(const struct incidents *t, struct incident *i,
     i->began_down = i->began_down && !is_doubtful;
     if (f->began_ago_ms > 0)
         steps_begin_earlier(i, t->clock.now_ms - limit_time(f->began_ago_ms));
+    const int64_t shown_at_ms = shown_ms - i->began_ms, gap_at_ms = shown_at_ms - i->gap_ms;
     if (is_doubtful)
-        bounds_add_unnoticed(i, shown_ms - i->began_ms);
-    /* A cause late in a gap may not be the first trouble in it. */
-    const int64_t rest_of_gap_ms = i->gap_ms - (shown_ms - i->began_ms);
-    if (f->has_gap || (i->gap_ms > 0 && f->began_ago_ms == 0))
-        bounds_add_unnoticed(i, (i->gap_ms > 0 ? i->gap_ms : ELECTION_MS) + unnoticed_ms);
-    else if (rest_of_gap_ms > ELECTION_MS)
-        bounds_add_unnoticed(i, rest_of_gap_ms);
-    else if (i->is_unnoticed)
-        bounds_add_unnoticed(i, unnoticed_ms);
-}
-
-void bounds_add_gap(struct incidents *t, struct incident *i, int64_t offset_ms, int64_t gap_ms)
-{
-    const int64_t from_ms = MAX(offset_ms - gap_ms, 0);
-    if (gap_ms == 0)
-        return;
-    i->max_downtime_ms += offset_ms - from_ms;
-    steps_add_gap(t, i, from_ms, offset_ms);
+        spans_add(&i->spans, SPAN_DOUBT, 0, shown_at_ms);
+    if (i->is_unnoticed)
+        spans_add(&i->spans, SPAN_DOUBT, -unnoticed_ms, 0);
+    if (i->gap_ms > 0 && (f->has_gap || f->began_ago_ms == 0 || f->cause == CAUSE_UNKNOWN))
+        spans_add(&i->spans, SPAN_DOUBT, gap_at_ms - unnoticed_ms, shown_at_ms);
+    else if (f->has_gap)
+        spans_add(&i->spans, SPAN_DOUBT, -ELECTION_MS - unnoticed_ms, 0);
+    else if (gap_at_ms <
+             -ELECTION_MS) /* a cause late in a gap may not be the first trouble in it */
+        spans_add(&i->spans, SPAN_DOUBT, gap_at_ms, 0);
 }
 
 void bounds_take_setback(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     const struct setback *s = &i->setback;
+    const int64_t down_at_ms =
+        s->is_pending ? s->offset_ms : spans_last_beginning(&i->spans, SPAN_DOWN);
     if (s->is_pending && !s->takes_down)
         return;
-    if (s->outcome != OUTCOME_ONGOING)
-        bounds_add_gap(t, i, s->offset_ms, s->gap_ms);
+    if (s->outcome != OUTCOME_ONGOING && s->gap_ms > 0)
+        steps_add_gap(t, i, MAX(s->offset_ms - s->gap_ms, 0), s->offset_ms);
     /* The last instance of a clone can look online long after its node was lost. */
-    const int64_t cause_ms = MAX(tracker_offset(t, i) - limit_time(f->began_ago_ms), 0);
-    const int64_t room_ms = i->duration_ms - i->max_downtime_ms;
-    if (s->is_pending && f->began_ago_ms > 0)
-        i->max_downtime_ms += MAX(MIN(s->offset_ms - cause_ms, room_ms), 0);
-    if (i->is_unnoticed)
-        bounds_add_unnoticed(i, limit_time(f->unnoticed_ms));
+    const int64_t cause_ms = s->is_pending && f->began_ago_ms > 0
+                                 ? MAX(tracker_offset(t, i) - limit_time(f->began_ago_ms), 0)
+                                 : down_at_ms;
+    spans_add(&i->spans, SPAN_DOUBT,
+              MIN(cause_ms, down_at_ms) - (i->is_unnoticed ? limit_time(f->unnoticed_ms) : 0),
+              down_at_ms);
+}
+
+/* ---- what the steps prove ---- */
+
+/* One time in which the states have shown a group as down. */
+struct downtime {
+    const struct incident *incident;
+    int64_t from_ms, until_ms;
+};
+
+static int64_t end_of_step(const struct incident_step *s)
+{
+    return s->offset_ms + s->duration_ms;
+}
+
+static bool is_way_up(const struct incident_step *s)
+{
+    return s->kind == STEP_START || s->kind == STEP_PROMOTE;
+}
+
+/* Returns whether the step says anything about that time. Only its role counts for a promotable clone. */
+static bool is_evidence(const struct downtime *d, const struct incident_step *s)
+{
+    if (s->is_estimated || s->kind == STEP_WAIT || s->kind == STEP_REQUEST || s->kind == STEP_GAP ||
+        (d->incident->promoted_from && (s->kind == STEP_START || s->kind == STEP_STOP)))
+        return false;
+    return s->offset_ms <= d->until_ms &&
+           end_of_step(s) >= d->from_ms - (is_way_up(s) ? 0 : REPORT_MS);
+}
+
+/* Returns the first evidence from `s` on that is about the node, or about any for NULL; or NULL. */
+static const struct incident_step *find_evidence(const struct downtime *d,
+                                                 const struct incident_step *s, const char *node)
+{
+    for (; s && s < d->incident->steps + d->incident->step_count; s++)
+        if (is_evidence(d, s) && (!node || !s->node || is_same_text(s->node, node)))
+            return s;
+    return NULL;
+}
+
+/* Returns whether the group may have served on where it was. */
+static bool is_back_in_place(const struct downtime *d)
+{
+    const struct incident *i = d->incident;
+    return d->until_ms < i->duration_ms || (incident_is_open(i) && !i->is_down) ||
+           i->outcome == OUTCOME_RECOVERED || i->outcome == OUTCOME_RESTARTED;
+}
+
+/* Pacemaker also shows as down what it has only lost track of. So a resource may have served until it was stopped or demoted, if
+ * that is the first thing that was seen of it; a primary has served from its promotion on; and a group that is back without any
+ * operation may never have been away. */
+static int64_t measure_proven(const struct downtime *d)
+{
+    const struct incident *i = d->incident;
+    const struct incident_step *first = find_evidence(d, i->steps, NULL), *s;
+    int64_t from_ms = d->from_ms;
+    if (!first && is_back_in_place(d))
+        return 0;
+    for (s = first; s; s = find_evidence(d, s + 1, NULL))
+        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE) &&
+            s->offset_ms > d->from_ms + REPORT_MS && find_evidence(d, first, s->node) == s)
+            from_ms = s->offset_ms;
+    int64_t sum_ms = 0;
+    for (s = first; s && i->promoted_from; s = find_evidence(d, s + 1, NULL)) {
+        const struct incident_step *next = find_evidence(d, s + 1, s->node);
+        const int64_t served_until_ms = next ? next->offset_ms : d->until_ms;
+        if (s->kind != STEP_PROMOTE || served_until_ms < end_of_step(s) + REPORT_MS)
+            continue;
+        sum_ms += spans_least(&i->spans, from_ms, end_of_step(s));
+        from_ms = MAX(from_ms, served_until_ms);
+    }
+    return sum_ms + spans_least(&i->spans, from_ms, d->until_ms);
+}
+
+/* ---- the bounds ---- */
+
+/* What happened while this node was paused is reported afterwards, with wrong times, or not at all. */
+static void take_pause(const struct incidents *t, struct incident *i)
+{
+    const int64_t from_ms = t->paused_ms - i->began_ms, until_ms = t->unpaused_ms - i->began_ms;
+    if (from_ms >= MIN(until_ms, i->duration_ms) || until_ms < -REPORT_MS || i->is_outage)
+        return;
+    spans_add(&i->spans, SPAN_DOUBT, from_ms, until_ms);
+    spans_add(&i->spans, SPAN_UNSEEN, from_ms, until_ms);
+    i->has_gap = true;
+}
+
+void bounds_update(const struct incidents *t, struct incident *i)
+{
+    const struct spans *all = &i->spans;
+    /* The embedded engine loses track of nothing. */
+    const bool needs_proof = tracker_is_mirror(t) && !i->is_outage && i->steps_left_out == 0;
+    take_pause(t, i);
+    i->downtime_ms = all->least_ms;
+    for (const struct span *s = all->all; s < all->all + all->count; s++) {
+        const struct downtime d = {i, MAX(s->from_ms, 0), MIN(s->until_ms, i->duration_ms)};
+        if (s->kind == SPAN_DOWN)
+            i->downtime_ms +=
+                needs_proof ? measure_proven(&d) : spans_least(all, d.from_ms, d.until_ms);
+    }
+    i->max_downtime_ms = all->most_ms + spans_most(all, i->duration_ms);
 }

@@ -109,7 +109,7 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
 {
     bounds_take_beginning(t, i, f);
     if (f->ended_ago_ms > 0 && !incident_is_open(i) && !i->setback.is_pending)
-        steps_end_earlier(i, MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0), true);
+        steps_end_earlier(i, MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0));
     /* The estimate of when a resource failed is of no use if its loss was seen. */
     const bool has_seen_loss = i->resource_id && steps_last_end(i, STEP_NOTICE) >= 0;
     for (const struct step_fact *s = f->steps; s && s < f->steps + f->step_count; s++) {
@@ -283,14 +283,13 @@ static void supersede_dependents(struct incidents *t, const struct incident *cau
 
 static void supersede(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
-    const bool was_down = i->setback.was_down;
     i->is_unnoticed = i->is_unnoticed && i->setback.takes_down;
     struct incident *earlier = setback_split(t, i);
     if (!earlier)
         return;
     take_first_cause(t, i, f);
     steps_hand_over(t, earlier, i);
-    steps_end_earlier(earlier, i->began_ms - earlier->began_ms, was_down);
+    steps_end_earlier(earlier, i->began_ms - earlier->began_ms);
     if (i->supersedes && earlier->is_planned && !i->is_planned)
         supersede_dependents(t, i, f);
 }

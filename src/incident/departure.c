@@ -86,12 +86,24 @@ static const char *find_departed_node(const struct incidents *t, const struct in
     return find_departure(d, i->is_outage ? i->name : i->from);
 }
 
+static bool are_most_departing(const struct incidents *t)
+{
+    return 2 * json_array_size(t->departures.names) >
+           map_count(model_objects(t->model, OBJECT_NODE));
+}
+
 /* Pacemaker stops all resources on the remaining nodes then, and nobody records it. */
 static bool has_majority_departed(const struct incidents *t, const struct incident *i)
 {
-    return !i->is_outage && i->id == 0 && may_follow_departure(t, i) &&
-           2 * json_array_size(t->departures.names) >
-               map_count(model_objects(t->model, OBJECT_NODE));
+    return !i->is_outage && i->id == 0 && may_follow_departure(t, i) && are_most_departing(t);
+}
+
+int64_t departures_limit_gap(const struct incidents *t)
+{
+    if (t->departures.is_everybody && t->departures.names)
+        return 0;
+    /* What the remaining nodes had begun may still have succeeded. */
+    return are_most_departing(t) ? MIN(t->gap_ms, ELECTION_MS) : t->gap_ms;
 }
 
 static bool is_back_from_shutdown(const struct incidents *t, const char *node_id)

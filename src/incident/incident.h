@@ -104,6 +104,7 @@ struct operation_fact {
     enum step_kind kind; /* STEP_START, STEP_STOP, STEP_PROMOTE, STEP_DEMOTE or STEP_FAIL */
     const char *resource_id, *node_id;
     int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
+    bool is_unanswered;          /* it has failed because no result has come from its node */
     bool is_repeated;            /* an earlier report had it, so an earlier leader may know it */
 };
 
@@ -127,6 +128,9 @@ void incidents_set_time(struct incidents *t, int64_t now_ms);
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
 /* Notes that the engine does not see the cluster. The time is as for incidents_resume(), if that was not called yet. */
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
+/* Notes that this node has not run between these times of the wall clock. It may be told more than once. */
+void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns,
+                          int64_t ended_ns);
 /* These give the number of the engine's report that the transaction applies, and then its operations, in their order. */
 void incidents_set_report(struct incidents *t, int64_t number);
 void incidents_add_operation(struct incidents *t, const struct operation_fact *fact);

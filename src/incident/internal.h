@@ -6,7 +6,7 @@
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
  * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, power_loss.c and
- * fencing.c take the engine's facts; bounds.c dates them; setback.c splits incidents; outcome.c ends them; request.c remembers
+ * fencing.c take the engine's facts; bounds.c dates them, and derives their downtime; setback.c splits incidents; outcome.c ends them; request.c remembers
  * requests; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
@@ -20,7 +20,8 @@ struct resource_past {
     uint64_t transaction; /* the transaction of its last change of state */
     /* These are the last transactions in which an operation failed, stopped or demoted it, and undid that. */
     uint64_t failed_in, stopped_in, restarted_in;
-    char *loss; /* what it has lost while it is still online, or NULL */
+    bool is_abandoned; /* it was online when Pacemaker ended on its node */
+    char *loss;        /* what it has lost while it is still online, or NULL */
     int64_t loss_ms;
     char *node;    /* name of its node at its last change of state, or NULL */
     char *failure; /* its last failure that is a step, or NULL */
@@ -57,6 +58,8 @@ struct incidents {
     uint64_t transaction;           /* counts the transactions */
     uint64_t resumed_in;            /* the transaction of incidents_resume(); 0 before */
     int64_t gap_ms;                 /* length of the gap before that, or 0 */
+    bool has_seen_gap;              /* the engine has followed the cluster in it */
+    int64_t paused_ms, unpaused_ms; /* the last pause of this node */
     int64_t report;                 /* see incidents_set_report() */
     int64_t last_change_ns;         /* time of the model when the tracker was created */
     struct map *latest;             /* id of a group or node → its latest struct incident */
@@ -136,6 +139,12 @@ static inline const char *name_of_node(const struct node *n)
     return n ? n->o.name : NULL;
 }
 
+/* Returns whether the node is still a member of Corosync, although it is down. Accepts NULL. */
+static inline bool is_without_pacemaker(const struct node *n)
+{
+    return n && n->o.detail && strstr(n->o.detail, "Pacemaker does not run there");
+}
+
 /* operation.c */
 /* Notes in the resources' past what the operations of this transaction will tell. */
 void operation_look_ahead(struct incidents *t);
@@ -175,10 +184,7 @@ void bounds_take_beginning(const struct incidents *t, struct incident *i,
                            const struct cause_fact *f);
 /* Adds to the upper bound what the setback's cause says, if the setback is no new incident. */
 void bounds_take_setback(struct incidents *t, struct incident *i, const struct cause_fact *f);
-/* Notes that a group that was back is found down at this offset, at the end of a gap. */
-void bounds_add_gap(struct incidents *t, struct incident *i, int64_t offset_ms, int64_t gap_ms);
-/* Adds a time before the first sign to the upper bound. */
-void bounds_add_unnoticed(struct incident *i, int64_t ms);
+void bounds_update(const struct incidents *t, struct incident *i);
 
 /* setback.c */
 void setback_mark(struct incidents *t, struct incident *i);
@@ -209,6 +215,8 @@ bool outcome_is_reached(const struct incidents *t, const struct incident *i);
 void departures_suspend(struct incidents *t);
 void departures_resume(struct incidents *t);
 void departures_forget(struct incidents *t);
+/* Returns for how much of the gap before incidents_resume() a group that was down may have run again. */
+int64_t departures_limit_gap(const struct incidents *t);
 /* Changes the fact if a shutdown explains it. Returns its new summary, which the caller frees, or NULL. */
 char *departures_complete_cause(struct incidents *t, const struct incident *i,
                                 struct cause_fact *f);
@@ -244,7 +252,7 @@ bool steps_name_node(const struct incident *i, const char *node);
 /* Moves the beginning of the incident back to this time of the tracker's clock, if that is earlier. */
 void steps_begin_earlier(struct incident *i, int64_t began_ms);
 /* Moves the end of a closed incident back to this offset, if that is earlier. */
-void steps_end_earlier(struct incident *i, int64_t offset_ms, bool was_down);
+void steps_end_earlier(struct incident *i, int64_t offset_ms);
 /* Keeps the steps that ended before the offset, or else the others, whose offsets then count from there. */
 void steps_keep_side(struct incident *i, int64_t offset_ms, bool is_later);
 /* Moves the steps that began after the beginning of the later incident there. */
@@ -269,6 +277,7 @@ int64_t ledger_last_operation(const struct ledger *l);
 void ledger_mark_blind(struct ledger *l, int64_t time_ns);
 /* Records the time before incidents_resume(), if it has no record. Returns when that began, or 0 if there is no such time. */
 int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
+void ledger_add_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns);
 void ledger_store(struct incidents *t);
 
 #endif

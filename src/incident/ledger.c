@@ -126,6 +126,13 @@ bool ledger_add_fencing(struct incidents *t, const char *id)
     return append_to_note(t, NOTE_FENCINGS, json_string(id));
 }
 
+void ledger_add_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
+{
+    append_to_note(t, NOTE_GAPS,
+                   json_pack("[I, I, s+]", (json_int_t)began_ns, (json_int_t)ended_ns, node,
+                             " was paused, or its clusportd was"));
+}
+
 /* Returns whether a group has changed its state or node while no tracker ran. */
 static bool has_unseen_states(const struct incidents *t)
 {

@@ -121,6 +121,10 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
         add_own_operation(t, c, r, past);
     if (node)
         tracker_set_string(t, &past->node, node->o.name);
+    past->is_abandoned = (past->is_abandoned || c->old_value.number == RESOURCE_ONLINE) &&
+                         past->node && r->o.state != RESOURCE_ONLINE &&
+                         past->stopped_in != t->transaction &&
+                         is_without_pacemaker(model_node(t->model, past->node));
     free(TAKE_PTR(past->loss));
     past->changed_ms = t->clock.now_ms;
     past->transaction = t->transaction;

@@ -32,6 +32,7 @@ void incidents_add_operation(struct incidents *t, const struct operation_fact *f
                                       .kind = f->kind,
                                       .ago_ms = limit_time(f->ago_ms),
                                       .duration_ms = limit_time(f->duration_ms),
+                                      .is_unanswered = f->is_unanswered,
                                       .is_repeated = f->is_repeated};
     o->node = model_node(t->model, f->node_id);
     memcpy(o->resource_id, r->o.id, size);
@@ -94,6 +95,7 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
     struct incident_step step = {.kind = o->fact.kind,
                                  .offset_ms = began_ms,
                                  .duration_ms = o->fact.duration_ms,
+                                 .is_estimated = o->fact.is_unanswered,
                                  .resource = r->o.name,
                                  .node = (char *)name_of_node(node)};
     if (step.kind == STEP_FAIL && past_has_new_failure(r, past))

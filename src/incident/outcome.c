@@ -145,50 +145,37 @@ void outcome_rename(struct incidents *t, struct incident *i)
     name_nodes(t, i, g, &c);
 }
 
-/* The result of the last start can arrive long after its end: while Corosync waits for a lost node, or with a new leader. */
-static void date_return_by_start(struct incident *i, int64_t started_ms)
-{
-    if (incident_is_open(i))
-        incident_add_downtime(i, MIN(started_ms - i->duration_ms, 0));
-    else
-        steps_end_earlier(i, started_ms, true);
-}
-
-/* A group that is back without a start since a time that no leader has seen has come back within that, however long Pacemaker has
+/* The result of the last start can arrive long after its end: while Corosync waits for a lost node, or with a new leader. And a
+ * group that is back without a start since a time that no leader has seen has come back within that, however long Pacemaker has
  * taken to show it. */
 static void date_return(const struct incidents *t, struct incident *i)
 {
     const struct incident_step *start = steps_last_start(i);
     const int64_t started_ms = start ? start->offset_ms + start->duration_ms : -1;
     if (i->was_unseen && started_ms < i->unseen_at_ms)
-        i->downtime_ms = MAX(i->downtime_ms - MAX(i->duration_ms - i->unseen_at_ms, 0), 0);
-    else if ((i->was_unseen && t->transaction == t->resumed_in) ||
-             (i->started_in == t->transaction && started_ms < i->duration_ms - REPORT_MS))
-        date_return_by_start(i, MAX(started_ms, 0));
-}
-
-/* Returns whether Pacemaker only did not know the state for a while, as when a node's controller has crashed. */
-static bool was_only_unknown(const struct incidents *t, const struct incident *i)
-{
-    for (size_t k = 0; k < i->step_count; k++)
-        if (i->steps[k].kind != STEP_NOTICE && i->steps[k].kind != STEP_WAIT &&
-            i->steps[k].kind != STEP_GAP)
-            return false;
-    return i->outcome == OUTCOME_RECOVERED && !i->has_gap && tracker_is_mirror(t);
-}
-
-/* A resource that was stopped or demoted on a lost node, and not fenced with it, may have served until then. */
-static void discount_time_before_stop(struct incident *i)
-{
-    const char *node = i->promoted_from ? i->promoted_from : i->from;
-    if (i->cause != CAUSE_NODE_LOST || i->setback.is_pending || steps_last_end(i, STEP_FENCE) >= 0)
+        spans_add(&i->spans, SPAN_UNSEEN, i->unseen_at_ms, i->duration_ms);
+    else if (!(i->was_unseen && t->transaction == t->resumed_in) &&
+             !(i->started_in == t->transaction && started_ms < i->duration_ms - REPORT_MS))
         return;
-    for (const struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++) {
-        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE) && is_same_text(s->node, node)) {
-            i->downtime_ms = MIN(i->downtime_ms, MAX(i->duration_ms - s->offset_ms, 0));
-            return;
-        }
+    else if (incident_is_open(i))
+        spans_add(&i->spans, SPAN_UNSEEN, started_ms, i->duration_ms);
+    else
+        steps_end_earlier(i, MAX(started_ms, 0));
+}
+
+/* Returns whether an instance of a clone without roles may still run on a node whose Pacemaker has ended without stopping it. */
+static bool has_abandoned_instance(const struct incidents *t, const struct group *g)
+{
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const struct resource_past *past = map_get(t->resources, r->o.id);
+        const struct node *n = past && past->is_abandoned && past->node && !r->is_promotable
+                                   ? model_node(t->model, past->node)
+                                   : NULL;
+        if (n && (n->o.state != NODE_DOWN || is_without_pacemaker(n)))
+            return true;
     }
+    return false;
 }
 
 static void update_group_outcome(struct incidents *t, struct incident *i, const struct group *g)
@@ -197,15 +184,10 @@ static void update_group_outcome(struct incidents *t, struct incident *i, const 
     const bool was_down = i->is_down;
     i->outcome = outcome_of_group(t, i, g, &c);
     i->is_down = is_group_down(t, i, g, &c) && incident_is_open(i);
-    if (was_down && !i->is_down && (incident_is_open(i) || incident_has_recovered(i))) {
+    if (was_down && !i->is_down && (incident_is_open(i) || incident_has_recovered(i)))
         date_return(t, i);
-        discount_time_before_stop(i);
-    }
+    i->may_serve = i->is_down && c.has_instances && has_abandoned_instance(t, g);
     i->was_unseen = i->was_unseen && i->is_down;
-    if (was_only_unknown(t, i) && !i->setback.is_pending) {
-        i->downtime_ms = 0;
-        i->began_down = false;
-    }
     if (c.promoted)
         tracker_set_string(t, &i->primary, c.promoted->o.name);
     name_nodes(t, i, g, &c);

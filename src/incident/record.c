@@ -18,6 +18,7 @@ static const char *const outcome_names[] = {"ongoing",   "moved",      "restarte
                                             "deleted",   "superseded", NULL};
 static const char *const step_names[] = {"wait",  "request", "notice", "fence", "fail", "stop",
                                          "start", "promote", "demote", "gap",   NULL};
+static const char *const span_names[] = {"down", "doubt", "unseen", NULL};
 
 enum record_type {
     TYPE_STRING,
@@ -73,6 +74,9 @@ static const struct record_field note_fields[] = {
     {FIELD("updated_ns", TIME, updated_ns)},
     {FIELD("down", FLAG, is_down)},
     {FIELD("began_down", FLAG, began_down)},
+    {FIELD("may_serve", FLAG, may_serve)},
+    {FIELD("settled_least_ms", NUMBER, spans.least_ms)},
+    {FIELD("settled_most_ms", NUMBER, spans.most_ms)},
     {FIELD("needs_cause", FLAG, needs_cause)},
     {FIELD("announced", FLAG, is_announced)},
     {FIELD("repeated", FLAG, is_repeated)},
@@ -91,8 +95,6 @@ static const struct record_field setback_fields[] = {
     {FIELD("setback_was_down", FLAG, setback.was_down)},
     {FIELD("setback_takes_down", FLAG, setback.takes_down)},
     {FIELD("setback_offset_ms", NUMBER, setback.offset_ms)},
-    {FIELD("setback_downtime_ms", NUMBER, setback.downtime_ms)},
-    {FIELD("setback_max_downtime_ms", NUMBER, setback.max_downtime_ms)},
     {FIELD("setback_resource_id", STRING, setback.resource_id)},
     {FIELD("setback_node_id", STRING, setback.node_id)},
     {FIELD("setback_gap_ms", NUMBER, setback.gap_ms)},
@@ -113,6 +115,16 @@ static const struct record_field step_fields[] = {
     {FIELD("resource", STRING, resource)},
     {FIELD("node", STRING, node)},
     {FIELD("estimated", FLAG, is_estimated)},
+    {0},
+};
+#undef FIELD
+
+#define FIELD(key, kind, member)                                                                   \
+    .name = (key), .type = TYPE_##kind, .offset = offsetof(struct span, member)
+static const struct record_field span_fields[] = {
+    {FIELD("kind", NAME, kind), .names = span_names},
+    {FIELD("from", NUMBER, from_ms)},
+    {FIELD("until", NUMBER, until_ms)},
     {0},
 };
 #undef FIELD
@@ -184,16 +196,12 @@ int64_t incident_offset(const struct incident *i, const struct incident_clock *c
     return MIN(MAX(offset, i->duration_ms), LONGEST_MS);
 }
 
-void incident_add_downtime(struct incident *i, int64_t ms)
-{
-    i->downtime_ms = MAX(i->downtime_ms + ms, 0);
-    i->max_downtime_ms = MAX(i->max_downtime_ms + ms, i->downtime_ms);
-}
-
 void incident_advance(struct incident *i, int64_t offset_ms)
 {
-    if (i->is_down)
-        incident_add_downtime(i, offset_ms - i->duration_ms);
+    const int64_t down_ms = i->is_down ? MAX(offset_ms - i->duration_ms, 0) : 0;
+    spans_add(&i->spans, i->may_serve ? SPAN_DOUBT : SPAN_DOWN, offset_ms - down_ms, offset_ms);
+    i->downtime_ms += i->may_serve ? 0 : down_ms;
+    i->max_downtime_ms += down_ms;
     i->duration_ms = offset_ms;
 }
 
@@ -265,6 +273,14 @@ int incident_encode_note(const struct incident *i, struct buffer *out)
     put_record_fields(out, note_fields, i);
     if (i->setback.is_pending)
         put_record_fields(out, setback_fields, i);
+    json_key(out, "spans");
+    json_begin(out, '[');
+    for (const struct span *s = i->spans.all; s < i->spans.all + i->spans.count; s++) {
+        json_begin(out, '{');
+        put_record_fields(out, span_fields, s);
+        json_end(out, '}');
+    }
+    json_end(out, ']');
     return finish_record(i, out);
 }
 
@@ -295,6 +311,21 @@ static int read_record_fields(const struct record_field *fields, const json_t *j
     return r;
 }
 
+/* A note of 1.0.0 has only a sum, and only one bound. */
+static int read_spans(const json_t *spans, struct incident *i)
+{
+    i->max_downtime_ms = MAX(i->max_downtime_ms, i->downtime_ms);
+    if (!spans)
+        i->spans = (struct spans){.least_ms = i->downtime_ms, .most_ms = i->max_downtime_ms};
+    int r = json_array_size(spans) < MAX_SPANS ? 0 : -EBADMSG;
+    for (size_t k = 0; k < json_array_size(spans) && r == 0; k++) {
+        struct span s = {0};
+        r = read_record_fields(span_fields, json_array_get(spans, k), &s);
+        spans_add(&i->spans, s.kind, s.from_ms, s.until_ms);
+    }
+    return r;
+}
+
 int incident_decode_note(const char *text, struct incident **ret)
 {
     _cleanup_(incident_freep) struct incident *i = calloc(1, sizeof(*i));
@@ -306,9 +337,10 @@ int incident_decode_note(const char *text, struct incident **ret)
         r = read_record_fields(note_fields, json, i);
     if (r == 0)
         r = read_record_fields(setback_fields, json, i);
+    if (r == 0)
+        r = read_spans(json_object_get(json, "spans"), i);
     if (r < 0)
         return r;
-    i->max_downtime_ms = MAX(i->max_downtime_ms, i->downtime_ms); /* 1.0.0 has only one bound */
     i->earliest_ms = INT64_MIN;
     const json_t *steps = json_object_get(json, "steps");
     if (!i->name || !i->object_id || !i->clock || json_array_size(steps) > INCIDENT_MAX_STEPS)

@@ -3,6 +3,7 @@
 #define INCIDENT_RECORD_H
 
 #include "incident/incident.h"
+#include "incident/spans.h"
 
 /* The record of one incident or outage, and its JSON. clusport-history(1) describes the fields. */
 
@@ -33,7 +34,7 @@ struct incident_step {
 /* A turn for the worse whose cause is awaited: see setback.c. The times are those of the incident at that moment. */
 struct setback {
     bool is_pending, was_down, takes_down;
-    int64_t offset_ms, downtime_ms, max_downtime_ms;
+    int64_t offset_ms;
     char *resource_id, *node_id; /* the resource that has failed, or the node that went down */
     char *from;                  /* name of the node that served, unless the group was down */
     int64_t gap_ms;              /* see struct incident */
@@ -61,7 +62,9 @@ struct incident {
     char *clock;        /* name of the clock of `began_ms` */
     int64_t began_ms;   /* the beginning by that clock */
     int64_t updated_ns; /* wall clock time of the last update */
+    struct spans spans; /* the bounds follow from these: see bounds.c */
     bool is_down, began_down;
+    bool may_serve; /* although it is down, an instance that Pacemaker has lost track of may run */
     bool needs_cause, is_announced, is_repeated;
     char *key;            /* see struct cause_fact */
     char *resource_id;    /* the resource whose failure is the cause */
@@ -109,8 +112,6 @@ static inline int64_t incident_end_ns(const struct incident *i)
 /* Returns the offset of the present time. Only if the incident began on another clock, the wall clock decides. */
 int64_t incident_offset(const struct incident *i, const struct incident_clock *clock,
                         int64_t now_ns);
-/* Changes both bounds. `ms` may be negative. */
-void incident_add_downtime(struct incident *i, int64_t ms);
 /* Lets the durations count up to an offset. */
 void incident_advance(struct incident *i, int64_t offset_ms);
 

@@ -16,10 +16,7 @@ void setback_clear(struct incident *i)
 
 static void place_mark(const struct incidents *t, struct incident *i, int64_t offset_ms)
 {
-    const int64_t down_ms = i->is_down ? offset_ms - i->duration_ms : 0;
     i->setback.offset_ms = offset_ms;
-    i->setback.downtime_ms = i->downtime_ms + down_ms;
-    i->setback.max_downtime_ms = i->max_downtime_ms + down_ms;
     i->setback.was_down = i->is_down;
     i->setback.transaction = t->transaction;
 }
@@ -138,8 +135,7 @@ static void keep_earlier_part(struct incidents *t, struct incident *i, const str
 {
     steps_keep_side(i, s->offset_ms, false);
     i->duration_ms = s->outcome == OUTCOME_ONGOING ? s->offset_ms : s->ended_ms;
-    i->downtime_ms = s->downtime_ms;
-    i->max_downtime_ms = s->max_downtime_ms;
+    spans_cut_after(&i->spans, i->duration_ms);
     i->outcome = s->outcome == OUTCOME_ONGOING ? OUTCOME_SUPERSEDED : s->outcome;
     i->needs_cause = i->is_down = false;
     i->is_replaced = true;
@@ -161,8 +157,8 @@ static void keep_later_part(struct incidents *t, struct incident *i)
     i->began_ms += s->offset_ms;
     i->began_ns += s->offset_ms * NS_PER_MS;
     i->duration_ms = MAX(i->duration_ms - s->offset_ms, 0);
-    i->downtime_ms = MAX(i->downtime_ms - s->downtime_ms, 0);
-    i->max_downtime_ms = MAX(i->max_downtime_ms - s->max_downtime_ms, i->downtime_ms);
+    spans_shift(&i->spans, -s->offset_ms);
+    spans_forget_before(&i->spans, 0);
     i->began_down = s->was_down || s->takes_down;
     i->is_announced = i->is_repeated = i->has_ended = false;
     i->gap_ms = s->gap_ms;
@@ -176,6 +172,7 @@ static void keep_later_part(struct incidents *t, struct incident *i)
 
 struct incident *setback_split(struct incidents *t, struct incident *i)
 {
+    incident_advance(i, MAX(i->duration_ms, i->setback.offset_ms));
     struct incident *earlier = copy_incident(i);
     if (!earlier || list_append(&t->changed, earlier) < 0) {
         incident_free(earlier);
@@ -183,8 +180,6 @@ struct incident *setback_split(struct incidents *t, struct incident *i)
         return NULL;
     }
     earlier->note = TAKE_PTR(i->note);
-    if (!incident_is_open(i))
-        incident_advance(i, MAX(i->duration_ms, i->setback.offset_ms));
     keep_earlier_part(t, earlier, &i->setback);
     keep_later_part(t, i);
     setback_clear(i);

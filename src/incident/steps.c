@@ -86,6 +86,7 @@ void steps_add_first_gap(struct incidents *t, struct incident *i)
 void steps_add_gap(struct incidents *t, struct incident *i, int64_t from_ms, int64_t until_ms)
 {
     i->has_gap = true;
+    spans_add(&i->spans, SPAN_DOUBT, from_ms, until_ms);
     steps_add(t, i,
               (struct incident_step){.kind = STEP_GAP,
                                      .offset_ms = MIN(from_ms, until_ms),
@@ -126,25 +127,22 @@ void steps_begin_earlier(struct incident *i, int64_t began_ms)
     i->began_ms -= by_ms;
     i->began_ns -= by_ms * NS_PER_MS;
     i->duration_ms += by_ms;
+    spans_shift(&i->spans, by_ms);
     if (i->began_down)
-        incident_add_downtime(i, by_ms);
+        spans_add(&i->spans, SPAN_DOWN, 0, by_ms);
     i->unseen_at_ms += i->unseen_at_ms > 0 ? by_ms : 0;
     if (i->setback.is_pending) {
         i->setback.offset_ms += by_ms;
         i->setback.ended_ms += by_ms;
-        i->setback.downtime_ms += i->began_down ? by_ms : 0;
-        i->setback.max_downtime_ms += i->began_down ? by_ms : 0;
     }
     for (size_t k = 0; k < i->step_count; k++)
         i->steps[k].offset_ms += by_ms;
 }
 
-void steps_end_earlier(struct incident *i, int64_t offset_ms, bool was_down)
+void steps_end_earlier(struct incident *i, int64_t offset_ms)
 {
-    const int64_t by_ms = MAX(i->duration_ms - offset_ms, 0);
-    i->duration_ms -= by_ms;
-    if (was_down)
-        incident_add_downtime(i, -by_ms);
+    i->duration_ms = MIN(i->duration_ms, offset_ms);
+    spans_cut_after(&i->spans, i->duration_ms);
     for (struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++) {
         s->offset_ms = MIN(s->offset_ms, i->duration_ms);
         s->duration_ms = MIN(s->duration_ms, i->duration_ms - s->offset_ms);

@@ -79,6 +79,7 @@ static void commit_incident(struct incidents *t, struct incident *i)
 {
     const bool was_open = incident_is_open(i);
     outcome_update(t, i);
+    bounds_update(t, i);
     const bool has_cause = i->id > 0 && (!i->needs_cause || i->setback.is_pending);
     const bool begins = !i->is_announced && has_cause && !i->has_ended;
     if (begins) {
@@ -184,11 +185,10 @@ void incidents_end_request(struct incidents *t, uint64_t number)
 static void end_unseen(struct incidents *t, struct incident *i, int64_t offset_ms)
 {
     const struct object *o = tracker_object(t, i);
-    const bool was_down = i->is_down;
     const int64_t ago_ms = o ? (model_time(t->model) - o->state_ns) / NS_PER_MS : 0;
     outcome_update(t, i);
     if (!incident_is_open(i))
-        steps_end_earlier(i, MAX(i->duration_ms - ago_ms, offset_ms), was_down);
+        steps_end_earlier(i, MAX(i->duration_ms - ago_ms, offset_ms));
 }
 
 static void resume_incident(struct incidents *t, struct incident *i)
@@ -208,8 +208,10 @@ static void resume_incident(struct incidents *t, struct incident *i)
     i->was_unseen = true;
     if (t->gap_ms == 0)
         return;
-    if (!i->is_down && incident_is_open(i))
-        i->max_downtime_ms += offset_ms - from_ms;
+    /* Only Pacemaker starts a group while nobody records it. */
+    if (i->is_down && !i->is_outage && tracker_is_mirror(t))
+        spans_add(&i->spans, SPAN_UNSEEN, from_ms,
+                  MIN(from_ms + departures_limit_gap(t), offset_ms));
     steps_add_gap(t, i, from_ms, i->duration_ms);
 }
 
@@ -229,8 +231,21 @@ void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t se
     departures_resume(t);
     t->resumed_in = t->transaction;
     t->gap_ms = gap_began_ns > 0 ? MAX(limit_time(gap_ns / NS_PER_MS), 1) : 0;
+    t->has_seen_gap = seen_ms >= (model_time(t->model) - gap_began_ns) / NS_PER_MS;
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
         resume_incident(t, e->value);
+}
+
+void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
+{
+    if (!t->resumed_in)
+        return;
+    t->paused_ms = t->clock.now_ms - limit_time((model_time(t->model) - began_ns) / NS_PER_MS);
+    t->unpaused_ms = t->paused_ms + limit_time((ended_ns - began_ns) / NS_PER_MS);
+    ledger_add_pause(t, node, began_ns, ended_ns);
+    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
+        if (incident_is_open(e->value))
+            tracker_touch(t, e->value);
 }
 
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)

@@ -31,6 +31,7 @@ void causes_apply_state(struct incidents *t, const json_t *report)
                                     .node_id = reported_text(o, "node"),
                                     .ago_ms = reported_number(o, "ago_ms"),
                                     .duration_ms = reported_number(o, "duration_ms"),
+                                    .is_unanswered = json_is_true(json_object_get(o, "unanswered")),
                                     .is_repeated = json_is_true(json_object_get(o, "repeated"))});
     incidents_review(t);
 }

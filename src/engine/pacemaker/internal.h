@@ -39,8 +39,9 @@ struct pacemaker {
     struct local_watch *local;
     struct recorder recorder; /* is open while the node leads */
     struct adapter_waits waits;
-    bool is_suspended;  /* the tracker knows that the engine does not see the cluster */
-    bool adapter_leads; /* the current adapter process knows that the node leads */
+    bool is_suspended;              /* the tracker knows that the engine does not see the cluster */
+    int64_t paused_ns, unpaused_ns; /* the last pause of the service, by the wall clock */
+    bool adapter_leads;             /* the current adapter process knows that the node leads */
 };
 
 static inline struct pacemaker *pacemaker_of(struct engine *e)
@@ -94,6 +95,7 @@ void record_while_leading(struct pacemaker *p,
                           void (*record)(struct pacemaker *p, const json_t *line),
                           const json_t *line);
 void record_forecast(struct pacemaker *p, const json_t *line);
+void record_pause(void *engine, int64_t ms);
 void record_lost_view(
     struct pacemaker *p); /* the node leads, but has lost its adapter or Pacemaker */
 void record_cause(struct pacemaker *p, const json_t *line);

@@ -245,8 +245,11 @@ static void on_end_of_adapter(void *context)
 
 static int pacemaker_start(struct engine *e, const struct engine_options *options)
 {
-    const struct adapter_events events = {
-        .line = on_adapter_line, .ended = on_end_of_adapter, .lags = on_adapter_lag, .context = e};
+    const struct adapter_events events = {.line = on_adapter_line,
+                                          .ended = on_end_of_adapter,
+                                          .lags = on_adapter_lag,
+                                          .paused = record_pause,
+                                          .context = e};
     const struct cluster *cluster = model_cluster(options->model);
     struct pacemaker *p = pacemaker_of(e);
     const char *program = options->adapter ? options->adapter : DEFAULT_ADAPTER;

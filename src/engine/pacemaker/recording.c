@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/log.h"
 #include "engine/pacemaker/causes.h"
@@ -9,6 +10,8 @@
 #include "model/forecast.h"
 
 /* Runs the engine's transactions, and records forecasts and incidents in them. */
+
+#define RECENT_PAUSE_NS (30 * NS_PER_S)
 
 int send_adapter_command(struct pacemaker *p, json_t *command)
 {
@@ -130,6 +133,22 @@ void record_lost_view(struct pacemaker *p)
     pacemaker_end(p, &out);
 }
 
+/* While the only node that could lead is paused, nobody records anything. It may lead only afterwards. */
+static void record_recent_pause(struct pacemaker *p, _unused_ const json_t *line)
+{
+    if (clock_now_ns(CLOCK_REALTIME) - p->unpaused_ns < RECENT_PAUSE_NS)
+        incidents_note_pause(p->recorder.tracker, p->options->node_name, p->paused_ns,
+                             p->unpaused_ns);
+}
+
+void record_pause(void *engine, int64_t ms)
+{
+    struct pacemaker *p = engine;
+    p->unpaused_ns = clock_now_ns(CLOCK_REALTIME);
+    p->paused_ns = p->unpaused_ns - ms * NS_PER_MS;
+    record_while_leading(p, record_recent_pause, NULL);
+}
+
 void record_cause(struct pacemaker *p, const json_t *line)
 {
     causes_apply_cause(p->recorder.tracker, line);
@@ -154,9 +173,11 @@ void begin_to_record(struct pacemaker *p, const json_t *report)
 {
     struct model *m = p->options->model;
     json_t *memory = NULL;
-    if (p->recorder.tracker && (!p->adapter_leads || p->is_suspended))
+    if (p->recorder.tracker && (!p->adapter_leads || p->is_suspended)) {
         incidents_resume(p->recorder.tracker, p->options->recorded_until_ns,
                          json_integer_value(json_object_get(report, "seen_ms")));
+        record_recent_pause(p, NULL);
+    }
     p->is_suspended = false;
     if (p->adapter_leads)
         return;

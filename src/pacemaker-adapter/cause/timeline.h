@@ -27,6 +27,7 @@ struct timeline_operation {
     const char *result;
     uint32_t id; /* the same on all nodes */
     bool is_pending, has_failed;
+    bool is_unanswered; /* the DC has made up the failure, because no result has come */
 };
 
 struct timeline_entry {

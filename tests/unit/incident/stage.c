@@ -182,11 +182,13 @@ static void add_operations(char *words)
         const char *duration = strchr(word, '+'), *ago = strchr(word, '-');
         const char *kind = strsep(&word, ":"), *resource = strsep(&word, "@");
         assert_non_null(word);
+        const bool is_unanswered = strcmp(kind, "unanswered") == 0;
         json_array_append_new(json_object_get(the.state, "operations"),
-                              json_pack("{s:I, s:s, s:s, s:s%, s:i, s:i, s:b}", "id",
-                                        ++the.operation_count, "kind", kind, "resource", resource,
-                                        "node", word, strcspn(word, "+-"), "duration_ms",
-                                        duration ? atoi(duration) : 0, "ago_ms",
+                              json_pack("{s:I, s:s, s:b, s:s, s:s%, s:i, s:i, s:b}", "id",
+                                        ++the.operation_count, "kind",
+                                        is_unanswered ? "fail" : kind, "unanswered", is_unanswered,
+                                        "resource", resource, "node", word, strcspn(word, "+-"),
+                                        "duration_ms", duration ? atoi(duration) : 0, "ago_ms",
                                         ago ? -atoi(ago) : 0, "repeated", ago != NULL));
     }
 }
@@ -309,6 +311,8 @@ static void play_step(const char *word, char *rest)
         play_request(word[0] == 'p', rest);
     } else if (strcmp(word, "wait") == 0) {
         clock_run_ms(strtoull(rest, NULL, 10));
+    } else if (strcmp(word, "was-paused") == 0) {
+        the.adapter.paused(the.adapter.context, atoi(rest));
     } else if (strcmp(word, "step-clock") == 0) {
         clock_freeze_system(now_ns + atoi(rest) * NS_PER_S, clock_now_ns(CLOCK_BOOTTIME));
     } else if (strcmp(word, "new-leader") == 0) {
