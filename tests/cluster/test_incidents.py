@@ -39,6 +39,7 @@ SCENARIOS = {
     "node_returns_with_newer_configuration": ("node-lost", "qdevice db=node1: disable web for 7; +3 cut all for 12"),
     "primary_is_killed": ("resource-failed", "two: crash db primary"),
     "controller_is_killed": (None, "three: kill pacemaker-controld web"),
+    "only_node_with_pacemaker_is_paused": (None, "qdevice: kill pacemaker-based web for 1; +0.5 pause primary for 8"),
     "node_reboots": ("standby", "qdevice: shutdown web for 5"),
     "power_fails_in_shutdown": ("node-lost", "qdevice db=node1: shutdown primary for 13; +0.5 power primary for 6"),
     "node_leaves_and_returns": ("rebalance", "two: leave web for 5"),

@@ -155,6 +155,12 @@ class Site:
         return [{"time": datetime.datetime.fromisoformat(when).timestamp(), "by": asker, "node": node, "is_done": result == "0"}
                 for when, asker, node, result in re.findall(r"^(\S+) (node\d): off (node\d): (.*)", read(f"{FOLDER}/log"), re.M)]
 
+    def lost_results(self):
+        """Returns the operations that the DC has counted as failed because their node did not answer. The agent cannot know that."""
+        pattern = r'<lrm_rsc_op id="([a-z]+)_last_0".*did not return result in time.*last-rc-change="(\d+)"'
+        found = {each for node in self.nodes for each in re.findall(pattern, read(f"{FOLDER}/{node}/log/pacemaker/pacemaker.log"))}
+        return [{"resource": name, "time": int(when)} for name, when in sorted(found) if name != "fencing"]
+
     # ---- waiting ----
 
     def is_whole(self):

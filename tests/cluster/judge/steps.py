@@ -213,6 +213,6 @@ def play(site):
     clients = site.client_log()
     return {"plan": site.plan.text, "site": site.plan.site, "nodes": site.nodes, "groups": GROUPS, "load": os.getloadavg()[0],
             "monitor_timeout": MONITOR_TIMEOUT, "timeout": TIMEOUT, "began": began, "ended": time.time(), "error": error,
-            "steps": run.log, "operations": site.operations(), "fencings": site.fencings(),
+            "steps": run.log, "operations": site.operations(), "fencings": site.fencings(), "lost_results": site.lost_results(),
             "answers": [line for line in clients if "answers" in line], "stalls": [line["stall"] for line in clients if "stall" in line],
             "histories": histories, "messages": site.messages()}

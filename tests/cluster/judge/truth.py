@@ -156,6 +156,13 @@ class Truth:
         return unite([(step["began"], step["undone"] + NOTICE) for step in self.named("cut", "pause")] +
                      [span for one in away for other in away if one < other for span in within(away[one], away[other])])
 
+    def outages_without_substitute(self, group, time):
+        """Leaves out an outage of a clone that a start has ended before a node's loss at that time could be noticed."""
+        outages = without(self.outages(group), self.offline_on_request(group))
+        is_plain_clone = group.endswith("-clone") and not self.groups[group]["is_promotable"]
+        starts = [each["span"][1] for each in self.has_done("start", group, None, (time, time + 1)) if is_plain_clone]
+        return [outage for outage in outages if not any(abs(outage[1] - ended) < 0.5 for ended in starts)]
+
     def failures(self):
         found = [Failure(widen(each["span"], 0, NOTICE if self.kills(False) or self.named("power", "cut", "pause") else 2), each["group"],
                          f"the {each['action']} of {each['resource']} on {each['node']} failed")
@@ -165,7 +172,7 @@ class Truth:
         losses += [((each["time"] - 0.5, each["time"] + 2), each["node"]) for each in self.fencings if each["is_done"]]
         for span, node in losses:
             found += [Failure(span, group, f"{node} was lost while it served {group}",
-                              touches(widen(span, 0, -1), without(self.outages(group), self.offline_on_request(group))))
+                              touches(widen(span, 0, -1), self.outages_without_substitute(group, span[0])))
                       for group in self.groups if touches((span[0] - 0.2, span[0]), self.answered(group, node)) and
                       not self.has_done("stop", group, node, widen(span, 0.2, -2))]
         return found
@@ -196,6 +203,8 @@ class Truth:
                 add(step["undoing"], undone, {"rebalance"}, None)
         for each in self.failed:
             add(*each["span"], {"resource-failed"}, False, {each["group"]})
+        for each in self.record.get("lost_results", []):
+            add(each["time"], each["time"], {"resource-failed"}, False, {self.group_of(each["resource"])})
         for each in self.fencings:
             is_off = any(each["node"] in step["nodes"] and step["began"] < each["time"] < step["undoing"] for step in self.named("power"))
             add(each["time"] - NOTICE, each["time"], {"node-lost"} if is_off else {"node-lost", "fenced"}, False, nodes=[each["node"]])
@@ -216,6 +225,9 @@ class Truth:
         # The failback to a node that was fenced is no planned work, whichever step has switched it on.
         trouble += [(step["undoing"] or step["began"], step["undone"] + AFTERMATH) for step in self.named("repair", *CLEAN_STOPS)
                     if any(each["is_done"] and each["node"] in step["nodes"] and each["time"] < step["undone"] for each in self.fencings)]
+        # Neither is the failback after a cleanup.
+        trouble += [(step["began"], step["undone"] + AFTERMATH) for step in self.named("repair")
+                    if any((each["group"], each["action"]) == (group, "start") for each in self.failed)]
         work = [each.span for each in self.events() if each.is_planned and group in each.groups]
         return [outage for outage in self.outages(group) if touches(outage, work) and not touches(outage, trouble) and
                 any(self.has_done(action, group, None, widen((outage[0], outage[0]), 0.3)) for action in ("stop", "demote"))]

@@ -34,9 +34,14 @@ class Case:
     def of(self, group):
         return [each for each in self.incidents if each["group"] == group]
 
+    @staticmethod
+    def own_time(incident):
+        """Returns the time of an incident, with what its upper bound adds."""
+        return widen(incident["span"], incident["most"] - incident["least"], 0)
+
     def reach(self, incident):
-        """Returns the time that an incident can speak of: its own, what its upper bound adds, and the gaps beside it."""
-        span = widen(incident["span"], incident["most"] - incident["least"], 0)
+        """Returns the time that an incident can speak of: its own, and the gaps beside it."""
+        span = self.own_time(incident)
         span = widen(span, self.truth.slack(span))
         return unite([span, *(gap for gap in self.gaps if touches(gap, [span]))])[0]
 
@@ -95,7 +100,7 @@ def planned_means_planned(case):
         span = widen(failure.span, truth.slack(failure.span))
         if touches(span, case.gaps):
             continue
-        if failure.needs_incident and not touches(span, [each["span"] for each in case.of(failure.group) if not each["planned"]]):
+        if failure.needs_incident and not touches(span, [case.own_time(each) for each in case.of(failure.group) if not each["planned"]]):
             yield f"{failure.text} ({case.show(failure.span)}), but {failure.group} has no unplanned incident then"
         for each in case.of(failure.group):
             if each["planned"] and each["span"][0] < span[0] and span[1] < each["span"][1]:
