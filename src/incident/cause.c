@@ -302,6 +302,12 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
         .cause = CAUSE_RESOURCE_FAILED, .resource_id = failed, .unnoticed_ms = f->unnoticed_ms};
     if (failed && f->cause != CAUSE_RESOURCE_FAILED)
         f = &failure;
+    if (i->setback.node_id && i->setback.takes_down && !is_trouble(i, f)) {
+        free(TAKE_PTR(i->setback.node_id));
+        i->needs_cause = true;
+        i->question = 0;
+        return;
+    }
     if (i->setback.is_pending && is_new_incident(i, f) && !has_outrun_loss(t, i, f)) {
         supersede(t, i, f);
         return;

@@ -60,8 +60,12 @@ void setback_note_node(struct incidents *t, struct incident *i, const struct obj
 {
     if (!may_be_planned(i) || i->setback.resource_id || i->setback.node_id)
         return;
-    setback_mark(t, i);
+    /* The node may have been shut down, and then an outage that has begun before still needs its mark. */
+    if (!i->setback.takes_down)
+        setback_mark(t, i);
+    i->question = i->id > 0 ? 0 : i->question;
     tracker_set_string(t, &i->setback.node_id, node->id);
+    tracker_touch(t, i);
 }
 
 void setback_note_sign(struct incident *i, int64_t at_ms)
