@@ -54,11 +54,20 @@ void bounds_take_setback(struct incidents *t, struct incident *i, const struct c
               down_at_ms);
 }
 
+void bounds_take_lost_node(struct incident *i)
+{
+    const struct incident_step *last = i->step_count > 0 ? &i->steps[i->step_count - 1] : NULL;
+    if (last && last->kind == STEP_START &&
+        last->offset_ms + last->duration_ms < i->duration_ms - REPORT_MS)
+        spans_add(&i->spans, SPAN_UNSEEN, last->offset_ms + last->duration_ms, i->duration_ms);
+}
+
 /* ---- what the steps prove ---- */
 
 /* One time in which the states have shown a group as down. */
 struct downtime {
     const struct incident *incident;
+    bool is_of_clone;
     int64_t from_ms, until_ms;
 };
 
@@ -92,38 +101,63 @@ static const struct incident_step *find_evidence(const struct downtime *d,
     return NULL;
 }
 
-/* Returns whether the group may have served on where it was. */
-static bool is_back_in_place(const struct downtime *d)
+/* A resource may have served until it was stopped or demoted, if that is the first thing that was seen of it. */
+static int64_t find_proven_beginning(const struct downtime *d)
 {
-    const struct incident *i = d->incident;
-    return d->until_ms < i->duration_ms || (incident_is_open(i) && !i->is_down) ||
-           i->outcome == OUTCOME_RECOVERED || i->outcome == OUTCOME_RESTARTED;
+    const struct incident_step *all = d->incident->steps;
+    int64_t from_ms = d->from_ms;
+    for (const struct incident_step *s = all; (s = find_evidence(d, s, NULL)); s++)
+        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE) &&
+            s->offset_ms > d->from_ms + REPORT_MS && find_evidence(d, all, s->node) == s)
+            from_ms = s->offset_ms;
+    return from_ms;
 }
 
-/* Pacemaker also shows as down what it has only lost track of. So a resource may have served until it was stopped or demoted, if
- * that is the first thing that was seen of it; a primary has served from its promotion on; and a group that is back without any
- * operation may never have been away. */
+/* Returns whether the step shows that nothing served. A clone that is back without a start has had another instance. */
+static bool is_proof_of_outage(const struct downtime *d, const struct incident_step *s)
+{
+    const struct incident *i = d->incident;
+    if (is_way_up(s))
+        return true;
+    if (i->promoted_from)
+        return s->kind == STEP_DEMOTE || is_same_text(s->node, i->promoted_from);
+    return !d->is_of_clone || s->kind == STEP_FAIL;
+}
+
+/* A group that is back has served since its last start, or one after it whose result was lost. Without any proof it may never have
+ * been away. */
+static int64_t find_proven_end(const struct downtime *d)
+{
+    const struct incident *i = d->incident;
+    const struct incident_step *last = NULL;
+    if (d->until_ms == i->duration_ms &&
+        (incident_is_open(i) ? i->is_down : !incident_has_recovered(i)))
+        return d->until_ms;
+    for (const struct incident_step *s = i->steps; (s = find_evidence(d, s, NULL)); s++)
+        if (is_proof_of_outage(d, s) && (!last || end_of_step(s) >= end_of_step(last)))
+            last = s;
+    if (!last)
+        return i->outcome == OUTCOME_MOVED || i->outcome == OUTCOME_PROMOTED ? d->until_ms
+                                                                             : d->from_ms;
+    return is_way_up(last) && end_of_step(last) < d->until_ms - REPORT_MS ? end_of_step(last)
+                                                                          : d->until_ms;
+}
+
+/* Pacemaker also shows as down what it has only lost track of, and it can miss the time for which a primary was promoted. */
 static int64_t measure_proven(const struct downtime *d)
 {
     const struct incident *i = d->incident;
-    const struct incident_step *first = find_evidence(d, i->steps, NULL), *s;
-    int64_t from_ms = d->from_ms;
-    if (!first && is_back_in_place(d))
-        return 0;
-    for (s = first; s; s = find_evidence(d, s + 1, NULL))
-        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE) &&
-            s->offset_ms > d->from_ms + REPORT_MS && find_evidence(d, first, s->node) == s)
-            from_ms = s->offset_ms;
-    int64_t sum_ms = 0;
-    for (s = first; s && i->promoted_from; s = find_evidence(d, s + 1, NULL)) {
+    const int64_t until_ms = find_proven_end(d);
+    int64_t from_ms = find_proven_beginning(d), sum_ms = 0;
+    for (const struct incident_step *s = i->steps; (s = find_evidence(d, s, NULL)); s++) {
         const struct incident_step *next = find_evidence(d, s + 1, s->node);
-        const int64_t served_until_ms = next ? next->offset_ms : d->until_ms;
+        const int64_t served_until_ms = next ? next->offset_ms : until_ms;
         if (s->kind != STEP_PROMOTE || served_until_ms < end_of_step(s) + REPORT_MS)
             continue;
         sum_ms += spans_least(&i->spans, from_ms, end_of_step(s));
         from_ms = MAX(from_ms, served_until_ms);
     }
-    return sum_ms + spans_least(&i->spans, from_ms, d->until_ms);
+    return sum_ms + spans_least(&i->spans, from_ms, until_ms);
 }
 
 /* ---- the bounds ---- */
@@ -144,10 +178,13 @@ void bounds_update(const struct incidents *t, struct incident *i)
     const struct spans *all = &i->spans;
     /* The embedded engine loses track of nothing. */
     const bool needs_proof = tracker_is_mirror(t) && !i->is_outage && i->steps_left_out == 0;
+    const struct group *g = needs_proof ? model_group(t->model, i->object_id) : NULL;
+    const bool is_of_clone = g && outcome_read_condition(g).has_instances;
     take_pause(t, i);
     i->downtime_ms = all->least_ms;
     for (const struct span *s = all->all; s < all->all + all->count; s++) {
-        const struct downtime d = {i, MAX(s->from_ms, 0), MIN(s->until_ms, i->duration_ms)};
+        const struct downtime d = {i, is_of_clone, MAX(s->from_ms, 0),
+                                   MIN(s->until_ms, i->duration_ms)};
         if (s->kind == SPAN_DOWN)
             i->downtime_ms +=
                 needs_proof ? measure_proven(&d) : spans_least(all, d.from_ms, d.until_ms);

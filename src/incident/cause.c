@@ -290,6 +290,8 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
     take_first_cause(t, i, f);
     steps_hand_over(t, earlier, i);
     steps_end_earlier(earlier, i->began_ms - earlier->began_ms);
+    if (earlier->outcome == OUTCOME_SUPERSEDED && !i->resource_id)
+        bounds_take_lost_node(earlier);
     if (i->supersedes && earlier->is_planned && !i->is_planned)
         supersede_dependents(t, i, f);
 }

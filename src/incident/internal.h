@@ -184,6 +184,8 @@ void bounds_take_beginning(const struct incidents *t, struct incident *i,
                            const struct cause_fact *f);
 /* Adds to the upper bound what the setback's cause says, if the setback is no new incident. */
 void bounds_take_setback(struct incidents *t, struct incident *i, const struct cause_fact *f);
+/* Notes that the loss of a node has superseded the incident. The result of a further start may have been held up since its last. */
+void bounds_take_lost_node(struct incident *i);
 void bounds_update(const struct incidents *t, struct incident *i);
 
 /* setback.c */

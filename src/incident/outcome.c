@@ -154,12 +154,9 @@ static void date_return(const struct incidents *t, struct incident *i)
     const int64_t started_ms = start ? start->offset_ms + start->duration_ms : -1;
     if (i->was_unseen && started_ms < i->unseen_at_ms)
         spans_add(&i->spans, SPAN_UNSEEN, i->unseen_at_ms, i->duration_ms);
-    else if (!(i->was_unseen && t->transaction == t->resumed_in) &&
-             !(i->started_in == t->transaction && started_ms < i->duration_ms - REPORT_MS))
-        return;
-    else if (incident_is_open(i))
-        spans_add(&i->spans, SPAN_UNSEEN, started_ms, i->duration_ms);
-    else
+    else if (!incident_is_open(i) &&
+             ((i->was_unseen && t->transaction == t->resumed_in) ||
+              (i->started_in == t->transaction && started_ms < i->duration_ms - REPORT_MS)))
         steps_end_earlier(i, MAX(started_ms, 0));
 }
 
