@@ -14,6 +14,7 @@
 #include <corosync/quorum.h>
 
 #include "base/log.h"
+#include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/report/report.h"
 
 #define RETRY_MS 250
@@ -256,6 +257,8 @@ static void report_members(const struct corosync_monitor *c, uint32_t count,
         snprintf(id, sizeof(id), "%u", members[i]);
         if (json_object_set_new(ids, id, json_true()) < 0)
             abort();
+        if (!json_object_get(c->external->members, id))
+            c->external->joined_ms = adapter_now_ms();
     }
     json_decref(c->external->members);
     c->external->members = ids;

@@ -9,7 +9,7 @@
 /* A fencing that has been pending for longer is stuck, and does not explain a loss. */
 #define MAX_FENCING_MS 120000
 #define QUORUM_LAG_MS 2000 /* Corosync reports the loss of quorum after that of the members */
-#define RETURN_MS 3000     /* a node that has returned has corrected its view by then */
+#define RETURN_MS 10000    /* a node that has returned has corrected its view by then */
 #define MIN_WAIT_MS 100    /* a shorter wait is not worth a step */
 
 struct followed_node {
@@ -127,24 +127,7 @@ static bool has_left_resources_behind(const struct cluster_snapshot *snapshot,
     return false;
 }
 
-/* Returns whether another node is coming back to Corosync. */
-static bool is_other_returning(const struct outages *all, const struct followed_node *f,
-                               const struct external_state *external, int64_t now_ms)
-{
-    GHashTableIter i;
-    void *value;
-    g_hash_table_iter_init(&i, all->nodes);
-    while (g_hash_table_iter_next(&i, NULL, &value)) {
-        const struct followed_node *other = value;
-        if (other != f && other->outage && other->outage->has_left_corosync &&
-            (other->is_down ? json_object_get(external->members, other->id) != NULL
-                            : now_ms - other->returned_ms < RETURN_MS))
-            return true;
-    }
-    return false;
-}
-
-static json_t *explain_outage(const struct outages *all, const struct followed_node *f,
+static json_t *explain_outage(const struct followed_node *f,
                               const struct cluster_snapshot *snapshot, const struct cib_node *n,
                               bool is_after_gap, int64_t now_ms)
 {
@@ -172,7 +155,7 @@ static json_t *explain_outage(const struct outages *all, const struct followed_n
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker no longer runs on %s", n->name);
     /* A node that returns can write its old view of the others into the CIB, or replace the whole CIB. */
     if (!cib_attribute(n->state, "in_ccm") ||
-        (!has_controller(n) && is_other_returning(all, f, &snapshot->external, now_ms)))
+        (!has_controller(n) && now_ms - snapshot->external.joined_ms < RETURN_MS))
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker has lost track of %s", n->name);
     if (!has_controller(n))
         return cause_answer_create(CAUSE_NODE_LOST, "Pacemaker on %s was lost", n->name);
@@ -183,16 +166,16 @@ static json_t *explain_outage(const struct outages *all, const struct followed_n
 
 /* ---- what happens to the nodes ---- */
 
-static void note_node_state(const struct outages *all, struct followed_node *f,
-                            const struct cluster_snapshot *snapshot, const struct cib_node *n,
-                            bool is_down, bool is_after_gap, int64_t now_ms)
+static void note_node_state(struct followed_node *f, const struct cluster_snapshot *snapshot,
+                            const struct cib_node *n, bool is_down, bool is_after_gap,
+                            int64_t now_ms)
 {
     /* The outcome of a fencing on request can arrive before the loss of the node. */
     const bool is_known =
         f->outage && !f->outage->ended_ms && now_ms - f->outage->began_ms < MAX_FENCING_MS;
     if (is_down && !f->is_down && !is_known) {
         struct outage *o =
-            begin_outage(f, explain_outage(all, f, snapshot, n, is_after_gap, now_ms), now_ms);
+            begin_outage(f, explain_outage(f, snapshot, n, is_after_gap, now_ms), now_ms);
         o->has_left_corosync = !is_after_gap && has_left_corosync(&snapshot->external, n);
         o->had_link = has_working_link(&snapshot->external, n);
         o->not_before_ms = is_fenced_on_request(f, now_ms) ? f->fencing.began_ms : 0;
@@ -242,7 +225,7 @@ void outages_note_state(struct outages *all, const struct cluster_snapshot *snap
         }
         g_free(f->name);
         f->name = g_strdup(o->node->name);
-        note_node_state(all, f, snapshot, o->node, is_down, is_after_gap, now_ms);
+        note_node_state(f, snapshot, o->node, is_down, is_after_gap, now_ms);
     }
     for (i = 0; i < snapshot->state->node_count; i++) {
         const struct cib_node *n = &snapshot->state->nodes[i];

@@ -13,6 +13,7 @@ struct external_state {
     char *local;        /* id of this node */
     bool is_quorate;    /* valid only if `cluster` is set */
     json_t *members;    /* object whose keys are the ids of the members; NULL if unknown */
+    int64_t joined_ms;  /* when one of them was last new, by adapter_now_ms() */
     json_t *configured; /* like `members`, for the nodes of corosync.conf */
     json_t *networks;   /* array of networks as they are reported; NULL if unknown */
     json_t *interfaces; /* like `networks`, for interfaces */

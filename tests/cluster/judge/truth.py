@@ -203,6 +203,8 @@ class Truth:
                 add(step["undoing"], undone, {"rebalance"}, None)
         for each in self.failed:
             add(*each["span"], {"resource-failed"}, False, {each["group"]})
+            if each["action"] == "stop":  # Pacemaker gives the node up at once, even if the power fails before the fencing
+                add(*each["span"], {"fenced"}, False, nodes=[each["node"]])
         for each in self.record.get("lost_results", []):
             add(each["time"], each["time"], {"resource-failed"}, False, {self.group_of(each["resource"])})
         for each in self.fencings:
