@@ -55,6 +55,7 @@ def summarize_steps(record: Json) -> Json:
         steps = record.pop("steps")
         record["failed"] = sorted({step["resource"] for step in steps if step["kind"] == "fail" and step["resource"]})
         record["was_fenced"] = any(step["kind"] == "fence" for step in steps)
+        record["began_unseen"] = any(step["kind"] == "gap" and step["offset_ms"] == 0 for step in steps)
     return record
 
 

@@ -29,6 +29,7 @@ class Problem(NamedTuple):
     marks: List[str] = []  # a new one means that it has got worse
     ending: Optional[str] = None  # how it has ended; None while it lasts
     downtime: List[int] = []  # in ms: what is known, and the upper bound if that is much more
+    is_awaited: bool = False  # the node was missing when the cluster started
 
 
 class Cursor(NamedTuple):
@@ -42,7 +43,7 @@ class Check(NamedTuple):
     """What a node with a majority knows at one time."""
     now: float
     status: Json
-    history: Optional[Json]  # None if it cannot be read; each record has "failed" and "was_fenced" in place of its steps
+    history: Optional[Json]  # None if it cannot be read; its records have facts in place of their steps
     quiet_s: int
     reports_risks: bool = True
     stopped: FrozenSet[str] = frozenset()  # nodes that went down during an orderly stop
@@ -111,7 +112,16 @@ class Survey:
         self.outages = sorted(check.records("outages"), key=lambda each: int(each["id"]))
         self.outage_topics: Dict[int, str] = {}
         self.cause_topics: Dict[int, str] = {}
+        self.gap_ends = {seconds_of(each["began"]) for each in self.outages + check.records("incidents") if each["began_unseen"]}
         self.assign_topics()
+        ongoing = [each for each in check.records("incidents") if each["planned"] and not each["ended"]]
+        self.planned_topic = self.topic_of(ongoing[-1]) if ongoing else "waiting"  # for what has no incident, such as a fence device
+
+    def topic_of_gap(self, record: Json) -> Optional[str]:
+        """What is found after a time without a record most likely has one cause, but the history cannot link it."""
+        if record["planned"] or not record["began_unseen"]:
+            return None
+        return f"gap {min(each for each in self.gap_ends if seconds_of(record['began']) - each < SAME_LOSS_S)}"
 
     def assign_topics(self) -> None:
         causes = {each["id"]: each["cause_id"] for each in self.check.records("incidents")}
@@ -120,14 +130,13 @@ class Survey:
             if not (first and is_loss(first) == is_loss(outage) and
                     abs(seconds_of(outage["began"]) - seconds_of(first["began"])) < SAME_LOSS_S):
                 first = outage
-            topic = self.outage_topics[outage["id"]] = f"outage {first['id']}"
+            topic = self.outage_topics[outage["id"]] = self.topic_of_gap(outage) or f"outage {first['id']}"
             for cause in (causes[each] for each in outage.get("affected", []) if each in causes):
                 self.cause_topics.setdefault(cause, topic)
 
     def topic_of(self, incident: Json) -> str:
-        """The history does not link all incidents that begin in a time without a record."""
         own = incident["cause"] if incident["cause"] in ("unknown", "quorum-lost") else f"cause {incident['cause_id']}"
-        return self.cause_topics.get(incident["cause_id"], own)
+        return self.cause_topics.get(incident["cause_id"]) or self.topic_of_gap(incident) or own
 
     # ---- nodes ----
 
@@ -145,13 +154,14 @@ class Survey:
         outage = ([each for each in outages if is_loss(each)] or outages)[-1]
         if outage["ended"] and not outages[-1]["ended"]:
             outage = {**outage, "ended": None}
-        was_awaited = known is not None and known.wait_s is None and known.cause == outage["cause"] and not outage["planned"]
-        is_event = is_loss(outage) and not was_awaited and (name not in self.check.awaited or bool(known and known.is_event))
-        is_excused = outage["planned"] or name in self.check.stopped | self.check.awaited
+        # Pacemaker fences a node that is late for a start. That is no news, not even when the node is back.
+        is_awaited = name in self.check.awaited or bool(known and known.is_awaited and record == outage["id"])
+        is_event = is_loss(outage) and (not is_awaited or bool(known and known.is_event))
+        is_excused = outage["planned"] or is_awaited or name in self.check.stopped
         details = describe_beginning(outage) + (f", {plain(node['detail'])}" if node["detail"] and not is_up(node) else "")
         summary = plain(outage["summary"] or f"{name} is down") + ", but had to be fenced" * (outage["planned"] and outage["was_fenced"])
         problem = Problem("node", name, outage["cause"], self.outage_topics[outage["id"]], summary,
-                          details, None if is_excused and not is_event else SETTLE_S, outage["id"], is_event)
+                          details, None if is_excused and not is_event else SETTLE_S, outage["id"], is_event, is_awaited=is_awaited)
         return end_with_record(problem, outage) if outage["ended"] and is_up(node) else problem
 
     # ---- groups ----
@@ -180,8 +190,9 @@ class Survey:
         return notes + [STUCK + (f": {plain(group['down'])}" if group.get("down") else "")] * self.is_stuck(group)
 
     def marks_of(self, group: Json) -> List[str]:
-        """A group whose resource has failed is not known to be starting anyway."""
-        return [f"resource {each['name']}" for each in self.failed.get(group["name"], [])] or [STUCK] * self.is_stuck(group)
+        """It is no news that nothing starts a group whose resource has failed, or while no node is up, as after a boot."""
+        is_stuck = self.is_stuck(group) and any(map(is_up, self.status["nodes"]))
+        return [f"resource {each['name']}" for each in self.failed.get(group["name"], [])] or [STUCK] * is_stuck
 
     def follow_incident(self, group: Json, incident: Json, known: Optional[Problem], is_down: bool) -> Problem:
         marks = {*self.marks_of(group), *(f"resource {name}" for name in incident["failed"])}
@@ -213,7 +224,7 @@ class Survey:
         details = "; ".join(notes) or (f"its state is {group['state']}" + (f": {plain(group['detail'])}" if group["detail"] else ""))
         summary = notes[0] if notes else "the cluster cannot tell whether it runs" if group["health"] == "unknown" else details
         losses = [each for each in self.outages if is_loss(each) and self.check.now - seconds_of(each["began"]) < 60]
-        topic = "waiting" if not is_urgent else self.outage_topics[losses[-1]["id"]] if losses else "down"
+        topic = self.planned_topic if not is_urgent else self.outage_topics[losses[-1]["id"]] if losses else "down"
         return Problem("down", group["name"], "state", topic, summary, details, SETTLE_S if is_urgent else None,
                        marks=marks if is_urgent else [])
 

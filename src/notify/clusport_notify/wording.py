@@ -17,9 +17,9 @@ def describe_problem(problem: Problem, shows_end: bool) -> str:
 
 
 def select_subjects(problems: List[Problem]) -> List[Problem]:
-    """Returns the problems of the most important kind."""
+    """Returns the problems of the most important kind. Those with a record come first, because it explains them."""
     kind = min((each.kind for each in problems), key=["incident", "down", "node", "risk"].index)
-    return sorted((each for each in problems if each.kind == kind), key=lambda each: (each.record, each.name))
+    return sorted((each for each in problems if each.kind == kind), key=lambda each: (not each.record, each.record, each.name))
 
 
 def name_subjects(subjects: List[Problem]) -> str:

@@ -47,7 +47,8 @@ class Cluster(unittest.TestCase):
     def record(self, kind, **facts):
         number = len(self.history[kind]) + 1
         self.history[kind].append({"id": number, "cause_id": number, "began": timestamp(self.now), "ended": None, "planned": False, "count": 1,
-                                   "downtime_ms": 2000, "outcome": "ongoing", "failed": [], "was_fenced": False, **facts})
+                                   "downtime_ms": 2000, "outcome": "ongoing", "failed": [], "was_fenced": False,
+                                   "began_unseen": False, **facts})
         return self.history[kind][-1]
 
     def begin(self, name, **facts):
@@ -181,6 +182,25 @@ class Failures(Cluster):
             self.begin(f"g{i}", cause="unknown")
         self.assertEqual(len(self.wait(QUIET)), 1)
 
+    def test_what_is_found_after_a_gap_shares_its_messages(self):
+        lost, incidents = self.lose("node1", "db", began_unseen=True)
+        own, more = self.lose("node2", "web", cause="unknown", began_unseen=True)
+        more.append(self.begin("mail", cause="quorum-lost", began_unseen=True))
+        self.end(lost, own)
+        self.assertEqual(self.wait(9), ["incidents of 3 groups began: node1 was lost"])
+        self.end(*incidents, *more)
+        self.assertEqual(len(self.wait(QUIET)), 1)
+
+    def test_all_nodes_boot_after_a_power_cut(self):
+        self.lose("node1", "web")
+        self.lose("node2")
+        self.lose("node3")
+        self.assertEqual(len(self.wait(9)), 1)
+        self.set("web", "down", down="app does not run")
+        self.assert_silent(20)
+        self.end(*self.history["outages"])
+        self.assertEqual(self.wait(9), ["incident of web got worse: node1 was lost"])
+
     def test_flapping_groups_and_nodes(self):
         for disturb in lambda: [self.begin("web")], lambda: [self.lose("node2")[0]]:
             self.setUp()
@@ -237,6 +257,15 @@ class PlannedWork(Cluster):
         self.end(outage, *incidents)
         self.assertEqual(self.wait(QUIET), ["web is no longer down: down for 2.0 s, moved"])
 
+    def test_a_fence_device_shares_the_messages_of_the_work(self):
+        incident = self.begin("web", planned=True, cause="standby", summary="node2 was drained")
+        self.set("fencing", "down")
+        self.assertEqual(self.wait(2 * QUIET), ["2 groups are still down after 10 min 0 s: planned: node2 was drained"])
+        self.set("fencing", "whole")
+        self.assert_silent(30)
+        self.end(incident)
+        self.assertEqual(self.wait(QUIET), ["2 groups are no longer down: down for 2.0 s, moved"])
+
     def test_a_node_is_fenced_during_its_shutdown(self):
         outage, _ = self.lose("node2", planned=True, cause="standby")
         self.assert_silent(30)
@@ -252,6 +281,19 @@ class PlannedWork(Cluster):
         self.assertEqual(self.wait(QUIET), ["node3 is still down after 10 min 0 s: node3 was lost"])
         self.end(late)
         self.assertEqual(len(self.wait(QUIET)), 1)
+
+    def test_a_node_is_fenced_because_it_boots_late(self):
+        outage, _ = self.lose("node3", planned=True, cause="standby")
+        self.assert_silent(30)
+        self.context = {"awaited": frozenset(["node3"])}
+        outage["was_fenced"] = True
+        self.assert_silent(30)
+        self.context, self.nodes["node3"]["state"] = {}, "Up"
+        self.assert_silent(30)
+        self.end(outage)
+        self.assert_silent(30)
+        self.lose("node3")
+        self.assertEqual(self.wait(9), ["node3 is down: node3 was lost"])
 
     def test_risks(self):
         self.set("web", "whole", at_risk=True, risk="node2 has no score")
