@@ -68,11 +68,14 @@ groups:
           summary: 'Resource {{ $labels.resource }} failed {{ printf "%.0f" $value }} times within an hour'
       - alert: ClusterGroupDown
         # The parts: nothing starts it; it has not recovered from an unplanned incident; it was down when this node last knew.
+        # The first leaves planned work to ClusterGroupNotOnline. It checks the whole cluster for that, because a fence device has
+        # no incidents, and those of other groups can be recorded late.
         expr: |
           max without (health, planned, alertname, alertstate, severity) (
             clusport_group_health{health="down"} == 1
               unless on (instance, group) clusport_group_state{state="Pending"} == 1
-              unless on (instance, group) clusport_group_in_incident{planned="true"} == 1
+              unless on (instance) clusport_group_in_incident{planned="true"} == 1
+              unless on (instance) (clusport_node_state{state=~"Down|Joining"} == 1 unless on (instance, node) clusport_node_lost == 1)
             or clusport_group_in_incident{planned="false"} == 1
               unless on (instance, group) clusport_group_health{health=~"whole|degraded|offline"} == 1
               unless on (instance, group) (
@@ -157,7 +160,8 @@ groups:
           summary: "Group {{ $labels.group }} had more than 5 minutes of unplanned downtime within an hour"
           description: "`clusport history --since 1h` lists the incidents."
       - alert: ClusterNodeLost
-        expr: max without (instance) (clusport_node_lost) == 1
+        # While no node is up, Pacemaker is starting and has not seen them yet.
+        expr: max without (instance) (clusport_node_lost == 1 and on (instance) clusport_node_state{state=~"Up|Paused"} == 1)
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} is lost"

@@ -184,10 +184,10 @@ tests:
       - {series: 'clusport_group_health{instance="a",group="left",health="down"}', values: '1+0x15'}
       - {series: 'clusport_group_health{instance="a",group="starting",health="down"}', values: '1+0x15'}
       - {series: 'clusport_group_state{instance="a",group="starting",state="Pending"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="a",group="drained",health="down"}', values: '1+0x15'}
-      - {series: 'clusport_group_in_incident{instance="a",group="drained",planned="true"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="a",group="moved",health="down"}', values: '1+0x8 0+0x6'}
-      - {series: 'clusport_group_in_incident{instance="a",group="moved",planned="true"}', values: '1+0x8 0+0x6'}
+      - {series: 'clusport_group_health{instance="b",group="drained",health="down"}', values: '1+0x15'}
+      - {series: 'clusport_group_in_incident{instance="b",group="drained",planned="true"}', values: '1+0x15'}
+      - {series: 'clusport_group_health{instance="b",group="moved",health="down"}', values: '1+0x8 0+0x6'}
+      - {series: 'clusport_group_in_incident{instance="b",group="moved",planned="true"}', values: '1+0x8 0+0x6'}
       - {series: 'clusport_group_health{instance="a",group="unfenced",health="unknown"}', values: '1+0x15'}
       - {series: 'clusport_group_state{instance="a",group="unfenced",state="Pending"}', values: '1+0x15'}
       - {series: 'clusport_group_in_incident{instance="a",group="unfenced",planned="false"}', values: '1+0x4 0+0x10'}
@@ -220,8 +220,30 @@ tests:
             exp_annotations: {summary: "Group left should be online but is not"}
           - exp_labels: {severity: critical, instance: a, group: starting}
             exp_annotations: {summary: "Group starting should be online but is not"}
-          - exp_labels: {severity: critical, instance: a, group: drained}
+          - exp_labels: {severity: critical, instance: b, group: drained}
             exp_annotations: {summary: "Group drained should be online but is not"}
+  - name: the whole cluster stops and starts, while another has lost a node
+    interval: 1m
+    input_series:
+      - {series: 'clusport_group_health{instance="a",group="fencing",health="down"}', values: '1 1 stale 1 1 0'}
+      - {series: 'clusport_group_in_incident{instance="a",group="db",planned="true"}', values: '1 1 stale 0 0 0'}
+      - {series: 'clusport_stale{instance="a"}', values: '0 0 1 0 0 0'}
+      - {series: 'clusport_node_state{instance="a",node="node1",state="Down"}', values: '0 0 stale 1 1 0'}
+      - {series: 'clusport_node_state{instance="a",node="node2",state="Down"}', values: '0 0 stale 1 1 0'}
+      - {series: 'clusport_node_lost{instance="a",node="node2"}', values: '0 0 stale 1 1 0'}
+      - {series: 'clusport_group_health{instance="other",group="fencing",health="down"}', values: '0 0 0 1 1 1'}
+      - {series: 'clusport_node_state{instance="other",node="node2",state="Down"}', values: '0 0 0 1 1 1'}
+      - {series: 'clusport_node_lost{instance="other",node="node2"}', values: '0 0 0 1 1 1'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: ClusterGroupDown, exp_alerts: []}
+      - {eval_time: 4m, alertname: ClusterNodeLost, exp_alerts: []}
+      - eval_time: 4m
+        alertname: ClusterGroupDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: other, group: fencing}
+            exp_annotations:
+              summary: "Group fencing is down"
+              description: "`clusport why` with the group's name shows what keeps it down."
   - name: a group does not recover because its node can no longer tell
     interval: 1m
     input_series:
@@ -266,6 +288,8 @@ tests:
       - {series: 'clusport_node_lost{instance="a",node="node3"}', values: '0 1+0x11 0'}
       - {series: 'clusport_node_lost{instance="b",node="node3"}', values: '0 1+0x11 0'}
       - {series: 'clusport_node_state{instance="a",node="node3",state="Down"}', values: '0 1+0x11 0'}
+      - {series: 'clusport_node_state{instance="a",node="node1",state="Up"}', values: '1+0x13'}
+      - {series: 'clusport_node_state{instance="b",node="node1",state="Up"}', values: '1+0x13'}
       - {series: 'clusport_node_lost{instance="a",node="node4"}', values: '0+0x13'}
       - {series: 'clusport_node_state{instance="a",node="node4",state="Down"}', values: '0 1+0x8 0+0x3'}
     alert_rule_test:
