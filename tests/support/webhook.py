@@ -5,11 +5,13 @@ import http.server
 import json
 import os
 import threading
+import time
 
 from harness import CLUSPORT, SOURCE, until
 
 NOTIFY = f"{SOURCE}/src/notify/clusport-notify"
 SECRET = "s3cret-key"
+RETRY_AFTER_S = 3
 
 
 def notify_environment(environment, *folders):
@@ -24,9 +26,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         assert self.path.endswith(f"/hooks/{SECRET}") and self.headers["Content-Type"] == "application/json"
         text = body.get("text") or body["message"]  # the second is of Apprise's json://
         status = 400 if self.server.refuses(text) else status
+        self.server.times.append(time.monotonic())
         (self.server.messages if status == 200 else self.server.refused).append(text)
         self.send_response(status)
         self.send_header("Location", self.path)
+        if status == 429:
+            self.send_header("Retry-After", str(RETRY_AFTER_S))
         self.end_headers()
         self.wfile.write(b"" if status == 200 else f"no database for {self.path}".encode())
 
@@ -46,7 +51,7 @@ class Webhook(http.server.HTTPServer):
         super().__init__(("127.0.0.1", 0), Handler, bind_and_activate=False)
         self.server_bind()
         self.test, self.status, self.messages, self.refused = test, 200, [], []
-        self.visits, self.refuses = [], lambda text: False
+        self.visits, self.times, self.refuses = [], [], lambda text: False
         self.url = f"http://127.0.0.1:{self.server_port}/hooks/{SECRET}"
         test.addCleanup(self.server_close)
 

@@ -39,8 +39,10 @@ foreach name : ['check', 'history', 'metrics', 'site']
 endforeach
 
 # Python cannot load a library that was built with a sanitizer.
-test('cli-notify', files('test_notify.py'), args: meson.project_build_root(),
-  depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)
+foreach name, cases : {'notify': 'Delivery', 'notify-alone': 'OneMachine'}
+  test('cli-' + name, files('test_notify.py'), args: [meson.project_build_root(), cases],
+    depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)
+endforeach
 
 # The checker of promises would object to the changes that this test destroys.
 test('cli-damage', files('test_damage.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],

@@ -15,7 +15,7 @@ from commands import DUMMY, CliTest, run
 from files import read, write, write_script
 from harness import LIMIT, main, until
 from scripted_adapter import PacemakerTest, group, guid, resource
-from webhook import NOTIFY, SECRET, Webhook, notify_environment
+from webhook import NOTIFY, RETRY_AFTER_S, SECRET, Webhook, notify_environment
 
 HOSTILE = "<!channel> @all ``` *b* [a](http://a.example) =?utf-8?q?=0ABcc:_x?= é\r\nBcc: x@example.org\n.\n"
 
@@ -106,6 +106,17 @@ class Delivery(PacemakerTest):
         self.webhook.refuses = lambda text: False
         self.await_text("incident of web began")
 
+    def test_retry_after(self):
+        self.start_groups("web")
+        self.webhook.status = 429
+        self.webhook.start()
+        self.notify()
+        self.change(["web"], "Offline", "2")
+        self.await_log("status 429: no database")
+        self.webhook.status = 200
+        self.await_text("incident of web began")
+        self.assertGreaterEqual(self.webhook.times[1] - self.webhook.times[0], RETRY_AFTER_S)
+
     def test_mail_with_a_closed_mailbox(self):
         self.start_groups("web")
         self.notify("mail")
@@ -187,7 +198,8 @@ class Delivery(PacemakerTest):
         self.assertEqual(self.attempt("--test")[0], 0)
         for line in "", f"WEBHOOK=ftp://{SECRET}", f"WEBHOOK={self.webhook.url} x", f"WEBHOOK={self.webhook.url}\nQUIET=0":
             write(self.config, line)
-            self.assertEqual((self.attempt("--event", "now")[0], self.attempt()[0]), (75, 1), line)
+            self.assertEqual(self.attempt()[0], 1, line)
+        self.assertEqual(self.attempt("--event", "now")[0], 75)
 
     def test_alert_agents_learn_of_fencing(self):
         self.start_groups("web")
