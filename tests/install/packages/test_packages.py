@@ -12,7 +12,8 @@ import unittest
 import machine
 from commands import CliTest
 from files import code_blocks, read, shell, write
-from harness import LIMIT, SOURCE
+from harness import LIMIT, SOURCE, until
+from webhook import Webhook
 
 OLD, NEW = map(os.path.abspath, sys.argv[1:3])  # apt takes a relative path for the name of a package.
 IS_RPM = bool(glob.glob(f"{NEW}/*.rpm"))
@@ -49,7 +50,7 @@ class Packages(CliTest):
         machine.use_system_names()
         if os.path.exists("/usr/sbin/policy-rc.d"): # This file forbids services in containers.
             os.unlink("/usr/sbin/policy-rc.d")
-        for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service":
+        for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service", "clusport-notify@.service":
             os.symlink(f"/lib/systemd/system/{unit}", f"{machine.UNITS}/{unit}")
         if IS_RPM:
             use_folders_of_rhel()
@@ -65,6 +66,12 @@ class Packages(CliTest):
         watch = self.spawn_program("clusport", "watch", "--since", "0", "--format", "json")
         example = self.spawn_program("/srv/program", stderr=None)
         shell("until clusport ports | grep -q program; do :; done")
+        shell("ip link set lo up")
+        webhook = Webhook(self)
+        webhook.start()
+        write("/etc/default/clusport-notify", f"WEBHOOK={webhook.url}\n")
+        shell("[ ! -e /usr/bin/clusport-notify ] || systemctl start clusport-notify@webhook")  # The first releases have none.
+        notifier = shell("pgrep -of 'bin/[c]lusport-notify webhook' || true")
 
         install(NEW)
         self.assertNotEqual(shell("systemctl show --property=MainPID --value clusportd"), service, "not restarted")
@@ -79,6 +86,11 @@ class Packages(CliTest):
         self.assertRegex(example.stdout.readline(), "^Watching cluster ")
         self.assertEqual(example.stdout.readline(), "after changed its state (key 7)\n")
 
+        self.assertFalse(notifier and os.path.exists(f"/proc/{notifier.strip()}"), "the notifier was not restarted")
+        shell(f"systemctl {'is-active' if notifier else 'start'} clusport-notify@webhook")
+        shell("until clusport ports | grep -q group.at-risk; do :; done; clusport resource fail after")
+        until(lambda: any("incident of g began" in text for text in webhook.messages), lambda: webhook.messages)
+
         link = "/etc/systemd/system/multi-user.target.wants/clusport-hook@page.service"
         os.makedirs(os.path.dirname(link), exist_ok=True)
         os.symlink("/lib/systemd/system/clusport-hook@.service", link)
@@ -86,7 +98,8 @@ class Packages(CliTest):
         self.assertEqual(shell("pgrep -x sleep"), pid, "the removal stopped the application")
         shell(f"{stop}; while pgrep -x sleep; do :; done")
         self.assertTrue(os.path.exists("/var/lib/clusport/clusport.db"), "removing loses no data")
-        self.assertEqual(shell("pgrep -x clusportd || true"), "")
+        self.assertEqual(shell("pgrep -x clusportd || pgrep -f 'bin/[c]lusport-notify' || true"), "")
+        self.assertFalse(os.path.exists("/usr/share/clusport"))
         if not IS_RPM:
             shell("dpkg --purge clusport")
             self.assertFalse(glob.glob("/var/lib/clusport*"))
