@@ -117,7 +117,7 @@ char *departures_complete_cause(struct incidents *t, const struct incident *i, s
 {
     if (f->cause == CAUSE_REBALANCE && is_back_from_shutdown(t, f->node_id))
         f->is_planned = true;
-    if (f->cause != CAUSE_UNKNOWN || !f->has_gap)
+    if (f->cause != CAUSE_UNKNOWN || !(f->has_gap || i->gap_ms > 0))
         return NULL;
     const char *node = find_departed_node(t, i);
     if (!node && !has_majority_departed(t, i))
