@@ -450,6 +450,19 @@ static bool has_several_dates(const struct recollection *past, struct inquiry_ca
     return c && c->findings->len > 1;
 }
 
+/* What has led to an earlier start does not explain this one. */
+static bool was_started_since(const struct timeline *t, const struct disturbance *d, uint64_t turn)
+{
+    for (uint64_t n = turn + 1; n <= d->since; n++) {
+        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
+        {
+            if (o->kind == TIMELINE_START && g_hash_table_contains(d->members, o->resource))
+                return true;
+        }
+    }
+    return false;
+}
+
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
                                       const struct disturbance *d)
 {
@@ -470,7 +483,9 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
         found = search_turning_second(cache->replays, &goal, found);
     if (found.outcome == SEARCH_NEEDS_REPLAY)
         return (struct inquiry_result){.needed = found.after};
-    if (found.outcome == SEARCH_FOUND)
+    if (found.outcome == SEARCH_FOUND &&
+        !(goal.kind == TIMELINE_START &&
+          was_started_since(past->timeline, d, found.after.position)))
         return explain_turning_point(past, cache, d, found, goal.end);
     return give_up_inquiry(found.outcome == SEARCH_UNANSWERED ? "the scheduler gave no answer"
                                                               : "no change explains it");
