@@ -4,7 +4,7 @@
 import math
 import re
 
-from judge.spans import touches, unite, without
+from judge.spans import touches, unite, within, without
 from judge.truth import CLEAN_STOPS, NOTICE, WORK
 
 PROMISED, PROMISED_WITHOUT_MAJORITY = 10, 30  # seconds since the cluster has noticed
@@ -28,14 +28,22 @@ def is_alarm_standing(messages, group, time):
     return any(map(is_alarm, [each for each in messages if each["time"] < time and names_group(each, group)][-1:]))
 
 
-def times_without_voice(truth, node):
-    """Returns when a node was off, did not reach the receiver, or was right to wait: after a boot or an orderly stop, until it had
-    joined the cluster."""
+def times_off(truth, node):
+    """Returns when a node was off or stopped, until it had joined the cluster."""
     def joined_after(time):
         return min((each["began"] for each in truth.operations if each["node"] == node and each["began"] > time), default=math.inf)
-    spans = [(step["began"], step["undone"]) for step in truth.named("mute", "pause") if node in step["nodes"]]
-    spans += [(step["began"], joined_after(step["undoing"])) for step in truth.named("power", *CLEAN_STOPS) if node in step["nodes"]]
-    spans += [(each["time"], joined_after(each["time"])) for each in truth.fencings if each["is_done"] and each["node"] == node]
+    spans = [(step["began"], joined_after(step["undoing"])) for step in truth.named("power", *CLEAN_STOPS) if node in step["nodes"]]
+    return spans + [(each["time"], joined_after(each["time"])) for each in truth.fencings if each["is_done"] and each["node"] == node]
+
+
+def times_without_voice(truth, node):
+    """Returns when a node was off, did not reach the receiver, or was right to wait: after a boot or an orderly stop, until it had
+    joined the cluster together with a majority of the nodes."""
+    off = {each: times_off(truth, each) for each in truth.nodes}
+    others = [spans for each, spans in off.items() if each != node]
+    alone = others[0] if len(others) == 1 else within(*others)
+    spans = off[node] + [(own[1], span[1]) for own in off[node] for span in unite(alone) if span[0] <= own[1] < span[1]]
+    spans += [(step["began"], step["undone"]) for step in truth.named("mute", "pause") if node in step["nodes"]]
     stops = [(step["began"], step["undone"]) for step in truth.named(*CLEAN_STOPS)]
     losses = [(step["began"], step["undone"]) for step in truth.named("power", "cut")]
     return spans + [span for span in truth.times_without_quorum() if touches(span, stops) and not touches(span, losses)]
