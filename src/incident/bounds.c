@@ -162,13 +162,15 @@ static int64_t measure_proven(const struct downtime *d)
 
 /* ---- the bounds ---- */
 
-/* What happened while this node was paused is reported afterwards, with wrong times, or not at all. */
+/* What happened while this node was paused is reported afterwards, with wrong times, or not at all. A loss in that time is
+ * noticed only some seconds after it. */
 static void take_pause(const struct incidents *t, struct incident *i)
 {
     const int64_t from_ms = t->paused_ms - i->began_ms, until_ms = t->unpaused_ms - i->began_ms;
-    if (from_ms >= MIN(until_ms, i->duration_ms) || until_ms < -REPORT_MS || i->is_outage)
+    const int64_t reach_ms = i->id > 0 && !i->is_planned ? ELECTION_MS : REPORT_MS;
+    if (from_ms >= MIN(until_ms, i->duration_ms) || until_ms < -reach_ms || i->is_outage)
         return;
-    spans_add(&i->spans, SPAN_DOUBT, from_ms, until_ms);
+    spans_add(&i->spans, SPAN_DOUBT, from_ms, MAX(until_ms, 0));
     spans_add(&i->spans, SPAN_UNSEEN, from_ms, until_ms);
     i->has_gap = true;
 }

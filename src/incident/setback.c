@@ -100,6 +100,10 @@ void setback_review(struct incidents *t, struct incident *i)
         outcome_is_interrupted(t, i, g) || (is_first && steps_last_end(i, STEP_DEMOTE) >= 0);
     if (has_begun || takes_down)
         i->is_unnoticed = takes_down && !has_seen_loss;
+    /* The engine explains only the last of the troubles that it has seen without a leader. */
+    if (takes_down && t->transaction == t->resumed_in)
+        spans_add(&i->spans, SPAN_DOUBT, tracker_offset(t, i) - t->leaderless_ms,
+                  tracker_offset(t, i));
     if (is_first) {
         i->began_down = takes_down;
         steps_begin_earlier(i, sign_ms);

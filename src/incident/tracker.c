@@ -226,6 +226,9 @@ void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t se
     const int64_t gap_began_ns =
         ledger_add_gap(t, t->resumed_in ? INT64_MAX : recorded_until_ns, MAX(seen_ms, 0));
     const int64_t gap_ns = model_time(t->model) - estimate_last_record(t, gap_began_ns);
+    const bool was_leaderless = !t->resumed_in && recorded_until_ns > 0;
+    t->leaderless_ms =
+        was_leaderless ? limit_time((model_time(t->model) - recorded_until_ns) / NS_PER_MS) : 0;
     if (!t->resumed_in)
         past_inherit(t);
     departures_resume(t);
