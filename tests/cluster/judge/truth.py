@@ -168,11 +168,11 @@ class Truth:
                          f"the {each['action']} of {each['resource']} on {each['node']} failed")
                  for each in self.failed if each["action"] != "probe" and self.was_acted_on(each) and
                  (each["action"] != "monitor" or each["code"] not in (0, 8))]
-        losses = [((step["began"], step["done"] + NOTICE), node) for step in self.named("power") for node in step["nodes"]]
-        losses += [((each["time"] - 0.5, each["time"] + 2), each["node"]) for each in self.fencings if each["is_done"]]
-        for span, node in losses:
+        losses = [((step["began"], step["done"] + NOTICE), step["done"], node) for step in self.named("power") for node in step["nodes"]]
+        losses += [((each["time"] - 0.5, each["time"] + 2), each["time"], each["node"]) for each in self.fencings if each["is_done"]]
+        for span, lost, node in losses:
             found += [Failure(span, group, f"{node} was lost while it served {group}",
-                              touches(widen(span, 0, -1), self.outages_without_substitute(group, span[0])))
+                              touches((span[0], lost + 1), self.outages_without_substitute(group, span[0])))
                       for group in self.groups if touches((span[0] - 0.2, span[0]), self.answered(group, node)) and
                       not self.has_done("stop", group, node, widen(span, 0.2, -2))]
         return found
