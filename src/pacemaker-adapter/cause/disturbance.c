@@ -114,6 +114,15 @@ static bool is_group_at_rest(const struct cluster_snapshot *snapshot, const stru
     return has_resources && !g->lacks_promoted;
 }
 
+static void note_loss_of_primary(struct disturbance *d, struct outage *o)
+{
+    if (!d || !o || o->ended_ms || !cause_answer_is(o->answer, CAUSE_NODE_LOST))
+        return;
+    outage_unref(d->outage);
+    d->outage = outage_ref(o);
+    d->has_lost_primary = true;
+}
+
 /* Notes a reported group or resource, and begins a disturbance of its group if it has become worse. */
 static void note_reported_object(struct disturbances *all, const struct cluster_snapshot *snapshot,
                                  const json_t *reported, bool is_group,
@@ -137,6 +146,9 @@ static void note_reported_object(struct disturbances *all, const struct cluster_
         is_group ? has_moved : (f->is_online && !is_online) || (f->is_promoted && !is_promoted);
     if (is_worse)
         begin_disturbance(all, snapshot, group_id, f->node, outages, now);
+    if (is_worse && f->is_promoted)
+        note_loss_of_primary(disturbances_find_in_report(all, group_id, now->report),
+                             outages_find(outages, f->node));
 
     if (object && (object->group || object->resource)) {
         g_free(f->name);

@@ -17,7 +17,7 @@ struct disturbance {
     int64_t time;               /* when it began, in seconds since 1970 */
     int64_t began_ms, ended_ms; /* ended_ms is 0 until the group is online again */
     struct outage *outage;      /* its node was lost or is to be fenced; or NULL */
-    bool is_over, is_of_clone, has_failure;
+    bool is_over, is_of_clone, has_failure, has_lost_primary;
     bool is_after_gap; /* it began while there was no connection to Pacemaker */
 };
 
