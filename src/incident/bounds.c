@@ -175,6 +175,19 @@ static void take_pause(const struct incidents *t, struct incident *i)
     i->has_gap = true;
 }
 
+/* Whatever the cause is, a group may have been down since the node was lost on which it ran. */
+static void take_loss_of_host(const struct incidents *t, struct incident *i)
+{
+    const char *host = i->promoted_from ? i->promoted_from : i->from;
+    const struct node *n = host && !i->is_outage ? model_node(t->model, host) : NULL;
+    const struct incident *outage = n ? map_get(t->latest, n->o.id) : NULL;
+    if (!outage || outage->is_planned || outage->id == 0 || !i->began_down)
+        return;
+    const int64_t lost_ms = outage->began_ms - i->began_ms;
+    if (lost_ms < -REPORT_MS && (incident_is_open(outage) || lost_ms + outage->duration_ms > 0))
+        spans_add(&i->spans, SPAN_DOUBT, MAX(lost_ms, -QUIET_MS), 0);
+}
+
 void bounds_update(const struct incidents *t, struct incident *i)
 {
     const struct spans *all = &i->spans;
@@ -183,6 +196,7 @@ void bounds_update(const struct incidents *t, struct incident *i)
     const struct group *g = needs_proof ? model_group(t->model, i->object_id) : NULL;
     const bool is_of_clone = g && outcome_read_condition(g).has_instances;
     take_pause(t, i);
+    take_loss_of_host(t, i);
     i->downtime_ms = all->least_ms;
     for (const struct span *s = all->all; s < all->all + all->count; s++) {
         const struct downtime d = {i, is_of_clone, MAX(s->from_ms, 0),

@@ -32,7 +32,9 @@ static void collect_departures(struct incidents *t, uint64_t last_transaction)
     struct departures *d = &t->departures;
     const struct map *nodes = model_objects(t->model, OBJECT_NODE);
     json_decref(d->names);
-    *d = (struct departures){.is_everybody = true, .last_transaction = last_transaction};
+    *d = (struct departures){.is_everybody = true,
+                             .collected_ms = t->clock.now_ms,
+                             .last_transaction = last_transaction};
     tracker_check(t, model_parse_note(t->model, NOTE_DEPARTURES, &d->names));
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
         const struct node *n = e->value;
@@ -109,8 +111,13 @@ int64_t departures_limit_gap(const struct incidents *t)
 static bool is_back_from_shutdown(const struct incidents *t, const char *node_id)
 {
     const struct incident *outage = has_text(node_id) ? map_get(t->latest, node_id) : NULL;
-    return outage && outage->is_planned &&
-           (incident_is_open(outage) || tracker_offset(t, outage) - outage->duration_ms < QUIET_MS);
+    if (outage &&
+        (incident_is_open(outage) || tracker_offset(t, outage) - outage->duration_ms < QUIET_MS))
+        return outage->is_planned;
+    /* A node that has left and returned in a gap has no outage. */
+    const struct node *n = has_text(node_id) ? model_node(t->model, node_id) : NULL;
+    return n && find_departure(&t->departures, n->o.name) &&
+           t->clock.now_ms - t->departures.collected_ms < QUIET_MS;
 }
 
 char *departures_complete_cause(struct incidents *t, const struct incident *i, struct cause_fact *f)

@@ -47,8 +47,9 @@ struct group_condition {
 
 /* The nodes that were shutting down, or were off after a shutdown, when the record last ended. */
 struct departures {
-    struct json_t *names;      /* an array, or NULL */
-    bool is_everybody;         /* no other node was up */
+    struct json_t *names; /* an array, or NULL */
+    bool is_everybody;    /* no other node was up */
+    int64_t collected_ms;
     uint64_t last_transaction; /* they explain no incident that begins later */
 };
 
