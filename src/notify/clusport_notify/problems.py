@@ -30,6 +30,7 @@ class Problem(NamedTuple):
     ending: Optional[str] = None  # how it has ended; None while it lasts
     downtime: List[int] = []  # in ms: what is known, and the upper bound if that is much more
     is_awaited: bool = False  # the node was missing when the cluster started
+    earlier_ms: List[int] = [0, 0]  # the bounds of the downtime of the incidents that it supersedes
 
 
 class Cursor(NamedTuple):
@@ -63,8 +64,13 @@ def is_shutting_down(node: Json) -> bool:
     return is_up(node) and "shutting down" in node["detail"]
 
 
-def downtime_bounds(record: Json) -> List[int]:
-    least, most = record["downtime_ms"] or 0, record.get("max_downtime_ms") or 0
+def add_downtime(bounds: List[int], record: Json) -> List[int]:
+    least = record["downtime_ms"] or 0
+    return [bounds[0] + least, bounds[1] + max(record.get("max_downtime_ms") or 0, least)]
+
+
+def downtime_bounds(problem: Problem, record: Json) -> List[int]:
+    least, most = add_downtime(problem.earlier_ms, record)
     return [least, most] if most - least > max(least // 4, 1000) else [least]
 
 
@@ -75,7 +81,7 @@ def describe_beginning(record: Json) -> str:
 
 
 def end_with_record(problem: Problem, record: Json) -> Problem:
-    bounds = downtime_bounds(record)
+    bounds = downtime_bounds(problem, record)
     doubt = " (the exact time is unknown)" if len(bounds) > 1 or record.get("has_gap") else ""
     ending = f"down for {' to '.join(map(duration, bounds))}{doubt}, {record['outcome']}"
     return problem._replace(ending=ending + (f", now on {plain(record['to'])}" if record.get("to") else ""), downtime=bounds)
@@ -194,12 +200,19 @@ class Survey:
         is_stuck = self.is_stuck(group) and any(map(is_up, self.status["nodes"]))
         return [f"resource {each['name']}" for each in self.failed.get(group["name"], [])] or [STUCK] * is_stuck
 
+    def sum_superseded(self, incident: Json, known: Optional[Problem]) -> List[int]:
+        """Clients have waited through those too. The history has only the recent ones, so the sum is remembered."""
+        if known and known.record == incident["id"]:
+            return known.earlier_ms
+        earlier = next((each for each in self.incidents[incident["group_id"]] if each["id"] == incident.get("supersedes")), None)
+        return add_downtime(self.sum_superseded(earlier, known), earlier) if earlier else [0, 0]
+
     def follow_incident(self, group: Json, incident: Json, known: Optional[Problem], is_down: bool) -> Problem:
         marks = {*self.marks_of(group), *(f"resource {name}" for name in incident["failed"])}
         is_repeat = known.is_repeat if known and known.record == incident["id"] else self.has_continued(incident)
         problem = Problem("incident", group["name"], incident["cause"], self.topic_of(incident),
                           plain(incident["summary"] or "the cause is unknown"), describe_beginning(incident), GATHER_S, incident["id"],
-                          True, is_repeat, sorted(marks))
+                          True, is_repeat, sorted(marks), earlier_ms=self.sum_superseded(incident, known))
         may_continue = (incident["ended"] and is_repeat and incident["outcome"] not in ("offline", "deleted") and
                         0 <= self.check.now - seconds_of(incident["ended"]) < CRASH_LOOP_S)
         is_replaced = incident["outcome"] == "superseded" and group["health"] not in ("whole", "offline")

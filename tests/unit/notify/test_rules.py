@@ -165,7 +165,7 @@ class Failures(Cluster):
             self.assertEqual(self.wait(40), ["incident of db began: worse"])
             self.assertIn("supersedes incident 1", self.texts[-1])
             self.end(later)
-            self.assertEqual(self.wait(QUIET * 2), ["incident of db ended after 2.0 s of downtime: worse"])
+            self.assertEqual(self.wait(QUIET * 2), ["incident of db ended after 4.0 s of downtime: worse"])
 
     def test_a_long_list_begins_with_the_groups_that_stay_down(self):
         _, incidents = self.lose("node2", *(f"g{i}" for i in range(50)))
