@@ -544,7 +544,7 @@ const struct command command_resource = {
             "with '([ip1] or [ip2])', either one is enough.\n"
             "owners: restrict the resource, and thus its group, to these nodes.\n"
             "cleanup: clear the fail counts that `show` lists, so that the resource may run\n"
-            "on those nodes again.\n"
+            "on those nodes again. A replica can then be promoted, even with old data.\n"
             "maintenance: keep the resource online without monitoring it, for example while\n"
             "its package is upgraded.\n"
             "start and stop are aliases for online and offline.",

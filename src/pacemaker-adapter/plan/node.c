@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/quote.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/pause.h"
@@ -139,6 +140,8 @@ static void clean_up_standby(struct plan *p, const struct cib_node *node)
         if (strcmp(r->id, last) == 0 || !cleanup_is_needed(r, node) ||
             !(is_default || has_standby_on_failure(r->xml) || has_standby_on_failure(r->template_)))
             continue;
+        if (!plan_may_clean_up(p, r->xml, node))
+            return;
         last = r->id; /* the instances of a clone follow each other */
         p->ends_standby = true;
         p->tools = p->tools ? p->tools : json_array();
@@ -147,6 +150,27 @@ static void clean_up_standby(struct plan *p, const struct cib_node *node)
                                             "--resource", r->id, "--node", node->name)) < 0)
             cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
     }
+}
+
+/* The command names the resource, because a cleanup of the whole node would include its replicas. */
+static void refuse_lasting_standby(struct plan *p, const struct cib_node *node)
+{
+    if (!node->failed_resource) {
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED, "%s stays in standby; 'crm_mon' shows why",
+                        node->name);
+        return;
+    }
+    g_autofree char *id = g_strndup(node->failed_resource, strcspn(node->failed_resource, ":"));
+    const struct cib_resource failed = {.id = id, .xml = cib_resource_xml(&p->edit, id)};
+    if (obstacle_is_replica(p->snapshot->state, p->snapshot->tree, &failed))
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "%s is in standby, because %s failed; repair it; " OBSTACLE_REPLICA_CAUTION,
+                        node->name, id);
+    else
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "%s is in standby, because %s failed; 'crm_resource --cleanup --resource "
+                        "%s --node %s' ends that",
+                        node->name, id, shell_escaped(id), shell_escaped(node->name));
 }
 
 /* The attribute with the lifetime "reboot" overrides the one in the configuration. */
@@ -198,10 +222,7 @@ void plan_resume(struct plan *p)
     if (o->node->standby)
         clean_up_standby(p, o->node);
     if (o->node->standby && !is_given && !p->ends_standby && p->edit.remove.size == 0)
-        cib_edit_refuse(
-            &p->edit, ERR_NOT_SUPPORTED,
-            "%s is in standby after a failure; 'crm_resource --cleanup --node %s' ends that",
-            o->node->name, shell_escaped(o->node->name));
+        refuse_lasting_standby(p, o->node);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_DRAIN_TARGET, NULL);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_CLOSED, NULL);
     plan_open_node(p, o->node);

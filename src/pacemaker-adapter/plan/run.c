@@ -135,6 +135,15 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
     return !p->edit.code;
 }
 
+bool plan_may_clean_up(struct plan *p, const xmlNode *primitive, const struct cib_node *n)
+{
+    if (cleanup_risks_data(p->snapshot, primitive, n))
+        cib_edit_refuse(&p->edit, ERR_INVALID_STATE,
+                        "%s has failed on %s, and no primary runs; " OBSTACLE_REPLICA_CAUTION,
+                        cib_attribute(primitive, "id"), n->name);
+    return !p->edit.code;
+}
+
 /* Cleans up earlier failures. Otherwise Pacemaker does not retry a failed resource, even if it was stopped since. Each run
  * stalls a controller for a second, so one run for all nodes is preferred. */
 static void prepare_start(struct plan *p, const struct cib_resource *r)
@@ -145,7 +154,7 @@ static void prepare_start(struct plan *p, const struct cib_resource *r)
     if (!is_stopped && r->condition != CIB_FAILED)
         return;
     for (size_t i = 0; i < s->node_count; i++)
-        if (cleanup_is_needed(r, &s->nodes[i]))
+        if (cleanup_is_needed(r, &s->nodes[i]) && plan_may_clean_up(p, r->xml, &s->nodes[i]))
             add_tool(p, "--cleanup", r->id,
                      cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
 }
@@ -168,7 +177,8 @@ static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
         {
             is_listed = is_listed || (r->xml == parent && (!r->owner || r->owner == &s->nodes[i]));
         }
-        if (!is_listed && cleanup_is_needed(&stopped, &s->nodes[i]))
+        if (!is_listed && cleanup_is_needed(&stopped, &s->nodes[i]) &&
+            plan_may_clean_up(p, parent, &s->nodes[i]))
             add_tool(p, "--cleanup", stopped.id, s->nodes[i].name);
     }
 }
@@ -395,11 +405,17 @@ static void check_blocked_dependents(struct plan *p)
                 : NULL;
         if (!blocked)
             continue;
-        cib_edit_refuse(&p->edit, ERR_RESOURCE_FAILED,
-                        "%s must stop first, but is blocked; when the cause is gone, 'clusport "
-                        "resource online %s' ends that",
-                        obstacle_resource_name(blocked),
-                        shell_escaped_name(obstacle_resource_name(blocked)));
+        if (obstacle_is_replica(p->snapshot->state, p->snapshot->tree, blocked))
+            cib_edit_refuse(
+                &p->edit, ERR_RESOURCE_FAILED,
+                "%s must stop first, but is blocked; repair it; " OBSTACLE_REPLICA_CAUTION,
+                obstacle_resource_name(blocked));
+        else
+            cib_edit_refuse(&p->edit, ERR_RESOURCE_FAILED,
+                            "%s must stop first, but is blocked; when the cause is gone, 'clusport "
+                            "resource online %s' ends that",
+                            obstacle_resource_name(blocked),
+                            shell_escaped_name(obstacle_resource_name(blocked)));
     }
 }
 
