@@ -100,10 +100,21 @@ bool resource_is_promoted(const struct cib_resource *r)
            !(failed && strcmp(failed, "promote") == 0);
 }
 
+/* After a failed stop Pacemaker fences the node, or without fencing blocks the resource, although nobody has set on-fail. */
+static bool has_failed_to_stop(const struct cib_resource *r)
+{
+    return r->failed_operation && strcmp(r->failed_operation, "stop") == 0;
+}
+
 char *text_of_node_failure(const struct cib_node *n)
 {
     if (!n->failed_resource)
         return g_strdup("");
+    for (size_t i = 0; n->on_fail == ON_FAIL_FENCE && i < n->in->resource_count; i++) {
+        const struct cib_resource *r = &n->in->resources[i];
+        if (r->failed_node == n && has_failed_to_stop(r) && strcmp(r->id, n->failed_resource) == 0)
+            return g_strdup_printf("'%s' failed to stop there", r->id);
+    }
     return g_strdup_printf(n->on_fail == ON_FAIL_FENCE
                                ? "'%s' failed there with on-fail=fence"
                                : "'%s' failed there with on-fail=standby, which lasts until the "
@@ -124,6 +135,10 @@ static const char *text_of_response(const struct cib_resource *r)
         [ON_FAIL_FENCE] = "on-fail=fence: that node is to be fenced"};
     if (r->blocked && r->on_fail == ON_FAIL_FENCE)
         return ""; /* the node cannot be fenced */
+    if (r->has_response && has_failed_to_stop(r) && r->on_fail == ON_FAIL_FENCE)
+        return "that node is to be fenced";
+    if (r->has_response && has_failed_to_stop(r) && r->on_fail == ON_FAIL_BLOCK)
+        return "Pacemaker leaves it alone until the failure is cleaned up";
     /* A node stays in standby after the resource has started elsewhere, and says so itself. */
     const bool has_left =
         r->on_fail == ON_FAIL_STANDBY && !r->failed && (r->role != CIB_STOPPED || !r->wanted);

@@ -57,6 +57,6 @@ char *votes_explain_loss(const struct votes *v, uint32_t node_id)
     const char *addition = is_tie                     ? ", and the tie breaker would be gone"
                            : v->has_device && !device ? ", and the quorum device does not vote"
                                                       : "";
-    return g_strdup_printf("quorum needs %u votes, but only %u would be left%s", v->needed, left,
-                           addition);
+    return g_strdup_printf("quorum needs %u vote%s, but only %u would be left%s", v->needed,
+                           v->needed == 1 ? "" : "s", left, addition);
 }

@@ -27,6 +27,7 @@ static void test_quorum_after_a_loss(void **state)
         {4, 3, "1111", NULL, NULL, 1, NULL},
         {3, 2, "110", NULL, NULL, 1, "needs 2 votes, but only 1 would"},
         {2, 1, "11", NULL, NULL, 1, NULL},
+        {2, 1, "10", NULL, NULL, 1, "needs 1 vote, but"},
         {4, 3, "211", NULL, NULL, 1, "needs 3 votes, but only 2 would"},
         {4, 3, "211", NULL, NULL, 2, NULL},
         {3, 2, "11", "yy", NULL, 1, NULL},
