@@ -272,6 +272,23 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     return summary;
 }
 
+bool status_is_fence_device(const json_t *resource)
+{
+    return strncmp(json_text_field(resource, "type"), "stonith:", strlen("stonith:")) == 0;
+}
+
+size_t status_count_members(const json_t *status, const char *group, bool are_devices)
+{
+    size_t count = 0, i;
+    const json_t *row;
+    json_array_foreach(json_object_get(status, "resources"), i, row)
+    {
+        count += strcmp(json_text_field(row, "group"), group) == 0 &&
+                 status_is_fence_device(row) == are_devices;
+    }
+    return count;
+}
+
 json_t *stored_cluster_status(const char *state)
 {
     json_t *objects = read_stored_objects(state);

@@ -38,8 +38,7 @@ static json_t *names_on_node(const json_t *rows, const char *node, const char *c
     json_array_foreach(rows, i, row)
     {
         /* A fence device runs on no node: a node only monitors it. */
-        const bool is_device = strncmp(json_text_field(row, "type"), "stonith:", 8) == 0;
-        if (!is_device && strcmp(json_text_field(row, "owner"), node) == 0 &&
+        if (!status_is_fence_device(row) && strcmp(json_text_field(row, "owner"), node) == 0 &&
             is_one_of(json_text_field(row, "state"), states))
             json_array_append_new(names, json_string(json_text_field(row, "name")));
     }
@@ -127,21 +126,28 @@ static bool is_node_in_state(const json_t *status, const char *node, const char 
     return false;
 }
 
-/* Returns the list that a group belongs in, or NULL if it has arrived. A clone that lacks its primary is PartialOnline, and only the
- * forecast tells whether one is about to be promoted. */
+/* Returns the list that a group belongs in, or NULL if it has arrived. Between two operations of a transition, a group is Offline
+ * and a clone lacks its primary. Only the forecast tells whether Pacemaker is about to change that. */
 static json_t *choose_drain_list(const struct drain *d, const json_t *status, const json_t *group)
 {
     const char *state = json_text_field(group, "state"),
                *forecast = json_text_field(json_object_get(status, "forecast"), "state");
+    const char *name = json_text_field(group, "name");
+    const bool is_offline = strcmp(state, "Offline") == 0;
     if (strcmp(state, "Pending") == 0)
         return d->pending;
-    if (strcmp(state, "Offline") == 0 || strcmp(state, "Failed") == 0)
+    if (strcmp(state, "Failed") == 0)
         return d->lost;
-    if (!group_has_health(group, "down"))
+    if (!is_offline && !group_has_health(group, "down"))
         return NULL;
+    /* The forecast leaves out fence devices, which may have no other node, and empty groups. */
+    if (status_count_members(status, name, false) == 0)
+        return is_offline && status_count_members(status, name, true) == 0 ? d->lost : NULL;
+    if (group_has_health(group, "offline"))
+        return d->lost;
     if (strcmp(forecast, "current") == 0)
         return json_object_get(group, "down") ? d->lost : d->pending;
-    return strcmp(forecast, "outdated") == 0 ? d->pending : NULL;
+    return strcmp(forecast, "outdated") == 0 ? d->pending : is_offline ? d->lost : NULL;
 }
 
 static void drain_free_lists(struct drain *d)
@@ -165,8 +171,9 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
     d->lost = or_exit(json_array());
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
-        json_t *into = choose_drain_list(d, status, row);
-        if (into && json_object_get(d->groups, json_text_field(row, "name")))
+        const bool was_there = json_object_get(d->groups, json_text_field(row, "name"));
+        json_t *into = was_there ? choose_drain_list(d, status, row) : NULL;
+        if (into)
             json_array_append(into, json_object_get(row, "name"));
     }
     d->failed = names_on_node(json_object_get(status, "resources"), d->node,

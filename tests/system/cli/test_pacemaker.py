@@ -58,6 +58,25 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(drain.returncode, 3)
         self.assertIn("group 'web' has left 'node1' and runs nowhere\nclusport: node: resource 'page' failed: no disk\n", errors)
 
+    def test_a_drain_waits_for_a_stopped_group_that_pacemaker_will_start(self):
+        self.start(groups=[group("web"), group("power")], resources=[resource("page", "web"), resource("plug", "power", agent="stonith:fence_dummy")])
+        drain = self.begin_drain()
+        self.report(groups=[group("power", "Offline")], resources=[resource("plug", "power", "Offline", agent="stonith:fence_dummy")])
+        self.report_web("Offline")
+        self.assertIn("clusport: not yet running elsewhere: web\n", iter(drain.stderr.readline, ""))
+        self.report_web("Online", "2")
+        self.assertEqual((drain.communicate(timeout=LIMIT)[0], drain.returncode), ("node1 drained\n", 0))
+
+    def test_a_drain_does_not_wait_for_a_group_that_is_to_stay_stopped(self):
+        self.start(**WEB)
+        drain = self.begin_drain()
+        self.forecast(state="outdated")
+        self.report_web("Offline")
+        self.assertIn("clusport: not yet running elsewhere: web\n", iter(drain.stderr.readline, ""))
+        self.forecast(state="current", stopped_by_design=[group("web")["id"]])
+        self.assertIn("group 'web' has left 'node1' and runs nowhere", drain.communicate(timeout=LIMIT)[1])
+        self.assertEqual(drain.returncode, 3)
+
     def test_a_drain_that_ends_with_a_fencing(self):
         self.start(**WEB)
         drain = self.begin_drain()
@@ -104,6 +123,7 @@ class Pacemaker(PacemakerTest):
         self.report(groups=[group("a", "Offline", "2"), group("b", "Offline", "2")],
                     resources=[resource("on", "a", "Offline", "2", detail="no room"), resource("down", "b", "Offline", "2", wanted=False),
                                resource("up", "b", "Offline", "2", detail="last failure at noon")])
+        self.forecast(groups=[fate(name, "", None, outcome="down") for name in "ab"])
         errors = [line["error"] for line in self.parse(drain.communicate(timeout=LIMIT)[1]) if "error" in line]
         self.assertEqual((drain.returncode, errors), (3, ["group 'a' has left 'node1' and runs nowhere", "resource 'on' is Offline: no room",
                                                           "group 'b' has left 'node1' and runs nowhere"]))
