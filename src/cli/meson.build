@@ -4,7 +4,7 @@ cli_sources = command_sources + files(
   'object_verbs.c', 'options.c', 'outages.c', 'output.c', 'overtaken.c', 'properties.c', 'property_scope.c', 'quantity.c',
   'reasons.c', 'registry_value.c', 'request_options.c', 'resource_details.c', 'risks.c', 'suggest.c', 'text.c', 'times.c',
   'type_definition.c', 'utf8.c', 'waiting.c',
-  'commands/check_answer.c', 'commands/check_recovery.c', 'commands/check_wait.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
+  'commands/check_answer.c', 'commands/check_failure.c', 'commands/check_recovery.c', 'commands/check_wait.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
   'commands/status_summary.c', 'commands/watch_alert.c', 'commands/watch_hook.c', 'commands/watch_position.c', 'commands/watch_program.c',
   'commands/watch_stored_events.c', 'commands/why_lookup.c')
 cli_sources += files('serve/metrics.c', 'serve/metrics_cluster.c', 'serve/metrics_events.c', 'serve/metrics_format.c',

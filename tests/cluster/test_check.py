@@ -103,7 +103,9 @@ class Losses(Nodes):
         answer = json.loads(result.stdout) if result.returncode in (0, 3) else None
         if not answer or answer["detail"]:
             return {}
-        self.assertEqual(result.returncode == 3, any(group["would_run_on"] is None for group in answer["groups"]))
+        is_at_risk = any(group["would_run_on"] is None for group in answer["groups"])
+        if is_at_risk or all(group["health"] != "down" for group in answer["health"]):  # otherwise the cause decides
+            self.assertEqual(result.returncode == 3, is_at_risk)
         return {group["name"]: group for group in answer["groups"]}
 
     def places(self):

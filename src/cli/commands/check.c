@@ -12,6 +12,7 @@
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/commands/check_answer.h"
+#include "cli/commands/check_failure.h"
 #include "cli/commands/check_wait.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
@@ -166,14 +167,16 @@ struct check_counts {
     size_t down, at_risk, unknown, surviving;
 };
 
-static struct check_counts count_outcomes(const json_t *groups)
+/* `failed` is a result of find_failed_groups(), or NULL. */
+static struct check_counts count_outcomes(const json_t *groups, const json_t *failed)
 {
-    struct check_counts counts = {0};
+    struct check_counts counts = {.down = json_object_size(failed)};
     for (size_t i = 0; i < json_array_size(groups); i++) {
         const json_t *group = json_array_get(groups, i);
         if (forecast_has_outcome(group, "down"))
             counts.down++;
-        else if (has_true_field(group, "single_node"))
+        else if (has_true_field(group, "single_node") ||
+                 json_object_get(failed, json_text_field(group, "name")))
             continue;
         else if (has_true_field(group, "at_risk"))
             counts.at_risk++;
@@ -185,9 +188,9 @@ static struct check_counts count_outcomes(const json_t *groups)
     return counts;
 }
 
-static void print_verdict(const json_t *groups)
+static void print_verdict(const json_t *groups, const json_t *failed)
 {
-    const struct check_counts c = count_outcomes(groups);
+    const struct check_counts c = count_outcomes(groups, failed);
     const size_t all = c.down + c.at_risk + c.unknown + c.surviving,
                  named = c.at_risk ? c.at_risk : c.surviving;
     const char *noun = all == 1 ? "group" : "groups";
@@ -275,7 +278,8 @@ static void print_recovery_hint(const json_t *names)
 }
 
 /* `only` is the GROUP of the command, or NULL. */
-static void print_forecast(const struct cli *cli, const json_t *forecast, const char *only)
+static void print_forecast(const struct cli *cli, const json_t *forecast, const json_t *failed,
+                           const char *only)
 {
     const json_t *groups = json_object_get(forecast, "groups");
     const bool is_single_machine = has_true_field(forecast, "single_machine");
@@ -283,8 +287,8 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
         print_forecast_table(cli, groups);
     print_risk_reasons(json_object_get(forecast, "warnings"), 0, "warning: ");
     print_other_stops(json_object_get(forecast, "other_stops"));
-    if (json_array_size(groups) > 0) {
-        print_verdict(groups);
+    if (json_array_size(groups) + json_object_size(failed) > 0) {
+        print_verdict(groups, failed);
     } else if (only) {
         char *text = formatted_text(
             "group '%s' has no node to lose: it does not run, or it is a fence device", only);
@@ -297,7 +301,7 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
     print_groups_with_health(forecast, "degraded", "degraded now");
 
     if (is_single_machine)
-        puts(count_outcomes(groups).at_risk > 0
+        puts(count_outcomes(groups, NULL).at_risk > 0
                  ? "\nThis cluster is one machine."
                  : "\nThis cluster is one machine: there is no other node.");
     else
@@ -325,9 +329,10 @@ static int check_groups(struct cli *cli, const char *only, const struct check_op
         return cli_fail_new_call(cli, error, "cannot get the failover forecast");
     const json_t *groups = json_object_get(forecast, "groups");
     const bool is_current = strcmp(json_text_field(forecast, "state"), "current") == 0;
-    const struct check_counts counts = count_outcomes(groups);
-    json_auto_t *also_down = list_groups_with_health(forecast, "down");
-    /* Pacemaker is about to start such a group. On a single machine no forecast says that. */
+    json_auto_t *also_down = list_groups_with_health(forecast, "down"),
+                *failed = find_failed_groups(cli->cluster, also_down);
+    const struct check_counts counts = count_outcomes(groups, failed);
+    /* After planned work, Pacemaker is about to start such a group. On a single machine no forecast says that. */
     const size_t failures =
         counts.down + counts.at_risk +
         (has_true_field(forecast, "single_machine") ? json_array_size(also_down) : 0);
@@ -338,7 +343,7 @@ static int check_groups(struct cli *cli, const char *only, const struct check_op
     if (cli->json) {
         print_object(cli, json_incref(forecast));
     } else if (is_current) {
-        print_forecast(cli, forecast, only);
+        print_forecast(cli, forecast, failed, only);
     } else if (json_array_size(groups) > 0) {
         puts("OUTDATED: this is the last known answer");
         print_forecast_table(cli, groups);

@@ -50,7 +50,8 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
                          : cluster_status(cluster, &ignored);
     json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
     json_object_update(whole, forecast);
-    json_object_set_new(whole, "only_reported", resources_without_recovery(cluster, status, only));
+    json_object_set_new(whole, "only_reported",
+                        resources_without_recovery(cluster, status, forecast, only));
     json_decref(status);
     json_decref(forecast);
     return whole;

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/shell_words.h"
+#include "cli/cluster_status.h"
 #include "cli/group_details.h"
 #include "cli/object.h"
 #include "cli/text.h"
@@ -34,7 +35,20 @@ static bool is_own_group(HCLUSTER cluster, const char *name, json_t *known)
     return json_is_true(json_object_get(known, name));
 }
 
-json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const char *group)
+static bool is_promotable_clone(const json_t *forecast, const char *name)
+{
+    const json_t *entry;
+    size_t i;
+    json_array_foreach(json_object_get(forecast, "groups"), i, entry)
+    {
+        if (strcmp(json_text_field(entry, "name"), name) == 0)
+            return json_is_true(json_object_get(entry, "promoted"));
+    }
+    return false;
+}
+
+json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const json_t *forecast,
+                                   const char *group)
 {
     const char *selection = json_text_field(status, "watch_resources");
     json_t *names = or_exit(json_array()), *row;
@@ -48,8 +62,8 @@ json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const
     {
         const char *own_group = json_text_field(row, "group");
         if ((group && strcmp(group, own_group) != 0) ||
-            strcmp(json_text_field(row, "state"), "Online") != 0 ||
-            strncmp(json_text_field(row, "type"), "stonith:", strlen("stonith:")) == 0)
+            strcmp(json_text_field(row, "state"), "Online") != 0 || status_is_fence_device(row) ||
+            is_promotable_clone(forecast, own_group))
             continue;
         if (is_default ? !is_own_group(cluster, own_group, known) : !is_in_selection(&words, row))
             json_array_append(names, json_object_get(row, "name"));

@@ -121,10 +121,35 @@ if node2 fails, groups on other nodes STOP too: web
                 self.assertEqual("\n  resource " in text, health != "whole" and states[1:3] != ["Online"] * 2)
                 self.assertEqual("\nDOWN: sql\n" in self.done("top", "-1"), is_named and health == "down")
         self.assertIn('clusport_group_health{group="sql",health="down"} 1', self.metrics("clusport_group_health"))
-        self.assertIn("\nDOWN NOW: sql;", self.done("check"))
-        self.assertEqual(outcome("check", "--strict", "--timeout", "0")[0], 3)
+        self.assertIn("\nDOWN NOW: sql;", outcome("check")[1])
         self.report_clone("PartialOnline", "Online", "Failed", 1)
         self.assertIn("\ndegraded now: sql;", self.done("check"))
+
+    def bring_down(self, **cause):
+        """Reports that the primary is being demoted, and returns when its incident has this cause."""
+        self.report_clone("Online", "Online", "Online", 1)
+        self.causes[group("sql")["id"]] = {"summary": "as arranged", **cause}
+        self.report_clone("Pending", "OnlinePending", "Online", None, groups=[fate("sql", "remote", "node2"), fate("db", "remote", "node3")])
+        until(lambda: "as arranged" in self.done("history", "sql"))
+
+    def test_a_group_that_is_down_after_a_failure_fails_the_check(self):
+        self.bring_down(cause="resource-failed", planned=False)
+        code, text, _ = outcome("check")
+        self.assertEqual(code, 3)
+        self.assertIn("1 of 2 groups would survive the loss of its node\n1 of 2 groups is down already\nDOWN NOW: sql;", text)
+        self.assertEqual((outcome("check", "--format", "json")[0], outcome("check", "db")[0]), (3, 0))
+
+    def test_planned_work_fails_only_a_strict_check_until_something_fails(self):
+        self.bring_down(cause="standby", planned=True)
+        self.assertIn("\nDOWN NOW: sql;", self.done("check"))
+        self.assertEqual(outcome("check", "--strict", "--timeout", "0")[0], 3)
+        self.report_clone("PartialOnline", "Failed", "Online", 1)
+        self.assertEqual(outcome("check")[0], 3)
+
+    def test_a_failed_fence_device_is_left_to_the_forecast(self):
+        self.report(groups=[group("power", "Failed")], resources=[resource("plug", "power", "Failed", agent="stonith:fence_dummy")])
+        self.forecast()
+        self.assertIn("\nDOWN NOW: power;", self.done("check"))
 
     def test_doubts_fail_only_a_strict_check(self):
         self.forecast(groups=[fate("db", "remote", "node3", outcome="unknown", promoted=True, summary="an agent decides")])
@@ -144,6 +169,8 @@ if node2 fails, groups on other nodes STOP too: web
         for selection, names in ("all", []), ("none", ["app", "pg"]), ("DB", ["app"]), ("app off", ["pg"]):
             self.done("cluster", "set", f"WatchResources={selection}")
             self.assertEqual(sorted(self.json("check")["only_reported"]), names, selection)
+        self.forecast(groups=[fate("db", "remote", "node3", promoted=True)])
+        self.assertNotIn("WatchResources", self.done("check"))
 
     def test_risks_in_other_commands(self):
         self.forecast(groups=FATES)
