@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
+#include "model/json_text.h"
 
 /* Begins incidents, or continues those that had ended. */
 
@@ -117,4 +118,14 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
         tracker_set_string(t, &i->promoted_from, name_of_node(outcome_read_condition(g).promoted));
     }
     return i;
+}
+
+void begin_missed_outages(struct incidents *t)
+{
+    for (size_t k = 0; k < json_array_size(t->departures.names); k++) {
+        const char *name = json_string_value(json_array_get(t->departures.names, k));
+        const struct node *n = name ? model_node(t->model, name) : NULL;
+        if (n && n->o.state == NODE_DOWN && tracker_is_mirror(t))
+            begin_incident(t, &n->o);
+    }
 }

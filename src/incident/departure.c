@@ -8,7 +8,7 @@
 /* Completes causes with what the record knows about clean shutdowns. When all nodes shut down, the record can end before the
  * engine has named a cause, and the engines that start after the boot have seen nothing. */
 
-#define NOTE_DEPARTURES "departures"    /* the names, while no leader sees the cluster */
+#define NOTE_DEPARTURES "departures"    /* the names, until they have explained the gap */
 #define STOPPING_DETAIL "shutting down" /* the detail of such a node begins with this */
 
 static bool is_departing(const struct incidents *t, const struct node *n)
@@ -63,6 +63,20 @@ void departures_suspend(struct incidents *t)
 void departures_resume(struct incidents *t)
 {
     collect_departures(t, t->transaction);
+    t->departures.is_awaited = t->departures.names != NULL;
+    if (t->departures.names)
+        model_record_json_note(t->model, NOTE_DEPARTURES, t->departures.names);
+}
+
+/* The leader can change again while the nodes boot, and the next one repeats the questions. */
+void departures_commit(struct incidents *t)
+{
+    if (!t->departures.is_awaited)
+        return;
+    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
+        if (((const struct incident *)e->value)->needs_cause)
+            return;
+    t->departures.is_awaited = false;
     model_record_note(t->model, NOTE_DEPARTURES, NULL);
 }
 

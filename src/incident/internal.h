@@ -49,6 +49,7 @@ struct group_condition {
 struct departures {
     struct json_t *names; /* an array, or NULL */
     bool is_everybody;    /* no other node was up */
+    bool is_awaited;      /* their note is kept until all questions have an answer */
     int64_t collected_ms;
     uint64_t last_transaction; /* they explain no incident that begins later */
 };
@@ -171,6 +172,8 @@ void past_forget_all(struct incidents *t);
 struct incident *begin_incident(struct incidents *t, const struct object *o);
 struct incident *begin_group_incident(struct incidents *t, const struct group *g,
                                       const char *node_id);
+/* Begins the outages of the nodes that have shut down when they were about to lead. */
+void begin_missed_outages(struct incidents *t);
 /* Opens the incident again if another tool has taken the group offline only to restart it. */
 void begin_after_restart(struct incidents *t, struct incident *i);
 
@@ -218,6 +221,7 @@ bool outcome_is_reached(const struct incidents *t, const struct incident *i);
 /* departure.c */
 void departures_suspend(struct incidents *t);
 void departures_resume(struct incidents *t);
+void departures_commit(struct incidents *t);
 void departures_forget(struct incidents *t);
 /* Returns for how much of the gap before incidents_resume() a group that was down may have run again. */
 int64_t departures_limit_gap(const struct incidents *t);

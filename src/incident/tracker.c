@@ -145,6 +145,7 @@ void incidents_commit(struct incidents *t)
         }
     }
     forget_changed(t);
+    departures_commit(t);
     ledger_store(t);
     t->transaction++;
 }
@@ -237,6 +238,7 @@ void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t se
     t->has_seen_gap = seen_ms >= (model_time(t->model) - gap_began_ns) / NS_PER_MS;
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
         resume_incident(t, e->value);
+    begin_missed_outages(t);
 }
 
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
