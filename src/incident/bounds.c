@@ -101,14 +101,20 @@ static const struct incident_step *find_evidence(const struct downtime *d,
     return NULL;
 }
 
-/* A resource may have served until it was stopped or demoted, if that is the first thing that was seen of it. */
+/* A resource may have served until it was stopped or demoted, if that is the first thing that was seen of it. If only Pacemaker was
+ * lost on its node, and not the node, that holds for any operation. */
 static int64_t find_proven_beginning(const struct downtime *d)
 {
-    const struct incident_step *all = d->incident->steps;
+    const struct incident *i = d->incident;
+    const char *unheard =
+        i->cause != CAUSE_NODE_LOST || i->has_gap || steps_last_end(i, STEP_NOTICE) >= 0 ? NULL
+        : i->promoted_from ? i->promoted_from
+                           : i->from;
     int64_t from_ms = d->from_ms;
-    for (const struct incident_step *s = all; (s = find_evidence(d, s, NULL)); s++)
-        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE) &&
-            s->offset_ms > d->from_ms + REPORT_MS && find_evidence(d, all, s->node) == s)
+    for (const struct incident_step *s = i->steps; (s = find_evidence(d, s, NULL)); s++)
+        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE ||
+             (s->kind != STEP_FENCE && is_same_text(s->node, unheard))) &&
+            s->offset_ms > d->from_ms + REPORT_MS && find_evidence(d, i->steps, s->node) == s)
             from_ms = s->offset_ms;
     return from_ms;
 }
