@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/failures.h"
-#include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/plan.h"
 
 #define NO_FAILURE (-1)
@@ -62,36 +61,6 @@ bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct c
         if (history_on(n, r->id) ? !n->online : cleanup_is_needed(r, n))
             return false;
     }
-    return true;
-}
-
-/* Corosync sees the loss of a node before the CIB does. */
-static bool is_sound_primary(const struct cluster_snapshot *snapshot, const struct cib_resource *r)
-{
-    const json_t *members = snapshot->external.members;
-    return r->role == CIB_PROMOTED && r->condition == CIB_ONLINE && r->owner->online &&
-           (r->owner->kind != CIB_NODE_MEMBER || !members ||
-            json_object_get(members, r->owner->id));
-}
-
-bool cleanup_risks_data(const struct cluster_snapshot *snapshot, const xmlNode *primitive,
-                        const struct cib_node *n)
-{
-    const struct cluster_state *s = snapshot->state;
-    const struct cib_resource any = {.id = cib_attribute(primitive, "id"), .xml = primitive};
-    if (!any.id || !obstacle_is_replica(s, snapshot->tree, &any))
-        return false;
-    RESOURCES_FOREACH(r, snapshot)
-    {
-        if (r->xml != primitive || !r->owner)
-            continue;
-        if (r->owner == n ? r->condition == CIB_ONLINE || r->role == CIB_PROMOTED
-                          : is_sound_primary(snapshot, r))
-            return false;
-    }
-    for (const struct cib_group *g = s->groups; g < s->groups + s->group_count; g++)
-        if (g->xml == plan_outermost(primitive))
-            return g->wanted || g->awaits_instances;
     return true;
 }
 

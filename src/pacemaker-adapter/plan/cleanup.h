@@ -19,12 +19,6 @@ bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n);
  * the resource. If Pacemaker is stopped on one of them, the run waits a minute and fails. */
 bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct cib_resource *r);
 
-/* Returns whether a cleanup on the node could get old data promoted: the <primitive>, which may be NULL, belongs to a promotable
- * clone that should run, its instance there is out of service, and no primary is known to run. Only a request for a cleanup may
- * do that. */
-bool cleanup_risks_data(const struct cluster_snapshot *snapshot, const xmlNode *primitive,
-                        const struct cib_node *n);
-
 /* Records in *cleaned, which may be NULL at first, that the resource is about to be cleaned up. */
 void cleanup_note(const struct cluster_snapshot *snapshot, const char *resource, json_t **cleaned);
 /* Returns one of these resources whose old failure is still in the CIB, or NULL. */

@@ -140,8 +140,6 @@ static void clean_up_standby(struct plan *p, const struct cib_node *node)
         if (strcmp(r->id, last) == 0 || !cleanup_is_needed(r, node) ||
             !(is_default || has_standby_on_failure(r->xml) || has_standby_on_failure(r->template_)))
             continue;
-        if (!plan_may_clean_up(p, r->xml, node))
-            return;
         last = r->id; /* the instances of a clone follow each other */
         p->ends_standby = true;
         p->tools = p->tools ? p->tools : json_array();

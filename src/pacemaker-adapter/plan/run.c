@@ -135,15 +135,6 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
     return !p->edit.code;
 }
 
-bool plan_may_clean_up(struct plan *p, const xmlNode *primitive, const struct cib_node *n)
-{
-    if (cleanup_risks_data(p->snapshot, primitive, n))
-        cib_edit_refuse(&p->edit, ERR_INVALID_STATE,
-                        "%s has failed on %s, and no primary runs; " OBSTACLE_REPLICA_CAUTION,
-                        cib_attribute(primitive, "id"), n->name);
-    return !p->edit.code;
-}
-
 /* Cleans up earlier failures. Otherwise Pacemaker does not retry a failed resource, even if it was stopped since. Each run
  * stalls a controller for a second, so one run for all nodes is preferred. */
 static void prepare_start(struct plan *p, const struct cib_resource *r)
@@ -154,7 +145,7 @@ static void prepare_start(struct plan *p, const struct cib_resource *r)
     if (!is_stopped && r->condition != CIB_FAILED)
         return;
     for (size_t i = 0; i < s->node_count; i++)
-        if (cleanup_is_needed(r, &s->nodes[i]) && plan_may_clean_up(p, r->xml, &s->nodes[i]))
+        if (cleanup_is_needed(r, &s->nodes[i]))
             add_tool(p, "--cleanup", r->id,
                      cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
 }
@@ -177,8 +168,7 @@ static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
         {
             is_listed = is_listed || (r->xml == parent && (!r->owner || r->owner == &s->nodes[i]));
         }
-        if (!is_listed && cleanup_is_needed(&stopped, &s->nodes[i]) &&
-            plan_may_clean_up(p, parent, &s->nodes[i]))
+        if (!is_listed && cleanup_is_needed(&stopped, &s->nodes[i]))
             add_tool(p, "--cleanup", stopped.id, s->nodes[i].name);
     }
 }

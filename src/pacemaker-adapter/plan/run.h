@@ -25,7 +25,4 @@ void plan_exclude(struct plan *p);
 void plan_fail(struct plan *p);
 void plan_cleanup(struct plan *p);
 
-/* Refuses the request if a cleanup of the <primitive> on that node risks data (cleanup.h). */
-bool plan_may_clean_up(struct plan *p, const xmlNode *primitive, const struct cib_node *n);
-
 #endif
