@@ -58,7 +58,7 @@ WRAP(json_t *, cluster_status, HCLUSTER cluster, DWORD *ret_error)
 WRAP(DWORD, ClusportCreatePort, HCLUSTER cluster, const CLUSPORT_FILTER *filters, DWORD count,
      const CLUSPORT_OPTIONS *options, HCHANGE *ret)
 {
-    assert_string_equal(filters->pszKinds, "resource.state,group.state");
+    assert_string_equal(filters->pszKinds, "node.state,resource.state,group.state");
     return drain.port_error;
 }
 
@@ -104,24 +104,25 @@ static void a_drain_reports_only_news_and_not_too_often(void **state)
          .port_error = 54321,
          .exit_code = EXIT_ERROR,
          .messages = "clusport: cannot wait: error 54321\n"}};
-    json_t *groups = json_pack("[s]", "web");
+    json_t *before = json_pack("{s:[{s:s, s:s, s:s}]}", "groups", "name", "web", "state", "Online",
+                               "owner", "n1");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         drain = cases[i];
         drain_began_ms = clock_now_ms(CLOCK_MONOTONIC);
         const struct capture c = capture_begin(STDERR_FILENO);
-        const int exit_code = wait_for_drain(&cli, "n1", groups, drain.timeout_ms);
+        const int exit_code = wait_for_drain(&cli, "n1", before, drain.timeout_ms);
         char *messages = capture_end(c);
         if (exit_code != drain.exit_code || strcmp(messages, drain.messages) != 0)
             fail_msg("case %zu exits with %d after:\n%s", i, exit_code, messages);
         free(messages);
     }
-    json_decref(groups);
+    json_decref(before);
 }
 
 static void a_pause_fails_without_a_status(void **state)
 {
     drain.status_error = ERROR_ACCESS_DENIED;
-    assert_null(groups_to_drain(&cli, "n1"));
+    assert_null(read_drain_status(&cli));
     assert_int_equal(print_paused_node(&cli, "n1"), EXIT_ERROR);
 }
 
