@@ -474,9 +474,9 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
     if (failure && !d->has_lost_primary)
         return conclude_directly(failure, d->group);
     /* A stop has a reason of its own. But if one report shows it with the loss of a node, the worse of the two decides. */
-    const bool is_new_loss = d->outage && d->outage->began_ms == d->began_ms && !d->has_failure;
-    if (is_new_loss || d->has_lost_primary ||
-        (d->outage && !(has_operation && goal.kind == TIMELINE_STOP)))
+    const bool is_new_loss = d->outage && (d->has_lost_primary ||
+                                           (d->outage->began_ms == d->began_ms && !d->has_failure));
+    if (is_new_loss || (d->outage && !(has_operation && goal.kind == TIMELINE_STOP)))
         return (struct inquiry_result){.answer = json_must(json_deep_copy(d->outage->answer)),
                                        .outage = d->outage};
 
