@@ -39,7 +39,6 @@ SCENARIOS = {
     "node_returns_with_newer_configuration": ("node-lost", "qdevice db=node1: disable web for 7; +3 cut all for 12"),
     "primary_is_killed": ("resource-failed", "two: crash db primary"),
     "controller_is_killed": (None, "three: kill pacemaker-controld web"),
-    "only_node_with_pacemaker_is_paused": (None, "qdevice: kill pacemaker-based web for 1; +0.5 pause primary for 8"),
     "node_reboots": ("standby", "qdevice: shutdown web for 5"),
     "power_fails_in_shutdown": ("node-lost", "qdevice db=node1: shutdown primary for 13; +0.5 power primary for 6"),
     "node_leaves_and_returns": ("rebalance", "two: leave web for 5"),
@@ -48,6 +47,7 @@ SCENARIOS = {
     "cluster_is_stopped": (None, "three: leave all for 25"),
     "node_is_lost_after_shutdown": (None, "three: shutdown node1 for 65; +15 power dc for 50"),
     "fencing_fails_on_two_nodes": ("node-lost", "two: fail-fencing for 45; power primary for 50"),
+    "last_node_is_paused": ("node-lost", "qdevice db=node1: power primary for 7; +2 pause replica for 8"),
     "only_one_node_reaches_receiver": ("resource-failed", "two: mute node1 for 40; crash app web"),
     "only_other_node_reaches_receiver": ("resource-failed", "two: mute node2 for 40; crash app web"),
 }

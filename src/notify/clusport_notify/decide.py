@@ -10,7 +10,7 @@ from typing import Dict, List, NamedTuple, Optional, Tuple
 
 from . import wording
 from .flapping import Message, Series, limit_flapping
-from .problems import GATHER_S, Check, Cursor, Problem, Survey, advance_cursor
+from .problems import GATHER_S, Check, Cursor, Problem, Survey, advance_cursor, find_pauses
 
 LONGEST_GATHER_S = 3  # further problems delay an alarm by at most this time
 
@@ -123,7 +123,7 @@ def decide(before: Told, check: Check) -> Tuple[Told, List[Message]]:
     problems = survey.find_problems(frozenset(key for key, each in before.entries.items() if each.told is not None))
     updated = {key: update_entry(key, before.entries.get(key), problem, check) for key, problem in problems.items()}
     entries: Entries = {}
-    due = []
+    due = [Message("pause", wording.describe_pause(check.status["cluster"], each), True) for each in find_pauses(before.cursor, check)]
     for topic in group_by_topic({key: entry for key, entry in updated.items() if entry}):
         rest, message = decide_topic(topic, check)
         entries.update(rest)

@@ -12,6 +12,7 @@ GATHER_S = 2  # problems with one cause share a message even if they are this fa
 SETTLE_S = 4  # a bad state without a record waits this long for its incident, which may be planned
 SAME_LOSS_S = 10  # nodes that go down within this time have one cause
 CRASH_LOOP_S = 59  # a crash loop has ended when the service has not continued it for a minute
+PAUSE_S = 6  # a busy machine or a snapshot can stall a node for less
 STUCK = "nothing is starting it"
 
 
@@ -38,6 +39,7 @@ class Cursor(NamedTuple):
     incident: int = 0
     outage: int = 0
     counts: Dict[str, int] = {}  # of the recent incidents, because a crash loop continues one that has ended
+    pause: float = 0  # the end of the last pause
 
 
 class Check(NamedTuple):
@@ -92,13 +94,20 @@ def is_loss(outage: Json) -> bool:
     return bool(outage["was_fenced"] or not (outage["planned"] or outage["cause"] == "unknown"))
 
 
+def find_pauses(cursor: Cursor, check: Check) -> List[Json]:
+    """Returns the new gaps in which the leading node was paused. Its notifier was too, so nobody has said that it cannot see."""
+    return [each for each in check.records("gaps") if "was paused" in each["text"] and seconds_of(each["ended"]) > cursor.pause and
+            seconds_of(each["ended"]) - seconds_of(each["began"]) >= PAUSE_S]
+
+
 def advance_cursor(cursor: Cursor, check: Check) -> Cursor:
     if check.history is None:
         return cursor
     incidents = [each for each in check.records("incidents") if not each["planned"]]
     return Cursor(max([cursor.incident] + [each["id"] for each in incidents]),
                   max([cursor.outage] + [each["id"] for each in check.records("outages") if is_loss(each)]),
-                  {str(each["id"]): each["count"] for each in incidents})
+                  {str(each["id"]): each["count"] for each in incidents},
+                  max([cursor.pause] + [seconds_of(each["ended"]) for each in find_pauses(cursor, check)]))
 
 
 class Survey:

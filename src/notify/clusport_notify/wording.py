@@ -3,8 +3,8 @@
 
 from typing import List
 
-from .problems import Problem
-from .text import duration, name_some, plain
+from .problems import Json, Problem
+from .text import duration, name_some, plain, seconds_of
 
 LISTED = 20
 
@@ -74,3 +74,10 @@ def describe_rest(cluster: str, problems: List[Problem]) -> List[str]:
     subjects = select_subjects([each for each in problems if not each.ending])
     verb = {"incident": "still open", "risk": "still at risk"}.get(subjects[0].kind, "still down")
     return compose(cluster, subjects, verb, problems, True)
+
+
+def describe_pause(cluster: str, gap: Json) -> List[str]:
+    length = duration(int(seconds_of(gap["ended"]) - seconds_of(gap["began"])) * 1000)
+    return [f"Cluster {plain(cluster)}: nobody could see the cluster for {length}: {plain(gap['text'])}",
+            f"That began {gap['began'][:19].replace('T', ' ')} UTC, and is over. Groups may have been down meanwhile.",
+            "Details: clusport history"]

@@ -21,7 +21,7 @@ def names_group(message, group):
 
 
 def is_about_sight(message):
-    return re.match(".*(cannot see|sees) the cluster", message["text"])
+    return re.match(".*(cannot see|could see|sees) the cluster", message["text"])
 
 
 def is_alarm_standing(messages, group, time):
@@ -81,7 +81,7 @@ def outages_are_heard(case):
         due = deadline(case.truth, noticed)
         for is_relevant in (lambda each: names_group(each, group)), is_about_sight:
             messages = [each for each in case.record["messages"] if is_relevant(each) and each["time"] <= due]
-            standing = [each for each in messages if each["time"] < earliest][-1:]
+            standing = [each for each in messages if each["time"] < earliest and "is over" not in each["text"]][-1:]
             if any(map(is_alarm, standing + [each for each in messages if each["time"] >= earliest])):
                 break
         else:

@@ -167,6 +167,11 @@ class Failures(Cluster):
             self.end(later)
             self.assertEqual(self.wait(QUIET * 2), ["incident of db ended after 4.0 s of downtime: worse"])
 
+    def test_a_long_pause_of_the_leader_is_told_once(self):
+        self.history["gaps"] = [{"began": timestamp(START - began), "ended": timestamp(START - ended), "text": text} for began, ended, text in
+                                [(90, 60, "no majority"), (50, 46, "node1 was paused"), (11, 0, "node2 was paused")]]
+        self.assertEqual(self.wait(3 * QUIET), ["nobody could see the cluster for 11 s: node2 was paused"])
+
     def test_a_long_list_begins_with_the_groups_that_stay_down(self):
         _, incidents = self.lose("node2", *(f"g{i}" for i in range(50)))
         self.assertEqual(len(self.wait(9)), 1)
