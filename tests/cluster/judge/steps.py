@@ -180,9 +180,11 @@ class Run:
     def repair(self):
         """Does what an administrator would, and no more: each of these commands could excuse an incident."""
         site = self.site
-        for attempt in range(3):
+        for attempt in range(4):
             if site.is_whole() and site.lab("node1", "crm_resource", "--wait", "--timeout", "10") is not None and site.is_whole():
                 return site.await_rest(1)
+            if attempt == 3:
+                break
             if attempt == 2:  # Pacemaker 2.1.5 may wait for ever before it respawns a daemon
                 entry = self.note("power", None, site.nodes)
                 entry["has_worked"], switch_on = self.power("power", None, site.nodes)
