@@ -23,16 +23,17 @@ void bounds_take_beginning(const struct incidents *t, struct incident *i,
     if (f->began_ago_ms > 0)
         steps_begin_earlier(i, t->clock.now_ms - limit_time(f->began_ago_ms));
     const int64_t shown_at_ms = shown_ms - i->began_ms, gap_at_ms = shown_at_ms - i->gap_ms;
-    if (is_doubtful)
+    if (is_doubtful || (i->lost_node_id && !i->began_down))
         spans_add(&i->spans, SPAN_DOUBT, 0, shown_at_ms);
     if (i->is_unnoticed)
         spans_add(&i->spans, SPAN_DOUBT, -unnoticed_ms, 0);
+    /* A cause late in a gap may not be the first trouble in it. */
+    const bool is_late_in_gap = gap_at_ms < -ELECTION_MS;
     if (i->gap_ms > 0 && (f->has_gap || f->began_ago_ms == 0 || f->cause == CAUSE_UNKNOWN))
         spans_add(&i->spans, SPAN_DOUBT, gap_at_ms - unnoticed_ms, shown_at_ms);
     else if (f->has_gap)
         spans_add(&i->spans, SPAN_DOUBT, -ELECTION_MS - unnoticed_ms, 0);
-    else if (gap_at_ms <
-             -ELECTION_MS) /* a cause late in a gap may not be the first trouble in it */
+    else if (is_late_in_gap)
         spans_add(&i->spans, SPAN_DOUBT, gap_at_ms, 0);
 }
 
@@ -101,20 +102,26 @@ static const struct incident_step *find_evidence(const struct downtime *d,
     return NULL;
 }
 
-/* A resource may have served until it was stopped or demoted, if that is the first thing that was seen of it. If only Pacemaker was
- * lost on its node, and not the node, that holds for any operation. */
-static int64_t find_proven_beginning(const struct downtime *d)
+/* Returns whether the resource may have served until this step, if that is the first one on its node. Any operation can be the
+ * first news of a clone's other instances, and of a node on which only Pacemaker was lost. */
+static bool may_end_service(const struct downtime *d, const struct incident_step *s)
 {
     const struct incident *i = d->incident;
-    const char *unheard =
-        i->cause != CAUSE_NODE_LOST || i->has_gap || steps_last_end(i, STEP_NOTICE) >= 0 ? NULL
-        : i->promoted_from ? i->promoted_from
-                           : i->from;
+    if (s->kind == STEP_STOP || s->kind == STEP_DEMOTE || s->kind == STEP_FENCE)
+        return s->kind != STEP_FENCE;
+    if (d->is_of_clone && !i->promoted_from && !is_way_up(s))
+        return true;
+    return i->cause == CAUSE_NODE_LOST && !i->has_gap && steps_last_end(i, STEP_NOTICE) < 0 &&
+           is_same_text(s->node, i->promoted_from ? i->promoted_from : i->from);
+}
+
+static int64_t find_proven_beginning(const struct downtime *d)
+{
+    const struct incident_step *all = d->incident->steps;
     int64_t from_ms = d->from_ms;
-    for (const struct incident_step *s = i->steps; (s = find_evidence(d, s, NULL)); s++)
-        if ((s->kind == STEP_STOP || s->kind == STEP_DEMOTE ||
-             (s->kind != STEP_FENCE && is_same_text(s->node, unheard))) &&
-            s->offset_ms > d->from_ms + REPORT_MS && find_evidence(d, i->steps, s->node) == s)
+    for (const struct incident_step *s = all; (s = find_evidence(d, s, NULL)); s++)
+        if (s->offset_ms > d->from_ms + REPORT_MS && may_end_service(d, s) &&
+            find_evidence(d, all, s->node) == s)
             from_ms = s->offset_ms;
     return from_ms;
 }
@@ -168,7 +175,7 @@ static int64_t measure_proven(const struct downtime *d)
 
 /* ---- the bounds ---- */
 
-/* What happened while this node was paused is reported afterwards, with wrong times, or not at all. A loss in that time is
+/* The engine reports the time of a pause afterwards, with wrong times, or not at all. A loss in that time is
  * noticed only some seconds after it. */
 static void take_pause(const struct incidents *t, struct incident *i)
 {
@@ -181,7 +188,7 @@ static void take_pause(const struct incidents *t, struct incident *i)
     i->has_gap = true;
 }
 
-/* Whatever the cause is, a group may have been down since the node was lost on which it ran. */
+/* A group may have been down since the loss of its node, whatever the cause is. */
 static void take_loss_of_host(const struct incidents *t, struct incident *i)
 {
     const char *host = i->promoted_from ? i->promoted_from : i->from;

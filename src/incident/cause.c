@@ -187,7 +187,6 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
     const struct known_request *q = find_causing_request(t, i, f);
     i->id = i->cause_id = ledger_next_id(t->ledger, i->is_outage);
     archive_make_room(t->model, i->is_outage, i->id);
-    free(TAKE_PTR(i->lost_node_id));
     i->cause = f->cause;
     i->is_planned = f->is_planned;
     i->may_restart = f->may_restart;
@@ -202,6 +201,7 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
     if (f->has_gap)
         steps_add_first_gap(t, i);
     take_times(t, i, f);
+    free(TAKE_PTR(i->lost_node_id));
     if (!i->is_outage && (f->cause == CAUSE_FENCED || f->cause == CAUSE_NODE_LOST))
         fencing_take_earlier(t, i, f->node_id);
     if (q && f->cause != CAUSE_RESOURCE_FAILED)

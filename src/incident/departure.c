@@ -118,7 +118,7 @@ int64_t departures_limit_gap(const struct incidents *t)
 {
     if (t->departures.is_everybody && t->departures.names)
         return 0;
-    /* What the remaining nodes had begun may still have succeeded. */
+    /* A start on the remaining nodes may still have succeeded. */
     return are_most_departing(t) ? MIN(t->gap_ms, ELECTION_MS) : t->gap_ms;
 }
 

@@ -220,14 +220,18 @@ static void observe_group_state(struct incidents *t, const struct change *c)
         begin_group_incident(t, g, NULL);
 }
 
-/* Returns whether a resource of the group was being started, stopped or promoted on the node. */
+/* Returns whether a resource of the group was being started, stopped or promoted on the node. A new leader may find that the work
+ * has been finished elsewhere. */
 static bool was_busy_on(const struct incidents *t, const struct group *g, const char *node)
 {
+    const bool has_just_finished = t->transaction == t->resumed_in && g->o.state == GROUP_ONLINE &&
+                                   g->o.state_ns == model_time(t->model);
     for (size_t k = 0; k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
         const struct resource_past *past = map_get(t->resources, r->o.id);
         if (past && is_same_text(past->node, node) &&
-            (r->o.state == RESOURCE_ONLINE_PENDING || r->o.state == RESOURCE_OFFLINE_PENDING))
+            (r->o.state == RESOURCE_ONLINE_PENDING || r->o.state == RESOURCE_OFFLINE_PENDING ||
+             (has_just_finished && past->transaction == t->transaction)))
             return true;
     }
     return false;

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* What is known about the times in which a group may have been down. Times are offsets from the incident's beginning, and may be
+/* The times in which a group may have been down. They are offsets from the incident's beginning, and may be
  * negative. Spans may overlap: a moment counts once, however many reasons it has. */
 
 #define MAX_SPANS 16

@@ -450,7 +450,7 @@ static bool has_several_dates(const struct recollection *past, struct inquiry_ca
     return c && c->findings->len > 1;
 }
 
-/* What has led to an earlier start does not explain this one. */
+/* The cause of an earlier start does not explain this one. */
 static bool was_started_since(const struct timeline *t, const struct disturbance *d, uint64_t turn)
 {
     for (uint64_t n = turn + 1; n <= d->since; n++) {
