@@ -201,11 +201,19 @@ def failing(truth, name, host):
     def has_fail_count():
         return any(pair.get("name").startswith(f"fail-count-{name}#") and pair.get("value", "0") != "0"
                    for pair in truth.cib().iter("nvpair"))
+
+    def has_failed_operation():
+        return truth.cib().find(f".//lrm_rsc_op[@id='{name}_last_failure_0'][@operation='asyncmon']") is not None
     for failure in acting(truth, name, [("FailClusterResource", (resource,), [f"stop {host}", f"start {host}"])]):
         yield failure
         truth.await_state(name)
-        until(has_fail_count, "the fail count")
-        yield Step("ClusportCleanUpResource", (resource,), has_fail_count, False)
+        try:
+            until(has_fail_count, "the fail count", limit=30)
+            has_failure = has_fail_count
+        except TimeoutError:  # Pacemaker does not count a failure that arrives during an election
+            until(has_failed_operation, "the failed operation")
+            has_failure = has_failed_operation
+        yield Step("ClusportCleanUpResource", (resource,), has_failure, False)
         until(lambda: truth.cib().find(f".//lrm_rsc_op[@id='{name}_last_0'][@operation='monitor'][@rc-code='0']") is not None,
               "the probe after the cleanup")
 
