@@ -23,8 +23,9 @@ struct resource_past {
     bool is_abandoned; /* it was online when Pacemaker ended on its node */
     char *loss;        /* what it has lost while it is still online, or NULL */
     int64_t loss_ms;
-    char *node;    /* name of its node at its last change of state, or NULL */
-    char *failure; /* its last failure that is a step, or NULL */
+    bool is_loss_old; /* it may have happened before that time */
+    char *node;       /* name of its node at its last change of state, or NULL */
+    char *failure;    /* its last failure that is a step, or NULL */
     int64_t failure_ns;
 };
 

@@ -89,7 +89,7 @@ static void add_loss_step(struct incidents *t, struct incident *i, const struct 
 {
     if (!past->loss || i->is_down)
         return;
-    i->has_seen_loss = true;
+    i->has_seen_loss = !past->is_loss_old;
     setback_note_sign(i, past->loss_ms);
     steps_add(t, i, step_of_resource(t, i->began_ms, c, STEP_NOTICE, past->loss_ms), "%s: %s",
               c->name, past->loss);
@@ -154,8 +154,10 @@ static void observe_resource_detail(struct incidents *t, const struct change *c,
             past->changed_ms = t->clock.now_ms;
         return;
     }
-    if (!past->loss)
+    if (!past->loss) {
         past->loss_ms = t->clock.now_ms;
+        past->is_loss_old = r->is_loss_old;
+    }
     tracker_set_string(t, &past->loss, r->loss);
 }
 

@@ -73,7 +73,10 @@ uint32_t handle_note_losses(struct model *m, const struct model_command *in)
     if (result < 0)
         return result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
     CHECKED(m);
-    for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
-        model_record_loss(m, e->value, choose_loss(e->value, n, &losses));
+    for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        struct resource *r = e->value;
+        r->is_loss_old = r->loss ? r->is_loss_old : in->number != 0;
+        model_record_loss(m, r, choose_loss(r, n, &losses));
+    }
     return ERR_SUCCESS;
 }

@@ -203,6 +203,7 @@ struct resource {
     int64_t failure_time_ns;
     char *fail_counts;          /* see model_record_fail_counts(); NULL if there are none */
     char *loss;                 /* what is gone although the resource is online, or NULL: loss.c */
+    bool is_loss_old;           /* it may have been told late; this is not stored */
     char *plain_detail;         /* detail without the loss while there is one; may be NULL */
     uint32_t restart_count;     /* restarts in the RestartPeriod that began at restart_period_ms */
     uint64_t restart_period_ms; /* time since the machine's start */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/watch.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/map.h"
@@ -17,6 +18,7 @@
 /* Agents keep their pid files here unless their caller, in this case Pacemaker, names another folder. */
 #define SCRATCH "/run/resource-agents"
 #define COMPARE_USEC 1000000u
+#define FIRST_LOOK_MS 1000 /* a new watch finds within this time what was gone before it */
 
 struct local_resource {
     char *id;
@@ -25,6 +27,7 @@ struct local_resource {
     char *obstacle;  /* reason why the adapter would not recover it, or NULL */
     bool is_lost;    /* the watch has a loss */
     char *loss;      /* that loss as the adapter has passed it on, or NULL */
+    int64_t added_ms;
 };
 
 struct local_watch {
@@ -34,6 +37,7 @@ struct local_watch {
     struct map *resources;
     sd_event_source *telling; /* tells the leader the losses */
     bool has_news;            /* the losses have changed since then */
+    bool has_old_loss;        /* one of them was found, and not seen to happen */
     void (*send)(void *context, json_t *command);
     void *context;
 };
@@ -102,11 +106,14 @@ static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_wat
         compare_losses_later(w);
     if (!is_listed || !must_tell || !o->host.tell_leader)
         return 0;
+    const bool may_be_old = w->has_old_loss || !w->has_news;
     w->has_news = false;
+    w->has_old_loss = w->has_old_loss && count == 0;
     o->host.tell_leader(o->host.context,
                         &(struct model_command){.kind = COMMAND_NOTE_LOSSES,
                                                 .actor = engine_actor(o, REASON_ENGINE),
                                                 .object_id = o->node_name,
+                                                .number = may_be_old,
                                                 .data = list.data,
                                                 .size = list.size});
     return 0;
@@ -136,6 +143,7 @@ static void on_watched_loss(void *local_watch, const char *instance, const struc
         return;
     if (loss) {
         r->is_lost = true;
+        w->has_old_loss |= clock_now_ms(CLOCK_MONOTONIC) - r->added_ms < FIRST_LOOK_MS;
         w->send(w->context, json_pack("{s:s, s:s, s:I, s:s, s:b}", "command", "lost", "instance",
                                       instance, "stay", r->stay, "what", loss->what, "recover",
                                       !loss->is_orderly && is_recovery_wanted(w, r)));
@@ -186,6 +194,8 @@ static struct local_resource *add_local_resource(struct local_watch *w, const ch
         return r;
     local_resource_free(map_remove(w->resources, instance));
     r = calloc(1, sizeof(*r));
+    if (r)
+        r->added_ms = clock_now_ms(CLOCK_MONOTONIC);
     if (r && (r->id = strdup(id)) && map_put(w->resources, instance, r) == 0)
         return r;
     local_resource_free(r);

@@ -264,6 +264,22 @@ static void play_request(bool is_preview, char *rest)
         report("!code %u", code);
 }
 
+/* Takes "a", or "a late". */
+static void play_loss(char *rest)
+{
+    const char *id = strsep(&rest, " ");
+    _cleanup_(property_table_fini) struct property_table losses = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    assert_int_equal(property_set_text(&losses, id, "its process is gone"), 0);
+    assert_int_equal(property_list_encode(&losses, &list), 0);
+    const struct model_command in = {.kind = COMMAND_NOTE_LOSSES,
+                                     .object_id = reported_text(object_of(id), "node"),
+                                     .number = rest != NULL,
+                                     .data = list.data,
+                                     .size = list.size};
+    assert_int_equal(the.engine->methods->request(the.engine, 0, &in), 0);
+}
+
 static void report_forecast(const char *leader)
 {
     json_auto_t *f = forecast_describe(the.options.model, *leader ? leader : "node1", NULL);
@@ -309,6 +325,8 @@ static void play_step(const char *word, char *rest)
         play_members(word, rest);
     } else if (strcmp(word, "ask") == 0 || strcmp(word, "preview") == 0) {
         play_request(word[0] == 'p', rest);
+    } else if (strcmp(word, "lose") == 0) {
+        play_loss(rest);
     } else if (strcmp(word, "wait") == 0) {
         clock_run_ms(strtoull(rest, NULL, 10));
     } else if (strcmp(word, "was-paused") == 0) {
