@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef REPLAY_FILES_FILES_H
+#define REPLAY_FILES_FILES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Finds Pacemaker's files in what the user has named: single files, directories, and archives within both. It writes nothing. */
+
+enum found_kind {
+    FOUND_CIB,      /* any CIB but a scheduler input */
+    FOUND_INPUT,    /* pe-input-N */
+    FOUND_WARNING,  /* pe-warn-N */
+    FOUND_ERROR,    /* pe-error-N */
+    FOUND_COROSYNC, /* corosync.conf */
+};
+
+/* Its strings are valid only during the callback. */
+struct found_file {
+    enum found_kind kind;
+    const char *name;   /* for messages, as UTF-8; it begins with the archive's */
+    const char *folder; /* is equal for the files of one directory */
+    int64_t number;     /* the N of a scheduler input */
+    int64_t modified;   /* in seconds since 1970; the present time for a pipe */
+    /* This is unpacked UTF-8 with a final NUL. That of a CIB begins with "<cib", but need not be well-formed. It is NULL for a
+     * scheduler input that is damaged. */
+    const char *text;
+    size_t size;
+};
+
+typedef void files_take(const struct found_file *file, void *context);
+
+/* Calls take() for each file, in any order. The path "-" is standard input. Returns NULL, or a message for g_free() that names the
+ * path, the cause and what to do. */
+char *files_read(const char *path, files_take *take, void *context);
+
+#endif
