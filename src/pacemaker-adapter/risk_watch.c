@@ -3,6 +3,7 @@
 
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
+#include "pacemaker-adapter/risk/forecast_report.h"
 #include "pacemaker-adapter/risk/patches.h"
 #include "pacemaker-adapter/risk_worker.h"
 
@@ -13,8 +14,6 @@
     5000               /* after this time a cluster that does not come to rest is taken as it is */
 #define VOTES_MS 10000 /* votes that change silently are read this often */
 #define RETRY_MS 60000 /* a forecast that has failed is tried again after this time */
-
-#define NOT_AT_REST "the cluster had not settled when this was computed"
 
 struct risk_watch {
     const struct cluster_snapshot *snapshot;
@@ -51,12 +50,6 @@ static void plan_next_step(struct risk_watch *w);
 
 /* ---- reports ---- */
 
-static json_t *make_forecast_report(const char *state, const char *detail)
-{
-    return json_must(
-        json_pack("{s:s, s:s, s:s}", "report", "forecast", "state", state, "detail", detail));
-}
-
 static void answer_waiting(struct risk_watch *w, json_t *requests)
 {
     for (size_t i = 0; i < json_array_size(requests); i++)
@@ -76,7 +69,7 @@ static void move_requests(json_t *to, json_t *from)
 static void show_outdated(struct risk_watch *w)
 {
     if (!w->is_shown_outdated)
-        report_output_line(w->output, make_forecast_report("outdated", "the cluster has changed"));
+        report_output_line(w->output, forecast_report_state("outdated", "the cluster has changed"));
     w->is_shown_outdated = true;
 }
 
@@ -113,18 +106,6 @@ static void note_change(struct risk_watch *w)
         cancel_job(w);
 }
 
-static bool is_at_rest(const struct cluster_state *s)
-{
-    for (size_t i = 0; i < s->resource_count; i++)
-        if (s->resources[i].condition == CIB_PENDING)
-            return false;
-    for (size_t i = 0; i < s->node_count; i++)
-        if (s->nodes[i].unclean || s->nodes[i].connecting ||
-            (s->nodes[i].pending && !s->nodes[i].is_idle))
-            return false;
-    return true;
-}
-
 /* ---- the worker ---- */
 
 static bool is_awaited(const struct risk_watch *w)
@@ -139,7 +120,7 @@ static void on_risk_progress(int done, int total, void *watch)
     g_autofree char *detail =
         g_strdup_printf("simulating the loss of node %d of %d", done + 1, total);
     if (is_awaited(w))
-        report_output_line(w->output, make_forecast_report("outdated", detail));
+        report_output_line(w->output, forecast_report_state("outdated", detail));
 }
 
 static void on_votes_read(json_t *result, void *watch)
@@ -160,12 +141,7 @@ static void on_risks_assessed(json_t *result, void *watch)
 {
     struct risk_watch *w = watch;
     json_t *forecast = json_object_get(result, "forecast");
-    json_t *report =
-        forecast ? make_forecast_report("current", w->job.is_at_rest ? "" : NOT_AT_REST)
-                 : make_forecast_report("unknown",
-                                        "Pacemaker's scheduler (crm_simulate) gives no answer");
-    if (forecast && json_object_update(report, forecast) < 0)
-        abort();
+    json_t *report = forecast_report_result(forecast, w->job.is_at_rest);
     w->worker = NULL;
     w->has_failed = !forecast;
     json_decref(w->votes);
@@ -183,7 +159,7 @@ static void start_job(struct risk_watch *w, enum risk_task task)
     risk_worker_done *done = task == RISK_ASSESS ? on_risks_assessed : on_votes_read;
     w->job.task = task;
     w->job.changes = w->changes;
-    w->job.is_at_rest = now >= w->changed_ms + QUIET_MS && is_at_rest(s);
+    w->job.is_at_rest = now >= w->changed_ms + QUIET_MS && forecast_is_at_rest(s);
     w->job.must_finish =
         task == RISK_ASSESS && (now >= w->outdated_ms + PATIENCE_MS || risk_is_costly(s));
     move_requests(w->job.requests, w->waiting);
@@ -210,7 +186,7 @@ static gboolean on_risk_timer(void *watch)
     if (w->covered == w->changes)
         start_job(w, w->has_failed || w->is_premature ? RISK_ASSESS : RISK_READ_VOTES);
     else if (now >= w->outdated_ms + PATIENCE_MS ||
-             (now >= w->changed_ms + QUIET_MS && is_at_rest(w->snapshot->state)))
+             (now >= w->changed_ms + QUIET_MS && forecast_is_at_rest(w->snapshot->state)))
         start_job(w, RISK_ASSESS);
     else
         plan_next_step(w);
@@ -224,7 +200,8 @@ static int64_t find_delay_ms(const struct risk_watch *w)
                   overdue = w->outdated_ms + PATIENCE_MS;
     const struct cluster_state *s = w->snapshot->state;
     if (w->covered != w->changes)
-        return MAX((now < quiet || !s || is_at_rest(s) ? MIN(quiet, overdue) : overdue) - now, 0);
+        return MAX(
+            (now < quiet || !s || forecast_is_at_rest(s) ? MIN(quiet, overdue) : overdue) - now, 0);
     if (w->is_premature)
         return MAX(quiet - now, 0); /* otherwise a quiet cluster would stay "not at rest" */
     if (json_array_size(w->waiting) > 0)
@@ -240,7 +217,8 @@ static void plan_next_step(struct risk_watch *w)
     } else if (!w->snapshot->tree) {
         cancel_job(w);
         if (w->covered != w->changes)
-            send_forecast(w, make_forecast_report("unknown", cib_connection_trouble(w->connection)),
+            send_forecast(w,
+                          forecast_report_state("unknown", cib_connection_trouble(w->connection)),
                           w->changes);
         answer_waiting(w, w->waiting);
     } else {

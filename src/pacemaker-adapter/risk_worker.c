@@ -19,6 +19,7 @@
 #include "pacemaker-adapter/corosync_votes.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
+#include "pacemaker-adapter/risk/forecast_report.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
 #define WORKER_NICE 5    /* it is added; with more, a busy machine would give no answer */
@@ -39,13 +40,6 @@ struct risk_worker {
 
 /* The process writes a line "DONE TOTAL" for each step, and then its result without a newline. The end of its input means "hurry". */
 static int adapter_fd = -1;
-
-static enum risk_editor find_editor(void)
-{
-    g_autofree char *pcs = g_find_program_in_path("pcs");
-    g_autofree char *crm = g_find_program_in_path("crm");
-    return pcs ? RISK_EDITOR_PCS : crm ? RISK_EDITOR_CRM : RISK_EDITOR_CIBADMIN;
-}
 
 static int64_t read_cpu_us(int who)
 {
@@ -95,7 +89,7 @@ static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *
     const struct risk_question q = {.snapshot = snapshot,
                                     .votes = has_votes ? &votes : NULL,
                                     .memory = memory,
-                                    .editor = find_editor(),
+                                    .editor = forecast_find_editor(),
                                     .progress = is_costly ? write_worker_progress : NULL,
                                     .schedule = is_costly ? schedule_and_rest : schedule_at_once};
     return json_must(json_pack("{s:s*, s:b, s:o*}", "votes", fingerprint, "must_poll", must_poll,

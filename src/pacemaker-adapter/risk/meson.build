@@ -5,6 +5,7 @@ risk_sources = files(
   'assess.c',
   'devices.c',
   'explain.c',
+  'forecast_report.c',
   'groups.c',
   'patches.c',
   'reason.c',

@@ -2,9 +2,11 @@
 #include "pacemaker-adapter/scheduler/run.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
+#include <sys/pidfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -50,6 +52,7 @@ static bool create_scheduler_files(struct scheduler_job *job, const xmlDoc *cib)
 static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler_options options)
 {
     struct scheduler_job *job = g_new0(struct scheduler_job, 1);
+    job->explains = options.explains;
     const bool has_files = create_scheduler_files(job, cib);
     char paths[FILE_COUNT][64];
     for (int i = 0; i < FILE_COUNT; i++)
@@ -136,7 +139,6 @@ struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options 
         return NULL;
     job->done = done;
     job->context = context;
-    job->explains = options.explains;
     if (options.limit_ms)
         job->limit = g_timeout_add(options.limit_ms, on_scheduler_limit, job);
     g_child_watch_add(job->pid, on_scheduler_exited, job);
@@ -151,12 +153,27 @@ void scheduler_cancel(struct scheduler_job *job)
     kill(job->pid, SIGKILL);
 }
 
+static void kill_scheduler_after(const struct scheduler_job *job, unsigned limit_ms)
+{
+    _cleanup_close_ int process = pidfd_open(job->pid, 0);
+    struct pollfd end = {.fd = process, .events = POLLIN};
+    if (process >= 0 && TEMP_FAILURE_RETRY(poll(&end, 1, (int)limit_ms)) == 0)
+        kill(job->pid, SIGKILL);
+}
+
 struct transition *scheduler_run_blocking(const xmlDoc *cib)
 {
-    struct scheduler_job *job = spawn_scheduler(cib, (struct scheduler_options){0});
+    return scheduler_run_blocking_with(cib, (struct scheduler_options){0});
+}
+
+struct transition *scheduler_run_blocking_with(const xmlDoc *cib, struct scheduler_options options)
+{
+    struct scheduler_job *job = spawn_scheduler(cib, options);
     int status = -1;
     if (!job)
         return NULL;
+    if (options.limit_ms)
+        kill_scheduler_after(job, options.limit_ms);
     while (waitpid(job->pid, &status, 0) < 0 && errno == EINTR)
         continue;
     struct transition *t = read_transition(job, status);

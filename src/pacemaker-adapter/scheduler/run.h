@@ -33,5 +33,7 @@ void scheduler_cancel(struct scheduler_job *job);
 
 /* Returns the actions of the next transition, or NULL if they are unknown. It blocks, so it is not for the main loop. */
 struct transition *scheduler_run_blocking(const xmlDoc *cib);
+/* Works like scheduler_run_blocking(), with options. */
+struct transition *scheduler_run_blocking_with(const xmlDoc *cib, struct scheduler_options options);
 
 #endif
