@@ -75,6 +75,7 @@ gnutls_dep = dependency('gnutls', version: '>=3.6', required: has_tests)
 crypt_dep = cc.find_library('crypt', has_headers: 'crypt.h', required: has_tests)
 unistring_dep = cc.find_library('unistring', has_headers: 'uninorm.h', required: has_tests)
 xml_dep = dependency('libxml-2.0', required: has_tests)
+archive_dep = dependency('libarchive', version: '>=3.3.3', required: has_tests)
 gssapi_dep = dependency('krb5-gssapi', required: has_tests)
 nettle_dep = dependency('nettle', version: '>=3.3', required: has_tests)
 
@@ -109,6 +110,7 @@ foreach part, needs : {
   'clusport serve': serve_libraries,
   'TLS and passwords of clusport serve': serve_libraries + {'gnutls 3.6': gnutls_dep.found(), 'libcrypt': crypt_dep.found()},
   'clusport-pacemaker': pacemaker_libraries,
+  'clusport-replay': pacemaker_libraries + {'libarchive 3.3.3': archive_dep.found()},
   'Kerberos module': kerberos_libraries,
   'clusport-remote': service_libraries + kerberos_libraries,
 }
@@ -142,6 +144,9 @@ if builds['clusport']
 endif
 if builds['clusport-pacemaker'] or has_tests # Some tests of the adapter need only libxml2.
   subdir('src/pacemaker-adapter')
+endif
+if builds['clusport-replay']
+  subdir('src/replay')
 endif
 subdir('examples')
 subdir('python')

@@ -42,6 +42,7 @@ BuildRequires:  pkgconfig(gnutls) >= 3.6
 BuildRequires:  pkgconfig(jansson) >= 2.11
 BuildRequires:  pkgconfig(krb5)
 BuildRequires:  pkgconfig(krb5-gssapi)
+BuildRequires:  pkgconfig(libarchive) >= 3.3.3
 BuildRequires:  pkgconfig(libcfg)
 BuildRequires:  pkgconfig(libcmap)
 BuildRequires:  pkgconfig(libcpg)

@@ -4,9 +4,16 @@
 
 #include <stdint.h>
 
+#include "pacemaker-adapter/risk/votes.h"
+#include "pacemaker-adapter/snapshot.h"
+
 /* Reads corosync.conf. A text of NULL stands for the defaults. */
 
 /* Returns how long Corosync waits for a silent node: the token timeout and the consensus. */
 int64_t corosync_conf_silence_ms(const char *text, unsigned node_count);
+
+/* Computes the votes of the snapshot's members. Returns a sentence for g_free() that says what it has assumed, or NULL. */
+char *corosync_conf_read_votes(const char *text, const struct cluster_snapshot *snapshot,
+                               struct votes *ret);
 
 #endif

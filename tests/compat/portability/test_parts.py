@@ -63,7 +63,7 @@ class Parts(unittest.TestCase):
 
     def test_service_without_pacemaker_and_kerberos(self):
         left_out, installed = self.configure(self.environment_without("pacemaker-cib", "krb5-gssapi"))
-        self.assertEqual(set(left_out), {"clusport-pacemaker", "clusport-remote", "Kerberos module"})
+        self.assertEqual(set(left_out), {"clusport-pacemaker", "clusport-replay", "clusport-remote", "Kerberos module"})
         self.assertLessEqual({"clusport", "clusportd", "clusportd.service"}, installed)
         self.assertFalse([name for name in installed if name.endswith((".service", ".socket", ".so")) and re.search("remote|kerberos", name)])
 

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef REPLAY_FILES_SAVED_TEXT_H
+#define REPLAY_FILES_SAVED_TEXT_H
+
+#include <stdbool.h>
+
+#include <glib.h>
+
+/* Finds a CIB in a text as people save it: in any usual encoding, and with other lines around it. */
+
+/* Converts UTF-16 to UTF-8, and removes a byte order mark. */
+void saved_text_decode(GString *text);
+
+/* Returns the next CIB from *position on as UTF-8, and moves *position behind it. Returns NULL if there is none. */
+GString *saved_text_next_cib(const GString *text, size_t *position);
+
+/* Returns whether the text is that of a corosync.conf. */
+bool saved_text_is_corosync_conf(const GString *text);
+
+/* Returns what a text without a CIB is, and what to do. It continues a sentence that begins with the name of the file. */
+const char *saved_text_explain(const GString *text);
+
+#endif
