@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/reconstruction.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
 
@@ -18,6 +19,7 @@ static json_t *parse_answer(DWORD error, char *answer, DWORD *ret_error)
     LocalFree(answer);
     if (!whole)
         *ret_error = ERROR_INVALID_DATA;
+    drop_live_advice(whole);
     return whole;
 }
 
@@ -123,6 +125,7 @@ json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const c
     free(text);
     if (!history)
         *ret_error = r != ERROR_SUCCESS ? r : ERROR_INVALID_DATA;
+    drop_live_advice(history);
     return history;
 }
 

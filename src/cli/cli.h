@@ -32,6 +32,8 @@ struct cli {
     const char *socket; /* the service's socket; NULL for $CLUSPORT_SOCKET or the default */
     const char *host;   /* the service's machine; NULL for this one */
     const char *name;   /* from --cluster or $CLUSPORT_CLUSTER; NULL if the socket decides */
+    const char **files; /* from --from; NULL for a live cluster */
+    size_t file_count;
     HCLUSTER cluster;
     const struct command *command;
     const struct verb *verb; /* NULL if the command has no verbs */
@@ -60,6 +62,7 @@ struct command {
     const char *help;      /* rest of the help text, or NULL */
     int (*run)(struct cli *cli, int argc, char **argv); /* argv[0] is the command's name */
     const struct verb *verbs;
+    bool reads_files;                 /* it takes --from */
     enum cli_object_type object_type; /* for the verbs that groups and resources share */
 };
 

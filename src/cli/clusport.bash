@@ -2,6 +2,7 @@
 # bash completion for clusport(1)
 
 _clusport_ask() { # ARGUMENT...: runs clusport for the cluster that the line names
+    [ "${target[0]-}" != --from ] || return 0 # reading the files would take too long
     clusport "${target[@]}" "$@" 2>/dev/null
 }
 
@@ -71,6 +72,7 @@ _clusport() {
             [ "${words[i]}" != = ] || ((i++))
             target+=("${words[i]}")
             ;;
+        --from) target=(--from); ((i++)) ;;
         --host | --format | --state | --group | --reason | --since | --until) ((i++)) ;;
         --type) ((i++)); type=${words[i]//\\/}; type=${type//[\"\']/} ;;
         --common) common=yes ;;
@@ -83,7 +85,7 @@ _clusport() {
     case $prev in
     --cluster) choices=$(_clusport_clusters) ;;
     --format) choices=$'text\njson' ;;
-    --socket | --state) _filedir; return ;;
+    --socket | --state | --from) _filedir; return ;;
     --group) choices=$(_clusport_names group) ;;
     --node | --to) choices=$(_clusport_names node) ;;
     --filter) choices=$(clusport watch --kinds 2>/dev/null) ;;

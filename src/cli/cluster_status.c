@@ -14,7 +14,9 @@
 #include "cli/cli.h"
 #include "cli/diagnostics.h"
 #include "cli/names.h"
+#include "cli/own_program.h"
 #include "cli/properties.h"
+#include "cli/reconstruction.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 
@@ -62,18 +64,10 @@ static json_t *read_live_objects(HCLUSTER cluster, DWORD *ret_error)
 /* Executes the clusportd that was installed or built with this program, or else the one in PATH. */
 static void exec_service(const char *state)
 {
-    static const char *const places[] = {"../sbin/clusportd",
-                                         "../service/clusportd" /* in the build folder */};
-    char own[4096];
-    ssize_t size = readlink("/proc/self/exe", own, sizeof(own) - 1);
-    own[size > 0 ? size : 0] = '\0';
-    char *slash = strrchr(own, '/');
-    for (size_t i = 0; slash && i < sizeof(places) / sizeof(places[0]); i++) {
-        *slash = '\0';
-        char *path = join_two(own, "/", places[i]);
+    const char *path = find_own_program((const char *[]){
+        "../sbin/clusportd", "../service/clusportd" /* in the build folder */, NULL});
+    if (path)
         execl(path, "clusportd", "--print-status", "--state", state, (char *)NULL);
-        free(path);
-    }
     execlp("clusportd", "clusportd", "--print-status", "--state", state, (char *)NULL);
     perror("clusportd");
     _exit(EXIT_ERROR);
@@ -246,6 +240,8 @@ static void add_service_warning(json_t *summary)
 
 const char *status_name_lack(const json_t *summary)
 {
+    if (reconstruction())
+        return "WITHOUT QUORUM: other nodes may have run the groups";
     return json_is_true(json_object_get(json_object_get(summary, "journals"), "lacks_only_leader"))
                ? "WITHOUT A CLUSPORT LEADER: groups may be down, and no requests are accepted here"
                : "WITHOUT QUORUM: ClusPort accepts no requests here";
@@ -262,13 +258,15 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     json_t *summary = build_status(objects, was_lost || json_is_false(quorate), quorate,
                                    read_maintenance(cluster));
     json_decref(objects);
-    json_object_set_new(summary, "journals", read_journals(cluster));
+    json_object_set_new(summary, "journals",
+                        reconstruction() ? json_null() : read_journals(cluster));
     add_service_warning(summary);
     json_t *settings = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
     json_object_set_new(summary, "watch_resources",
                         json_string(property_text(settings, "WatchResources")));
     json_decref(settings);
     status_add_risks(summary, cluster);
+    drop_live_advice(summary);
     return summary;
 }
 

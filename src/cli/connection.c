@@ -22,7 +22,7 @@ int cli_choose_cluster(struct cli *cli)
         return cli_usage(cli, "--cluster needs a name");
     if (cli->name)
         setenv("CLUSPORT_CLUSTER", cli->name, 1);
-    if (cli->host || cli->socket)
+    if (cli->host || cli->socket || cli->files)
         unsetenv("CLUSPORT_CLUSTER"); /* the library would prefer it to the socket */
     const char *name = getenv("CLUSPORT_CLUSTER");
     cli->name = name && *name ? name : NULL;
@@ -45,6 +45,8 @@ int cli_open(struct cli *cli)
         cli->cluster = OpenCluster(NULL);
     if (cli->cluster)
         return 0;
+    if (cli->files)
+        return cli_fail(cli, 0, "clusport-replayd does not serve the reconstructed cluster");
     if (cli->name)
         return cli_fail(cli, GetLastError(), "cannot open the cluster '%s'", cli->name);
     if (cli->host && GetLastError() == RPC_S_SERVER_UNAVAILABLE)

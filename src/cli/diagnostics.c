@@ -165,7 +165,7 @@ DWORD missing_object_type(DWORD error)
 void cli_print_error(const struct cli *cli, DWORD error, const char *text)
 {
     const struct missing *m = find_not_found_error(error);
-    print_complaint(cli, "error", text, error, m ? m->hint : NULL);
+    print_complaint(cli, "error", text, error, m && !(cli && cli->files) ? m->hint : NULL);
 }
 
 int cli_fail(const struct cli *cli, DWORD error, const char *format, ...)

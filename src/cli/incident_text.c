@@ -7,6 +7,7 @@
 #include "base/duration.h"
 #include "base/macro.h"
 #include "cli/quantity.h"
+#include "cli/reconstruction.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
@@ -86,7 +87,10 @@ char *incident_downtime(const json_t *incident)
 char *incident_length(const json_t *incident, bool is_last_known)
 {
     const bool is_ongoing = !*json_text_field(incident, "ended");
-    const char *until = is_last_known ? " when last seen" : is_ongoing ? " so far" : "";
+    const char *until = is_last_known      ? " when last seen"
+                        : !is_ongoing      ? ""
+                        : reconstruction() ? " until the files end"
+                                           : " so far";
     const int64_t duration_ms = json_number_field(incident, "duration_ms");
     const bool was_down = incident_max_downtime_ms(incident) > 0 ||
                           json_is_true(json_object_get(incident, "has_gap"));
@@ -129,8 +133,11 @@ static json_t *gap_row(const json_t *gap)
     char *end = parse_json_time(json_text_field(gap, "ended"), &ended_ms)
                     ? local_moment_text(ended_ms)
                     : NULL;
-    char *why =
-        formatted_text("no record until %s: %s", end ? end : "now", json_text_field(gap, "text"));
+    char *why = formatted_text("no record until %s: %s",
+                               end                ? end
+                               : reconstruction() ? "the end"
+                                                  : "now",
+                               json_text_field(gap, "text"));
     free(end);
     json_t *when =
         *json_text_field(gap, "began") ? json_take_text(incident_when(gap)) : json_string("");
@@ -199,9 +206,9 @@ char *describe_open_gap(const json_t *gap)
     char *when = incident_when(gap);
     const bool has_began = *json_text_field(gap, "began");
     char *text = formatted_text("NOTHING IS KNOWN %s%s: %s, so groups may be down or have moved. "
-                                "`clusport status` says more.",
+                                "`clusport status%s` says more.",
                                 has_began ? "since " : "about the present", has_began ? when : "",
-                                json_text_field(gap, "text"));
+                                json_text_field(gap, "text"), same_files());
     free(when);
     return text;
 }

@@ -14,6 +14,7 @@
 #include "cli/commands.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
+#include "cli/from.h"
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/request_options.h"
@@ -43,6 +44,8 @@ static void print_help(void)
          "                       nodes as in node1,node2,node3\n"
          "  --socket PATH        the service's socket (default: $CLUSPORT_SOCKET, then\n"
          "                       /run/clusport/clusport.sock); with --host, on HOST\n"
+         "  --from PATH          no cluster, but Pacemaker's files or a support report;\n"
+         "                       for " FROM_COMMANDS "\n"
          "  --format text|json   output format; may also follow the command\n"
          "  --help, --version\n"
          "\n"
@@ -235,6 +238,8 @@ static const struct command *find_command(const char *name)
 
 static int refuse_command(const struct cli *cli, const char *given)
 {
+    if (is_from_option(given))
+        return refuse_from_option(cli);
     struct suggestion s = {.given = given};
     const bool is_option = given[0] == '-';
     for (size_t i = 0; !is_option && i < ARRAY_SIZE(commands); i++)
@@ -263,12 +268,13 @@ int main(int argc, char **argv)
 {
     if (!setlocale(LC_ALL, "C.UTF-8"))
         setlocale(LC_ALL, "");
-    struct cli cli = {.color = isatty(STDOUT_FILENO) && !getenv("NO_COLOR")};
+    static struct cli cli;
+    cli.color = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
 
     for (int i = 1; i < argc && !cli.command; i++) {
         if (strcmp(argv[i], "--socket") == 0 || strcmp(argv[i], "--format") == 0 ||
             strcmp(argv[i], "--state") == 0 || strcmp(argv[i], "--host") == 0 ||
-            strcmp(argv[i], "--cluster") == 0)
+            strcmp(argv[i], "--cluster") == 0 || strcmp(argv[i], "--from") == 0)
             i++;
         else if (argv[i][0] != '-')
             cli.command = find_command(argv[i]);
@@ -286,6 +292,8 @@ int main(int argc, char **argv)
             print_help();
         return EXIT_DONE;
     }
+    if (r == 0 && cli.command && cli.command->reads_files)
+        r = take_from_options(&cli, &argc, argv);
     if (r)
         return r;
     if (argc > 1 && strcmp(argv[1], "--") == 0) {

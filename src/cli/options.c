@@ -6,6 +6,7 @@
 #include <unistr.h>
 
 #include "cli/diagnostics.h"
+#include "cli/from.h"
 #include "cli/object.h"
 #include "cli/quantity.h"
 #include "cli/text.h"
@@ -40,10 +41,14 @@ static int refuse_option(const struct cli *cli, const struct option *options, co
 {
     if (strcmp(given, "--json") == 0)
         return cli_usage(cli, "'--json' is not understood; did you mean '--format json'?");
+    if (is_from_option(given))
+        return refuse_from_option(cli);
     char *name = or_exit(strndup(given, strcspn(given, "=")));
     struct suggestion s = {.given = name};
     for (; options->name; options++)
         suggestion_consider(&s, options->name);
+    if (cli->command && cli->command->reads_files)
+        suggestion_consider(&s, "--from");
     suggest_global_options(&s);
     if (cli->verb && cli->verb->effect != EFFECT_NONE)
         suggestion_consider(&s, "--reason");

@@ -82,7 +82,8 @@ struct engine_options {
     const char *networks;
     /* When the engine begins to lead, incidents have been recorded until this time: see incidents_resume(). */
     int64_t recorded_until_ns;
-    bool follows; /* the engine leads only after lead() */
+    bool follows;                  /* the engine leads only after lead() */
+    bool has_ended_without_quorum; /* the files of a replayed journal end so */
 };
 
 struct engine_methods {
@@ -132,6 +133,8 @@ struct engine {
 
 int engine_embedded_create(struct engine **ret);  /* one node, which the engine manages itself */
 int engine_pacemaker_create(struct engine **ret); /* the nodes of a Pacemaker cluster */
+int engine_replayed_create(
+    struct engine **ret); /* a journal of clusport-replay, which stays as it is */
 
 /* Frees a list of actions that will not be performed. */
 static inline void engine_actions_free(struct engine_action *a)

@@ -1,5 +1,5 @@
 engine_lib = static_library('engine',
-  'recorder.c', 'transaction.c', 'types.c', 'unused_state.c', 'watching.c', 'embedded/actions.c', 'embedded/answers.c', 'embedded/causes.c',
+  'recorder.c', 'replayed.c', 'transaction.c', 'types.c', 'unused_state.c', 'watching.c', 'embedded/actions.c', 'embedded/answers.c', 'embedded/causes.c',
   'embedded/commands.c', 'embedded/embedded.c', 'embedded/failover.c', 'embedded/link_filter.c', 'embedded/links.c', 'embedded/order.c',
   'embedded/preview.c', 'embedded/restart.c',
   'pacemaker/adapter.c', 'pacemaker/causes.c', 'pacemaker/dispatch.c', 'pacemaker/local_watch.c', 'pacemaker/mirror.c', 'pacemaker/pacemaker.c',

@@ -20,7 +20,7 @@ static bool is_pacemaker_listening(void)
 
 const char *forgotten_engine_warning(const struct options *o)
 {
-    if (o->has_chosen_engine || !is_pacemaker_listening())
+    if (o->has_chosen_engine || o->is_replayed || !is_pacemaker_listening())
         return NULL;
     return "Pacemaker runs on this machine, but clusportd does not follow it; add '--engine "
            "pacemaker' to CLUSPORTD_OPTIONS in "

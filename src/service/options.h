@@ -18,6 +18,7 @@ struct options {
     char node_name[256];      /* machine_name, until the cluster names the node: identity.h */
     bool use_pacemaker;       /* the engine is Pacemaker, not the embedded one */
     bool has_chosen_engine;   /* the command line has --engine */
+    bool is_replayed; /* this is clusport-replayd, whose present is the journal's last change */
     /* These are NULL for the engine's defaults. */
     const char *types_path, *ocf_path, *adapter, *networks;
     const char *corosync;                 /* NULL for the installed module */

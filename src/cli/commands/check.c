@@ -16,10 +16,12 @@
 #include "cli/commands/check_wait.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
+#include "cli/from.h"
 #include "cli/object.h"
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/properties.h"
+#include "cli/reconstruction.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
@@ -235,7 +237,7 @@ static void print_groups_with_health(const json_t *forecast, const char *health,
 {
     json_auto_t *groups = list_groups_with_health(forecast, health);
     char *names = join_texts(groups, ", ");
-    char *text = formatted_text("%s: %s; see `clusport status`", label, names);
+    char *text = formatted_text("%s: %s; see `clusport status%s`", label, names, same_files());
     if (*names)
         print_sentence(text, 0, 2);
     free(text);
@@ -306,6 +308,8 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
                  : "\nThis cluster is one machine: there is no other node.");
     else
         puts("\nThis predicts placement, and not that a start succeeds.");
+    if (*json_text_field(reconstruction(), "assumption"))
+        print_sentence(json_text_field(reconstruction(), "assumption"), 0, 2);
     print_recovery_hint(json_object_get(forecast, "only_reported"));
 }
 
@@ -368,9 +372,13 @@ static int verb_check(struct cli *cli, int argc, char **argv)
     if (exit_code == 0 && argc > 2)
         exit_code = cli_bad_argument(cli, argv[2]);
     if (exit_code == 0)
-        exit_code = cli_open(cli);
+        exit_code = cli_open_selection(
+            cli, &(struct from_selection){.since_ns = INT64_MAX, .has_forecast = true});
     if (exit_code != 0)
         return exit_code;
+    if (*json_text_field(reconstruction(), "scheduler"))
+        return cli_fail(cli, ERROR_SUCCESS, "%s", json_text_field(reconstruction(), "scheduler"));
+    print_reconstruction(cli, false);
     if (argc < 2)
         return check_groups(cli, NULL, &given);
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
@@ -385,7 +393,7 @@ static int verb_check(struct cli *cli, int argc, char **argv)
 
 const struct command command_check = {
     .name = "check",
-    .arguments = "[GROUP] [--strict] [--timeout DURATION]",
+    .arguments = "[GROUP] [--strict] [--timeout DURATION] " FROM_USAGE,
     .summary = "check whether each group would survive the loss of its node",
     .help = "Shows where each running group would run after the loss of a node. If it could\n"
             "run nowhere or is down already, lists each obstacle, with a remedy if one is\n"
@@ -395,6 +403,9 @@ const struct command command_check = {
             "`clusport group set GROUP SingleNode=1`.\n"
             "\n"
             "--strict   also exit with 3 for a warning, or if the answer is \"cannot tell\"\n"
-            "--timeout  how long to wait for a forecast (default: 10s without progress)",
+            "--timeout  how long to wait for a forecast (default: 10s without progress)\n"
+            "--from     check the last state in Pacemaker's files: a CIB, scheduler inputs, a\n"
+            "           directory, a support report, or - for standard input",
+    .reads_files = true,
     .run = verb_check,
 };

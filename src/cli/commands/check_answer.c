@@ -5,6 +5,7 @@
 
 #include "cli/cluster_status.h"
 #include "cli/commands/check_recovery.h"
+#include "cli/reconstruction.h"
 #include "cli/text.h"
 
 /* Returns an object from each node to the groups that its loss would stop elsewhere. With `only`, it has the nodes whose loss
@@ -45,7 +46,7 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
         keep_entry_of(json_object_get(forecast, "health"), only);
     }
     DWORD ignored;
-    json_t *status = json_is_true(json_object_get(forecast, "single_machine"))
+    json_t *status = json_is_true(json_object_get(forecast, "single_machine")) || reconstruction()
                          ? NULL
                          : cluster_status(cluster, &ignored);
     json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
@@ -54,5 +55,5 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
                         resources_without_recovery(cluster, status, forecast, only));
     json_decref(status);
     json_decref(forecast);
-    return whole;
+    return with_reconstruction(whole);
 }

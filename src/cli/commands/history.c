@@ -15,9 +15,11 @@
 #include "cli/commands/history_names.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
+#include "cli/from.h"
 #include "cli/incident_text.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/reconstruction.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
@@ -40,7 +42,8 @@ static void print_history_totals(const json_t *incidents)
     free(text);
     free(downtime);
     if (has_gap)
-        puts("A time with a '?' has a gap in its record: `clusport why ID` shows where.");
+        printf("A time with a '?' has a gap in its record: `clusport why ID%s` shows where.\n",
+               same_files());
 }
 
 static void print_outages(struct cli *cli, const json_t *outages)
@@ -56,16 +59,21 @@ static void print_outages(struct cli *cli, const json_t *outages)
                                  {"WHY", "why"},
                                  {NULL, NULL}});
     const size_t count = json_array_size(outages);
-    printf("%zu node %s; `clusport why --outage ID` explains one\n", count,
-           count == 1 ? "outage" : "outages");
+    printf("%zu node %s; `clusport why --outage ID%s` explains one\n", count,
+           count == 1 ? "outage" : "outages", same_files());
 }
 
 static void print_period(const CLUSPORT_INCIDENT_FILTER *filter)
 {
-    char *since = local_moment_text(filter->llSince / NS_PER_MS),
-         *until = local_moment_text(filter->llUntil / NS_PER_MS);
-    printf("Period: from %s until %s\n", filter->llSince ? since : "the first record",
-           filter->llUntil ? until : "now");
+    const int64_t since_ms = filter->llSince / NS_PER_MS, until_ms = filter->llUntil / NS_PER_MS;
+    char *since = local_moment_text(since_ms), *until = local_moment_text(until_ms);
+    if (reconstruction())
+        printf("Period: from %s until %s\n",
+               since_ms >= reconstructed_ms("began") ? since : "the files begin",
+               until_ms > 0 && until_ms <= reconstructed_ms("ended") ? until : "the files end");
+    else
+        printf("Period: from %s until %s\n", filter->llSince ? since : "the first record",
+               filter->llUntil ? until : "now");
     free(until);
     free(since);
 }
@@ -99,6 +107,7 @@ static void print_history(struct cli *cli, const json_t *history, const char *na
         char *text = formatted_text("%s%sno %sincidents%s", name ? name : "", name ? " has " : "",
                                     json_array_size(gaps) > 0 ? "recorded " : "",
                                     is_limited ? " in that time" : "");
+        qualify_lack_of_incidents(&text);
         print_sentence(text, 0, 2);
         free(text);
     }
@@ -118,6 +127,15 @@ static void print_limit_field(const char *key, int64_t at_ns)
         printf("\"%s\":\"%s.%03dZ\",", key, text, (int)(at_ns % NS_PER_S / NS_PER_MS));
 }
 
+/* Returns a malloc'ed history with what a reconstruction adds and drops, and frees the text. */
+static char *reconstructed_history_text(char *text)
+{
+    json_auto_t *history = or_exit(json_loads(text, 0, NULL));
+    free(text);
+    drop_live_advice(history);
+    return or_exit(json_dumps(with_reconstruction(history), JSON_COMPACT));
+}
+
 /* Prints the JSON on one line. Parsing and indenting the steps would take several times as long as the search. */
 static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, const char *name)
 {
@@ -128,6 +146,8 @@ static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, 
         return cli_fail_new_call(cli, error, "cannot read the history");
     if (name && strncmp(answer, empty, strlen(empty)) == 0 && check_history_name(cli, name) != 0)
         return EXIT_ERROR;
+    if (reconstruction())
+        answer = reconstructed_history_text(answer);
     _cleanup_free_ char *safe = escape_controls(answer + 1, "");
     fputs("{\"version\":1,", stdout);
     print_limit_field("since", filter.llSince);
@@ -169,12 +189,17 @@ static int verb_history(struct cli *cli, int argc, char **argv)
         exit_code = cli_usage(cli, "NAME is empty");
     if (exit_code == 0)
         exit_code = parse_history_times(cli, since, until, &filter);
+    const char *name = argc == 2 ? argv[1] : NULL;
     if (exit_code == 0)
-        exit_code = cli_open(cli);
+        exit_code = cli_open_selection(cli, &(struct from_selection){.since_ns = filter.llSince,
+                                                                     .until_ns = filter.llUntil,
+                                                                     .name = name});
+    if (exit_code == 0)
+        exit_code = check_reconstructed_period(cli, filter.llSince, filter.llUntil);
     if (exit_code != 0)
         return exit_code;
 
-    const char *name = argc == 2 ? argv[1] : NULL;
+    print_reconstruction(cli, true);
     if (cli->json)
         return print_history_json(cli, filter, name);
     DWORD error = ERROR_SUCCESS;
@@ -191,7 +216,7 @@ static int verb_history(struct cli *cli, int argc, char **argv)
 
 const struct command command_history = {
     .name = "history",
-    .arguments = "[NAME] [--since TIME] [--until TIME]",
+    .arguments = "[NAME] [--since TIME] [--until TIME] " FROM_USAGE,
     .summary = "list failovers and outages, with their causes",
     .help = "Lists incidents, oldest first. An incident begins when a group stops being fully\n"
             "online, or changes its node or its promoted instance. NAME is a group, resource\n"
@@ -199,6 +224,9 @@ const struct command command_history = {
             "outages of nodes follow in a table of their own.\n"
             "\n"
             "--since, --until  a time such as 1w, '2h ago', 18:00, 'yesterday 18:00', now,\n"
-            "                  'Dec 24' or '2026-12-24 18:00'",
+            "                  'Dec 24' or '2026-12-24 18:00'\n"
+            "--from            reconstruct the history from Pacemaker's files: scheduler\n"
+            "                  inputs, a directory, a support report, or - for standard input",
+    .reads_files = true,
     .run = verb_history,
 };

@@ -14,9 +14,11 @@
 #include "cli/commands/status_summary.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
+#include "cli/from.h"
 #include "cli/group_details.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/reconstruction.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 
@@ -131,11 +133,15 @@ static void print_status_head(const struct cli *cli, const json_t *summary, cons
         printf("warning: %s\n", warning);
         free(warning);
     }
-    printf("at revision %lld%s\n",
-           (long long)json_integer_value(json_object_get(summary, "revision")),
-           json_is_true(quorate)                 ? ", with quorum"
-           : is_stale && !json_is_false(quorate) ? ", as it was when the service last ran (stale)"
-                                                 : "");
+    if (reconstruction() && json_is_true(quorate))
+        puts("with quorum");
+    if (!reconstruction())
+        printf("at revision %lld%s\n",
+               (long long)json_integer_value(json_object_get(summary, "revision")),
+               json_is_true(quorate) ? ", with quorum"
+               : is_stale && !json_is_false(quorate)
+                   ? ", as it was when the service last ran (stale)"
+                   : "");
     if (is_stale)
         puts("States with a '?' are the last known ones.");
 }
@@ -160,12 +166,13 @@ static void hide_empty_core_group(json_t *summary)
 static int print_summary(struct cli *cli, json_t *summary, const char *only)
 {
     if (cli->json)
-        return print_object(cli, summary);
+        return print_object(cli, with_reconstruction(summary));
     print_status_head(cli, summary, only);
     mark_stale_states(summary);
     print_answering_node(cli);
     print_forecast_doubt(summary);
-    print_watching(summary);
+    if (!reconstruction())
+        print_watching(summary);
     print_journals(cli, summary);
     print_status_table(
         cli, summary, "nodes",
@@ -195,7 +202,7 @@ static int print_summary(struct cli *cli, json_t *summary, const char *only)
  * cluster. */
 static bool has_default_state(const struct cli *cli)
 {
-    return !cli->host && !cli->name && strcmp(cli_socket(), DEFAULT_SOCKET) == 0 &&
+    return !cli->host && !cli->name && !cli->files && strcmp(cli_socket(), DEFAULT_SOCKET) == 0 &&
            access(DEFAULT_STATE, F_OK) == 0;
 }
 
@@ -206,11 +213,13 @@ static int verb_status(struct cli *cli, int argc, char **argv)
         exit_code = cli_bad_argument(cli, argv[2]);
     if (exit_code != 0)
         return exit_code;
-    int connected = cli_open(cli);
+    int connected = cli_open_selection(
+        cli, &(struct from_selection){.since_ns = INT64_MAX, .has_forecast = true});
     if (connected != EXIT_DONE && GetLastError() == ERROR_ACCESS_DENIED)
         return connected; /* a service runs, and this user cannot read its files either */
     if (connected != EXIT_DONE && !cli->state && !has_default_state(cli))
         return connected;
+    print_reconstruction(cli, false);
     DWORD error = ERROR_SUCCESS;
     json_t *summary = connected == EXIT_DONE
                           ? cluster_status(cli->cluster, &error)
@@ -231,13 +240,17 @@ static int verb_status(struct cli *cli, int argc, char **argv)
 
 const struct command command_status = {
     .name = "status",
-    .arguments = "[NAME] [--state DIR]",
+    .arguments = "[NAME] [--state DIR] " FROM_USAGE,
     .summary = "show the state of the cluster",
     .help = "Begins with the number of resources in each state, and with the problems. Then\n"
             "it shows all objects at one revision, or only the one with this NAME and those\n"
             "that belong to it. Without quorum the states are the last known ones, and are\n"
             "marked with '?'. If the service does not answer, they come from the database in\n"
             "DIR, are marked in the same way, and the exit code is 1. For the default socket\n"
-            "DIR is " DEFAULT_STATE ".",
+            "DIR is " DEFAULT_STATE ".\n"
+            "\n"
+            "--from  show the last state in Pacemaker's files: a CIB, scheduler inputs, a\n"
+            "        directory, a support report, or - for standard input",
+    .reads_files = true,
     .run = verb_status,
 };

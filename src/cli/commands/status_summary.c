@@ -12,6 +12,7 @@
 #include "cli/object.h"
 #include "cli/output.h"
 #include "cli/overtaken.h"
+#include "cli/reconstruction.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
@@ -115,9 +116,9 @@ static void add_group_problem(json_t *problems, const json_t *status, const json
     } else if (json_object_get(group, "down")) {
         json_array_append_new(
             problems,
-            or_exit(json_sprintf("group '%s' is down%s: %s; see `clusport check`", name,
+            or_exit(json_sprintf("group '%s' is down%s: %s; see `clusport check%s`", name,
                                  status_has_doubtful_forecast(status) ? " (outdated)" : "",
-                                 json_text_field(group, "down"))));
+                                 json_text_field(group, "down"), same_files())));
     } else if (!row_has_state(group, "Pending") &&
                ((group_has_health(group, "down") && !has_failure) ||
                 group_has_health(group, "degraded"))) {
@@ -130,11 +131,11 @@ static void add_risk_problem(json_t *problems, const json_t *status, const json_
 {
     const char *risk = json_text_field(group, "risk");
     json_array_append_new(
-        problems,
-        or_exit(json_sprintf("group '%s' is at risk%s if its node fails%s%s; see `clusport check`",
-                             json_text_field(group, "name"),
-                             status_has_doubtful_forecast(status) ? " (outdated)" : "",
-                             *risk ? ": " : "", risk)));
+        problems, or_exit(json_sprintf(
+                      "group '%s' is at risk%s if its node fails%s%s; see `clusport check%s`",
+                      json_text_field(group, "name"),
+                      status_has_doubtful_forecast(status) ? " (outdated)" : "", *risk ? ": " : "",
+                      risk, same_files())));
 }
 
 /* Returns a sentence for each problem, the worst ones first. */

@@ -14,11 +14,13 @@
 #include "cli/commands/why_lookup.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
+#include "cli/from.h"
 #include "cli/incident_text.h"
 #include "cli/object.h"
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/quantity.h"
+#include "cli/reconstruction.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
@@ -53,9 +55,10 @@ static void print_incident_head(const struct explanation *e)
     if (e->is_about_node)
         print_labeled("Node:",
                       formatted_text("%s, %s (outage %lld)", json_text_field(incident, "node"),
-                                     is_last_known ? "DOWN when last seen"
-                                     : is_ongoing  ? "STILL DOWN"
-                                                   : "back again",
+                                     is_last_known                    ? "DOWN when last seen"
+                                     : is_ongoing && reconstruction() ? "DOWN when the files end"
+                                     : is_ongoing                     ? "STILL DOWN"
+                                                                      : "back again",
                                      (long long)json_number_field(incident, "id")));
     else
         print_labeled("Group:",
@@ -63,8 +66,9 @@ static void print_incident_head(const struct explanation *e)
                                      what, (long long)json_number_field(incident, "id")));
     print_labeled("Why:", incident_why(incident));
     if (json_number_field(incident, "caused_by") > 0)
-        print_labeled("", formatted_text("`clusport why %lld` tells about that group",
-                                         (long long)json_number_field(incident, "caused_by")));
+        print_labeled("", formatted_text("`clusport why %lld%s` tells about that group",
+                                         (long long)json_number_field(incident, "caused_by"),
+                                         same_files()));
     print_labeled("When:", formatted_text("%s, %s", when, length));
     if (json_number_field(incident, "supersedes") > 0)
         print_succession("After:", "this superseded", json_number_field(incident, "supersedes"),
@@ -115,7 +119,9 @@ static void print_explanation(struct cli *cli, const struct explanation *e)
         char *local = with_local_times(json_text_field(e->incident, "advice"));
         char *advice = escape_controls(local, "");
         printf("\n%s: %s\n",
-               *json_text_field(e->incident, "ended") ? "Advice at that time" : "What to do",
+               *json_text_field(e->incident, "ended") ? "Advice at that time"
+               : reconstruction()                     ? "When the files end"
+                                                      : "What to do",
                advice);
         free(advice);
         free(local);
@@ -160,18 +166,21 @@ static void print_lack_of_incidents(struct cli *cli, const struct explanation *e
                                     const char *subject)
 {
     const char *before = find_open_gap(e->gaps) ? " recorded before that" : "";
-    char *text =
-        !subject ? formatted_text("no incidents%s", before)
-        : e->is_about_node
-            ? formatted_text("%s has no outages%s; `clusport history NODE` lists the groups "
-                             "that left or reached a node",
-                             subject, before)
-            : formatted_text("%s has no incidents%s", subject, before);
-    if (!subject && has_any_outage(cli->cluster))
-        append_piece(&text, "", "; `clusport history` lists the outages of nodes");
-    if (subject && !e->is_about_node && !*before && json_array_size(e->down) == 0 &&
-        has_failed_object(cli->cluster, subject))
-        append_piece(&text, "", ", but is Failed; `clusport status` shows the reason");
+    char *text = formatted_text("%s%sno %s%s", subject ? subject : "", subject ? " has " : "",
+                                e->is_about_node ? "outages" : "incidents", before);
+    qualify_lack_of_incidents(&text);
+    _cleanup_free_ char *more = NULL;
+    if (e->is_about_node)
+        more = formatted_text(
+            "; `clusport history NODE%s` lists the groups that left or reached a node",
+            same_files());
+    else if (!subject && has_any_outage(cli->cluster))
+        more = formatted_text("; `clusport history%s` lists the outages of nodes", same_files());
+    else if (subject && !*before && json_array_size(e->down) == 0 &&
+             has_failed_object(cli->cluster, subject))
+        more =
+            formatted_text(", but is Failed; `clusport status%s` shows the reason", same_files());
+    append_piece(&text, "", more ? more : "");
     print_sentence(text, 0, 2);
     free(text);
 }
@@ -182,7 +191,8 @@ static int check_why_subject(struct cli *cli, const char *subject)
     uint64_t id;
     if (parse_unsigned(subject, &id))
         return cli_fail(cli, ERROR_SUCCESS,
-                        "there is no incident %s; `clusport history` lists them", subject);
+                        "there is no incident %s; `clusport history%s` lists them", subject,
+                        same_files());
     return check_history_name(cli, subject);
 }
 
@@ -199,6 +209,26 @@ static void print_why(struct cli *cli, const struct explanation *e, const char *
     else
         print_lack_of_incidents(cli, e, subject);
     print_down_groups(e);
+    if (!e->incident)
+        mention_own_inputs(cli);
+}
+
+/* Returns 0 or an exit code. */
+static int open_for_why(struct cli *cli, const char *subject, uint64_t outage_id)
+{
+    struct from_selection selection = {
+        .name = subject, .outage_id = outage_id, .is_newest = outage_id == 0, .has_forecast = true};
+    uint64_t id;
+    if (subject && parse_unsigned(subject, &id))
+        selection.id = id;
+    int exit_code = cli_open_selection(cli, &selection);
+    if (exit_code != 0)
+        mention_own_inputs(cli);
+    else
+        exit_code = check_reconstructed_period(cli, 0, 0);
+    if (exit_code == 0)
+        print_reconstruction(cli, true);
+    return exit_code;
 }
 
 static int verb_why(struct cli *cli, int argc, char **argv)
@@ -214,12 +244,12 @@ static int verb_why(struct cli *cli, int argc, char **argv)
             cli_usage(cli, "--outage must be a number from `clusport history`, not '%s'", outage);
     if (exit_code == 0 && argc == 2 && !*argv[1])
         exit_code = cli_usage(cli, "NAME is empty");
+    const char *subject = argc == 2 ? argv[1] : NULL;
     if (exit_code == 0)
-        exit_code = cli_open(cli);
+        exit_code = open_for_why(cli, subject, outage_id);
     if (exit_code != 0)
         return exit_code;
 
-    const char *subject = argc == 2 ? argv[1] : NULL;
     _cleanup_(explanation_fini) struct explanation e = {0};
     const DWORD r = explanation_read(&e, cli->cluster, subject, outage_id);
     if (r != ERROR_SUCCESS)
@@ -227,25 +257,30 @@ static int verb_why(struct cli *cli, int argc, char **argv)
     if (subject && !e.incident && check_why_subject(cli, subject) != 0)
         return EXIT_ERROR;
     if (outage && !e.incident)
-        return cli_fail(cli, ERROR_SUCCESS, "there is no outage %s; `clusport history` lists them",
-                        outage);
+        return cli_fail(cli, ERROR_SUCCESS,
+                        "there is no outage %s; `clusport history%s` lists them", outage,
+                        same_files());
     if (cli->json)
-        return print_object(cli, json_pack("{s:i, s:O?, s:O, s:O, s:O, s:s?}", "version", 1,
-                                           "incident", e.incident, "related", e.related, "gaps",
-                                           e.gaps, "down", e.down, "doubt", e.doubt));
+        return print_object(
+            cli, with_reconstruction(json_pack("{s:i, s:O?, s:O, s:O, s:O, s:s?}", "version", 1,
+                                               "incident", e.incident, "related", e.related, "gaps",
+                                               e.gaps, "down", e.down, "doubt", e.doubt)));
     print_why(cli, &e, subject);
     return EXIT_DONE;
 }
 
 const struct command command_why = {
     .name = "why",
-    .arguments = "[NAME|ID] [--outage ID]",
+    .arguments = "[NAME|ID] [--outage ID] " FROM_USAGE,
     .summary = "explain the cause and the steps of an incident",
     .help = "Explains the latest incident of a group or resource, the incident with this ID,\n"
             "or the latest of all: its cause, its steps with their times, the other groups\n"
             "affected, and what keeps the group down now. For a node, it explains why the\n"
             "node was last lost or fenced. `clusport history` lists incidents and outages.\n"
             "\n"
-            "--outage  explain the outage of a node that has this ID",
+            "--outage  explain the outage of a node that has this ID\n"
+            "--from    reconstruct it from Pacemaker's files: scheduler inputs, a directory,\n"
+            "          a support report, or - for standard input",
+    .reads_files = true,
     .run = verb_why,
 };

@@ -90,7 +90,9 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
     if (pipeline_lacks_only_leader(p))
         doubt = pipeline_no_leader_reason(p);
     else if (!pipeline_knows_states(p))
-        doubt = "this node has no quorum, so it knows only the last forecast";
+        doubt = r->service->options->is_replayed
+                    ? "the files end without quorum"
+                    : "this node has no quorum, so it knows only the last forecast";
     else if (mismatch)
         doubt = mismatch;
     json_auto_t *forecast =
@@ -209,8 +211,8 @@ static void ask_for_forecast(struct service *s)
 PRIVATE_OPERATION(GetForecast)
 {
     struct service *s = r->service;
-    if (a->max_wait == 0 || !model_cluster(request_model(r))->is_mirror ||
-        !pipeline_knows_states(s->pipeline)) {
+    if (a->max_wait == 0 || s->options->is_replayed ||
+        !model_cluster(request_model(r))->is_mirror || !pipeline_knows_states(s->pipeline)) {
         json_auto_t *stored = build_forecast(r, NULL);
         return set_forecast(r, stored);
     }

@@ -100,6 +100,9 @@ static int encode_open_match(const struct incident_search *s, int64_t id,
     const struct model *m = request_model(s->request);
     const bool is_outage = s->args->flags & OF_NODES;
     const int64_t now_ns = clock_now_ns(CLOCK_REALTIME);
+    if (s->request->service->options->is_replayed)
+        return archive_encode_open(m, is_outage, id, &(struct incident_clock){.name = "-"},
+                                   model_time(m), out);
     if (pipeline_knows_states(p))
         return archive_encode_open(m, is_outage, id, clock, now_ns, out);
     const int64_t unknown_ms = MAX(now_ns - pipeline_knew_states_until(p), 0) / NS_PER_MS;
@@ -165,8 +168,10 @@ static int append_gaps(const struct incident_search *s, struct buffer *out)
     const int r = archive_encode_gaps(request_model(s->request), &s->filter, out);
     if (r == 0 && !pipeline_knows_states(p))
         archive_add_open_gap(&s->filter, pipeline_knew_states_until(p),
-                             pipeline_lacks_only_leader(p) ? "this node has no ClusPort leader"
-                                                           : "this node has no quorum",
+                             s->request->service->options->is_replayed
+                                 ? "the files end without quorum"
+                             : pipeline_lacks_only_leader(p) ? "this node has no ClusPort leader"
+                                                             : "this node has no quorum",
                              out);
     return buffer_failed(out) ? -ENOMEM : r;
 }

@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/reconstruction.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/macro.h"
+#include "base/quote.h"
+#include "cli/diagnostics.h"
+#include "cli/output.h"
+#include "cli/text.h"
+#include "cli/times.h"
+
+#define LONGEST_REPEATED_FILES 100 /* in bytes; longer options are only hinted at */
+
+static json_t *replay_answer;
+static char *repeated_files;
+
+void reconstruction_begin(const struct cli *cli, json_t *answer)
+{
+    replay_answer = json_incref(answer);
+    char *all = or_exit(strdup(""));
+    for (size_t i = 0; i < cli->file_count && strlen(all) <= LONGEST_REPEATED_FILES; i++) {
+        append_piece(&all, "", " --from ");
+        append_piece(&all, "", shell_escaped(cli->files[i]));
+    }
+    repeated_files =
+        escape_controls(strlen(all) > LONGEST_REPEATED_FILES ? " --from ..." : all, "");
+    free(all);
+}
+
+const json_t *reconstruction(void)
+{
+    return replay_answer;
+}
+
+const char *same_files(void)
+{
+    return repeated_files ? repeated_files : "";
+}
+
+json_t *with_reconstruction(json_t *result)
+{
+    if (replay_answer)
+        json_object_set(result, "reconstructed", replay_answer);
+    return result;
+}
+
+int64_t reconstructed_ms(const char *key)
+{
+    int64_t at_ms = 0;
+    parse_json_time(json_text_field(replay_answer, key), &at_ms);
+    return at_ms;
+}
+
+static bool has_scheduler_inputs(void)
+{
+    return json_array_size(json_object_get(replay_answer, "nodes")) > 0 ||
+           json_number_field(replay_answer, "inputs") > 0;
+}
+
+/* ---- the lines before the text ---- */
+
+static void print_taken_sentence(char *text)
+{
+    print_sentence(text, 0, 2);
+    free(text);
+}
+
+static void print_origin(bool shows_past)
+{
+    _cleanup_free_ char *nodes = join_texts(json_object_get(replay_answer, "nodes"), ", "),
+                        *began = local_moment_text(reconstructed_ms("began")),
+                        *ended = local_moment_text(reconstructed_ms("ended"));
+    const long long inputs = json_number_field(replay_answer, "inputs"),
+                    damaged = json_number_field(replay_answer, "damaged");
+    if (!has_scheduler_inputs()) {
+        print_taken_sentence(
+            formatted_text("Reconstructed from a CIB of %s. \"Now\" is that time.", ended));
+        return;
+    }
+    print_taken_sentence(formatted_text("Reconstructed from %lld scheduler %s%s%s, %s to %s.",
+                                        inputs, inputs == 1 ? "input" : "inputs",
+                                        *nodes ? " of " : "", nodes, began, ended));
+    printf("\"Now\" is the end of these files.%s\n", shows_past ? " Downtimes are bounds." : "");
+    if (damaged > 0)
+        printf("%lld damaged %s left out.\n", damaged, damaged == 1 ? "input is" : "inputs are");
+}
+
+/* The command is not wrapped, because people paste it. */
+static void print_missing_files(void)
+{
+    _cleanup_free_ char *missing =
+                            join_texts(json_object_get(replay_answer, "missing_nodes"), ", "),
+                        *command = escape_controls(json_text_field(replay_answer, "collect"), "");
+    if (*missing)
+        print_taken_sentence(formatted_text(
+            "There are no inputs of %s. Only the DC writes them, so any time with another DC is "
+            "missing.",
+            missing));
+    if (*command)
+        printf("This collects the files of all nodes:\n    %s\n", command);
+}
+
+void print_reconstruction(const struct cli *cli, bool shows_past)
+{
+    const json_t *note;
+    size_t i;
+    if (!replay_answer)
+        return;
+    if (!cli->json) {
+        print_origin(shows_past);
+        if (has_scheduler_inputs())
+            print_missing_files();
+        json_array_foreach(json_object_get(replay_answer, "notes"), i, note)
+        {
+            print_taken_sentence(formatted_text("note: %s", json_string_value(note)));
+        }
+        putchar('\n');
+        fflush(stdout);
+    }
+    if (shows_past && *json_text_field(replay_answer, "scheduler"))
+        cli_note(cli, "warning: some causes are unknown: %s",
+                 json_text_field(replay_answer, "scheduler"));
+}
+
+/* ---- what the files cannot say ---- */
+
+int check_reconstructed_period(const struct cli *cli, int64_t since_ns, int64_t until_ns)
+{
+    if (!replay_answer)
+        return 0;
+    if (!has_scheduler_inputs())
+        return cli_fail(cli, 0,
+                        "a CIB has no past, only a state, which `clusport status%s` shows; bring "
+                        "/var/lib/pacemaker/pengine of each node, or an archive of crm_report",
+                        same_files());
+    const int64_t began_ms = reconstructed_ms("began"), ended_ms = reconstructed_ms("ended");
+    if (since_ns / NS_PER_MS <= ended_ms && (until_ns == 0 || until_ns / NS_PER_MS >= began_ms))
+        return 0;
+    _cleanup_free_ char *began = local_moment_text(began_ms), *ended = local_moment_text(ended_ms);
+    return cli_fail(cli, 0, "the files say nothing about that time: they reach from %s to %s",
+                    began, ended);
+}
+
+void qualify_lack_of_incidents(char **text)
+{
+    if (!replay_answer)
+        return;
+    _cleanup_free_ char *missing =
+        join_texts(json_object_get(replay_answer, "missing_nodes"), ", ");
+    append_piece(text, "", ", as far as these files show");
+    if (*missing) {
+        append_piece(text, "", "; there may be some in the files of ");
+        append_piece(text, "", missing);
+    }
+}
+
+/* ---- advice ---- */
+
+static size_t clause_length(const char *text)
+{
+    size_t length = 0;
+    while (text[length] && !(strchr(".;", text[length]) && text[length + 1] == ' '))
+        length++;
+    return length + (text[length] ? 2 : 0);
+}
+
+static bool is_live_advice(const char *clause)
+{
+    return strncmp(clause, "clusport ", strlen("clusport ")) == 0 || strstr(clause, "'clusport ") ||
+           strcmp(clause, "Wait for that to finish.") == 0;
+}
+
+/* Returns the text without the sentences and clauses that advise, which may leave JSON null unless it must stay a text. */
+static json_t *without_live_advice(const char *text, bool stays_text)
+{
+    _cleanup_free_ char *kept = or_exit(strdup(""));
+    bool is_last_dropped = false;
+    for (size_t length; *text; text += length) {
+        length = clause_length(text);
+        _cleanup_free_ char *clause = or_exit(strndup(text, length));
+        is_last_dropped = is_live_advice(clause);
+        if (!is_last_dropped)
+            append_piece(&kept, "", clause);
+    }
+    if (is_last_dropped && !*kept)
+        return stays_text ? json_string("") : json_null();
+    return json_stringn(kept, strlen(kept) - (is_last_dropped ? 2 : 0));
+}
+
+void drop_live_advice(json_t *answer)
+{
+    const char *key;
+    json_t *value;
+    size_t i;
+    if (!replay_answer)
+        return;
+    json_array_foreach(answer, i, value) drop_live_advice(value);
+    json_object_foreach(answer, key, value)
+    {
+        const bool is_note = strcmp(key, "detail") == 0; /* which is never null */
+        if (json_is_string(value) &&
+            (is_note || strcmp(key, "advice") == 0 || strcmp(key, "remedy") == 0))
+            json_object_set_new(answer, key,
+                                without_live_advice(json_string_value(value), is_note));
+        else
+            drop_live_advice(value);
+    }
+}
