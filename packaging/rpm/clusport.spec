@@ -95,6 +95,7 @@ clusport-pacemaker it follows a Pacemaker cluster instead.
 %package cli
 Summary:        Command line of the cluster service
 Requires:       %{library}%{?_isa} = %{version}-%{release}
+Suggests:       %{name}-replay
 
 %description cli
 The command clusport shows, watches and changes a cluster, on one of its nodes
@@ -104,12 +105,23 @@ or from another machine.
 Summary:        Connects the cluster service with Pacemaker and Corosync
 Requires:       %{name}%{?_isa} = %{version}-%{release}
 Requires:       pacemaker >= 2.1.5
+Recommends:     %{name}-replay
 # The adapter evicts a node with pcs.
 Suggests:       pcs
 
 %description pacemaker
 It connects the cluster service of each node with Pacemaker and Corosync. These
 decide what runs where; programs learn it through the cluster service.
+
+%package replay
+Summary:        Explains the outages of a Pacemaker cluster from its files
+Requires:       %{name}-cli%{?_isa} = %{version}-%{release}
+Requires:       pacemaker-cli >= 2.1.5
+
+%description replay
+With it the command clusport explains the outages of a Pacemaker cluster from
+that cluster's own files, on a node or on any other machine. It installs no
+service, and needs neither root nor a running cluster.
 
 %package remote
 Summary:        Lets other machines reach the cluster service
@@ -313,6 +325,11 @@ fi
 %dir %{_libexecdir}/clusport
 %{_libexecdir}/clusport/clusport-pacemaker
 %{_libexecdir}/clusport/clusport-corosync.so
+
+%files replay
+%dir %{_libexecdir}/clusport
+%{_libexecdir}/clusport/clusport-replay
+%{_libexecdir}/clusport/clusport-replayd
 
 %files remote
 %dir %{_sysconfdir}/clusport
