@@ -13,4 +13,4 @@ clusportd = executable('clusportd', service_sources, 'main.c', release_source, c
   dependencies: [replication_dep, service_needs], install: true, install_dir: get_option('sbindir'))
 clusport_replayd = executable('clusport-replayd', 'replayd.c', release_source, include_directories: include_dir,
   objects: clusportd.extract_objects(service_sources), dependencies: [replication_dep, service_needs],
-  install: builds['clusport-pacemaker'], install_dir: pkglibexecdir)
+  install: builds['clusport-replay'], install_dir: pkglibexecdir)
