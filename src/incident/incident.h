@@ -126,6 +126,11 @@ void incidents_set_time(struct incidents *t, int64_t now_ms);
  * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
  * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
+/* Works as incidents_resume() after a gap whose beginning and reason the caller knows. */
+void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const char *text);
+/* Notes that the states of this transaction and the next ones come from files, which do not date them exactly: a group that they
+ * show going down has done so between these times of the tracker's clock. */
+void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest_ms);
 /* Notes that the engine does not see the cluster. The time is as for incidents_resume(), if that was not called yet. */
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
 /* Notes that this node has not run between these times of the wall clock. It may be told more than once. */

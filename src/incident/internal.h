@@ -7,7 +7,7 @@
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
  * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, power_loss.c and
  * fencing.c take the engine's facts; bounds.c dates them, and derives their downtime; setback.c splits incidents; outcome.c ends them; request.c remembers
- * requests; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
+ * requests; blur.c widens bounds; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
 #define ELECTION_MS 10000 /* an election or a restart of the service takes less */
@@ -64,6 +64,7 @@ struct incidents {
     int64_t leaderless_ms; /* the time without a majority before it, even if that is no gap */
     bool has_seen_gap;     /* the engine has followed the cluster in it */
     int64_t paused_ms, unpaused_ms; /* the last pause of this node */
+    int64_t earliest_ms, latest_ms; /* see incidents_set_blur(); both are 0 in a live cluster */
     int64_t report;                 /* see incidents_set_report() */
     int64_t last_change_ns;         /* time of the model when the tracker was created */
     struct map *latest;             /* id of a group or node → its latest struct incident */
@@ -178,6 +179,11 @@ void begin_missed_outages(struct incidents *t);
 /* Opens the incident again if another tool has taken the group offline only to restart it. */
 void begin_after_restart(struct incidents *t, struct incident *i);
 
+/* blur.c */
+/* These widen the bounds when the group goes down and when it is back, if the states are not dated exactly. */
+void blur_note_fall(const struct incidents *t, struct incident *i);
+void blur_note_return(const struct incidents *t, struct incident *i);
+
 /* cause.c */
 void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f);
 
@@ -286,6 +292,7 @@ int64_t ledger_last_operation(const struct ledger *l);
 void ledger_mark_blind(struct ledger *l, int64_t time_ns);
 /* Records the time before incidents_resume(), if it has no record. Returns when that began, or 0 if there is no such time. */
 int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
+void ledger_add_known_gap(struct incidents *t, int64_t began_ns, const char *text);
 void ledger_add_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns);
 void ledger_store(struct incidents *t);
 

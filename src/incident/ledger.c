@@ -133,6 +133,13 @@ void ledger_add_pause(struct incidents *t, const char *node, int64_t began_ns, i
                              " was paused, or its clusportd was"));
 }
 
+void ledger_add_known_gap(struct incidents *t, int64_t began_ns, const char *text)
+{
+    append_to_note(
+        t, NOTE_GAPS,
+        json_pack("[I, I, s]", (json_int_t)began_ns, (json_int_t)model_time(t->model), text));
+}
+
 /* Returns whether a group has changed its state or node while no tracker ran. */
 static bool has_unseen_states(const struct incidents *t)
 {
@@ -170,7 +177,6 @@ int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t s
                began_ns >= MAX(now_ns - ELECTION_MS * NS_PER_MS + 1, seen_since_ns)) {
         return 0;
     }
-    append_to_note(t, NOTE_GAPS,
-                   json_pack("[I, I, s]", (json_int_t)began_ns, (json_int_t)now_ns, text));
+    ledger_add_known_gap(t, began_ns, text);
     return MAX(began_ns, 1);
 }

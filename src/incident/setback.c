@@ -105,8 +105,10 @@ void setback_review(struct incidents *t, struct incident *i)
         spans_add(&i->spans, SPAN_DOUBT, tracker_offset(t, i) - t->leaderless_ms,
                   tracker_offset(t, i));
     /* The sign may be older than the incident can be. */
-    if (takes_down)
+    if (takes_down) {
         spans_add(&i->spans, SPAN_DOUBT, sign_ms - i->began_ms, tracker_offset(t, i));
+        blur_note_fall(t, i);
+    }
     if (is_first) {
         i->began_down = takes_down;
         steps_begin_earlier(i, sign_ms);

@@ -222,14 +222,10 @@ static int64_t estimate_last_record(const struct incidents *t, int64_t noticed_n
     return MIN(MAX(t->last_change_ns, noticed_ns - ELECTION_MS * NS_PER_MS), noticed_ns);
 }
 
-void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms)
+/* `gap_began_ns` is 0 without a gap. */
+static void resume_all_incidents(struct incidents *t, int64_t gap_began_ns, int64_t seen_ms)
 {
-    const int64_t gap_began_ns =
-        ledger_add_gap(t, t->resumed_in ? INT64_MAX : recorded_until_ns, MAX(seen_ms, 0));
     const int64_t gap_ns = model_time(t->model) - estimate_last_record(t, gap_began_ns);
-    const bool was_leaderless = !t->resumed_in && recorded_until_ns > 0;
-    t->leaderless_ms =
-        was_leaderless ? limit_time((model_time(t->model) - recorded_until_ns) / NS_PER_MS) : 0;
     if (!t->resumed_in)
         past_inherit(t);
     departures_resume(t);
@@ -239,6 +235,23 @@ void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t se
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
         resume_incident(t, e->value);
     begin_missed_outages(t);
+}
+
+void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms)
+{
+    const int64_t gap_began_ns =
+        ledger_add_gap(t, t->resumed_in ? INT64_MAX : recorded_until_ns, MAX(seen_ms, 0));
+    const bool was_leaderless = !t->resumed_in && recorded_until_ns > 0;
+    t->leaderless_ms =
+        was_leaderless ? limit_time((model_time(t->model) - recorded_until_ns) / NS_PER_MS) : 0;
+    resume_all_incidents(t, gap_began_ns, seen_ms);
+}
+
+void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const char *text)
+{
+    ledger_add_known_gap(t, began_ns, text);
+    t->last_change_ns = began_ns;
+    resume_all_incidents(t, began_ns, 0);
 }
 
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)

@@ -16,9 +16,9 @@
 /* Pacemaker writes this client name into the CIB with each change. */
 #define ADAPTER_NAME "clusport"
 
-static inline int64_t adapter_now_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
+int64_t adapter_now_ms(void);
+int64_t adapter_wall_seconds(void); /* since 1970 */
+/* Lets both clocks stand at this time, in milliseconds since 1970, for a replay of the past. */
+void adapter_set_clock(int64_t now_ms);
 
 #endif

@@ -24,6 +24,7 @@ struct question {
     struct disturbance *disturbance;
     int64_t deadline_ms;
     bool is_about_failure;
+    bool spares_scheduler;
 };
 
 struct past_fencing {
@@ -51,11 +52,6 @@ struct cause_watch {
     int64_t deadline_ms;       /* that of the question for which it runs; 0 for a fencing */
     guint idle, cache_timer;
 };
-
-static int64_t read_wall_seconds(void)
-{
-    return g_get_real_time() / G_USEC_PER_SEC;
-}
 
 static gboolean on_cause_idle(void *watch);
 
@@ -168,7 +164,7 @@ static int64_t estimate_unnoticed_ms(const struct cluster_snapshot *snapshot, co
             continue;
         g_autofree char *id = g_strndup(r->id, strcspn(r->id, ":"));
         const int64_t timeout_ms = monitors_read_timeout_ms(
-            snapshot->tree, id, r->failed_interval_ms, read_wall_seconds());
+            snapshot->tree, id, r->failed_interval_ms, adapter_wall_seconds());
         longest_ms = MAX(longest_ms, MIN(r->failed_interval_ms, INT32_MAX) + timeout_ms);
     }
     return longest_ms;
@@ -247,6 +243,10 @@ static bool try_to_answer(struct cause_watch *w, const struct question *q)
     struct inquiry_result result =
         (q->is_about_failure ? inquiry_explain_failure : inquiry_explain)(&w->past, &w->cache,
                                                                           q->disturbance);
+    if (!result.answer && q->spares_scheduler) {
+        result.answer = cause_answer_create(CAUSE_UNKNOWN, "its cause was not examined");
+        json_set_value(result.answer, "unexamined", json_true());
+    }
     if (!result.answer && adapter_now_ms() < q->deadline_ms) {
         request_replay(w, result.needed, q->deadline_ms);
         return false;
@@ -281,7 +281,7 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     }
     struct question *q = g_new(struct question, 1);
     *q = (struct question){number, disturbance_ref(d), adapter_now_ms() + ANSWER_MS,
-                           is_about_failure};
+                           is_about_failure, json_is_true(json_object_get(command, "cheap"))};
     /* A failure or the loss of a node seldom needs the scheduler, so it waits for no other question. */
     g_queue_push_nth(&w->questions, q, d->outage || is_about_failure ? 0 : -1);
     continue_soon(w);
@@ -394,14 +394,14 @@ static gboolean on_cause_idle(void *watch)
 
 void cause_watch_reread(struct cause_watch *w)
 {
-    timeline_add_cib(w->past.timeline, w->snapshot->tree, read_wall_seconds());
+    timeline_add_cib(w->past.timeline, w->snapshot->tree, adapter_wall_seconds());
     w->is_after_gap = true;
 }
 
 void cause_watch_patch(struct cause_watch *w, const xmlNode *patch)
 {
     timeline_add_patch(w->past.timeline, w->snapshot->tree, patch, w->snapshot->external.author,
-                       read_wall_seconds());
+                       adapter_wall_seconds());
 }
 
 /* A report that follows a new connection is whole. */
@@ -437,7 +437,7 @@ void cause_watch_report(struct cause_watch *w, json_t **report)
                                     .position = timeline_last(w->past.timeline),
                                     .report = ++w->report_count,
                                     .is_after_gap = is_whole && w->is_after_gap,
-                                    .time = read_wall_seconds(),
+                                    .time = adapter_wall_seconds(),
                                     .began_ms = adapter_now_ms()};
     note_view(w, is_whole, now.began_ms);
     add_operations(w, report, is_whole, now.began_ms);

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <crm/common/xml.h> /* xml_apply_patchset() */
+#include <crm/common/xml.h> /* copy_xml() */
 
 #include "base/log.h"
 #include "pacemaker-adapter/author.h"
@@ -67,22 +67,6 @@ struct cib_connection {
 /* libcib's callbacks have no context of their own. */
 static struct cib_connection *the_connection;
 
-static void forget_cib_state(struct cluster_snapshot *snapshot)
-{
-    cib_state_destroy(snapshot->state);
-    snapshot->state = NULL;
-}
-
-/* libcib must free the tree: it keeps data at each element, which xmlFreeDoc() would leak. */
-static void forget_tree(struct cluster_snapshot *snapshot)
-{
-    forget_cib_state(snapshot);
-    free_xml(snapshot->tree);
-    snapshot->tree = NULL;
-    json_decref(snapshot->external.author);
-    snapshot->external.author = NULL;
-}
-
 /* ---- the state ---- */
 
 static gboolean on_state_timer(void *connection)
@@ -110,17 +94,6 @@ static void set_state_timer(struct cib_connection *c, int64_t until_ms)
                                    on_state_timer, c);
 }
 
-static int derive_state(struct cluster_snapshot *snapshot)
-{
-    const int64_t now =
-        g_get_real_time() / G_USEC_PER_SEC; /* time() can be some milliseconds late */
-    int r = snapshot->state ? cib_state_update(snapshot->state, now) : -ESTALE;
-    if (r != -ESTALE)
-        return r;
-    forget_cib_state(snapshot);
-    return cib_state_create(snapshot->tree, now, &snapshot->state);
-}
-
 static void report_now(struct cib_connection *c)
 {
     struct cluster_snapshot *snapshot = c->snapshot;
@@ -132,7 +105,7 @@ static void report_now(struct cib_connection *c)
     unreported_clear(c->unreported);
     if (!snapshot->tree)
         return;
-    int r = derive_state(snapshot);
+    int r = cluster_snapshot_derive(snapshot);
     if (r < 0) { /* Pacemaker validates its CIB, so this is the adapter's fault */
         log_error("cib_not_understood reason=%s", log_quote(strerror(-r)));
         exit(1);
@@ -195,7 +168,7 @@ static int reread_cib(struct cib_connection *c)
     int r = c->cib->cmds->query(c->cib, NULL, &tree, cib_sync_call);
     if (r < 0 || !tree)
         return r < 0 ? r : -ENODATA;
-    forget_tree(c->snapshot);
+    cluster_snapshot_forget(c->snapshot);
     c->snapshot->tree = tree;
     c->events.read(c->events.context);
     return 0;
@@ -228,27 +201,6 @@ static void read_author(struct cib_connection *c, const xmlNode *message)
                                         on_user_read);
 }
 
-/* Notes the nodes whose history the patch changes. A node that has come back has its old history until Pacemaker has probed
- * it. */
-static void note_heard_nodes(struct cib_connection *c, const xmlNode *patch)
-{
-    json_t *heard = c->snapshot->external.heard;
-    CIB_FOREACH (change, patch, "change") {
-        const char *path = cib_attribute(change, "path");
-        char id[64];
-        int used = 0;
-        if (!path || sscanf(path, "/cib/status/node_state[@id='%63[^']']%n", id, &used) != 1 ||
-            !used)
-            continue;
-        const char *rest = path + used;
-        if ((strncmp(rest, "/lrm[", 5) != 0 && (*rest || !cib_first(change, "lrm"))) ||
-            json_object_get(heard, id))
-            continue;
-        json_set_value(heard, id, json_true());
-        cib_connection_refresh(c); /* this ends the holds of all its resources */
-    }
-}
-
 static void on_cib_patch(const char *event, xmlNode *message)
 {
     struct cib_connection *c = the_connection;
@@ -263,14 +215,11 @@ static void on_cib_patch(const char *event, xmlNode *message)
     unreported_note_patch(c->unreported, patch);
     read_author(c, message);
     c->events.patch(c->events.context, patch);
-    note_heard_nodes(c, patch);
-    if (c->snapshot->state && !cib_state_touch(c->snapshot->state, patch))
-        forget_cib_state(c->snapshot); /* the state points into the tree */
-    int r = xml_apply_patchset(c->snapshot->tree, patch, TRUE);
+    if (cluster_snapshot_note_heard(c->snapshot, patch))
+        cib_connection_refresh(c);
+    int r = cluster_snapshot_patch(c->snapshot, patch);
     if (r == -pcmk_err_old_data)
         return; /* the answer to the query already had this change */
-    if (r < 0)
-        forget_cib_state(c->snapshot);
     if (r < 0)
         log_info("cib_read_again reason=%s", log_quote(pcmk_strerror(r)));
     if (r < 0 && reread_cib(c) < 0)
@@ -329,7 +278,7 @@ static gboolean on_cib_retry(void *connection);
 
 static void disconnect_cib(struct cib_connection *c)
 {
-    forget_tree(c->snapshot);
+    cluster_snapshot_forget(c->snapshot);
     if (c->cib) {
         c->cib->cmds->signoff(c->cib);
         cib_delete(c->cib);
@@ -374,7 +323,7 @@ static void on_cib_read(xmlNode *message, int call, int result, xmlNode *output,
         on_cib_lost(c);
         return;
     }
-    forget_tree(c->snapshot);
+    cluster_snapshot_forget(c->snapshot);
     c->snapshot->tree = copy_xml(output);
     c->events.read(c->events.context);
     c->trouble = NULL;

@@ -35,6 +35,7 @@ if has_adapter
     'cib/edit.c',
     'cib/edit_option.c',
     'cib/footprint.c',
+    'clock.c',
     'obstacle/advice.c',
     'obstacle/config.c',
     'obstacle/location.c',

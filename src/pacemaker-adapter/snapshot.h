@@ -7,8 +7,8 @@
 /* The snapshot is what the adapter knows about the cluster now. It is only data, and leads to no other part.
  *
  * The tree, the state and the objects belong together. They change only between two callbacks of the main loop: a function may
- * use any of them during one callback, but keeps only copies of ids until the next. Only cib_connection.c changes them; a write
- * goes through cib_connection_write(). */
+ * use any of them during one callback, but keeps only copies of ids until the next. Only cib_connection.c changes them, or a replay
+ * of files; a write goes through cib_connection_write(). */
 struct cluster_snapshot {
     xmlNode *tree;                    /* <cib>; NULL while not connected to Pacemaker */
     struct cluster_state *state;      /* derived from the tree; NULL if the tree is */
@@ -26,5 +26,16 @@ const struct cib_object *cluster_snapshot_find(const struct cluster_snapshot *sn
 /* Returns whether the resource has failed and Pacemaker may be about to restart it. */
 bool cluster_snapshot_recovers(const struct cluster_snapshot *snapshot,
                                const struct cib_resource *r);
+
+/* The following functions are for the owner of the snapshot. */
+
+/* Frees the tree, with its state and its author. */
+void cluster_snapshot_forget(struct cluster_snapshot *snapshot);
+/* Notes the nodes whose history a patch is about to change. Returns whether all objects must then be compared. */
+bool cluster_snapshot_note_heard(struct cluster_snapshot *snapshot, const xmlNode *patch);
+/* Applies a patch for the tree's version. Returns 0 or Pacemaker's code. */
+int cluster_snapshot_patch(struct cluster_snapshot *snapshot, xmlNode *patch);
+/* Brings the state up to date with the tree and the time. Returns 0 or -errno. */
+int cluster_snapshot_derive(struct cluster_snapshot *snapshot);
 
 #endif

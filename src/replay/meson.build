@@ -2,3 +2,19 @@ subdir('files')
 outlook_lib = static_library('replay_outlook', 'outlook.c',
   objects: pacemaker_adapter.extract_objects('scheduler/run.c'), dependencies: [translation_dep, replay_files_dep])
 outlook_dep = declare_dependency(link_with: outlook_lib, dependencies: [translation_dep, replay_files_dep])
+replay_lib = static_library('replay',
+  'clocks.c',
+  'inputs.c',
+  'patch.c',
+  'player.c',
+  'recording.c',
+  'replay.c',
+  'results.c',
+  'scrutiny.c',
+  'sequence.c',
+  'source.c',
+  'step.c',
+  objects: pacemaker_adapter.extract_objects(cause_watch_source),
+  dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
+replay_dep = declare_dependency(link_with: replay_lib, dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
+clusport_replay = executable('clusport-replay', 'main.c', dependencies: replay_dep, install: true, install_dir: pkglibexecdir)

@@ -12,4 +12,5 @@ cause_sources = files(
   'search.c',
   'timeline.c',
   'replay.c')
-cause_io_sources = files('../cause_watch.c', '../corosync_timeouts.c')
+cause_watch_source = files('../cause_watch.c')
+cause_io_sources = cause_watch_source + files('../corosync_timeouts.c')

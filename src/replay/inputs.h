@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef REPLAY_INPUTS_H
+#define REPLAY_INPUTS_H
+
+#include "pacemaker-adapter/adapter.h"
+#include "replay/files/files.h"
+
+/* Keeps the CIBs that were found. Their order is known only when all have been read, so each is kept in a form that unpacks
+ * quickly, beside the few facts that decide its place. Ids and names are interned strings. */
+
+/* What a CIB says of a node that runs Corosync. */
+struct input_node {
+    const char *id, *name;
+    bool is_member;
+    bool is_dismissed; /* Pacemaker does not expect it: it has left, or is fenced */
+    bool is_stopping;
+    int64_t
+        newest_result; /* when its last operation began, by its own clock; 0 without a history */
+};
+
+struct input {
+    enum found_kind kind;
+    char *name;
+    const char *folder;
+    int64_t number;
+    int64_t time, modified; /* in seconds since 1970 */
+    bool is_dated;          /* `time` is in the CIB itself */
+    int64_t admin_epoch, epoch, updates;
+    const char *cluster; /* its name, or NULL */
+    const char *dc;      /* id of the node that has written a scheduler input, or NULL */
+    bool has_quorum;     /* it has, or the cluster ignores the lack of it */
+    struct input_node *nodes;
+    size_t node_count;
+    void *packed;
+    size_t packed_size, size;
+};
+
+struct inputs {
+    GPtrArray *all; /* of struct input; each has a status */
+    unsigned scheduler_count, damaged_count;
+    char *damaged;        /* name of a damaged file, or NULL */
+    char *without_status; /* name of a CIB that has only the configuration, or NULL */
+    char *corosync_conf;  /* its text, or NULL */
+    struct ZSTD_CCtx_s *packer;
+    struct ZSTD_DCtx_s *unpacker;
+};
+
+void inputs_init(struct inputs *in);
+void inputs_fini(struct inputs *in);
+void inputs_add(struct inputs *in, const struct found_file *file);
+/* Returns a message for g_free() if there is nothing to replay, or the files are of several clusters. Otherwise returns NULL. */
+char *inputs_check(const struct inputs *in);
+/* Returns the CIB, or NULL if it is not well-formed. */
+xmlDoc *inputs_parse(const struct inputs *in, const struct input *which);
+
+const struct input_node *input_find_node(const struct input *i, const char *id); /* or NULL */
+bool input_has_member(const struct input *i, const char *id);
+bool input_has_history(const struct input *i);
+int input_compare_versions(const struct input *a, const struct input *b);
+
+#endif

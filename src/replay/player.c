@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/player.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "pacemaker-adapter/author.h"
+#include "pacemaker-adapter/cause_watch.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/corosync_timeouts.h"
+#include "replay/patch.h"
+
+#include <crm/common/xml.h>
+
+#define ROUNDING_MS 999
+#define MAX_TIMERS 1000 /* between two files; a rule for odd seconds would never end otherwise */
+
+/* The adapter's code writes its answers here, in place of standard output. */
+struct report_output {
+    json_t *line;
+};
+
+struct player {
+    struct player_options options;
+    struct cluster_snapshot snapshot;
+    struct cause_watch *causes;
+    struct report_output output;
+    int64_t now_ms;
+    int64_t due_ms;    /* the state must be reported again then */
+    bool is_whole;     /* more than the CIB has changed */
+    json_t *gap_cause; /* explains what is found stopped after the last gap, or is NULL */
+    int64_t gap_ended_ms;
+};
+
+static int64_t known_silence_ms;
+
+void report_output_line(struct report_output *o, json_t *line)
+{
+    PRE(!o->line);
+    o->line = line;
+}
+
+int64_t corosync_estimate_silence_ms(_unused_ bool had_link)
+{
+    return known_silence_ms;
+}
+
+static void set_player_time(struct player *p, int64_t now_ms)
+{
+    p->now_ms = MAX(p->now_ms, now_ms);
+    adapter_set_clock(p->now_ms);
+}
+
+/* ---- causes ---- */
+
+static json_t *ask_adapter(struct player *p, json_t *question)
+{
+    const bool is_admitted = scrutiny_admits(p->options.scrutiny, question);
+    json_t *answer = scrutiny_recall(p->options.scrutiny, question);
+    if (answer)
+        return answer;
+    json_set_value(question, "cheap", json_boolean(!is_admitted || p->options.lacks_scheduler));
+    cause_watch_ask(p->causes, question);
+    while (!p->output.line)
+        g_main_context_iteration(NULL, TRUE);
+    answer = TAKE_PTR(p->output.line);
+    if (p->options.lacks_scheduler && json_object_del(answer, "unexamined") == 0)
+        json_set_text(answer, "summary", "its cause needs a scheduler that can read these files");
+    scrutiny_note_answer(p->options.scrutiny, question, answer);
+    return answer;
+}
+
+static void answer_questions(struct player *p)
+{
+    for (json_t *question; (question = recording_next_question(p->options.recording));) {
+        json_auto_t *answer = ask_adapter(p, question);
+        if (p->gap_cause && p->now_ms == p->gap_ended_ms && json_object_get(question, "group") &&
+            cause_answer_is(answer, CAUSE_UNKNOWN) && json_object_update(answer, p->gap_cause) < 0)
+            abort();
+        recording_take(p->options.recording, p->now_ms, answer);
+        json_decref(question);
+    }
+}
+
+/* ---- states ---- */
+
+/* Up to 2.1.6 "in_ccm" is a boolean, later the time since when it is true. */
+static void read_members(struct player *p)
+{
+    struct external_state *external = &p->snapshot.external;
+    json_t *members = json_must(json_object());
+    CIB_FOREACH (n, cib_first(p->snapshot.tree, "status"), "node_state") {
+        const char *id = cib_attribute(n, "id"), *in_ccm = cib_attribute(n, "in_ccm");
+        if (!id || cib_true(cib_attribute(n, "remote_node"), false) ||
+            !(cib_true(in_ccm, false) || cib_number(in_ccm, 0) > 0))
+            continue;
+        json_set_value(members, id, json_true());
+        if (!json_object_get(external->members, id))
+            external->joined_ms = p->now_ms;
+    }
+    const bool is_quorate = cib_true(cib_attribute(p->snapshot.tree, "have-quorum"), false);
+    p->is_whole |= !json_equal(members, external->members) || is_quorate != external->is_quorate;
+    json_decref(external->members);
+    external->members = members;
+    external->is_quorate = is_quorate;
+}
+
+static void mark_inferred(const json_t *report)
+{
+    json_t *operation;
+    size_t i;
+    json_array_foreach(json_object_get(report, "operations"), i, operation)
+        json_set_value(operation, "unanswered", json_true());
+}
+
+static void report_replayed_state(struct player *p, bool is_inferred)
+{
+    struct cluster_snapshot *s = &p->snapshot;
+    read_members(p);
+    if (cluster_snapshot_derive(s) < 0)
+        abort();
+    s->state->is_update = s->state->is_update && !p->is_whole;
+    p->is_whole = false;
+    json_auto_t *report =
+        report_state(s->objects, s->state, s->tree, &s->external, p->now_ms, &p->due_ms);
+    if (s->state->valid_until < INT64_MAX / 1000)
+        p->due_ms = MIN(p->due_ms, s->state->valid_until * 1000);
+    cause_watch_report(p->causes, &report);
+    if (is_inferred)
+        mark_inferred(report);
+    if (report)
+        recording_take(p->options.recording, p->now_ms, report);
+    answer_questions(p);
+}
+
+void player_wait(struct player *p, int64_t until_ms)
+{
+    for (unsigned k = 0; p->snapshot.tree && p->due_ms < until_ms && k < MAX_TIMERS; k++) {
+        set_player_time(p, MAX(p->due_ms, p->now_ms + 1));
+        p->is_whole = true;
+        report_replayed_state(p, false);
+    }
+    set_player_time(p, until_ms);
+}
+
+void player_load(struct player *p, const xmlNode *cib, int64_t at_ms,
+                 const struct replayed_gap *gap)
+{
+    struct cluster_snapshot *s = &p->snapshot;
+    json_decref(TAKE_PTR(p->gap_cause));
+    set_player_time(p, MAX(at_ms, p->now_ms + 1));
+    if (gap)
+        recording_note_gap(p->options.recording, MIN(gap->began_ms, p->now_ms - 1), gap->text);
+    if (gap && gap->summary) {
+        p->gap_cause = cause_answer_create(gap->cause, "%s", gap->summary);
+        cause_answer_set(p->gap_cause, "key", "gap until %" PRId64, p->now_ms);
+        p->gap_ended_ms = p->now_ms;
+    }
+    recording_set_blur(p->options.recording, p->now_ms, p->now_ms + ROUNDING_MS);
+    known_silence_ms = 0;
+    cluster_snapshot_forget(s);
+    objects_forget(s->objects);
+    json_object_clear(s->external.fenced);
+    s->tree = copy_xml((xmlNode *)cib); /* Pacemaker patches only trees of its own */
+    cause_watch_reread(p->causes);
+    report_replayed_state(p, false);
+}
+
+bool player_apply(struct player *p, const struct replayed_change *c)
+{
+    struct cluster_snapshot *s = &p->snapshot;
+    player_wait(p, c->at_ms);
+    patch_add_version(c->patch, s->tree, c->head);
+    if (c->head) {
+        json_decref(s->external.author);
+        s->external.author = author_of_cib(c->has_author ? c->head : NULL);
+    }
+    cause_watch_patch(p->causes, c->patch);
+    p->is_whole |= cluster_snapshot_note_heard(s, c->patch);
+    const bool fits = cluster_snapshot_patch(s, c->patch) == 0;
+    xmlFreeDoc(c->patch->doc);
+    if (!fits || c->is_silent)
+        return fits;
+    recording_set_blur(p->options.recording, c->earliest_ms, MAX(c->latest_ms, p->now_ms));
+    known_silence_ms = c->silence_ms;
+    report_replayed_state(p, c->is_inferred);
+    return true;
+}
+
+void player_fence(struct player *p, const char *node, int64_t began_ms, int64_t ended_ms)
+{
+    player_wait(p, ended_ms);
+    g_autofree char *id = g_strdup_printf("%s at %" PRId64, node, p->now_ms);
+    json_auto_t *report = json_must(json_pack("{s:s, s:s, s:s, s:b, s:I}", "report", "fenced", "id",
+                                              id, "node", node, "succeeded", true, "duration_ms",
+                                              (json_int_t)MAX(p->now_ms - began_ms, 0)));
+    json_set_text(p->snapshot.external.fenced, node, "fenced");
+    p->is_whole = true;
+    recording_take(p->options.recording, p->now_ms, report);
+}
+
+const struct cluster_snapshot *player_snapshot(const struct player *p)
+{
+    return &p->snapshot;
+}
+
+int64_t player_now_ms(const struct player *p)
+{
+    return p->now_ms;
+}
+
+struct player *player_create(const struct player_options *options)
+{
+    struct player *p = g_new0(struct player, 1);
+    p->options = *options;
+    p->snapshot.objects = objects_create();
+    p->snapshot.external = (struct external_state){.cluster = g_strdup(options->cluster),
+                                                   .heard = json_must(json_object()),
+                                                   .fenced = json_must(json_object())};
+    p->causes = cause_watch_create(&p->snapshot, &p->output);
+    return p;
+}
+
+void player_destroy(struct player *p)
+{
+    if (!p)
+        return;
+    struct external_state *external = &p->snapshot.external;
+    cause_watch_destroy(p->causes);
+    cluster_snapshot_forget(&p->snapshot);
+    objects_destroy(p->snapshot.objects);
+    json_decref(external->members);
+    json_decref(external->heard);
+    json_decref(external->fenced);
+    g_free(external->cluster);
+    json_decref(p->gap_cause);
+    g_free(p);
+}

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/replay.h"
+
+#include "pacemaker-adapter/cib/xml.h"
+#include "replay/files/corosync_conf.h"
+#include "replay/step.h"
+
+#define LONGEST_SILENCE_MS 66000 /* clusters in clouds have a token timeout of 30 s */
+#define LATE_MS 30000            /* a transition begins at once, unless it waits for a fencing */
+
+/* The reasons for a gap. Of several, the last one in this list is told. */
+enum gap_reason { NO_GAP, NO_QUORUM, HISTORIES_ERASED, ALL_RESTARTED, FILES_MISSING };
+
+struct replay_run {
+    const struct inputs *in;
+    const struct sequence *sequence;
+    struct player *player;
+    struct replay_result result;
+    int64_t least_silence_ms, most_silence_ms;
+    enum gap_reason gap; /* the record has ended at `gap_began_ms` */
+    int64_t gap_began_ms;
+};
+
+char *replay_name_collection(int64_t since_ms)
+{
+    g_autoptr(GDateTime) since = g_date_time_new_from_unix_local(since_ms / 1000 - 1);
+    return since ? g_date_time_format(since, "crm_report --from '%Y-%m-%d %H:%M:%S'")
+                 : g_strdup("crm_report --from TIME");
+}
+
+/* ---- gaps ---- */
+
+static void begin_gap(struct replay_run *r, enum gap_reason reason, int64_t began_ms)
+{
+    r->gap_began_ms = r->gap ? r->gap_began_ms : began_ms;
+    r->gap = MAX(r->gap, reason);
+}
+
+static bool has_stopping_node(const struct input *i)
+{
+    for (size_t k = 0; k < i->node_count; k++)
+        if (i->nodes[k].is_stopping && i->nodes[k].is_member)
+            return true;
+    return false;
+}
+
+/* The tracker knows of shutdowns, and explains what follows from them. */
+static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *cib)
+{
+    g_autofree char *command = replay_name_collection(r->gap_began_ms);
+    g_autofree char *missing = g_strdup_printf(
+        "scheduler inputs of this time are missing or damaged; `%s` collects those of all nodes",
+        command);
+    const struct replayed_gap gaps[] = {
+        [NO_QUORUM] = {0, "the cluster had no quorum", CAUSE_QUORUM_LOST,
+                       "the cluster lost quorum"},
+        [HISTORIES_ERASED] = {0, "Pacemaker has forgotten the state of all resources, as after a "
+                                 "restart of all nodes or a refresh"},
+        [ALL_RESTARTED] = {0, "Pacemaker was restarted on all nodes at some point in this time",
+                           CAUSE_NODE_LOST, "all nodes stopped, and no file shows a shutdown"},
+        [FILES_MISSING] = {0, missing}};
+    struct replayed_gap gap = gaps[r->gap];
+    gap.began_ms = r->gap_began_ms;
+    if (has_stopping_node(r->result.last))
+        gap.summary = NULL;
+    if (r->gap == FILES_MISSING && !r->result.first_hole_ms)
+        r->result.first_hole_ms = r->gap_began_ms;
+    player_load(r->player, cib, i->time * 1000, &gap);
+    r->gap = NO_GAP;
+}
+
+/* Pacemaker counts the updates anew when it starts on all nodes. */
+static enum gap_reason compare_neighbours(const struct input *before, const struct input *i)
+{
+    if (!input_has_history(i) && input_has_history(before))
+        return i->epoch == before->epoch && i->updates < before->updates ? ALL_RESTARTED
+                                                                         : HISTORIES_ERASED;
+    /* A new DC writes a file at once. */
+    return i->kind == FOUND_CIB && i->dc != before->dc ? FILES_MISSING : NO_GAP;
+}
+
+/* A node in between may have been the DC for one transition, which only its time tells from that of the earlier file. */
+static bool begins_late(const struct file_step *s)
+{
+    const struct result *first = (const void *)s->results.all->data;
+    for (guint k = 0; k < s->results.all->len; k++)
+        if (first[k].kind == RESULT_FENCING)
+            return false;
+    for (guint k = 0; k < s->results.all->len; k++)
+        if (first[k].kind == RESULT_PENDING || first[k].is_probe)
+            return first[k].at_ms > s->since_ms + LATE_MS;
+    return false;
+}
+
+/* ---- files ---- */
+
+/* What a minority sees is no fact about the others. But the results that it has are older than the loss of quorum. */
+static void play_step(struct replay_run *r, const struct input *i, const xmlNode *cib)
+{
+    const struct input *before = r->result.last;
+    struct file_step s = {.player = r->player,
+                          .later = cib,
+                          .since_ms = before->time * 1000,
+                          .until_ms = i->time * 1000,
+                          .has_one_author = i->epoch == before->epoch + 1,
+                          .has_new_dc = i->dc != before->dc,
+                          .least_silence_ms = r->least_silence_ms,
+                          .most_silence_ms = r->most_silence_ms};
+    s.results =
+        results_find(player_snapshot(r->player), cib, r->sequence->clocks, s.since_ms, s.until_ms);
+    if (s.results.has_hole || (s.has_new_dc && begins_late(&s)) || !step_play_results(&s) ||
+        (i->has_quorum && !step_play_causes(&s)))
+        begin_gap(r, FILES_MISSING, s.since_ms);
+    else if (!i->has_quorum)
+        begin_gap(r, NO_QUORUM, MAX(s.since_ms, step_find_earliest_loss(&s)));
+    g_array_unref(s.results.all);
+}
+
+static void play_link(struct replay_run *r, const struct link *l, const xmlNode *cib, bool is_last)
+{
+    const struct input *i = l->input, *before = r->result.last;
+    if (!before) {
+        player_load(r->player, cib, i->time * 1000, NULL);
+        r->result.first = r->result.last = i;
+        return;
+    }
+    const enum gap_reason reason = l->follows_hole ? FILES_MISSING : compare_neighbours(before, i);
+    if (reason)
+        begin_gap(r, reason, before->time * 1000);
+    if (!r->gap)
+        play_step(r, i, cib);
+    if (r->gap && !i->has_quorum && !is_last)
+        return;
+    if (r->gap)
+        end_gap(r, i, cib);
+    r->result.last = i;
+}
+
+static bool is_whole_cib(const xmlNode *cib)
+{
+    return cib_is(cib, "cib") && cib_first(cib, "configuration") && cib_first(cib, "status");
+}
+
+struct replay_result replay_sequence(const struct inputs *in, const struct sequence *sequence,
+                                     struct player *player, replay_progress *progress)
+{
+    const guint count = sequence->links->len;
+    const int64_t silence_ms = corosync_conf_silence_ms(
+        in->corosync_conf, (unsigned)sequence_at(sequence, count - 1)->input->node_count);
+    struct replay_run r = {.in = in,
+                           .sequence = sequence,
+                           .player = player,
+                           .least_silence_ms = in->corosync_conf ? silence_ms : 0,
+                           .most_silence_ms = in->corosync_conf ? silence_ms : LONGEST_SILENCE_MS};
+    for (guint k = 0; k < count; k++) {
+        const struct link *l = sequence_at(sequence, k);
+        xmlDoc *doc = inputs_parse(in, l->input);
+        xmlNode *cib = doc ? xmlDocGetRootElement(doc) : NULL;
+        progress(k, count);
+        if (is_whole_cib(cib)) {
+            xmlUnsetProp(cib, (const xmlChar *)"execution-date");
+            play_link(&r, l, cib, k + 1 == count);
+        } else {
+            r.result.malformed_count++;
+            if (r.result.last)
+                begin_gap(&r, FILES_MISSING, r.result.last->time * 1000);
+        }
+        xmlFreeDoc(doc);
+    }
+    if (r.result.last)
+        player_wait(player, r.result.last->time * 1000);
+    return r.result;
+}

@@ -1,0 +1,377 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/results.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+#include "replay/clocks.h"
+#include "replay/patch.h"
+
+#define SECOND_MS 1000
+#define LONGEST_MS INT32_MAX
+#define RUNNING 0
+#define NOT_RUNNING 7
+#define RUNNING_PROMOTED 8
+
+/* Within one second Pacemaker takes these steps in this order. */
+enum phase { PROBE, DEMOTE, MIGRATE_TO, MIGRATE_FROM, STOP, START, PROMOTE, OTHER };
+
+/* A record that the earlier CIB lacks. */
+struct fresh_record {
+    const xmlNode *node, *record;
+    const xmlNode *before; /* the last operation of that history in the earlier CIB, or NULL */
+    enum phase phase;
+    int64_t second_ms, call;
+};
+
+struct search_for_results {
+    const struct cluster_snapshot *earlier;
+    int64_t since_ms, until_ms;
+    GArray *fresh;
+    GHashTable *ends; /* see find_free_time() */
+    struct results results;
+};
+
+static int64_t record_number(const xmlNode *record, const char *name)
+{
+    return cib_number(cib_attribute(record, name), 0);
+}
+
+static bool have_same_value(const xmlNode *a, const xmlNode *b, const char *name)
+{
+    return g_strcmp0(cib_attribute(a, name), cib_attribute(b, name)) == 0;
+}
+
+static bool is_record_pending(const xmlNode *record)
+{
+    return cib_has(record, "op-status", "-1");
+}
+
+static bool is_failure_copy(const xmlNode *record)
+{
+    return g_str_has_suffix(cib_attribute(record, "id"), "_last_failure_0");
+}
+
+static enum phase phase_of_record(const xmlNode *record)
+{
+    static const char *const names[] = {"monitor", "demote", "migrate_to", "migrate_from",
+                                        "stop",    "start",  "promote"};
+    for (size_t k = 0; record_number(record, "interval") == 0 && k < ARRAY_SIZE(names); k++)
+        if (cib_has(record, "operation", names[k]))
+            return (enum phase)k;
+    return OTHER;
+}
+
+static const xmlNode *histories_of_node(const xmlNode *node)
+{
+    return cib_first(cib_first(node, "lrm"), "lrm_resources");
+}
+
+/* ---- what is new ---- */
+
+static bool is_same_result(const xmlNode *a, const xmlNode *b)
+{
+    return have_same_value(a, b, "call-id") && have_same_value(a, b, "transition-key") &&
+           have_same_value(a, b, "rc-code") && have_same_value(a, b, "operation");
+}
+
+/* An election writes the histories anew, and may give a result another id. */
+static bool has_result(const xmlNode *history, const xmlNode *record)
+{
+    CIB_FOREACH (old, history, "lrm_rsc_op") {
+        if (is_same_result(old, record))
+            return true;
+    }
+    return false;
+}
+
+static const xmlNode *find_last_operation(const xmlNode *history)
+{
+    const xmlNode *last = NULL;
+    CIB_FOREACH (record, history, "lrm_rsc_op") {
+        if (phase_of_record(record) != OTHER && !is_record_pending(record) &&
+            (!last || record_number(record, "call-id") > record_number(last, "call-id")))
+            last = record;
+    }
+    return last;
+}
+
+static void collect_fresh_records(struct search_for_results *s, const xmlNode *node, int64_t lead)
+{
+    const xmlNode *old_histories =
+        histories_of_node(patch_find_twin(cib_first(s->earlier->tree, "status"), node));
+    const xmlNode *old = NULL;
+    CIB_FOREACH (history, histories_of_node(node), "lrm_resource") {
+        const char *id = cib_attribute(history, "id");
+        old = old ? cib_next(old, NULL) : NULL; /* their order seldom changes */
+        old = id && cib_has(old, "id", id) ? old : patch_find_twin(old_histories, history);
+        CIB_FOREACH (record, id ? history : NULL, "lrm_rsc_op") {
+            if (!cib_attribute(record, "id") || has_result(old, record))
+                continue;
+            const int64_t second =
+                CLAMP(record_number(record, "last-rc-change"), 0, INT64_MAX / 2000);
+            const struct fresh_record f = {
+                .node = node,
+                .record = record,
+                .before = find_last_operation(old),
+                .phase = phase_of_record(record),
+                .second_ms = CLAMP((second - lead) * SECOND_MS, s->since_ms, s->until_ms),
+                .call = record_number(record, "call-id")};
+            g_array_append_val(s->fresh, f);
+        }
+    }
+}
+
+/* ---- holes ---- */
+
+/* Returns the run of the scheduler that has planned the operation, for g_free(); or NULL if a tool has made up the record. */
+static char *name_transition(const xmlNode *record)
+{
+    const char *key = cib_attribute(record, "transition-key");
+    g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
+    return g_strv_length(parts) == 4 && *parts[3] != 'x'
+               ? g_strconcat(parts[1], ":", parts[3], NULL)
+               : NULL;
+}
+
+/* A probe needs an empty history, and a node numbers its operations anew only after one. That would have made a file. */
+static bool has_replaced_history(const struct fresh_record *f)
+{
+    return f->before && f->phase != OTHER && !is_record_pending(f->record) && f->call >= 0 &&
+           !is_failure_copy(f->record) &&
+           (f->phase == PROBE || f->call < record_number(f->before, "call-id"));
+}
+
+/* Only the transition of the earlier file acts between two neighbours. Older ones may still bring results. */
+static bool shows_hole(const struct search_for_results *s)
+{
+    g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    unsigned new_count = 0;
+    CIB_FOREACH (node, cib_first(s->earlier->tree, "status"), "node_state") {
+        CIB_FOREACH (history, histories_of_node(node), "lrm_resource") {
+            CIB_FOREACH (record, history, "lrm_rsc_op") {
+                char *name = name_transition(record);
+                if (name)
+                    g_hash_table_add(known, name);
+            }
+        }
+    }
+    for (guint k = 0; k < s->fresh->len; k++) {
+        const struct fresh_record *f = &g_array_index(s->fresh, struct fresh_record, k);
+        char *name = name_transition(f->record);
+        if (name && g_hash_table_add(known, name))
+            new_count++;
+        if (has_replaced_history(f))
+            return true;
+    }
+    return new_count > 1;
+}
+
+/* ---- times ---- */
+
+static int compare_fresh_records(const void *left, const void *right)
+{
+    const struct fresh_record *a = left, *b = right;
+    const int64_t difference = a->second_ms != b->second_ms ? a->second_ms - b->second_ms
+                               : a->phase != b->phase       ? (int)a->phase - (int)b->phase
+                               : a->call != b->call
+                                   ? (a->call > b->call ? 1 : -1)
+                                   : is_failure_copy(a->record) - is_failure_copy(b->record);
+    return (difference > 0) - (difference < 0);
+}
+
+/* Returns the id of the group or clone of a history, or its own. */
+static const char *find_outermost(const struct search_for_results *s, const xmlNode *history,
+                                  bool *ret_is_clone)
+{
+    const char *id = cib_attribute(history, "id");
+    g_autofree char *plain = g_strndup(id, strcspn(id, ":"));
+    const xmlNode *resources = cib_first(cib_first(s->earlier->tree, "configuration"), "resources");
+    const xmlNode *outer = cib_find_primitive(resources, plain);
+    while (outer && cib_parent_resource(outer))
+        outer = cib_parent_resource(outer);
+    *ret_is_clone = outer && !cib_is(outer, "primitive") && !cib_is(outer, "group");
+    return cib_attribute(outer, "id") ? cib_attribute(outer, "id") : id;
+}
+
+static int64_t *find_end_of(const struct search_for_results *s, const char *group, const char *node)
+{
+    char *key = g_strconcat(group, "@", node, NULL);
+    int64_t *end = g_hash_table_lookup(s->ends, key);
+    if (end)
+        g_free(key);
+    else
+        g_hash_table_insert(s->ends, key, end = g_new0(int64_t, 1));
+    return end;
+}
+
+/* Records have whole seconds. The operations of a group follow each other, as do those of a clone on one node, and its demotion and
+ * promotion. So each begins when the last has ended, if that is within its second. Returns that beginning. */
+static int64_t find_free_time(const struct search_for_results *s, const struct fresh_record *f,
+                              int64_t duration_ms)
+{
+    bool is_clone;
+    const char *group = find_outermost(s, f->record->parent, &is_clone);
+    int64_t *own =
+        find_end_of(s, group, is_clone || f->phase == PROBE ? cib_attribute(f->node, "id") : "");
+    int64_t *role =
+        find_end_of(s, group, f->phase == DEMOTE || f->phase == PROMOTE ? "role" : "none");
+    const int64_t free_ms = MAX(*own, f->phase == PROMOTE ? *role : 0);
+    const int64_t began_ms = CLAMP(free_ms, f->second_ms, f->second_ms + SECOND_MS - 1);
+    if (f->phase != PROBE && f->phase != OTHER)
+        *own = *role = began_ms + duration_ms;
+    return began_ms;
+}
+
+static void add_result(struct search_for_results *s, const struct fresh_record *f, struct result r)
+{
+    r.at_ms = MIN(r.at_ms, s->until_ms + SECOND_MS - 1);
+    r.latest_ms = MAX(r.latest_ms, r.at_ms + SECOND_MS - 1);
+    r.node = f->node;
+    r.record = f->record;
+    r.is_probe = f->phase == PROBE;
+    g_array_append_val(s->results.all, r);
+}
+
+/* Pacemaker records a reload as a start, with other parameters but those that need a restart unchanged. */
+static bool is_reload(const struct fresh_record *f)
+{
+    return cib_attribute(f->record, "op-restart-digest") &&
+           have_same_value(f->before, f->record, "op-restart-digest") &&
+           !have_same_value(f->before, f->record, "op-digest");
+}
+
+/* A history keeps only its last operation. Returns the one that must have come between the earlier CIB and this record, or NULL. */
+static const char *infer_operation(const struct fresh_record *f)
+{
+    const enum phase before = f->before ? phase_of_record(f->before) : STOP;
+    const int64_t code = record_number(f->before, "rc-code");
+    const bool was_stopped =
+        before == STOP || before == MIGRATE_TO || (before == PROBE && code == NOT_RUNNING);
+    const bool was_promoted = before == PROMOTE || (before == PROBE && code == RUNNING_PROMOTED);
+    if (f->phase == START && !was_stopped && !is_reload(f))
+        return "stop";
+    return f->phase != PROMOTE ? NULL : was_promoted ? "demote" : was_stopped ? "start" : NULL;
+}
+
+static void date_fresh_record(struct search_for_results *s, const struct fresh_record *f,
+                              bool has_copy)
+{
+    const bool is_pending = is_record_pending(f->record);
+    const int64_t duration_ms =
+        is_pending ? 0 : CLAMP(record_number(f->record, "exec-time"), 0, LONGEST_MS);
+    const int64_t began_ms = find_free_time(s, f, duration_ms);
+    const char *inferred = infer_operation(f);
+    /* Resources stop in the reverse order of their start, so these come first. */
+    if (inferred && strcmp(inferred, "start") != 0) {
+        add_result(s, f,
+                   (struct result){RESULT_PENDING, s->since_ms, began_ms + SECOND_MS,
+                                   .inferred = inferred});
+        add_result(s, f,
+                   (struct result){RESULT_RECORD, s->since_ms, began_ms + SECOND_MS,
+                                   .inferred = inferred});
+        struct result added[2];
+        memcpy(added, &g_array_index(s->results.all, struct result, s->results.all->len - 2),
+               sizeof(added));
+        g_array_set_size(s->results.all, s->results.all->len - 2);
+        g_array_prepend_vals(s->results.all, added, 2);
+    } else if (inferred) {
+        add_result(s, f, (struct result){RESULT_RECORD, began_ms, .inferred = inferred});
+    }
+    const bool is_restart = f->phase != START || !f->before || !is_reload(f);
+    if (f->phase != PROBE && f->phase != OTHER && !is_pending && is_restart)
+        add_result(s, f, (struct result){RESULT_PENDING, began_ms});
+    add_result(s, f, (struct result){RESULT_RECORD, began_ms + duration_ms, .is_silent = has_copy});
+}
+
+static void date_fresh_records(struct search_for_results *s)
+{
+    const struct fresh_record *all = (const void *)s->fresh->data;
+    g_array_sort(s->fresh, compare_fresh_records);
+    for (guint k = 0; k < s->fresh->len; k++) {
+        const struct fresh_record *copy = NULL;
+        for (guint n = k + 1; n < s->fresh->len && all[n].call == all[k].call && !copy; n++)
+            if (all[n].record->parent == all[k].record->parent &&
+                is_same_result(all[n].record, all[k].record))
+                copy = &all[n];
+        if (!all[k].record)
+            continue;
+        date_fresh_record(s, &all[k], copy);
+        if (!copy)
+            continue;
+        const struct result last =
+            g_array_index(s->results.all, struct result, s->results.all->len - 1);
+        add_result(s, copy, (struct result){RESULT_RECORD, last.at_ms});
+        g_array_remove_index(s->fresh, (guint)(copy - all));
+    }
+}
+
+static int compare_results(const void *left, const void *right)
+{
+    const struct result *a = left, *b = right;
+    return (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms);
+}
+
+/* ---- fencings ---- */
+
+/* Returns whether the result begins a start or promotion for which the scheduler has had to wait until the node was off. */
+static bool needs_fencing(const struct search_for_results *s, const struct result *r,
+                          const struct cib_node *n)
+{
+    const enum phase phase = r->record ? phase_of_record(r->record) : OTHER;
+    const char *id = r->record ? cib_attribute(r->record->parent, "id") : NULL;
+    if (phase != START && phase != PROMOTE)
+        return false;
+    RESOURCES_FOREACH(each, s->earlier)
+    {
+        if (each->owner == n && strcmp(each->id, id) == 0 &&
+            !g_str_has_prefix(each->type, "stonith:") &&
+            (each->is_instance ? each->role == CIB_PROMOTED && phase == PROMOTE : true))
+            return true;
+    }
+    return false;
+}
+
+/* No file records a fencing. It has succeeded if Pacemaker no longer expects the node, or has started its resources elsewhere. */
+static void add_fencing(struct search_for_results *s, const struct cib_node *n,
+                        const xmlNode *later)
+{
+    GArray *all = s->results.all;
+    const xmlNode *node = n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
+    guint first = 0;
+    if (!node || !n->unclean || !s->earlier->state->fencing || n->kind == CIB_NODE_GUEST)
+        return;
+    while (first < all->len && !needs_fencing(s, &g_array_index(all, struct result, first), n))
+        first++;
+    const bool is_dismissed =
+        cib_has(node, "expected", "down") && !cib_first(histories_of_node(node), NULL);
+    if (first == all->len && !is_dismissed)
+        return;
+    const int64_t at_ms =
+        first < all->len ? g_array_index(all, struct result, first).at_ms : s->since_ms;
+    const struct result r = {RESULT_FENCING, at_ms, at_ms + SECOND_MS - 1, node};
+    g_array_insert_val(all, first < all->len ? first : 0, r);
+}
+
+struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
+                            GHashTable *clocks, int64_t since_ms, int64_t until_ms)
+{
+    g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct fresh_record));
+    g_autoptr(GHashTable) ends = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    struct search_for_results s = {
+        earlier, since_ms, MAX(until_ms, since_ms),
+        fresh,   ends,     {g_array_new(FALSE, FALSE, sizeof(struct result)), false}};
+    CIB_FOREACH (node, cib_first(later, "status"), "node_state") {
+        const char *id = g_intern_string(cib_attribute(node, "id"));
+        if (id)
+            collect_fresh_records(&s, node, clocks_read_lead(clocks, id));
+    }
+    s.results.has_hole = fresh->len > 0 && shows_hole(&s);
+    if (s.results.has_hole)
+        return s.results;
+    date_fresh_records(&s);
+    g_array_sort(s.results.all, compare_results);
+    for (size_t k = 0; k < earlier->state->node_count; k++)
+        add_fencing(&s, &earlier->state->nodes[k], later);
+    return s.results;
+}

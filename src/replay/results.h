@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef REPLAY_RESULTS_H
+#define REPLAY_RESULTS_H
+
+#include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/snapshot.h"
+
+/* Finds what Pacemaker has done between one scheduler input and the next, from the histories of the nodes, and dates it. */
+
+enum result_kind {
+    RESULT_RECORD,  /* the record is written */
+    RESULT_PENDING, /* its operation begins */
+    RESULT_FENCING, /* the node is fenced */
+};
+
+struct result {
+    enum result_kind kind;
+    int64_t at_ms, latest_ms;
+    const xmlNode *node;   /* <node_state> of the later CIB */
+    const xmlNode *record; /* <lrm_rsc_op> there; NULL for a fencing */
+    const char *inferred;  /* the record has replaced that of this operation; or NULL */
+    bool is_silent;        /* the next result is a copy of this one, which marks it as a failure */
+    bool is_probe;
+};
+
+struct results {
+    GArray *all;   /* of struct result, in the order of time */
+    bool has_hole; /* the scheduler has run in between, so a file is missing */
+};
+
+/* `clocks` is as in clocks.h. The snapshot has the earlier CIB. The times are those of the two files. */
+struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
+                            GHashTable *clocks, int64_t since_ms, int64_t until_ms);
+
+#endif

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/sequence.h"
+
+#include <string.h>
+
+#include "replay/clocks.h"
+
+#define DOUBT_S 2 /* within this time the versions of two writers are better than their clocks */
+#define COLLECTION_S 600 /* a report reads the CIBs of all nodes within this time */
+#define WRITING_S 60     /* a file that is this much younger than its date has been copied */
+#define KIND_COUNT (FOUND_ERROR + 1)
+
+static int compare_numbers(int64_t a, int64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+static struct link *link_at(GArray *links, guint index)
+{
+    return &g_array_index(links, struct link, index);
+}
+
+/* ---- the files of each writer ---- */
+
+static int compare_by_number(const void *left, const void *right)
+{
+    const struct input *a = *(struct input *const *)left, *b = *(struct input *const *)right;
+    return a->dc != b->dc           ? g_strcmp0(a->dc, b->dc)
+           : a->kind != b->kind     ? compare_numbers(a->kind, b->kind)
+           : a->number != b->number ? compare_numbers(a->number, b->number)
+                                    : compare_numbers(a->time, b->time);
+}
+
+static int compare_by_writer(const void *left, const void *right)
+{
+    const struct input *a = *(struct input *const *)left, *b = *(struct input *const *)right;
+    return a->dc != b->dc       ? g_strcmp0(a->dc, b->dc)
+           : a->time != b->time ? compare_numbers(a->time, b->time)
+                                : input_compare_versions(a, b);
+}
+
+static bool is_next_of_series(const struct input *before, const struct input *i)
+{
+    return before->dc == i->dc && before->kind == i->kind && before->number + 1 == i->number;
+}
+
+/* Returns the scheduler inputs by writer, each in the order of writing. A file that was given twice is there once. */
+static GPtrArray *sort_by_writer(const GPtrArray *all)
+{
+    g_autoptr(GPtrArray) numbered = g_ptr_array_new();
+    GPtrArray *sorted = g_ptr_array_new();
+    for (guint k = 0; k < all->len; k++)
+        if (((const struct input *)all->pdata[k])->kind != FOUND_CIB)
+            g_ptr_array_add(numbered, all->pdata[k]);
+    g_ptr_array_sort(numbered, compare_by_number);
+    for (guint k = 0; k < numbered->len; k++) {
+        struct input *i = numbered->pdata[k];
+        const struct input *before = k > 0 ? numbered->pdata[k - 1] : NULL;
+        if (before && compare_by_number(&before, &i) == 0)
+            continue;
+        /* Where the numbers wrap, the version falls too. Here the clock was set back. */
+        if (before && is_next_of_series(before, i) && input_compare_versions(before, i) < 0)
+            i->time = MAX(i->time, before->time);
+        g_ptr_array_add(sorted, i);
+    }
+    g_ptr_array_sort(sorted, compare_by_writer);
+    return sorted;
+}
+
+static bool are_numbers_apart(const struct input *before, const struct input *i)
+{
+    return before && i->number != before->number + 1 && i->number > 1; /* they wrap to 0 or 1 */
+}
+
+/* Each kind of file has numbers of its own, and is kept for a time of its own. Old warnings outlive the inputs around them. */
+static GArray *link_by_numbers(const GPtrArray *sorted)
+{
+    GArray *links = g_array_new(FALSE, TRUE, sizeof(struct link));
+    const struct input *last[KIND_COUNT] = {0};
+    for (guint k = 0; k < sorted->len; k++) {
+        struct input *i = sorted->pdata[k];
+        const bool is_first = k == 0 || ((const struct input *)sorted->pdata[k - 1])->dc != i->dc;
+        if (is_first)
+            memset(last, 0, sizeof(last));
+        const bool lacks_older =
+            !is_first && i->kind == FOUND_INPUT && !last[i->kind] && i->number > 1;
+        const struct link l = {i, are_numbers_apart(last[i->kind], i) || lacks_older};
+        g_array_append_val(links, l);
+        last[i->kind] = i;
+    }
+    return links;
+}
+
+/* ---- all writers ---- */
+
+static int compare_links_by_time(const void *left, const void *right)
+{
+    const struct link *a = left, *b = right;
+    return compare_numbers(a->input->time, b->input->time);
+}
+
+static bool belongs_before(const struct input *i, const struct input *earlier)
+{
+    return i->dc != earlier->dc && i->time - earlier->time <= DOUBT_S &&
+           input_compare_versions(i, earlier) < 0;
+}
+
+/* The sort is stable, so each writer keeps its order. */
+static void merge_writers(GArray *links, GHashTable *clocks)
+{
+    for (guint k = 0; k < links->len; k++)
+        link_at(links, k)->input->time -= clocks_read_lead(clocks, link_at(links, k)->input->dc);
+    g_array_sort(links, compare_links_by_time);
+    for (guint k = 1; k < links->len; k++) {
+        const struct link l = *link_at(links, k);
+        guint to = k;
+        for (; to > 0 && belongs_before(l.input, link_at(links, to - 1)->input); to--)
+            *link_at(links, to) = *link_at(links, to - 1);
+        *link_at(links, to) = l;
+    }
+}
+
+/* ---- CIBs that were saved ---- */
+
+static int64_t find_newest_result(const struct input *i, GHashTable *clocks)
+{
+    int64_t newest = 0;
+    for (size_t k = 0; k < i->node_count; k++)
+        newest = MAX(newest, i->nodes[k].newest_result - clocks_read_lead(clocks, i->nodes[k].id));
+    return newest;
+}
+
+/* Such a CIB has no date. That of its file is of no use if the scheduler's inputs show that the files were copied. */
+static void date_saved_cib(struct input *cib, GArray *links, GHashTable *clocks)
+{
+    const struct input *last = links->len > 0 ? link_at(links, links->len - 1)->input : NULL;
+    if (cib->is_dated)
+        return;
+    if (last && last->modified - last->time - clocks_read_lead(clocks, last->dc) > WRITING_S)
+        cib->time = input_compare_versions(cib, last) >= 0 ? last->time : 0;
+    cib->time = MAX(cib->time, find_newest_result(cib, clocks));
+    if (last && cib->time < last->time && input_compare_versions(cib, last) > 0)
+        cib->time = last->time;
+}
+
+static bool is_better_cib(const struct input *a, const struct input *b)
+{
+    return llabs(a->time - b->time) > COLLECTION_S ? a->time > b->time
+           : a->has_quorum != b->has_quorum        ? a->has_quorum
+           : input_compare_versions(a, b) != 0     ? input_compare_versions(a, b) > 0
+                                                   : a->time > b->time;
+}
+
+/* Only the newest is used. It shows the results of the last transition. */
+static void append_saved_cib(GArray *links, const GPtrArray *all, GHashTable *clocks)
+{
+    struct link best = {0};
+    for (guint k = 0; k < all->len; k++) {
+        struct input *cib = all->pdata[k];
+        if (cib->kind != FOUND_CIB)
+            continue;
+        date_saved_cib(cib, links, clocks);
+        best.input = !best.input || is_better_cib(cib, best.input) ? cib : best.input;
+    }
+    if (best.input &&
+        (links->len == 0 || best.input->time >= link_at(links, links->len - 1)->input->time))
+        g_array_append_val(links, best);
+}
+
+/* ---- partitions ---- */
+
+static bool exclude_each_other(const struct input *a, const struct input *b)
+{
+    return a->dc != b->dc && !input_has_member(a, b->dc) && !input_has_member(b, a->dc);
+}
+
+/* Drops links whose input is NULL. A hole before such a one passes to the next file of its writer by itself. */
+static void remove_dropped_links(GArray *links)
+{
+    guint kept = 0;
+    for (guint k = 0; k < links->len; k++)
+        if (link_at(links, k)->input)
+            *link_at(links, kept++) = *link_at(links, k);
+    g_array_set_size(links, kept);
+}
+
+/* Returns the writer whose side has lasted longer, of the two that begin at `first`. *ret_end is the link where they meet. */
+static const char *find_lasting_side(GArray *links, guint first, const char *one, const char *other,
+                                     guint *ret_end)
+{
+    const char *lasting = one;
+    bool has_fenced = false;
+    guint k = first;
+    for (; k < links->len; k++) {
+        const struct input *i = link_at(links, k)->input;
+        if (!i || !i->has_quorum)
+            continue;
+        const struct input_node *rival = input_find_node(i, i->dc == one ? other : one);
+        if ((i->dc != one && i->dc != other) || !rival || rival->is_member)
+            break;
+        lasting = has_fenced ? lasting : i->dc;
+        has_fenced = has_fenced || rival->is_dismissed;
+    }
+    *ret_end = k;
+    return lasting;
+}
+
+/* In a cluster of two nodes both keep their quorum in a cut, and call each other lost. */
+static void drop_losing_sides(GArray *links)
+{
+    const struct input *before = NULL;
+    guint side = 0; /* the first link of the present writer without its rival */
+    for (guint k = 0; k < links->len; k++) {
+        const struct input *i = link_at(links, k)->input;
+        if (!i || !i->has_quorum)
+            continue;
+        if (before && exclude_each_other(before, i) && input_has_history(i)) {
+            const char *one = before->dc, *other = i->dc;
+            guint end;
+            for (side = k; side > 0; side--) {
+                const struct input *e = link_at(links, side - 1)->input;
+                if (e && (e->dc != one || input_has_member(e, other)))
+                    break;
+            }
+            const char *lasting = find_lasting_side(links, side, one, other, &end);
+            for (guint n = side; n < end; n++)
+                if (link_at(links, n)->input && link_at(links, n)->input->dc != lasting)
+                    link_at(links, n)->input = NULL;
+            k = MAX(k, end - 1);
+            i = NULL;
+        }
+        before = i;
+    }
+    remove_dropped_links(links);
+}
+
+/* A file without quorum says something about the cluster only if its writer was a part of the majority before and after. Otherwise
+ * that majority has gone on without it. */
+static void drop_minorities(GArray *links)
+{
+    const struct input *before = NULL;
+    for (guint k = 0, next = 0; k < links->len; k++) {
+        const struct input *i = link_at(links, k)->input;
+        if (i->has_quorum) {
+            before = i;
+            continue;
+        }
+        for (next = MAX(next, k); next < links->len && !link_at(links, next)->input->has_quorum;)
+            next++;
+        const struct input *after = next < links->len ? link_at(links, next)->input : NULL;
+        if (after &&
+            (!before || !input_has_member(before, i->dc) || !input_has_member(after, i->dc)))
+            link_at(links, k)->input = NULL;
+    }
+    remove_dropped_links(links);
+}
+
+void sequence_init(struct sequence *s, const struct inputs *in)
+{
+    g_autoptr(GPtrArray) sorted = sort_by_writer(in->all);
+    s->clocks = clocks_compare(sorted);
+    s->links = link_by_numbers(sorted);
+    merge_writers(s->links, s->clocks);
+    append_saved_cib(s->links, in->all, s->clocks);
+    drop_losing_sides(s->links);
+    drop_minorities(s->links);
+}
+
+void sequence_fini(struct sequence *s)
+{
+    g_array_unref(s->links);
+    g_hash_table_unref(s->clocks);
+}

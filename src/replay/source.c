@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/source.h"
+
+#include "pacemaker-adapter/json_fields.h"
+#include "replay/clocks.h"
+
+static void _printf_(2, 3) add_source_note(json_t *notes, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    json_array_append_new(notes, json_must(json_string(text)));
+}
+
+static json_t *format_source_time(int64_t ms)
+{
+    g_autoptr(GDateTime) time = g_date_time_new_from_unix_utc(ms / 1000);
+    g_autofree char *seconds = g_date_time_format(time, "%Y-%m-%dT%H:%M:%S");
+    return json_sprintf("%s.%03dZ", seconds, (int)(ms % 1000));
+}
+
+static bool has_written_input(const struct inputs *in, const char *node)
+{
+    for (guint k = 0; k < in->all->len; k++) {
+        const struct input *i = in->all->pdata[k];
+        if (i->kind != FOUND_CIB && i->dc == node)
+            return true;
+    }
+    return false;
+}
+
+static json_t *list_source_notes(const struct inputs *in, const struct sequence *sequence,
+                                 const struct input *last)
+{
+    json_t *notes = json_must(json_array());
+    if (in->damaged)
+        add_source_note(notes, "%s%s damaged.", in->damaged,
+                        in->damaged_count > 1 ? " and other files are" : " is");
+    if (last->kind != FOUND_CIB)
+        add_source_note(notes, "The results of the last transition are unknown: add the output of "
+                               "`cibadmin --query`.");
+    for (size_t k = 0; k < last->node_count; k++) {
+        const int64_t lead = clocks_read_lead(sequence->clocks, last->nodes[k].id);
+        if (lead != 0)
+            add_source_note(notes,
+                            "The clock of %s was at least %lld s %s; its times are corrected.",
+                            last->nodes[k].name, llabs(lead), lead > 0 ? "ahead" : "behind");
+    }
+    return notes;
+}
+
+static int compare_input_nodes(const void *left, const void *right)
+{
+    return g_strcmp0(((const struct input_node *)left)->name,
+                     ((const struct input_node *)right)->name);
+}
+
+json_t *source_describe(const struct inputs *in, const struct sequence *sequence,
+                        const struct replay_result *played, int64_t ended_ms)
+{
+    const struct input *last = played->last;
+    const struct input_node *dc = input_find_node(last, last->dc);
+    json_t *writers = json_must(json_array()), *others = json_must(json_array());
+    g_autoptr(GArray) nodes = g_array_new(FALSE, FALSE, sizeof(struct input_node));
+    g_array_append_vals(nodes, last->nodes, (guint)last->node_count);
+    g_array_sort(nodes, compare_input_nodes);
+    for (guint k = 0; k < nodes->len; k++) {
+        const struct input_node *n = &g_array_index(nodes, struct input_node, k);
+        json_array_append_new(has_written_input(in, n->id) ? writers : others,
+                              json_string(n->name));
+    }
+    const int64_t began_ms = played->first->time * 1000;
+    g_autofree char *command = json_array_size(others) > 0 ? replay_name_collection(began_ms)
+                               : played->first_hole_ms
+                                   ? replay_name_collection(played->first_hole_ms)
+                                   : NULL;
+    return json_must(json_pack(
+        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o}", "nodes", writers, "missing_nodes",
+        others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count, "damaged",
+        (int)(in->damaged_count + played->malformed_count), "began", format_source_time(began_ms),
+        "ended", format_source_time(ended_ms), "quorate", last->has_quorum, "collect", command,
+        "notes", list_source_notes(in, sequence, last)));
+}

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/step.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/xml.h"
+#include "replay/patch.h"
+
+#define ROUNDING_MS 999
+#define REACTION_MS 3000  /* an idle DC runs the scheduler within this time after a change */
+#define ELECTION_MS 20000 /* the same with an election; dc-deadtime is this long */
+
+static const xmlNode *present_status(const struct file_step *s)
+{
+    return cib_first(player_snapshot(s->player)->tree, "status");
+}
+
+static void set_record_value(xmlNode *record, const char *name, const char *value)
+{
+    if (!xmlSetProp(record, (const xmlChar *)name, (const xmlChar *)value))
+        abort();
+}
+
+/* ---- what the scheduler has planned ---- */
+
+/* Returns a copy of the record as it was at that result. */
+static xmlNode *rebuild_record(const struct result *r)
+{
+    xmlNode *record = xmlCopyNode((xmlNode *)r->record, 2);
+    const bool is_pending = r->kind == RESULT_PENDING;
+    const char *key = cib_attribute(r->record, "transition-key");
+    if (!record)
+        abort();
+    if (!is_pending && !r->inferred)
+        return record;
+    const char *history = cib_attribute(r->record->parent, "id");
+    const char *operation = r->inferred ? r->inferred : cib_attribute(r->record, "operation");
+    g_autofree char *id = g_strconcat(history, "_last_0", NULL);
+    g_autofree char *name = g_strconcat(history, "_", operation, "_0", NULL);
+    g_autofree char *magic = g_strconcat(is_pending ? "-1:193;" : "0:0;", key, NULL);
+    set_record_value(record, "id", id);
+    set_record_value(record, "operation", operation);
+    set_record_value(record, "operation_key", name);
+    set_record_value(record, "transition-magic", magic);
+    set_record_value(record, "rc-code", is_pending ? "193" : "0");
+    set_record_value(record, "op-status", is_pending ? "-1" : "0");
+    set_record_value(record, "exec-time", "0");
+    set_record_value(record, "exit-reason", "");
+    if (is_pending)
+        set_record_value(record, "call-id", "-1");
+    return record;
+}
+
+/* Returns the twin of an element of the later CIB in the present one, and creates it without children if there is none. */
+static const xmlNode *reach_element(const struct file_step *s, const xmlNode *element,
+                                    int64_t at_ms)
+{
+    if (element == s->later)
+        return player_snapshot(s->player)->tree;
+    const xmlNode *parent = reach_element(s, element->parent, at_ms);
+    if (!parent || patch_find_twin(parent, element))
+        return parent ? patch_find_twin(parent, element) : NULL;
+    const struct replayed_change c = {patch_create(), at_ms, .is_silent = true};
+    patch_add_child(c.patch, parent, element, false);
+    return player_apply(s->player, &c) ? patch_find_twin(parent, element) : NULL;
+}
+
+/* A probe finds what may have happened at any time since the last monitor. */
+static bool play_record(const struct file_step *s, const struct result *r)
+{
+    player_wait(s->player, r->at_ms);
+    const xmlNode *history = reach_element(s, r->record->parent, r->at_ms);
+    if (!history)
+        return false;
+    xmlNode *record = rebuild_record(r);
+    const xmlNode *old = patch_find_twin(history, record);
+    const struct replayed_change c = {patch_create(),
+                                      r->at_ms,
+                                      r->is_probe ? s->since_ms - ELECTION_MS : r->at_ms,
+                                      r->latest_ms,
+                                      .is_inferred = r->inferred,
+                                      .is_silent = r->is_silent};
+    if (old)
+        patch_add_attributes(c.patch, old, record);
+    else
+        patch_add_child(c.patch, history, record, false);
+    xmlFreeNode(record);
+    return player_apply(s->player, &c);
+}
+
+/* The DC marks a fenced node as down, and erases what it knew of it. */
+static bool play_fencing(const struct file_step *s, const struct result *r)
+{
+    static const char *const down[][2] = {
+        {"in_ccm", "false"}, {"crmd", "offline"}, {"join", "down"}, {"expected", "down"}};
+    const xmlNode *old = patch_find_twin(present_status(s), r->node);
+    const char *name = cib_attribute(old, "uname");
+    xmlNode *node = old ? xmlCopyNode((xmlNode *)old, 2) : NULL;
+    if (!node || !name) {
+        xmlFreeNode(node);
+        return true;
+    }
+    const struct replayed_change c = {patch_create(), r->at_ms, s->since_ms, r->latest_ms};
+    for (size_t k = 0; k < ARRAY_SIZE(down); k++)
+        if (cib_attribute(node, down[k][0]))
+            set_record_value(node, down[k][0], down[k][1]);
+    patch_add_differences(c.patch, old, node);
+    xmlFreeNode(node);
+    player_fence(s->player, name, s->since_ms, r->at_ms);
+    return player_apply(s->player, &c);
+}
+
+bool step_play_results(const struct file_step *s)
+{
+    for (guint k = 0; k < s->results.all->len; k++) {
+        const struct result *r = &g_array_index(s->results.all, struct result, k);
+        if (!(r->kind == RESULT_FENCING ? play_fencing(s, r) : play_record(s, r)))
+            return false;
+    }
+    return true;
+}
+
+/* ---- what has made the scheduler run again ---- */
+
+/* The DC waits for the operations and fencings that are under way before it runs the scheduler again. */
+static int64_t find_earliest_change(const struct file_step *s)
+{
+    const struct cluster_state *state = player_snapshot(s->player)->state;
+    const GArray *results = s->results.all;
+    const int64_t idle_ms = s->until_ms - (s->has_new_dc ? ELECTION_MS : REACTION_MS);
+    bool was_busy = false;
+    for (guint k = 0; k < results->len; k++) {
+        const struct result *r = &g_array_index(results, struct result, k);
+        was_busy |= r->at_ms >= idle_ms || (r->record && cib_has(r->record, "op-status", "-1"));
+    }
+    for (size_t k = 0; k < state->node_count; k++)
+        was_busy |= state->nodes[k].unclean;
+    return was_busy ? s->since_ms : MAX(idle_ms, s->since_ms);
+}
+
+int64_t step_find_earliest_loss(const struct file_step *s)
+{
+    return find_earliest_change(s) - s->most_silence_ms;
+}
+
+static bool is_member_state(const xmlNode *node)
+{
+    const char *in_ccm = cib_attribute(node, "in_ccm");
+    return cib_true(in_ccm, false) || cib_number(in_ccm, 0) > 0;
+}
+
+/* Takes the patch. */
+static bool play_cause(const struct file_step *s, struct replayed_change c)
+{
+    if (patch_is_empty(c.patch) && !c.head) {
+        xmlFreeDoc(c.patch->doc);
+        return true;
+    }
+    c.at_ms = MAX(s->until_ms, player_now_ms(s->player) + 1);
+    c.latest_ms = s->until_ms + ROUNDING_MS;
+    return player_apply(s->player, &c);
+}
+
+/* All nodes change at once, so that none seems to be lost while Pacemaker waits for another. Corosync has been waiting for a lost
+ * one, unless a fencing on request has told Pacemaker first. */
+static bool play_memberships(const struct file_step *s, int64_t earliest_ms)
+{
+    struct replayed_change c = {patch_create(), .earliest_ms = earliest_ms};
+    CIB_FOREACH (node, cib_first(s->later, "status"), "node_state") {
+        const xmlNode *old = patch_find_twin(present_status(s), node);
+        if (!old)
+            continue;
+        patch_add_attributes(c.patch, old, node);
+        if (!is_member_state(old) || is_member_state(node))
+            continue;
+        c.earliest_ms = earliest_ms - s->most_silence_ms;
+        c.silence_ms = cib_has(node, "expected", "member") ? s->least_silence_ms : 0;
+    }
+    return play_cause(s, c);
+}
+
+static bool play_other_changes(const struct file_step *s, int64_t earliest_ms)
+{
+    g_autoptr(GPtrArray) patches = g_ptr_array_new();
+    bool fits = true;
+    patch_list_differences(patches, present_status(s), cib_first(s->later, "status"));
+    for (guint k = 0; k < patches->len; k++) {
+        xmlNode *patch = patches->pdata[k];
+        if (fits)
+            fits = play_cause(s, (struct replayed_change){patch, .earliest_ms = earliest_ms});
+        else
+            xmlFreeDoc(patch->doc);
+    }
+    return fits;
+}
+
+bool step_play_causes(const struct file_step *s)
+{
+    const xmlNode *old = cib_first(player_snapshot(s->player)->tree, "configuration");
+    const xmlNode *new = cib_first(s->later, "configuration");
+    const int64_t earliest_ms = find_earliest_change(s);
+    struct replayed_change c = {patch_create(), .earliest_ms = earliest_ms, .head = s->later,
+                                .has_author = s->has_one_author};
+    patch_add_differences(c.patch, old, new);
+    c.is_silent = patch_is_empty(c.patch);
+    return play_cause(s, c) && play_memberships(s, earliest_ms) &&
+           play_other_changes(s, earliest_ms);
+}
