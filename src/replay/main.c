@@ -112,8 +112,7 @@ static json_t *replay_inputs(const struct replay_options *o, const struct inputs
         played = replay_sequence(in, sequence, player, on_file_played);
     } while (scrutiny_review(parts.scrutiny, recording_rows(parts.recording)));
 
-    json_auto_t *source =
-        played.last ? source_describe(in, sequence, &played, player_now_ms(player)) : NULL;
+    json_auto_t *source = played.last ? source_describe(in, sequence, &played, player) : NULL;
     if (source)
         json_set_value(source, "scheduler", trouble ? json_string(trouble) : json_null());
     json_t *answer = source ? finish_replay(o, in, &parts, player, source)

@@ -5,6 +5,7 @@ outlook_dep = declare_dependency(link_with: outlook_lib, dependencies: [translat
 replay_lib = static_library('replay',
   'clocks.c',
   'inputs.c',
+  'opening.c',
   'patch.c',
   'player.c',
   'recording.c',

@@ -30,6 +30,9 @@ struct player {
     bool is_whole;     /* more than the CIB has changed */
     json_t *gap_cause; /* explains what is found stopped after the last gap, or is NULL */
     int64_t gap_ended_ms;
+    bool doubts_beginnings;
+    json_t *unsettled;       /* the ids of the groups that have not been online yet, as keys */
+    json_t *unsettled_names; /* see player_list_unsettled() */
 };
 
 static int64_t known_silence_ms;
@@ -77,6 +80,9 @@ static void answer_questions(struct player *p)
         if (p->gap_cause && p->now_ms == p->gap_ended_ms && json_object_get(question, "group") &&
             cause_answer_is(answer, CAUSE_UNKNOWN) && json_object_update(answer, p->gap_cause) < 0)
             abort();
+        if (p->doubts_beginnings ||
+            json_object_get(p->unsettled, json_field_text(question, "group")))
+            json_set_value(answer, "has_gap", json_true());
         recording_take(p->options.recording, p->now_ms, answer);
         json_decref(question);
     }
@@ -113,6 +119,25 @@ static void mark_inferred(const json_t *report)
         json_set_value(operation, "unanswered", json_true());
 }
 
+static void note_unsettled_groups(struct player *p, const json_t *report)
+{
+    const bool is_first = !p->unsettled;
+    const json_t *group;
+    size_t i;
+    p->unsettled = is_first ? json_must(json_object()) : p->unsettled;
+    json_array_foreach(json_object_get(report, "groups"), i, group)
+    {
+        const char *id = json_field_text(group, "id");
+        if (strcmp(json_field_text(group, "state"), "Online") == 0 ||
+            !json_is_true(json_object_get(group, "wanted"))) {
+            json_object_del(p->unsettled, id);
+        } else if (is_first) {
+            json_set_value(p->unsettled, id, json_true());
+            json_array_append(p->unsettled_names, json_object_get(group, "name"));
+        }
+    }
+}
+
 static void report_replayed_state(struct player *p, bool is_inferred)
 {
     struct cluster_snapshot *s = &p->snapshot;
@@ -131,6 +156,7 @@ static void report_replayed_state(struct player *p, bool is_inferred)
     if (report)
         recording_take(p->options.recording, p->now_ms, report);
     answer_questions(p);
+    note_unsettled_groups(p, report);
 }
 
 void player_wait(struct player *p, int64_t until_ms)
@@ -204,6 +230,16 @@ const struct cluster_snapshot *player_snapshot(const struct player *p)
     return &p->snapshot;
 }
 
+void player_doubt_beginnings(struct player *p, bool is_on)
+{
+    p->doubts_beginnings = is_on;
+}
+
+const json_t *player_list_unsettled(const struct player *p)
+{
+    return p->unsettled_names;
+}
+
 int64_t player_now_ms(const struct player *p)
 {
     return p->now_ms;
@@ -213,6 +249,7 @@ struct player *player_create(const struct player_options *options)
 {
     struct player *p = g_new0(struct player, 1);
     p->options = *options;
+    p->unsettled_names = json_must(json_array());
     p->snapshot.objects = objects_create();
     p->snapshot.external = (struct external_state){.cluster = g_strdup(options->cluster),
                                                    .heard = json_must(json_object()),
@@ -234,5 +271,7 @@ void player_destroy(struct player *p)
     json_decref(external->fenced);
     g_free(external->cluster);
     json_decref(p->gap_cause);
+    json_decref(p->unsettled);
+    json_decref(p->unsettled_names);
     g_free(p);
 }

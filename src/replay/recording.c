@@ -16,6 +16,8 @@ struct recording {
     struct change_actor actor; /* of the open transaction, like `out` */
     struct model_output out;
     int64_t now_ms;
+    int64_t
+        origin_ms; /* the tracker's clock counts from here, as if it were the time since a boot */
     int64_t gap_began_ms;
     char *gap_text; /* NULL unless the next state follows a gap */
     uint64_t last_question;
@@ -38,7 +40,7 @@ static void begin_transaction(struct recording *r, int64_t now_ms, enum change_r
     r->actor = (struct change_actor){.node = "", .program = "", .reason = reason};
     r->now_ms = MAX(r->now_ms, now_ms);
     model_begin(r->model, r->now_ms * NS_PER_MS, &r->actor, &r->out);
-    incidents_set_time(r->tracker, r->now_ms);
+    incidents_set_time(r->tracker, r->now_ms - r->origin_ms);
 }
 
 /* Nobody reads the changes, so the journal gets only the last ones. They have the time of the end. */
@@ -77,9 +79,9 @@ static void end_transaction(struct recording *r)
 
 static void meet_deadlines(struct recording *r, int64_t until_ms)
 {
-    for (int64_t due_ms;
-         (due_ms = MAX(incidents_deadline(r->tracker), r->now_ms + 1)) < until_ms;) {
-        begin_transaction(r, due_ms, REASON_ENGINE);
+    while (r->now_ms + 1 < until_ms && incidents_deadline(r->tracker) < until_ms - r->origin_ms) {
+        begin_transaction(r, MAX(incidents_deadline(r->tracker) + r->origin_ms, r->now_ms + 1),
+                          REASON_ENGINE);
         end_transaction(r);
     }
 }
@@ -129,7 +131,8 @@ void recording_note_gap(struct recording *r, int64_t began_ms, const char *text)
 
 void recording_set_blur(struct recording *r, int64_t earliest_ms, int64_t latest_ms)
 {
-    incidents_set_blur(r->tracker, earliest_ms, latest_ms);
+    r->origin_ms = r->origin_ms ? r->origin_ms : earliest_ms - 1;
+    incidents_set_blur(r->tracker, earliest_ms - r->origin_ms, latest_ms - r->origin_ms);
 }
 
 json_t *recording_next_question(struct recording *r)

@@ -13,7 +13,7 @@ void recording_destroy(struct recording *r); /* accepts NULL */
 
 /* The next state follows a gap that has begun at this time. */
 void recording_note_gap(struct recording *r, int64_t began_ms, const char *text);
-/* See incidents_set_blur(). */
+/* See incidents_set_blur(). This comes before the first report. */
 void recording_set_blur(struct recording *r, int64_t earliest_ms, int64_t latest_ms);
 /* Takes a report: `state`, `cause` or `fenced`. */
 void recording_take(struct recording *r, int64_t now_ms, const json_t *report);

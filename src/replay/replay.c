@@ -3,6 +3,7 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 #include "replay/files/corosync_conf.h"
+#include "replay/opening.h"
 #include "replay/step.h"
 
 #define LONGEST_SILENCE_MS 66000 /* clusters in clouds have a token timeout of 30 s */
@@ -44,31 +45,6 @@ static bool has_stopping_node(const struct input *i)
     return false;
 }
 
-/* The tracker knows of shutdowns, and explains what follows from them. */
-static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *cib)
-{
-    g_autofree char *command = replay_name_collection(r->gap_began_ms);
-    g_autofree char *missing = g_strdup_printf(
-        "scheduler inputs of this time are missing or damaged; `%s` collects those of all nodes",
-        command);
-    const struct replayed_gap gaps[] = {
-        [NO_QUORUM] = {0, "the cluster had no quorum", CAUSE_QUORUM_LOST,
-                       "the cluster lost quorum"},
-        [HISTORIES_ERASED] = {0, "Pacemaker has forgotten the state of all resources, as after a "
-                                 "restart of all nodes or a refresh"},
-        [ALL_RESTARTED] = {0, "Pacemaker was restarted on all nodes at some point in this time",
-                           CAUSE_NODE_LOST, "all nodes stopped, and no file shows a shutdown"},
-        [FILES_MISSING] = {0, missing}};
-    struct replayed_gap gap = gaps[r->gap];
-    gap.began_ms = r->gap_began_ms;
-    if (has_stopping_node(r->result.last))
-        gap.summary = NULL;
-    if (r->gap == FILES_MISSING && !r->result.first_hole_ms)
-        r->result.first_hole_ms = r->gap_began_ms;
-    player_load(r->player, cib, i->time * 1000, &gap);
-    r->gap = NO_GAP;
-}
-
 /* Pacemaker counts the updates anew when it starts on all nodes. */
 static enum gap_reason compare_neighbours(const struct input *before, const struct input *i)
 {
@@ -94,20 +70,28 @@ static bool begins_late(const struct file_step *s)
 
 /* ---- files ---- */
 
+static struct file_step prepare_step(const struct replay_run *r, const struct input *i,
+                                     const xmlNode *cib)
+{
+    const int64_t since_ms = player_now_ms(r->player) + 1;
+    return (struct file_step){.player = r->player,
+                              .later = cib,
+                              .since_ms = since_ms,
+                              .until_ms = i->time * 1000,
+                              .results =
+                                  results_find(player_snapshot(r->player), cib, r->sequence->clocks,
+                                               since_ms, i->time * 1000),
+                              .least_silence_ms = r->least_silence_ms,
+                              .most_silence_ms = r->most_silence_ms};
+}
+
 /* What a minority sees is no fact about the others. But the results that it has are older than the loss of quorum. */
 static void play_step(struct replay_run *r, const struct input *i, const xmlNode *cib)
 {
     const struct input *before = r->result.last;
-    struct file_step s = {.player = r->player,
-                          .later = cib,
-                          .since_ms = before->time * 1000,
-                          .until_ms = i->time * 1000,
-                          .has_one_author = i->epoch == before->epoch + 1,
-                          .has_new_dc = i->dc != before->dc,
-                          .least_silence_ms = r->least_silence_ms,
-                          .most_silence_ms = r->most_silence_ms};
-    s.results =
-        results_find(player_snapshot(r->player), cib, r->sequence->clocks, s.since_ms, s.until_ms);
+    struct file_step s = prepare_step(r, i, cib);
+    s.has_one_author = i->epoch == before->epoch + 1;
+    s.has_new_dc = i->dc != before->dc;
     if (s.results.has_hole || (s.has_new_dc && begins_late(&s)) || !step_play_results(&s) ||
         (i->has_quorum && !step_play_causes(&s)))
         begin_gap(r, FILES_MISSING, s.since_ms);
@@ -116,12 +100,62 @@ static void play_step(struct replay_run *r, const struct input *i, const xmlNode
     g_array_unref(s.results.all);
 }
 
+/* Begins with a file that follows no other. `gap` is NULL for the first one. */
+static void play_opening(struct replay_run *r, const struct input *i, const xmlNode *cib,
+                         const struct replayed_gap *gap)
+{
+    int64_t time = i->time;
+    const bool may_rewind =
+        i->kind != FOUND_CIB && i->has_quorum && (!gap || r->gap == FILES_MISSING);
+    xmlDoc *earlier = may_rewind ? opening_rewind(cib, &time) : NULL;
+    player_load(r->player, earlier ? xmlDocGetRootElement(earlier) : cib, time * 1000, gap);
+    r->result.began_ms = gap ? r->result.began_ms : player_now_ms(r->player);
+    r->gap = NO_GAP;
+    if (!earlier)
+        return;
+    struct file_step s = prepare_step(r, i, cib);
+    s.has_new_dc = s.is_opening = true;
+    player_doubt_beginnings(r->player, true);
+    if (!step_play_results(&s) || !step_play_causes(&s))
+        begin_gap(r, FILES_MISSING, s.since_ms);
+    player_doubt_beginnings(r->player, false);
+    g_array_unref(s.results.all);
+    xmlFreeDoc(earlier);
+}
+
+/* The tracker knows of shutdowns, and explains what follows from them. */
+static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *cib)
+{
+    g_autofree char *command = replay_name_collection(r->gap_began_ms);
+    g_autofree char *missing = g_strdup_printf(
+        "scheduler inputs of this time are missing or damaged; `%s` collects those of all nodes",
+        command);
+    const struct replayed_gap gaps[] = {
+        [NO_QUORUM] = {0, "the cluster had no quorum", CAUSE_QUORUM_LOST,
+                       "the cluster lost quorum"},
+        [HISTORIES_ERASED] = {0,
+                              "Pacemaker has forgotten the state of all resources, as after a "
+                              "restart of all nodes or a refresh",
+                              CAUSE_UNKNOWN, "it began in a time of which Pacemaker has no record"},
+        [ALL_RESTARTED] = {0, "Pacemaker was restarted on all nodes at some point in this time",
+                           CAUSE_NODE_LOST, "all nodes stopped, and no file shows a shutdown"},
+        [FILES_MISSING] = {0, missing, CAUSE_UNKNOWN,
+                           "it began in a time whose files are missing"}};
+    struct replayed_gap gap = gaps[r->gap];
+    gap.began_ms = r->gap_began_ms;
+    if (gap.cause != CAUSE_UNKNOWN && has_stopping_node(r->result.last))
+        gap.summary = NULL;
+    if (r->gap == FILES_MISSING && !r->result.first_hole_ms)
+        r->result.first_hole_ms = r->gap_began_ms;
+    play_opening(r, i, cib, &gap);
+}
+
 static void play_link(struct replay_run *r, const struct link *l, const xmlNode *cib, bool is_last)
 {
     const struct input *i = l->input, *before = r->result.last;
     if (!before) {
-        player_load(r->player, cib, i->time * 1000, NULL);
-        r->result.first = r->result.last = i;
+        play_opening(r, i, cib, NULL);
+        r->result.last = i;
         return;
     }
     const enum gap_reason reason = l->follows_hole ? FILES_MISSING : compare_neighbours(before, i);
@@ -134,6 +168,7 @@ static void play_link(struct replay_run *r, const struct link *l, const xmlNode 
     if (r->gap)
         end_gap(r, i, cib);
     r->result.last = i;
+    player_wait(r->player, i->time * 1000);
 }
 
 static bool is_whole_cib(const xmlNode *cib)
@@ -167,7 +202,5 @@ struct replay_result replay_sequence(const struct inputs *in, const struct seque
         }
         xmlFreeDoc(doc);
     }
-    if (r.result.last)
-        player_wait(player, r.result.last->time * 1000);
     return r.result;
 }

@@ -22,6 +22,7 @@ struct fresh_record {
     const xmlNode *before; /* the last operation of that history in the earlier CIB, or NULL */
     enum phase phase;
     int64_t second_ms, call;
+    guint history; /* is equal for the records of one resource on one node */
 };
 
 struct search_for_results {
@@ -103,6 +104,7 @@ static void collect_fresh_records(struct search_for_results *s, const xmlNode *n
     const xmlNode *old = NULL;
     CIB_FOREACH (history, histories_of_node(node), "lrm_resource") {
         const char *id = cib_attribute(history, "id");
+        const guint first = s->fresh->len;
         old = old ? cib_next(old, NULL) : NULL; /* their order seldom changes */
         old = id && cib_has(old, "id", id) ? old : patch_find_twin(old_histories, history);
         CIB_FOREACH (record, id ? history : NULL, "lrm_rsc_op") {
@@ -110,13 +112,15 @@ static void collect_fresh_records(struct search_for_results *s, const xmlNode *n
                 continue;
             const int64_t second =
                 CLAMP(record_number(record, "last-rc-change"), 0, INT64_MAX / 2000);
-            const struct fresh_record f = {
-                .node = node,
-                .record = record,
-                .before = find_last_operation(old),
-                .phase = phase_of_record(record),
-                .second_ms = CLAMP((second - lead) * SECOND_MS, s->since_ms, s->until_ms),
-                .call = record_number(record, "call-id")};
+            const struct fresh_record f = {.node = node,
+                                           .record = record,
+                                           .before = find_last_operation(old),
+                                           .phase = phase_of_record(record),
+                                           .second_ms = CLAMP((second - lead) * SECOND_MS,
+                                                              s->since_ms / SECOND_MS * SECOND_MS,
+                                                              s->until_ms),
+                                           .call = record_number(record, "call-id"),
+                                           .history = first};
             g_array_append_val(s->fresh, f);
         }
     }
@@ -169,15 +173,19 @@ static bool shows_hole(const struct search_for_results *s)
 
 /* ---- times ---- */
 
+/* A result and its copy become neighbours. */
 static int compare_fresh_records(const void *left, const void *right)
 {
     const struct fresh_record *a = left, *b = right;
-    const int64_t difference = a->second_ms != b->second_ms ? a->second_ms - b->second_ms
-                               : a->phase != b->phase       ? (int)a->phase - (int)b->phase
-                               : a->call != b->call
-                                   ? (a->call > b->call ? 1 : -1)
-                                   : is_failure_copy(a->record) - is_failure_copy(b->record);
-    return (difference > 0) - (difference < 0);
+    const int64_t keys[][2] = {{a->second_ms, b->second_ms},
+                               {a->phase, b->phase},
+                               {a->call, b->call},
+                               {a->history, b->history},
+                               {is_failure_copy(a->record), is_failure_copy(b->record)}};
+    for (size_t k = 0; k < ARRAY_SIZE(keys); k++)
+        if (keys[k][0] != keys[k][1])
+            return keys[k][0] > keys[k][1] ? 1 : -1;
+    return 0;
 }
 
 /* Returns the id of the group or clone of a history, or its own. */
@@ -216,7 +224,7 @@ static int64_t find_free_time(const struct search_for_results *s, const struct f
         find_end_of(s, group, is_clone || f->phase == PROBE ? cib_attribute(f->node, "id") : "");
     int64_t *role =
         find_end_of(s, group, f->phase == DEMOTE || f->phase == PROMOTE ? "role" : "none");
-    const int64_t free_ms = MAX(*own, f->phase == PROMOTE ? *role : 0);
+    const int64_t free_ms = MAX(MAX(*own, s->since_ms), f->phase == PROMOTE ? *role : 0);
     const int64_t began_ms = CLAMP(free_ms, f->second_ms, f->second_ms + SECOND_MS - 1);
     if (f->phase != PROBE && f->phase != OTHER)
         *own = *role = began_ms + duration_ms;
@@ -233,55 +241,65 @@ static void add_result(struct search_for_results *s, const struct fresh_record *
     g_array_append_val(s->results.all, r);
 }
 
+/* Returns the role in which the last operation of a history has left the resource. Accepts NULL. */
+static enum cib_role role_after_record(const xmlNode *last)
+{
+    const enum phase phase = last ? phase_of_record(last) : STOP;
+    const int64_t code = record_number(last, "rc-code");
+    if (phase == STOP || phase == MIGRATE_TO || (phase == PROBE && code == NOT_RUNNING))
+        return CIB_STOPPED;
+    return phase == PROMOTE || (phase == PROBE && code == RUNNING_PROMOTED) ? CIB_PROMOTED
+                                                                            : CIB_STARTED;
+}
+
 /* Pacemaker records a reload as a start, with other parameters but those that need a restart unchanged. */
 static bool is_reload(const struct fresh_record *f)
 {
-    return cib_attribute(f->record, "op-restart-digest") &&
+    return f->phase == START && role_after_record(f->before) != CIB_STOPPED &&
+           cib_attribute(f->record, "op-restart-digest") &&
            have_same_value(f->before, f->record, "op-restart-digest") &&
            !have_same_value(f->before, f->record, "op-digest");
 }
 
-/* A history keeps only its last operation. Returns the one that must have come between the earlier CIB and this record, or NULL. */
-static const char *infer_operation(const struct fresh_record *f)
+/* Puts an operation without a record before all others. It has ended by `latest_ms`. */
+static void prepend_inferred(struct search_for_results *s, struct result r)
 {
-    const enum phase before = f->before ? phase_of_record(f->before) : STOP;
-    const int64_t code = record_number(f->before, "rc-code");
-    const bool was_stopped =
-        before == STOP || before == MIGRATE_TO || (before == PROBE && code == NOT_RUNNING);
-    const bool was_promoted = before == PROMOTE || (before == PROBE && code == RUNNING_PROMOTED);
-    if (f->phase == START && !was_stopped && !is_reload(f))
-        return "stop";
-    return f->phase != PROMOTE ? NULL : was_promoted ? "demote" : was_stopped ? "start" : NULL;
+    r.at_ms = s->since_ms;
+    r.kind = RESULT_RECORD;
+    g_array_prepend_val(s->results.all, r);
+    r.kind = RESULT_PENDING;
+    g_array_prepend_val(s->results.all, r);
 }
 
-static void date_fresh_record(struct search_for_results *s, const struct fresh_record *f,
-                              bool has_copy)
+/* A history keeps only its last operation, so a start hides the stop before it, and a promotion a start or demotion. Resources
+ * stop in the reverse order of their start. */
+static void infer_hidden_operation(struct search_for_results *s, const struct fresh_record *f,
+                                   int64_t began_ms)
+{
+    const enum cib_role role = role_after_record(f->before);
+    const bool has_restarted = f->phase == START && role != CIB_STOPPED && !is_reload(f);
+    if (has_restarted || (f->phase == PROMOTE && role == CIB_PROMOTED))
+        prepend_inferred(s, (struct result){.latest_ms = began_ms + SECOND_MS,
+                                            .node = f->node,
+                                            .record = f->record,
+                                            .inferred = has_restarted ? "stop" : "demote"});
+    else if (f->phase == PROMOTE && role == CIB_STOPPED)
+        add_result(s, f, (struct result){RESULT_RECORD, began_ms, .inferred = "start"});
+}
+
+/* Returns the time of the result. */
+static int64_t date_fresh_record(struct search_for_results *s, const struct fresh_record *f,
+                                 bool has_copy)
 {
     const bool is_pending = is_record_pending(f->record);
     const int64_t duration_ms =
         is_pending ? 0 : CLAMP(record_number(f->record, "exec-time"), 0, LONGEST_MS);
     const int64_t began_ms = find_free_time(s, f, duration_ms);
-    const char *inferred = infer_operation(f);
-    /* Resources stop in the reverse order of their start, so these come first. */
-    if (inferred && strcmp(inferred, "start") != 0) {
-        add_result(s, f,
-                   (struct result){RESULT_PENDING, s->since_ms, began_ms + SECOND_MS,
-                                   .inferred = inferred});
-        add_result(s, f,
-                   (struct result){RESULT_RECORD, s->since_ms, began_ms + SECOND_MS,
-                                   .inferred = inferred});
-        struct result added[2];
-        memcpy(added, &g_array_index(s->results.all, struct result, s->results.all->len - 2),
-               sizeof(added));
-        g_array_set_size(s->results.all, s->results.all->len - 2);
-        g_array_prepend_vals(s->results.all, added, 2);
-    } else if (inferred) {
-        add_result(s, f, (struct result){RESULT_RECORD, began_ms, .inferred = inferred});
-    }
-    const bool is_restart = f->phase != START || !f->before || !is_reload(f);
-    if (f->phase != PROBE && f->phase != OTHER && !is_pending && is_restart)
+    infer_hidden_operation(s, f, began_ms);
+    if (f->phase != PROBE && f->phase != OTHER && !is_pending && !is_reload(f))
         add_result(s, f, (struct result){RESULT_PENDING, began_ms});
     add_result(s, f, (struct result){RESULT_RECORD, began_ms + duration_ms, .is_silent = has_copy});
+    return began_ms + duration_ms;
 }
 
 static void date_fresh_records(struct search_for_results *s)
@@ -289,20 +307,12 @@ static void date_fresh_records(struct search_for_results *s)
     const struct fresh_record *all = (const void *)s->fresh->data;
     g_array_sort(s->fresh, compare_fresh_records);
     for (guint k = 0; k < s->fresh->len; k++) {
-        const struct fresh_record *copy = NULL;
-        for (guint n = k + 1; n < s->fresh->len && all[n].call == all[k].call && !copy; n++)
-            if (all[n].record->parent == all[k].record->parent &&
-                is_same_result(all[n].record, all[k].record))
-                copy = &all[n];
-        if (!all[k].record)
-            continue;
-        date_fresh_record(s, &all[k], copy);
-        if (!copy)
-            continue;
-        const struct result last =
-            g_array_index(s->results.all, struct result, s->results.all->len - 1);
-        add_result(s, copy, (struct result){RESULT_RECORD, last.at_ms});
-        g_array_remove_index(s->fresh, (guint)(copy - all));
+        const struct fresh_record *f = &all[k], *next = k + 1 < s->fresh->len ? f + 1 : NULL;
+        const bool has_copy = next && next->record->parent == f->record->parent &&
+                              is_same_result(next->record, f->record);
+        const int64_t at_ms = date_fresh_record(s, f, has_copy);
+        if (has_copy)
+            add_result(s, &all[++k], (struct result){RESULT_RECORD, at_ms});
     }
 }
 
@@ -312,7 +322,7 @@ static int compare_results(const void *left, const void *right)
     return (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms);
 }
 
-/* ---- fencings ---- */
+/* ---- nodes that go ---- */
 
 /* Returns whether the result begins a start or promotion for which the scheduler has had to wait until the node was off. */
 static bool needs_fencing(const struct search_for_results *s, const struct result *r,
@@ -353,13 +363,67 @@ static void add_fencing(struct search_for_results *s, const struct cib_node *n,
     g_array_insert_val(all, first < all->len ? first : 0, r);
 }
 
+static const struct cib_resource *find_hosted_resource(const struct search_for_results *s,
+                                                       const struct cib_node *n, const char *id)
+{
+    RESOURCES_FOREACH(r, s->earlier)
+    {
+        if (r->owner == n && r->managed && g_strcmp0(r->id, id) == 0)
+            return r;
+    }
+    return NULL;
+}
+
+/* Returns the time by which the resource has stopped, or has been demoted: when another node has taken over. */
+static int64_t find_takeover(const struct search_for_results *s, const struct cib_resource *hosted)
+{
+    const enum phase phase = hosted->role == CIB_PROMOTED ? PROMOTE : START;
+    for (guint k = 0; k < s->results.all->len && (phase == PROMOTE || !hosted->is_instance); k++) {
+        const struct result *r = &g_array_index(s->results.all, struct result, k);
+        if (r->record && !r->is_of_shutdown && phase_of_record(r->record) == phase &&
+            cib_has(r->record->parent, "id", hosted->id))
+            return r->latest_ms;
+    }
+    return s->until_ms;
+}
+
+/* The end of a shutdown makes no file, and the node's return erases the records of its last stops. */
+static void add_departure(struct search_for_results *s, const struct cib_node *n,
+                          const xmlNode *later)
+{
+    GArray *all = s->results.all;
+    const xmlNode *node = n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
+    if (!node || !n->stopping || !n->online || n->unclean || n->kind != CIB_NODE_MEMBER ||
+        cib_first(histories_of_node(node), NULL) || !cib_first(histories_of_node(n->state), NULL))
+        return;
+    CIB_FOREACH (history, histories_of_node(n->state), "lrm_resource") {
+        const struct cib_resource *hosted =
+            find_hosted_resource(s, n, cib_attribute(history, "id"));
+        struct result r = {.node = node,
+                           .record = find_last_operation(history),
+                           .inferred = "stop",
+                           .is_of_shutdown = true};
+        if (!hosted || !r.record)
+            continue;
+        r.latest_ms = find_takeover(s, hosted);
+        prepend_inferred(s, r);
+        r.inferred = "demote";
+        if (hosted->role == CIB_PROMOTED)
+            prepend_inferred(s, r);
+    }
+    const int64_t at_ms =
+        all->len > 0 ? g_array_index(all, struct result, all->len - 1).at_ms : s->since_ms;
+    const struct result r = {RESULT_DEPARTURE, at_ms, s->until_ms, node};
+    g_array_append_val(all, r);
+}
+
 struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
                             GHashTable *clocks, int64_t since_ms, int64_t until_ms)
 {
     g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct fresh_record));
     g_autoptr(GHashTable) ends = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     struct search_for_results s = {
-        earlier, since_ms, MAX(until_ms, since_ms),
+        earlier, since_ms, MAX(until_ms, since_ms / SECOND_MS * SECOND_MS),
         fresh,   ends,     {g_array_new(FALSE, FALSE, sizeof(struct result)), false}};
     CIB_FOREACH (node, cib_first(later, "status"), "node_state") {
         const char *id = g_intern_string(cib_attribute(node, "id"));
@@ -371,7 +435,9 @@ struct results results_find(const struct cluster_snapshot *earlier, const xmlNod
         return s.results;
     date_fresh_records(&s);
     g_array_sort(s.results.all, compare_results);
-    for (size_t k = 0; k < earlier->state->node_count; k++)
+    for (size_t k = 0; k < earlier->state->node_count; k++) {
         add_fencing(&s, &earlier->state->nodes[k], later);
+        add_departure(&s, &earlier->state->nodes[k], later);
+    }
     return s.results;
 }

@@ -8,19 +8,22 @@
 /* Finds what Pacemaker has done between one scheduler input and the next, from the histories of the nodes, and dates it. */
 
 enum result_kind {
-    RESULT_RECORD,  /* the record is written */
-    RESULT_PENDING, /* its operation begins */
-    RESULT_FENCING, /* the node is fenced */
+    RESULT_RECORD,    /* the record is written */
+    RESULT_PENDING,   /* its operation begins */
+    RESULT_FENCING,   /* the node is fenced */
+    RESULT_DEPARTURE, /* the node has shut down */
 };
 
 struct result {
     enum result_kind kind;
     int64_t at_ms, latest_ms;
-    const xmlNode *node;   /* <node_state> of the later CIB */
-    const xmlNode *record; /* <lrm_rsc_op> there; NULL for a fencing */
-    const char *inferred;  /* the record has replaced that of this operation; or NULL */
-    bool is_silent;        /* the next result is a copy of this one, which marks it as a failure */
+    const xmlNode *node; /* <node_state> of the later CIB */
+    const xmlNode *
+        record; /* <lrm_rsc_op> there, or in the earlier CIB for a node that has shut down; or NULL */
+    const char *inferred; /* the record has replaced that of this operation; or NULL */
+    bool is_silent;       /* the next result is a copy of this one, which marks it as a failure */
     bool is_probe;
+    bool is_of_shutdown;
 };
 
 struct results {
@@ -28,7 +31,8 @@ struct results {
     bool has_hole; /* the scheduler has run in between, so a file is missing */
 };
 
-/* `clocks` is as in clocks.h. The snapshot has the earlier CIB. The times are those of the two files. */
+/* `clocks` is as in clocks.h. The snapshot has the earlier CIB, whose last change was at `since_ms`. `until_ms` is the time of the
+ * later one. */
 struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
                             GHashTable *clocks, int64_t since_ms, int64_t until_ms);
 

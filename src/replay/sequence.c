@@ -8,6 +8,8 @@
 #define DOUBT_S 2 /* within this time the versions of two writers are better than their clocks */
 #define COLLECTION_S 600 /* a report reads the CIBs of all nodes within this time */
 #define WRITING_S 60     /* a file that is this much younger than its date has been copied */
+#define LONGEST_S                                                                                  \
+    (INT64_C(20) * 366 * 24 * 3600) /* an older file is from a clock that was never set */
 #define KIND_COUNT (FOUND_ERROR + 1)
 
 static int compare_numbers(int64_t a, int64_t b)
@@ -255,6 +257,15 @@ static void drop_minorities(GArray *links)
     remove_dropped_links(links);
 }
 
+static void drop_ancient_links(GArray *links)
+{
+    const int64_t last = link_at(links, links->len - 1)->input->time;
+    guint count = 0;
+    while (link_at(links, count)->input->time < MAX(last - LONGEST_S, 1) && count + 1 < links->len)
+        count++;
+    g_array_remove_range(links, 0, count);
+}
+
 void sequence_init(struct sequence *s, const struct inputs *in)
 {
     g_autoptr(GPtrArray) sorted = sort_by_writer(in->all);
@@ -262,6 +273,7 @@ void sequence_init(struct sequence *s, const struct inputs *in)
     s->links = link_by_numbers(sorted);
     merge_writers(s->links, s->clocks);
     append_saved_cib(s->links, in->all, s->clocks);
+    drop_ancient_links(s->links);
     drop_losing_sides(s->links);
     drop_minorities(s->links);
 }

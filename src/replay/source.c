@@ -4,6 +4,8 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "replay/clocks.h"
 
+#define MAX_NAMED 5
+
 static void _printf_(2, 3) add_source_note(json_t *notes, const char *format, ...)
 {
     va_list arguments;
@@ -30,10 +32,36 @@ static bool has_written_input(const struct inputs *in, const char *node)
     return false;
 }
 
+/* A report has a CIB of each node that it has reached. */
+static bool has_folder_of_each_node(const struct inputs *in, const struct input *last)
+{
+    g_autoptr(GHashTable) folders = g_hash_table_new(NULL, NULL);
+    for (guint k = 0; k < in->all->len; k++) {
+        const struct input *i = in->all->pdata[k];
+        if (i->kind == FOUND_CIB)
+            g_hash_table_add(folders, (void *)i->folder);
+    }
+    return in->scheduler_count > 0 && g_hash_table_size(folders) >= last->node_count;
+}
+
+static void note_unsettled(json_t *notes, const json_t *names)
+{
+    g_autoptr(GString) list = g_string_new(NULL);
+    for (size_t k = 0; k < MIN(json_array_size(names), (size_t)MAX_NAMED); k++)
+        g_string_append_printf(list, "%s%s", k > 0 ? ", " : "",
+                               json_string_value(json_array_get(names, k)));
+    if (json_array_size(names) > MAX_NAMED)
+        g_string_append_printf(list, " and %zu more", json_array_size(names) - MAX_NAMED);
+    add_source_note(notes, "Not online when the files begin, which no incident shows: %s.",
+                    list->str);
+}
+
 static json_t *list_source_notes(const struct inputs *in, const struct sequence *sequence,
-                                 const struct input *last)
+                                 const struct input *last, const json_t *unsettled)
 {
     json_t *notes = json_must(json_array());
+    if (json_array_size(unsettled) > 0 && sequence->links->len > 1)
+        note_unsettled(notes, unsettled);
     if (in->damaged)
         add_source_note(notes, "%s%s damaged.", in->damaged,
                         in->damaged_count > 1 ? " and other files are" : " is");
@@ -57,7 +85,7 @@ static int compare_input_nodes(const void *left, const void *right)
 }
 
 json_t *source_describe(const struct inputs *in, const struct sequence *sequence,
-                        const struct replay_result *played, int64_t ended_ms)
+                        const struct replay_result *played, const struct player *player)
 {
     const struct input *last = played->last;
     const struct input_node *dc = input_find_node(last, last->dc);
@@ -67,10 +95,12 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
     g_array_sort(nodes, compare_input_nodes);
     for (guint k = 0; k < nodes->len; k++) {
         const struct input_node *n = &g_array_index(nodes, struct input_node, k);
-        json_array_append_new(has_written_input(in, n->id) ? writers : others,
-                              json_string(n->name));
+        if (has_written_input(in, n->id))
+            json_array_append_new(writers, json_string(n->name));
+        else if (!has_folder_of_each_node(in, last))
+            json_array_append_new(others, json_string(n->name));
     }
-    const int64_t began_ms = played->first->time * 1000;
+    const int64_t began_ms = played->began_ms;
     g_autofree char *command = json_array_size(others) > 0 ? replay_name_collection(began_ms)
                                : played->first_hole_ms
                                    ? replay_name_collection(played->first_hole_ms)
@@ -79,6 +109,6 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
         "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o}", "nodes", writers, "missing_nodes",
         others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count, "damaged",
         (int)(in->damaged_count + played->malformed_count), "began", format_source_time(began_ms),
-        "ended", format_source_time(ended_ms), "quorate", last->has_quorum, "collect", command,
-        "notes", list_source_notes(in, sequence, last)));
+        "ended", format_source_time(player_now_ms(player)), "quorate", last->has_quorum, "collect",
+        command, "notes", list_source_notes(in, sequence, last, player_list_unsettled(player))));
 }

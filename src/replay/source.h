@@ -6,6 +6,6 @@
 
 /* Returns the object that says what a history rests on, and what it lacks: README.md. */
 json_t *source_describe(const struct inputs *in, const struct sequence *sequence,
-                        const struct replay_result *played, int64_t ended_ms);
+                        const struct replay_result *played, const struct player *player);
 
 #endif

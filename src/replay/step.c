@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/step.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "pacemaker-adapter/cib/xml.h"
 #include "replay/patch.h"
 
 #define ROUNDING_MS 999
+#define LAST_CALL "2000000000"
 #define REACTION_MS 3000  /* an idle DC runs the scheduler within this time after a change */
 #define ELECTION_MS 20000 /* the same with an election; dc-deadtime is this long */
 
@@ -28,7 +30,8 @@ static xmlNode *rebuild_record(const struct result *r)
 {
     xmlNode *record = xmlCopyNode((xmlNode *)r->record, 2);
     const bool is_pending = r->kind == RESULT_PENDING;
-    const char *key = cib_attribute(r->record, "transition-key");
+    g_autofree char *own_key = g_strdup_printf("0:0:0:shutdown-at-%" PRId64, r->at_ms);
+    const char *key = r->is_of_shutdown ? own_key : cib_attribute(r->record, "transition-key");
     if (!record)
         abort();
     if (!is_pending && !r->inferred)
@@ -46,6 +49,12 @@ static xmlNode *rebuild_record(const struct result *r)
     set_record_value(record, "op-status", is_pending ? "-1" : "0");
     set_record_value(record, "exec-time", "0");
     set_record_value(record, "exit-reason", "");
+    if (r->is_of_shutdown) {
+        g_autofree char *time = g_strdup_printf("%" PRId64, r->at_ms / 1000);
+        set_record_value(record, "transition-key", key);
+        set_record_value(record, "last-rc-change", time);
+        set_record_value(record, "call-id", LAST_CALL);
+    }
     if (is_pending)
         set_record_value(record, "call-id", "-1");
     return record;
@@ -55,7 +64,7 @@ static xmlNode *rebuild_record(const struct result *r)
 static const xmlNode *reach_element(const struct file_step *s, const xmlNode *element,
                                     int64_t at_ms)
 {
-    if (element == s->later)
+    if (element->parent->type == XML_DOCUMENT_NODE)
         return player_snapshot(s->player)->tree;
     const xmlNode *parent = reach_element(s, element->parent, at_ms);
     if (!parent || patch_find_twin(parent, element))
@@ -88,8 +97,8 @@ static bool play_record(const struct file_step *s, const struct result *r)
     return player_apply(s->player, &c);
 }
 
-/* The DC marks a fenced node as down, and erases what it knew of it. */
-static bool play_fencing(const struct file_step *s, const struct result *r)
+/* The DC marks a node as down that has left or is fenced, and erases what it knew of it. */
+static bool play_end_of_node(const struct file_step *s, const struct result *r)
 {
     static const char *const down[][2] = {
         {"in_ccm", "false"}, {"crmd", "offline"}, {"join", "down"}, {"expected", "down"}};
@@ -106,7 +115,8 @@ static bool play_fencing(const struct file_step *s, const struct result *r)
             set_record_value(node, down[k][0], down[k][1]);
     patch_add_differences(c.patch, old, node);
     xmlFreeNode(node);
-    player_fence(s->player, name, s->since_ms, r->at_ms);
+    if (r->kind == RESULT_FENCING)
+        player_fence(s->player, name, s->since_ms, r->at_ms);
     return player_apply(s->player, &c);
 }
 
@@ -114,7 +124,7 @@ bool step_play_results(const struct file_step *s)
 {
     for (guint k = 0; k < s->results.all->len; k++) {
         const struct result *r = &g_array_index(s->results.all, struct result, k);
-        if (!(r->kind == RESULT_FENCING ? play_fencing(s, r) : play_record(s, r)))
+        if (!(r->record ? play_record(s, r) : play_end_of_node(s, r)))
             return false;
     }
     return true;
@@ -135,7 +145,7 @@ static int64_t find_earliest_change(const struct file_step *s)
     }
     for (size_t k = 0; k < state->node_count; k++)
         was_busy |= state->nodes[k].unclean;
-    return was_busy ? s->since_ms : MAX(idle_ms, s->since_ms);
+    return s->is_opening ? idle_ms : was_busy ? s->since_ms : MAX(idle_ms, s->since_ms);
 }
 
 int64_t step_find_earliest_loss(const struct file_step *s)

@@ -15,6 +15,7 @@ struct file_step {
     struct results results;
     bool has_one_author; /* the configuration has changed at most once */
     bool has_new_dc;
+    bool is_opening;                           /* the earlier CIB is made up: opening.h */
     int64_t least_silence_ms, most_silence_ms; /* Corosync takes this long to give up a node */
 };
 

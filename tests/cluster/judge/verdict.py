@@ -93,8 +93,8 @@ def nothing_is_invented(case):
             yield f"#{incident['id']} has the outcome {outcome}, but the group did not come from {origin}"
 
 
-def planned_means_planned(case):
-    """Nothing that failed is called planned, and planned work that went well is."""
+def failures_are_unplanned(case):
+    """Nothing that failed is called planned."""
     truth = case.truth
     for failure in truth.failures():
         span = widen(failure.span, truth.slack(failure.span))
@@ -105,15 +105,20 @@ def planned_means_planned(case):
         for each in case.of(failure.group):
             if each["planned"] and each["span"][0] < span[0] and span[1] < each["span"][1]:
                 yield f"#{each['id']} stays planned, though {failure.text} ({case.show(failure.span)})"
+    for each in case.incidents:
+        if each["planned"] and each["cause"] in ("resource-failed", "node-lost", "fenced"):
+            yield f"#{each['id']} is planned, with the cause {each['cause']}"
+
+
+def planned_work_is_planned(case):
+    """Planned work that went well is called planned."""
+    truth = case.truth
     for group in truth.groups:
         planned = [each["span"] for each in case.of(group) if each["planned"]]
         for outage in truth.planned_outages(group):
             rest = without([outage], planned + case.gaps + truth.offline_on_request(group))
             if not touches(widen(outage, 1), planned) or length(rest) > truth.slack(outage):
                 yield f"planned work kept {group} down from {case.show(outage)}, which planned incidents do not cover"
-    for each in case.incidents:
-        if each["planned"] and each["cause"] in ("resource-failed", "node-lost", "fenced"):
-            yield f"#{each['id']} is planned, with the cause {each['cause']}"
 
 
 def causes_were_injected(case):
@@ -179,8 +184,8 @@ def nodes_agree(case):
             yield f"{node} tells another history than the first node"
 
 
-ASSERTIONS = {"told": outages_are_told, "invented": nothing_is_invented, "planned": planned_means_planned,
-              "cause": causes_were_injected, "bounds": downtime_is_within_bounds, "agree": nodes_agree,
+ASSERTIONS = {"told": outages_are_told, "invented": nothing_is_invented, "unplanned": failures_are_unplanned,
+              "planned": planned_work_is_planned, "cause": causes_were_injected, "bounds": downtime_is_within_bounds, "agree": nodes_agree,
               "heard": outages_are_heard, "silent": planned_work_is_silent}
 
 
