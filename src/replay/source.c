@@ -106,9 +106,10 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
                                    ? replay_name_collection(played->first_hole_ms)
                                    : NULL;
     return json_must(json_pack(
-        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o}", "nodes", writers, "missing_nodes",
-        others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count, "damaged",
-        (int)(in->damaged_count + played->malformed_count), "began", format_source_time(began_ms),
-        "ended", format_source_time(player_now_ms(player)), "quorate", last->has_quorum, "collect",
-        command, "notes", list_source_notes(in, sequence, last, player_list_unsettled(player))));
+        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:O, s:o}", "nodes", writers,
+        "missing_nodes", others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count,
+        "damaged", (int)(in->damaged_count + played->malformed_count), "began",
+        format_source_time(began_ms), "ended", format_source_time(player_now_ms(player)), "quorate",
+        last->has_quorum, "collect", command, "not_online", player_list_unsettled(player), "notes",
+        list_source_notes(in, sequence, last, player_list_unsettled(player))));
 }

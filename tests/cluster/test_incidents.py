@@ -14,8 +14,8 @@ import sys
 import unittest
 
 from files import write
-from harness import until
-from judge import alerts, plans, report, steps, verdict
+from harness import CLUSPORT, until
+from judge import alerts, plans, reconstruction, report, steps, verdict
 from judge.site import Site
 from nodes import FOLDER, main
 
@@ -76,11 +76,14 @@ class Judged(unittest.TestCase):
             site.start()
             record = {"seed": seed, "expected_cause": cause, **steps.play(site)}
             self.await_alarms(site, record)
+            files = site.collect_report()
+            record["reconstructions"] = reconstruction.reconstruct(CLUSPORT, files, site.nodes)
             self.records.append(record)
             complaints = verdict.judge(record)
             if complaints or "CLUSPORT_KEEP" in os.environ:
                 os.makedirs(kept, exist_ok=True)
                 write(f"{kept}/record.json", json.dumps(record))
+                shutil.copytree(files, f"{kept}/report", dirs_exist_ok=True)
             if complaints:
                 site.keep_logs(kept)
                 print(report.describe(record), file=sys.stderr)
@@ -107,6 +110,9 @@ class Seeds(Judged):
         for seed in range(first, first + int(os.environ.get("CLUSPORT_ROUNDS", 75 if is_long else 1))):
             with self.subTest(seed=seed):
                 self.play(f"seed-{seed}", plans.draw(seed), seed)
+        found, known = report.count_reconstructed_causes(self.records)
+        if known >= 100:
+            self.assertGreaterEqual(found, 0.9 * known, "the files must give nine in ten of the known causes")
 
 
 def tearDownModule():

@@ -1,30 +1,34 @@
 # SPDX-License-Identifier: MIT
-"""Judges the histories that `--from` reconstructs from Pacemaker's files, by the same truth and assertions as the live one."""
+"""Gets the histories that `--from` reconstructs from Pacemaker's files, and prepares them for the assertions of the live one."""
 
 import glob
 import json
-import os
 import subprocess
 
 from judge.spans import touches, widen
 
 
 def reconstruct(clusport, report, nodes):
-    """Returns the history from the files of all nodes, and that from the files of each node that has scheduler inputs."""
-    folders = {"all": report, **{node: f"{report}/{node}" for node in nodes if glob.glob(f"{report}/{node}/pengine/pe-*")}}
-    if len(folders) == 2 and not os.environ.get("CLUSPORT_LONG_RUN"):  # the one writer's inputs are those of all nodes
-        folders = {"all": report}
+    """Returns the history from the files of all nodes, and if several have been the DC, that from the files of each."""
+    writers = [node for node in nodes if glob.glob(f"{report}/{node}/pengine/pe-*")]
+    folders = {"all": report, **{node: f"{report}/{node}" for node in writers if len(writers) > 1}}
     return {name: json.loads(subprocess.run([clusport, "history", "--format", "json", "--from", folder], stdout=subprocess.PIPE,
                                             check=True, timeout=300).stdout) for name, folder in folders.items()}
 
 
 def as_record(record, name):
-    """Returns a record with that history in place of the live ones. What lies outside of the period of its files is a gap."""
-    history = record["reconstructions"][name]
-    outside = [{"began": "1970-01-01T00:00:00Z", "ended": history["reconstructed"]["began"]},
-               {"began": history["reconstructed"]["ended"], "ended": None}]
-    gaps = history["gaps"] + outside * (name != "all")
-    return {**record, "expected_cause": None, "histories": {name: {**history, "gaps": gaps}}}
+    """Returns a record with that history in place of the live ones."""
+    return {**record, "expected_cause": None, "histories": {name: record["reconstructions"][name]}}
+
+
+def unknown_times(case):
+    """Returns what a history from one node's files says that it does not know: the time before and after them, and the outages with
+    which they begin."""
+    source = case.history["reconstructed"]
+    began, ended = case.span_of(source)
+    first = [outage[1] for group in case.truth.groups if group in source["not_online"]
+             for outage in case.truth.outages(group) if outage[0] <= began + 1]
+    return [(0, max([began, *first])), (ended, case.record["ended"] + 1)]
 
 
 def count_found_causes(live, reconstructed):

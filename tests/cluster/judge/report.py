@@ -8,12 +8,24 @@ import statistics
 import sys
 
 from judge.alerts import messages_per_fault
-from judge.verdict import Case, judge
+from judge.reconstruction import count_found_causes
+from judge.verdict import Case, judge, reconstructed_case
 
 
 def describe_complaints(record):
     seed = f"CLUSPORT_SEED={record['seed']} " if record.get("seed") is not None else ""
     return "\n".join([f"{seed}CLUSPORT_PLAN='{record['plan']}'", *(f"  WRONG ({name}): {text}" for name, text in judge(record))])
+
+
+def describe_history(case):
+    lines = [f"    gap from {case.show(gap)}" for gap in case.gaps]
+    for each in case.incidents:
+        began = each["span"][0] - case.record["began"]
+        lines.append(f"    #{each['id']} {each['group']} from {case.show(each['span'])}, down {each['least']:.1f} to {each['most']:.1f} s, "
+                     f"{'planned' if each['planned'] else 'unplanned'}, {each['outcome']} ({each['from']} to {each['to']}), "
+                     f"{each['cause']}: {each['summary']}")
+        lines += [f"      {began + step['offset_ms'] / 1000:6.1f} {step['kind']}: {step['text']}" for step in each["steps"]]
+    return lines
 
 
 def describe(record):
@@ -35,13 +47,16 @@ def describe(record):
     timeline += [(each["time"], f"ALERT  from {each['node']}: {' | '.join(each['text'].splitlines())}") for each in record.get("messages", [])]
     lines = [describe_complaints(record), f"  The truth, from {began:.1f} s after 1970, at a load of {record['load']:.1f}:"]
     lines += [f"  {time - began:6.1f} {text}" for time, text in sorted(timeline) if time >= began]
-    lines += ["  The history:", *(f"    gap from {case.show(gap)}" for gap in case.gaps)]
-    for each in case.incidents:
-        lines.append(f"    #{each['id']} {each['group']} from {case.show(each['span'])}, down {each['least']:.1f} to {each['most']:.1f} s, "
-                     f"{'planned' if each['planned'] else 'unplanned'}, {each['outcome']} ({each['from']} to {each['to']}), "
-                     f"{each['cause']}: {each['summary']}")
-        lines += [f"      {each['span'][0] - began + step['offset_ms'] / 1000:6.1f} {step['kind']}: {step['text']}" for step in each["steps"]]
+    lines += ["  The history:", *describe_history(case)]
+    for name in record.get("reconstructions", {}):
+        if any(f"from the files of {name}:" in text for _, text in judge(record)):
+            lines += [f"  The history from the files of {name}:", *describe_history(reconstructed_case(record, name))]
     return "\n".join(lines).replace("-hb.example.com", "")
+
+
+def count_reconstructed_causes(records):
+    counts = [count_found_causes(Case(each), reconstructed_case(each, "all")) for each in records if each.get("reconstructions")]
+    return sum(found for found, _ in counts), sum(known for _, known in counts)
 
 
 def tally(records):
@@ -53,7 +68,8 @@ def tally(records):
             f" ({', '.join(f'{name} {count}' for name, count in failures.most_common()) or 'no assertion'}); "
             f"{sum(each['cause'] == 'unknown' for each in incidents)} of {len(incidents)} causes unknown; "
             f"median width of the bounds {statistics.median(widths or [0]):.1f} s; "
-            f"at most {max(map(messages_per_fault, records), default=0)} messages per fault")
+            f"at most {max(map(messages_per_fault, records), default=0)} messages per fault; "
+            f"the files give {' of '.join(map(str, count_reconstructed_causes(records)))} known causes")
 
 
 def main():

@@ -193,10 +193,20 @@ class Site:
             until(are_final, limit=15)
         return found
 
+    def collect_report(self):
+        """Copies what a support report has of each node. Returns the folder."""
+        for node in self.nodes:
+            folder = f"{FOLDER}/report/{node}"
+            cib = self.lab(node, "cibadmin", "--query")
+            shutil.copytree(f"{FOLDER}/{node}/lib/pacemaker/pengine", f"{folder}/pengine")
+            shutil.copy(f"{FOLDER}/{node}/etc/corosync/corosync.conf", folder)
+            if cib:
+                write(f"{folder}/cib.xml", cib)
+        return f"{FOLDER}/report"
+
     def keep_logs(self, folder):
         for node in self.nodes:
             shutil.copytree(f"{FOLDER}/{node}/log", f"{folder}/{node}", dirs_exist_ok=True)
-            shutil.copytree(f"{FOLDER}/{node}/lib/pacemaker/pengine", f"{folder}/{node}/pengine", dirs_exist_ok=True)
             with open(f"{folder}/{node}/events", "w", encoding="utf-8") as events:
                 subprocess.run([CLUSPORT, "watch", "--since", "0", "--timeout", "0"], stdout=events, stderr=subprocess.STDOUT,
                                env={**Nodes.environment(node), "TZ": "UTC"}, timeout=LIMIT)

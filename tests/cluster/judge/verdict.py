@@ -5,6 +5,7 @@ import datetime
 import re
 
 from judge.alerts import outages_are_heard, planned_work_is_silent
+from judge.reconstruction import as_record, unknown_times
 from judge.spans import length, touches, unite, widen, within, without
 from judge.truth import NOTICE, Truth
 
@@ -162,7 +163,7 @@ def downtime_is_within_bounds(case):
             if told and most < length(surely) - slack:
                 yield f"{names}: {group} is said to be down for at most {most:.1f} s, but was for at least {length(surely):.1f} s"
         for each in incidents:
-            if not each["ended"]:
+            if not each["ended"] and not any(gap[1] > case.record["ended"] for gap in case.gaps):
                 yield f"#{each['id']} has not ended, though {group} is whole"
             if each["least"] > each["most"]:
                 yield f"#{each['id']} has a lower bound above its upper bound"
@@ -184,9 +185,24 @@ def nodes_agree(case):
             yield f"{node} tells another history than the first node"
 
 
+def reconstructed_case(record, name):
+    case = Case(as_record(record, name))
+    if name != "all":
+        case.gaps = unite(case.gaps + unknown_times(case))
+    return case
+
+
+def files_tell_nothing_wrong(case):
+    """A history from Pacemaker's files may not know a cause, and so that work was planned. All else holds for it too."""
+    for name in case.record.get("reconstructions", {}):
+        for assertion in outages_are_told, nothing_is_invented, failures_are_unplanned, causes_were_injected, downtime_is_within_bounds:
+            for complaint in assertion(reconstructed_case(case.record, name)):
+                yield f"from the files of {name}: {complaint}"
+
+
 ASSERTIONS = {"told": outages_are_told, "invented": nothing_is_invented, "unplanned": failures_are_unplanned,
               "planned": planned_work_is_planned, "cause": causes_were_injected, "bounds": downtime_is_within_bounds, "agree": nodes_agree,
-              "heard": outages_are_heard, "silent": planned_work_is_silent}
+              "heard": outages_are_heard, "silent": planned_work_is_silent, "files": files_tell_nothing_wrong}
 
 
 def judge(record):
