@@ -49,6 +49,16 @@ static bool create_scheduler_files(struct scheduler_job *job, const xmlDoc *cib)
     return is_ready;
 }
 
+/* With these variables crm_simulate would read another CIB than ours, see only a part of it, or write a log. */
+static GStrv make_scheduler_environment(void)
+{
+    static const char *const harmful[] = {"CIB_shadow", "CIB_user", "PCMK_logfile", "HA_logfile"};
+    GStrv environment = g_get_environ();
+    for (size_t i = 0; i < ARRAY_SIZE(harmful); i++)
+        environment = g_environ_unsetenv(environment, harmful[i]);
+    return environment;
+}
+
 static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler_options options)
 {
     struct scheduler_job *job = g_new0(struct scheduler_job, 1);
@@ -62,6 +72,7 @@ static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler
         options.time ? g_date_time_new_from_unix_local(options.time) : NULL;
     g_autofree char *date =
         local ? g_date_time_format(local, "--set-datetime=%Y-%m-%d %H:%M:%S %:z") : NULL;
+    g_auto(GStrv) environment = make_scheduler_environment();
     /* Without --save-output, crm_simulate works on a file in Pacemaker's directory, which stays there if it is killed. */
     const char *argv[] = {"crm_simulate",
                           "--run",
@@ -76,7 +87,7 @@ static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler
                           NULL};
     g_autoptr(GError) error = NULL;
     if (has_files &&
-        g_spawn_async_with_fds(NULL, (gchar **)argv, NULL,
+        g_spawn_async_with_fds(NULL, (gchar **)argv, environment,
                                G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
                                    G_SPAWN_STDERR_TO_DEV_NULL,
                                NULL, NULL, &job->pid, -1, job->files[FILE_SUMMARY], -1, &error))
