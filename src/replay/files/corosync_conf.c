@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/files/corosync_conf.h"
 
+#include <arpa/inet.h>
 #include <string.h>
 
 #include "base/macro.h" /* before GLib, which replaces MIN and MAX */
@@ -14,8 +15,8 @@
 #define DEFAULT_TOKEN_MS 3000
 #define DEFAULT_TOKEN_COEFFICIENT_MS 650
 #define MAX_CONF_SIZE (1 << 20)
-#define MAX_KEY_SIZE 255  /* Corosync's limit */
-#define MAX_VOTES 1000000 /* keeps sums from overflowing */
+#define MAX_KEY_SIZE 255        /* Corosync's limit */
+#define MAX_CONF_NUMBER 1000000 /* keeps sums from overflowing */
 
 /* The keys are those of corosync-cmapctl, such as "nodelist.node.0.name". */
 struct corosync_conf {
@@ -80,15 +81,14 @@ static uint32_t parse_conf_number(const char *text, uint32_t limit, uint32_t oth
 static uint32_t read_conf_number(const struct corosync_conf *conf, const char *key,
                                  uint32_t otherwise)
 {
-    return parse_conf_number(read_conf_text(conf, key), MAX_VOTES, otherwise);
+    return parse_conf_number(read_conf_text(conf, key), MAX_CONF_NUMBER, otherwise);
 }
 
 int64_t corosync_conf_silence_ms(const char *text, unsigned node_count)
 {
     _cleanup_(corosync_conf_clear) struct corosync_conf conf = parse_corosync_conf(text);
-    const int64_t nodes = conf.node_count > 0                      ? conf.node_count
-                          : text && g_hash_table_size(conf.values) ? 0
-                                                                   : node_count;
+    /* The coefficient applies only to a nodelist. */
+    const int64_t nodes = g_hash_table_size(conf.values) > 0 ? conf.node_count : node_count;
     const int64_t token = read_conf_number(&conf, "totem.token", DEFAULT_TOKEN_MS) +
                           MAX(nodes - 2, 0) * read_conf_number(&conf, "totem.token_coefficient",
                                                                DEFAULT_TOKEN_COEFFICIENT_MS);
@@ -98,120 +98,130 @@ int64_t corosync_conf_silence_ms(const char *text, unsigned node_count)
 
 /* ---- votes ---- */
 
-/* Returns the index of a node in the nodelist, or -1. Addresses and short names may stand for its name, so an id decides. */
-static int find_conf_node(const struct corosync_conf *conf, const struct cib_node *n)
+#define MEMBERS_FOREACH(n, s)                                                                      \
+    for (const struct cib_node *n = (s)->nodes;                                                    \
+         n < (s)->nodes + (s)->node_count && n->kind == CIB_NODE_MEMBER; n++)
+
+/* Returns 0 if the id is unknown. Without a nodeid, Corosync takes the IPv4 address. */
+static uint32_t read_conf_node_id(const struct corosync_conf *conf, unsigned index)
 {
-    for (unsigned i = 0; i < conf->node_count; i++) {
-        const char *id = read_conf_node(conf, i, "nodeid"), *name = read_conf_node(conf, i, "name");
-        const char *address = read_conf_node(conf, i, "ring0_addr");
-        if (name && g_ascii_strcasecmp(name, n->name) != 0)
-            continue;
-        if (id ? strcmp(id, n->id) == 0 : name || g_strcmp0(address, n->name) == 0)
-            return (int)i;
-    }
-    return -1;
+    const char *address = read_conf_node(conf, index, "ring0_addr");
+    const bool clears_bit =
+        g_strcmp0(read_conf_text(conf, "totem.clear_node_high_bit"), "yes") == 0;
+    struct in_addr ip = {0};
+    if (address)
+        inet_pton(AF_INET, address, &ip);
+    return parse_conf_number(read_conf_node(conf, index, "nodeid"), UINT32_MAX,
+                             ntohl(ip.s_addr) & (clears_bit ? INT32_MAX : UINT32_MAX));
 }
 
-static uint32_t read_conf_node_votes(const struct corosync_conf *conf, int index)
+static bool has_conf_node(const struct corosync_conf *conf, const struct cib_node *n)
 {
-    return index < 0 ? 1
-                     : parse_conf_number(read_conf_node(conf, (unsigned)index, "quorum_votes"),
-                                         MAX_VOTES, 1);
+    for (unsigned i = 0; i < conf->node_count; i++) {
+        const char *name = read_conf_node(conf, i, "name");
+        if (read_conf_node_id(conf, i) == cib_number(n->id, -1))
+            return !name || g_ascii_strcasecmp(name, n->name) == 0;
+    }
+    return false;
 }
 
 /* Returns why the file cannot be that of this cluster, for g_free(), or NULL. A node that was removed may remain in the CIB. */
 static char *explain_conf_misfit(const struct corosync_conf *conf, const struct cluster_state *s)
 {
-    unsigned matches = 0;
-    if (g_strcmp0(read_conf_text(conf, "quorum.provider"), "corosync_votequorum") != 0)
-        return g_strdup("corosync.conf has no settings for votequorum");
-    if (conf->node_count > MAX_VOTERS)
-        return g_strdup("corosync.conf has more nodes than Corosync allows");
-    if (conf->node_count == 0)
-        return read_conf_number(conf, "quorum.expected_votes", 0) > 0
-                   ? NULL
-                   : g_strdup("corosync.conf has no nodes");
-    for (const struct cib_node *n = s->nodes; n < s->nodes + MIN(s->node_count, MAX_VOTERS); n++) {
-        if (n->kind != CIB_NODE_MEMBER)
-            continue;
-        if (find_conf_node(conf, n) >= 0)
-            matches++;
-        else if (n->online)
-            return g_strdup_printf("corosync.conf is not used, because it lacks the node %s",
-                                   n->name);
+    bool has_match = conf->node_count == 0;
+    if (!read_conf_text(conf, "quorum.provider") || conf->node_count > MAX_VOTERS ||
+        (conf->node_count == 0 && read_conf_number(conf, "quorum.expected_votes", 0) == 0))
+        return g_strdup("corosync.conf has no usable quorum settings");
+    MEMBERS_FOREACH(n, s)
+    {
+        if (has_conf_node(conf, n))
+            has_match = true;
+        else if (n->online && conf->node_count > 0)
+            return g_strdup_printf(
+                "corosync.conf is not used, because it lacks the node %s with the id %s", n->name,
+                n->id);
     }
-    return matches > 0 ? NULL : g_strdup("corosync.conf is not used, because it has other nodes");
+    return has_match ? NULL : g_strdup("corosync.conf is not used, because it has other nodes");
 }
 
-static void list_voters(const struct corosync_conf *conf, const struct cluster_snapshot *snapshot,
-                        struct votes *v)
+static void add_voter(struct votes *v, const json_t *members, uint32_t id, uint32_t votes)
 {
-    const struct cluster_state *s = snapshot->state;
-    for (const struct cib_node *n = s->nodes; n < s->nodes + MIN(s->node_count, MAX_VOTERS); n++) {
-        const int index = find_conf_node(conf, n);
-        if (n->kind == CIB_NODE_MEMBER && (index >= 0 || conf->node_count == 0))
-            v->voters[v->count++] = (struct voter){
-                .id = (uint32_t)cib_number(n->id, 0),
-                .votes = read_conf_node_votes(conf, index),
-                .is_member = json_object_get(snapshot->external.members, n->id) != NULL};
-    }
+    g_autofree char *key = g_strdup_printf("%u", id);
+    v->voters[v->count++] = (struct voter){id, votes, json_object_get(members, key) != NULL};
 }
 
-static void apply_quorum_options(const struct corosync_conf *conf, struct votes *v)
+static bool list_cib_voters(const struct cluster_snapshot *snapshot, struct votes *v)
 {
-    const unsigned nodes = conf->node_count > 0 ? conf->node_count : v->count;
+    MEMBERS_FOREACH(n, snapshot->state)
+    {
+        const uint32_t id = parse_conf_number(n->id, UINT32_MAX, 0);
+        if (id == 0 || v->count == MAX_VOTERS)
+            return false;
+        add_voter(v, snapshot->external.members, id, 1);
+    }
+    return true;
+}
+
+static void apply_quorum_options(const struct corosync_conf *conf, bool is_quorate, struct votes *v)
+{
     const char *choice = read_conf_text(conf, "quorum.auto_tie_breaker_node");
-    const bool has_tie_breaker = read_conf_number(conf, "quorum.auto_tie_breaker", 0);
+    const bool wants_tie_breaker = read_conf_number(conf, "quorum.auto_tie_breaker", 0);
     uint32_t present = 0, configured = 0;
-    for (unsigned i = 0; i < conf->node_count; i++)
-        configured += read_conf_node_votes(conf, (int)i);
     v->has_device = read_conf_text(conf, "quorum.device.model") != NULL;
-    if (v->has_device) {
-        const bool is_lms =
-            g_strcmp0(read_conf_text(conf, "quorum.device.net.algorithm"), "lms") == 0;
-        v->device_votes = read_conf_number(conf, "quorum.device.votes", is_lms ? nodes - 1 : 1);
-    }
+    v->device_votes =
+        v->has_device ? read_conf_number(conf, "quorum.device.votes", MAX(v->count, 1) - 1) : 0;
     for (struct voter *n = v->voters; n < v->voters + v->count; n++) {
         n->has_device_vote = v->has_device && n->is_member;
         present += n->is_member ? n->votes : 0;
+        configured += n->votes;
     }
     v->expected = read_conf_number(conf, "quorum.expected_votes", configured + v->device_votes);
     v->expected = MAX(v->expected, present + v->device_votes);
-    v->is_two_node = read_conf_number(conf, "quorum.two_node", 0) && nodes <= 2 &&
-                     !has_tie_breaker && !v->has_device;
-    v->is_last_man_standing =
-        read_conf_number(conf, "quorum.last_man_standing", 0) && !v->has_device;
-    if (v->is_last_man_standing && present > v->expected / 2)
+    v->is_two_node = read_conf_number(conf, "quorum.two_node", 0) && v->count <= 2 &&
+                     !wants_tie_breaker && !v->has_device;
+    v->is_last_man_standing = read_conf_number(conf, "quorum.last_man_standing", 0);
+    if (v->is_last_man_standing && is_quorate)
         v->expected = present;
-    v->needed = v->is_two_node ? 1 : v->expected / 2 + 1;
-    if (has_tie_breaker && !v->has_device)
+    /* Corosync switches the tie breaker off if an odd number of votes lacks wait_for_all. */
+    if (wants_tie_breaker &&
+        (configured % 2 == 0 || read_conf_number(conf, "quorum.wait_for_all", 0)))
         v->tie_breaker = votes_find_tie_breaker(v, choice ? choice : "lowest");
+    v->needed = v->is_two_node ? 1 : v->expected / 2 + 1;
 }
 
-char *corosync_conf_read_votes(const char *text, const struct cluster_snapshot *snapshot,
-                               struct votes *ret)
+bool corosync_conf_read_votes(const char *text, const struct cluster_snapshot *snapshot,
+                              struct votes *ret, char **ret_assumption)
 {
     _cleanup_(corosync_conf_clear) struct corosync_conf conf = parse_corosync_conf(text);
     g_autofree char *misfit = text ? explain_conf_misfit(&conf, snapshot->state)
                                    : g_strdup("there is no corosync.conf among the files");
-    *ret = (struct votes){0};
-    if (misfit) {
-        conf.node_count = 0;
-        list_voters(&conf, snapshot, ret);
-        ret->expected = ret->count;
-        ret->is_two_node = ret->count == 2;
-        ret->needed = ret->is_two_node ? 1 : ret->count / 2 + 1;
-        return g_strdup_printf(
-            "%s, so the forecast assumes one vote for each node%s and no quorum device", misfit,
-            ret->is_two_node ? ", two_node," : "");
+    struct votes v = {0};
+    if ((misfit || conf.node_count == 0) && !list_cib_voters(snapshot, &v)) {
+        *ret_assumption =
+            g_strdup("the nodes do not have Corosync's ids, so their votes are unknown");
+        return false;
     }
-    list_voters(&conf, snapshot, ret);
-    apply_quorum_options(&conf, ret);
-    if (ret->has_device)
-        return g_strdup("the files do not show whether the quorum device was voting; the forecast "
-                        "assumes that it was");
-    if (ret->is_last_man_standing)
-        return g_strdup("the forecast assumes that last_man_standing had lowered the expected "
-                        "votes to those of the members");
-    return NULL;
+    if (misfit) {
+        v.expected = v.count;
+        v.is_two_node = v.count == 2;
+        v.needed = v.is_two_node ? 1 : v.count / 2 + 1;
+        *ret_assumption = g_strdup_printf(
+            "%s, so the forecast assumes one vote for each node%s and no quorum device", misfit,
+            v.is_two_node ? ", two_node," : "");
+    } else {
+        for (unsigned i = 0; i < conf.node_count; i++)
+            add_voter(
+                &v, snapshot->external.members, read_conf_node_id(&conf, i),
+                parse_conf_number(read_conf_node(&conf, i, "quorum_votes"), MAX_CONF_NUMBER, 1));
+        apply_quorum_options(&conf, cib_true(cib_attribute(snapshot->tree, "have-quorum"), false),
+                             &v);
+        *ret_assumption =
+            g_strdup(v.has_device ? "the files do not show whether the quorum device was voting; "
+                                    "the forecast assumes that it was"
+                     : v.is_last_man_standing ? "the forecast assumes that last_man_standing had "
+                                                "lowered the expected votes to those of the members"
+                                              : NULL);
+    }
+    *ret = v;
+    return true;
 }

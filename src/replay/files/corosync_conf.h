@@ -12,8 +12,9 @@
 /* Returns how long Corosync waits for a silent node: the token timeout and the consensus. */
 int64_t corosync_conf_silence_ms(const char *text, unsigned node_count);
 
-/* Computes the votes of the snapshot's members. Returns a sentence for g_free() that says what it has assumed, or NULL. */
-char *corosync_conf_read_votes(const char *text, const struct cluster_snapshot *snapshot,
-                               struct votes *ret);
+/* Computes the votes of the snapshot's nodes, and returns whether they are known. It always sets *ret_assumption: to a sentence for
+ * g_free() that says what it has assumed, or to NULL. */
+bool corosync_conf_read_votes(const char *text, const struct cluster_snapshot *snapshot,
+                              struct votes *ret, char **ret_assumption);
 
 #endif
