@@ -50,9 +50,11 @@ static struct input_node read_input_node(const char *tag, const char *end)
     static const char key[] = " last-rc-change=\"";
     const char *history = memmem(tag, (size_t)(end - tag), "<lrm ", strlen("<lrm "));
     const char *shutdown = find_pair_tag(tag, end, " name=\"shutdown\"");
+    const int64_t since = read_tag_number(tag, " in_ccm=\"");
     struct input_node n = {.id = read_tag_text(tag, " id=\""),
                            .name = read_tag_text(tag, " uname=\""),
-                           .is_member = read_tag_number(tag, " in_ccm=\"") > 0,
+                           .is_member = since > 0,
+                           .member_since = since,
                            .is_dismissed = !g_strcmp0(read_tag_text(tag, " expected=\""), "down"),
                            .is_stopping = read_tag_number(shutdown, " value=\"") > 0};
     for (const char *at = history; at && (at = memmem(at, (size_t)(end - at), key, strlen(key)));) {

@@ -205,6 +205,17 @@ void patch_list_differences(GPtrArray *patches, const xmlNode *old, const xmlNod
 
 /* ---- versions ---- */
 
+static const char *const counters[] = {"admin_epoch", "epoch", "num_updates", NULL};
+
+bool patch_has_same_head(const xmlNode *old, const xmlNode *new)
+{
+    for (const xmlAttr *a = new->properties; a; a = a->next)
+        if (!g_strv_contains(counters, (const char *)a->name) &&
+            !cib_has(old, (const char *)a->name, value_of_attribute(a)))
+            return false;
+    return true;
+}
+
 static bool patch_changes_configuration(const xmlNode *patch)
 {
     CIB_FOREACH (change, patch, "change") {
@@ -217,13 +228,12 @@ static bool patch_changes_configuration(const xmlNode *patch)
 /* The versions are made up, because one difference between two files becomes several patches. */
 void patch_add_version(xmlNode *patch, const xmlNode *cib, const xmlNode *head)
 {
-    static const char *const counters[] = {"admin_epoch", "epoch", "num_updates"};
     const size_t counted = patch_changes_configuration(patch) ? 1 : 2;
     xmlNode *version = append_element(patch, "version");
     xmlNode *source = append_element(version, "source"),
             *target = append_element(version, "target");
     xmlNode *result = must_have_node(xmlDocCopyNode((xmlNode *)(head ? head : cib), patch->doc, 2));
-    for (size_t k = 0; k < ARRAY_SIZE(counters); k++) {
+    for (size_t k = 0; counters[k]; k++) {
         char text[24];
         const int64_t number = cib_number(cib_attribute(cib, counters[k]), 0);
         g_snprintf(text, sizeof(text), "%" PRId64, number);

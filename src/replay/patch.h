@@ -17,6 +17,8 @@ void patch_add_attributes(xmlNode *patch, const xmlNode *old, const xmlNode *new
 void patch_add_differences(xmlNode *patch, const xmlNode *old, const xmlNode *new);
 /* Appends a patch to `patches` for each difference below the two elements. The order of children is none. */
 void patch_list_differences(GPtrArray *patches, const xmlNode *old, const xmlNode *new);
+/* Returns whether two <cib> have the same attributes, apart from their versions. */
+bool patch_has_same_head(const xmlNode *old, const xmlNode *new);
 /* Completes a patch for the present version of the CIB. It takes the other attributes of <cib> from `head`, unless that is NULL. */
 void patch_add_version(xmlNode *patch, const xmlNode *cib, const xmlNode *head);
 

@@ -31,7 +31,8 @@ struct player {
     json_t *gap_cause; /* explains what is found stopped after the last gap, or is NULL */
     int64_t gap_ended_ms;
     bool doubts_beginnings;
-    json_t *unsettled;       /* the ids of the groups that have not been online yet, as keys */
+    json_t *departed;  /* has the ids of the nodes that were shut down before the last whole CIB */
+    json_t *unsettled; /* id → name of the groups that have not been online yet */
     json_t *unsettled_names; /* see player_list_unsettled() */
 };
 
@@ -73,16 +74,26 @@ static json_t *ask_adapter(struct player *p, json_t *question)
     return answer;
 }
 
+/* Adds what the files show of times that the adapter's code has not followed. */
+static void complete_answer(struct player *p, const json_t *question, json_t *answer)
+{
+    const char *group = json_field_text(question, "group");
+    if (p->gap_cause && p->now_ms == p->gap_ended_ms && *group &&
+        cause_answer_is(answer, CAUSE_UNKNOWN) && json_object_update(answer, p->gap_cause) < 0)
+        abort();
+    if (p->doubts_beginnings || json_object_get(p->unsettled, group))
+        json_set_value(answer, "has_gap", json_true());
+    if (cause_answer_is(answer, CAUSE_REBALANCE) &&
+        json_object_get(p->departed, json_field_text(answer, "node")))
+        json_set_value(answer, "planned", json_true());
+    json_object_del(p->departed, json_field_text(question, "node"));
+}
+
 static void answer_questions(struct player *p)
 {
     for (json_t *question; (question = recording_next_question(p->options.recording));) {
         json_auto_t *answer = ask_adapter(p, question);
-        if (p->gap_cause && p->now_ms == p->gap_ended_ms && json_object_get(question, "group") &&
-            cause_answer_is(answer, CAUSE_UNKNOWN) && json_object_update(answer, p->gap_cause) < 0)
-            abort();
-        if (p->doubts_beginnings ||
-            json_object_get(p->unsettled, json_field_text(question, "group")))
-            json_set_value(answer, "has_gap", json_true());
+        complete_answer(p, question, answer);
         recording_take(p->options.recording, p->now_ms, answer);
         json_decref(question);
     }
@@ -130,10 +141,13 @@ static void note_unsettled_groups(struct player *p, const json_t *report)
         const char *id = json_field_text(group, "id");
         if (strcmp(json_field_text(group, "state"), "Online") == 0 ||
             !json_is_true(json_object_get(group, "wanted"))) {
+            if (json_object_get(p->unsettled, id))
+                json_set_value(p->unsettled_names, json_field_text(p->unsettled, id),
+                               json_integer(p->now_ms));
             json_object_del(p->unsettled, id);
         } else if (is_first) {
-            json_set_value(p->unsettled, id, json_true());
-            json_array_append(p->unsettled_names, json_object_get(group, "name"));
+            json_set_text(p->unsettled, id, json_field_text(group, "name"));
+            json_set_value(p->unsettled_names, json_field_text(group, "name"), json_null());
         }
     }
 }
@@ -169,6 +183,16 @@ void player_wait(struct player *p, int64_t until_ms)
     set_player_time(p, until_ms);
 }
 
+/* A fencing would have erased the history. */
+static void note_departed_nodes(struct player *p)
+{
+    const struct cluster_state *s = p->snapshot.state;
+    json_object_clear(p->departed);
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (!n->online && !n->unclean && n->is_dismissed && cib_first(n->state, "lrm"))
+            json_set_value(p->departed, n->id, json_true());
+}
+
 void player_load(struct player *p, const xmlNode *cib, int64_t at_ms,
                  const struct replayed_gap *gap)
 {
@@ -190,6 +214,7 @@ void player_load(struct player *p, const xmlNode *cib, int64_t at_ms,
     s->tree = copy_xml((xmlNode *)cib); /* Pacemaker patches only trees of its own */
     cause_watch_reread(p->causes);
     report_replayed_state(p, false);
+    note_departed_nodes(p);
 }
 
 bool player_apply(struct player *p, const struct replayed_change *c)
@@ -249,7 +274,8 @@ struct player *player_create(const struct player_options *options)
 {
     struct player *p = g_new0(struct player, 1);
     p->options = *options;
-    p->unsettled_names = json_must(json_array());
+    p->unsettled_names = json_must(json_object());
+    p->departed = json_must(json_object());
     p->snapshot.objects = objects_create();
     p->snapshot.external = (struct external_state){.cluster = g_strdup(options->cluster),
                                                    .heard = json_must(json_object()),
@@ -271,6 +297,7 @@ void player_destroy(struct player *p)
     json_decref(external->fenced);
     g_free(external->cluster);
     json_decref(p->gap_cause);
+    json_decref(p->departed);
     json_decref(p->unsettled);
     json_decref(p->unsettled_names);
     g_free(p);

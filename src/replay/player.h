@@ -55,7 +55,8 @@ bool player_apply(struct player *p, const struct replayed_change *change);
 void player_fence(struct player *p, const char *node, int64_t began_ms, int64_t ended_ms);
 /* While this is on, what begins may have begun earlier. */
 void player_doubt_beginnings(struct player *p, bool is_on);
-/* Returns the names of the groups that were wanted but not online in the first CIB. */
+/* Returns an object for the groups that were wanted but not online in the first CIB, from their names to the times at which that
+ * ended, or to null. */
 const json_t *player_list_unsettled(const struct player *p);
 /* Lets time pass, in which failures expire and rules turn. */
 void player_wait(struct player *p, int64_t until_ms);

@@ -45,12 +45,22 @@ static bool has_stopping_node(const struct input *i)
     return false;
 }
 
-/* Pacemaker counts the updates anew when it starts on all nodes. */
+/* Pacemaker counts the updates anew when it starts on all nodes. A single node may have restarted only its controller. */
+static bool have_all_restarted(const struct input *before, const struct input *i)
+{
+    size_t new_count = 0, member_count = 0;
+    for (size_t k = 0; k < i->node_count; k++) {
+        member_count += i->nodes[k].is_member;
+        new_count += i->nodes[k].member_since > before->time;
+    }
+    return (i->epoch == before->epoch && i->updates < before->updates) ||
+           (new_count == member_count && new_count > 1);
+}
+
 static enum gap_reason compare_neighbours(const struct input *before, const struct input *i)
 {
     if (!input_has_history(i) && input_has_history(before))
-        return i->epoch == before->epoch && i->updates < before->updates ? ALL_RESTARTED
-                                                                         : HISTORIES_ERASED;
+        return have_all_restarted(before, i) ? ALL_RESTARTED : HISTORIES_ERASED;
     /* A new DC writes a file at once. */
     return i->kind == FOUND_CIB && i->dc != before->dc ? FILES_MISSING : NO_GAP;
 }

@@ -44,23 +44,44 @@ static bool has_folder_of_each_node(const struct inputs *in, const struct input 
     return in->scheduler_count > 0 && g_hash_table_size(folders) >= last->node_count;
 }
 
-static void note_unsettled(json_t *notes, const json_t *names)
+static void note_unsettled(json_t *notes, const json_t *unsettled)
 {
     g_autoptr(GString) list = g_string_new(NULL);
-    for (size_t k = 0; k < MIN(json_array_size(names), (size_t)MAX_NAMED); k++)
-        g_string_append_printf(list, "%s%s", k > 0 ? ", " : "",
-                               json_string_value(json_array_get(names, k)));
-    if (json_array_size(names) > MAX_NAMED)
-        g_string_append_printf(list, " and %zu more", json_array_size(names) - MAX_NAMED);
-    add_source_note(notes, "Not online when the files begin, which no incident shows: %s.",
-                    list->str);
+    const char *name;
+    const json_t *until;
+    size_t count = 0;
+    json_object_foreach((json_t *)unsettled, name, until)
+    {
+        g_autoptr(GDateTime) time =
+            g_date_time_new_from_unix_local(json_integer_value(until) / 1000);
+        g_autofree char *text =
+            json_is_null(until) ? g_strdup("the end") : g_date_time_format(time, "%b %-d %H:%M:%S");
+        if (count++ < MAX_NAMED)
+            g_string_append_printf(list, "%s%s until %s", list->len > 0 ? ", " : "", name, text);
+    }
+    if (count > MAX_NAMED)
+        g_string_append_printf(list, ", and %zu more", count - MAX_NAMED);
+    add_source_note(
+        notes, "Some groups were not online when the files begin, which no incident shows: %s.",
+        list->str);
+}
+
+static json_t *format_unsettled(const json_t *unsettled)
+{
+    json_t *all = json_must(json_object());
+    const char *name;
+    const json_t *until;
+    json_object_foreach((json_t *)unsettled, name, until) json_set_value(
+        all, name,
+        json_is_null(until) ? json_null() : format_source_time(json_integer_value(until)));
+    return all;
 }
 
 static json_t *list_source_notes(const struct inputs *in, const struct sequence *sequence,
                                  const struct input *last, const json_t *unsettled)
 {
     json_t *notes = json_must(json_array());
-    if (json_array_size(unsettled) > 0 && sequence->links->len > 1)
+    if (json_object_size(unsettled) > 0 && sequence->links->len > 1)
         note_unsettled(notes, unsettled);
     if (in->damaged)
         add_source_note(notes, "%s%s damaged.", in->damaged,
@@ -106,10 +127,11 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
                                    ? replay_name_collection(played->first_hole_ms)
                                    : NULL;
     return json_must(json_pack(
-        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:O, s:o}", "nodes", writers,
+        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o, s:o}", "nodes", writers,
         "missing_nodes", others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count,
         "damaged", (int)(in->damaged_count + played->malformed_count), "began",
         format_source_time(began_ms), "ended", format_source_time(player_now_ms(player)), "quorate",
-        last->has_quorum, "collect", command, "not_online", player_list_unsettled(player), "notes",
+        last->has_quorum, "collect", command, "not_online",
+        format_unsettled(player_list_unsettled(player)), "notes",
         list_source_notes(in, sequence, last, player_list_unsettled(player))));
 }

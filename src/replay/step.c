@@ -212,7 +212,8 @@ bool step_play_causes(const struct file_step *s)
     struct replayed_change c = {patch_create(), .earliest_ms = earliest_ms, .head = s->later,
                                 .has_author = s->has_one_author};
     patch_add_differences(c.patch, old, new);
-    c.is_silent = patch_is_empty(c.patch);
+    if (patch_is_empty(c.patch) && patch_has_same_head(old->parent, s->later))
+        c.head = NULL;
     return play_cause(s, c) && play_memberships(s, earliest_ms) &&
            play_other_changes(s, earliest_ms);
 }

@@ -22,17 +22,16 @@ def as_record(record, name):
 
 
 def unknown_times(case):
-    """Returns what a history from one node's files says that it does not know: the time before and after them, and the outages with
-    which they begin."""
+    """Returns what a history from one node's files says that it does not know: the time before and after them, and until the groups
+    were online."""
     source = case.history["reconstructed"]
     began, ended = case.span_of(source)
-    first = [outage[1] for group in case.truth.groups if group in source["not_online"]
-             for outage in case.truth.outages(group) if outage[0] <= began + 1]
-    return [(0, max([began, *first])), (ended, case.record["ended"] + 1)]
+    online = [case.span_of({"began": source["began"], "ended": until})[1] for until in source["not_online"].values()]
+    return [(0, max([began, *online])), (ended, case.record["ended"] + 1)]
 
 
 def count_found_causes(live, reconstructed):
     """Returns how many of the causes that the live history knows the reconstruction has too, and how many there are."""
     known = [each for each in live.incidents if each["cause"] != "unknown"]
-    return sum(any(other["cause"] == each["cause"] and touches(widen(each["span"], 2), [reconstructed.reach(other)])
+    return sum(any(each["cause"] in reconstructed.meanings(other) and touches(widen(each["span"], 2), [reconstructed.reach(other)])
                    for other in reconstructed.of(each["group"])) for each in known), len(known)

@@ -81,6 +81,8 @@ class Site:
         lab("node1", "sh", "-ec", 'cibadmin --upgrade --force; cibadmin --modify --allow-create --scope configuration --xml-text "$0"',
             configuration(self.plan.options), check=True, capture_output=True)
         until(self.is_whole, "the first start of the applications")
+        # The scheduler saves the state at rest within a quarter of an hour. This makes it do so now.
+        self.lab("node1", "attrd_updater", "--name", "started", "--update", "1")
         self.start_notifiers()
         self.await_rest(1.5)
 

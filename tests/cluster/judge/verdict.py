@@ -32,6 +32,12 @@ class Case:
     def span_of(self, told):
         return seconds(told["began"]), seconds(told["ended"]) if told["ended"] else self.record["ended"]
 
+    def meanings(self, incident):
+        """Returns the causes that an incident's can stand for. The files of Pacemaker 3 do not name the program that has changed the
+        configuration, so there a request is such a change."""
+        is_open = "reconstructed" in self.history and incident["cause"] == "configuration"
+        return {incident["cause"], *["request"] * is_open}
+
     def of(self, group):
         return [each for each in self.incidents if each["group"] == group]
 
@@ -136,7 +142,7 @@ def causes_were_injected(case):
         if any(abs(each["span"][1] - began) < 1 for each in case.of(incident["group"]) if each is not incident):
             earliest = case.record["began"]
         events = [each for each in truth.events() if incident["group"] in each.groups and touches(each.span, [(earliest, latest)])]
-        fitting = [each for each in events if cause in (*each.causes, "unknown")]
+        fitting = [each for each in events if cause == "unknown" or case.meanings(incident) & set(each.causes)]
         blamed = set(re.findall(r"node\d", incident["summary"] or ""))
         if not fitting:
             yield f"#{incident['id']} has the cause {cause}; possible are: {', '.join(sorted({c for e in events for c in e.causes})) or 'none'}"
@@ -160,7 +166,10 @@ def downtime_is_within_bounds(case):
             names = " and ".join(f"#{each['id']}" for each in told)
             if least > length(maybe) + slack:
                 yield f"{names}: {group} is said to be down for at least {least:.1f} s, but was for at most {length(maybe):.1f} s"
-            if told and most < length(surely) - slack:
+            # Files can end between a hang and its discovery. The outage then lies in their gap, and in no incident.
+            is_unseen = ("reconstructed" in case.history and touches(episode, case.gaps) and
+                         not any(each["has_gap"] for each in told))
+            if told and most < length(surely) - slack and not is_unseen:
                 yield f"{names}: {group} is said to be down for at most {most:.1f} s, but was for at least {length(surely):.1f} s"
         for each in incidents:
             if not each["ended"] and not any(gap[1] > case.record["ended"] for gap in case.gaps):
