@@ -166,19 +166,19 @@ static void apply_quorum_options(const struct corosync_conf *conf, bool is_quora
 {
     const char *choice = read_conf_text(conf, "quorum.auto_tie_breaker_node");
     const bool wants_tie_breaker = read_conf_number(conf, "quorum.auto_tie_breaker", 0);
-    uint32_t present = 0, configured = 0;
+    uint32_t members = 0, present = 0, configured = 0;
     v->has_device = read_conf_text(conf, "quorum.device.model") != NULL;
     v->device_votes =
         v->has_device ? read_conf_number(conf, "quorum.device.votes", MAX(v->count, 1) - 1) : 0;
     for (struct voter *n = v->voters; n < v->voters + v->count; n++) {
         n->has_device_vote = v->has_device && n->is_member;
+        members += n->is_member;
         present += n->is_member ? n->votes : 0;
         configured += n->votes;
     }
     v->expected = read_conf_number(conf, "quorum.expected_votes", configured + v->device_votes);
     v->expected = MAX(v->expected, present + v->device_votes);
-    v->is_two_node = read_conf_number(conf, "quorum.two_node", 0) && v->count <= 2 &&
-                     !wants_tie_breaker && !v->has_device;
+    v->is_two_node = read_conf_number(conf, "quorum.two_node", 0) && !wants_tie_breaker;
     v->is_last_man_standing = read_conf_number(conf, "quorum.last_man_standing", 0);
     if (v->is_last_man_standing && is_quorate)
         v->expected = present;
@@ -186,7 +186,7 @@ static void apply_quorum_options(const struct corosync_conf *conf, bool is_quora
     if (wants_tie_breaker &&
         (configured % 2 == 0 || read_conf_number(conf, "quorum.wait_for_all", 0)))
         v->tie_breaker = votes_find_tie_breaker(v, choice ? choice : "lowest");
-    v->needed = v->is_two_node ? 1 : v->expected / 2 + 1;
+    v->needed = v->is_two_node && members <= 2 ? 1 : v->expected / 2 + 1;
 }
 
 bool corosync_conf_read_votes(const char *text, const struct cluster_snapshot *snapshot,

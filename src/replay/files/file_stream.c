@@ -6,9 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <archive_entry.h>
+
 #define HEAD_SIZE 512 /* has every signature */
-/* Headers and tiny blocks take time but yield few bytes, so they count as this many. */
-#define MEMBER_COST 2048
+/* Tiny blocks take time but yield few bytes, so a byte that goes into a decompressor counts as this many. */
 #define PACKED_BYTE_COST 16
 
 static const struct packing_format {
@@ -141,6 +142,20 @@ void file_stream_free(struct file_stream *s)
     g_free(s);
 }
 
+/* In the locale "C", libarchive drops those names of a zip file that are not ASCII. */
+static int read_member_header(struct archive *archive, struct archive_entry **ret)
+{
+    static locale_t utf8;
+    if (!utf8)
+        utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL);
+    const locale_t before = uselocale(utf8);
+    int r = archive_read_next_header(archive, ret);
+    if (r == ARCHIVE_OK || r == ARCHIVE_WARN)
+        r = archive_entry_pathname(*ret) ? ARCHIVE_OK : ARCHIVE_FAILED;
+    uselocale(before);
+    return r;
+}
+
 struct archive_entry *file_stream_next_member(struct file_stream *s)
 {
     struct archive_entry *entry = NULL;
@@ -153,8 +168,8 @@ struct archive_entry *file_stream_next_member(struct file_stream *s)
     *s->allowance -= MEMBER_COST;
     if (has_stream_failed(s))
         return NULL;
-    const int r = archive_read_next_header(s->archive, &entry);
-    if (r == ARCHIVE_OK || r == ARCHIVE_WARN)
+    const int r = read_member_header(s->archive, &entry);
+    if (r == ARCHIVE_OK)
         return entry;
     if (r != ARCHIVE_EOF)
         fail_stream(s, archive_error_string(s->archive));

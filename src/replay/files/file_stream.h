@@ -13,6 +13,7 @@
 
 #define FREE_UNPACKED_MB 256    /* this much may always be unpacked */
 #define MAX_UNPACKED_RATIO 1000 /* each byte that is read from a file allows this many more */
+#define MEMBER_COST 2048        /* a member of an archive counts as this many more bytes */
 
 enum packing { PACKING_NONE, PACKING_COMPRESSED, PACKING_ARCHIVE };
 
@@ -35,7 +36,7 @@ void file_stream_free(struct file_stream *s);
 
 /* Tells from the first bytes of a file or member how it is packed. */
 enum packing file_stream_detect_packing(struct file_stream *s);
-/* Moves to the next member of an archive. Returns NULL at the end and after a failure. */
+/* Moves to the next member of an archive, which has a path. Returns NULL at the end and after a failure. */
 struct archive_entry *file_stream_next_member(struct file_stream *s);
 /* Returns the rest of a file or member. It stops when it has more than `limit` bytes. */
 GString *file_stream_read_all(struct file_stream *s, size_t limit);

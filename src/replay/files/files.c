@@ -18,9 +18,11 @@
 /* Links within directories and archives are skipped. Reports link only to their own files, which are found anyway. */
 
 #define MAX_TEXT_MB 100
-#define MAX_XML_PARTS                                                                              \
-    4000000 /* elements and attributes of one CIB; each takes 120 to 250 bytes when parsed */
-#define MAX_ATTRIBUTES 1000 /* of one element; the time of libxml2 grows with their square */
+/* The parts of a CIB are its elements and attributes. */
+#define MAX_XML_PARTS 4000000
+#define XML_PART_SIZE 256 /* memory of a parsed part */
+/* The time of libxml2 grows with the square of the attributes of one element. */
+#define MAX_ATTRIBUTES 1000
 #define MAX_FOUND_FILES 1000000
 #define MAX_LAYERS 8 /* an input in a .tar.xz has 3 */
 #define MAX_DIRECTORY_DEPTH 64
@@ -69,6 +71,11 @@ static _printf_(3, 4) void fail_search(struct search *s, const char *path, const
     g_autofree char *message = g_strconcat(path, " ", rest, NULL);
     if (!s->error)
         s->error = make_printable(message);
+}
+
+static bool can_search_continue(const struct search *s)
+{
+    return !s->error && s->allowance >= 0;
 }
 
 static void fail_opening(struct search *s, const char *path, int error)
@@ -130,37 +137,46 @@ static void deliver_file(struct search *s, const struct candidate *c, enum found
     g_autofree char *folder = g_path_get_dirname(c->path);
     if (++s->found > MAX_FOUND_FILES)
         fail_search(s, c->path, "is past the limit of %d files; name fewer", MAX_FOUND_FILES);
-    if (!s->error)
+    if (can_search_continue(s))
         s->take(&(struct found_file){kind, name, folder, c->number, c->modified, text, size},
                 s->context);
 }
 
-static bool is_too_complex(const GString *cib)
+static size_t count_xml_attributes(const char *at, const char *end)
 {
-    size_t parts = 0, attributes = 0;
-    for (const char *at = cib->str; (at = strpbrk(at, "<=")); at++) {
-        if (*at == '=' && at[1] != '"' && at[1] != '\'' && !g_ascii_isspace(at[1]))
-            continue;
-        attributes = *at == '<' ? 0 : attributes + 1;
-        if (++parts > MAX_XML_PARTS || attributes > MAX_ATTRIBUTES)
-            return true;
+    size_t count = 0;
+    for (; (at = memchr(at, '=', (size_t)(end - at))); at++)
+        count += at[1] == '"' || at[1] == '\'' || g_ascii_isspace(at[1]);
+    return count;
+}
+
+/* A few kilobytes of bzip2 can hold a CIB that takes gigabytes when it is parsed. */
+static void check_cib_limits(struct search *s, const char *path, const GString *cib)
+{
+    size_t parts = 0, most = 0;
+    for (const char *tag = cib->str, *end; *tag; tag = end) {
+        end = strchrnul(tag + 1, '<');
+        const size_t attributes = count_xml_attributes(tag, end);
+        most = MAX(most, attributes);
+        parts += 1 + attributes;
     }
-    return false;
+    if (parts > MAX_XML_PARTS || most > MAX_ATTRIBUTES)
+        fail_search(s, path,
+                    "is past the limits for a CIB: %d elements and attributes, and %d "
+                    "attributes in one element",
+                    MAX_XML_PARTS, MAX_ATTRIBUTES);
+    s->allowance = (int64_t)parts * XML_PART_SIZE > s->allowance ? -1 : s->allowance - MEMBER_COST;
 }
 
 /* Returns whether the text has a CIB. */
 static bool deliver_cibs(struct search *s, const struct candidate *c, const GString *text)
 {
     size_t position = 0;
-    while (!s->error && (position == 0 || c->kind == FOUND_CIB)) {
+    while (can_search_continue(s) && (position == 0 || c->kind == FOUND_CIB)) {
         g_autoptr(GString) cib = saved_text_next_cib(text, &position);
         if (!cib)
             break;
-        if (is_too_complex(cib))
-            fail_search(s, c->path,
-                        "is past the limits for a CIB: %d elements and attributes, and %d "
-                        "attributes in one element",
-                        MAX_XML_PARTS, MAX_ATTRIBUTES);
+        check_cib_limits(s, c->path, cib);
         deliver_file(s, c, c->kind, cib->str, cib->len);
     }
     return position > 0;
@@ -198,7 +214,7 @@ static void search_members(struct search *s, const char *archive_path, struct fi
 {
     for (struct archive_entry *entry; !s->error && (entry = file_stream_next_member(in));) {
         const char *name = archive_entry_pathname(entry);
-        if (!name || archive_entry_filetype(entry) != AE_IFREG || archive_entry_hardlink(entry))
+        if (archive_entry_filetype(entry) != AE_IFREG || archive_entry_hardlink(entry))
             continue;
         g_autofree char *path = g_strconcat(archive_path, "/", name, NULL);
         struct candidate c = classify_path(path);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/files/saved_text.h"
 
+#include <stdint.h>
 #include <string.h>
 
 #define SAVE_THE_CIB "; save the whole CIB with 'cibadmin --query > cib.xml' on a cluster node"
@@ -42,6 +43,18 @@ static const char *find_cib_start(const char *from, const char *end)
     return NULL;
 }
 
+/* This is several times as fast as GLib's checks. */
+static bool is_saved_text_ascii(const GString *text)
+{
+    uint64_t all = 0, word;
+    size_t i = 0;
+    for (; i + sizeof(word) <= text->len; i += sizeof(word)) {
+        memcpy(&word, text->str + i, sizeof(word));
+        all |= word;
+    }
+    return !(all & 0x8080808080808080) && g_str_is_ascii(text->str + i);
+}
+
 GString *saved_text_next_cib(const GString *text, size_t *position)
 {
     const char *end = text->str + text->len, *start = find_cib_start(text->str + *position, end);
@@ -51,7 +64,7 @@ GString *saved_text_next_cib(const GString *text, size_t *position)
     end = closing + strlen("</cib>");
     *position = (size_t)(end - text->str);
     GString *cib = g_string_new_len(start, end - start);
-    if (!g_utf8_validate(cib->str, (gssize)cib->len, NULL))
+    if (!is_saved_text_ascii(cib) && !g_utf8_validate(cib->str, (gssize)cib->len, NULL))
         convert_saved_text(cib, "ISO-8859-1", cib->len);
     return cib;
 }
