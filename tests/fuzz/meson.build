@@ -30,6 +30,9 @@ fuzz_targets = {
 if has_adapter
   fuzz_targets += {'report': [report_dep, []]}
 endif
+if builds['clusport-replay']
+  fuzz_targets += {'replay_files': [replay_files_dep, []]}
+endif
 fuzzing = get_option('c_args').contains('-fsanitize=fuzzer-no-link')
 
 foreach name, needs : fuzz_targets

@@ -2,3 +2,6 @@ foreach part : ['base', 'change', 'model', 'journal', 'feed', 'port', 'rpc', 'ag
   'service', 'windows', 'lib', 'cli', 'notify', 'remote', 'pacemaker-adapter']
   subdir(part)
 endforeach
+if builds['clusport-replay']
+  subdir('replay')
+endif
