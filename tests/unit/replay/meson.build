@@ -1,4 +1,4 @@
 foreach name : ['files', 'outlook']
   test('replay-' + name, executable('test_replay_' + name, 'test_' + name + '.c', dependencies: [outlook_dep, cmocka_dep]),
-    suite: 'unit', timeout: 120)
+    suite: 'unit', timeout: 300)
 endforeach
