@@ -30,7 +30,7 @@ struct player {
     bool is_whole;     /* more than the CIB has changed */
     json_t *gap_cause; /* explains what is found stopped after the last gap, or is NULL */
     int64_t gap_ended_ms;
-    bool doubts_beginnings;
+    bool doubts_beginnings, has_lost_node;
     json_t *departed;  /* has the ids of the nodes that were shut down before the last whole CIB */
     json_t *unsettled; /* id → name of the groups that have not been online yet */
     json_t *unsettled_names; /* see player_list_unsettled() */
@@ -86,6 +86,7 @@ static void complete_answer(struct player *p, const json_t *question, json_t *an
     if (cause_answer_is(answer, CAUSE_REBALANCE) &&
         json_object_get(p->departed, json_field_text(answer, "node")))
         json_set_value(answer, "planned", json_true());
+    p->has_lost_node |= !*group && cause_answer_is(answer, CAUSE_NODE_LOST);
     json_object_del(p->departed, json_field_text(question, "node"));
 }
 
@@ -130,6 +131,14 @@ static void mark_inferred(const json_t *report)
         json_set_value(operation, "unanswered", json_true());
 }
 
+static bool is_fence_device(const struct player *p, const char *group)
+{
+    const struct cib_object *o = cluster_snapshot_find(&p->snapshot, group);
+    const xmlNode *xml = o && o->group ? o->group->xml : NULL;
+    return cib_has(cib_is(xml, "primitive") ? xml : cib_first(xml, "primitive"), "class",
+                   "stonith");
+}
+
 static void note_unsettled_groups(struct player *p, const json_t *report)
 {
     const bool is_first = !p->unsettled;
@@ -145,7 +154,7 @@ static void note_unsettled_groups(struct player *p, const json_t *report)
                 json_set_value(p->unsettled_names, json_field_text(p->unsettled, id),
                                json_integer(p->now_ms));
             json_object_del(p->unsettled, id);
-        } else if (is_first) {
+        } else if (is_first && !is_fence_device(p, id)) {
             json_set_text(p->unsettled, id, json_field_text(group, "name"));
             json_set_value(p->unsettled_names, json_field_text(group, "name"), json_null());
         }
@@ -263,6 +272,11 @@ void player_doubt_beginnings(struct player *p, bool is_on)
 const json_t *player_list_unsettled(const struct player *p)
 {
     return p->unsettled_names;
+}
+
+bool player_has_lost_node(const struct player *p)
+{
+    return p->has_lost_node;
 }
 
 int64_t player_now_ms(const struct player *p)

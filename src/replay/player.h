@@ -58,6 +58,7 @@ void player_doubt_beginnings(struct player *p, bool is_on);
 /* Returns an object for the groups that were wanted but not online in the first CIB, from their names to the times at which that
  * ended, or to null. */
 const json_t *player_list_unsettled(const struct player *p);
+bool player_has_lost_node(const struct player *p);
 /* Lets time pass, in which failures expire and rules turn. */
 void player_wait(struct player *p, int64_t until_ms);
 

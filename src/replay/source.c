@@ -78,14 +78,18 @@ static json_t *format_unsettled(const json_t *unsettled)
 }
 
 static json_t *list_source_notes(const struct inputs *in, const struct sequence *sequence,
-                                 const struct input *last, const json_t *unsettled)
+                                 const struct input *last, const struct player *player)
 {
+    const json_t *unsettled = player_list_unsettled(player);
     json_t *notes = json_must(json_array());
     if (json_object_size(unsettled) > 0 && sequence->links->len > 1)
         note_unsettled(notes, unsettled);
     if (in->damaged)
         add_source_note(notes, "%s%s damaged.", in->damaged,
                         in->damaged_count > 1 ? " and other files are" : " is");
+    if (!in->corosync_conf && player_has_lost_node(player))
+        add_source_note(notes, "The timeouts in corosync.conf would date the loss of a node more "
+                               "closely: add that file.");
     if (last->kind != FOUND_CIB)
         add_source_note(notes, "The results of the last transition are unknown: add the output of "
                                "`cibadmin --query`.");
@@ -133,5 +137,5 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
         format_source_time(began_ms), "ended", format_source_time(player_now_ms(player)), "quorate",
         last->has_quorum, "collect", command, "not_online",
         format_unsettled(player_list_unsettled(player)), "notes",
-        list_source_notes(in, sequence, last, player_list_unsettled(player))));
+        list_source_notes(in, sequence, last, player)));
 }
