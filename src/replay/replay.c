@@ -20,6 +20,8 @@ struct replay_run {
     int64_t least_silence_ms, most_silence_ms;
     enum gap_reason gap; /* the record has ended at `gap_began_ms` */
     int64_t gap_began_ms;
+    enum gap_reason
+        stop_reason; /* the first one, which has stopped the groups; NO_GAP for a shutdown */
 };
 
 char *replay_name_collection(int64_t since_ms)
@@ -31,10 +33,23 @@ char *replay_name_collection(int64_t since_ms)
 
 /* ---- gaps ---- */
 
-static void begin_gap(struct replay_run *r, enum gap_reason reason, int64_t began_ms)
+static void begin_gap(struct replay_run *r, enum gap_reason reason, int64_t began_ms,
+                      bool is_orderly)
 {
-    r->gap_began_ms = r->gap ? r->gap_began_ms : began_ms;
+    if (!r->gap) {
+        r->gap_began_ms = began_ms;
+        r->stop_reason = is_orderly ? NO_GAP : reason;
+    }
     r->gap = MAX(r->gap, reason);
+}
+
+/* A fencing would have erased their histories. */
+static bool have_others_left_cleanly(const struct input *i)
+{
+    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++)
+        if (!n->is_member && !(n->is_dismissed && n->newest_result > 0))
+            return false;
+    return true;
 }
 
 static bool has_stopping_node(const struct input *i)
@@ -104,9 +119,10 @@ static void play_step(struct replay_run *r, const struct input *i, const xmlNode
     s.has_new_dc = i->dc != before->dc;
     if (s.results.has_hole || (s.has_new_dc && begins_late(&s)) || !step_play_results(&s) ||
         (i->has_quorum && !step_play_causes(&s)))
-        begin_gap(r, FILES_MISSING, s.since_ms);
+        begin_gap(r, FILES_MISSING, s.since_ms, false);
     else if (!i->has_quorum)
-        begin_gap(r, NO_QUORUM, MAX(s.since_ms, step_find_earliest_loss(&s)));
+        begin_gap(r, NO_QUORUM, MAX(s.since_ms, step_find_earliest_loss(&s)),
+                  have_others_left_cleanly(i));
     g_array_unref(s.results.all);
 }
 
@@ -127,7 +143,7 @@ static void play_opening(struct replay_run *r, const struct input *i, const xmlN
     s.has_new_dc = s.is_opening = true;
     player_doubt_beginnings(r->player, true);
     if (!step_play_results(&s) || !step_play_causes(&s))
-        begin_gap(r, FILES_MISSING, s.since_ms);
+        begin_gap(r, FILES_MISSING, s.since_ms, false);
     player_doubt_beginnings(r->player, false);
     g_array_unref(s.results.all);
     xmlFreeDoc(earlier);
@@ -140,27 +156,27 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
     g_autofree char *missing = g_strdup_printf(
         "scheduler inputs of this time are missing or damaged; `%s` collects those of all nodes",
         command);
-    const struct replayed_gap gaps[] = {
-        [NO_QUORUM] = {0, "the cluster had no quorum", CAUSE_QUORUM_LOST,
-                       "the cluster lost quorum"},
-        [HISTORIES_ERASED] = {0,
-                              "Pacemaker has forgotten the state of all resources, as after a "
-                              "restart of all nodes or a refresh",
-                              CAUSE_UNKNOWN, "it began in a time of which Pacemaker has no record"},
-        [ALL_RESTARTED] = {0, "Pacemaker was restarted on all nodes at some point in this time",
-                           CAUSE_NODE_LOST, "all nodes stopped, and no file shows a shutdown"},
-        [FILES_MISSING] = {0, missing, CAUSE_UNKNOWN,
-                           "it began in a time whose files are missing"}};
-    struct replayed_gap gap = gaps[r->gap];
+    static const struct replayed_gap causes[] = {
+        [NO_QUORUM] = {.cause = CAUSE_QUORUM_LOST, .summary = "the cluster lost quorum"},
+        [HISTORIES_ERASED] = {.summary = "it began in a time of which Pacemaker has no record"},
+        [ALL_RESTARTED] = {.cause = CAUSE_NODE_LOST,
+                           .summary = "all nodes stopped, and no file shows a shutdown"},
+        [FILES_MISSING] = {.summary = "it began in a time whose files are missing"}};
+    const char *const texts[] = {
+        [NO_QUORUM] = "the cluster had no quorum",
+        [HISTORIES_ERASED] = "Pacemaker has forgotten the state of all resources, as after a "
+                             "restart of all nodes or a refresh",
+        [ALL_RESTARTED] = "Pacemaker was restarted on all nodes at some point in this time",
+        [FILES_MISSING] = missing};
+    struct replayed_gap gap = causes[r->gap == FILES_MISSING ? r->gap : r->stop_reason];
     gap.began_ms = r->gap_began_ms;
-    if (gap.cause != CAUSE_UNKNOWN && has_stopping_node(r->result.last))
-        gap.summary = NULL;
+    gap.text = texts[r->gap];
     if (r->gap == FILES_MISSING && !r->result.first_hole_ms)
         r->result.first_hole_ms = r->gap_began_ms;
     play_opening(r, i, cib, &gap);
 }
 
-static void play_link(struct replay_run *r, const struct link *l, const xmlNode *cib, bool is_last)
+static void play_link(struct replay_run *r, const struct link *l, const xmlNode *cib)
 {
     const struct input *i = l->input, *before = r->result.last;
     if (!before) {
@@ -170,10 +186,11 @@ static void play_link(struct replay_run *r, const struct link *l, const xmlNode 
     }
     const enum gap_reason reason = l->follows_hole ? FILES_MISSING : compare_neighbours(before, i);
     if (reason)
-        begin_gap(r, reason, before->time * 1000);
+        begin_gap(r, reason, before->time * 1000, has_stopping_node(before));
     if (!r->gap)
         play_step(r, i, cib);
-    if (r->gap && !i->has_quorum && !is_last)
+    r->result.minority = i->has_quorum ? NULL : i;
+    if (r->result.minority)
         return;
     if (r->gap)
         end_gap(r, i, cib);
@@ -204,13 +221,15 @@ struct replay_result replay_sequence(const struct inputs *in, const struct seque
         progress(k, count);
         if (is_whole_cib(cib)) {
             xmlUnsetProp(cib, (const xmlChar *)"execution-date");
-            play_link(&r, l, cib, k + 1 == count);
+            play_link(&r, l, cib);
         } else {
             r.result.malformed_count++;
             if (r.result.last)
-                begin_gap(&r, FILES_MISSING, r.result.last->time * 1000);
+                begin_gap(&r, FILES_MISSING, r.result.last->time * 1000, false);
         }
         xmlFreeDoc(doc);
     }
+    if (r.gap && r.result.last)
+        player_wait(player, r.gap_began_ms);
     return r.result;
 }

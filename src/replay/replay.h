@@ -8,7 +8,8 @@
 /* Plays all files of a sequence, and decides where the record has gaps. */
 
 struct replay_result {
-    const struct input *last; /* NULL if no file was well-formed */
+    const struct input *last;     /* NULL if no file was well-formed */
+    const struct input *minority; /* the files end with this one, which has no quorum; or NULL */
     int64_t began_ms;
     unsigned malformed_count;
     int64_t first_hole_ms; /* when the first gap for missing files began, or 0 */

@@ -238,6 +238,7 @@ static void add_result(struct search_for_results *s, const struct fresh_record *
     r.node = f->node;
     r.record = f->record;
     r.is_probe = f->phase == PROBE;
+    r.is_under_way = is_record_pending(f->record);
     g_array_append_val(s->results.all, r);
 }
 

@@ -23,6 +23,7 @@ struct result {
     const char *inferred; /* the record has replaced that of this operation; or NULL */
     bool is_silent;       /* the next result is a copy of this one, which marks it as a failure */
     bool is_probe;
+    bool is_under_way; /* the operation has not ended in the later CIB */
     bool is_of_shutdown;
 };
 

@@ -250,8 +250,10 @@ static void drop_minorities(GArray *links)
         for (next = MAX(next, k); next < links->len && !link_at(links, next)->input->has_quorum;)
             next++;
         const struct input *after = next < links->len ? link_at(links, next)->input : NULL;
-        if (after &&
-            (!before || !input_has_member(before, i->dc) || !input_has_member(after, i->dc)))
+        if (!after && !before && k + 1 < links->len)
+            link_at(links, k)->input = NULL; /* the newest one is all that is known */
+        else if (after &&
+                 (!before || !input_has_member(before, i->dc) || !input_has_member(after, i->dc)))
             link_at(links, k)->input = NULL;
     }
     remove_dropped_links(links);

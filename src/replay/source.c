@@ -22,6 +22,12 @@ static json_t *format_source_time(int64_t ms)
     return json_sprintf("%s.%03dZ", seconds, (int)(ms % 1000));
 }
 
+static char *format_local_time(int64_t seconds)
+{
+    g_autoptr(GDateTime) time = g_date_time_new_from_unix_local(seconds);
+    return g_date_time_format(time, "%b %-d %H:%M:%S");
+}
+
 static bool has_written_input(const struct inputs *in, const char *node)
 {
     for (guint k = 0; k < in->all->len; k++) {
@@ -52,10 +58,9 @@ static void note_unsettled(json_t *notes, const json_t *unsettled)
     size_t count = 0;
     json_object_foreach((json_t *)unsettled, name, until)
     {
-        g_autoptr(GDateTime) time =
-            g_date_time_new_from_unix_local(json_integer_value(until) / 1000);
-        g_autofree char *text =
-            json_is_null(until) ? g_strdup("the end") : g_date_time_format(time, "%b %-d %H:%M:%S");
+        g_autofree char *text = json_is_null(until)
+                                    ? g_strdup("the end")
+                                    : format_local_time(json_integer_value(until) / 1000);
         if (count++ < MAX_NAMED)
             g_string_append_printf(list, "%s%s until %s", list->len > 0 ? ", " : "", name, text);
     }
@@ -78,8 +83,9 @@ static json_t *format_unsettled(const json_t *unsettled)
 }
 
 static json_t *list_source_notes(const struct inputs *in, const struct sequence *sequence,
-                                 const struct input *last, const struct player *player)
+                                 const struct replay_result *played, const struct player *player)
 {
+    const struct input *last = played->last;
     const json_t *unsettled = player_list_unsettled(player);
     json_t *notes = json_must(json_array());
     if (json_object_size(unsettled) > 0 && sequence->links->len > 1)
@@ -90,7 +96,13 @@ static json_t *list_source_notes(const struct inputs *in, const struct sequence 
     if (!in->corosync_conf && player_has_lost_node(player))
         add_source_note(notes, "The timeouts in corosync.conf would date the loss of a node more "
                                "closely: add that file.");
-    if (last->kind != FOUND_CIB)
+    g_autofree char *until = played->minority ? format_local_time(played->minority->time) : NULL;
+    if (until)
+        add_source_note(notes,
+                        "The later files, until %s, are left out: they are of a node without "
+                        "quorum, which knows nothing of the others.",
+                        until);
+    else if (last->kind != FOUND_CIB)
         add_source_note(notes, "The results of the last transition are unknown: add the output of "
                                "`cibadmin --query`.");
     for (size_t k = 0; k < last->node_count; k++) {
@@ -135,7 +147,7 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
         "missing_nodes", others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count,
         "damaged", (int)(in->damaged_count + played->malformed_count), "began",
         format_source_time(began_ms), "ended", format_source_time(player_now_ms(player)), "quorate",
-        last->has_quorum, "collect", command, "not_online",
+        last->has_quorum && !played->minority, "collect", command, "not_online",
         format_unsettled(player_list_unsettled(player)), "notes",
-        list_source_notes(in, sequence, last, player)));
+        list_source_notes(in, sequence, played, player)));
 }

@@ -10,7 +10,7 @@
 #define ROUNDING_MS 999
 #define LAST_CALL "2000000000"
 #define REACTION_MS 3000  /* an idle DC runs the scheduler within this time after a change */
-#define ELECTION_MS 20000 /* the same with an election; dc-deadtime is this long */
+#define ELECTION_MS 20000 /* the same with an election, or the vote of a quorum device */
 
 static const xmlNode *present_status(const struct file_step *s)
 {
@@ -133,15 +133,15 @@ bool step_play_results(const struct file_step *s)
 /* ---- what has made the scheduler run again ---- */
 
 /* The DC waits for the operations and fencings that are under way before it runs the scheduler again. */
-static int64_t find_earliest_change(const struct file_step *s)
+static int64_t find_earliest_change(const struct file_step *s, int64_t reaction_ms)
 {
     const struct cluster_state *state = player_snapshot(s->player)->state;
     const GArray *results = s->results.all;
-    const int64_t idle_ms = s->until_ms - (s->has_new_dc ? ELECTION_MS : REACTION_MS);
+    const int64_t idle_ms = s->until_ms - reaction_ms;
     bool was_busy = false;
     for (guint k = 0; k < results->len; k++) {
         const struct result *r = &g_array_index(results, struct result, k);
-        was_busy |= r->at_ms >= idle_ms || (r->record && cib_has(r->record, "op-status", "-1"));
+        was_busy |= r->at_ms >= idle_ms || r->is_under_way;
     }
     for (size_t k = 0; k < state->node_count; k++)
         was_busy |= state->nodes[k].unclean;
@@ -150,13 +150,24 @@ static int64_t find_earliest_change(const struct file_step *s)
 
 int64_t step_find_earliest_loss(const struct file_step *s)
 {
-    return find_earliest_change(s) - s->most_silence_ms;
+    return find_earliest_change(s, ELECTION_MS) - s->most_silence_ms;
 }
 
 static bool is_member_state(const xmlNode *node)
 {
     const char *in_ccm = cib_attribute(node, "in_ccm");
     return cib_true(in_ccm, false) || cib_number(in_ccm, 0) > 0;
+}
+
+static bool is_running_state(const xmlNode *node)
+{
+    return is_member_state(node) &&
+           (cib_has(node, "crmd", "online") || cib_number(cib_attribute(node, "crmd"), 0) > 0);
+}
+
+static bool has_any_history(const xmlNode *node)
+{
+    return cib_first(cib_first(cib_first(node, "lrm"), "lrm_resources"), NULL);
 }
 
 /* Takes the patch. */
@@ -171,9 +182,9 @@ static bool play_cause(const struct file_step *s, struct replayed_change c)
     return player_apply(s->player, &c);
 }
 
-/* All nodes change at once, so that none seems to be lost while Pacemaker waits for another. Corosync has been waiting for a lost
- * one, unless a fencing on request has told Pacemaker first. */
-static bool play_memberships(const struct file_step *s, int64_t earliest_ms)
+/* A node that returns loses its history with that, or its resources would seem to be back. Corosync has been waiting for a lost
+ * node, unless a fencing on request has told Pacemaker first. */
+static bool play_memberships(const struct file_step *s, int64_t earliest_ms, int64_t lost_ms)
 {
     struct replayed_change c = {patch_create(), .earliest_ms = earliest_ms};
     CIB_FOREACH (node, cib_first(s->later, "status"), "node_state") {
@@ -181,10 +192,12 @@ static bool play_memberships(const struct file_step *s, int64_t earliest_ms)
         if (!old)
             continue;
         patch_add_attributes(c.patch, old, node);
-        if (!is_member_state(old) || is_member_state(node))
-            continue;
-        c.earliest_ms = earliest_ms - s->most_silence_ms;
-        c.silence_ms = cib_has(node, "expected", "member") ? s->least_silence_ms : 0;
+        if (has_any_history(old) && !has_any_history(node))
+            patch_add_deletion(c.patch, cib_first(old, "lrm"));
+        if (is_running_state(old) && !is_running_state(node))
+            c.earliest_ms = lost_ms;
+        if (is_member_state(old) && !is_member_state(node) && cib_has(node, "expected", "member"))
+            c.silence_ms = s->least_silence_ms;
     }
     return play_cause(s, c);
 }
@@ -208,12 +221,13 @@ bool step_play_causes(const struct file_step *s)
 {
     const xmlNode *old = cib_first(player_snapshot(s->player)->tree, "configuration");
     const xmlNode *new = cib_first(s->later, "configuration");
-    const int64_t earliest_ms = find_earliest_change(s);
+    const int64_t earliest_ms = find_earliest_change(s, s->has_new_dc ? ELECTION_MS : REACTION_MS);
+    const int64_t lost_ms = step_find_earliest_loss(s);
     struct replayed_change c = {patch_create(), .earliest_ms = earliest_ms, .head = s->later,
                                 .has_author = s->has_one_author};
     patch_add_differences(c.patch, old, new);
     if (patch_is_empty(c.patch) && patch_has_same_head(old->parent, s->later))
         c.head = NULL;
-    return play_cause(s, c) && play_memberships(s, earliest_ms) &&
+    return play_cause(s, c) && play_memberships(s, earliest_ms, lost_ms) &&
            play_other_changes(s, earliest_ms);
 }

@@ -30,6 +30,11 @@ def unknown_times(case):
     return [(0, max([began, *online])), (ended, case.record["ended"] + 1)]
 
 
+def pauses(case):
+    """Returns when a node was paused. That leaves no trace in the files, unless Pacemaker notices it."""
+    return [(step["began"], step["undone"]) for step in case.truth.named("pause")]
+
+
 def count_found_causes(live, reconstructed):
     """Returns how many of the causes that the live history knows the reconstruction has too, and how many there are."""
     known = [each for each in live.incidents if each["cause"] != "unknown"]

@@ -5,7 +5,7 @@ import datetime
 import re
 
 from judge.alerts import outages_are_heard, planned_work_is_silent
-from judge.reconstruction import as_record, unknown_times
+from judge.reconstruction import as_record, pauses, unknown_times
 from judge.spans import length, touches, unite, widen, within, without
 from judge.truth import NOTICE, Truth
 
@@ -61,6 +61,7 @@ def outages_are_told(case):
     for group in case.truth.groups:
         blind = case.truth.blind_time(group)
         told = [case.reach(each) for each in case.of(group)] + case.gaps + case.truth.offline_on_request(group)
+        told += pauses(case) if "reconstructed" in case.history else []
         for outage in case.truth.outages(group):
             # How much of its first seconds an incident must own up to is a matter of the bounds.
             untold = without([(outage[0] + blind, outage[1])], told)
