@@ -22,8 +22,8 @@ class Step:
 
     __module__ = "clusport"  # pickles hold this name
 
-    kind: str  #: "request", "notice", "fence", "fail", "stop", "start", "promote", "demote", "wait" or "gap"
-    offset_ms: int  #: the time from the incident's beginning
+    kind: str  #: "request", "notice", "fence", "fail", "stop", "start", "promote", "demote", "wait", "gap" or "record"
+    offset_ms: int  #: the time from the incident's beginning; negative only for the kind "record"
     duration_ms: int
     text: str
     resource: Optional[str] = None
@@ -87,6 +87,7 @@ class Outage:
     steps: tuple[Step, ...]
     max_downtime_ms: Optional[int] = None  #: None if release 1.0 recorded the outage
     affected: Optional[tuple[int, ...]] = None  #: the ids of the incidents that it caused; None with a service of release 1.0
+    account: Optional[str] = None  #: what the node's own record says: "awaited", "stopped", "cut-off", ...; None if none is expected
 
 
 @dataclass(frozen=True)

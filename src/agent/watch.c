@@ -15,6 +15,7 @@
 #include "base/macro.h"
 #include "base/map.h"
 #include "base/paths.h"
+#include "base/process_end.h"
 #include "base/text.h"
 
 /* A mistaken watch must not load the machine. The first requests for a resource go out at once, then one in each
@@ -125,9 +126,15 @@ static const char *name_of_part(const struct support *s, enum support_part part,
 static const char *describe_part_loss(const struct support *s, enum support_part part,
                                       char what[PATH_MAX])
 {
-    char pid[16];
+    const int end =
+        part == PART_PROCESS ? watched_process_last_end(s->process) : PROCESS_END_UNKNOWN;
+    char pid[16], how[PROCESS_END_TEXT_SIZE];
 
-    snprintf(what, PATH_MAX, "%s %s is gone", parts[part].name, name_of_part(s, part, pid));
+    if (end == PROCESS_END_UNKNOWN)
+        snprintf(what, PATH_MAX, "%s %s is gone", parts[part].name, name_of_part(s, part, pid));
+    else
+        snprintf(what, PATH_MAX, "process %s is gone (%s)", name_of_part(s, part, pid),
+                 process_end_format(end, how));
     text_make_utf8(what);
     return what;
 }

@@ -31,7 +31,7 @@ enum watched_change {
 };
 
 struct watch_loss {
-    const char *what; /* for people: "process 4711 is gone" */
+    const char *what; /* for people: "process 4711 is gone (killed by SIGSEGV)" */
     bool is_orderly;  /* WATCHED_STOPPED */
 };
 

@@ -7,6 +7,7 @@
 
 #include "agent/process_find.h"
 #include "base/macro.h"
+#include "base/process_end.h"
 #include "base/text.h"
 #include "base/worker.h"
 
@@ -37,6 +38,7 @@ struct watched_process {
     char *resource_id;
     enum process_state state;
     pid_t pid;      /* id of the last process that was found */
+    int last_end;   /* how it has ended: base/process_end.h */
     char *pid_file; /* NULL if unknown */
     sd_event_source *end, *moment;
     bool had_moment;
@@ -120,8 +122,8 @@ static int on_process_end(sd_event_source *source, int fd, uint32_t events, void
     struct watched_process *p = userdata;
 
     (void)source;
-    (void)fd;
     (void)events;
+    p->last_end = process_end_read(fd, p->pid);
     p->end = sd_event_source_disable_unref(p->end);
     p->state = PROCESS_ENDED;
     p->had_moment = false;
@@ -142,6 +144,7 @@ static void begin_to_watch(struct watched_process *p, pid_t pid, int *pidfd)
     TAKE_FD(*pidfd);
     sd_event_source_set_enabled(p->moment, SD_EVENT_OFF);
     p->pid = pid;
+    p->last_end = PROCESS_END_UNKNOWN;
     p->state = PROCESS_WATCHED;
     p->renewals = 0;
 }
@@ -292,6 +295,7 @@ static void finish_process_search(struct worker_job *work)
     } else if (p && s->pid > 0 && s->pid != p->pid) {
         /* The process ended after the agent's answer. This is reported once, because some agents accept it. */
         p->pid = s->pid;
+        p->last_end = PROCESS_END_UNKNOWN;
         free(p->pid_file);
         p->pid_file = TAKE_PTR(s->stale_file);
         report_process_end(p, WATCHED_STOPPED);
@@ -378,6 +382,11 @@ pid_t watched_process_pid(const struct watched_process *p)
 pid_t watched_process_last_pid(const struct watched_process *p)
 {
     return p->pid;
+}
+
+int watched_process_last_end(const struct watched_process *p)
+{
+    return p->last_end;
 }
 
 bool watched_process_is_guess(const struct watched_process *p)

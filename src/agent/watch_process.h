@@ -29,6 +29,7 @@ void watched_process_destroy(struct watched_process *p); /* accepts NULL */
 void watched_process_renew(struct watched_process *p, const struct watched_resource *r);
 pid_t watched_process_pid(const struct watched_process *p);      /* 0 if none is watched */
 pid_t watched_process_last_pid(const struct watched_process *p); /* the process may have ended */
+int watched_process_last_end(const struct watched_process *p);   /* see base/process_end.h */
 bool watched_process_is_guess(const struct watched_process *p);
 /* Stops waiting for the return of a process, so that the next renewal searches. */
 void watched_process_forget_loss(struct watched_process *p);

@@ -28,3 +28,8 @@ int signal_from_name(const char *name)
             return (int)i;
     return 0;
 }
+
+const char *signal_to_name(int number)
+{
+    return number > 0 && (size_t)number < ARRAY_SIZE(signal_names) ? signal_names[number] : NULL;
+}

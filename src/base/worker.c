@@ -192,10 +192,10 @@ void worker_destroy(struct worker *w)
     worker_free(w);
 }
 
-void worker_abandon(struct worker *w, unsigned patience_s)
+bool worker_abandon(struct worker *w, unsigned patience_s)
 {
     if (!w)
-        return;
+        return true;
     worker_tell_end(w);
     const struct timespec until = clock_deadline(patience_s * NS_PER_S);
     pthread_mutex_lock(&w->lock);
@@ -205,10 +205,11 @@ void worker_abandon(struct worker *w, unsigned patience_s)
     pthread_mutex_unlock(&w->lock);
     if (!hangs) {
         worker_destroy(w);
-        return;
+        return true;
     }
     for (size_t i = 0; i < w->thread_count; i++)
         pthread_detach(w->threads[i]);
     worker_finish_jobs(w, &w->finished);
     worker_finish_jobs(w, &w->waiting);
+    return false;
 }

@@ -2,6 +2,7 @@
 #ifndef BASE_WORKER_H
 #define BASE_WORKER_H
 
+#include <stdbool.h>
 #include <systemd/sd-event.h>
 
 /* Runs jobs that block on the disk on threads. Jobs begin in the order in which they were submitted, and done() is called
@@ -21,7 +22,7 @@ void worker_submit(struct worker *w, struct worker_job *job); /* cannot fail */
 /* Waits for the running jobs, then calls done() for every submitted job, run or not. Accepts NULL. */
 void worker_destroy(struct worker *w);
 /* Destroys the worker of a process that ends. A job may hang on a disk that does not answer. After patience_s it is
- * abandoned without done(), and its data must stay as it is. */
-void worker_abandon(struct worker *w, unsigned patience_s);
+ * abandoned without done(), and its data must stay as it is. Returns false then. */
+bool worker_abandon(struct worker *w, unsigned patience_s);
 
 #endif

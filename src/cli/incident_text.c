@@ -106,9 +106,26 @@ char *incident_length(const json_t *incident, bool is_last_known)
 char *incident_why(const json_t *incident)
 {
     const char *reason = json_text_field(incident, "reason");
-    return formatted_text(
-        "%s%s%s%s%s", json_is_true(json_object_get(incident, "planned")) ? "planned: " : "",
-        json_text_field(incident, "summary"), *reason ? " (\"" : "", reason, *reason ? "\")" : "");
+    _cleanup_free_ char *summary = with_local_times(json_text_field(incident, "summary"));
+    return formatted_text("%s%s%s%s%s",
+                          json_is_true(json_object_get(incident, "planned")) ? "planned: " : "",
+                          summary, *reason ? " (\"" : "", reason, *reason ? "\")" : "");
+}
+
+char *outage_lack_of_account(const json_t *outage)
+{
+    const char *account = json_text_field(outage, "account"),
+               *node = json_text_field(outage, "node");
+    const char *cause = json_text_field(outage, "cause");
+    if (strcmp(cause, "node-lost") != 0 && strcmp(cause, "unknown") != 0)
+        return NULL;
+    if (strcmp(account, "awaited") == 0)
+        return formatted_text("%s has not reported yet what it saw itself", node);
+    if (strcmp(account, "missing") == 0)
+        return formatted_text("the record that %s keeps was missing or damaged", node);
+    if (strcmp(account, "none") == 0)
+        return formatted_text("the record that %s keeps shows no reason", node);
+    return NULL;
 }
 
 static json_t *incident_row(const json_t *incident)
@@ -357,7 +374,8 @@ json_t *incident_timeline(const json_t *incident)
         char *text = describe_step(step, needs_nodes);
         add_timeline_row(rows, began_ms + offset_ms, duration_ms, text);
         free(text);
-        covered_ms = MAX(covered_ms, offset_ms + duration_ms);
+        if (strcmp(json_text_field(step, "kind"), "record") != 0)
+            covered_ms = MAX(covered_ms, offset_ms + duration_ms);
     }
     return rows;
 }

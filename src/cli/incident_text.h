@@ -14,7 +14,9 @@ char *incident_when(const json_t *incident);     /* "Dec 12 03:10:38" */
 char *incident_what(const json_t *incident);     /* "node2 → node1", "restarted" */
 char *incident_downtime(const json_t *incident); /* "41 s"; "41 s?" if its record has a gap */
 char *incident_why(const json_t *incident);      /* "planned: moved by root ("kernel update")" */
-/* Returns an array with a row of these four for each incident, and its "id" and "group". Incidents with the same cause follow
+/* Returns a malloc'ed sentence if the node's own record is awaited or has not explained its loss, otherwise NULL. */
+char *outage_lack_of_account(const json_t *outage);
+/* Returns an array with a row of the first four for each incident, and its "id" and "group". Incidents with the same cause follow
  * the first of them. The gaps of fetch_history() get rows in their place; `gaps` may be NULL. */
 json_t *incident_rows(const json_t *incidents, const json_t *gaps);
 /* Returns such rows for outages, with "node" and the number of "affected" incidents. */

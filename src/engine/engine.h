@@ -82,6 +82,7 @@ struct engine_options {
     const char *networks;
     /* When the engine begins to lead, incidents have been recorded until this time: see incidents_resume(). */
     int64_t recorded_until_ns;
+    bool keeps_record;             /* the engine observes the machine: node_recorder.h */
     bool follows;                  /* the engine leads only after lead() */
     bool has_ended_without_quorum; /* the files of a replayed journal end so */
 };

@@ -1,10 +1,10 @@
 engine_lib = static_library('engine',
-  'recorder.c', 'replayed.c', 'transaction.c', 'types.c', 'unused_state.c', 'watching.c', 'embedded/actions.c', 'embedded/answers.c', 'embedded/causes.c',
+  'node_recorder.c', 'recorder.c', 'replayed.c', 'transaction.c', 'types.c', 'unused_state.c', 'watching.c', 'embedded/actions.c', 'embedded/answers.c', 'embedded/causes.c',
   'embedded/commands.c', 'embedded/embedded.c', 'embedded/failover.c', 'embedded/link_filter.c', 'embedded/links.c', 'embedded/order.c',
   'embedded/preview.c', 'embedded/restart.c',
   'pacemaker/adapter.c', 'pacemaker/causes.c', 'pacemaker/dispatch.c', 'pacemaker/local_watch.c', 'pacemaker/mirror.c', 'pacemaker/pacemaker.c',
   'pacemaker/pending.c', 'pacemaker/properties.c', 'pacemaker/recording.c', 'pacemaker/request.c',
-  'pacemaker/mismatch.c', 'pacemaker/request_note.c', 'pacemaker/waits.c',
+  'pacemaker/daemons.c', 'pacemaker/mismatch.c', 'pacemaker/own_record.c', 'pacemaker/request_note.c', 'pacemaker/waits.c',
   include_directories: include_dir,
   dependencies: [systemd_dep, jansson_dep, mnl_dep])
 engine_dep = declare_dependency(link_with: engine_lib,

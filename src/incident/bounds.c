@@ -86,6 +86,7 @@ static bool is_way_up(const struct incident_step *s)
 static bool is_evidence(const struct downtime *d, const struct incident_step *s)
 {
     if (s->is_estimated || s->kind == STEP_WAIT || s->kind == STEP_REQUEST || s->kind == STEP_GAP ||
+        s->kind == STEP_RECORD ||
         (d->incident->promoted_from && (s->kind == STEP_START || s->kind == STEP_STOP)))
         return false;
     return s->offset_ms <= d->until_ms &&

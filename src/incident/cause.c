@@ -2,6 +2,7 @@
 #include <errno.h>
 
 #include "base/text.h"
+#include "incident/account.h"
 #include "incident/archive.h"
 #include "incident/internal.h"
 #include "model/json_text.h"
@@ -209,6 +210,8 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
     steps_trim(i);
     if (!i->is_outage)
         link_related(t, i);
+    else if (!i->is_planned && witness_ask(t, i->name))
+        tracker_set_string(t, &i->account, ACCOUNT_AWAITED);
 }
 
 /* ---- the cause of a setback ---- */
@@ -367,5 +370,5 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
     struct cause_fact completed = *fact;
     _cleanup_free_ _unused_ char *summary = departures_complete_cause(t, i, &completed);
     cause_take(t, i, &completed);
-    power_loss_explain(t, i);
+    witness_explain_gap_incident(t, i);
 }

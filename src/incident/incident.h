@@ -2,6 +2,7 @@
 #ifndef INCIDENT_INCIDENT_H
 #define INCIDENT_INCIDENT_H
 
+#include "incident/node_record.h"
 #include "model/model.h"
 
 /* The tracker derives incidents on the leader. Changes and an engine's facts go in; the events incident.began and
@@ -56,6 +57,7 @@ enum step_kind {
     STEP_PROMOTE,
     STEP_DEMOTE,
     STEP_GAP,
+    STEP_RECORD, /* a fact of a node's own record; it may precede the beginning */
 };
 
 /* These return the first value of their enum for an unknown name. */
@@ -147,12 +149,15 @@ void incidents_review(struct incidents *t);
 bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret);
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact);
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *fact);
-/* Notes that the node's machine has stopped without a shutdown before its present boot. That can explain a gap. */
-void incidents_note_power_loss(struct incidents *t, const char *node_name);
+/* Takes the record that a node has just sent. It explains that node's outage, its timeouts, and gaps. */
+void incidents_take_record(struct incidents *t, const char *node, const struct node_record *record);
 /* Makes the events and rows. A question that has had no answer for half a minute gets the cause `unknown`. */
 void incidents_commit(struct incidents *t);
 /* Returns the time at which the tracker needs a transaction, or INT64_MAX. */
 int64_t incidents_deadline(const struct incidents *t);
+
+/* Returns on any node whether it should send its record. `run` is that of the record. */
+bool incidents_want_record(const struct model *m, const char *node, int64_t run);
 
 /* Returns whether a request of this kind can begin an incident. */
 bool incidents_may_follow(enum command_kind kind);

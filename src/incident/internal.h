@@ -5,8 +5,8 @@
 #include "incident/record.h"
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
- * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, power_loss.c and
- * fencing.c take the engine's facts; bounds.c dates them, and derives their downtime; setback.c splits incidents; outcome.c ends them; request.c remembers
+ * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c and
+ * fencing.c take the engine's facts, and witness.c the nodes' own records; bounds.c dates them, and derives their downtime; setback.c splits incidents; outcome.c ends them; request.c remembers
  * requests; blur.c widens bounds; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
@@ -60,6 +60,7 @@ struct incidents {
     struct incident_clock clock;
     uint64_t transaction;  /* counts the transactions */
     uint64_t resumed_in;   /* the transaction of incidents_resume(); 0 before */
+    int64_t resumed_ns;    /* its time */
     int64_t gap_ms;        /* length of the gap before that, or 0 */
     int64_t leaderless_ms; /* the time without a majority before it, even if that is no gap */
     bool has_seen_gap;     /* the engine has followed the cluster in it */
@@ -77,6 +78,8 @@ struct incidents {
     int64_t deadline_ms;
     struct ledger *ledger;
     struct departures departures;
+    struct map *witnesses; /* name of a node → the last record that it has sent */
+    bool has_new_record;
 };
 
 static inline void tracker_check(struct incidents *t, int r)
@@ -236,9 +239,16 @@ int64_t departures_limit_gap(const struct incidents *t);
 char *departures_complete_cause(struct incidents *t, const struct incident *i,
                                 struct cause_fact *f);
 
-/* power_loss.c */
-/* Replaces the unknown cause of an incident that began in a gap, if a node has reported a loss of power that explains it. */
-void power_loss_explain(struct incidents *t, struct incident *i);
+/* witness.c */
+/* Asks the node for its record. Returns false if it has never sent one. Accepts NULL. */
+bool witness_ask(struct incidents *t, const char *node);
+bool witness_is_timeout(const char *failure); /* accepts NULL */
+/* Replaces the unknown cause of an incident that began in a gap, if the group's node has stopped running in it. */
+void witness_explain_gap_incident(struct incidents *t, struct incident *i);
+void witness_resume(struct incidents *t);
+void witness_commit(struct incidents *t);
+void witness_forget(struct incidents *t, const char *node);
+void witness_forget_all(struct incidents *t);
 
 /* request.c */
 /* Returns the request for this object that may have caused something just now, or NULL. Accepts an id of NULL. */
@@ -256,6 +266,7 @@ void tracker_set_string(struct incidents *t, char **s, const char *value);
 /* Adds a copy of the step, whose text is the formatted one. */
 void steps_add(struct incidents *t, struct incident *i, struct incident_step step,
                const char *format, ...) _printf_(4, 5);
+void steps_remove_kind(struct incident *i, enum step_kind kind);
 /* Notes that the beginning has no record, unless the incident has a gap already. */
 void steps_add_first_gap(struct incidents *t, struct incident *i);
 void steps_add_gap(struct incidents *t, struct incident *i, int64_t from_ms, int64_t until_ms);
@@ -294,6 +305,8 @@ void ledger_mark_blind(struct ledger *l, int64_t time_ns);
 int64_t ledger_add_gap(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
 void ledger_add_known_gap(struct incidents *t, int64_t began_ns, const char *text);
 void ledger_add_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns);
+/* Gives the gap that has ended at this time a new text, in two parts. */
+void ledger_explain_gap(struct incidents *t, int64_t ended_ns, const char *who, const char *what);
 void ledger_store(struct incidents *t);
 
 #endif

@@ -140,6 +140,21 @@ void ledger_add_known_gap(struct incidents *t, int64_t began_ns, const char *tex
         json_pack("[I, I, s]", (json_int_t)began_ns, (json_int_t)model_time(t->model), text));
 }
 
+void ledger_explain_gap(struct incidents *t, int64_t ended_ns, const char *who, const char *what)
+{
+    json_auto_t *gaps = NULL;
+    json_t *gap;
+    size_t k;
+    tracker_check(t, model_parse_note(t->model, NOTE_GAPS, &gaps));
+    json_array_foreach(gaps, k, gap)
+    {
+        if (json_integer_value(json_array_get(gap, 1)) != ended_ns)
+            continue;
+        tracker_check(t, json_array_set_new(gap, 2, json_pack("s+", who, what)));
+        model_record_json_note(t->model, NOTE_GAPS, gaps);
+    }
+}
+
 /* Returns whether a group has changed its state or node while no tracker ran. */
 static bool has_unseen_states(const struct incidents *t)
 {

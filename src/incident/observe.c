@@ -302,6 +302,8 @@ static void observe_change(struct incidents *t, const struct change *c)
         observe_group_state(t, c);
     else if (c->kind == CHANGE_NODE_STATE)
         observe_node_state(t, c);
+    else if (c->kind == CHANGE_NODE_DELETED)
+        witness_forget(t, c->name);
     if (c->kind == CHANGE_GROUP_STATE || c->kind == CHANGE_GROUP_OWNER_NODE)
         ledger_mark_seen(t->ledger, c->time_ns);
     struct incident *i = map_get(t->latest, is_resource ? c->parent_id : c->object_id);

@@ -92,6 +92,10 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
         steps_add(t, i, step, "%s", text);
     else
         model_fail(t->model);
+    if (witness_is_timeout(text)) {
+        i->timeout_ms = step.duration_ms;
+        witness_ask(t, step.node);
+    }
     if (is_same_text(i->resource_id, r->o.id) && i->failure_ns != r->failure_time_ns) {
         i->failure_ns = r->failure_time_ns;
         i->count++;

@@ -16,8 +16,8 @@ static const char *const cause_names[] = {
 static const char *const outcome_names[] = {"ongoing",   "moved",      "restarted",
                                             "recovered", "promoted",   "offline",
                                             "deleted",   "superseded", NULL};
-static const char *const step_names[] = {"wait",  "request", "notice", "fence", "fail", "stop",
-                                         "start", "promote", "demote", "gap",   NULL};
+static const char *const step_names[] = {"wait",  "request", "notice", "fence", "fail",   "stop",
+                                         "start", "promote", "demote", "gap",   "record", NULL};
 static const char *const span_names[] = {"down", "doubt", "unseen", NULL};
 
 enum record_type {
@@ -61,6 +61,11 @@ static const struct record_field public_fields[] = {
     {FIELD("has_gap", FLAG, has_gap)},
     {FIELD("advice", STRING, advice)},
     {FIELD("steps_left_out", NUMBER, steps_left_out)},
+    {0},
+};
+/* Only an outage whose node keeps a record has this field. */
+static const struct record_field account_fields[] = {
+    {FIELD("account", STRING, account)},
     {0},
 };
 static const struct record_field note_fields[] = {
@@ -166,6 +171,7 @@ void incident_free(struct incident *i)
     if (!i)
         return;
     free_record_strings(public_fields, i);
+    free_record_strings(account_fields, i);
     free_record_strings(note_fields, i);
     free_record_strings(setback_fields, i);
     for (size_t k = 0; k < i->step_count; k++)
@@ -239,6 +245,8 @@ static void put_record_fields(struct buffer *out, const struct record_field *fie
 static int finish_record(const struct incident *i, struct buffer *out)
 {
     put_record_fields(out, public_fields, i);
+    if (i->account)
+        put_record_fields(out, account_fields, i);
     json_key(out, "steps");
     json_begin(out, '[');
     for (size_t k = 0; k < i->step_count; k++) {
@@ -333,6 +341,8 @@ int incident_decode_note(const char *text, struct incident **ret)
     int r = i ? json_text_parse(text, strlen(text), NULL, &json) : -ENOMEM;
     if (r == 0)
         r = read_record_fields(public_fields, json, i);
+    if (r == 0)
+        r = read_record_fields(account_fields, json, i);
     if (r == 0)
         r = read_record_fields(note_fields, json, i);
     if (r == 0)

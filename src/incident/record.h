@@ -54,6 +54,7 @@ struct incident {
     unsigned cause, outcome; /* an enum incident_cause, and an enum incident_outcome */
     bool is_planned, has_gap;
     char *summary, *from, *to, *by, *reason, *advice;
+    char *account; /* what the node of an outage has told: see account.h */
     int64_t count, cause_id, caused_by, supersedes, steps_left_out;
     struct incident_step *steps; /* in the order of their offsets */
     size_t step_count;
@@ -86,7 +87,8 @@ struct incident {
     bool was_unseen;
     int64_t sign_ms; /* with `has_sign`, the first sign of what this transaction shows */
     bool has_sign, has_seen_loss;
-    uint64_t started_in;   /* the last transaction that had a start or promotion */
+    int64_t timeout_ms;  /* duration of the last operation that timed out, whose step may be cut */
+    uint64_t started_in; /* the last transaction that had a start or promotion */
     bool began_by_failure; /* nothing that was online has changed its state */
     char *lost_node_id;    /* the same, for the loss of this node */
     char *note;            /* key of its note, or NULL if it has none */

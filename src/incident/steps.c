@@ -75,6 +75,13 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
     tracker_touch(t, i);
 }
 
+void steps_remove_kind(struct incident *i, enum step_kind kind)
+{
+    for (size_t k = i->step_count; k > 0; k--)
+        if (i->steps[k - 1].kind == kind)
+            remove_step(i, k - 1);
+}
+
 void steps_add_first_gap(struct incidents *t, struct incident *i)
 {
     if (!i->has_gap)
@@ -194,7 +201,7 @@ void steps_trim(struct incident *i)
 {
     for (size_t k = i->step_count; k > 0; k--) {
         struct incident_step *s = &i->steps[k - 1];
-        if (s->offset_ms >= 0)
+        if (s->offset_ms >= 0 || (s->kind == STEP_RECORD && i->is_outage))
             continue;
         const int64_t end_ms = s->offset_ms + s->duration_ms;
         s->offset_ms = 0;

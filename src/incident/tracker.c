@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/duration.h"
 #include "base/text.h"
+#include "incident/account.h"
 #include "incident/archive.h"
 #include "incident/internal.h"
 
@@ -60,7 +61,8 @@ static int64_t incident_deadline(const struct incident *i)
 static void store_note(struct incidents *t, struct incident *i)
 {
     _cleanup_(buffer_fini) struct buffer json = {0};
-    const bool is_needed = i->needs_cause || i->is_announced;
+    const bool is_needed =
+        i->needs_cause || i->is_announced || is_same_text(i->account, ACCOUNT_AWAITED);
     char *key = !is_needed ? NULL
                 : i->id    ? archive_note_key(i->is_outage, i->id)
                            : text_format(NOTE_INCIDENT "of %s", i->object_id);
@@ -80,6 +82,9 @@ static void commit_incident(struct incidents *t, struct incident *i)
     const bool was_open = incident_is_open(i);
     outcome_update(t, i);
     bounds_update(t, i);
+    /* Only the latest outage of a node can still get its account. */
+    if (is_same_text(i->account, ACCOUNT_AWAITED) && (i->is_replaced || !tracker_object(t, i)))
+        free(TAKE_PTR(i->account));
     const bool has_cause = i->id > 0 && (!i->needs_cause || i->setback.is_pending);
     const bool begins = !i->is_announced && has_cause && !i->has_ended;
     if (begins) {
@@ -131,6 +136,7 @@ void incidents_commit(struct incidents *t)
         return;
     if (t->clock.now_ms >= t->deadline_ms)
         take_due_incidents(t);
+    witness_commit(t);
     /* An incident ends before the next one of its group begins. */
     for (size_t k = 0; k < t->changed.count; k++)
         if (((struct incident *)t->changed.items[k])->is_replaced)
@@ -235,6 +241,7 @@ static void resume_all_incidents(struct incidents *t, int64_t gap_began_ns, int6
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
         resume_incident(t, e->value);
     begin_missed_outages(t);
+    witness_resume(t);
 }
 
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms)
@@ -305,8 +312,10 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
                             .latest = map_create(),
                             .resources = map_create(),
                             .requests = map_create(),
+                            .witnesses = map_create(),
                             .deadline_ms = INT64_MAX};
-    int r = t->latest && t->resources && t->requests ? ledger_create(m, &t->ledger) : -ENOMEM;
+    int r = t->latest && t->resources && t->requests && t->witnesses ? ledger_create(m, &t->ledger)
+                                                                     : -ENOMEM;
     for (struct map_entry *e = map_first(notes); e && r == 0; e = map_next(notes, e))
         if (strncmp(e->key, NOTE_INCIDENT, strlen(NOTE_INCIDENT)) == 0)
             r = load_incident(t, e->key, e->value);
@@ -331,6 +340,7 @@ void incidents_destroy(struct incidents *t)
     past_forget_all(t);
     request_forget_all(t);
     departures_forget(t);
+    witness_forget_all(t);
     ledger_destroy(t->ledger);
     free(t->last_explained);
     free(t);

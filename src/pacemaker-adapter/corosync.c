@@ -68,8 +68,9 @@ static const uint8_t *address_bytes(const struct sockaddr *a, size_t *ret_size)
                                     : (const uint8_t *)&((const struct sockaddr_in *)a)->sin_addr;
 }
 
-/* Returns the subnet as malloc'ed text, such as "10.0.0.0/24", or NULL if no interface of this machine has the address. */
-static char *subnet_of(const struct sockaddr *address)
+/* Returns the subnet as malloc'ed text, such as "10.0.0.0/24", or NULL if no interface of this machine has the address.
+ * Otherwise *ret_device gets the malloc'ed name of that interface. */
+static char *subnet_of(const struct sockaddr *address, char **ret_device)
 {
     struct ifaddrs *all = NULL;
     size_t size;
@@ -81,8 +82,10 @@ static char *subnet_of(const struct sockaddr *address)
         return NULL;
     for (const struct ifaddrs *i = all; i && !mask; i = i->ifa_next)
         if (i->ifa_addr && i->ifa_netmask && i->ifa_addr->sa_family == address->sa_family &&
-            memcmp(address_bytes(i->ifa_addr, &size), bytes, size) == 0)
+            memcmp(address_bytes(i->ifa_addr, &size), bytes, size) == 0) {
             mask = address_bytes(i->ifa_netmask, &size);
+            *ret_device = g_strdup(i->ifa_name);
+        }
     for (size_t i = 0; mask && i < size; i++) {
         subnet[i] = bytes[i] & mask[i];
         bits += (unsigned)__builtin_popcount(mask[i]);
@@ -92,9 +95,9 @@ static char *subnet_of(const struct sockaddr *address)
     return found ? g_strdup_printf("%s/%u", text, bits) : NULL;
 }
 
-/* Reads the subnets of the node's links, in their order. It asks Corosync for the addresses, because the configuration may
+/* Reads the subnets and devices of the node's links, in their order. It asks Corosync for the addresses, because the configuration may
  * have host names. */
-static void read_subnets(uint32_t node, char *subnets[MAX_LINKS])
+static void read_subnets(uint32_t node, char *subnets[MAX_LINKS], char *devices[MAX_LINKS])
 {
     static const corosync_cfg_callbacks_t callbacks = {0};
     corosync_cfg_node_address_t addresses[MAX_LINKS] = {0};
@@ -106,7 +109,7 @@ static void read_subnets(uint32_t node, char *subnets[MAX_LINKS])
         for (int i = 0; i < MIN(count, MAX_LINKS); i++) {
             struct sockaddr_in6 address; /* an aligned copy, large enough for both families */
             memcpy(&address, addresses[i].address, sizeof(address));
-            subnets[i] = subnet_of((struct sockaddr *)&address);
+            subnets[i] = subnet_of((struct sockaddr *)&address, &devices[i]);
         }
     corosync_cfg_finalize(cfg);
 }
@@ -123,11 +126,11 @@ static void read_corosync_links(struct corosync_monitor *c)
     json_t *networks = json_array(), *interfaces = json_array(), *configured = json_object();
     const char *cluster = c->external->cluster;
     uint32_t local = (uint32_t)strtoul(c->external->local, NULL, 10);
-    char *subnets[MAX_LINKS] = {0};
+    char *subnets[MAX_LINKS] = {0}, *devices[MAX_LINKS] = {0};
     unsigned own_links = 0;
     if (!networks || !interfaces || !configured)
         abort();
-    read_subnets(local, subnets);
+    read_subnets(local, subnets, devices);
     for (unsigned link = 0; link < MAX_LINKS; link++) {
         char network[REPORT_ID_SIZE], id[REPORT_ID_SIZE], text[32];
         json_t *own = NULL;
@@ -165,6 +168,8 @@ static void read_corosync_links(struct corosync_monitor *c)
         bool up = reached > 0 || others == 0;
         if (own)
             json_object_set_new(own, "state", json_string(state_names[up].interface));
+        if (own && devices[own_links])
+            json_object_set_new(own, "device", json_string(devices[own_links]));
         g_autofree char *title = g_strdup_printf("link %u", link);
         const char *subnet = own ? subnets[own_links++] : NULL;
         if (own || others > 0)
@@ -172,8 +177,10 @@ static void read_corosync_links(struct corosync_monitor *c)
                             json_pack("{s:s, s:s, s:s, s:s*}", "id", network, "name", title,
                                       "state", state_names[up].network, "subnet", subnet));
     }
-    for (unsigned i = 0; i < MAX_LINKS; i++)
+    for (unsigned i = 0; i < MAX_LINKS; i++) {
         g_free(subnets[i]);
+        g_free(devices[i]);
+    }
     json_decref(c->external->networks);
     json_decref(c->external->interfaces);
     json_decref(c->external->configured);

@@ -20,7 +20,6 @@
 #include "service/identity.h"
 #include "service/journal_reader.h"
 #include "service/listen.h"
-#include "service/node/boot_mark.h"
 #include "service/node/node_work.h"
 #include "service/recover.h"
 #include "service/running.h"
@@ -371,7 +370,8 @@ static int open_pipeline(struct service *s)
                    .types_path = o->types_path,
                    .ocf_path = o->ocf_path,
                    .adapter = o->adapter,
-                   .networks = o->networks},
+                   .networks = o->networks,
+                   .keeps_record = true},
         .context = s,
         .ready = on_pipeline_ready,
         .published = on_pipeline_published,
@@ -489,8 +489,6 @@ int main(int argc, char *argv[])
     if (status < 0)
         log_error("loop_failed error=%s", log_quote(strerror(-status)));
     _cleanup_close_ int socket = s.must_restart ? fcntl(s.socket_fd, F_DUPFD_CLOEXEC, 3) : -1;
-    if (r == 0 && !s.must_restart)
-        boot_mark_remove(options.state_dir);
     service_close(&s);
     /* The client of a restore has its answer, so the backup is put in place after a signal too. */
     if (s.has_restored_journal)

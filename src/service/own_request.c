@@ -12,8 +12,7 @@ struct own_request {
     struct pipeline_request flight;
     struct service *service;
     struct own_request *next; /* in the list of requests to be repeated */
-    void (*done)(struct service *s);
-    struct buffer command; /* the encoded command */
+    struct buffer command;    /* the encoded command */
 };
 
 static void own_request_free(struct own_request *o)
@@ -32,8 +31,6 @@ static void on_own_request_ended(struct pipeline_wait *w, uint32_t error)
     struct service *s = o->service;
     free(TAKE_PTR(o->flight.reason));
     if (!error && (!o->flight.result || o->flight.result == ERR_INVALID_PARAMETER)) {
-        if (o->done)
-            o->done(s);
         own_request_free(o);
         return;
     }
@@ -68,7 +65,7 @@ static int on_own_requests_due(sd_event_source *source, uint64_t usec, void *con
     return 0;
 }
 
-void own_request(struct service *s, struct model_command *command, void (*done)(struct service *s))
+void own_request(struct service *s, struct model_command *command)
 {
     struct own_request *o = calloc(1, sizeof(*o));
     command->actor.program = "clusportd";
@@ -77,7 +74,6 @@ void own_request(struct service *s, struct model_command *command, void (*done)(
         return;
     }
     o->service = s;
-    o->done = done;
     own_request_send(o);
 }
 

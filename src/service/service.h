@@ -60,10 +60,10 @@ void readers_end(struct service *s, const char *holder);
 void readers_end_earlier(struct service *s); /* releases those of earlier runs of this service */
 
 /* Sends a command in the service's own name, and repeats it until it succeeds. If the service ends first, its next start
- * sends the command again. `done` may be NULL. */
-void own_request(struct service *s, struct model_command *command, void (*done)(struct service *s));
+ * sends the command again. */
+void own_request(struct service *s, struct model_command *command);
 void own_requests_fini(struct service *s);
-/* Stores the manufacturer, model and serial number of this machine in its node, and tells how its last boot has ended. */
+/* Stores the manufacturer, model and serial number of this machine in its node. */
 void hardware_describe(struct service *s);
 
 extern const rpc_handler_fn cmrp_handlers[CMRP_OPNUM_COUNT];

@@ -169,11 +169,11 @@ class Nodes(unittest.TestCase):
         return [json.loads(line) for line in text.splitlines()]
 
     def first(self, node, what, text):
-        """Waits until that node has seen an event of an object with this text since the test began."""
+        """Waits until that node has seen an event of an object with this text or pattern since the test began."""
         with subprocess.Popen([CLUSPORT, "watch", "--since", str(self.since), "--object", what, "--timeout",
                                f"{LIMIT}s", "--format", "json"], stdout=subprocess.PIPE, text=True,
                               env=self.environment(node)) as watcher:
-            found = next((line for line in watcher.stdout if text in line), None)
+            found = next((line for line in watcher.stdout if (text in line if isinstance(text, str) else text.search(line))), None)
             watcher.terminate()
         self.assertIsNotNone(found, f"{node} has seen no '{text}' of {what}")
         return json.loads(found)

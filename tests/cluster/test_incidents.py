@@ -3,6 +3,7 @@
 """The history and the alerts are true when several things go wrong: test_incidents.py BUILD [TEST...]. judge/ says how that is decided.
 
 Seeds plays CLUSPORT_ROUNDS drawn plans, from CLUSPORT_SEED on, or the one in CLUSPORT_PLAN. Scenarios has the plans that once failed.
+Accounts plays as many plans with one fault, which the node itself should name.
 A failure keeps its record and the nodes' logs. With CLUSPORT_KEEP, a directory, they are kept there, and so are all other records."""
 
 import contextlib
@@ -15,7 +16,7 @@ import unittest
 
 from files import write
 from harness import CLUSPORT, until
-from judge import alerts, plans, reconstruction, report, steps, verdict
+from judge import accounts, alerts, plans, reconstruction, report, steps, verdict
 from judge.site import Site
 from nodes import FOLDER, main
 
@@ -113,6 +114,17 @@ class Seeds(Judged):
         found, known = report.count_reconstructed_causes(self.records)
         if known >= 100:
             self.assertGreaterEqual(found, 0.9 * known, "the files must give nine in ten of the known causes")
+
+
+class Accounts(Judged):
+    def test_faults(self):
+        first, earlier = int(os.environ.get("CLUSPORT_SEED", 0)), len(self.records)
+        rounds = int(os.environ.get("CLUSPORT_ROUNDS", len(plans.FAULTS)))
+        for seed in range(first, first + rounds):
+            with self.subTest(seed=seed):
+                self.play(f"fault-{seed}", plans.draw_fault(seed))
+        for fault, (own, tries) in accounts.count_own_accounts(map(verdict.Case, self.records[earlier:])).items():
+            self.assertLessEqual(tries - own, max(tries // 10, 1), f"{fault} has got its own account in {own} of {tries} tries")
 
 
 def tearDownModule():

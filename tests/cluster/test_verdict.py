@@ -54,6 +54,17 @@ class Verdict(unittest.TestCase):
     def test_the_truth_passes(self):
         self.assert_fails()
 
+    def test_accounts(self):
+        self.record["steps"].append({**step("cut", None, "node1", 150), "fault": "unplug"})
+        self.record["steps"].append(step("power", None, "node2", 180))
+        unplugged = {"id": 1, "node": "node1", "began": told(150), "ended": told(160), "has_gap": False, "summary": ""}
+        off = {**unplugged, "id": 2, "node": "node2", "began": told(180), "ended": None, "account": "stopped"}
+        self.history["outages"] = [unplugged, off]
+        for account, second, count in ("no-carrier", 0, 0), ("none", 0, 0), ("cut-off", 0, 1), ("stopped", 0, 1), ("no-carrier", 5, 1):
+            unplugged["account"] = account
+            off["summary"] = f"it stopped running between 1970-01-01 00:03:0{second} UTC and 1970-01-01 00:03:09 UTC"
+            self.assertEqual([name for name, _ in judge(self.record)].count("account"), count, account)
+
     def test_alerts(self):
         def message(time, subject, group="web"):
             return {"time": time, "node": "node1", "text": f"Cluster c: {subject}\n{group} (incident 1): began"}

@@ -13,7 +13,7 @@ import time
 from harness import LIMIT, SOURCE, until
 from nodes import NODES, Nodes, lab, main, primitive
 
-UNCHECKED = " is gone, and Pacemaker has not checked it yet"
+UNCHECKED = r" is gone( \((killed by SIG[A-Z]+|exited with status \d+)\))?, and Pacemaker has not checked it yet"  # if the kernel tells how
 SYSTEMCTL = "env", "XDG_RUNTIME_DIR=/run", "DBUS_SESSION_BUS_ADDRESS=unix:path=/run/bus", "systemctl", "--user"
 IS_LONG = "CLUSPORT_LONG_RUN" in os.environ
 PLANNED_WORK_S = 1800 if IS_LONG else 0  # at least one round of it
@@ -117,7 +117,7 @@ class Watch(Nodes):
         self.own_group("own", "killed", "Generic Application", "CommandLine=sleep 100000")
         self.clusport("node1", "resource", "online", "killed", "--wait")
         node, pid = self.kill(self.application("foreign"), outcome="only reported: .*WatchResources")
-        self.first(self.others(node)[0], "resource/foreign", f"process {pid}" + UNCHECKED)
+        self.first(self.others(node)[0], "resource/foreign", re.compile(f"process {pid}" + UNCHECKED))
         _, pid = self.kill("killed", outcome="recovered at once")
         self.assertRegex(self.assert_recovered("killed"), f"process {pid} is gone .*signal 9")
         self.assertNotEqual(self.watched("killed")[1], pid)
@@ -140,10 +140,11 @@ class Watch(Nodes):
                 ("job", "unit job.service", (*SYSTEMCTL, "stop", "job"), (*SYSTEMCTL, "start", "job")),
                 ("web", f"process {pid}", (*nginx, "-s", "stop"), nginx)):
             self.inside(node, *end)
-            self.first(self.others(node)[0], "resource/" + name, what + UNCHECKED)
+            self.first(self.others(node)[0], "resource/" + name, re.compile(what + UNCHECKED))
             self.inside(node, *begin)
             self.shown_with(name, "detail", "^$")
-            self.assertEqual((self.notes(name), self.failures(name)), ([what + UNCHECKED], 0))
+            self.assertRegex("\n".join(self.notes(name)), f"^{what}{UNCHECKED}$")
+            self.assertEqual(self.failures(name), 0)
 
         self.select("site")
         for name, end in (("job", (*SYSTEMCTL, "kill", "--signal=KILL", "job")), ("files", ("umount", "/run/apps/files/mounted")),
@@ -159,7 +160,7 @@ class Watch(Nodes):
                               command_line="sh -c 'until [ -e /run/finish ]; do sleep 0.1; done'", success_exit_codes=0), "primitive")
         node, pid = self.watched("well", "every 5 seconds")
         self.inside(node, "touch", "/run/finish")
-        self.first("node1", "resource/well", f"process {pid}" + UNCHECKED)
+        self.first("node1", "resource/well", re.compile(f"process {pid}" + UNCHECKED))
         self.shown_with("well", "detail", "^$")
         self.assertEqual(self.failures("well"), 0)
 
@@ -169,7 +170,7 @@ class Watch(Nodes):
         self.application("noted")
         self.clusport("node1", "group", "move", "noted", "--node", node, "--wait")
         _, pid = self.kill("noted")
-        self.first(observer, "resource/noted", f"process {pid}" + UNCHECKED)
+        self.first(observer, "resource/noted", re.compile(f"process {pid}" + UNCHECKED))
         for ended, expected in (leader, "is gone"), (node, "^$"):
             self.stop_daemon(ended, "clusportd")
             self.clusport(observer, "cluster", "set", "--common", "Description=" + ended)  # returns when there is a leader
@@ -225,7 +226,7 @@ class Watch(Nodes):
                     "--parameter-value", "false")
         for name, outcome in ("unmonitored", "no recurring monitor"), ("unmanaged", "unmanaged"):
             _, pid = self.kill(name, outcome="only reported: .*" + outcome)
-            self.first("node1", "resource/" + name, f"process {pid}" + UNCHECKED)
+            self.first("node1", "resource/" + name, re.compile(f"process {pid}" + UNCHECKED))
         self.inside("node1", "crm_resource", "--resource", "unmanaged", "--meta", "--delete-parameter", "is-managed")
         self.kill(self.application("managed"))
         self.assert_recovered("managed")

@@ -115,7 +115,9 @@ class Short(Causes):
         incident = self.ended("lost")
         self.assertLessEqual({"notice", "fence", "start"}, {step["kind"] for step in incident["steps"]})
         self.assertIn("no longer part of the cluster", json.dumps(self.first("node1", "node/node3", "node.fenced")))
+        self.assertIn("node3 has not reported yet", self.clusport("node1", "why", "node3"))
         self.make_whole()
+        until(lambda: "node3 was still running (recorded by node3)" in self.clusport("node2", "why", "node3"), "the account of node3")
         for node in self.nodes:
             until(lambda node=node: self.history("lost", node) == self.history("lost"), f"the same history on {node}")
 

@@ -15,6 +15,7 @@ fuzz_targets = {
   'objects': [engine_dep, fuzz_fixture],
   'follow': [engine_dep, fuzz_fixture],
   'incident': [engine_dep, []],
+  'node_record': [engine_dep, []],
   'port_table': [port_dep, []],
   'feed': [feed_dep, []],
   'server': [rpc_server_dep, []],

@@ -65,6 +65,9 @@ static void print_incident_head(const struct explanation *e)
                       formatted_text("%s, %s (incident %lld)", json_text_field(incident, "group"),
                                      what, (long long)json_number_field(incident, "id")));
     print_labeled("Why:", incident_why(incident));
+    char *lack = outage_lack_of_account(incident);
+    if (lack)
+        print_labeled("", lack);
     if (json_number_field(incident, "caused_by") > 0)
         print_labeled("", formatted_text("`clusport why %lld%s` tells about that group",
                                          (long long)json_number_field(incident, "caused_by"),

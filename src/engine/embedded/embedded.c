@@ -178,6 +178,10 @@ static void on_agent_result(void *context, uint64_t operation, int exit_code, co
         return;
     transaction_begin(m, &actor, &out);
     failover_operation_done(m->failover, operation, exit_code, detail);
+    const struct node_record *record =
+        exit_code == AGENT_TIMED_OUT ? node_recorder_read(m->node_recorder) : NULL;
+    if (record && m->recorder.tracker)
+        incidents_take_record(m->recorder.tracker, m->options->node_id, record);
     transaction_end(m, &out);
     continue_destructions(m);
 }
@@ -407,6 +411,9 @@ static int embedded_open_parts(struct embedded *m)
         (struct recorder){.ask = embedded_explain_incident, .due = on_incidents_due, .context = m};
     if (r >= 0)
         r = recorder_open(&m->recorder, options);
+    if (r >= 0 && options->keeps_record)
+        r = node_recorder_create(&(struct node_recorder_options){.loop = options->loop},
+                                 &m->node_recorder);
     if (r >= 0)
         r = agent_runner_create(options->loop, &m->agents, on_agent_result, m, &m->runner);
     return r;
@@ -511,6 +518,7 @@ static void embedded_close_parts(struct embedded *m)
     links_stop(m->links);
     m->links = NULL;
     recorder_close(&m->recorder);
+    node_recorder_destroy(TAKE_PTR(m->node_recorder));
     prerequisites_fini(&m->prerequisites);
     agent_runner_destroy(m->runner);
     m->runner = NULL;

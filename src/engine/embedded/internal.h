@@ -4,6 +4,7 @@
 
 #include "agent/prerequisite.h"
 #include "engine/embedded/failover.h"
+#include "engine/node_recorder.h"
 #include "engine/recorder.h"
 
 struct links;
@@ -29,8 +30,9 @@ struct embedded {
     struct links *links;
     struct destruction *destructions;
     struct recorder recorder;
-    enum occasion occasion; /* that of the current transaction */
-    bool model_is_broken;   /* a transaction ran out of memory */
+    struct node_recorder *node_recorder; /* NULL without options->keeps_record */
+    enum occasion occasion;              /* that of the current transaction */
+    bool model_is_broken;                /* a transaction ran out of memory */
 };
 
 /* Applies an observation of this node's service in a transaction. Logs it if the model refuses it. */

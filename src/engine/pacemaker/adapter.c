@@ -11,7 +11,6 @@
 #include <sys/socket.h>
 
 #include "base/child.h"
-#include "base/clock.h"
 #include "base/fd_limit.h"
 #include "base/log.h"
 #include "base/silence.h"
@@ -23,7 +22,6 @@
 #define RETRY_LONGEST_USEC 10000000u
 #define RETRY_ACCURACY_USEC 10000u
 #define END_WAIT_MS 2000
-#define PAUSE_MS (3 * SILENCE_TICK_MS)
 #define OVERDUE_TICKS 2 /* one tick may pass between two heartbeats */
 /* A report of the largest cluster that the model can hold has a few MiB. */
 #define MAX_LINE (64u << 20)
@@ -43,7 +41,6 @@ struct adapter_process {
     bool has_spoken;        /* the running process has sent a line */
     bool has_heartbeat;     /* adapters up to release 1.0.0 have none */
     bool lags;
-    int64_t ticked_ms, worked_ms; /* the time, or 0, and the CPU time when the tick was started */
 };
 
 static void forget_adapter_process(struct adapter_process *a)
@@ -71,21 +68,8 @@ static void restart_adapter_later(struct adapter_process *a)
 
 /* ---- heartbeats ---- */
 
-/* A tick that is late without work in between shows a pause. */
-static void notice_pause(struct adapter_process *a)
-{
-    const int64_t ticked_ms = a->ticked_ms, worked_ms = a->worked_ms;
-    a->ticked_ms = clock_now_ms(CLOCK_BOOTTIME);
-    a->worked_ms = clock_now_ms(CLOCK_THREAD_CPUTIME_ID);
-    const int64_t passed_ms = a->ticked_ms - ticked_ms;
-    if (ticked_ms > 0 && passed_ms >= PAUSE_MS && a->worked_ms - worked_ms < passed_ms / 10 &&
-        a->events.paused)
-        a->events.paused(a->events.context, passed_ms);
-}
-
 static void start_adapter_tick(struct adapter_process *a)
 {
-    notice_pause(a);
     sd_event_source_set_time_relative(a->tick, SILENCE_TICK_MS * UINT64_C(1000));
     sd_event_source_set_enabled(a->tick, SD_EVENT_ONESHOT);
 }
@@ -105,10 +89,8 @@ static bool take_adapter_heartbeat(struct adapter_process *a, const json_t *line
     if (!a->has_spoken)
         a->has_heartbeat = is_heartbeat;
     a->has_spoken = true;
-    if (!a->has_heartbeat) {
-        a->ticked_ms = 0;
+    if (!a->has_heartbeat)
         set_adapter_lag(a, false);
-    }
     if (!is_heartbeat)
         return false;
     a->unheard_ticks = 0;

@@ -25,8 +25,6 @@ struct adapter_events {
     void (*ended)(void *context);
     /* The adapter's heartbeat is overdue, or says that Pacemaker does not answer; or that is over. May be NULL. */
     void (*lags)(void *context, bool lags);
-    /* The service has not run for about this long, until now. May be NULL. */
-    void (*paused)(void *context, int64_t ms);
     void *context;
 };
 

@@ -6,6 +6,7 @@
 #include "base/map.h"
 #include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/local_watch.h"
+#include "engine/pacemaker/own_record.h"
 #include "engine/pacemaker/waits.h"
 #include "engine/recorder.h"
 
@@ -37,7 +38,8 @@ struct pacemaker {
     struct watched_node *watched;
     uint64_t last_mark;
     struct local_watch *local;
-    struct recorder recorder; /* is open while the node leads */
+    struct own_record *record; /* NULL without options->keeps_record */
+    struct recorder recorder;  /* is open while the node leads */
     struct adapter_waits waits;
     bool is_suspended;              /* the tracker knows that the engine does not see the cluster */
     int64_t paused_ns, unpaused_ns; /* the last pause of the service, by the wall clock */

@@ -190,6 +190,7 @@ static void on_adapter_line(void *context, const json_t *line)
         return;
     if (!p->has_adapter_reported)
         greet_adapter(p);
+    own_record_read_report(p->record, line);
     if (strcmp(kind, "state") == 0)
         handle_state_report(p, line);
     else if (strcmp(kind, "quorum") == 0)
@@ -245,11 +246,8 @@ static void on_end_of_adapter(void *context)
 
 static int pacemaker_start(struct engine *e, const struct engine_options *options)
 {
-    const struct adapter_events events = {.line = on_adapter_line,
-                                          .ended = on_end_of_adapter,
-                                          .lags = on_adapter_lag,
-                                          .paused = record_pause,
-                                          .context = e};
+    const struct adapter_events events = {
+        .line = on_adapter_line, .ended = on_end_of_adapter, .lags = on_adapter_lag, .context = e};
     const struct cluster *cluster = model_cluster(options->model);
     struct pacemaker *p = pacemaker_of(e);
     const char *program = options->adapter ? options->adapter : DEFAULT_ADAPTER;
@@ -268,6 +266,8 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
     int r = pending_init(p);
     if (r == 0)
         r = local_watch_create(options, on_local_watch_command, p, &p->local);
+    if (r == 0 && options->keeps_record)
+        r = own_record_create(options, record_pause, p, &p->record);
     if (r == 0 && p->leads)
         r = open_pacemaker_recorder(p);
     if (r == 0)
@@ -298,6 +298,7 @@ static void pacemaker_lead(struct engine *e, bool leads)
     if (leads == p->leads)
         return;
     p->leads = leads;
+    own_record_offer(p->record);
     p->is_ready = false;
     pending_forget_all(p);
     waits_end_all(&p->waits, NULL, ERR_CAN_NOT_COMPLETE, "the cluster is changing its leader");
@@ -320,6 +321,7 @@ static void pacemaker_watch_node(struct engine *e, uint32_t node)
 {
     struct pacemaker *p = pacemaker_of(e);
     struct watched_node *w = p->watched;
+    own_record_offer(p->record);
     while (w && w->node != node)
         w = w->next;
     if (!w) {
@@ -353,6 +355,7 @@ static void pacemaker_free(struct engine *e)
     waits_end_all(&p->waits, NULL, ERR_CLUSTER_NODE_SHUTTING_DOWN, NULL);
     recorder_close(&p->recorder);
     local_watch_destroy(p->local);
+    own_record_destroy(p->record);
     pending_fini(p);
     while (p->watched) {
         struct watched_node *w = p->watched;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <string.h>
 
 #include "base/clock.h"
 #include "base/error.h"
@@ -12,6 +13,7 @@
 /* Runs the engine's transactions, and records forecasts and incidents in them. */
 
 #define RECENT_PAUSE_NS (30 * NS_PER_S)
+#define SHORTEST_GAP_MS 3000
 
 int send_adapter_command(struct pacemaker *p, json_t *command)
 {
@@ -73,6 +75,18 @@ void pacemaker_end(struct pacemaker *p, struct model_output *out)
     p->model_is_broken = !engine_end(p->options, out, NULL);
 }
 
+static void take_node_record(struct pacemaker *p, const struct model_command *in)
+{
+    struct node_record record;
+    const int r = node_record_decode(in->detail, strlen(in->detail), &record);
+    if (r == 0)
+        incidents_take_record(p->recorder.tracker, in->object_id, &record);
+    else if (r == -ENOMEM)
+        model_fail(p->options->model);
+    else
+        log_warning("node_record_ignored node=%s", log_quote(in->object_id));
+}
+
 uint32_t apply_in_transaction(struct pacemaker *p, const struct change_actor *actor,
                               const struct model_command *in)
 {
@@ -81,8 +95,8 @@ uint32_t apply_in_transaction(struct pacemaker *p, const struct change_actor *ac
         return ERR_NOT_ENOUGH_MEMORY;
     pacemaker_begin(p, actor, &out);
     uint32_t code = model_apply(p->options->model, in);
-    if (!code && in->kind == COMMAND_DESCRIBE_NODE && in->number && p->recorder.tracker)
-        incidents_note_power_loss(p->recorder.tracker, in->object_id);
+    if (!code && in->kind == COMMAND_DESCRIBE_NODE && in->detail && p->recorder.tracker)
+        take_node_record(p, in);
     pacemaker_end(p, &out);
     return p->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : code;
 }
@@ -144,6 +158,8 @@ static void record_recent_pause(struct pacemaker *p, _unused_ const json_t *line
 void record_pause(void *engine, int64_t ms)
 {
     struct pacemaker *p = engine;
+    if (ms < SHORTEST_GAP_MS)
+        return;
     p->unpaused_ns = clock_now_ns(CLOCK_REALTIME);
     p->paused_ns = p->unpaused_ns - ms * NS_PER_MS;
     record_while_leading(p, record_recent_pause, NULL);

@@ -86,7 +86,10 @@ def end_with_record(problem: Problem, record: Json) -> Problem:
     bounds = downtime_bounds(problem, record)
     doubt = " (the exact time is unknown)" if len(bounds) > 1 or record.get("has_gap") else ""
     ending = f"down for {' to '.join(map(duration, bounds))}{doubt}, {record['outcome']}"
-    return problem._replace(ending=ending + (f", now on {plain(record['to'])}" if record.get("to") else ""), downtime=bounds)
+    ending += f", now on {plain(record['to'])}" if record.get("to") else ""
+    if record.get("account") not in (None, "awaited", "none", "missing"):  # the alarm did not have it
+        ending += f"; {plain(record['summary'])}"
+    return problem._replace(ending=ending, downtime=bounds)
 
 
 def is_loss(outage: Json) -> bool:

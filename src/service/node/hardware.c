@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include "base/text.h"
-#include "service/node/boot_mark.h"
 #include "service/service.h"
 
 /* The sources of a node's properties: the firmware's tables, or the device tree that small machines have instead. */
@@ -28,13 +27,6 @@ static bool read_hardware_line(const char *path, char *line, size_t size)
     return *line != '\0';
 }
 
-/* Until the cluster knows how the last boot has ended, the mark of that boot stays. */
-static void on_node_described(struct service *s)
-{
-    if (s->options->use_pacemaker)
-        boot_mark_write(s->options->state_dir);
-}
-
 void hardware_describe(struct service *s)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
@@ -46,11 +38,8 @@ void hardware_describe(struct service *s)
         property_set_text(&t, sources[i].name, line);
     }
     if (property_list_encode(&t, &list) == 0)
-        own_request(s,
-                    &(struct model_command){.kind = COMMAND_DESCRIBE_NODE,
-                                            .object_id = s->options->node_name,
-                                            .number = boot_mark_is_left_over(s->options->state_dir),
-                                            .data = list.data,
-                                            .size = list.size},
-                    on_node_described);
+        own_request(s, &(struct model_command){.kind = COMMAND_DESCRIBE_NODE,
+                                               .object_id = s->options->node_name,
+                                               .data = list.data,
+                                               .size = list.size});
 }

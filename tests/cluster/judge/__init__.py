@@ -7,6 +7,7 @@
   truth.py    derives from a record what really happened, as sets of time (spans.py)
   verdict.py  compares the history in a record with that
   alerts.py   compares the messages of clusport-notify with that; receiver.py has logged them
+  accounts.py compares the nodes' own accounts with the faults
   report.py   prints records and their verdicts; `python3 -m judge.report RECORD...` judges kept ones again
 
-The last four need no nodes."""
+The last five need no nodes."""

@@ -16,6 +16,9 @@ SITES = {"two": 2, "qdevice": 2, "three": 3}
 PACEMAKER = ["pacemaker-controld", "pacemaker-controld", "pacemaker-based", "pacemaker-execd", "pacemaker-fenced",
              "pacemaker-attrd", "pacemaker-schedulerd", "pacemakerd", "corosync"]
 OURS = ["clusportd", "clusport-pacemaker"]
+# Each of these has an account of its own. A paused node can tell of its pause only if it runs again before its fencing.
+FAULTS = ["unplug {} for 8", "cut {} for 8", "segfault corosync {} for 1", "fill-disk corosync {} for 8",
+          "fail-fencing for 16; pause {} for 12", "power {} for 6", "starve corosync {} for 1", "starve app web"]
 
 
 @dataclass
@@ -95,3 +98,11 @@ def draw(seed):
     if dice.random() < 0.2:
         text = f"mute {pick(['all', 'node1', 'node2'])} {lasting(15, 25)}; {text}"
     return f"{site} web=node{web} db=node{db}{' failback=no' * stays}: {text}"
+
+
+def draw_fault(seed):
+    """Returns the text of a plan with one of FAULTS. Consecutive seeds take them in turn."""
+    dice = random.Random(seed)
+    fault = FAULTS[seed % len(FAULTS)].format(dice.choice(["web", "primary", "replica", "leader", "dc"]))
+    # Without a quorum device the node without a cable can win the race for the fencing, and then serves no client.
+    return f"{dice.choice([each for each in SITES if each != 'two' or 'unplug' not in fault])}: {fault}"

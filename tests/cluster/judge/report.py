@@ -7,6 +7,7 @@ import json
 import statistics
 import sys
 
+from judge.accounts import count_own_accounts, fault_of, outages_of
 from judge.alerts import messages_per_fault
 from judge.reconstruction import count_found_causes
 from judge.verdict import Case, judge, reconstructed_case
@@ -34,7 +35,7 @@ def describe(record):
     timeline = [(each["time"], f"fence  {each['by']} fences {each['node']}{'' if each['is_done'] else ', in vain'}")
                 for each in record["fencings"]]
     for step in record["steps"]:
-        text = " ".join([step["name"], *filter(None, [step["what"]]), *step["nodes"]])
+        text = " ".join([fault_of(step), *filter(None, [step["what"]]), *step["nodes"]])
         timeline.append((step["began"], f"STEP   {text}{'' if step['has_worked'] else ' (failed)'}"))
         timeline += [(step["undoing"], f"UNDO   {text}")] * bool(step["undoing"])
     for each in case.truth.operations:
@@ -48,6 +49,10 @@ def describe(record):
     lines = [describe_complaints(record), f"  The truth, from {began:.1f} s after 1970, at a load of {record['load']:.1f}:"]
     lines += [f"  {time - began:6.1f} {text}" for time, text in sorted(timeline) if time >= began]
     lines += ["  The history:", *describe_history(case)]
+    for each in outages_of(case):
+        lines.append(f"    outage {each['id']} from {case.show(each['span'])}, {each['cause']}, {each.get('account')}: {each['summary']}")
+        lines += [f"      {each['span'][0] - began + step['offset_ms'] / 1000:6.1f} +{step['duration_ms'] / 1000:.1f} {step['text']}"
+                  for step in each["steps"]]
     for name in record.get("reconstructions", {}):
         if any(f"from the files of {name}:" in text for _, text in judge(record)):
             lines += [f"  The history from the files of {name}:", *describe_history(reconstructed_case(record, name))]
@@ -64,12 +69,14 @@ def tally(records):
     failures = collections.Counter(name for names in verdicts for name in names)
     incidents = [each for record in records for each in Case(record).incidents]
     widths = [each["most"] - each["least"] for each in incidents if each["most"]]
+    accounts = [f"{fault} {own} of {tries}" for fault, (own, tries) in count_own_accounts(map(Case, records)).items()]
     return (f"{len(records)} sequences, {sum(map(bool, verdicts))} failed"
             f" ({', '.join(f'{name} {count}' for name, count in failures.most_common()) or 'no assertion'}); "
             f"{sum(each['cause'] == 'unknown' for each in incidents)} of {len(incidents)} causes unknown; "
             f"median width of the bounds {statistics.median(widths or [0]):.1f} s; "
             f"at most {max(map(messages_per_fault, records), default=0)} messages per fault; "
-            f"the files give {' of '.join(map(str, count_reconstructed_causes(records)))} known causes")
+            f"the files give {' of '.join(map(str, count_reconstructed_causes(records)))} known causes"
+            f"{'; own accounts: ' * bool(accounts)}{', '.join(accounts)}")
 
 
 def main():

@@ -65,6 +65,7 @@ class Site:
     def __init__(self, plan):
         self.plan, self.nodes = plan, plan.nodes
         self.client = self.receiver = None
+        self.cgroups = []  # those that steps have created
 
     def start(self):
         lab("up", str(len(self.nodes)), "--untidy", *["--qdevice"] * (self.plan.site == "qdevice"), check=True, capture_output=True)
@@ -102,6 +103,8 @@ class Site:
         for process in filter(None, [self.client, self.receiver]):
             process.kill()
             process.wait()
+        for group in filter(os.path.isdir, self.cgroups):
+            os.rmdir(group)
 
     # ---- running commands, which may fail or hang while the site is disturbed ----
 

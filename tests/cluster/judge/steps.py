@@ -9,7 +9,7 @@ import re
 import threading
 import time
 
-from files import write
+from files import read, write
 from harness import until
 from judge.site import ADDRESS, GROUPS, MONITOR_TIMEOUT, TIMEOUT, name_of
 from nodes import FOLDER
@@ -26,6 +26,8 @@ WORK = {
     "disable": ("crm_resource --resource {0} --meta --set-parameter target-role --parameter-value Stopped",
                 "crm_resource --resource {0} --meta --delete-parameter target-role"),
 }
+# For the cluster these faults are the same as a plainer one, under whose name they are logged. Only the node can tell them apart.
+VARIANTS = {"unplug": "cut", "segfault": "kill", "freeze": "kill", "fill-disk": "kill", "starve": "kill"}
 WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing"}
 TRAP = re.compile("(fail|hang)-(start|stop|promote|demote)")
 REST = max(group["interval"] for group in GROUPS.values()) + MONITOR_TIMEOUT  # by then a monitor has noticed any fault
@@ -115,6 +117,34 @@ class Run:
     def cut(self, _, __, nodes):
         return self.at_once([("cut", node) for node in nodes]), lambda: self.site.lab("heal")
 
+    def unplug(self, _, __, nodes):
+        def set_ports(state):
+            return self.at_once([("outside", "ip", "link", "set", node, state) for node in nodes])
+        return set_ports("down"), lambda: set_ports("up")
+
+    def signal(self, name, daemon, nodes):
+        script = f"prlimit --core=0 --pid $(pidof {daemon}); pkill -{'SEGV' if name == 'segfault' else 'STOP'} -x {daemon}"
+        return self.in_each(nodes, script), lambda: self.in_each(nodes, f"pkill -CONT -x {daemon}")
+
+    def fill_disk(self, _, __, nodes):
+        """Corosync writes there when it forms a new ring."""
+        folder = "/var/lib/corosync"
+        return (self.in_each(nodes, f"mount -t tmpfs -o size=64k tmpfs {folder} && head -c 64k /dev/zero >{folder}/full && "
+                             "{ corosync-cmapctl -s runtime.force_gather str yes; true; }"),
+                lambda: self.in_each(nodes, f"rm -f {folder}/full"))
+
+    def starve(self, _, what, nodes):
+        """Moves Corosync or app into a cgroup without memory, and makes it need some. The kernel kills nothing outside that cgroup."""
+        own = re.search(r"^\d+:memory:(.*)", read("/proc/self/cgroup"), re.M)
+        group = f"/sys/fs/cgroup/{f'memory{own[1]}/' if own else ''}clusport-judge-{os.getpid()}"
+        limits = ["memory.limit_in_bytes", "memory.swappiness"] if own else ["memory.max", "memory.swap.max"]
+        pid, need = (("$(pidof corosync)", "timeout 2 corosync-cmapctl") if what == "corosync" else
+                     (f"$(cat /run/{what}.pid)", "bash -c 'printf grow >/dev/udp/127.0.0.1/8000'"))
+        script = (f"set -e; mkdir {group}; cd {group}; for limit in {' '.join(limits)}; do echo 0 >$limit; done; "
+                  f"echo {pid} >cgroup.procs; {need} || true")
+        self.site.cgroups.append(group)
+        return self.in_each(nodes, script), lambda: None
+
     def pause(self, _, __, nodes):
         return self.site.lab("pause", *nodes) is not None, lambda: self.site.lab("resume", *nodes)
 
@@ -130,14 +160,17 @@ class Run:
         if name in WORK or TRAP.fullmatch(name):
             return self.work if name in WORK else self.trap
         return {"shutdown": self.stop_cleanly, "leave": self.stop_cleanly, "crash": self.crash, "hang": self.hang, "kill": self.kill,
-                "power": self.power, "cut": self.cut, "pause": self.pause, "fail-fencing": self.fail_fencing, "mute": self.mute}[name]
+                "power": self.power, "cut": self.cut, "pause": self.pause, "fail-fencing": self.fail_fencing, "mute": self.mute,
+                "unplug": self.unplug, "segfault": self.signal, "freeze": self.signal, "fill-disk": self.fill_disk,
+                "starve": self.starve}[name]
 
     # ---- the run ----
 
     def note(self, name, what, nodes):
         """A step is done between `began` and `done`, and undone between `undoing` and `undone`."""
-        entry = {"name": name, "what": what, "nodes": nodes, "began": time.time(), "done": None, "has_worked": None,
-                 "undoing": None, "undone": None}
+        plain = "crash" if name == "starve" and what != "corosync" else VARIANTS.get(name, name)
+        entry = {"name": plain, "fault": name, "what": what, "nodes": nodes, "began": time.time(), "done": None,
+                 "has_worked": None, "undoing": None, "undone": None}
         self.log.append(entry)
         return entry
 

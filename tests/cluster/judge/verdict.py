@@ -4,6 +4,7 @@
 import datetime
 import re
 
+from judge.accounts import accounts_fit
 from judge.alerts import outages_are_heard, planned_work_is_silent
 from judge.reconstruction import as_record, pauses, unknown_times
 from judge.spans import length, touches, unite, widen, within, without
@@ -212,7 +213,7 @@ def files_tell_nothing_wrong(case):
 
 ASSERTIONS = {"told": outages_are_told, "invented": nothing_is_invented, "unplanned": failures_are_unplanned,
               "planned": planned_work_is_planned, "cause": causes_were_injected, "bounds": downtime_is_within_bounds, "agree": nodes_agree,
-              "heard": outages_are_heard, "silent": planned_work_is_silent, "files": files_tell_nothing_wrong}
+              "heard": outages_are_heard, "silent": planned_work_is_silent, "files": files_tell_nothing_wrong, "account": accounts_fit}
 
 
 def judge(record):

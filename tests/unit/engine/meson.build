@@ -23,6 +23,11 @@ foreach name, needs : {
     suite: name == 'histories' ? ['unit', 'long'] : 'unit', timeout: 120)
 endforeach
 
+test('engine-node_recorder', executable('test_engine_node_recorder', 'test_node_recorder.c',
+    link_args: '-Wl,--wrap=sd_id128_get_boot,--wrap=worker_submit,--wrap=fdatasync,--wrap=fsync,--wrap=open,--wrap=open64',
+    dependencies: [engine_dep, support_dep, frozen_clock_dep]),
+  suite: 'unit', timeout: 120)
+
 engine_stage = executable('stage', 'stage.c', '../incident/history.c',
   link_args: '-Wl,--wrap=sd_id128_get_boot,--wrap=links_start,--wrap=agent_runner_create,'
     + '--wrap=agent_runner_destroy,--wrap=agent_runner_shut_down,--wrap=agent_overtake,--wrap=agent_describe_watch,--wrap=agent_start',

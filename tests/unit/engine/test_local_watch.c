@@ -46,9 +46,12 @@ static void start_watched_program(const struct engine_fixture *f)
     assert_int_equal(fclose(file), 0);
 }
 
+/* It stays a zombie, so that any kernel tells how it has ended. */
 static void kill_watched_program(void)
 {
-    assert_true(kill(program, SIGKILL) == 0 && waitpid(program, NULL, 0) == program);
+    siginfo_t info;
+    assert_true(kill(program, SIGKILL) == 0 &&
+                waitid(P_PID, (id_t)program, &info, WEXITED | WNOWAIT) == 0);
 }
 
 static void report_as_running(struct engine_fixture *f, bool is_checked)
@@ -92,13 +95,19 @@ static void expect_outcome(const struct engine_fixture *f, const char *outcome)
     assert_string_equal(text, expected);
 }
 
-static void expect_lost(struct engine_fixture *f, bool recovers)
+static void expect_lost_as(struct engine_fixture *f, const char *how, bool recovers)
 {
     _cleanup_free_ char *expected = text_format(
-        "{'command':'lost','instance':'r','stay':4,'what':'process %d is gone','recover':%s}",
-        program, recovers ? "true" : "false");
+        "{'command':'lost','instance':'r','stay':4,'what':'process %d is gone%s','recover':%s}",
+        program, how, recovers ? "true" : "false");
     await_command(f);
     expect_command(expected);
+}
+
+static void expect_lost(struct engine_fixture *f, bool recovers)
+{
+    expect_lost_as(f, " (killed by SIGKILL)", recovers);
+    assert_int_equal(waitpid(program, NULL, 0), program);
 }
 
 static void bring_program_back(struct engine_fixture *f)
@@ -148,6 +157,7 @@ static void the_note_goes_when_the_process_is_back(void **state)
     report_and_wait(f, LOSS); /* it has crossed the command */
     run_until(f, has_site_detail, "unmanaged");
     kill_watched_program();
+    assert_int_equal(waitpid(program, NULL, 0), program);
 }
 
 static void the_note_goes_when_the_agent_has_refuted_it(void **state)
@@ -183,11 +193,12 @@ static void the_note_goes_with_the_watch(void **state)
     run_until(f, has_site_detail, "");
     set_watched_resources(f, "all");
     report_as_running(f, false); /* the next watch finds the pid file, but has not seen the death */
-    expect_lost(f, false);
+    expect_lost_as(f, "", false);
     bring_program_back(f);
     report_and_wait(f, "{'report':'ended','instance':'r'}\n");
     assert_false(is_site_watched(f, NULL));
     kill_watched_program();
+    assert_int_equal(waitpid(program, NULL, 0), program);
 }
 
 int main(void)

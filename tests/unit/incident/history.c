@@ -60,7 +60,8 @@ static long long number_of(const json_t *o, const char *name)
 static void append_rare_fields(const json_t *i, struct buffer *out)
 {
     static const char *const names[] = {"planned",   "by",         "reason",  "advice",
-                                        "caused_by", "supersedes", "has_gap", "steps_left_out"};
+                                        "caused_by", "supersedes", "has_gap", "steps_left_out",
+                                        "account"};
     for (size_t k = 0; k < ARRAY_SIZE(names); k++) {
         const json_t *value = json_object_get(i, names[k]);
         if (json_is_true(value))

@@ -9,7 +9,9 @@
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/mirror.h"
+#include "engine/pacemaker/own_record.h"
 #include "engine/transaction.h"
+#include "incident/incident.h"
 #include "model/forecast.h"
 #include "model/json_text.h"
 #include "support/frozen_clock.h"
@@ -23,6 +25,7 @@ static struct stage {
     struct engine *engine;
     struct engine_options options;
     struct adapter_events adapter;
+    void (*paused)(void *context, int64_t ms);
     json_t *state; /* the whole report */
     int64_t operation_count;
     uint64_t last_request;
@@ -66,6 +69,14 @@ WRAP(int, adapter_send, struct adapter_process *a, const struct buffer *line)
     (void)a;
     if (!memmem(line->data, line->size, "take-over", strlen("take-over")))
         printf("> %.*s", (int)line->size, (const char *)line->data);
+    return 0;
+}
+
+WRAP(int, own_record_create, const struct engine_options *options,
+     void (*paused)(void *context, int64_t ms), void *context, struct own_record **ret)
+{
+    (void)options, (void)context, (void)ret;
+    the.paused = paused;
     return 0;
 }
 
@@ -306,6 +317,28 @@ static void play_members(const char *word, char *rest)
     the.adapter.line(the.adapter.context, members);
 }
 
+/* Takes a node, how far its clock is behind, and its facts, whose times count from now. */
+static void play_node_record(char *rest)
+{
+    const char *node = strsep(&rest, " "), *behind_ms = strsep(&rest, " ");
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    _cleanup_free_ char *text = text_format(
+        "{'boot_ms':0,'serial':1,'run':1,'alive_ms':0,'next_ms':0,'earlier':0,'facts':[%s]}",
+        rest ? rest : "");
+    struct node_record record;
+    for (char *at = text; (at = strchr(at, '\''));)
+        *at = '"';
+    assert_int_equal(node_record_decode(text, strlen(text), &record), 0);
+    node_record_shift(&record, clock_now_ms(CLOCK_REALTIME) - (behind_ms ? atoi(behind_ms) : 0));
+    assert_int_equal(node_record_encode(&record, &json), 0);
+    const struct model_command in = {.kind = COMMAND_DESCRIBE_NODE,
+                                     .object_id = node,
+                                     .detail = (const char *)json.data,
+                                     .data = "\0\0\0\0\0\0\0",
+                                     .size = 8};
+    assert_int_equal(the.engine->methods->request(the.engine, ++the.last_request, &in), 0);
+}
+
 static void play_step(const char *word, char *rest)
 {
     const int64_t now_ns = clock_now_ns(CLOCK_REALTIME);
@@ -330,7 +363,7 @@ static void play_step(const char *word, char *rest)
     } else if (strcmp(word, "wait") == 0) {
         clock_run_ms(strtoull(rest, NULL, 10));
     } else if (strcmp(word, "was-paused") == 0) {
-        the.adapter.paused(the.adapter.context, atoi(rest));
+        the.paused(the.adapter.context, atoi(rest));
     } else if (strcmp(word, "step-clock") == 0) {
         clock_freeze_system(now_ns + atoi(rest) * NS_PER_S, clock_now_ns(CLOCK_BOOTTIME));
     } else if (strcmp(word, "new-leader") == 0) {
@@ -344,13 +377,10 @@ static void play_step(const char *word, char *rest)
         report_state();
     } else if (strcmp(word, "end-adapter") == 0) {
         the.adapter.ended(the.adapter.context);
-    } else if (strcmp(word, "was-off") == 0) {
-        const struct model_command in = {.kind = COMMAND_DESCRIBE_NODE,
-                                         .object_id = rest,
-                                         .number = 1,
-                                         .data = "\0\0\0\0\0\0\0",
-                                         .size = 8};
-        assert_int_equal(the.engine->methods->request(the.engine, ++the.last_request, &in), 0);
+    } else if (strcmp(word, "record") == 0) {
+        play_node_record(rest);
+    } else if (strcmp(word, "wanted") == 0) {
+        report("%s", incidents_want_record(the.options.model, rest, 1) ? "yes" : "no");
     } else if (strcmp(word, "counters") == 0) {
         set_note("counters", rest);
     } else if (strcmp(word, "history") == 0 || strcmp(word, "outages") == 0) {
@@ -385,7 +415,8 @@ static bool play_scenario(sd_event *loop)
                     .node_name = "node1",
                     .node_id = "1",
                     .state_dir = "state",
-                    .types_path = ""}};
+                    .types_path = "",
+                    .keeps_record = true}};
     while (fgets(line, sizeof(line), stdin) && line[0] != '\n') {
         char *rest = line + strcspn(line, " \n");
         line[strcspn(line, "\n")] = '\0';

@@ -101,6 +101,14 @@ class Failures(Cluster):
         self.assertEqual(self.wait(3 * QUIET), ["node3 is no longer down: down for 2.0 s, recovered"])
         self.assertEqual(self.told.entries, {})
 
+    def test_the_return_of_a_node_has_its_account(self):
+        for account, addition in ("cut-off", "; node2 was lost: it was cut off"), ("awaited", ""):
+            self.setUp()
+            outage, _ = self.lose("node2")
+            self.assertEqual(self.wait(9), ["node2 is down: node2 was lost"])
+            self.end(outage, outcome="recovered", account=account, summary="node2 was lost: it was cut off")
+            self.assertEqual(self.wait(9), [f"node2 is no longer down: down for 2.0 s, recovered{addition}"])
+
     def test_nodes_that_ran_nothing(self):
         self.lose("node2")
         self.lose("node3")

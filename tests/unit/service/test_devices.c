@@ -9,7 +9,6 @@
 #include <sys/sysmacros.h>
 
 #include "base/text.h"
-#include "service/node/boot_mark.h"
 #include "service/node/disk.h"
 #include "service/node/disk_internal.h"
 #include "service/service.h"
@@ -558,12 +557,9 @@ static void other_boot_sectors_are_no_partition_tables(void **state)
 /* ---- the machine ---- */
 
 static struct buffer described;
-static bool was_off;
 
-void own_request(struct service *s, struct model_command *command, void (*done)(struct service *s))
+void own_request(struct service *s, struct model_command *command)
 {
-    was_off = command->number;
-    done(s);
     struct reader r = reader_over(command->data, command->size);
     assert_true(command->kind == COMMAND_DESCRIBE_NODE &&
                 command->object_id == s->options->node_name);
@@ -579,36 +575,13 @@ static void the_firmware_describes_the_machine(void **state)
     WRITE("/sys/class/dmi/id/product_name", 0, "Box \xff\nmore\n");
     WRITE("/sys/class/dmi/id/product_serial", 0, "12");
     for (int round = 0; round < 2; round++) {
-        hardware_describe(&(struct service){
-            .options = &(struct options){.node_name = "n1", .state_dir = "state"}});
+        hardware_describe(&(struct service){.options = &(struct options){.node_name = "n1"}});
         WRITE("/sys/class/dmi/id/sys_vendor", 0, "Maker\n");
     }
     buffer_append_zero(&described, 1);
     assert_string_equal((char *)described.data, " Manufacturer= Model=Box ? SerialNumber=12"
                                                 " Manufacturer=Maker Model=Box ? SerialNumber=12");
     buffer_fini(&described);
-}
-
-static bool describes_loss_of_power(void)
-{
-    struct options options = {.node_name = "n1", .state_dir = "state", .use_pacemaker = true};
-    hardware_describe(&(struct service){.options = &options});
-    buffer_fini(&described);
-    return was_off;
-}
-
-static void the_mark_of_another_boot_is_reported_once(void **state)
-{
-    (void)state;
-    assert_int_equal(mkdir("state", 0700), 0);
-    assert_false(describes_loss_of_power());
-    assert_false(describes_loss_of_power()); /* after a crash of the service */
-    assert_int_equal(access("state/boot", F_OK), 0);
-    WRITE("state/boot", 0, "another boot");
-    assert_true(describes_loss_of_power());
-    assert_false(describes_loss_of_power());
-    boot_mark_remove("state");
-    assert_int_equal(access("state/boot", F_OK), -1);
 }
 
 #define CASE(f) cmocka_unit_test_teardown(f, forget_question)
@@ -626,7 +599,6 @@ int main(void)
         CASE(memory_may_run_out),
         CASE(other_boot_sectors_are_no_partition_tables),
         CASE(the_firmware_describes_the_machine),
-        CASE(the_mark_of_another_boot_is_reported_once),
     };
     if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0) {
         print_message("skipped: mounts need root\n");

@@ -4,7 +4,8 @@
 
 const SHORTEST_WAIT = 100; // a shorter time between two steps gets no row
 const OPERATIONS = ["fence", "stop", "start", "promote", "demote"];
-const LOOK_OF_STEP = {fail: "down", fence: "down", notice: "partial", wait: "partial", start: "online", promote: "online", gap: "gap"};
+const LOOK_OF_STEP = {fail: "down", fence: "down", notice: "partial", wait: "partial", start: "online", promote: "online", gap: "gap",
+    record: "offline"};
 
 const incidentLink = (i, look, ...content) => link({[i.kind]: i.id}, look, ...content);
 const ongoingOf = incidents => incidents?.find(i => !i.ended);
@@ -76,7 +77,8 @@ function stepsWithWaits(i) {
             rows.push({kind: "between", offset_ms: covered, duration_ms: step.offset_ms - covered,
                 text: `waited for the cluster to ${step.kind} ${object}`});
         rows.push(step);
-        covered = Math.max(covered, step.offset_ms + step.duration_ms);
+        if (step.kind !== "record")
+            covered = Math.max(covered, step.offset_ms + step.duration_ms);
     }
     return rows;
 }
@@ -87,7 +89,7 @@ function waterfallElement(i) {
         const look = step.kind === "between" ? "offline" : LOOK_OF_STEP[step.kind] ?? "planned";
         const span = element("span", `span is-${look}`);
         span.style.left = `min(${100 * Math.max(0, step.offset_ms) / total}%, 100% - 4px)`;
-        span.style.width = `${100 * step.duration_ms / total}%`;
+        span.style.width = `${100 * Math.max(0, step.duration_ms + Math.min(0, step.offset_ms)) / total}%`;
         const notes = [step.node && !step.text.includes(step.node) && `on ${step.node}`, step.estimated && "(estimated)"];
         return element("li", "step",
             timeOf(i.time.from + step.offset_ms, stepTimeText),
@@ -110,9 +112,16 @@ function factsElement(i) {
         value && element("div", "", element("dt", "weak", name), element("dd", "", value))));
 }
 
+const lackOfAccount = i => ["node-lost", "unknown"].includes(i.cause) && {
+    awaited: `${i.name} has not reported yet what it saw itself.`,
+    missing: `The record that ${i.name} keeps was missing or damaged.`,
+    none: `The record that ${i.name} keeps shows no reason.`,
+}[i.account];
+
 function incidentBody({incident: i, related, successor, earlier, later}) {
     return [
         element("p", "name", whyOf(i)),
+        lackOfAccount(i) && element("p", "weak name", lackOfAccount(i)),
         factsElement(i),
         i.has_gap && element("p", "busy", "A part of this time has no record, so the downtime is uncertain."),
         i.advice && element("p", "card risk", element("b", "", i.ended ? "Advice at that time: " : "What to do: "), withLocalTimes(i.advice)),

@@ -223,12 +223,13 @@ static void end_first_job(bool runs)
     job->done(job);
 }
 
-WRAP(void, worker_abandon, struct worker *w, unsigned patience_s)
+WRAP(bool, worker_abandon, struct worker *w, unsigned patience_s)
 {
     while (jobs)
         end_first_job(false);
     (void)patience_s; /* by the scenario's clock it would be over before an idle thread has ended */
     worker_destroy(w);
+    return true;
 }
 
 /* ---- the loop ---- */

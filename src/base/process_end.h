@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef BASE_PROCESS_END_H
+#define BASE_PROCESS_END_H
+
+#include <sys/types.h>
+
+/* Tells how a process has ended that is no child. An *end* is PROCESS_END_UNKNOWN, or a status as waitpid() gives it, perhaps with
+ * PROCESS_END_NO_MEMORY. Only one thread may use these functions. */
+
+#define PROCESS_END_UNKNOWN (-1)
+#define PROCESS_END_NO_MEMORY 0x10000 /* at that moment the kernel has killed for lack of memory */
+#define PROCESS_END_TEXT_SIZE 64
+
+/* Reads the kernel's counter of kills for lack of memory. No end has PROCESS_END_NO_MEMORY unless this is called every second. */
+void process_end_count_kills(void);
+/* Returns the end of a process whose pidfd has just become readable. Before Linux 6.15 it is unknown if the parent was faster. */
+int process_end_read(int pidfd, pid_t pid);
+/* Writes "exited", "exited with status 21" or "killed by SIGSEGV", and returns `ret`. */
+const char *process_end_format(int end, char ret[PROCESS_END_TEXT_SIZE]);
+
+#endif

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: MIT */
+#include "engine/pacemaker/own_record.h"
+
+#include <errno.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "base/guid.h"
+#include "base/macro.h"
+#include "engine/pacemaker/adapter.h"
+#include "engine/pacemaker/daemons.h"
+#include "engine/transaction.h"
+#include "incident/incident.h"
+
+#define MAX_OWN_LINKS 8 /* knet's limit */
+/* Release 1.0.0 ignores the record, so after some seconds the node offers it at growing intervals. */
+#define EAGER_TICKS 8
+#define LONGEST_OFFER_TICKS 1024
+
+struct own_link {
+    char id[GUID_TEXT_SIZE];  /* the id of its interface in reports, or "" */
+    char device[IF_NAMESIZE]; /* stays known when the address goes with the carrier */
+    bool is_up;
+};
+
+struct own_record {
+    const struct engine_options *options;
+    void (*paused)(void *context, int64_t ms);
+    void *context;
+    struct node_recorder *recorder;
+    struct daemons *daemons;
+    char local[16]; /* this node's id in reports */
+    struct own_link links[MAX_OWN_LINKS];
+    unsigned wanted_ticks; /* for how long the leader has wanted the record */
+};
+
+/* ---- links ---- */
+
+/* A device that is gone tells nothing about its cable. */
+static void sample_carriers(struct own_record *o)
+{
+    _cleanup_close_ int fd = -1;
+    for (const struct own_link *l = o->links; l < o->links + MAX_OWN_LINKS; l++) {
+        struct ifreq request = {0};
+        if (!*l->device)
+            continue;
+        if (fd < 0)
+            fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+        memcpy(request.ifr_name, l->device, sizeof(l->device));
+        const bool is_known = fd >= 0 && ioctl(fd, SIOCGIFFLAGS, &request) == 0;
+        node_recorder_set(o->recorder, FACT_NO_CARRIER, l->device,
+                          is_known && !(request.ifr_flags & IFF_RUNNING), 0);
+    }
+}
+
+/* The id "" finds a free place. */
+static struct own_link *find_own_link(struct own_record *o, const char *id)
+{
+    for (struct own_link *l = o->links; id && l < o->links + MAX_OWN_LINKS; l++)
+        if (strcmp(l->id, id) == 0)
+            return l;
+    return NULL;
+}
+
+static void forget_own_link(struct own_record *o, struct own_link *l)
+{
+    if (!l)
+        return;
+    node_recorder_set(o->recorder, FACT_NO_CARRIER, l->device, false, 0);
+    *l = (struct own_link){0};
+}
+
+static void read_own_interface(struct own_record *o, const json_t *interface)
+{
+    const char *id = reported_text(interface, "id"), *device = reported_text(interface, "device");
+    struct own_link *l = find_own_link(o, id);
+    if (l && *device && strcmp(l->device, device) != 0)
+        forget_own_link(o, l);
+    l = l ? l : find_own_link(o, "");
+    if (!l)
+        return;
+    snprintf(l->id, sizeof(l->id), "%s", id);
+    if (*device)
+        snprintf(l->device, sizeof(l->device), "%s", device);
+    l->is_up = strcmp(reported_text(interface, "state"), "Up") == 0;
+}
+
+static void read_own_links(struct own_record *o, const json_t *report)
+{
+    const json_t *interfaces = json_object_get(report, "interfaces"), *each;
+    bool has_link = false, is_any_up = false;
+    size_t k;
+    if (*reported_text(report, "local"))
+        snprintf(o->local, sizeof(o->local), "%s", reported_text(report, "local"));
+    json_array_foreach(json_object_get(report, "gone"), k, each)
+        forget_own_link(o, find_own_link(o, json_string_value(each)));
+    json_array_foreach(interfaces, k, each)
+    {
+        if (strcmp(reported_text(each, "node"), o->local) == 0)
+            read_own_interface(o, each);
+    }
+    for (const struct own_link *l = o->links; l < o->links + MAX_OWN_LINKS; l++) {
+        has_link |= *l->id != '\0';
+        is_any_up |= l->is_up;
+    }
+    if (json_array_size(interfaces) > 0)
+        sample_carriers(o);
+    node_recorder_set(o->recorder, FACT_CUT_OFF, NULL, has_link && !is_any_up, 0);
+}
+
+void own_record_read_report(struct own_record *o, const json_t *report)
+{
+    const char *kind = reported_text(report, "report");
+    const json_t *quorate = json_object_get(report, "quorate");
+    const bool is_state = strcmp(kind, "state") == 0;
+    if (!o)
+        return;
+    if (is_state || strcmp(kind, "unavailable") == 0)
+        daemons_expect(o->daemons, is_state);
+    if (is_state)
+        read_own_links(o, report);
+    /* The adapter also reports no quorum when Corosync has ended. */
+    if (json_is_boolean(quorate))
+        node_recorder_set(o->recorder, FACT_NO_QUORUM, NULL,
+                          json_is_false(quorate) && daemons_have_corosync(o->daemons), 0);
+    /* When this node sees others go, they may see it go. */
+    if (is_state && !json_is_true(json_object_get(report, "whole")) &&
+        (json_array_size(json_object_get(report, "nodes")) > 0 ||
+         json_array_size(json_object_get(report, "interfaces")) > 0)) {
+        node_recorder_alert(o->recorder);
+        own_record_offer(o);
+    }
+}
+
+/* ---- telling the leader ---- */
+
+void own_record_offer(struct own_record *o)
+{
+    if (o)
+        o->wanted_ticks = 0;
+}
+
+static void tell_own_record(struct own_record *o)
+{
+    static const uint8_t no_properties[8];
+    const struct engine_options *options = o->options;
+    const struct node_record *record = node_recorder_read(o->recorder);
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    if (!record || !options->host.tell_leader || !model_node(options->model, options->node_name) ||
+        !incidents_want_record(options->model, options->node_name, record->run)) {
+        o->wanted_ticks = 0;
+        return;
+    }
+    const unsigned n = ++o->wanted_ticks;
+    if ((n <= EAGER_TICKS || (n & (n - 1)) == 0 || n % LONGEST_OFFER_TICKS == 0) &&
+        node_record_encode(record, &json) == 0)
+        options->host.tell_leader(
+            options->host.context,
+            &(struct model_command){.kind = COMMAND_DESCRIBE_NODE,
+                                    .actor = engine_actor(options, REASON_ENGINE),
+                                    .object_id = options->node_name,
+                                    .detail = (const char *)json.data,
+                                    .data = no_properties,
+                                    .size = sizeof(no_properties)});
+}
+
+static void on_own_record_tick(void *record, bool was_paused)
+{
+    struct own_record *o = record;
+    daemons_tick(o->daemons, was_paused);
+    sample_carriers(o);
+    tell_own_record(o);
+}
+
+static void on_own_record_pause(void *record, int64_t ms)
+{
+    const struct own_record *o = record;
+    o->paused(o->context, ms);
+}
+
+/* ---- beginning and end ---- */
+
+int own_record_create(const struct engine_options *options,
+                      void (*paused)(void *context, int64_t ms), void *context,
+                      struct own_record **ret)
+{
+    struct own_record *o = malloc(sizeof(*o));
+    if (!o)
+        return -ENOMEM;
+    *o = (struct own_record){.options = options, .paused = paused, .context = context};
+    int r = node_recorder_create(&(struct node_recorder_options){.loop = options->loop,
+                                                                 .state_dir = options->state_dir,
+                                                                 .paused = on_own_record_pause,
+                                                                 .ticked = on_own_record_tick,
+                                                                 .context = o},
+                                 &o->recorder);
+    if (r == 0)
+        r = daemons_create(options->loop, o->recorder, &o->daemons);
+    if (r < 0)
+        own_record_destroy(o);
+    else
+        *ret = o;
+    return r;
+}
+
+void own_record_destroy(struct own_record *o)
+{
+    if (!o)
+        return;
+    daemons_destroy(o->daemons);
+    node_recorder_destroy(o->recorder);
+    free(o);
+}

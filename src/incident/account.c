@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: MIT */
+#include "incident/account.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#include "base/clock.h"
+#include "base/duration.h"
+#include "base/macro.h"
+#include "base/process_end.h"
+#include "base/text.h"
+
+#define LEAD_MS 5000   /* the beginning of an outage or a gap is an estimate */
+#define SKEW_MS 1000   /* smaller differences between clocks are not corrected */
+#define SAMPLE_MS 1500 /* the node sees a carrier or a full disk within this time */
+
+/* ---- what fits ---- */
+
+int64_t account_earliest_ms(const struct seen_outage *o)
+{
+    return o->began_ms - o->gap_ms - LEAD_MS;
+}
+
+int64_t account_stopped_by_ms(const struct node_fact *f)
+{
+    return MIN(f->from_ms + f->value, f->until_ms);
+}
+
+/* A node that still wrote when it was missed has stopped later, as by its fencing. One whose record had ended long before may have
+ * run on without its service or its disk. */
+static bool does_stop_fit(const struct node_fact *f, const struct seen_outage *o)
+{
+    if (o->gap_ms > 0)
+        return f->from_ms < o->began_ms - 2 * SKEW_MS &&
+               account_stopped_by_ms(f) >= account_earliest_ms(o) &&
+               f->until_ms > o->began_ms - o->gap_ms + SKEW_MS;
+    return o->silence_ms > 0 && f->from_ms < o->began_ms + o->silence_ms / 2 &&
+           account_stopped_by_ms(f) >= o->began_ms - SKEW_MS;
+}
+
+const struct node_fact *account_find_stop(const struct node_record *r, const struct seen_outage *o)
+{
+    for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
+        if (f->kind == FACT_STOPPED && does_stop_fit(f, o))
+            return f;
+    return NULL;
+}
+
+static bool is_of_corosync(const struct node_fact *f)
+{
+    return strcmp(f->name, "corosync") == 0;
+}
+
+static bool was_killed(const struct node_fact *f)
+{
+    return f->value != PROCESS_END_UNKNOWN && !WIFEXITED(f->value);
+}
+
+/* Returns a fact of this kind that was there at the time of another, or seen just after it, and began no earlier than `least_ms`. */
+static const struct node_fact *find_companion(const struct node_record *r, enum node_fact_kind kind,
+                                              const struct node_fact *other, int64_t least_ms)
+{
+    for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
+        if (f->kind == kind && f->from_ms >= least_ms && f->from_ms <= other->from_ms + SAMPLE_MS &&
+            f->until_ms >= other->from_ms)
+            return f;
+    return NULL;
+}
+
+/* The carrier of one link explains nothing while another link works, so it only adds to FACT_CUT_OFF. */
+static const struct node_fact *find_lost_carrier(const struct node_record *r,
+                                                 const struct node_fact *cut)
+{
+    return find_companion(r, FACT_NO_CARRIER, cut, cut->from_ms - 2 * LEAD_MS);
+}
+
+/* In a gap a node is also cut off because the others are gone, and daemons also exit because they are told to. */
+static bool does_fact_fit(const struct node_record *r, const struct node_fact *f,
+                          const struct seen_outage *o)
+{
+    const bool has_lasted = o->silence_ms > 0 && f->until_ms >= o->began_ms + o->silence_ms / 3;
+    if (f->from_ms < account_earliest_ms(o) || f->from_ms > o->began_ms + o->silence_ms + SKEW_MS)
+        return false;
+    switch (f->kind) {
+    case FACT_EXIT:
+        return o->gap_ms > 0 ? is_of_corosync(f) && f->value > 0
+                             : is_of_corosync(f) || o->silence_ms == 0;
+    case FACT_PAUSED:
+    case FACT_COROSYNC_HUNG:
+        return has_lasted && f->until_ms - f->from_ms >= o->silence_ms / 2;
+    case FACT_CUT_OFF:
+    case FACT_NO_QUORUM:
+        return has_lasted || (o->gap_ms > 0 && f->until_ms - f->from_ms >= SAMPLE_MS &&
+                              f->kind == FACT_CUT_OFF && find_lost_carrier(r, f));
+    default:
+        return false;
+    }
+}
+
+/* Links and quorum also go with Corosync, and the node may see that first. */
+static int64_t rank_of_fact(const struct node_fact *f)
+{
+    return f->from_ms + (f->kind == FACT_CUT_OFF     ? SKEW_MS
+                         : f->kind == FACT_NO_QUORUM ? LEAD_MS
+                         : f->kind == FACT_EXIT      ? -SKEW_MS * is_of_corosync(f)
+                                                     : 0);
+}
+
+/* ---- words ---- */
+
+const char *account_format_stop(int64_t after_ms, int64_t by_ms, char ret[ACCOUNT_TEXT_SIZE])
+{
+    char after[32], by[32];
+    text_time(MAX(after_ms, 0) * NS_PER_MS, after);
+    text_time((MAX(by_ms, 0) + 999) * NS_PER_MS, by);
+    snprintf(ret, ACCOUNT_TEXT_SIZE, "stopped running between %s and %s", after, by);
+    return ret;
+}
+
+static const char *format_daemon_exit(const struct node_fact *f, char ret[ACCOUNT_TEXT_SIZE])
+{
+    char end[PROCESS_END_TEXT_SIZE];
+    snprintf(ret, ACCOUNT_TEXT_SIZE, "%s %s%s", is_of_corosync(f) ? "Corosync" : f->name,
+             was_killed(f) ? "was " : "", process_end_format(f->value, end));
+    return ret;
+}
+
+#define WRITE_TEXT(text, ...) snprintf(text, ACCOUNT_TEXT_SIZE, __VA_ARGS__)
+
+const char *account_format_fact(const struct node_fact *f, const char *node,
+                                char ret[2 * ACCOUNT_TEXT_SIZE])
+{
+    /* The name of the node or of the fact goes between the two parts. */
+    static const struct {
+        const char *before, *after;
+    } words[FACT_KIND_COUNT] = {
+        [FACT_STOPPED] = {"", " was still running"},
+        [FACT_NO_RECORD] = {"", " found its record missing or damaged"},
+        [FACT_PAUSED] = {"", " was paused, or its clusportd was"},
+        [FACT_COROSYNC_HUNG] = {"Corosync on ", " did not run"},
+        [FACT_NO_CARRIER] = {"", " had no carrier"},
+        [FACT_CUT_OFF] = {"", " reached no other node"},
+        [FACT_NO_QUORUM] = {"", " had no quorum"},
+        [FACT_DISK_FULL] = {"the disk of ", " was full"},
+        [FACT_PRESSURE] = {"there was heavy pressure on ", ""},
+    };
+    char text[ACCOUNT_TEXT_SIZE];
+    if (f->kind == FACT_EXIT)
+        format_daemon_exit(f, text);
+    else
+        WRITE_TEXT(text, "%s%.100s%s", words[f->kind].before, *f->name ? f->name : node,
+                   words[f->kind].after);
+    snprintf(ret, 2 * (size_t)ACCOUNT_TEXT_SIZE, "%s (recorded by %.100s)", text, node);
+    return ret;
+}
+
+static const char *word_daemon_exit(const struct node_record *r, const struct node_fact *f,
+                                    char ret[ACCOUNT_TEXT_SIZE])
+{
+    const struct node_fact *full =
+        was_killed(f) || f->value == 0 ? NULL : find_companion(r, FACT_DISK_FULL, f, INT64_MIN);
+    const size_t length = strlen(format_daemon_exit(f, ret));
+    if (full)
+        snprintf(ret + length, ACCOUNT_TEXT_SIZE - length, " while the disk of %s was full",
+                 full->name);
+    return full                                                ? "disk-full"
+           : was_killed(f) && f->value & PROCESS_END_NO_MEMORY ? "out-of-memory"
+           : is_of_corosync(f)                                 ? "corosync-ended"
+                                                               : "pacemaker-ended";
+}
+
+/* Writes the text of the account, and returns its name. */
+static const char *word_account(const struct node_record *r, const struct node_fact *f,
+                                char ret[ACCOUNT_TEXT_SIZE])
+{
+    const struct node_fact *carrier = f->kind == FACT_CUT_OFF ? find_lost_carrier(r, f) : NULL;
+    char duration[DURATION_TEXT_SIZE], stop[ACCOUNT_TEXT_SIZE];
+    duration_format(f->until_ms - f->from_ms, duration);
+    switch (f->kind) {
+    case FACT_STOPPED:
+        WRITE_TEXT(ret, "it %.100s",
+                   account_format_stop(f->from_ms, account_stopped_by_ms(f), stop));
+        return "stopped";
+    case FACT_EXIT:
+        return word_daemon_exit(r, f, ret);
+    case FACT_PAUSED:
+        WRITE_TEXT(ret, "it was paused for at least %s", duration);
+        return "paused";
+    case FACT_COROSYNC_HUNG:
+        WRITE_TEXT(ret, "Corosync did not run for at least %s", duration);
+        return "corosync-hung";
+    default:
+        if (carrier)
+            WRITE_TEXT(ret, "its link %s had no carrier", carrier->name);
+        else
+            WRITE_TEXT(ret, "it kept running, but %s",
+                       f->kind == FACT_CUT_OFF ? "reached no other node" : "lost its quorum");
+        return carrier ? "no-carrier" : "cut-off";
+    }
+}
+
+void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret)
+{
+    const struct node_fact *stop = account_find_stop(r, o), *first = NULL;
+    *ret = (struct account){.name = ACCOUNT_NONE};
+    for (const struct node_fact *f = r->facts; f < (stop ? stop : r->facts + r->count); f++) {
+        if (f->kind == FACT_NO_RECORD && f->from_ms > o->began_ms - o->gap_ms) {
+            ret->name = ACCOUNT_MISSING;
+            return;
+        }
+        /* What follows a boot is no reason for the outage. */
+        if (f->kind == FACT_STOPPED && f->until_ms > o->began_ms - o->gap_ms)
+            break;
+        if (does_fact_fit(r, f, o) && (!first || rank_of_fact(f) < rank_of_fact(first)))
+            first = f;
+    }
+    ret->fact = first ? first : stop;
+    if (ret->fact)
+        ret->name = word_account(r, ret->fact, ret->text);
+}

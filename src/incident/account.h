@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef INCIDENT_ACCOUNT_H
+#define INCIDENT_ACCOUNT_H
+
+#include "incident/node_record.h"
+
+/* Finds in a node's record what lay behind its outage, and puts facts into words. A wrong account is much worse than none, so a
+ * fact counts only if its time fits what the other nodes have seen. All times are those of the record. */
+
+#define ACCOUNT_TEXT_SIZE 200
+
+/* These values of the field "account" name no reason. */
+#define ACCOUNT_AWAITED "awaited"
+#define ACCOUNT_NONE "none"
+#define ACCOUNT_MISSING "missing"
+
+/* The outage as the cluster has seen it. */
+struct seen_outage {
+    int64_t began_ms;
+    int64_t silence_ms; /* Corosync has lost the node after this time; otherwise 0 */
+    int64_t gap_ms; /* without that, it may have begun in this time before, which has no record */
+};
+
+struct account {
+    const char *name;             /* for the field "account" */
+    const struct node_fact *fact; /* NULL if it names no reason */
+    char text[ACCOUNT_TEXT_SIZE]; /* "its link eth1 had no carrier" */
+};
+
+void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret);
+/* Returns the earliest time whose facts concern the outage. */
+int64_t account_earliest_ms(const struct seen_outage *o);
+/* Returns the FACT_STOPPED that fits the outage, or NULL. */
+const struct node_fact *account_find_stop(const struct node_record *r, const struct seen_outage *o);
+/* Returns the time by which the node of a FACT_STOPPED had stopped. */
+int64_t account_stopped_by_ms(const struct node_fact *f);
+/* Writes "stopped running between ... and ...", and returns `ret`. */
+const char *account_format_stop(int64_t after_ms, int64_t by_ms, char ret[ACCOUNT_TEXT_SIZE]);
+/* Writes the text of a fact's step, and returns `ret`. */
+const char *account_format_fact(const struct node_fact *f, const char *node,
+                                char ret[2 * ACCOUNT_TEXT_SIZE]);
+
+#endif

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: MIT
+"""Compares what the nodes have told of themselves with the faults that were injected. No account at all is never wrong."""
+
+import collections
+import datetime
+import re
+
+from judge.spans import touches, widen
+from judge.truth import AFTERMATH, NOTICE, OURS
+
+NO_REASON = (None, "awaited", "none", "missing")
+OWN_ACCOUNT = {"power": "stopped", "pause": "paused", "cut": "cut-off", "unplug": "no-carrier", "segfault": "corosync-ended",
+               "fill-disk": "disk-full", "starve": "out-of-memory", "freeze": "corosync-hung"}
+
+
+def fault_of(step):
+    return step.get("fault", step["name"])
+
+
+def own_account(step):
+    if fault_of(step) == "kill" and step["what"] not in OURS:
+        return "corosync-ended" if step["what"] == "corosync" else "pacemaker-ended"
+    return None if step["name"] == "crash" else OWN_ACCOUNT.get(fault_of(step))
+
+
+def outages_of(case):
+    return [{**each, "span": case.span_of(each), "host": each["node"].split("-")[0]}
+            for each in case.history.get("outages", []) if case.span_of(each)[1] > case.record["began"]]
+
+
+def fitting_accounts(case, outage):
+    truth, node, began = case.truth, outage["host"], outage["span"][0]
+    earliest = min([began, *(gap[0] for gap in case.gaps if touches(gap, [(began - 1, began + 1)]))])
+    found = set()
+    for step in truth.steps:
+        if not touches((step["began"], step["undone"] + AFTERMATH), [(earliest, began + NOTICE)]):
+            continue
+        if node in step["nodes"]:
+            found.add(own_account(step))
+            # A pause that lasts until the fencing looks like a loss of power, and so does any end of a node without its service.
+            if step["name"] == "pause" or step["what"] in OURS:
+                found.add("stopped")
+            if fault_of(step) == "starve" and "killed" not in outage["summary"]:  # an older kernel does not tell the signal
+                found.add("corosync-ended")
+        elif step["name"] == "cut" and len(truth.nodes) == 2:
+            found.add("cut-off")
+    # Nobody has seen why it was fenced.
+    if outage["has_gap"] and any(each["node"] == node and earliest - NOTICE < each["time"] < began for each in truth.fencings):
+        found.add("stopped")
+    if any(last - first > 1 and touches((first, last), [widen((began, began), 5)]) for first, last in case.record["stalls"]):
+        found |= {"paused", "corosync-hung"}
+    return found - {None}
+
+
+def times_of_stops(truth, node):
+    return ([(step["began"], step["done"]) for step in truth.named("power", "pause", "shutdown", "kill") if node in step["nodes"]] +
+            [(each["time"] - 1, each["time"]) for each in truth.fencings if each["node"] == node and each["is_done"]])
+
+
+def tells_lack_of_memory(incident):
+    return any("lack of memory" in step["text"] for step in incident["steps"])
+
+
+def accounts_fit(case):
+    """An account is that of a fault on its node, a stop lies between the times that are told, and so does a lack of memory."""
+    for outage in outages_of(case):
+        if outage.get("account") in NO_REASON:
+            continue
+        fitting = fitting_accounts(case, outage)
+        if outage["account"] not in fitting:
+            yield f"outage {outage['id']} has the account {outage['account']}; possible are: {', '.join(sorted(fitting)) or 'none'}"
+        between = [datetime.datetime.fromisoformat(f"{each}+00:00").timestamp() for each in re.findall(r"(\S+ \S+) UTC", outage["summary"])]
+        if between and not touches(tuple(between), times_of_stops(case.truth, outage["host"])):
+            yield f"outage {outage['id']} has the wrong time, {case.show(between)}: {outage['summary']}"
+    for incident in case.incidents:
+        if tells_lack_of_memory(incident) and not any(fault_of(step) == "starve" for step in case.truth.steps):
+            yield f"#{incident['id']} tells a lack of memory that was not injected"
+
+
+def count_own_accounts(cases):
+    """Returns for each fault how often it has got its own account, and how often it could have. Only runs with one such fault count,
+    and only if its node had an outage: the other of two nodes can lose the race for the fencing."""
+    counts = collections.defaultdict(lambda: [0, 0])
+    for case in cases:
+        faults = [step for step in case.truth.steps if step["name"] not in ("fail-fencing", "repair")]
+        if len(faults) != 1 or case.record["error"]:
+            continue
+        step = faults[0]
+        told = [each.get("account") == own_account(step) for each in outages_of(case) if each["host"] in step["nodes"] and own_account(step)]
+        if (fault_of(step), step["name"]) == ("starve", "crash"):
+            told = [any(map(tells_lack_of_memory, case.incidents))]
+        if told:
+            count = counts[" ".join(filter(None, [fault_of(step), step["what"]]))]
+            count[0] += told[0]
+            count[1] += 1
+    return dict(sorted(counts.items()))
