@@ -78,7 +78,8 @@ struct incidents {
     int64_t deadline_ms;
     struct ledger *ledger;
     struct departures departures;
-    struct map *witnesses; /* name of a node → the last record that it has sent */
+    struct map *witnesses;       /* name of a node → the last record that it has sent */
+    struct map *earlier_outages; /* id of a node → its replaced outage that lacks its account */
     bool has_new_record;
 };
 
@@ -245,6 +246,8 @@ bool witness_ask(struct incidents *t, const char *node);
 bool witness_is_timeout(const char *failure); /* accepts NULL */
 /* Replaces the unknown cause of an incident that began in a gap, if the group's node has stopped running in it. */
 void witness_explain_gap_incident(struct incidents *t, struct incident *i);
+/* Takes a replaced incident if it is an outage that can still get its account. Returns whether it has. */
+bool witness_keep_outage(struct incidents *t, struct incident *i);
 void witness_resume(struct incidents *t);
 void witness_commit(struct incidents *t);
 void witness_forget(struct incidents *t, const char *node);

@@ -95,6 +95,7 @@ struct incident {
     bool may_restart;      /* see struct cause_fact */
     bool has_ended;        /* incident.ended has been sent */
     bool is_row_outdated;  /* what the index has of it has changed */
+    bool lacks_account;    /* it was replaced while it awaited its account */
     bool is_replaced;      /* a newer incident of its object has begun */
 };
 

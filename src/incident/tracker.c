@@ -82,9 +82,11 @@ static void commit_incident(struct incidents *t, struct incident *i)
     const bool was_open = incident_is_open(i);
     outcome_update(t, i);
     bounds_update(t, i);
-    /* Only the latest outage of a node can still get its account. */
-    if (is_same_text(i->account, ACCOUNT_AWAITED) && (i->is_replaced || !tracker_object(t, i)))
+    /* Only the latest outage of a node has a note. This leader remembers the one before it. */
+    if (is_same_text(i->account, ACCOUNT_AWAITED) && (i->is_replaced || !tracker_object(t, i))) {
         free(TAKE_PTR(i->account));
+        i->lacks_account = tracker_object(t, i) != NULL;
+    }
     const bool has_cause = i->id > 0 && (!i->needs_cause || i->setback.is_pending);
     const bool begins = !i->is_announced && has_cause && !i->has_ended;
     if (begins) {
@@ -124,7 +126,8 @@ static void take_due_incidents(struct incidents *t)
 static void forget_changed(struct incidents *t)
 {
     for (size_t k = 0; k < t->changed.count; k++)
-        if (((struct incident *)t->changed.items[k])->is_replaced)
+        if (((struct incident *)t->changed.items[k])->is_replaced &&
+            !witness_keep_outage(t, t->changed.items[k]))
             incident_free(t->changed.items[k]);
     list_fini(&t->changed);
     t->next_to_ask = 0;
@@ -313,9 +316,11 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
                             .resources = map_create(),
                             .requests = map_create(),
                             .witnesses = map_create(),
+                            .earlier_outages = map_create(),
                             .deadline_ms = INT64_MAX};
-    int r = t->latest && t->resources && t->requests && t->witnesses ? ledger_create(m, &t->ledger)
-                                                                     : -ENOMEM;
+    int r = t->latest && t->resources && t->requests && t->witnesses && t->earlier_outages
+                ? ledger_create(m, &t->ledger)
+                : -ENOMEM;
     for (struct map_entry *e = map_first(notes); e && r == 0; e = map_next(notes, e))
         if (strncmp(e->key, NOTE_INCIDENT, strlen(NOTE_INCIDENT)) == 0)
             r = load_incident(t, e->key, e->value);

@@ -72,8 +72,20 @@ void witness_forget(struct incidents *t, const char *node)
     free(map_remove(t->witnesses, node));
 }
 
+bool witness_keep_outage(struct incidents *t, struct incident *i)
+{
+    if (!i->lacks_account)
+        return false;
+    i->lacks_account = false;
+    incident_free(map_remove(t->earlier_outages, i->object_id));
+    return map_put(t->earlier_outages, i->object_id, i) == 0;
+}
+
 void witness_forget_all(struct incidents *t)
 {
+    for (struct map_entry *e; t->earlier_outages && (e = map_first(t->earlier_outages));)
+        incident_free(map_remove(t->earlier_outages, e->key));
+    map_destroy(TAKE_PTR(t->earlier_outages));
     for (struct map_entry *e; t->witnesses && (e = map_first(t->witnesses));)
         free(map_remove(t->witnesses, e->key));
     map_destroy(TAKE_PTR(t->witnesses));
@@ -239,14 +251,13 @@ static void add_missed_outage(struct incidents *t, const struct node *n, const s
     add_account(t, i, &w->record, &o);
 }
 
-/* One of two nodes can be paused and back before the other may lead alone. No state shows that afterwards, and it is too short for a
- * gap. The engine notes this node's own pauses. */
+/* One of two nodes can be paused and back before the other may lead alone. No state shows that afterwards, and it may be too short
+ * for a gap. The engine notes this node's own pauses. */
 static void add_missed_pause(struct incidents *t, const struct node *n, const struct node_record *r)
 {
     const struct incident *last = map_get(t->latest, n->o.id);
     const int64_t resumed_ms = t->resumed_ns / NS_PER_MS;
-    if (t->gap_ms > 0 || t->leaderless_ms < REPORT_MS || t->unpaused_ms > 0 ||
-        incident_is_open(last))
+    if (t->leaderless_ms < REPORT_MS || t->unpaused_ms > 0 || incident_is_open(last))
         return;
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
         if (f->kind == FACT_PAUSED && f->until_ms - f->from_ms >= SHORTEST_PAUSE_MS &&
@@ -375,6 +386,15 @@ void witness_resume(struct incidents *t)
 static void take_new_record(struct incidents *t, const struct node *n, const struct witness *w)
 {
     struct incident *outage = map_get(t->latest, n->o.id);
+    struct incident *earlier = map_remove(t->earlier_outages, n->o.id);
+    /* The commit frees it, because it is replaced. */
+    if (earlier && list_append_once(&t->changed, earlier) == 0) {
+        const struct seen_outage o = see_outage(earlier);
+        tracker_set_string(t, &earlier->account, ACCOUNT_AWAITED);
+        add_account(t, earlier, &w->record, &o);
+    } else {
+        incident_free(earlier);
+    }
     /* The node may have been added or upgraded during its outage. */
     if (incident_is_open(outage) && outage->id > 0 && !outage->is_planned && !outage->account)
         tracker_set_string(t, &outage->account, ACCOUNT_AWAITED);
