@@ -84,7 +84,7 @@ class Verdict(unittest.TestCase):
 
     def test_an_outage_is_missing(self):
         self.history["incidents"].remove(self.hang)
-        self.assert_fails("told", "planned")
+        self.assert_fails("told", "unplanned")
         self.history["gaps"].append({"began": told(12), "ended": told(30)})
         self.assert_fails()
 
@@ -110,7 +110,7 @@ class Verdict(unittest.TestCase):
         self.record["operations"][-2]["code"] = 1
         self.record["fencings"].append({"time": 102.5, "by": "node2", "node": "node1", "is_done": True})
         self.standby["steps"].pop(0)
-        self.assert_fails("planned")
+        self.assert_fails("unplanned")
 
     def test_the_cause_was_not_injected(self):
         self.hang["cause"] = "node-lost"
