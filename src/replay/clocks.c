@@ -56,6 +56,25 @@ static bool spread_clock_lead(GHashTable *leads, const char *from, const char *t
                                GINT_TO_POINTER((int)CLAMP(sum, -INT32_MAX, INT32_MAX)));
 }
 
+static int compare_leads(const void *a, const void *b)
+{
+    return (GPOINTER_TO_INT(a) > GPOINTER_TO_INT(b)) - (GPOINTER_TO_INT(a) < GPOINTER_TO_INT(b));
+}
+
+/* The clocks of the majority are taken to be right. */
+static void center_leads(GHashTable *leads)
+{
+    g_autoptr(GList) sorted = g_list_sort(g_hash_table_get_values(leads), compare_leads);
+    const guint count = g_hash_table_size(leads);
+    const int64_t middle = count > 2 ? GPOINTER_TO_INT(g_list_nth_data(sorted, count / 2)) : 0;
+    GHashTableIter i;
+    void *lead;
+    g_hash_table_iter_init(&i, leads);
+    while (g_hash_table_iter_next(&i, NULL, &lead))
+        g_hash_table_iter_replace(
+            &i, GINT_TO_POINTER((int)CLAMP(GPOINTER_TO_INT(lead) - middle, -INT32_MAX, INT32_MAX)));
+}
+
 static gboolean is_clock_right(void *node, void *lead, void *unused)
 {
     (void)node, (void)unused;
@@ -83,6 +102,7 @@ GHashTable *clocks_compare(const GPtrArray *inputs)
                           spread_clock_lead(leads, e->node, e->writer, -estimate_clock_lead(e));
         }
     }
+    center_leads(leads);
     g_hash_table_foreach_remove(leads, is_clock_right, NULL);
     return leads;
 }
