@@ -50,13 +50,13 @@ static struct input_node read_input_node(const char *tag, const char *end)
     static const char key[] = " last-rc-change=\"";
     const char *history = memmem(tag, (size_t)(end - tag), "<lrm ", strlen("<lrm "));
     const char *shutdown = find_pair_tag(tag, end, " name=\"shutdown\"");
-    const int64_t since = read_tag_number(tag, " in_ccm=\"");
     struct input_node n = {.id = read_tag_text(tag, " id=\""),
                            .name = read_tag_text(tag, " uname=\""),
-                           .is_member = since > 0,
-                           .member_since = since,
+                           .is_member = read_tag_number(tag, " in_ccm=\"") > 0,
                            .is_dismissed = !g_strcmp0(read_tag_text(tag, " expected=\""), "down"),
                            .is_stopping = read_tag_number(shutdown, " value=\"") > 0};
+    n.has_history =
+        history && memmem(history, (size_t)(end - history), "<lrm_rsc_op", strlen("<lrm_rsc_op"));
     for (const char *at = history; at && (at = memmem(at, (size_t)(end - at), key, strlen(key)));) {
         at += strlen(key);
         n.newest_result = MAX(n.newest_result, MIN(strtoll(at, NULL, 10), LATEST_TIME));
@@ -219,7 +219,7 @@ bool input_has_member(const struct input *i, const char *id)
 bool input_has_history(const struct input *i)
 {
     for (size_t k = 0; k < i->node_count; k++)
-        if (i->nodes[k].is_member && i->nodes[k].newest_result > 0)
+        if (i->nodes[k].is_member && i->nodes[k].has_history)
             return true;
     return false;
 }

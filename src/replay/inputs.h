@@ -12,11 +12,10 @@
 struct input_node {
     const char *id, *name;
     bool is_member;
-    int64_t member_since; /* from Pacemaker 2.1.7 on; otherwise 1 or 0 */
-    bool is_dismissed;    /* Pacemaker does not expect it: it has left, or is fenced */
-    bool is_stopping;
+    bool is_dismissed; /* Pacemaker does not expect it: it has left, or is fenced */
+    bool is_stopping, has_history;
     int64_t
-        newest_result; /* when its last operation began, by its own clock; 0 without a history */
+        newest_result; /* when its last operation began, by its own clock; 0 if that is unknown */
 };
 
 struct input {

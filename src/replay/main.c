@@ -101,7 +101,8 @@ static json_t *replay_inputs(const struct replay_options *o, const struct inputs
     struct player_options parts = {.cluster =
                                        last->cluster && *last->cluster ? last->cluster : "cluster",
                                    .scrutiny = scrutiny_create(&o->selection),
-                                   .lacks_scheduler = trouble};
+                                   .lacks_scheduler = trouble,
+                                   .has_quorum = sequence_at(sequence, 0)->input->has_quorum};
     struct player *player = NULL;
     struct replay_result played;
     do {

@@ -116,11 +116,9 @@ static void read_members(struct player *p)
         if (!json_object_get(external->members, id))
             external->joined_ms = p->now_ms;
     }
-    const bool is_quorate = cib_true(cib_attribute(p->snapshot.tree, "have-quorum"), false);
-    p->is_whole |= !json_equal(members, external->members) || is_quorate != external->is_quorate;
+    p->is_whole |= !json_equal(members, external->members);
     json_decref(external->members);
     external->members = members;
-    external->is_quorate = is_quorate;
 }
 
 static void mark_inferred(const json_t *report)
@@ -292,6 +290,7 @@ struct player *player_create(const struct player_options *options)
     p->departed = json_must(json_object());
     p->snapshot.objects = objects_create();
     p->snapshot.external = (struct external_state){.cluster = g_strdup(options->cluster),
+                                                   .is_quorate = options->has_quorum,
                                                    .heard = json_must(json_object()),
                                                    .fenced = json_must(json_object())};
     p->causes = cause_watch_create(&p->snapshot, &p->output);

@@ -16,6 +16,7 @@ struct player_options {
     struct recording *recording;
     struct scrutiny *scrutiny;
     bool lacks_scheduler;
+    bool has_quorum; /* the CIBs have it, or ignore the lack of it */
 };
 
 struct replayed_change {

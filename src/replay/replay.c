@@ -7,10 +7,11 @@
 #include "replay/step.h"
 
 #define LONGEST_SILENCE_MS 66000 /* clusters in clouds have a token timeout of 30 s */
+#define PROBING_S 3600           /* the next file has the results of the probes within this time */
 #define LATE_MS 30000            /* a transition begins at once, unless it waits for a fencing */
 
 /* The reasons for a gap. Of several, the last one in this list is told. */
-enum gap_reason { NO_GAP, NO_QUORUM, HISTORIES_ERASED, ALL_RESTARTED, FILES_MISSING };
+enum gap_reason { NO_GAP, NO_QUORUM, ALL_RESTARTED, FILES_MISSING };
 
 struct replay_run {
     const struct inputs *in;
@@ -47,7 +48,7 @@ static void begin_gap(struct replay_run *r, enum gap_reason reason, int64_t bega
 static bool have_others_left_cleanly(const struct input *i)
 {
     for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++)
-        if (!n->is_member && !(n->is_dismissed && n->newest_result > 0))
+        if (!n->is_member && !(n->is_dismissed && n->has_history))
             return false;
     return true;
 }
@@ -60,22 +61,59 @@ static bool has_stopping_node(const struct input *i)
     return false;
 }
 
-/* Pacemaker counts the updates anew when it starts on all nodes. A single node may have restarted only its controller. */
-static bool have_all_restarted(const struct input *before, const struct input *i)
+static bool has_found_running(const xmlNode *cib)
 {
-    size_t new_count = 0, member_count = 0;
-    for (size_t k = 0; k < i->node_count; k++) {
-        member_count += i->nodes[k].is_member;
-        new_count += i->nodes[k].member_since > before->time;
+    CIB_FOREACH (node, cib_first(cib, "status"), "node_state") {
+        CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
+            CIB_FOREACH (record, history, "lrm_rsc_op") {
+                if (cib_has(record, "operation", "monitor") && cib_has(record, "interval", "0") &&
+                    (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
+                    return true;
+            }
+        }
     }
-    return (i->epoch == before->epoch && i->updates < before->updates) ||
-           (new_count == member_count && new_count > 1);
+    return false;
 }
 
-static enum gap_reason compare_neighbours(const struct input *before, const struct input *i)
+static bool has_active_resource(const struct cluster_snapshot *snapshot)
 {
-    if (!input_has_history(i) && input_has_history(before))
-        return have_all_restarted(before, i) ? ALL_RESTARTED : HISTORIES_ERASED;
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (r->node_count > 0)
+            return true;
+    }
+    return false;
+}
+
+/* A restart of all nodes erases all histories, and so does a refresh. Only after that do the probes find anything running. Where
+ * they cannot tell, the count of updates does, which begins anew with Pacemaker. */
+static bool have_all_restarted(const struct replay_run *r, guint index)
+{
+    const struct input *before = r->result.last, *i = sequence_at(r->sequence, index)->input;
+    const bool counts_anew = i->epoch == before->epoch && i->updates < before->updates;
+    if (input_has_history(i) || !input_has_history(before))
+        return false;
+    while (++index < r->sequence->links->len) {
+        const struct link *next = sequence_at(r->sequence, index);
+        if (next->follows_hole || next->input->time > i->time + PROBING_S)
+            break;
+        if (!input_has_history(next->input))
+            continue;
+        xmlDoc *doc = inputs_parse(r->in, next->input);
+        const bool was_running = !doc || has_found_running(xmlDocGetRootElement(doc));
+        xmlFreeDoc(doc);
+        return !was_running && (counts_anew || has_active_resource(player_snapshot(r->player)));
+    }
+    return counts_anew;
+}
+
+static enum gap_reason compare_neighbours(const struct replay_run *r, guint index)
+{
+    const struct input *before = r->result.last, *i = sequence_at(r->sequence, index)->input;
+    if (sequence_at(r->sequence, index)->follows_hole)
+        return FILES_MISSING;
+    if (have_all_restarted(r, index))
+        return ALL_RESTARTED;
     /* A new DC writes a file at once. */
     return i->kind == FOUND_CIB && i->dc != before->dc ? FILES_MISSING : NO_GAP;
 }
@@ -158,14 +196,11 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
         command);
     static const struct replayed_gap causes[] = {
         [NO_QUORUM] = {.cause = CAUSE_QUORUM_LOST, .summary = "the cluster lost quorum"},
-        [HISTORIES_ERASED] = {.summary = "it began in a time of which Pacemaker has no record"},
         [ALL_RESTARTED] = {.cause = CAUSE_NODE_LOST,
                            .summary = "all nodes stopped, and no file shows a shutdown"},
         [FILES_MISSING] = {.summary = "it began in a time whose files are missing"}};
     const char *const texts[] = {
         [NO_QUORUM] = "the cluster had no quorum",
-        [HISTORIES_ERASED] = "Pacemaker has forgotten the state of all resources, as after a "
-                             "restart of all nodes or a refresh",
         [ALL_RESTARTED] = "Pacemaker was restarted on all nodes at some point in this time",
         [FILES_MISSING] = missing};
     struct replayed_gap gap = causes[r->gap == FILES_MISSING ? r->gap : r->stop_reason];
@@ -176,15 +211,15 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
     play_opening(r, i, cib, &gap);
 }
 
-static void play_link(struct replay_run *r, const struct link *l, const xmlNode *cib)
+static void play_link(struct replay_run *r, guint index, const xmlNode *cib)
 {
-    const struct input *i = l->input, *before = r->result.last;
+    const struct input *i = sequence_at(r->sequence, index)->input, *before = r->result.last;
     if (!before) {
         play_opening(r, i, cib, NULL);
         r->result.last = i;
         return;
     }
-    const enum gap_reason reason = l->follows_hole ? FILES_MISSING : compare_neighbours(before, i);
+    const enum gap_reason reason = compare_neighbours(r, index);
     if (reason)
         begin_gap(r, reason, before->time * 1000, has_stopping_node(before));
     if (!r->gap)
@@ -221,7 +256,7 @@ struct replay_result replay_sequence(const struct inputs *in, const struct seque
         progress(k, count);
         if (is_whole_cib(cib)) {
             xmlUnsetProp(cib, (const xmlChar *)"execution-date");
-            play_link(&r, l, cib);
+            play_link(&r, k, cib);
         } else {
             r.result.malformed_count++;
             if (r.result.last)
