@@ -162,6 +162,14 @@ static void fill_standard_descriptors(void)
         close(fd);
 }
 
+/* Pacemaker's tools are in a folder that the PATH of an ordinary user may lack. */
+static void extend_path_by_sbin(void)
+{
+    const char *given = getenv("PATH");
+    _cleanup_free_ char *path = join_two(given && *given ? given : "/usr/bin", ":", "/usr/sbin");
+    setenv("PATH", path, 1);
+}
+
 static int reconstruct_cluster(const struct cli *cli, const struct from_selection *selection)
 {
     _cleanup_free_ char *replay = find_replay_program("replay", "clusport-replay"),
@@ -172,6 +180,7 @@ static int reconstruct_cluster(const struct cli *cli, const struct from_selectio
                         "or build ClusPort with Pacemaker's libraries and libarchive",
                         OWN_PROGRAMS, replay ? "d" : "");
     fill_standard_descriptors();
+    extend_path_by_sbin();
     const char *folder = workroom_open();
     if (!folder)
         return cli_fail(cli, 0,

@@ -69,8 +69,8 @@ static void print_period(const CLUSPORT_INCIDENT_FILTER *filter)
     char *since = local_moment_text(since_ms), *until = local_moment_text(until_ms);
     if (reconstruction())
         printf("Period: from %s until %s\n",
-               since_ms >= reconstructed_ms("began") ? since : "the files begin",
-               until_ms > 0 && until_ms <= reconstructed_ms("ended") ? until : "the files end");
+               since_ms >= reconstructed_ms("began") ? since : "the first file",
+               until_ms > 0 && until_ms <= reconstructed_ms("ended") ? until : "the last file");
     else
         printf("Period: from %s until %s\n", filter->llSince ? since : "the first record",
                filter->llUntil ? until : "now");
