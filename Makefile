@@ -11,13 +11,13 @@ export PYTHONDONTWRITEBYTECODE := 1
 # Tests and benchmarks that run without meson find their helpers by this.
 check-cluster check-release check-page check-wine bench-agents bench-crowd bench-deaths promises: \
 	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
-.PHONY: help setup build build-tests demo demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-deaths lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
+.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-deaths lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
 
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
 CHECK_COMMAND = $(BUILD_SETTINGS) tools/check $(BUILD)
 # These measures are scripts in bench/; the others are part of one program.
-BENCH_SCRIPTS = alerts growth incidents readers
+BENCH_SCRIPTS = alerts growth incidents readers replay
 
 # ---- The usual targets ----
 
@@ -27,6 +27,11 @@ build:           ## build into ./build, for PREFIX=/usr
 demo:            ## the notification loop, live (root: with a disk too)
 	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport examples/watch shipped_agents
 	@tools/demo $(BUILD)
+
+demo-report:     ## explains a support report of Pacemaker, without a cluster
+	@tools/setup replay
+	@$(BUILD_COMMAND) src/cli/clusport src/replay/clusport-replay src/service/clusport-replayd
+	@tools/demo-report $(BUILD)
 
 demo-cluster:    ## a failover, live: three Pacemaker nodes on this machine, one loses its power (root)
 	@tools/setup pacemaker

@@ -52,6 +52,14 @@ test('cli-damage', files('test_damage.py'), args: meson.project_build_root(), de
 test('cli-growth', files('test_growth.py'), args: meson.project_build_root(), depends: [clusport, clusportd, shipped_agents],
   env: ['CLUSPORT_UNCHECKED=1'], suite: ['plain', 'long'], timeout: 180)
 
+if is_variable('clusport_replay')
+  # The history checker knows only services that the tests start.
+  foreach name, cases : {'cli-from': ['Options', 'Files'], 'cli-from-safety': ['Strangers', 'Workroom'], 'cli-from-scheduler': ['Scheduler']}
+    test(name, files('test_from.py'), args: [meson.project_build_root(), cases], env: ['CLUSPORT_UNCHECKED=1'],
+      depends: [clusport, clusport_replay, clusport_replayd], suite: 'system', timeout: 400)
+  endforeach
+endif
+
 if is_variable('clusport_remote') and is_variable('kerberos_module')
   # The history checker takes each handle for one of the cluster at CLUSPORT_SOCKET, and this test has another cluster there.
   test('cli-by-name', files('test_by_name.py'), args: meson.project_build_root(), env: ['CLUSPORT_UNCHECKED=1'],
