@@ -6,7 +6,6 @@
 #include "pacemaker-adapter/cause/inquiry.h"
 #include "pacemaker-adapter/cause/operations.h"
 #include "pacemaker-adapter/cib/monitors.h"
-#include "pacemaker-adapter/corosync_timeouts.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
 /* Remembering costs one string for each patch. CIBs are rebuilt, and the scheduler runs, only for a question or for the reason
@@ -36,7 +35,7 @@ struct past_fencing {
 
 struct cause_watch {
     const struct cluster_snapshot *snapshot;
-    struct report_output *output;
+    struct cause_surroundings around;
     struct recollection past;
     struct operations *operations;
     int64_t report_count;
@@ -52,6 +51,11 @@ struct cause_watch {
     int64_t deadline_ms;       /* that of the question for which it runs; 0 for a fencing */
     guint idle, cache_timer;
 };
+
+static int64_t estimate_silence_ms(const struct cause_watch *w, bool had_link)
+{
+    return w->around.estimate_silence_ms(w->around.context, had_link);
+}
 
 static gboolean on_cause_idle(void *watch);
 
@@ -113,7 +117,7 @@ static void report_cause(const struct cause_watch *w, json_int_t question, json_
 {
     json_set_text(answer, "report", "cause");
     json_set_value(answer, "question", json_integer(question));
-    report_output_line(w->output, answer);
+    w->around.report(w->around.context, answer);
 }
 
 /* Only the monitor of its connection notices the loss of a remote node. */
@@ -140,12 +144,12 @@ static void add_connection_monitor(const struct timeline *t, const struct outage
 static json_t *describe_outage_now(const struct cause_watch *w, const struct outage *o,
                                    int64_t shown_ms)
 {
-    const int64_t silence_ms = o->has_left_corosync ? corosync_estimate_silence_ms(o->had_link) : 0;
+    const int64_t silence_ms = o->has_left_corosync ? estimate_silence_ms(w, o->had_link) : 0;
     json_t *answer = outage_describe(o, silence_ms, shown_ms, adapter_now_ms());
     /* On a busy node the state of the link can be out of date. */
     if (o->has_left_corosync && o->had_link && cause_answer_is(answer, CAUSE_NODE_LOST))
         json_set_value(answer, "unnoticed_ms",
-                       json_integer(corosync_estimate_silence_ms(false) - silence_ms));
+                       json_integer(estimate_silence_ms(w, false) - silence_ms));
     if (!o->has_left_corosync && cause_answer_is(answer, CAUSE_NODE_LOST))
         add_connection_monitor(w->past.timeline, o, answer);
     return answer;
@@ -182,10 +186,11 @@ static json_t *describe_unseen(const struct cause_watch *w, const char *group_id
 
 /* Without quorum this node knows only when it has stopped its own resources. Clients that were cut off too have been without
  * them since before it noticed. */
-static void date_loss_of_quorum(const struct timeline *t, const struct disturbance *d,
+static void date_loss_of_quorum(const struct cause_watch *w, const struct disturbance *d,
                                 json_t *answer)
 {
-    const int64_t silence_ms = corosync_estimate_silence_ms(false);
+    const struct timeline *t = w->past.timeline;
+    const int64_t silence_ms = estimate_silence_ms(w, false);
     for (uint64_t n = d->since + 1; !d->is_of_clone && timeline_get(t, n); n++) {
         const struct timeline_entry *e = timeline_get(t, n);
         TIMELINE_FOREACH_OPERATION(o, e)
@@ -219,7 +224,7 @@ static json_t *date_answer(const struct cause_watch *w, struct inquiry_result re
             json_set_value(step, "ago_ms", json_integer(ago_ms));
     }
     if (cause_answer_is(answer, CAUSE_QUORUM_LOST) && !result.outage)
-        date_loss_of_quorum(w->past.timeline, d, answer);
+        date_loss_of_quorum(w, d, answer);
     if (json_object_get(answer, "own"))
         json_set_value(answer, "decided_ago_ms",
                        json_integer(adapter_now_ms() - result.decided_ms));
@@ -311,7 +316,7 @@ static bool try_to_report_fencing(struct cause_watch *w, struct past_fencing *f)
         f->moment.position = 0;
     }
     json_set_value(f->report, "ago_ms", json_integer(adapter_now_ms() - f->ended_ms));
-    report_output_line(w->output, json_incref(f->report));
+    w->around.report(w->around.context, json_incref(f->report));
     f->is_reported = true;
     return true;
 }
@@ -454,11 +459,11 @@ void cause_watch_report(struct cause_watch *w, json_t **report)
 }
 
 struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
-                                       struct report_output *output)
+                                       const struct cause_surroundings *surroundings)
 {
     struct cause_watch *w = g_new(struct cause_watch, 1);
     *w = (struct cause_watch){.snapshot = snapshot,
-                              .output = output,
+                              .around = *surroundings,
                               .past = {timeline_create(), outages_create(), disturbances_create()},
                               .operations = operations_create(),
                               .cache.replays = g_ptr_array_new_with_free_func(replay_destroy)};

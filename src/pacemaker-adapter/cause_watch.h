@@ -3,14 +3,19 @@
 #define PACEMAKER_ADAPTER_CAUSE_WATCH_H
 
 #include "pacemaker-adapter/fencer.h"
-#include "pacemaker-adapter/output.h"
 #include "pacemaker-adapter/snapshot.h"
 
 /* Remembers what has changed lately, and reports `cause` and `fenced` (README.md). */
 struct cause_watch;
 
+struct cause_surroundings {
+    void (*report)(void *context, json_t *line);                  /* takes the reference */
+    int64_t (*estimate_silence_ms)(void *context, bool had_link); /* as in corosync_timeouts.h */
+    void *context;
+};
+
 struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
-                                       struct report_output *output);
+                                       const struct cause_surroundings *surroundings);
 void cause_watch_destroy(struct cause_watch *w);
 
 /* These handle the commands `lead` and `why`. */

@@ -14,6 +14,7 @@
 #include "pacemaker-adapter/cause_watch.h"
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/corosync.h"
+#include "pacemaker-adapter/corosync_timeouts.h"
 #include "pacemaker-adapter/fencer.h"
 #include "pacemaker-adapter/fencing_proof.h"
 #include "pacemaker-adapter/heartbeat.h"
@@ -166,6 +167,17 @@ static void on_fencer_pending(void *adapter, const json_t *pending)
     cause_watch_pending_fencings(a->causes, pending);
 }
 
+static void on_cause_reported(void *adapter, json_t *line)
+{
+    const struct adapter *a = adapter;
+    report_output_line(a->output, line);
+}
+
+static int64_t on_silence_asked(_unused_ void *adapter, bool had_link)
+{
+    return corosync_estimate_silence_ms(had_link);
+}
+
 /* ---- the program ---- */
 
 static void create_parts(struct adapter *a, unsigned protocol)
@@ -190,7 +202,8 @@ static void create_parts(struct adapter *a, unsigned protocol)
     a->requests = request_runner_create(&a->snapshot, a->connection, a->output);
     a->running = running_create(&a->snapshot, a->connection, a->output);
     a->risks = risk_watch_create(&a->snapshot, a->connection, a->output);
-    a->causes = cause_watch_create(&a->snapshot, a->output);
+    a->causes = cause_watch_create(
+        &a->snapshot, &(struct cause_surroundings){on_cause_reported, on_silence_asked, a});
 
     cib_connection_start(a->connection);
     a->corosync = corosync_monitor_create(&a->snapshot.external, a->output, on_report_due, a);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/inputs.h"
 
+#include <inttypes.h>
 #include <string.h>
+#include <xxhash.h>
 #include <zstd.h>
 
 #include "pacemaker-adapter/cib/xml.h"
@@ -79,10 +81,47 @@ static size_t read_input_nodes(struct input *i, const char *status, const char *
     return count;
 }
 
+static bool is_decisive_pair(const char *tag)
+{
+    static const char *const names[] = {"standby", "maintenance", "shutdown", "terminate", NULL};
+    char buffer[MAX_VALUE];
+    const char *name = find_tag_value(tag, " name=\"", buffer);
+    return !name || g_strv_contains(names, name);
+}
+
+/* Continues a hash over the text up to `until`, without the values of its pairs. */
+static uint64_t hash_without_values(uint64_t hash, const char *at, const char *until)
+{
+    static const char key[] = " value=\"";
+    const char *hashed = at;
+    while ((at = memmem(at, (size_t)(until - at), key, strlen(key)))) {
+        const char *tag = memrchr(hashed, '<', (size_t)(at - hashed));
+        at += strlen(key);
+        if (!tag || is_decisive_pair(tag))
+            continue;
+        hash = XXH64(hashed, (size_t)(at - hashed), hash);
+        hashed = at = MIN(strchrnul(at, '"'), until);
+    }
+    return XXH64(hashed, (size_t)(until - hashed), hash);
+}
+
+static uint64_t hash_essence(const char *text, const char *status, const char *end)
+{
+    const char *body = strchrnul(text + 1, '<');
+    const char *nodes = memmem(body, (size_t)(status - body), "<nodes>", strlen("<nodes>"));
+    const char *rest =
+        nodes ? memmem(nodes, (size_t)(status - nodes), "</nodes>", strlen("</nodes>")) : NULL;
+    if (!rest)
+        nodes = rest = body;
+    uint64_t hash = hash_without_values(XXH64(body, (size_t)(nodes - body), 0), nodes, rest);
+    hash = XXH64(rest, (size_t)(status - rest), hash);
+    return hash_without_values(hash, status, end);
+}
+
 /* Returns false if the CIB has no status. */
 static bool read_input_facts(struct input *i, const char *text, size_t size)
 {
-    const char *status = strstr(text, "<status");
+    const char *status = strstr(text + 1, "<status");
     const char *options_end = strstr(text, "</crm_config>");
     options_end = options_end ? options_end : text;
     const char *policy =
@@ -97,6 +136,7 @@ static bool read_input_facts(struct input *i, const char *text, size_t size)
     i->updates = read_tag_number(text, " num_updates=\"");
     i->dc = read_tag_text(text, " dc-uuid=\"");
     i->has_quorum = read_tag_number(text, " have-quorum=\"") || !g_strcmp0(policy, "ignore");
+    i->essence = status ? hash_essence(text, status, text + size) : 0;
     return status && read_input_nodes(i, status, text + size) > 0;
 }
 
@@ -158,6 +198,13 @@ static void remember_first(char **first, const char *text)
         *first = g_strdup(text);
 }
 
+/* One text can have the same CIB many times. */
+static bool is_repeated_cib(struct inputs *in, const struct found_file *file)
+{
+    const uint64_t hash = XXH64(file->text, file->size, g_str_hash(file->folder));
+    return !g_hash_table_add(in->saved, g_strdup_printf("%" PRIx64, hash));
+}
+
 void inputs_add(struct inputs *in, const struct found_file *file)
 {
     if (file->kind == FOUND_COROSYNC) {
@@ -165,6 +212,8 @@ void inputs_add(struct inputs *in, const struct found_file *file)
         return;
     }
     const bool is_saved = file->kind == FOUND_CIB;
+    if (is_saved && file->text && is_repeated_cib(in, file))
+        return;
     g_autofree char *saved = is_saved && file->text ? normalize_saved_cib(file) : NULL;
     const char *given = is_saved ? saved : file->text;
     g_autoptr(GString) text =
@@ -291,6 +340,7 @@ char *inputs_check(const struct inputs *in)
 void inputs_init(struct inputs *in)
 {
     *in = (struct inputs){.all = g_ptr_array_new_with_free_func(free_input),
+                          .saved = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
                           .packer = ZSTD_createCCtx(),
                           .unpacker = ZSTD_createDCtx()};
     if (!in->packer || !in->unpacker)
@@ -300,6 +350,7 @@ void inputs_init(struct inputs *in)
 void inputs_fini(struct inputs *in)
 {
     g_ptr_array_unref(in->all);
+    g_hash_table_destroy(in->saved);
     g_free(in->damaged);
     g_free(in->without_status);
     g_free(in->corosync_conf);

@@ -29,6 +29,8 @@ struct input {
     const char *cluster; /* its name, or NULL */
     const char *dc;      /* id of the node that has written a scheduler input, or NULL */
     bool has_quorum;     /* it has, or the cluster ignores the lack of it */
+    /* This is equal for CIBs that differ only in their versions and in the values of node attributes that move nothing by their name. */
+    uint64_t essence;
     struct input_node *nodes;
     size_t node_count;
     void *packed;
@@ -41,6 +43,7 @@ struct inputs {
     char *damaged;        /* name of a damaged file, or NULL */
     char *without_status; /* name of a CIB that has only the configuration, or NULL */
     char *corosync_conf;  /* its text, or NULL */
+    GHashTable *saved;    /* has the hashes of the saved CIBs with their folders */
     struct ZSTD_CCtx_s *packer;
     struct ZSTD_DCtx_s *unpacker;
 };

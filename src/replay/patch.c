@@ -13,7 +13,7 @@ static xmlNode *must_have_node(xmlNode *n)
     return n;
 }
 
-static xmlNode *append_element(xmlNode *parent, const char *name)
+static xmlNode *append_to_patch(xmlNode *parent, const char *name)
 {
     return must_have_node(xmlNewChild(parent, NULL, (const xmlChar *)name, NULL));
 }
@@ -56,7 +56,7 @@ static xmlNode *append_change(xmlNode *patch, const char *operation, const xmlNo
             id ? g_strdup_printf("/%s[@id='%s']", n->name, id) : g_strdup_printf("/%s", n->name);
         g_string_prepend(path, step);
     }
-    xmlNode *change = append_element(patch, "change");
+    xmlNode *change = append_to_patch(patch, "change");
     put_attribute(change, "operation", operation);
     put_attribute(change, "path", path->str);
     return change;
@@ -103,7 +103,7 @@ static bool have_same_attributes(const xmlNode *old, const xmlNode *new)
 
 static void list_changed_attribute(xmlNode *list, const xmlAttr *a, const char *value)
 {
-    xmlNode *each = append_element(list, "change-attr");
+    xmlNode *each = append_to_patch(list, "change-attr");
     put_attribute(each, "name", (const char *)a->name);
     put_attribute(each, "operation", value ? "set" : "unset");
     if (value)
@@ -115,14 +115,14 @@ void patch_add_attributes(xmlNode *patch, const xmlNode *old, const xmlNode *new
     if (have_same_attributes(old, new))
         return;
     xmlNode *change = append_change(patch, "modify", old);
-    xmlNode *list = append_element(change, "change-list");
+    xmlNode *list = append_to_patch(change, "change-list");
     for (const xmlAttr *a = new->properties; a; a = a->next)
         if (!cib_has(old, (const char *)a->name, value_of_attribute(a)))
             list_changed_attribute(list, a, value_of_attribute(a));
     for (const xmlAttr *a = old->properties; a; a = a->next)
         if (!cib_attribute(new, (const char *)a->name))
             list_changed_attribute(list, a, NULL);
-    append_copy(append_element(change, "change-result"), new, false);
+    append_copy(append_to_patch(change, "change-result"), new, false);
 }
 
 /* ---- differences ---- */
@@ -229,9 +229,9 @@ static bool patch_changes_configuration(const xmlNode *patch)
 void patch_add_version(xmlNode *patch, const xmlNode *cib, const xmlNode *head)
 {
     const size_t counted = patch_changes_configuration(patch) ? 1 : 2;
-    xmlNode *version = append_element(patch, "version");
-    xmlNode *source = append_element(version, "source"),
-            *target = append_element(version, "target");
+    xmlNode *version = append_to_patch(patch, "version");
+    xmlNode *source = append_to_patch(version, "source"),
+            *target = append_to_patch(version, "target");
     xmlNode *result = must_have_node(xmlDocCopyNode((xmlNode *)(head ? head : cib), patch->doc, 2));
     for (size_t k = 0; counters[k]; k++) {
         char text[24];

@@ -7,7 +7,6 @@
 #include "pacemaker-adapter/author.h"
 #include "pacemaker-adapter/cause_watch.h"
 #include "pacemaker-adapter/cib/xml.h"
-#include "pacemaker-adapter/corosync_timeouts.h"
 #include "replay/patch.h"
 
 #include <crm/common/xml.h>
@@ -15,16 +14,12 @@
 #define ROUNDING_MS 999
 #define MAX_TIMERS 1000 /* between two files; a rule for odd seconds would never end otherwise */
 
-/* The adapter's code writes its answers here, in place of standard output. */
-struct report_output {
-    json_t *line;
-};
-
 struct player {
     struct player_options options;
     struct cluster_snapshot snapshot;
     struct cause_watch *causes;
-    struct report_output output;
+    json_t *answer;     /* to the present question, when it has come */
+    int64_t silence_ms; /* that of the last change */
     int64_t now_ms;
     int64_t due_ms;    /* the state must be reported again then */
     bool is_whole;     /* more than the CIB has changed */
@@ -36,17 +31,17 @@ struct player {
     json_t *unsettled_names; /* see player_list_unsettled() */
 };
 
-static int64_t known_silence_ms;
-
-void report_output_line(struct report_output *o, json_t *line)
+static void on_replayed_cause(void *player, json_t *line)
 {
-    PRE(!o->line);
-    o->line = line;
+    struct player *p = player;
+    PRE(!p->answer);
+    p->answer = line;
 }
 
-int64_t corosync_estimate_silence_ms(_unused_ bool had_link)
+static int64_t on_replayed_silence(void *player, _unused_ bool had_link)
 {
-    return known_silence_ms;
+    const struct player *p = player;
+    return p->silence_ms;
 }
 
 static void set_player_time(struct player *p, int64_t now_ms)
@@ -65,9 +60,9 @@ static json_t *ask_adapter(struct player *p, json_t *question)
         return answer;
     json_set_value(question, "cheap", json_boolean(!is_admitted || p->options.lacks_scheduler));
     cause_watch_ask(p->causes, question);
-    while (!p->output.line)
+    while (!p->answer)
         g_main_context_iteration(NULL, TRUE);
-    answer = TAKE_PTR(p->output.line);
+    answer = TAKE_PTR(p->answer);
     if (p->options.lacks_scheduler && json_object_del(answer, "unexamined") == 0)
         json_set_text(answer, "summary", "its cause needs a scheduler that can read these files");
     scrutiny_note_answer(p->options.scrutiny, question, answer);
@@ -214,7 +209,7 @@ void player_load(struct player *p, const xmlNode *cib, int64_t at_ms,
         p->gap_ended_ms = p->now_ms;
     }
     recording_set_blur(p->options.recording, p->now_ms, p->now_ms + ROUNDING_MS);
-    known_silence_ms = 0;
+    p->silence_ms = 0;
     cluster_snapshot_forget(s);
     objects_forget(s->objects);
     json_object_clear(s->external.fenced);
@@ -240,7 +235,7 @@ bool player_apply(struct player *p, const struct replayed_change *c)
     if (!fits || c->is_silent)
         return fits;
     recording_set_blur(p->options.recording, c->earliest_ms, MAX(c->latest_ms, p->now_ms));
-    known_silence_ms = c->silence_ms;
+    p->silence_ms = c->silence_ms;
     report_replayed_state(p, c->is_inferred);
     return true;
 }
@@ -293,7 +288,8 @@ struct player *player_create(const struct player_options *options)
                                                    .is_quorate = options->has_quorum,
                                                    .heard = json_must(json_object()),
                                                    .fenced = json_must(json_object())};
-    p->causes = cause_watch_create(&p->snapshot, &p->output);
+    p->causes = cause_watch_create(
+        &p->snapshot, &(struct cause_surroundings){on_replayed_cause, on_replayed_silence, p});
     return p;
 }
 

@@ -259,6 +259,30 @@ static void drop_minorities(GArray *links)
     remove_dropped_links(links);
 }
 
+/* ---- what is not worth playing ---- */
+
+static bool is_quiet_link(GArray *links, guint index)
+{
+    const struct input *before = link_at(links, index - 1)->input;
+    const struct link *l = link_at(links, index);
+    return !l->follows_hole && l->input->essence == before->essence && l->input->dc == before->dc &&
+           l->input->has_quorum == before->has_quorum;
+}
+
+/* Most files exist because an agent has set an attribute, and nothing has followed. The last two of such a run stay, because their
+ * difference may be the cause of what follows. */
+static void drop_quiet_links(GArray *links)
+{
+    guint kept = 0;
+    g_autofree bool *is_quiet = g_new0(bool, links->len + 2);
+    for (guint k = 1; k < links->len; k++)
+        is_quiet[k] = is_quiet_link(links, k);
+    for (guint k = 0; k < links->len; k++)
+        if (!is_quiet[k] || !is_quiet[k + 1] || !is_quiet[k + 2])
+            *link_at(links, kept++) = *link_at(links, k);
+    g_array_set_size(links, kept);
+}
+
 static void drop_ancient_links(GArray *links)
 {
     const int64_t last = link_at(links, links->len - 1)->input->time;
@@ -278,6 +302,7 @@ void sequence_init(struct sequence *s, const struct inputs *in)
     drop_ancient_links(s->links);
     drop_losing_sides(s->links);
     drop_minorities(s->links);
+    drop_quiet_links(s->links);
 }
 
 void sequence_fini(struct sequence *s)
