@@ -78,7 +78,8 @@ void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
                   (struct incident_step){.kind = STEP_FENCE,
                                          .offset_ms = offset_ms,
                                          .duration_ms = duration_ms,
-                                         .node = n->o.name},
+                                         .node = n->o.name,
+                                         .is_estimated = f->is_estimated},
                   "%s", sentence);
         if (i->id > 0)
             steps_trim(i);

@@ -97,6 +97,7 @@ struct fencing_fact {
     const char *id; /* a fencing is recorded once, whichever leaders report it */
     const char *node, *action, *reason, *error, *executor, *origin, *client;
     bool has_succeeded;
+    bool is_estimated;           /* its time is */
     int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
 };
 

@@ -269,8 +269,11 @@ static void observe_node_state(struct incidents *t, const struct change *c)
 {
     const struct object *o = model_object(t->model, OBJECT_NODE, c->object_id);
     const bool was_up = c->old_value.number == NODE_UP || c->old_value.number == NODE_PAUSED;
+    struct incident *i = NULL;
     if (o && was_up && c->new_value.number == NODE_DOWN && tracker_is_mirror(t))
-        begin_incident(t, o);
+        i = begin_incident(t, o);
+    if (i)
+        blur_note_fall(t, i);
 }
 
 static bool concerns_incidents(enum change_kind kind)

@@ -244,9 +244,9 @@ void player_fence(struct player *p, const char *node, int64_t began_ms, int64_t 
 {
     player_wait(p, ended_ms);
     g_autofree char *id = g_strdup_printf("%s at %" PRId64, node, p->now_ms);
-    json_auto_t *report = json_must(json_pack("{s:s, s:s, s:s, s:b, s:I}", "report", "fenced", "id",
-                                              id, "node", node, "succeeded", true, "duration_ms",
-                                              (json_int_t)MAX(p->now_ms - began_ms, 0)));
+    json_auto_t *report = json_must(json_pack(
+        "{s:s, s:s, s:s, s:b, s:b, s:I}", "report", "fenced", "id", id, "node", node, "succeeded",
+        true, "estimated", true, "duration_ms", (json_int_t)MAX(p->now_ms - began_ms, 0)));
     json_set_text(p->snapshot.external.fenced, node, "fenced");
     p->is_whole = true;
     recording_take(p->options.recording, p->now_ms, report);

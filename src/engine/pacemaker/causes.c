@@ -77,17 +77,18 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
 
 void causes_apply_fencing(struct incidents *t, const json_t *report)
 {
-    const struct fencing_fact fact = {.id = reported_text(report, "id"),
-                                      .node = reported_text(report, "node"),
-                                      .action = reported_text(report, "action"),
-                                      .reason = reported_text(report, "reason"),
-                                      .error = reported_text(report, "error"),
-                                      .executor = reported_text(report, "executor"),
-                                      .origin = reported_text(report, "origin"),
-                                      .client = reported_text(report, "client"),
-                                      .has_succeeded =
-                                          json_is_true(json_object_get(report, "succeeded")),
-                                      .ago_ms = reported_number(report, "ago_ms"),
-                                      .duration_ms = reported_number(report, "duration_ms")};
+    const struct fencing_fact fact = {
+        .id = reported_text(report, "id"),
+        .node = reported_text(report, "node"),
+        .action = reported_text(report, "action"),
+        .reason = reported_text(report, "reason"),
+        .error = reported_text(report, "error"),
+        .executor = reported_text(report, "executor"),
+        .origin = reported_text(report, "origin"),
+        .client = reported_text(report, "client"),
+        .has_succeeded = json_is_true(json_object_get(report, "succeeded")),
+        .is_estimated = json_is_true(json_object_get(report, "estimated")),
+        .ago_ms = reported_number(report, "ago_ms"),
+        .duration_ms = reported_number(report, "duration_ms")};
     incidents_record_fencing(t, &fact);
 }
