@@ -35,7 +35,8 @@ static bool does_stop_fit(const struct node_fact *f, const struct seen_outage *o
         return f->from_ms < o->began_ms - 2 * SKEW_MS &&
                account_stopped_by_ms(f) >= account_earliest_ms(o) &&
                f->until_ms > o->began_ms - o->gap_ms + SKEW_MS;
-    return o->silence_ms > 0 && f->from_ms < o->began_ms + o->silence_ms / 2 &&
+    return o->silence_ms > 0 && !o->was_fenced_first &&
+           f->from_ms < o->began_ms + o->silence_ms / 2 &&
            account_stopped_by_ms(f) >= o->began_ms - SKEW_MS;
 }
 

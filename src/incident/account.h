@@ -19,6 +19,7 @@ struct seen_outage {
     int64_t began_ms;
     int64_t silence_ms; /* Corosync has lost the node after this time; otherwise 0 */
     int64_t gap_ms; /* without that, it may have begun in this time before, which has no record */
+    bool was_fenced_first; /* a fencing had begun when the node fell silent */
 };
 
 struct account {

@@ -132,7 +132,12 @@ void incidents_take_record(struct incidents *t, const char *node, const struct n
 static struct seen_outage see_outage(const struct incident *i)
 {
     const int64_t silence_ms = MAX(steps_last_end(i, STEP_NOTICE), 0);
+    bool was_fenced_first = false;
+    for (size_t k = 0; k < i->step_count; k++)
+        was_fenced_first |=
+            i->steps[k].kind == STEP_FENCE && i->steps[k].offset_ms < silence_ms / 2;
     return (struct seen_outage){.began_ms = i->began_ns / NS_PER_MS,
+                                .was_fenced_first = was_fenced_first,
                                 .silence_ms = silence_ms,
                                 .gap_ms = silence_ms > 0 ? 0 : i->gap_ms};
 }

@@ -44,8 +44,9 @@ def fitting_accounts(case, outage):
                 found.add("corosync-ended")
         elif step["name"] == "cut" and len(truth.nodes) == 2:
             found.add("cut-off")
-    # Nobody has seen why it was fenced.
-    if outage["has_gap"] and any(each["node"] == node and earliest - NOTICE < each["time"] < began for each in truth.fencings):
+    # A fencing can end a node in a gap, or one that has just rejoined, without being a step of its outage.
+    fenced = (earliest - NOTICE, began) if outage["has_gap"] else widen((began, began), 2)
+    if any(each["node"] == node and each["is_done"] and fenced[0] < each["time"] < fenced[1] for each in truth.fencings):
         found.add("stopped")
     if any(last - first > 1 and touches((first, last), [widen((began, began), 5)]) for first, last in case.record["stalls"]):
         found |= {"paused", "corosync-hung"}
@@ -78,12 +79,12 @@ def accounts_fit(case):
 
 
 def count_own_accounts(cases):
-    """Returns for each fault how often it has got its own account, and how often it could have. Only runs with one such fault count,
+    """Returns for each fault how often it has got its own account, and how often it could have. Only runs with one fault on one node count,
     and only if its node had an outage: the other of two nodes can lose the race for the fencing."""
     counts = collections.defaultdict(lambda: [0, 0])
     for case in cases:
         faults = [step for step in case.truth.steps if step["name"] not in ("fail-fencing", "repair")]
-        if len(faults) != 1 or case.record["error"]:
+        if len(faults) != 1 or len(faults[0]["nodes"]) != 1 or case.record["error"]:
             continue
         step = faults[0]
         told = [each.get("account") == own_account(step) for each in outages_of(case) if each["host"] in step["nodes"] and own_account(step)]
