@@ -358,6 +358,11 @@ static char *describe_step(const json_t *step, bool needs_node)
                           has_node ? node : "", mark_of_step(step));
 }
 
+static bool is_recorded_by_node(const json_t *step)
+{
+    return strcmp(json_text_field(step, "kind"), "record") == 0;
+}
+
 json_t *incident_timeline(const json_t *incident)
 {
     const int64_t began_ms = incident_began_ms(incident);
@@ -370,12 +375,17 @@ json_t *incident_timeline(const json_t *incident)
     {
         const int64_t offset_ms = json_number_field(step, "offset_ms");
         const int64_t duration_ms = json_number_field(step, "duration_ms");
-        add_wait_row(rows, incident, covered_ms, step);
+        /* What a node has recorded ends no wait, and follows the row of that wait. */
+        const json_t *next = step;
+        for (size_t k = i; offset_ms >= covered_ms && is_recorded_by_node(next);)
+            next = json_array_get(json_object_get(incident, "steps"), ++k);
+        add_wait_row(rows, incident, covered_ms, next);
         char *text = describe_step(step, needs_nodes);
         add_timeline_row(rows, began_ms + offset_ms, duration_ms, text);
         free(text);
-        if (strcmp(json_text_field(step, "kind"), "record") != 0)
-            covered_ms = MAX(covered_ms, offset_ms + duration_ms);
+        covered_ms =
+            MAX(covered_ms, is_recorded_by_node(step) ? json_number_field(next, "offset_ms")
+                                                      : offset_ms + duration_ms);
     }
     return rows;
 }

@@ -176,6 +176,8 @@ static void test_timeline_says_what_each_wait_was_for(void **state)
                 "{'began': '2020-07-01T10:00:00.5Z', 'count': 1, 'duration_ms': 20000, 'steps': ["
                 " {'offset_ms': 0, 'duration_ms': 4000, 'text': 'noticed', 'estimated': true},"
                 " {'offset_ms': 1000, 'duration_ms': 0, 'text': 'meanwhile'},"
+                " {'offset_ms': 2000, 'duration_ms': 3500, 'text': 'cut off', 'kind': 'record'},"
+                " {'offset_ms': 5500, 'duration_ms': 0, 'text': 'running', 'kind': 'record'},"
                 " {'offset_ms': 6000, 'duration_ms': 1000, 'text': 'n2 fenced', 'kind': 'fence', "
                 "'node': 'n2'},"
                 " {'offset_ms': 8000, 'duration_ms': 2000, 'text': 'no leader', 'kind': 'gap'},"
@@ -183,7 +185,9 @@ static void test_timeline_says_what_each_wait_was_for(void **state)
                 "'resource': 'a'}]}",
                 "12:00:00.500|4.0 s|noticed (estimated)\n"
                 "12:00:01.500||meanwhile\n"
+                "12:00:02.500|3.5 s|cut off\n"
                 "12:00:04.500|2.0 s|waited for the cluster to fence n2\n"
+                "12:00:06.000||running\n"
                 "12:00:06.500|1.0 s|n2 fenced\n"
                 "12:00:08.500|2.0 s|no leader (GAP)\n"
                 "12:00:10.599|1 ms|a started");

@@ -80,7 +80,7 @@ function stepsWithWaits(i) {
         if (step.kind !== "record")
             covered = Math.max(covered, step.offset_ms + step.duration_ms);
     }
-    return rows;
+    return rows.sort((a, b) => a.offset_ms - b.offset_ms); // a wait precedes what a node has recorded during it
 }
 
 function waterfallElement(i) {
