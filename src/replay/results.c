@@ -256,7 +256,8 @@ static enum cib_role role_after_record(const xmlNode *last)
 /* Pacemaker records a reload as a start, with other parameters but those that need a restart unchanged. */
 static bool is_reload(const struct fresh_record *f)
 {
-    return f->phase == START && role_after_record(f->before) != CIB_STOPPED &&
+    return f->phase == START && cib_has(f->record, "rc-code", "0") &&
+           role_after_record(f->before) != CIB_STOPPED &&
            cib_attribute(f->record, "op-restart-digest") &&
            have_same_value(f->before, f->record, "op-restart-digest") &&
            !have_same_value(f->before, f->record, "op-digest");
@@ -278,7 +279,7 @@ static void infer_hidden_operation(struct search_for_results *s, const struct fr
                                    int64_t began_ms)
 {
     const enum cib_role role = role_after_record(f->before);
-    const bool has_restarted = f->phase == START && role != CIB_STOPPED && !is_reload(f);
+    const bool has_restarted = f->phase == START && role != CIB_STOPPED;
     if (has_restarted || (f->phase == PROMOTE && role == CIB_PROMOTED))
         prepend_inferred(s, (struct result){.latest_ms = began_ms + SECOND_MS,
                                             .node = f->node,
@@ -297,7 +298,7 @@ static int64_t date_fresh_record(struct search_for_results *s, const struct fres
         is_pending ? 0 : CLAMP(record_number(f->record, "exec-time"), 0, LONGEST_MS);
     const int64_t began_ms = find_free_time(s, f, duration_ms);
     infer_hidden_operation(s, f, began_ms);
-    if (f->phase != PROBE && f->phase != OTHER && !is_pending && !is_reload(f))
+    if (f->phase != PROBE && f->phase != OTHER && !is_pending)
         add_result(s, f, (struct result){RESULT_PENDING, began_ms});
     add_result(s, f, (struct result){RESULT_RECORD, began_ms + duration_ms, .is_silent = has_copy});
     return began_ms + duration_ms;
@@ -309,6 +310,8 @@ static void date_fresh_records(struct search_for_results *s)
     g_array_sort(s->fresh, compare_fresh_records);
     for (guint k = 0; k < s->fresh->len; k++) {
         const struct fresh_record *f = &all[k], *next = k + 1 < s->fresh->len ? f + 1 : NULL;
+        if (is_reload(f))
+            continue; /* it would look like a demotion until the next monitor */
         const bool has_copy = next && next->record->parent == f->record->parent &&
                               is_same_result(next->record, f->record);
         const int64_t at_ms = date_fresh_record(s, f, has_copy);
@@ -364,58 +367,62 @@ static void add_fencing(struct search_for_results *s, const struct cib_node *n,
     g_array_insert_val(all, first < all->len ? first : 0, r);
 }
 
-static const struct cib_resource *find_hosted_resource(const struct search_for_results *s,
-                                                       const struct cib_node *n, const char *id)
-{
-    RESOURCES_FOREACH(r, s->earlier)
-    {
-        if (r->owner == n && r->managed && g_strcmp0(r->id, id) == 0)
-            return r;
-    }
-    return NULL;
-}
-
 /* Returns the time by which the resource has stopped, or has been demoted: when another node has taken over. */
 static int64_t find_takeover(const struct search_for_results *s, const struct cib_resource *hosted)
 {
     const enum phase phase = hosted->role == CIB_PROMOTED ? PROMOTE : START;
     for (guint k = 0; k < s->results.all->len && (phase == PROMOTE || !hosted->is_instance); k++) {
         const struct result *r = &g_array_index(s->results.all, struct result, k);
-        if (r->record && !r->is_of_shutdown && phase_of_record(r->record) == phase &&
+        if (r->record && !r->is_erased && phase_of_record(r->record) == phase &&
             cib_has(r->record->parent, "id", hosted->id))
             return r->latest_ms;
     }
     return s->until_ms;
 }
 
-/* The end of a shutdown makes no file, and the node's return erases the records of its last stops. */
-static void add_departure(struct search_for_results *s, const struct cib_node *n,
-                          const xmlNode *later)
+static void add_erased_stop(struct search_for_results *s, const struct cib_resource *hosted,
+                            const xmlNode *history, const xmlNode *node)
+{
+    struct result r = {.latest_ms = find_takeover(s, hosted),
+                       .node = node,
+                       .record = find_last_operation(history),
+                       .inferred = "stop",
+                       .is_erased = true};
+    if (!r.record)
+        return;
+    prepend_inferred(s, r);
+    r.inferred = "demote";
+    if (hosted->role == CIB_PROMOTED)
+        prepend_inferred(s, r);
+}
+
+/* Pacemaker erases the history of a deleted resource when it has stopped it. The end of a shutdown makes no file, and the node's
+ * return erases all its histories. */
+static void add_erased_stops(struct search_for_results *s, const struct cib_node *n,
+                             const xmlNode *later)
 {
     GArray *all = s->results.all;
     const xmlNode *node = n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
-    if (!node || !n->stopping || !n->online || n->unclean || n->kind != CIB_NODE_MEMBER ||
-        cib_first(histories_of_node(node), NULL) || !cib_first(histories_of_node(n->state), NULL))
+    if (!node || !n->online || n->unclean)
         return;
-    CIB_FOREACH (history, histories_of_node(n->state), "lrm_resource") {
-        const struct cib_resource *hosted =
-            find_hosted_resource(s, n, cib_attribute(history, "id"));
-        struct result r = {.node = node,
-                           .record = find_last_operation(history),
-                           .inferred = "stop",
-                           .is_of_shutdown = true};
-        if (!hosted || !r.record)
-            continue;
-        r.latest_ms = find_takeover(s, hosted);
-        prepend_inferred(s, r);
-        r.inferred = "demote";
-        if (hosted->role == CIB_PROMOTED)
-            prepend_inferred(s, r);
+    const bool has_left = n->stopping && n->kind == CIB_NODE_MEMBER &&
+                          !cib_first(histories_of_node(node), NULL) &&
+                          cib_first(histories_of_node(n->state), NULL);
+    RESOURCES_FOREACH(r, s->earlier)
+    {
+        CIB_FOREACH (history,
+                     r->owner == n && r->managed && (has_left || r->orphan)
+                         ? histories_of_node(n->state)
+                         : NULL,
+                     "lrm_resource") {
+            if (cib_has(history, "id", r->id) && !patch_find_twin(histories_of_node(node), history))
+                add_erased_stop(s, r, history, node);
+        }
     }
     const int64_t at_ms =
         all->len > 0 ? g_array_index(all, struct result, all->len - 1).at_ms : s->since_ms;
-    const struct result r = {RESULT_DEPARTURE, at_ms, s->until_ms, node};
-    g_array_append_val(all, r);
+    if (has_left)
+        g_array_append_val(all, ((struct result){RESULT_DEPARTURE, at_ms, s->until_ms, node}));
 }
 
 struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
@@ -438,7 +445,7 @@ struct results results_find(const struct cluster_snapshot *earlier, const xmlNod
     g_array_sort(s.results.all, compare_results);
     for (size_t k = 0; k < earlier->state->node_count; k++) {
         add_fencing(&s, &earlier->state->nodes[k], later);
-        add_departure(&s, &earlier->state->nodes[k], later);
+        add_erased_stops(&s, &earlier->state->nodes[k], later);
     }
     return s.results;
 }

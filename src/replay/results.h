@@ -17,14 +17,14 @@ enum result_kind {
 struct result {
     enum result_kind kind;
     int64_t at_ms, latest_ms;
-    const xmlNode *node; /* <node_state> of the later CIB */
-    const xmlNode *
-        record; /* <lrm_rsc_op> there, or in the earlier CIB for a node that has shut down; or NULL */
-    const char *inferred; /* the record has replaced that of this operation; or NULL */
-    bool is_silent;       /* the next result is a copy of this one, which marks it as a failure */
+    const xmlNode *node;   /* <node_state> of the later CIB */
+    const xmlNode *record; /* <lrm_rsc_op> there, or NULL */
+    const char *inferred;  /* the record has replaced that of this operation; or NULL */
+    bool is_silent;        /* the next result is a copy of this one, which marks it as a failure */
     bool is_probe;
     bool is_under_way; /* the operation has not ended in the later CIB */
-    bool is_of_shutdown;
+    bool
+        is_erased; /* the later CIB has lost the whole history, and `record` is of the earlier one */
 };
 
 struct results {

@@ -98,10 +98,11 @@ static json_t *list_source_notes(const struct inputs *in, const struct sequence 
                                "closely: add that file.");
     g_autofree char *until = played->minority ? format_local_time(played->minority->time) : NULL;
     if (until)
-        add_source_note(notes,
-                        "The later files, until %s, are left out: they are of a node without "
-                        "quorum, which knows nothing of the others.",
-                        until);
+        add_source_note(
+            notes,
+            "The later files, until %s, are left out: they are of a node without quorum, which "
+            "knows nothing of the others. The CIB of such a node alone shows its view.",
+            until);
     else if (last->kind != FOUND_CIB)
         add_source_note(notes, "The results of the last transition are unknown: add the output of "
                                "`cibadmin --query`.");

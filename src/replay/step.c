@@ -30,8 +30,8 @@ static xmlNode *rebuild_record(const struct result *r)
 {
     xmlNode *record = xmlCopyNode((xmlNode *)r->record, 2);
     const bool is_pending = r->kind == RESULT_PENDING;
-    g_autofree char *own_key = g_strdup_printf("0:0:0:shutdown-at-%" PRId64, r->at_ms);
-    const char *key = r->is_of_shutdown ? own_key : cib_attribute(r->record, "transition-key");
+    g_autofree char *own_key = g_strdup_printf("0:0:0:erased-at-%" PRId64, r->at_ms);
+    const char *key = r->is_erased ? own_key : cib_attribute(r->record, "transition-key");
     if (!record)
         abort();
     if (!is_pending && !r->inferred)
@@ -49,7 +49,7 @@ static xmlNode *rebuild_record(const struct result *r)
     set_record_value(record, "op-status", is_pending ? "-1" : "0");
     set_record_value(record, "exec-time", "0");
     set_record_value(record, "exit-reason", "");
-    if (r->is_of_shutdown) {
+    if (r->is_erased) {
         g_autofree char *time = g_strdup_printf("%" PRId64, r->at_ms / 1000);
         set_record_value(record, "transition-key", key);
         set_record_value(record, "last-rc-change", time);
@@ -120,8 +120,34 @@ static bool play_end_of_node(const struct file_step *s, const struct result *r)
     return player_apply(s->player, &c);
 }
 
+/* Returns the deletion of the records of monitors that the transition has cancelled. It does that before all else. */
+static xmlNode *find_cancellations(const struct file_step *s)
+{
+    xmlNode *patch = patch_create();
+    CIB_FOREACH (node, present_status(s), "node_state") {
+        const xmlNode *later =
+            cib_first(cib_first(patch_find_twin(cib_first(s->later, "status"), node), "lrm"),
+                      "lrm_resources");
+        CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
+            const xmlNode *twin = patch_find_twin(later, history);
+            CIB_FOREACH (record, twin ? history : NULL, "lrm_rsc_op") {
+                if (cib_attribute(record, "id") && !cib_has(record, "interval", "0") &&
+                    !strstr(cib_attribute(record, "id"), "_last_failure_") &&
+                    !patch_find_twin(twin, record))
+                    patch_add_deletion(patch, record);
+            }
+        }
+    }
+    return patch;
+}
+
 bool step_play_results(const struct file_step *s)
 {
+    const struct replayed_change c = {find_cancellations(s), s->since_ms, s->since_ms, s->until_ms};
+    if (patch_is_empty(c.patch))
+        xmlFreeDoc(c.patch->doc);
+    else if (!player_apply(s->player, &c))
+        return false;
     for (guint k = 0; k < s->results.all->len; k++) {
         const struct result *r = &g_array_index(s->results.all, struct result, k);
         if (!(r->record ? play_record(s, r) : play_end_of_node(s, r)))

@@ -30,3 +30,7 @@ if has_corosync
   test('replication-group', files('test_corosync_group.py'), args: [corosync_module, group_member], suite: 'plain',
     timeout: 120)
 endif
+if is_variable('clusport_replay')
+  test('judge-recorded', files('test_recorded.py'), args: [meson.project_build_root()], env: ['CLUSPORT_UNCHECKED=1'],
+    depends: [clusport, clusport_replay, clusport_replayd], suite: 'system', timeout: 400)
+endif

@@ -81,7 +81,10 @@ static void add_failed_operation(struct comparison *c, const struct timeline_ope
     json_t *answer =
         describe_resource_failure(c, r, n, cib_read_failures(n->state, r->id).count + 1);
     if (o->interval_ms > 0)
-        cause_answer_add_monitor(answer, n->name, o->interval_ms + o->duration_ms);
+        cause_answer_add_monitor(
+            answer, n->name,
+            o->interval_ms + o->duration_ms +
+                timeline_measure_unwatched_ms(c->past->timeline, c->to.position, o));
     struct finding *f = finding_add(c, answer);
     scope_add_named(c->after, o->resource, f->groups);
     if (n->failed_resource && n->on_fail == ON_FAIL_STANDBY)

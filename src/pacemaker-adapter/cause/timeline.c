@@ -95,6 +95,29 @@ static int64_t estimate_monitor_ms(const struct timeline_entry *e, const xmlNode
     return late_s > 1 ? late_ms : 0;
 }
 
+static const xmlNode *find_node_state(const xmlNode *cib, const char *node)
+{
+    CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
+        if (node && cib_has(state, "id", node))
+            return state;
+    }
+    return NULL;
+}
+
+static bool has_monitor_succeeded(const xmlNode *cib, const xmlNode *failure, const char *resource,
+                                  const char *node)
+{
+    const xmlNode *all = cib_first(cib_first(find_node_state(cib, node), "lrm"), "lrm_resources");
+    CIB_FOREACH (history, all, "lrm_resource") {
+        CIB_FOREACH (record, cib_has(history, "id", resource) ? history : NULL, "lrm_rsc_op") {
+            if (cib_has(record, "interval", cib_attribute(failure, "interval")) &&
+                (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
+                return true;
+        }
+    }
+    return false;
+}
+
 static void note_operation(struct timeline_entry *e, const xmlNode *cib, const xmlNode *record,
                            const char *resource, const char *node, bool is_new)
 {
@@ -128,19 +151,12 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
         .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
         .has_failed = has_failed,
         .is_unanswered = has_failed && cib_has(record, "call-id", "-1")};
-    if (has_failed && o.interval_ms > 0)
+    if (has_failed && o.interval_ms > 0) {
         o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, record, &o));
+        o.is_first_run = !has_monitor_succeeded(cib, record, resource, node);
+    }
     g_array_append_val(e->operations, o);
     e->is_input = e->is_input || has_failed;
-}
-
-static const xmlNode *find_node_state(const xmlNode *cib, const char *node)
-{
-    CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
-        if (node && cib_has(state, "id", node))
-            return state;
-    }
-    return NULL;
 }
 
 /* This is only a first selection, which saves comparing whole CIBs. */
@@ -433,6 +449,22 @@ uint64_t timeline_find_death(const struct timeline *t, uint64_t last, uint64_t s
         }
     }
     return 0;
+}
+
+/* Pacemaker erases the record of a monitor when it cancels it. */
+int64_t timeline_measure_unwatched_ms(const struct timeline *t, uint64_t number,
+                                      const struct timeline_operation *o)
+{
+    const struct timeline_entry *failure = timeline_get(t, number), *last = failure;
+    for (const struct timeline_entry *e; o->is_first_run && (e = timeline_get(t, --number));
+         last = e) {
+        TIMELINE_FOREACH_OPERATION(earlier, e)
+        {
+            if (strcmp(earlier->resource, o->resource) == 0 && strcmp(earlier->node, o->node) == 0)
+                return earlier->kind == TIMELINE_ERASURE ? failure->at_ms - e->at_ms : 0;
+        }
+    }
+    return failure ? failure->at_ms - last->at_ms : 0;
 }
 
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position)

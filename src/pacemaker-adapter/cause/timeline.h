@@ -27,6 +27,7 @@ struct timeline_operation {
     const char *result;
     uint32_t id; /* the same on all nodes */
     bool is_pending, has_failed;
+    bool is_first_run;  /* it is a monitor that has failed before it has ever succeeded */
     bool is_unanswered; /* the DC has made up the failure, because no result has come */
 };
 
@@ -73,6 +74,10 @@ uint64_t timeline_find_proof_of_death(const struct timeline *t, uint64_t number,
                                       const struct timeline_operation *o);
 /* Returns the latest entry up to `last` with a death, unless its resource was started again up to `started_by`; or 0. */
 uint64_t timeline_find_death(const struct timeline *t, uint64_t last, uint64_t started_by);
+
+/* Returns for how long no monitor had run before this one of entry `number`, as in maintenance mode. */
+int64_t timeline_measure_unwatched_ms(const struct timeline *t, uint64_t number,
+                                      const struct timeline_operation *o);
 
 /* Returns the CIB at a position, or NULL if it is forgotten. The caller frees it with timeline_free_cib(). */
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position);

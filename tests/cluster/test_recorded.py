@@ -1,0 +1,96 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`--from` tells nothing wrong about runs of test_incidents.py that it once got wrong: test_recorded.py BUILD. It needs no nodes.
+
+recorded_runs.tar.xz has a folder for each run, as CLUSPORT_KEEP leaves it, with the scheduler's inputs unpacked. The
+folder by_hand has only inputs."""
+
+import glob
+import json
+import os
+import re
+import sys
+import tempfile
+import unittest
+
+from files import read, shell, write
+from harness import CLUSPORT, SOURCE, main, need
+from judge import reconstruction, report, verdict
+
+
+class Recorded(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        os.environ["PATH"] += ":/usr/sbin"
+        need("crm_simulate")
+
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        shell(f"{sys.executable} -m tarfile --extract {SOURCE}/tests/cluster/recorded_runs.tar.xz {self.folder}")
+
+    def inputs(self, run):
+        return sorted(glob.glob(f"{self.folder}/{run}/report/*/pengine/*"), key=os.path.getmtime)
+
+    def judged(self, run, name="all"):
+        """Returns the record. Under another name than "all", its files may be incomplete."""
+        record = json.loads(read(f"{self.folder}/{run}/record.json"))
+        found = reconstruction.reconstruct(CLUSPORT, f"{self.folder}/{run}/report", record["nodes"] if name == "all" else [])
+        record["reconstructions"] = found if name == "all" else {name: found["all"]}
+        self.assertEqual(list(verdict.files_tell_nothing_wrong(verdict.Case(record))), [], record["plan"])
+        return record
+
+    def told(self, run):
+        return [(each["group"], each["cause"], each["outcome"]) for each in self.judged(run)["reconstructions"]["all"]["incidents"]]
+
+    def rewrite(self, path, change):
+        before = os.stat(path)
+        write(path, change(read(path)))
+        os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+    def test_all_runs(self):
+        found, known = report.count_reconstructed_causes([self.judged(run) for run in os.listdir(self.folder) if run != "by_hand"])
+        self.assertGreaterEqual(found, 0.9 * known)
+        self.assertGreater(known, 30)
+
+    def test_each_missing_input_is_a_gap(self):
+        for path in self.inputs("node_reboots")[-4:-1]:
+            os.rename(path, f"{self.folder}/aside")
+            self.assertRegex(self.judged("node_reboots", "some")["reconstructions"]["some"]["gaps"][0]["text"], "missing.*crm_report")
+            os.rename(f"{self.folder}/aside", path)
+
+    def test_the_first_input_shows_its_cause(self):
+        """The other node is the DC after the failure, and its first input has that."""
+        for path in glob.glob(f"{self.folder}/failure_in_shutdown/report/node1/pengine/*"):
+            os.remove(path)
+        incident, = self.judged("failure_in_shutdown", "some")["reconstructions"]["some"]["incidents"]
+        self.assertEqual((incident["group"], incident["cause"], incident["has_gap"]), ("web", "resource-failed", True))
+
+    def test_a_clock_that_differs(self):
+        run = "node_is_lost_after_shutdown"
+        right = self.told(run)
+
+        def later(match):
+            return f'{match[1]}="{int(match[2]) + 30}"'
+
+        def shift_operations(text):
+            return re.sub('<node_state [^>]*uname="node2.*?</node_state>', lambda node: re.sub(r'(last-rc-change)="(\d+)"', later, node[0]),
+                          text, flags=re.S)
+        for path in self.inputs(run) + glob.glob(f"{self.folder}/{run}/report/*/cib.xml"):
+            self.rewrite(path, shift_operations)
+        for path in glob.glob(f"{self.folder}/{run}/report/node2/pengine/*"):
+            self.rewrite(path, lambda text: re.sub(r'(execution-date)="(\d+)"', later, text))
+        self.assertEqual(self.told(run), right)
+
+    def test_work_by_hand(self):
+        """In this order: mnt is killed in maintenance mode, which lasts 8 s; del is deleted, and old renamed; all is refreshed; after
+        a hole, a promoted instance is reloaded."""
+        history = reconstruction.reconstruct(CLUSPORT, f"{self.folder}/by_hand", [])["all"]
+        told = [each for each in history["incidents"] if not each["has_gap"] and each["group"] != "bad"]
+        self.assertEqual([(each["group"], each["cause"]) for each in told],
+                         [("mnt", "resource-failed"), ("del", "configuration"), ("old", "configuration")])
+        self.assertGreater(told[0]["max_downtime_ms"], 8000)
+        self.assertEqual(len(history["gaps"]), 1)
+
+
+if __name__ == "__main__":
+    main()
