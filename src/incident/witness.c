@@ -133,10 +133,13 @@ static struct seen_outage see_outage(const struct incident *i)
 {
     const int64_t silence_ms = MAX(steps_last_end(i, STEP_NOTICE), 0);
     bool was_fenced_first = false;
+    int64_t shown_ms = 0; /* the gap ends there, even if the cause has moved the beginning */
+    for (size_t k = i->step_count; silence_ms == 0 && i->gap_ms > 0 && k > 0; k--)
+        shown_ms = i->steps[k - 1].kind == STEP_GAP ? i->steps[k - 1].offset_ms : shown_ms;
     for (size_t k = 0; k < i->step_count; k++)
         was_fenced_first |=
             i->steps[k].kind == STEP_FENCE && i->steps[k].offset_ms < silence_ms / 2;
-    return (struct seen_outage){.began_ms = i->began_ns / NS_PER_MS,
+    return (struct seen_outage){.began_ms = i->began_ns / NS_PER_MS + shown_ms,
                                 .was_fenced_first = was_fenced_first,
                                 .silence_ms = silence_ms,
                                 .gap_ms = silence_ms > 0 ? 0 : i->gap_ms};
