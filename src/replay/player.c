@@ -211,7 +211,7 @@ void player_load(struct player *p, const xmlNode *cib, int64_t at_ms,
     recording_set_blur(p->options.recording, p->now_ms, p->now_ms + ROUNDING_MS);
     p->silence_ms = 0;
     cluster_snapshot_forget(s);
-    objects_forget(s->objects);
+    (gap && gap->keeps_objects ? objects_repeat : objects_forget)(s->objects);
     json_object_clear(s->external.fenced);
     s->tree = copy_xml((xmlNode *)cib); /* Pacemaker patches only trees of its own */
     cause_watch_reread(p->causes);

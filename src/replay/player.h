@@ -33,6 +33,7 @@ struct replayed_change {
 struct replayed_gap {
     int64_t began_ms;
     const char *text;
+    bool keeps_objects; /* the cluster has gone on, so an instance that is gone has stopped */
     /* This is why groups have stopped in the gap, unless the summary is NULL. */
     enum cause_kind cause;
     const char *summary;

@@ -206,6 +206,7 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
     struct replayed_gap gap = causes[r->gap == FILES_MISSING ? r->gap : r->stop_reason];
     gap.began_ms = r->gap_began_ms;
     gap.text = texts[r->gap];
+    gap.keeps_objects = r->gap == FILES_MISSING && input_has_history(i);
     if (r->gap == FILES_MISSING && !r->result.first_hole_ms)
         r->result.first_hole_ms = r->gap_began_ms;
     play_opening(r, i, cib, &gap);

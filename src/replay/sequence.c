@@ -176,7 +176,7 @@ static bool exclude_each_other(const struct input *a, const struct input *b)
     return a->dc != b->dc && !input_has_member(a, b->dc) && !input_has_member(b, a->dc);
 }
 
-/* Drops links whose input is NULL. A hole before such a one passes to the next file of its writer by itself. */
+/* Drops links whose input is NULL. */
 static void remove_dropped_links(GArray *links)
 {
     guint kept = 0;

@@ -92,7 +92,7 @@ static void assert_says(const char *sentence, const char *part)
 #define NODES_4 NODES_3 NODE(4, "")
 #define CONF(quorum, nodes)                                                                        \
     "# a comment {\nquorum {\n provider: corosync_votequorum\n" quorum "}\nnodelist {\n" nodes "}" \
-                                                                                               "\n"
+    "\n"
 
 static void test_silence_of_corosync(void **state)
 {
