@@ -214,6 +214,11 @@ void player_load(struct player *p, const xmlNode *cib, int64_t at_ms,
     (gap && gap->keeps_objects ? objects_repeat : objects_forget)(s->objects);
     json_object_clear(s->external.fenced);
     s->tree = copy_xml((xmlNode *)cib); /* Pacemaker patches only trees of its own */
+    /* A node that has come back in the gap has been probed in it too. */
+    CIB_FOREACH (n, cib_first(s->tree, "status"), "node_state") {
+        if (cib_attribute(n, "id"))
+            json_set_value(s->external.heard, cib_attribute(n, "id"), json_true());
+    }
     cause_watch_reread(p->causes);
     report_replayed_state(p, false);
     note_departed_nodes(p);

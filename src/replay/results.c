@@ -380,6 +380,20 @@ static int64_t find_takeover(const struct search_for_results *s, const struct ci
     return s->until_ms;
 }
 
+/* Returns whether the resources of a sound node have started elsewhere, and its history is gone. The file that shows its loss is
+ * missing then, or the records of their stops are. */
+static bool is_replaced_unseen(const struct search_for_results *s, const struct cib_node *n,
+                               const xmlNode *later)
+{
+    const xmlNode *node = n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
+    if (!n->online || n->unclean || n->stopping || !cib_has(node, "expected", "down"))
+        return false;
+    for (guint k = 0; !cib_first(histories_of_node(node), NULL) && k < s->results.all->len; k++)
+        if (needs_fencing(s, &g_array_index(s->results.all, struct result, k), n))
+            return true;
+    return false;
+}
+
 static void add_erased_stop(struct search_for_results *s, const struct cib_resource *hosted,
                             const xmlNode *history, const xmlNode *node)
 {
@@ -444,6 +458,7 @@ struct results results_find(const struct cluster_snapshot *earlier, const xmlNod
     date_fresh_records(&s);
     g_array_sort(s.results.all, compare_results);
     for (size_t k = 0; k < earlier->state->node_count; k++) {
+        s.results.has_hole |= is_replaced_unseen(&s, &earlier->state->nodes[k], later);
         add_fencing(&s, &earlier->state->nodes[k], later);
         add_erased_stops(&s, &earlier->state->nodes[k], later);
     }

@@ -17,6 +17,8 @@ from files import read, shell, write
 from harness import CLUSPORT, SOURCE, main, need
 from judge import reconstruction, report, verdict
 
+INCOMPLETE = ("by_hand", "return_in_hole")
+
 
 class Recorded(unittest.TestCase):
     @classmethod
@@ -48,7 +50,7 @@ class Recorded(unittest.TestCase):
         os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
 
     def test_all_runs(self):
-        found, known = report.count_reconstructed_causes([self.judged(run) for run in os.listdir(self.folder) if run != "by_hand"])
+        found, known = report.count_reconstructed_causes([self.judged(run) for run in os.listdir(self.folder) if run not in INCOMPLETE])
         self.assertGreaterEqual(found, 0.9 * known)
         self.assertGreater(known, 30)
 
@@ -57,6 +59,13 @@ class Recorded(unittest.TestCase):
             os.rename(path, f"{self.folder}/aside")
             self.assertRegex(self.judged("node_reboots", "some")["reconstructions"]["some"]["gaps"][0]["text"], "missing.*crm_report")
             os.rename(f"{self.folder}/aside", path)
+
+    def test_the_loss_and_return_of_a_node_in_holes(self):
+        """The only file that shows the loss has no neighbour by number."""
+        os.remove(*glob.glob(f"{self.folder}/pause_and_fencing/report/*/pengine/pe-warn-*"))
+        self.assertEqual(len(self.judged("pause_and_fencing", "some")["reconstructions"]["some"]["gaps"]), 1)
+        history = self.judged("return_in_hole", "some")["reconstructions"]["some"]
+        self.assertEqual([each["group"] for each in history["incidents"] if not each["ended"]], [])
 
     def test_the_first_input_shows_its_cause(self):
         """The other node is the DC after the failure, and its first input has that."""
