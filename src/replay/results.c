@@ -297,8 +297,11 @@ static int64_t date_fresh_record(struct search_for_results *s, const struct fres
     const int64_t duration_ms =
         is_pending ? 0 : CLAMP(record_number(f->record, "exec-time"), 0, LONGEST_MS);
     const int64_t began_ms = find_free_time(s, f, duration_ms);
-    infer_hidden_operation(s, f, began_ms);
-    if (f->phase != PROBE && f->phase != OTHER && !is_pending)
+    /* A failure that is recorded only as such has replaced nothing. */
+    const bool is_last = !is_failure_copy(f->record);
+    if (is_last)
+        infer_hidden_operation(s, f, began_ms);
+    if (is_last && f->phase != PROBE && f->phase != OTHER && !is_pending)
         add_result(s, f, (struct result){RESULT_PENDING, began_ms});
     add_result(s, f, (struct result){RESULT_RECORD, began_ms + duration_ms, .is_silent = has_copy});
     return began_ms + duration_ms;
