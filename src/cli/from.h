@@ -15,7 +15,7 @@
 #define FROM_USAGE "[--from PATH]..."
 #define FROM_COMMANDS "history, why, check and status"
 
-/* What the command will show. Causes are computed only for that. */
+/* This selects what the command will show. Causes are computed only for that. */
 struct from_selection {
     int64_t since_ns, until_ns; /* 0 is no limit */
     const char *name;

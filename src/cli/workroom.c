@@ -121,8 +121,7 @@ int workroom_start(char *const argv[], int input, int output)
         programs[program_count++] = pid;
     if (pid != 0)
         return pid < 0 ? -1 : 0;
-    const pid_t group =
-        setsid(); /* in the background of this session it could not read a terminal */
+    const pid_t group = setsid(); /* as a background job it could not read the terminal */
     if (group > 0 && send(keeper_line, &group, sizeof(group), MSG_NOSIGNAL) == sizeof(group) &&
         dup2(input, STDIN_FILENO) >= 0 && dup2(output, STDOUT_FILENO) >= 0 &&
         setenv("TMPDIR", workroom_folder, 1) == 0)
