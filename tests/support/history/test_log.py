@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""What the checker concludes about a commit that never returned, because its service was killed."""
+"""What the checker concludes about a commit that never returned, because its service was killed, and about one that was cut."""
 
 import sys
 import unittest
@@ -13,10 +13,10 @@ def record(revision):
     return decode(HEAD.pack(HEAD_SIZE, 1, 1, 1, revision, revision, *[0] * 18).ljust(HEAD_SIZE, b"\0"))
 
 
-def commit(*revisions, applied=0, cut=False, result=DONE):
+def commit(*revisions, applied=0, cut=False, result=DONE, replaced=False):
     c = Commit()
     c.records, c.applied, c.cut, c.result, c.tail = [record(r) for r in revisions], applied, cut, result, bool(revisions)
-    c.drop, c.incarnation, c.history, c.replaced, c.copied, c.where = 0, 0, 1, False, None, "here"
+    c.drop, c.incarnation, c.history, c.replaced, c.copied, c.where = 0, 0, 1, replaced, None, "here"
     return c
 
 
@@ -43,6 +43,16 @@ class Interrupted(unittest.TestCase):
                 self.assertEqual(complaints(commit(1, 2, 3), commit(applied=2), commit(*records, applied=3, result=None),
                                             commit(*rewritten, cut=True)), [])
         self.assertEqual(complaints(commit(1, 2, 3), commit(applied=2), commit(4, cut=True)), self.GAP)
+
+
+class Replaced(unittest.TestCase):
+    def test_first_entries_of_new_journal_can_be_cut(self):
+        for applied in 2, 3:
+            def after_old_journal(*commits):
+                return complaints(commit(1, 2, 3), commit(applied=applied), *commits)
+            self.assertEqual(after_old_journal(commit(1, replaced=True), commit(1, 2, cut=True)), [])
+            self.assertEqual(after_old_journal(commit(1, 2, replaced=True), commit(applied=1), commit(2, cut=True)), [])
+            self.assertIn("revision 1 was committed", *after_old_journal(commit(1, replaced=True), commit(applied=1), commit(1, cut=True)))
 
 
 if __name__ == "__main__":

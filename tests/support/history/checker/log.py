@@ -179,11 +179,13 @@ class Log:
         self._append(c, [r for r in c.copied if r.revision > last], visible)
 
     def _join(self, c, first):
-        expected = self.play[-1].revision + 1
+        # All that a new journal had may have been cut.
+        expected = max(self.branches[-1], 1) if self.play[-1].overwritten else self.play[-1].revision + 1
         if first == expected:
             return
         if c.replaced:
             self.branches.append(first)
+            self.settled = len(self.play)
             for r in self.play:
                 if r.revision >= first:
                     r.overwritten = True
