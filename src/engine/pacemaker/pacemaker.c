@@ -84,7 +84,9 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     bool is_whole = json_is_true(json_object_get(line, "whole"));
     handle_quorum_report(p, line);
     p->is_pacemaker_down = false;
-    if (!p->is_available)
+    /* After a quick reboot the CIB is empty for some seconds, while the other nodes know better. */
+    if (!p->is_available &&
+        !(json_is_true(json_object_get(line, "joining")) && model_cluster(p->options->model)))
         announce_availability(p, true);
     if (!p->leads || (p->awaits_whole_report && !is_whole))
         return;

@@ -44,8 +44,10 @@ static void note_return(const struct report_builder *b, struct reported_object *
 {
     if (is_down)
         json_object_del(b->external->heard, report_node_id(n));
-    e->is_unheard = !is_down && (was_down || e->is_unheard) &&
-                    !json_object_get(b->external->heard, report_node_id(n));
+    /* If it is lost again, Corosync knows that before the CIB does. */
+    e->is_unheard = is_down ? e->is_unheard && n->online && !n->unclean
+                            : (was_down || e->is_unheard) &&
+                                  !json_object_get(b->external->heard, report_node_id(n));
 }
 
 /* Fencing erases the node's history, so the failure that caused it is kept until the node is back. */
@@ -313,6 +315,14 @@ static void report_touched_objects(struct report_builder *b)
     b->all->until = MIN(b->all->until, b->until);
 }
 
+static bool is_joining(const struct cluster_state *s, const xmlNode *cib)
+{
+    for (size_t n = 0; n < s->node_count; n++)
+        if (s->nodes[n].online)
+            return false;
+    return !cib_attribute(cib, "dc-uuid");
+}
+
 json_t *report_state(struct reported_objects *all, const struct cluster_state *s,
                      const xmlNode *cib, const struct external_state *external, int64_t now_ms,
                      int64_t *ret_until)
@@ -346,6 +356,8 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     put_reason(&b);
     if (all->is_whole)
         json_set_value(b.report, "whole", json_true());
+    if (is_joining(s, cib))
+        json_set_value(b.report, "joining", json_true());
     all->is_whole = false;
     if (b.constraints)
         g_hash_table_destroy(b.constraints);

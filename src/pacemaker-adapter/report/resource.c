@@ -20,7 +20,8 @@ static bool has_finished_operation(const xmlNode *history)
     return false;
 }
 
-static bool has_history(const xmlNode *cib, const struct cib_node *n, const char *resource)
+static const xmlNode *find_history(const xmlNode *cib, const struct cib_node *n,
+                                   const char *resource)
 {
     CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
         const char *id = cib_attribute(state, "id");
@@ -29,10 +30,30 @@ static bool has_history(const xmlNode *cib, const struct cib_node *n, const char
         CIB_FOREACH (r, cib_first(cib_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             id = cib_attribute(r, "id");
             if (id && strcmp(id, resource) == 0)
-                return has_finished_operation(r);
+                return r;
         }
     }
-    return false;
+    return NULL;
+}
+
+static bool has_history(const xmlNode *cib, const struct cib_node *n, const char *resource)
+{
+    return has_finished_operation(find_history(cib, n, resource));
+}
+
+/* Pacemaker records a reload as a start, after which a primary seems to be demoted until its next monitor. */
+static bool is_reloaded_primary(const struct report_builder *b, const struct reported_object *e,
+                                const struct cib_resource *r)
+{
+    if (!json_is_true(json_object_get(e->last, "promoted")) || b->all->is_whole ||
+        r->role != CIB_UNPROMOTED || r->condition != CIB_ONLINE || r->failed || !r->owner ||
+        strcmp(json_field_text(e->last, "state"), "Online") != 0)
+        return false;
+    CIB_FOREACH (op, find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
+        if (cib_has(op, "operation", "demote"))
+            return false;
+    }
+    return true;
 }
 
 static const struct cib_node *find_node_by_id(const struct report_builder *b, const char *id)
@@ -137,6 +158,8 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
         return HELD_RUNNING;
     if (!is_stopped && strcmp(state, "OnlinePending") == 0 && is_unheard(b, r->owner) &&
         report_hold(b, e, PROBE_MS))
+        return HELD_LAST;
+    if (is_reloaded_primary(b, e, r) && report_hold(b, e, PROBE_MS))
         return HELD_LAST;
     if (!is_stopped || !was_active || (!n && !is_away)) {
         e->held_until = 0;

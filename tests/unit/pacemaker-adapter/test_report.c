@@ -190,10 +190,36 @@ static void a_node_that_is_back_has_to_say_what_runs_there(void **state)
     EXPECT(f, "nodes/node1", "state", "Up");
     EXPECT(f, "resources/r", "state", "OnlinePending");
     EXPECT(f, "groups/r", "state", "Pending");
+    json_object_del(f->external.members, "1"); /* it is lost again, which the CIB has yet to show */
+    show(f, RUNS, RUNS_NOT);
+    EXPECT(f, "groups/r", "state", "Pending");
+    json_object_set_new(f->external.members, "1", json_true());
     json_object_set_new(f->external.heard, "1", json_true());
     show(f, RUNS, RUNS_NOT);
     EXPECT(f, "resources/r", "state", "Online");
     EXPECT(f, "groups/r", "state", "Online");
+}
+
+/* Pacemaker records a reload as a start. */
+static void a_primary_keeps_its_role_in_a_reload(void **state)
+{
+    struct fixture *f = *state;
+    static const struct {
+        const char *history;
+        bool is_promoted;
+    } course[] = {{"probe=7 promote=0", true},
+                  {"probe=7 promote=0", true},
+                  {"probe=7 start=0", true},
+                  {"probe=7 demote=0", false},
+                  {"probe=7 start=0", false}};
+    f->cib.resources = "<clone id='c'><meta_attributes id='m'><nvpair id='n' name='promotable' "
+                       "value='true'/></meta_attributes>" RESOURCE_R "</clone>";
+    for (size_t i = 0; i < ARRAY_SIZE(course); i++) {
+        show(f, course[i].history, RUNS_NOT);
+        assert_int_equal(json_is_true(json_object_get(
+                             json_object_get(f->known, "resources/r@node1"), "promoted")),
+                         course[i].is_promoted);
+    }
 }
 
 /* Corosync keeps running. An unmanaged resource also stays online until the node is probed again. */
@@ -399,6 +425,7 @@ int main(void)
         CASE(what_ran_on_a_lost_node_is_on_its_way),
         CASE(a_fencing_is_told_until_the_node_is_back),
         CASE(a_node_that_is_back_has_to_say_what_runs_there),
+        CASE(a_primary_keeps_its_role_in_a_reload),
         CASE(pacemaker_is_stopped_on_a_node),
         CASE(only_the_loss_of_a_node_is_a_failover),
         CASE(an_unmanaged_resource_outlives_pacemaker),
