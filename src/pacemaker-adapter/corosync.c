@@ -15,6 +15,7 @@
 
 #include "base/log.h"
 #include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/report/report.h"
 
 #define RETRY_MS 250
@@ -262,9 +263,13 @@ static void report_members(const struct corosync_monitor *c, uint32_t count,
     for (uint32_t i = 0; i < count; i++) {
         char id[16];
         snprintf(id, sizeof(id), "%u", members[i]);
-        if (json_object_set_new(ids, id, json_true()) < 0)
-            abort();
-        if (!json_object_get(c->external->members, id))
+        json_t *known = json_object_get(c->external->members, id);
+        const bool is_dated = c->external->members && c->external->is_quorate;
+        json_set_value(ids, id,
+                       known      ? json_incref(known)
+                       : is_dated ? json_integer(adapter_now_ms())
+                                  : json_true());
+        if (!known)
             c->external->joined_ms = adapter_now_ms();
     }
     json_decref(c->external->members);
@@ -316,9 +321,16 @@ static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id ri
                                 const uint32_t *joined, uint32_t left_count, const uint32_t *left)
 {
     const void *c;
-    (void)ring, (void)joined_count, (void)joined, (void)left_count, (void)left;
-    if (quorum_context_get(handle, &c) == CS_OK)
-        report_members(c, count, members);
+    (void)ring, (void)joined_count, (void)joined;
+    if (quorum_context_get(handle, &c) != CS_OK)
+        return;
+    /* A node that reboots within the token timeout leaves and joins in one step. */
+    for (uint32_t i = 0; i < left_count; i++) {
+        char id[16];
+        snprintf(id, sizeof(id), "%u", left[i]);
+        json_object_del(((const struct corosync_monitor *)c)->external->members, id);
+    }
+    report_members(c, count, members);
 }
 
 static bool open_quorum(struct corosync_monitor *c)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/replay.h"
 
+#include <string.h>
+
 #include "pacemaker-adapter/cib/xml.h"
 #include "replay/files/corosync_conf.h"
 #include "replay/opening.h"
@@ -11,7 +13,7 @@
 #define LATE_MS 30000            /* a transition begins at once, unless it waits for a fencing */
 
 /* The reasons for a gap. Of several, the last one in this list is told. */
-enum gap_reason { NO_GAP, NO_QUORUM, ALL_RESTARTED, FILES_MISSING };
+enum gap_reason { NO_GAP, NO_QUORUM, NODE_RESTARTED, ALL_RESTARTED, FILES_MISSING };
 
 struct replay_run {
     const struct inputs *in;
@@ -61,9 +63,12 @@ static bool has_stopping_node(const struct input *i)
     return false;
 }
 
-static bool has_found_running(const xmlNode *cib)
+/* An id of NULL stands for any node, here and below. */
+static bool has_found_running(const xmlNode *cib, const char *id)
 {
     CIB_FOREACH (node, cib_first(cib, "status"), "node_state") {
+        if (id && !cib_has(node, "id", id))
+            continue;
         CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
             CIB_FOREACH (record, history, "lrm_rsc_op") {
                 if (cib_has(record, "operation", "monitor") && cib_has(record, "interval", "0") &&
@@ -75,34 +80,42 @@ static bool has_found_running(const xmlNode *cib)
     return false;
 }
 
-static bool has_active_resource(const struct cluster_snapshot *snapshot)
+static bool has_active_resource(const struct cluster_snapshot *snapshot, const char *id)
 {
     RESOURCES_FOREACH(r, snapshot)
     {
-        if (r->node_count > 0)
-            return true;
+        for (size_t k = 0; k < r->node_count; k++)
+            if (!id || (strcmp(r->nodes[k]->id, id) == 0 && r->nodes[k]->online &&
+                        !r->nodes[k]->unclean && !r->nodes[k]->stopping))
+                return true;
     }
     return false;
 }
 
-/* A restart of all nodes erases all histories, and so does a refresh. Only after that do the probes find anything running. Where
- * they cannot tell, the count of updates does, which begins anew with Pacemaker. */
-static bool have_all_restarted(const struct replay_run *r, guint index)
+static bool has_history_of(const struct input *i, const char *id)
+{
+    const struct input_node *n = id ? input_find_node(i, id) : NULL;
+    return id ? n && n->has_history : input_has_history(i);
+}
+
+/* A restart erases the histories, and so does a refresh. Only after that do the probes find anything running. Where they cannot
+ * tell, the count of updates does, which begins anew when all nodes restart. */
+static bool has_restarted(const struct replay_run *r, guint index, const char *id)
 {
     const struct input *before = r->result.last, *i = sequence_at(r->sequence, index)->input;
-    const bool counts_anew = i->epoch == before->epoch && i->updates < before->updates;
-    if (input_has_history(i) || !input_has_history(before))
+    const bool counts_anew = !id && i->epoch == before->epoch && i->updates < before->updates;
+    if (has_history_of(i, id) || !has_history_of(before, id))
         return false;
     while (++index < r->sequence->links->len) {
         const struct link *next = sequence_at(r->sequence, index);
         if (next->follows_hole || next->input->time > i->time + PROBING_S)
             break;
-        if (!input_has_history(next->input))
+        if (!has_history_of(next->input, id))
             continue;
         xmlDoc *doc = inputs_parse(r->in, next->input);
-        const bool was_running = !doc || has_found_running(xmlDocGetRootElement(doc));
+        const bool was_running = !doc || has_found_running(xmlDocGetRootElement(doc), id);
         xmlFreeDoc(doc);
-        return !was_running && (counts_anew || has_active_resource(player_snapshot(r->player)));
+        return !was_running && (counts_anew || has_active_resource(player_snapshot(r->player), id));
     }
     return counts_anew;
 }
@@ -112,8 +125,12 @@ static enum gap_reason compare_neighbours(const struct replay_run *r, guint inde
     const struct input *before = r->result.last, *i = sequence_at(r->sequence, index)->input;
     if (sequence_at(r->sequence, index)->follows_hole)
         return FILES_MISSING;
-    if (have_all_restarted(r, index))
+    if (has_restarted(r, index, NULL))
         return ALL_RESTARTED;
+    /* A node that reboots within the token timeout can be back before the scheduler runs. */
+    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++)
+        if (n->is_member && !n->is_dismissed && has_restarted(r, index, n->id))
+            return NODE_RESTARTED;
     /* A new DC writes a file at once. */
     return i->kind == FOUND_CIB && i->dc != before->dc ? FILES_MISSING : NO_GAP;
 }
@@ -196,11 +213,13 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
         command);
     static const struct replayed_gap causes[] = {
         [NO_QUORUM] = {.cause = CAUSE_QUORUM_LOST, .summary = "the cluster lost quorum"},
+        [NODE_RESTARTED] = {.summary = "its node was restarted, and no file shows why"},
         [ALL_RESTARTED] = {.cause = CAUSE_NODE_LOST,
                            .summary = "all nodes stopped, and no file shows a shutdown"},
         [FILES_MISSING] = {.summary = "it began in a time whose files are missing"}};
     const char *const texts[] = {
         [NO_QUORUM] = "the cluster had no quorum",
+        [NODE_RESTARTED] = "a node was restarted at some point in this time",
         [ALL_RESTARTED] = "Pacemaker was restarted on all nodes at some point in this time",
         [FILES_MISSING] = missing};
     struct replayed_gap gap = causes[r->gap == FILES_MISSING ? r->gap : r->stop_reason];

@@ -30,6 +30,7 @@ SCENARIOS = {
         "node-lost", "three: fail-start db replica; crash db replica; +15 switch-over primary for 6; +16 power primary"),
     "no_replica_is_promoted": ("node-lost", "two: fail-promote db replica for 12; power primary"),
     "each_node_is_lost": ("node-lost", "three: power node1 for 6; +20 power node2 for 6; +20 power node3 for 6"),
+    "node_reboots_within_token_timeout": (None, "three: power leader for 0.1"),
     "power_fails": ("node-lost", "two: power all for 10"),
     "switch_fails": ("quorum-lost", "three: cut all for 15"),
     "applications_hang": ("resource-failed", "two: hang app web; hang db primary"),

@@ -95,6 +95,15 @@ static bool has_controller(const struct cib_node *n)
            cib_number(cib_attribute(n->state, "crmd"), 0) > 0;
 }
 
+/* After a quick reboot a node is back in Corosync before Pacemaker has missed it. */
+static bool has_rejoined_corosync(const struct external_state *external, const struct cib_node *n,
+                                  int64_t now_ms)
+{
+    const int64_t joined_ms = json_integer_value(json_object_get(external->members, n->id));
+    return n->kind == CIB_NODE_MEMBER && n->unclean && !has_controller(n) && joined_ms > 0 &&
+           now_ms - joined_ms < RETURN_MS;
+}
+
 static bool has_working_link(const struct external_state *external, const struct cib_node *n)
 {
     size_t i;
@@ -149,7 +158,7 @@ static json_t *explain_outage(const struct followed_node *f,
         return n->is_dismissed
                    ? cause_answer_create(CAUSE_UNKNOWN, "the connection to %s was closed", n->name)
                    : cause_answer_create(CAUSE_NODE_LOST, "the connection to %s was lost", n->name);
-    if (has_left)
+    if (has_left || has_rejoined_corosync(&snapshot->external, n, now_ms))
         return cause_answer_create(CAUSE_NODE_LOST, "%s was lost", n->name);
     if (!n->unclean)
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker no longer runs on %s", n->name);
@@ -177,6 +186,7 @@ static void note_node_state(struct followed_node *f, const struct cluster_snapsh
         struct outage *o =
             begin_outage(f, explain_outage(f, snapshot, n, is_after_gap, now_ms), now_ms);
         o->has_left_corosync = !is_after_gap && has_left_corosync(&snapshot->external, n);
+        o->has_rejoined = has_rejoined_corosync(&snapshot->external, n, now_ms);
         o->had_link = has_working_link(&snapshot->external, n);
         o->not_before_ms = is_fenced_on_request(f, now_ms) ? f->fencing.began_ms : 0;
         o->fencing_ms = o->not_before_ms;

@@ -13,6 +13,7 @@ struct outage {
     char *node;                 /* name */
     int64_t began_ms, ended_ms; /* when it was reported; ended_ms is 0 while it lasts */
     bool has_left_corosync;
+    bool has_rejoined;     /* it was back in Corosync before Pacemaker had missed it */
     bool is_minority_view; /* this node has lost quorum with it, so the other one may be well */
     bool had_link;         /* a link to the node still worked when it left Corosync */
     int64_t not_before_ms; /* the node was alive at this time; 0 if unknown */

@@ -9,10 +9,11 @@
 
 /* Facts from Corosync and the fencer that the CIB lacks, or has only later. */
 struct external_state {
-    char *cluster;      /* name of the cluster; NULL while Corosync does not answer */
-    char *local;        /* id of this node */
-    bool is_quorate;    /* valid only if `cluster` is set */
-    json_t *members;    /* object whose keys are the ids of the members; NULL if unknown */
+    char *cluster;   /* name of the cluster; NULL while Corosync does not answer */
+    char *local;     /* id of this node */
+    bool is_quorate; /* valid only if `cluster` is set */
+    /* The keys of this object are the ids of the members. One that has joined while this node had quorum has the time of that. */
+    json_t *members;    /* NULL if unknown */
     int64_t joined_ms;  /* when one of them was last new, by adapter_now_ms() */
     json_t *configured; /* like `members`, for the nodes of corosync.conf */
     json_t *networks;   /* array of networks as they are reported; NULL if unknown */
