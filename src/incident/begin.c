@@ -60,20 +60,22 @@ static struct incident *create_incident(struct incidents *t, const struct object
     _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
     if (!i)
         return NULL;
-    *i = (struct incident){.is_outage = o->type == OBJECT_NODE,
-                           .name = strdup(o->name),
-                           .object_id = strdup(o->id),
-                           .began_ns = model_time(t->model),
-                           .count = 1,
-                           .clock = strdup(t->clock.name),
-                           .began_ms = t->clock.now_ms,
-                           .is_down = o->type == OBJECT_NODE,
-                           .began_down = o->type == OBJECT_NODE,
-                           .needs_cause = true,
-                           .transaction = t->transaction,
-                           .report = tracker_report(t),
-                           .earliest_ms = earliest_ms,
-                           .gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0};
+    *i = (struct incident){
+        .is_outage = o->type == OBJECT_NODE,
+        .name = strdup(o->name),
+        .object_id = strdup(o->id),
+        .began_ns = model_time(t->model),
+        .count = 1,
+        .clock = strdup(t->clock.name),
+        .began_ms = t->clock.now_ms,
+        .is_down = o->type == OBJECT_NODE,
+        .began_down = o->type == OBJECT_NODE,
+        .needs_cause = true,
+        .transaction = t->transaction,
+        .report = tracker_report(t),
+        .has_room = earliest_ms != INT64_MIN,
+        .room_ms = earliest_ms != INT64_MIN ? limit_time(t->clock.now_ms - earliest_ms) : 0,
+        .gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0};
     if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
         return NULL;
     i->was_unseen = i->gap_ms > 0;
@@ -90,7 +92,7 @@ struct incident *begin_incident(struct incidents *t, const struct object *o)
     if (i && !incident_is_open(i) &&
         (i->id == 0 || i->setback.is_pending || has_failed_again(t, i)))
         continue_incident(t, i);
-    const int64_t earliest_ms = i ? i->began_ms + i->duration_ms : INT64_MIN;
+    const int64_t earliest_ms = i ? i->began_ms + i->duration_ms : past_find_last_start(t, o);
     if (i && !incident_is_open(i)) {
         map_remove(t->latest, o->id);
         i->is_replaced = true;

@@ -19,19 +19,21 @@ static void hide_group_secrets(const struct incidents *t, const struct incident 
 
 /* ---- the first cause ---- */
 
-static struct incident_question ask_about(const struct incident *i)
+static struct incident_question ask_about(const struct incidents *t, const struct incident *i)
 {
     const struct setback *s = i->id > 0 && i->setback.is_pending ? &i->setback : NULL;
     const char *node_id = i->is_outage ? i->object_id : s ? s->node_id : i->lost_node_id;
-    return (struct incident_question){.number = i->question,
-                                      .type = node_id ? OBJECT_NODE : OBJECT_GROUP,
-                                      .id = node_id ? node_id : i->object_id,
-                                      .report = node_id ? 0
-                                                : s     ? s->report
-                                                        : i->report,
-                                      .is_setback = !node_id && (s || i->is_repeated),
-                                      .is_failure = s ? s->resource_id != NULL
-                                                      : i->began_by_failure && i->id == 0};
+    const bool is_open_ended = !node_id && i->id == 0 && !i->report && i->has_room;
+    return (struct incident_question){
+        .number = i->question,
+        .type = node_id ? OBJECT_NODE : OBJECT_GROUP,
+        .id = node_id ? node_id : i->object_id,
+        .report = node_id ? 0
+                  : s     ? s->report
+                          : i->report,
+        .sound_ago_ms = is_open_ended ? tracker_offset(t, i) + i->room_ms : 0,
+        .is_setback = !node_id && (s || i->is_repeated),
+        .is_failure = s ? s->resource_id != NULL : i->began_by_failure && i->id == 0};
 }
 
 /* An answer that comes at once can raise the next question about the same incident. */
@@ -43,7 +45,7 @@ bool incidents_next_question(struct incidents *t, uint64_t number, struct incide
             continue;
         i->question = number;
         i->asked_ms = t->clock.now_ms;
-        *ret = ask_about(i);
+        *ret = ask_about(t, i);
         return true;
     }
     return false;

@@ -108,6 +108,7 @@ struct operation_fact {
     const char *resource_id, *node_id;
     int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
     bool is_unanswered;          /* it has failed because no result has come from its node */
+    bool is_migration;           /* it is the start that ends a live migration */
     bool is_repeated;            /* an earlier report had it, so an earlier leader may know it */
 };
 
@@ -115,9 +116,10 @@ struct incident_question {
     uint64_t number;
     enum object_type type; /* OBJECT_GROUP or OBJECT_NODE */
     const char *id;
-    int64_t report;  /* the report that has shown what is asked about; 0 if that is unknown */
-    bool is_setback; /* it is about a turn for the worse, and not about the beginning */
-    bool is_failure; /* it is about the operation that has failed */
+    int64_t report;       /* the report that has shown what is asked about; 0 if that is unknown */
+    int64_t sound_ago_ms; /* without a report: what is older than this is recorded; or 0 */
+    bool is_setback;      /* it is about a turn for the worse, and not about the beginning */
+    bool is_failure;      /* it is about the operation that has failed */
 };
 
 /* Creates a tracker that continues the incidents in the model's notes. Returns 0 or -ENOMEM. */

@@ -18,6 +18,7 @@
 struct resource_past {
     int64_t changed_ms;   /* time of its last change of state or detail */
     uint64_t transaction; /* the transaction of its last change of state */
+    int64_t online_ns;    /* an earlier leader has seen it come online then; or 0 */
     /* These are the last transactions in which an operation failed, stopped or demoted it, and undid that. */
     uint64_t failed_in, stopped_in, restarted_in;
     bool is_abandoned; /* it was online when Pacemaker ended on its node */
@@ -164,8 +165,10 @@ void operation_forget_all(struct incidents *t);
 /* Returns whether the resource can have a part in incidents. Accepts NULL. */
 bool past_is_followed(const struct resource *r);
 struct resource_past *past_of_resource(struct incidents *t, const char *id); /* or NULL */
-/* Takes the failures in the model as recorded. */
+/* Takes the failures and starts in the model as recorded. */
 void past_inherit(struct incidents *t);
+/* Returns when an earlier leader last saw a resource of this group come online, by the tracker's clock; or INT64_MIN. */
+int64_t past_find_last_start(const struct incidents *t, const struct object *o);
 bool past_has_new_failure(const struct resource *r, const struct resource_past *past);
 /* Adds the resource's failure to its group's incident, or begins one. The step's offset is a time of the tracker's clock. */
 void past_add_failure(struct incidents *t, const struct resource *r, struct resource_past *past,

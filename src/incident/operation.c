@@ -33,6 +33,7 @@ void incidents_add_operation(struct incidents *t, const struct operation_fact *f
                                       .ago_ms = limit_time(f->ago_ms),
                                       .duration_ms = limit_time(f->duration_ms),
                                       .is_unanswered = f->is_unanswered,
+                                      .is_migration = f->is_migration,
                                       .is_repeated = f->is_repeated};
     o->node = model_node(t->model, f->node_id);
     memcpy(o->resource_id, r->o.id, size);
@@ -64,6 +65,14 @@ static size_t count_recorded(const struct incidents *t)
 static bool is_way_down(enum step_kind kind)
 {
     return kind == STEP_STOP || kind == STEP_DEMOTE;
+}
+
+/* Returns whether the operation has started a resource that seems to have been online throughout a gap. */
+static bool reveals_unseen_stop(const struct incidents *t, const struct seen_operation *o,
+                                const struct resource *r)
+{
+    return o->fact.kind == STEP_START && t->transaction == t->resumed_in && t->gap_ms > 0 &&
+           r->o.state == RESOURCE_ONLINE && r->o.state_ns < model_time(t->model);
 }
 
 void operation_look_ahead(struct incidents *t)
@@ -106,17 +115,23 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
         began_ms < i->sign_ms + REPORT_MS)
         i->has_seen_loss = false;
     /* The states do not show a restart that is over within one report. */
-    if (!incident_is_open(i) && is_way_down(step.kind) && past->restarted_in == t->transaction)
+    if (!incident_is_open(i) && (is_way_down(step.kind) ? past->restarted_in == t->transaction
+                                                        : reveals_unseen_stop(t, o, r)))
         i = begin_group_incident(t, r->group, node ? node->o.id : NULL);
     if (!incident_is_open(i) || step.kind >= ARRAY_SIZE(words) || !words[step.kind])
         return;
     /* A primary keeps its state while it is demoted. */
-    if (step.kind == STEP_DEMOTE || (step.kind == STEP_STOP && i->transaction == t->transaction))
+    if (step.kind == STEP_DEMOTE || ((step.kind == STEP_STOP || reveals_unseen_stop(t, o, r)) &&
+                                     i->transaction == t->transaction))
         setback_note_sign(i, began_ms);
     if (!is_way_down(step.kind))
         i->started_in = t->transaction;
     step.offset_ms -= i->began_ms;
-    steps_add(t, i, step, "%s %s", r->o.name, words[step.kind]);
+    /* The resource serves during most of a live migration, although its state is pending. */
+    if (o->fact.is_migration)
+        spans_add(&i->spans, SPAN_UNSEEN, 0, tracker_offset(t, i));
+    steps_add(t, i, step, "%s %s", r->o.name,
+              o->fact.is_migration ? "was migrated" : words[step.kind]);
 }
 
 void operation_add_steps(struct incidents *t)

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/clock.h"
 #include "incident/internal.h"
 
 /* Remembers the recent past of each resource, and makes a step of each failure once. */
@@ -53,14 +54,30 @@ void past_inherit(struct incidents *t)
     const struct map *resources = model_objects(t->model, OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *r = e->value;
-        const bool is_pending = r->o.state == RESOURCE_ONLINE_PENDING;
+        const bool is_troubled = r->failure || r->o.state == RESOURCE_ONLINE_PENDING;
+        const bool is_online = r->o.state == RESOURCE_ONLINE && tracker_is_mirror(t);
         struct resource_past *past =
-            past_is_followed(r) && (r->failure || is_pending) ? past_of_resource(t, r->o.id) : NULL;
+            past_is_followed(r) && (is_troubled || is_online) ? past_of_resource(t, r->o.id) : NULL;
         if (!past)
             continue;
+        past->online_ns = is_online ? r->o.state_ns : 0;
         remember_failure(t, r, past);
-        tracker_set_string(t, &past->node, name_of_node(r->node));
+        if (is_troubled)
+            tracker_set_string(t, &past->node, name_of_node(r->node));
     }
+}
+
+int64_t past_find_last_start(const struct incidents *t, const struct object *o)
+{
+    const struct group *g = o->type == OBJECT_GROUP ? (const struct group *)o : NULL;
+    int64_t last_ns = 0;
+    for (size_t k = 0; g && k < g->resources.count; k++) {
+        const struct resource_past *past =
+            map_get(t->resources, ((const struct object *)g->resources.items[k])->id);
+        last_ns = MAX(last_ns, past ? past->online_ns : 0);
+    }
+    return last_ns > 0 ? t->clock.now_ms - limit_time((model_time(t->model) - last_ns) / NS_PER_MS)
+                       : INT64_MIN;
 }
 
 /* Pacemaker shows a failure again after the stop, and an older one when the node of the latest has lost its history. */

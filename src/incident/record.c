@@ -93,6 +93,8 @@ static const struct record_field note_fields[] = {
     {FIELD("primary", STRING, primary)},
     {FIELD("unnoticed", FLAG, is_unnoticed)},
     {FIELD("gap_ms", NUMBER, gap_ms)},
+    {FIELD("has_room", FLAG, has_room)},
+    {FIELD("room_ms", NUMBER, room_ms)},
     {0},
 };
 static const struct record_field setback_fields[] = {
@@ -351,7 +353,6 @@ int incident_decode_note(const char *text, struct incident **ret)
         r = read_spans(json_object_get(json, "spans"), i);
     if (r < 0)
         return r;
-    i->earliest_ms = INT64_MIN;
     const json_t *steps = json_object_get(json, "steps");
     if (!i->name || !i->object_id || !i->clock || json_array_size(steps) > INCIDENT_MAX_STEPS)
         return -EBADMSG;

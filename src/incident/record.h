@@ -75,6 +75,8 @@ struct incident {
     char *primary;        /* the same for the last one that had it */
     bool is_unnoticed;    /* the group went down, maybe before the first sign of it */
     int64_t gap_ms;       /* length of the time without a record in which it began, or 0 */
+    bool has_room;
+    int64_t room_ms; /* with `has_room`, the group was sound this long before the beginning */
     struct setback setback;
 
     /* These fields are not stored. */
@@ -82,7 +84,6 @@ struct incident {
     int64_t asked_ms;
     uint64_t transaction; /* the transaction in which it began, or began again */
     int64_t report;       /* see struct incident_question */
-    int64_t earliest_ms;  /* it has not begun before this time, which its predecessor has */
     int64_t unseen_at_ms; /* with `was_unseen`, the offset from which a leader has not seen it */
     bool was_unseen;
     int64_t sign_ms; /* with `has_sign`, the first sign of what this transaction shows */

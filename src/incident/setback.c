@@ -166,7 +166,8 @@ static void keep_later_part(struct incidents *t, struct incident *i)
     i->supersedes = s->outcome == OUTCOME_ONGOING ? i->id : 0;
     i->id = i->cause_id = i->caused_by = i->steps_left_out = 0;
     i->count = 1;
-    i->earliest_ms = i->began_ms + (i->supersedes ? 0 : s->ended_ms);
+    i->has_room = true;
+    i->room_ms = limit_time(s->offset_ms - (i->supersedes ? 0 : s->ended_ms));
     i->began_ms += s->offset_ms;
     i->began_ns += s->offset_ms * NS_PER_MS;
     i->duration_ms = MAX(i->duration_ms - s->offset_ms, 0);

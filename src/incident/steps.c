@@ -130,7 +130,8 @@ bool steps_name_node(const struct incident *i, const char *node)
 
 void steps_begin_earlier(struct incident *i, int64_t began_ms)
 {
-    const int64_t by_ms = MAX(i->began_ms - MAX(began_ms, i->earliest_ms), 0);
+    const int64_t by_ms = MAX(MIN(i->began_ms - began_ms, i->has_room ? i->room_ms : INT64_MAX), 0);
+    i->room_ms -= i->has_room ? by_ms : 0;
     i->began_ms -= by_ms;
     i->began_ns -= by_ms * NS_PER_MS;
     i->duration_ms += by_ms;

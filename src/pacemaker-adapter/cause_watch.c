@@ -150,7 +150,10 @@ static json_t *describe_outage_now(const struct cause_watch *w, const struct out
     if (o->has_left_corosync && o->had_link && cause_answer_is(answer, CAUSE_NODE_LOST))
         json_set_value(answer, "unnoticed_ms",
                        json_integer(estimate_silence_ms(w, false) - silence_ms));
-    if (!o->has_left_corosync && cause_answer_is(answer, CAUSE_NODE_LOST))
+    /* Its return has cut Corosync's wait short. */
+    if (o->has_rejoined)
+        json_set_value(answer, "unnoticed_ms", json_integer(estimate_silence_ms(w, false)));
+    else if (!o->has_left_corosync && cause_answer_is(answer, CAUSE_NODE_LOST))
         add_connection_monitor(w->past.timeline, o, answer);
     return answer;
 }
@@ -268,6 +271,7 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     const struct outage *o = outages_find(w->past.outages, json_field_text(command, "node"));
     const char *group = json_field_text(command, "group");
     const json_int_t report = json_integer_value(json_object_get(command, "state"));
+    const json_int_t sound_ago_ms = json_integer_value(json_object_get(command, "sound_ago_ms"));
     const bool is_about_failure = json_is_true(json_object_get(command, "failure"));
     const bool is_about_setback = json_is_true(json_object_get(command, "setback"));
     struct disturbance *d = disturbances_find_in_report(w->past.disturbances, group, report);
@@ -275,6 +279,8 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     if (!d || (report == 0 && !is_about_setback))
         d = is_about_setback ? disturbances_find_in_report(w->past.disturbances, group, 0)
                              : disturbances_find(w->past.disturbances, group);
+    if (sound_ago_ms > 0)
+        d = disturbances_find_since(w->past.disturbances, group, adapter_now_ms() - sound_ago_ms);
     if (report == 0 && is_about_failure)
         d = disturbances_find_failure(w->past.disturbances, group);
     /* The service cannot mean a disturbance that was over before this node saw the cluster again. */

@@ -12,9 +12,10 @@ static int64_t reported_number(const json_t *o, const char *name)
 
 json_t *causes_encode_question(const struct incident_question *q)
 {
-    return json_pack("{s:s, s:I, s:s, s:o*, s:o*, s:o*}", "command", "why", "question",
+    return json_pack("{s:s, s:I, s:s, s:o*, s:o*, s:o*, s:o*}", "command", "why", "question",
                      (json_int_t)q->number, q->type == OBJECT_NODE ? "node" : "group", q->id,
-                     "state", q->report ? json_integer(q->report) : NULL, "setback",
+                     "state", q->report ? json_integer(q->report) : NULL, "sound_ago_ms",
+                     q->sound_ago_ms > 0 ? json_integer(q->sound_ago_ms) : NULL, "setback",
                      q->is_setback ? json_true() : NULL, "failure",
                      q->is_failure ? json_true() : NULL);
 }
@@ -32,6 +33,7 @@ void causes_apply_state(struct incidents *t, const json_t *report)
                                     .ago_ms = reported_number(o, "ago_ms"),
                                     .duration_ms = reported_number(o, "duration_ms"),
                                     .is_unanswered = json_is_true(json_object_get(o, "unanswered")),
+                                    .is_migration = json_is_true(json_object_get(o, "migration")),
                                     .is_repeated = json_is_true(json_object_get(o, "repeated"))});
     incidents_review(t);
 }

@@ -5,6 +5,7 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 
+#define SKEW_MS 2000  /* another leader's clock and delay have dated what is recorded */
 #define MAX_RECENT 16 /* the service asks soon after the report, or after its previous question */
 
 /* A group or resource as it was last reported. */
@@ -242,6 +243,22 @@ struct disturbance *disturbances_find_in_report(const struct disturbances *all, 
         if (report == 0 || ((const struct disturbance *)each->data)->report == report)
             return each->data;
     return NULL;
+}
+
+/* A broken replica keeps a disturbance from ending, for days if nobody repairs it. */
+struct disturbance *disturbances_find_since(const struct disturbances *all, const char *id,
+                                            int64_t since_ms)
+{
+    const struct followed_object *f = g_hash_table_lookup(all->objects, id);
+    struct disturbance *found = NULL;
+    if (!f || !f->latest || f->latest->began_ms >= since_ms)
+        return f ? f->latest : NULL;
+    for (const GList *each = f->recent.head; each; each = each->next) {
+        struct disturbance *d = each->data;
+        if (d->began_ms >= since_ms - (found ? 0 : SKEW_MS))
+            found = d;
+    }
+    return found;
 }
 
 struct disturbance *disturbances_find_failure(const struct disturbances *all, const char *id)

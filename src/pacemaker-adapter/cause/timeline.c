@@ -150,6 +150,7 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
         .id = g_str_hash(key ? key : e->version),
         .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
         .has_failed = has_failed,
+        .is_migration = !has_failed && cib_has(record, "operation", "migrate_from"),
         .is_unanswered = has_failed && cib_has(record, "call-id", "-1")};
     if (has_failed && o.interval_ms > 0) {
         o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, record, &o));

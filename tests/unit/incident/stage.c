@@ -194,10 +194,14 @@ static void add_operations(char *words)
         const char *kind = strsep(&word, ":"), *resource = strsep(&word, "@");
         assert_non_null(word);
         const bool is_unanswered = strcmp(kind, "unanswered") == 0;
+        const bool is_migration = strcmp(kind, "migrate") == 0;
         json_array_append_new(json_object_get(the.state, "operations"),
-                              json_pack("{s:I, s:s, s:b, s:s, s:s%, s:i, s:i, s:b}", "id",
+                              json_pack("{s:I, s:s, s:b, s:b, s:s, s:s%, s:i, s:i, s:b}", "id",
                                         ++the.operation_count, "kind",
-                                        is_unanswered ? "fail" : kind, "unanswered", is_unanswered,
+                                        is_unanswered  ? "fail"
+                                        : is_migration ? "start"
+                                                       : kind,
+                                        "unanswered", is_unanswered, "migration", is_migration,
                                         "resource", resource, "node", word, strcspn(word, "+-"),
                                         "duration_ms", duration ? atoi(duration) : 0, "ago_ms",
                                         ago ? -atoi(ago) : 0, "repeated", ago != NULL));
@@ -208,14 +212,14 @@ static void report_state(void)
 {
     const struct change_actor actor = engine_actor(&the.options, REASON_ENGINE);
     struct model_output out = {0};
-    if (!the.is_old_release) {
+    if (the.is_old_release) {
+        engine_begin(&the.options, &actor, &out);
+        mirror_apply(the.options.model, the.state);
+        engine_end(&the.options, &out, NULL);
+    } else {
         the.adapter.line(the.adapter.context, the.state);
-        json_object_del(the.state, "operations");
-        return;
     }
-    engine_begin(&the.options, &actor, &out);
-    mirror_apply(the.options.model, the.state);
-    engine_end(&the.options, &out, NULL);
+    json_object_del(the.state, "operations");
 }
 
 /* Starts the engine of another machine, whose clock for durations cannot be compared with the last one. */
