@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/replay.h"
 
-#include <string.h>
-
 #include "pacemaker-adapter/cib/xml.h"
 #include "replay/files/corosync_conf.h"
 #include "replay/opening.h"
+#include "replay/restart.h"
 #include "replay/step.h"
 
 #define LONGEST_SILENCE_MS 66000 /* clusters in clouds have a token timeout of 30 s */
-#define PROBING_S 3600           /* the next file has the results of the probes within this time */
 #define LATE_MS 30000            /* a transition begins at once, unless it waits for a fencing */
 
 /* The reasons for a gap. Of several, the last one in this list is told. */
@@ -63,74 +61,16 @@ static bool has_stopping_node(const struct input *i)
     return false;
 }
 
-/* An id of NULL stands for any node, here and below. */
-static bool has_found_running(const xmlNode *cib, const char *id)
-{
-    CIB_FOREACH (node, cib_first(cib, "status"), "node_state") {
-        if (id && !cib_has(node, "id", id))
-            continue;
-        CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
-            CIB_FOREACH (record, history, "lrm_rsc_op") {
-                if (cib_has(record, "operation", "monitor") && cib_has(record, "interval", "0") &&
-                    (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
-                    return true;
-            }
-        }
-    }
-    return false;
-}
-
-static bool has_active_resource(const struct cluster_snapshot *snapshot, const char *id)
-{
-    RESOURCES_FOREACH(r, snapshot)
-    {
-        for (size_t k = 0; k < r->node_count; k++)
-            if (!id || (strcmp(r->nodes[k]->id, id) == 0 && r->nodes[k]->online &&
-                        !r->nodes[k]->unclean && !r->nodes[k]->stopping))
-                return true;
-    }
-    return false;
-}
-
-static bool has_history_of(const struct input *i, const char *id)
-{
-    const struct input_node *n = id ? input_find_node(i, id) : NULL;
-    return id ? n && n->has_history : input_has_history(i);
-}
-
-/* A restart erases the histories, and so does a refresh. Only after that do the probes find anything running. Where they cannot
- * tell, the count of updates does, which begins anew when all nodes restart. */
-static bool has_restarted(const struct replay_run *r, guint index, const char *id)
-{
-    const struct input *before = r->result.last, *i = sequence_at(r->sequence, index)->input;
-    const bool counts_anew = !id && i->epoch == before->epoch && i->updates < before->updates;
-    if (has_history_of(i, id) || !has_history_of(before, id))
-        return false;
-    while (++index < r->sequence->links->len) {
-        const struct link *next = sequence_at(r->sequence, index);
-        if (next->follows_hole || next->input->time > i->time + PROBING_S)
-            break;
-        if (!has_history_of(next->input, id))
-            continue;
-        xmlDoc *doc = inputs_parse(r->in, next->input);
-        const bool was_running = !doc || has_found_running(xmlDocGetRootElement(doc), id);
-        xmlFreeDoc(doc);
-        return !was_running && (counts_anew || has_active_resource(player_snapshot(r->player), id));
-    }
-    return counts_anew;
-}
-
 static enum gap_reason compare_neighbours(const struct replay_run *r, guint index)
 {
     const struct input *before = r->result.last, *i = sequence_at(r->sequence, index)->input;
     if (sequence_at(r->sequence, index)->follows_hole)
         return FILES_MISSING;
-    if (has_restarted(r, index, NULL))
+    const struct neighbours pair = {r->in, r->sequence, index, before, player_snapshot(r->player)};
+    if (restart_of_all_nodes(&pair))
         return ALL_RESTARTED;
-    /* A node that reboots within the token timeout can be back before the scheduler runs. */
-    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++)
-        if (n->is_member && !n->is_dismissed && has_restarted(r, index, n->id))
-            return NODE_RESTARTED;
+    if (restart_of_one_node(&pair))
+        return NODE_RESTARTED;
     /* A new DC writes a file at once. */
     return i->kind == FOUND_CIB && i->dc != before->dc ? FILES_MISSING : NO_GAP;
 }
