@@ -7,38 +7,54 @@
 
 enum probing { NOT_PROBED, FOUND_STOPPED, FOUND_RUNNING };
 
-static bool was_active_on(const struct cluster_snapshot *snapshot, const xmlNode *history,
-                          const xmlNode *node)
+/* A refresh stops a fence device. `n` may be NULL for any node. */
+static bool is_witness(const struct cib_resource *r, const struct cib_node *n)
 {
-    RESOURCES_FOREACH(r, snapshot)
-    {
-        if (r->owner && r->role != CIB_STOPPED && cib_has(node, "id", r->owner->id) &&
-            cib_has(history, "id", r->id))
-            return true;
-    }
-    return false;
+    return r->node_count > 0 && (!n || (r->owner == n && !g_str_has_prefix(r->type, "stonith:")));
 }
 
-/* Reads the node with this id, of which only what ran there counts; or all of them for NULL. */
-static enum probing read_probes(const struct neighbours *pair, const xmlNode *cib, const char *id)
+static unsigned count_witnesses(const struct cluster_snapshot *snapshot, const struct cib_node *n,
+                                const xmlNode *history)
+{
+    unsigned count = 0;
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        count += is_witness(r, n) && (!history || cib_has(history, "id", r->id));
+    }
+    return count;
+}
+
+static enum probing read_history(const xmlNode *history)
 {
     enum probing found = NOT_PROBED;
-    CIB_FOREACH (node, cib_first(cib, "status"), "node_state") {
-        CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
-            if (id && !(cib_has(node, "id", id) && was_active_on(pair->snapshot, history, node)))
-                continue;
-            CIB_FOREACH (record, history, "lrm_rsc_op") {
-                if (cib_has(record, "operation", "monitor") && cib_has(record, "interval", "0") &&
-                    (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
-                    return FOUND_RUNNING;
-                found = cib_has(record, "op-status", "-1") && id ? found : FOUND_STOPPED;
-            }
-        }
+    CIB_FOREACH (record, history, "lrm_rsc_op") {
+        if (cib_has(record, "operation", "monitor") && cib_has(record, "interval", "0") &&
+            (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
+            return FOUND_RUNNING;
+        found = cib_has(record, "op-status", "-1") ? found : FOUND_STOPPED;
     }
     return found;
 }
 
-static enum probing await_probes(const struct neighbours *pair, const char *id)
+/* One node must have been probed for all that ran there. For NULL, the first results of any node decide. */
+static enum probing read_probes(const struct neighbours *pair, const xmlNode *cib,
+                                const struct cib_node *n)
+{
+    unsigned stopped = 0;
+    CIB_FOREACH (node, cib_first(cib, "status"), "node_state") {
+        if (n && !cib_has(node, "id", n->id))
+            continue;
+        CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
+            const enum probing found = read_history(history);
+            if (found == FOUND_RUNNING)
+                return found;
+            stopped += n && found ? count_witnesses(pair->snapshot, n, history) : 0;
+        }
+    }
+    return !n || stopped >= count_witnesses(pair->snapshot, n, NULL) ? FOUND_STOPPED : NOT_PROBED;
+}
+
+static enum probing await_probes(const struct neighbours *pair, const struct cib_node *n)
 {
     const int64_t until = sequence_at(pair->sequence, pair->index)->input->time + PROBING_S;
     enum probing found = NOT_PROBED;
@@ -49,21 +65,10 @@ static enum probing await_probes(const struct neighbours *pair, const char *id)
         if (!input_has_history(next->input))
             continue;
         xmlDoc *doc = inputs_parse(pair->in, next->input);
-        found = doc ? read_probes(pair, xmlDocGetRootElement(doc), id) : FOUND_RUNNING;
+        found = doc ? read_probes(pair, xmlDocGetRootElement(doc), n) : FOUND_RUNNING;
         xmlFreeDoc(doc);
     }
     return found;
-}
-
-/* `n` may be NULL for any node. */
-static bool has_active_resource(const struct cluster_snapshot *snapshot, const struct cib_node *n)
-{
-    RESOURCES_FOREACH(r, snapshot)
-    {
-        if (r->node_count > 0 && (!n || r->owner == n))
-            return true;
-    }
-    return false;
 }
 
 /* Where the probes cannot tell, the count of updates does, which begins anew with Pacemaker. */
@@ -76,19 +81,20 @@ bool restart_of_all_nodes(const struct neighbours *pair)
         return false;
     const enum probing found = await_probes(pair, NULL);
     return found != FOUND_RUNNING &&
-           (counts_anew || (found == FOUND_STOPPED && has_active_resource(pair->snapshot, NULL)));
+           (counts_anew || (found == FOUND_STOPPED && pair->snapshot->state &&
+                            count_witnesses(pair->snapshot, NULL, NULL) > 0));
 }
 
 bool restart_of_one_node(const struct neighbours *pair)
 {
     const struct cluster_state *s = pair->snapshot->state;
     const struct input *i = sequence_at(pair->sequence, pair->index)->input;
-    for (size_t k = 0; s && k < s->node_count; k++) {
+    for (size_t k = 0; s && k < s->node_count && input_has_history(i); k++) {
         const struct cib_node *n = &s->nodes[k];
         const struct input_node *later = input_find_node(i, g_intern_string(n->id));
         if (later && later->is_member && !later->is_dismissed && !later->has_history && n->online &&
-            !n->unclean && !n->stopping && has_active_resource(pair->snapshot, n) &&
-            await_probes(pair, n->id) == FOUND_STOPPED)
+            !n->unclean && !n->stopping && count_witnesses(pair->snapshot, n, NULL) > 0 &&
+            await_probes(pair, n) == FOUND_STOPPED)
             return true;
     }
     return false;
