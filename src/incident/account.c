@@ -11,9 +11,10 @@
 #include "base/process_end.h"
 #include "base/text.h"
 
-#define LEAD_MS 5000   /* the beginning of an outage or a gap is an estimate */
-#define SKEW_MS 1000   /* smaller differences between clocks are not corrected */
-#define SAMPLE_MS 1500 /* the node sees a carrier or a full disk within this time */
+#define LEAD_MS 5000          /* the beginning of an outage or a gap is an estimate */
+#define SKEW_MS 1000          /* smaller differences between clocks are not corrected */
+#define SAMPLE_MS 1500        /* the node sees a carrier or a full disk within this time */
+#define SHORT_SILENCE_MS 3000 /* Corosync waits about this long for a node, or longer */
 
 /* ---- what fits ---- */
 
@@ -27,30 +28,46 @@ int64_t account_stopped_by_ms(const struct node_fact *f)
     return MIN(f->from_ms + f->value, f->until_ms);
 }
 
+static bool is_of_corosync(const struct node_fact *f)
+{
+    return strcmp(f->name, "corosync") == 0;
+}
+
+/* The order of a node's own facts holds even if its clock has jumped at the boot. */
+static bool had_left_before(const struct node_record *r, const struct node_fact *stop)
+{
+    for (const struct node_fact *f = r->facts; f < stop; f++)
+        if (f->kind == FACT_EXIT
+                ? is_of_corosync(f) && f->from_ms > stop->from_ms - LEAD_MS * INT64_C(2)
+                : f->kind == FACT_NO_QUORUM && f->until_ms >= stop->from_ms)
+            return true;
+    return false;
+}
+
 /* A node that still wrote when it was missed has stopped later, as by its fencing. One whose record had ended long before may have
  * run on without its service or its disk. */
-static bool does_stop_fit(const struct node_fact *f, const struct seen_outage *o)
+static bool does_stop_fit(const struct node_record *r, const struct node_fact *f,
+                          const struct seen_outage *o)
 {
     if (o->gap_ms > 0)
         return f->from_ms < o->began_ms - 2 * SKEW_MS &&
                account_stopped_by_ms(f) >= account_earliest_ms(o) &&
                f->until_ms > o->began_ms - o->gap_ms + SKEW_MS;
-    return o->silence_ms > 0 && !o->was_fenced_first &&
-           f->from_ms < o->began_ms + o->silence_ms / 2 &&
+    if (o->was_fenced_first || had_left_before(r, f))
+        return false;
+    if (o->silence_ms == 0)
+        return account_stopped_by_ms(f) <= o->began_ms &&
+               account_stopped_by_ms(f) >= account_earliest_ms(o);
+    return f->from_ms < o->began_ms + o->silence_ms / 2 &&
            account_stopped_by_ms(f) >= o->began_ms - SKEW_MS;
 }
 
 const struct node_fact *account_find_stop(const struct node_record *r, const struct seen_outage *o)
 {
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
-        if (f->kind == FACT_STOPPED && does_stop_fit(f, o))
+        if (f->kind == FACT_STOPPED && does_stop_fit(r, f, o))
             return f;
     return NULL;
-}
-
-static bool is_of_corosync(const struct node_fact *f)
-{
-    return strcmp(f->name, "corosync") == 0;
 }
 
 static bool was_killed(const struct node_fact *f)
@@ -201,7 +218,8 @@ static const char *word_account(const struct node_record *r, const struct node_f
     }
 }
 
-void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret)
+static void choose_account(const struct node_record *r, const struct seen_outage *o,
+                           struct account *ret)
 {
     const struct node_fact *stop = account_find_stop(r, o), *first = NULL;
     *ret = (struct account){.name = ACCOUNT_NONE};
@@ -219,4 +237,28 @@ void account_derive(const struct node_record *r, const struct seen_outage *o, st
     ret->fact = first ? first : stop;
     if (ret->fact)
         ret->name = word_account(r, ret->fact, ret->text);
+}
+
+/* Returns whether the node has lost the others at the moment at which they have lost it. */
+static bool has_seen_parting(const struct node_record *r, const struct seen_outage *o)
+{
+    for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
+        if ((f->kind == FACT_CUT_OFF || f->kind == FACT_NO_QUORUM) &&
+            f->from_ms <= o->began_ms + SKEW_MS && f->until_ms > o->began_ms &&
+            f->until_ms - f->from_ms >= SKEW_MS)
+            return true;
+    return false;
+}
+
+/* Soon after a link has come back, the others can show it as up until they lose the node. Then they see no silence. */
+void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret)
+{
+    choose_account(r, o, ret);
+    if (strcmp(ret->name, ACCOUNT_NONE) == 0 && o->silence_ms == 0 && o->gap_ms == 0 &&
+        has_seen_parting(r, o))
+        choose_account(r,
+                       &(struct seen_outage){.began_ms = o->began_ms - SHORT_SILENCE_MS,
+                                             .silence_ms = SHORT_SILENCE_MS,
+                                             .was_fenced_first = o->was_fenced_first},
+                       ret);
 }

@@ -15,7 +15,8 @@
 #define FENCED FACT(STOPPED, 6000, 60000, .value = 3000)
 #define CUT FACT(CUT_OFF, 1500, 6000), FACT(NO_QUORUM, 4000, 6000)
 
-enum sight { LOST, PACEMAKER_LOST, IN_GAP };
+/* Without a silence before it, the loss of a node looks like that of its Pacemaker. */
+enum sight { LOST, PACEMAKER_LOST, LOST_AT_ONCE = PACEMAKER_LOST, IN_GAP };
 
 /* Times count from the beginning of the outage. */
 static const struct example {
@@ -52,6 +53,27 @@ static const struct example {
      "pacemaker-ended: pacemakerd was killed by SIGABRT",
      {EXIT("pacemakerd", -200, SIGABRT), FENCED}},
 
+    {LOST_AT_ONCE,
+     "cut-off: it kept running, but reached no other node",
+     {FACT(CUT_OFF, -1700, 1200), FACT(NO_QUORUM, -30, 1200),
+      FACT(STOPPED, 1200, 60000, .value = 3000)}},
+    {LOST_AT_ONCE,
+     "no-carrier: its link eth1 had no carrier",
+     {FACT(NO_CARRIER, -6500, 6000, .name = "eth1"), FACT(CUT_OFF, -5500, 6000), FENCED}},
+    {LOST_AT_ONCE,
+     "paused: it was paused for at least 3.0 s",
+     {FACT(PAUSED, -3300, -300), FACT(NO_QUORUM, 0, 6000), FENCED}},
+    {LOST_AT_ONCE,
+     "stopped: it stopped running between 2000-01-01 00:00:56 UTC and 2000-01-01 00:00:59 UTC",
+     {FACT(STOPPED, -4000, 60000, .value = 3000)}},
+    {LOST_AT_ONCE, "none: ", {FACT(CUT_OFF, -4000, -2000), FACT(NO_QUORUM, 3000, 6000), FENCED}},
+    {LOST_AT_ONCE, "none: ", {FACT(STOPPED, -60000, 60000, .value = 12000)}},
+
+    /* Its clock has jumped by some seconds at the boot, so that its fencing seems to be the beginning. */
+    {LOST,
+     "none: ",
+     {FACT(CUT_OFF, -4500, 0), FACT(NO_QUORUM, -2000, 0), FACT(STOPPED, 0, 60000, .value = 3000)}},
+    {LOST, "none: ", {EXIT("corosync", -6000, SIGSEGV), FACT(STOPPED, 0, 60000, .value = 3000)}},
     /* It ran until its fencing, or its record had ended long before. */
     {LOST, "none: ", {FENCED}},
     {LOST, "none: ", {FACT(STOPPED, -60000, 60000, .value = 12000)}},
