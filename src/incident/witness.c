@@ -13,6 +13,7 @@
  * sent its record once has a note, which it watches:
  *
  *   "witness NAME"  {"run": the last one that has sent it, "skew_ms": how far its clock was behind, "wanted": true to ask for it}
+ *   "untold NAME"   the node's outage before its latest one, while that lacks its account
  *
  * The records themselves are not replicated. The next leader asks again. */
 
@@ -46,6 +47,30 @@ static void store_witness_note(struct incidents *t, const char *node, const json
         model_record_note(t->model, key, NULL);
 }
 
+/* An `i` of NULL removes it. */
+static void store_untold_note(struct incidents *t, const char *node, const struct incident *i)
+{
+    _cleanup_free_ char *key = text_format("untold %s", node);
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    if (!key || (i && incident_encode_note(i, &json) < 0))
+        model_fail(t->model);
+    else
+        model_record_note(t->model, key, i ? &json : NULL);
+}
+
+/* The node that comes and goes also ends the leader's term. A note that this release cannot read stays as it is. */
+static void load_untold_note(struct incidents *t, const struct node *n)
+{
+    _cleanup_free_ char *key = text_format("untold %s", n->o.name);
+    const char *json = key ? map_get(model_notes(t->model), key) : NULL;
+    struct incident *i = NULL;
+    if (!json || map_get(t->earlier_outages, n->o.id) || incident_decode_note(json, &i) < 0)
+        return;
+    i->is_replaced = i->has_ended = true;
+    if (map_put(t->earlier_outages, i->object_id, i) < 0)
+        incident_free(i);
+}
+
 bool incidents_want_record(const struct model *m, const char *node, int64_t run)
 {
     json_auto_t *note = NULL;
@@ -69,6 +94,7 @@ bool witness_ask(struct incidents *t, const char *node)
 void witness_forget(struct incidents *t, const char *node)
 {
     store_witness_note(t, node, NULL);
+    store_untold_note(t, node, NULL);
     free(map_remove(t->witnesses, node));
 }
 
@@ -77,6 +103,7 @@ bool witness_keep_outage(struct incidents *t, struct incident *i)
     if (!i->lacks_account)
         return false;
     i->lacks_account = false;
+    store_untold_note(t, i->name, i);
     incident_free(map_remove(t->earlier_outages, i->object_id));
     return map_put(t->earlier_outages, i->object_id, i) == 0;
 }
@@ -156,7 +183,7 @@ static void add_record_step(struct incidents *t, struct incident *i, const char 
               "%s", text);
 }
 
-/* Makes steps of the facts from just before the outage until the node's next boot. */
+/* Makes steps of the facts that held from just before the outage until the node's next boot. An old one shows its age. */
 static void replace_record_steps(struct incidents *t, struct incident *i,
                                  const struct node_record *r, const struct seen_outage *o)
 {
@@ -167,12 +194,11 @@ static void replace_record_steps(struct incidents *t, struct incident *i,
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
         const bool is_stop = f->kind == FACT_STOPPED;
         const bool is_last = is_stop || f->kind == FACT_NO_RECORD;
-        const int64_t from_ms = is_stop ? f->from_ms : MAX(f->from_ms, earliest_ms);
-        if (f->until_ms < (is_last ? o->began_ms - o->gap_ms : earliest_ms) || from_ms > end_ms ||
-            from_ms < began_ms - LONGEST_AGO_MS)
+        if (f->until_ms < (is_last ? o->began_ms - o->gap_ms : earliest_ms) ||
+            f->from_ms > end_ms || f->from_ms < began_ms - LONGEST_AGO_MS)
             continue;
-        add_record_step(t, i, i->name, from_ms - began_ms,
-                        is_stop ? 0 : MIN(f->until_ms, end_ms) - from_ms,
+        add_record_step(t, i, i->name, f->from_ms - began_ms,
+                        is_stop ? 0 : MIN(f->until_ms, end_ms) - f->from_ms,
                         account_format_fact(f, i->name, text));
         if (is_stop && f->until_ms <= end_ms)
             steps_add(t, i,
@@ -385,6 +411,7 @@ void witness_resume(struct incidents *t)
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
         const struct node *n = e->value;
         const struct incident *outage = map_get(t->latest, n->o.id);
+        load_untold_note(t, n);
         if (t->gap_ms > 0 || t->leaderless_ms >= REPORT_MS ||
             (outage && is_same_text(outage->account, ACCOUNT_AWAITED)))
             witness_ask(t, n->o.name);
@@ -395,6 +422,8 @@ static void take_new_record(struct incidents *t, const struct node *n, const str
 {
     struct incident *outage = map_get(t->latest, n->o.id);
     struct incident *earlier = map_remove(t->earlier_outages, n->o.id);
+    if (earlier)
+        store_untold_note(t, n->o.name, NULL);
     /* The commit frees it, because it is replaced. */
     if (earlier && list_append_once(&t->changed, earlier) == 0) {
         const struct seen_outage o = see_outage(earlier);
