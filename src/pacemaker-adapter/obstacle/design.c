@@ -34,34 +34,38 @@ static bool is_banned_at_all_times(struct obstacle_search s, const char *id)
     return ban.kind == OBSTACLE_CONSTRAINT && g_strcmp0(ban.subject, id) == 0;
 }
 
-/* Returns whether only time rules and maintenance keep the resource away from the node. */
-static bool is_closed_by_design(const struct obstacle_search *s, const struct obstacle_need *need,
-                                const struct cib_node *n)
+/* It is a design if only time rules and maintenance keep the resource away from the node. */
+static enum obstacle_design find_design_of_node(const struct obstacle_search *s,
+                                                const struct obstacle_need *need)
 {
-    g_autoptr(GArray) obstacles = obstacle_list_own(s->state, s->cib, need, n);
+    g_autoptr(GArray) obstacles = obstacle_list_own(s->state, s->cib, need, s->node);
+    enum obstacle_design design = DESIGN_NONE;
     for (guint i = 0; i < obstacles->len; i++) {
         const struct obstacle *o = &g_array_index(obstacles, struct obstacle, i);
         if (o->kind != OBSTACLE_MAINTENANCE &&
             !(o->kind == OBSTACLE_CONSTRAINT && has_time_rule(s, o->subject) &&
               !is_banned_at_all_times(*s, o->subject)) &&
             !(o->kind == OBSTACLE_NOT_CHOSEN && has_time_rule(s, NULL)))
-            return false;
+            return DESIGN_NONE;
+        design = MAX(design, o->kind == OBSTACLE_MAINTENANCE ? DESIGN_SUSPENDED : DESIGN_INTENDED);
     }
-    return obstacles->len > 0;
+    return design;
 }
 
 /* A resource that has failed where it was allowed to run is down, whatever closes the other nodes. */
-static bool are_nodes_closed_by_design(struct obstacle_search s, const struct obstacle_need *need)
+static enum obstacle_design find_design_of_nodes(struct obstacle_search s,
+                                                 const struct obstacle_need *need)
 {
-    bool is_closed = false;
+    enum obstacle_design design = DESIGN_NONE;
     for (s.node = s.state->nodes; s.node < s.state->nodes + s.state->node_count; s.node++) {
         if (s.node->internal)
             continue;
         if (obstacle_find_failures(&s).kind && !obstacle_find_ban(&s).kind)
-            return false;
-        is_closed = is_closed || is_closed_by_design(&s, need, s.node);
+            return DESIGN_NONE;
+        const enum obstacle_design own = find_design_of_node(&s, need);
+        design = MAX(design, own);
     }
-    return is_closed;
+    return design;
 }
 
 static bool is_kept_unpromoted(const struct obstacle_search *s)
@@ -72,19 +76,21 @@ static bool is_kept_unpromoted(const struct obstacle_search *s)
     return false;
 }
 
-bool obstacle_is_by_design(const struct cluster_state *state, const xmlNode *cib,
-                           const struct obstacle_need *need)
+enum obstacle_design obstacle_find_design(const struct cluster_state *state, const xmlNode *cib,
+                                          const struct obstacle_need *need)
 {
     const struct cib_resource *r = &need->resource;
     struct obstacle_search s = obstacle_search_for(state, cib, r);
     s.is_for_promotion = need->is_promoted;
     _cleanup_free_ char *ticket = obstacle_explain_ticket(&s);
     _cleanup_free_ char *lock = obstacle_explain_shutdown_lock(&s);
-    if (!r->wanted || (!r->managed && !r->blocked) || state->stops_all || ticket || lock)
-        return true;
+    if (!r->wanted || ticket || lock || (need->is_promoted && is_kept_unpromoted(&s)))
+        return DESIGN_INTENDED;
     if (r->in && r->in->has_anchor && obstacle_is_switched_off(&s, r->in->xml))
-        return true;
+        return DESIGN_INTENDED;
     if (r->is_instance && r->xml && cib_number(obstacle_meta(&s, r->xml, "clone-max"), 1) == 0)
-        return true;
-    return (need->is_promoted && is_kept_unpromoted(&s)) || are_nodes_closed_by_design(s, need);
+        return DESIGN_INTENDED;
+    const enum obstacle_design design = find_design_of_nodes(s, need);
+    const bool is_suspended = (!r->managed && !r->blocked) || state->stops_all;
+    return design == DESIGN_NONE && is_suspended ? DESIGN_SUSPENDED : design;
 }

@@ -35,10 +35,15 @@ void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GA
 GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
                           const struct obstacle_need *need, const struct cib_node *n);
 
-/* Returns whether its target role, a ticket, a time rule or maintenance keeps a resource from its role. Its dependencies are not
- * examined. */
-bool obstacle_is_by_design(const struct cluster_state *s, const xmlNode *cib,
-                           const struct obstacle_need *need);
+/* What the administrator has done to keep a resource from its role. A later one excuses more. */
+enum obstacle_design {
+    DESIGN_NONE,
+    DESIGN_SUSPENDED, /* it should run, but maintenance, is-managed or stop-all-resources holds Pacemaker back */
+    DESIGN_INTENDED, /* its target role, a ticket or a time rule says that it should not */
+};
+/* The dependencies of the resource are not examined. */
+enum obstacle_design obstacle_find_design(const struct cluster_state *s, const xmlNode *cib,
+                                          const struct obstacle_need *need);
 
 /* Returns a meta attribute of a resource, which may be inherited, or NULL. */
 const char *obstacle_read_meta(const struct cluster_state *s, const xmlNode *cib,

@@ -121,8 +121,16 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
                           is_promoted, needs);
     explain_lost_guests(loss, members, needs);
     obstacle_add_partners(s, after->cib, needs);
+    if (s->stops_all)
+        reason_add(
+            reasons,
+            (struct risk_reason){.kind = "maintenance",
+                                 .remedy = "crm_attribute --name stop-all-resources --delete"},
+            "the cluster's property stop-all-resources is set");
     NEEDS_FOREACH(need, needs)
     {
+        if (!loss->node && !need->resource.managed && !need->resource.blocked)
+            reason_add_unmanaged(reasons, after, &need->resource);
         if (need->needed_by)
             reason_add(reasons, (struct risk_reason){.kind = "dependency"},
                        "%s must %s %s, which would not %s", need->needed_by,

@@ -60,11 +60,17 @@ static bool add_if_missing(const struct risk_view *view, const struct obstacle_n
     if (!need->resource.wanted || !is_service(&need->resource) || is_need_met(view->state, need))
         return false;
     g_autoptr(GArray) needs = list_prerequisites(view, need);
+    bool is_suspended = false;
     NEEDS_FOREACH(each, needs)
     {
-        if (!is_need_met(view->state, each) && obstacle_is_by_design(view->state, view->cib, each))
+        const enum obstacle_design design =
+            is_need_met(view->state, each) ? DESIGN_NONE
+                                           : obstacle_find_design(view->state, view->cib, each);
+        if (design == DESIGN_INTENDED)
             return true;
+        is_suspended = is_suspended || design == DESIGN_SUSPENDED;
     }
+    g->suspended_count += is_suspended;
     g_array_append_vals(g->missing, need, 1);
     return true;
 }
@@ -149,12 +155,13 @@ static void read_risk_group(const struct risk_view *view, struct risk_group *g)
         has_absent = add_if_missing(view, need, g) || has_absent;
     }
     /* The instances of a running clone may be missing for any reason. */
-    g->is_stopped_by_design = has_absent && g->missing->len == 0 && !(first && first->is_instance);
+    g->is_stopped_by_design =
+        has_absent && g->missing->len == g->suspended_count && !(first && first->is_instance);
     if (first && first->awaits_promotion && !g->is_promoted)
         g->is_unpromoted_by_design =
             add_if_missing(view, &(struct obstacle_need){.resource = *first, .is_promoted = true},
                            g) &&
-            g->missing->len == 0;
+            g->missing->len == g->suspended_count;
     g->is_complete = is_clone && first && has_all_instances(view, first, needs);
 }
 

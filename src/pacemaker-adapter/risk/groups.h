@@ -8,16 +8,18 @@
 
 struct risk_group {
     const struct cib_group *group;
-    GPtrArray *members; /* resources that run; if one is promoted, only the promoted ones */
-    GArray *missing;    /* struct obstacle_need: what should run or be promoted, and is not */
+    GPtrArray *members;     /* resources that run; if one is promoted, only the promoted ones */
+    GArray *missing;        /* struct obstacle_need: what should run or be promoted, and is not */
+    size_t suspended_count; /* so many of those wait for the administrator: see DESIGN_SUSPENDED */
     bool is_promoted;
-    bool is_spread;            /* its members are instances on several machines */
-    bool is_stopped_by_design; /* it has stopped resources, and none of them should run now */
+    bool is_spread; /* its members are instances on several machines */
+    bool
+        is_stopped_by_design; /* it has stopped resources, and the administrator keeps each of them so */
     bool is_unpromoted_by_design;
     bool is_complete; /* it is a clone with as many instances as clone-max allows */
 };
 
-/* Returns an array of struct risk_group. Fence devices are left out, and a resource that is stopped by design is not missing. */
+/* Returns an array of struct risk_group. Fence devices are left out, and a resource that is not meant to run now is not missing. */
 GArray *risk_groups_find(const struct risk_view *view);
 
 /* Returns whether a member runs on this node, or on one of its guests. */

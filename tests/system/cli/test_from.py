@@ -305,6 +305,15 @@ class Scheduler(FromTest):
         self.assertNotRegex(text, "clusport |immediate recovery|clusportd")
         self.assertIsNone(json.loads(run("check", "--from", "report", "--format", "json").stdout)["reconstructed"]["assumption"])
 
+    def test_nothing_runs(self):
+        option = '<nvpair id="halt" name="stop-all-resources" value="true"/>'
+        cib = re.sub("(?s)<lrm .*?</lrm>", "", self.cib).replace("</cluster_property_set>", option + "</cluster_property_set>", 1)
+        code, text, _ = outcome("check", "--from", "-", input=cib)
+        self.assertEqual(code, 3)
+        self.assertRegex(text, r"\ndb +IS DOWN ALREADY.*\n.*stop-all-resources is set")
+        groups = json.loads(run("status", "db", "--from", "-", "--format", "json", input=cib).stdout)["groups"]
+        self.assertEqual([(group["health"], group["down"]) for group in groups], [("offline", "db does not run")])
+
     def test_no_remedy_runs_clusport(self):
         paused = r'<instance_attributes id="n\1"><nvpair id="standby\1" name="standby" value="on"/></instance_attributes>'
         cib = re.sub(r'(?s)<node id="([13])" uname="node."(?:/>|>.*?</node>)', rf'<node id="\1" uname="node\1">{paused}</node>', self.cib)

@@ -293,10 +293,30 @@ class Risks(unittest.TestCase):
         self.outcomes([(sketch, {}) for sketch in (
             "resources(app)", DATABASE, f"resources(group(web {off} app))", "resources(clone(all clone-max=0 app))",
             f"resources({off} app) constraints(rsc_order(o first=db then=app))", "resources(app) constraints(rsc_ticket(t rsc=app ticket=site))",
-            "resources(app) constraints(ruled(night app $future))", "resources(app) options(maintenance-mode=true)",
-            "resources(app) options(stop-all-resources=true)", "resources(app) permanent(1,2,3 maintenance=true)")])
+            "resources(app) constraints(ruled(night app $future))", f"resources({off}) options(maintenance-mode=true)",
+            f"resources({off}) options(stop-all-resources=true)", "resources(primitive(app is-managed=false target-role=Stopped))",
+            "resources(app) constraints(ruled(night app $future)) permanent(1,2,3 maintenance=true)")])
         self.outcomes([(DATABASE + REPLICAS + more, {"all": "continues"}) for more in (
             "transient(2 master-db=5)", "constraints(rsc_ticket(t rsc=all rsc-role=Promoted ticket=site))")])
+
+    def test_what_pacemaker_may_not_start_is_down(self):
+        for sketch, reason in (
+                ("resources(app) options(stop-all-resources=true)", "stop-all-resources is set | crm_attribute"),
+                ("resources(clone(all app)) options(stop-all-resources=true)", "stop-all-resources is set | crm_attribute"),
+                ("resources(app) options(maintenance-mode=true)", "the cluster is in maintenance mode"),
+                ("resources(app) permanent(1 maintenance=true) permanent(2,3 standby=on)", "node1 is in maintenance"),
+                ("resources(primitive(app is-managed=false))", "app is unmanaged | crm_resource"),
+                ("resources(clone(all is-managed=false app))", "is unmanaged | crm_resource --resource all"),
+                ("resources(group(web ip primitive(app maintenance=true))) ip@1(runs)", "app is in maintenance | crm_resource"),
+                ("resources(app primitive(db is-managed=false)) constraints(rsc_order(o first=db then=app))", "db is unmanaged")):
+            with self.subTest(sketch):
+                answer = assess(sketch)
+                self.assertEqual({group["outcome"] for group in answer["groups"]}, {"down"})
+                self.assertIn(reason, "\n".join(reasons(answer["groups"][0])))
+                self.assertEqual(answer["stopped_by_design"], [group["id"] for group in answer["groups"]])
+        self.outcomes([(DATABASE + REPLICAS + "transient(2 master-db=5) options(maintenance-mode=true)", {"all": "down", "ip": "down"}),
+                       ("resources(app) permanent(1,2,3 standby=on)", {"app": "down"}),
+                       ("resources(app) permanent(1 maintenance=true)", {})])
 
     def test_which_stops_are_by_design(self):
         ticket = "constraints(rsc_ticket(t rsc=app ticket=site))"
