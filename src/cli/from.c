@@ -78,6 +78,14 @@ int take_from_options(struct cli *cli, int *argc, char **argv)
     return cli->files ? refuse_other_cluster(cli) : 0;
 }
 
+const char *find_path_without_from(const struct cli *cli, int argc, char **argv)
+{
+    for (int i = 1; i < argc && cli->command->reads_files && !cli->files; i++)
+        if (access(argv[i], F_OK) == 0)
+            return argv[i];
+    return NULL;
+}
+
 /* ---- the two programs ---- */
 
 static char *find_replay_program(const char *source_folder, const char *name)

@@ -29,6 +29,8 @@ bool is_from_option(const char *argument);
 int refuse_from_option(const struct cli *cli);
 /* Moves each --from PATH from argv to cli->files, up to "--". Returns 0 or an exit code. */
 int take_from_options(struct cli *cli, int *argc, char **argv);
+/* Returns the first argument of a command that is a file or a directory, if the command could read it and has no --from; or NULL. */
+const char *find_path_without_from(const struct cli *cli, int argc, char **argv);
 /* Works as cli_open(), after it has reconstructed the cluster if there are files. */
 int cli_open_selection(struct cli *cli, const struct from_selection *selection);
 /* Tells of --from if this machine has inputs of Pacemaker's scheduler. */

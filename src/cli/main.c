@@ -322,8 +322,11 @@ int main(int argc, char **argv)
     r = cli_choose_cluster(&cli);
     if (r)
         return r;
+    const char *path = find_path_without_from(&cli, argc - 1, argv + 1);
     int exit_code = cli.command->verbs ? run_verb(&cli, argc - 1, argv + 1)
                                        : cli.command->run(&cli, argc - 1, argv + 1);
+    if (path && !cli.json && (exit_code == EXIT_ERROR || exit_code == EXIT_USAGE))
+        cli_note(&cli, "to read Pacemaker's files, write --from %s", shell_escaped(path));
     if (cli.cluster)
         CloseCluster(cli.cluster);
     if (fflush(stdout) != 0 || ferror(stdout))

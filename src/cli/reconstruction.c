@@ -158,6 +158,33 @@ void qualify_lack_of_incidents(char **text)
     }
 }
 
+/* ---- fencing ---- */
+
+static bool overlaps_incident(const json_t *wait, const json_t *incident)
+{
+    const char *ended = json_text_field(incident, "ended"); /* these times sort as texts */
+    return incident &&
+           strcmp(json_text_field(incident, "began"), json_text_field(wait, "ended")) < 0 &&
+           (!*ended || strcmp(json_text_field(wait, "began"), ended) < 0);
+}
+
+char *describe_fencing_wait(const json_t *wait, const json_t *incident)
+{
+    const char *node = json_text_field(wait, "node");
+    int64_t began_ms, ended_ms;
+    if (!parse_json_time(json_text_field(wait, "began"), &began_ms) ||
+        !parse_json_time(json_text_field(wait, "ended"), &ended_ms))
+        return formatted_text(
+            "Pacemaker waits for the fencing of %s, and no file shows that this has "
+            "succeeded. Until then it recovers nothing that ran there.",
+            node);
+    if (!overlaps_incident(wait, incident))
+        return NULL;
+    _cleanup_free_ char *began = local_moment_text(began_ms), *ended = local_moment_text(ended_ms);
+    return formatted_text("Pacemaker waited for the fencing of %s from %s until at least %s.", node,
+                          began, ended);
+}
+
 /* ---- advice ---- */
 
 static size_t clause_length(const char *text)

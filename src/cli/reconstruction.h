@@ -32,4 +32,8 @@ void qualify_lack_of_incidents(char **text);
 /* Removes the advice to run clusport from an answer of the library: such a command would act on another cluster, or on none. */
 void drop_live_advice(json_t *answer);
 
+/* Returns a malloc'ed text for an element of `unfenced`, or NULL if that wait is over and was not during the incident, which may be
+ * NULL. */
+char *describe_fencing_wait(const json_t *wait, const json_t *incident);
+
 #endif

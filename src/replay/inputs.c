@@ -47,7 +47,7 @@ static const char *find_pair_tag(const char *from, const char *until, const char
     return at ? memrchr(from, '<', (size_t)(at - from)) : NULL;
 }
 
-static struct input_node read_input_node(const char *tag, const char *end)
+static struct input_node read_input_node(const char *tag, const char *end, bool has_fencing)
 {
     static const char key[] = " last-rc-change=\"";
     const char *history = memmem(tag, (size_t)(end - tag), "<lrm ", strlen("<lrm "));
@@ -57,6 +57,8 @@ static struct input_node read_input_node(const char *tag, const char *end)
                            .is_member = read_tag_number(tag, " in_ccm=\"") > 0,
                            .is_dismissed = !g_strcmp0(read_tag_text(tag, " expected=\""), "down"),
                            .is_stopping = read_tag_number(shutdown, " value=\"") > 0};
+    n.awaits_fencing = has_fencing && !n.is_member && !n.is_stopping &&
+                       !g_strcmp0(read_tag_text(tag, " expected=\""), "member");
     n.has_history =
         history && memmem(history, (size_t)(end - history), "<lrm_rsc_op", strlen("<lrm_rsc_op"));
     for (const char *at = history; at && (at = memmem(at, (size_t)(end - at), key, strlen(key)));) {
@@ -67,12 +69,13 @@ static struct input_node read_input_node(const char *tag, const char *end)
 }
 
 /* Returns the number of all <node_state>. */
-static size_t read_input_nodes(struct input *i, const char *status, const char *end)
+static size_t read_input_nodes(struct input *i, const char *status, const char *end,
+                               bool has_fencing)
 {
     size_t count = 0;
     for (const char *tag = strstr(status, "<node_state "), *next; tag; tag = next, count++) {
         next = strstr(tag + 1, "<node_state ");
-        const struct input_node n = read_input_node(tag, next ? next : end);
+        const struct input_node n = read_input_node(tag, next ? next : end, has_fencing);
         if (!n.id || !n.name || read_tag_number(tag, " remote_node=\""))
             continue;
         i->nodes = g_renew(struct input_node, i->nodes, i->node_count + 1);
@@ -124,7 +127,10 @@ static bool read_input_facts(struct input *i, const char *text, size_t size)
     const char *status = strstr(text + 1, "<status");
     const char *options_end = strstr(text, "</crm_config>");
     options_end = options_end ? options_end : text;
-    const char *policy =
+    const char *fencing = find_pair_tag(text, options_end, " name=\"fencing-enabled\"");
+    fencing = fencing ? fencing : find_pair_tag(text, options_end, " name=\"stonith-enabled\"");
+    const bool has_fencing = cib_true(read_tag_text(fencing, " value=\""), true);
+    i->quorum_policy =
         read_tag_text(find_pair_tag(text, options_end, " name=\"no-quorum-policy\""), " value=\"");
     i->cluster =
         read_tag_text(find_pair_tag(text, options_end, " name=\"cluster-name\""), " value=\"");
@@ -135,9 +141,10 @@ static bool read_input_facts(struct input *i, const char *text, size_t size)
     i->epoch = read_tag_number(text, " epoch=\"");
     i->updates = read_tag_number(text, " num_updates=\"");
     i->dc = read_tag_text(text, " dc-uuid=\"");
-    i->has_quorum = read_tag_number(text, " have-quorum=\"") || !g_strcmp0(policy, "ignore");
+    i->has_quorum =
+        read_tag_number(text, " have-quorum=\"") || !g_strcmp0(i->quorum_policy, "ignore");
     i->essence = status ? hash_essence(text, status, text + size) : 0;
-    return status && read_input_nodes(i, status, text + size) > 0;
+    return status && read_input_nodes(i, status, text + size, has_fencing) > 0;
 }
 
 /* ---- keeping the text ---- */
@@ -205,8 +212,20 @@ static bool is_repeated_cib(struct inputs *in, const struct found_file *file)
     return !g_hash_table_add(in->saved, g_strdup_printf("%" PRIx64, hash));
 }
 
+static void remember_owner(struct inputs *in, const char *folder)
+{
+    static const char usual[] = "/var/lib/pacemaker";
+    g_autofree char *root =
+        g_strndup(folder, strlen(folder) - (g_str_has_suffix(folder, usual) ? strlen(usual) : 0));
+    g_hash_table_add(in->owners, g_path_get_basename(root));
+}
+
 void inputs_add(struct inputs *in, const struct found_file *file)
 {
+    if (file->kind == FOUND_FOLDER) {
+        remember_owner(in, file->folder);
+        return;
+    }
     if (file->kind == FOUND_COROSYNC) {
         remember_first(&in->corosync_conf, file->text);
         return;
@@ -341,6 +360,7 @@ void inputs_init(struct inputs *in)
 {
     *in = (struct inputs){.all = g_ptr_array_new_with_free_func(free_input),
                           .saved = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+                          .owners = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
                           .packer = ZSTD_createCCtx(),
                           .unpacker = ZSTD_createDCtx()};
     if (!in->packer || !in->unpacker)
@@ -351,6 +371,7 @@ void inputs_fini(struct inputs *in)
 {
     g_ptr_array_unref(in->all);
     g_hash_table_destroy(in->saved);
+    g_hash_table_destroy(in->owners);
     g_free(in->damaged);
     g_free(in->without_status);
     g_free(in->corosync_conf);

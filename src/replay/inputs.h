@@ -14,6 +14,7 @@ struct input_node {
     bool is_member;
     bool is_dismissed; /* Pacemaker does not expect it: it has left, or is fenced */
     bool is_stopping, has_history;
+    bool awaits_fencing; /* it is lost, and the cluster has fencing */
     int64_t
         newest_result; /* when its last operation began, by its own clock; 0 if that is unknown */
 };
@@ -26,9 +27,10 @@ struct input {
     int64_t time, modified; /* in seconds since 1970 */
     bool is_dated;          /* `time` is in the CIB itself */
     int64_t admin_epoch, epoch, updates;
-    const char *cluster; /* its name, or NULL */
-    const char *dc;      /* id of the node that has written a scheduler input, or NULL */
-    bool has_quorum;     /* it has, or the cluster ignores the lack of it */
+    const char *cluster;       /* its name, or NULL */
+    const char *dc;            /* id of the node that has written a scheduler input, or NULL */
+    bool has_quorum;           /* it has, or the cluster ignores the lack of it */
+    const char *quorum_policy; /* no-quorum-policy, or NULL */
     /* This is equal for CIBs that differ only in their versions and in the values of node attributes that move nothing by their name. */
     uint64_t essence;
     struct input_node *nodes;
@@ -44,6 +46,7 @@ struct inputs {
     char *without_status; /* name of a CIB that has only the configuration, or NULL */
     char *corosync_conf;  /* its text, or NULL */
     GHashTable *saved;    /* has the hashes of the saved CIBs with their folders */
+    GHashTable *owners;   /* has the name of each directory that a pengine is in */
     struct ZSTD_CCtx_s *packer;
     struct ZSTD_DCtx_s *unpacker;
 };

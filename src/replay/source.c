@@ -5,6 +5,7 @@
 #include "replay/clocks.h"
 
 #define MAX_NAMED 5
+#define LONG_WAIT_S 10 /* a shorter wait for a fencing is no news */
 
 static void _printf_(2, 3) add_source_note(json_t *notes, const char *format, ...)
 {
@@ -82,6 +83,82 @@ static json_t *format_unsettled(const json_t *unsettled)
     return all;
 }
 
+/* ---- quorum and fencing ---- */
+
+static const char *describe_quorum_policy(const char *policy)
+{
+    static const char *const effects[][2] = {
+        {"freeze", "keeps what runs there, and takes over nothing"},
+        {"demote", "demotes the promoted resources there, and stops the others"},
+        {"suicide", "fences the nodes there"},
+        {"fence", "fences the nodes there"}};
+    for (size_t k = 0; k < G_N_ELEMENTS(effects); k++)
+        if (g_strcmp0(policy, effects[k][0]) == 0)
+            return effects[k][1];
+    return "stops the resources there";
+}
+
+static void note_minority(json_t *notes, const struct input *i)
+{
+    g_autoptr(GString) seen = g_string_new(NULL), unseen = g_string_new(NULL);
+    g_autofree char *time = format_local_time(i->time);
+    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++) {
+        GString *list = n->is_member ? seen : unseen;
+        g_string_append_printf(list, "%s%s", list->len > 0 ? ", " : "", n->name);
+    }
+    add_source_note(notes,
+                    "The last file, of %s, has NO QUORUM: its writer saw %s%s%s. Without quorum "
+                    "Pacemaker %s.",
+                    time, seen->len > 0 ? seen->str : "no node",
+                    unseen->len > 0 ? ", and not " : "", unseen->str,
+                    describe_quorum_policy(i->quorum_policy));
+}
+
+static bool shows_wait_for_fencing(const struct link *l, const char *node)
+{
+    const struct input_node *n = input_find_node(l->input, node);
+    return l->input->has_quorum && n && n->awaits_fencing;
+}
+
+static void add_fencing_wait(json_t *waits, const char *node, json_t *began, json_t *ended)
+{
+    json_array_append_new(waits, json_must(json_pack("{s:s, s:o, s:o}", "node", node, "began",
+                                                     began, "ended", ended)));
+}
+
+/* Lists each long run of files that show a node as unclean, and then the nodes that are unclean at the end. */
+static json_t *list_fencing_waits(const struct sequence *sequence, const struct cluster_state *end)
+{
+    json_t *waits = json_must(json_array());
+    g_autoptr(GHashTable) firsts = g_hash_table_new(NULL, NULL); /* node → first input of its run */
+    for (guint k = 0; k < sequence->links->len; k++) {
+        const struct link *l = sequence_at(sequence, k), *next = k + 1 < sequence->links->len
+                                                                     ? sequence_at(sequence, k + 1)
+                                                                     : NULL;
+        const struct input *i = l->input;
+        for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++) {
+            if (!n->awaits_fencing || !i->has_quorum)
+                continue;
+            const struct input *first = g_hash_table_lookup(firsts, n->id);
+            first = first ? first : i;
+            g_hash_table_insert(firsts, (void *)n->id, (void *)first);
+            if (next && !next->follows_hole && shows_wait_for_fencing(next, n->id))
+                continue;
+            g_hash_table_remove(firsts, n->id);
+            if (i->time - first->time >= LONG_WAIT_S)
+                add_fencing_wait(waits, n->name, format_source_time(first->time * 1000),
+                                 format_source_time(i->time * 1000));
+        }
+    }
+    for (size_t k = 0; end && end->fencing && k < end->node_count; k++)
+        if (end->nodes[k].unclean && end->nodes[k].kind != CIB_NODE_GUEST &&
+            !end->nodes[k].internal)
+            add_fencing_wait(waits, end->nodes[k].name, json_null(), json_null());
+    return waits;
+}
+
+/* ---- the whole ---- */
+
 static json_t *list_source_notes(const struct inputs *in, const struct sequence *sequence,
                                  const struct replay_result *played, const struct player *player)
 {
@@ -96,13 +173,14 @@ static json_t *list_source_notes(const struct inputs *in, const struct sequence 
     if (!in->corosync_conf && player_has_lost_node(player))
         add_source_note(notes, "The timeouts in corosync.conf would date the loss of a node more "
                                "closely: add that file.");
-    g_autofree char *until = played->minority ? format_local_time(played->minority->time) : NULL;
-    if (until)
-        add_source_note(
-            notes,
-            "The later files, until %s, are left out: they are of a node without quorum, which "
-            "knows nothing of the others. The CIB of such a node alone shows its view.",
-            until);
+    if (played->minority || !last->has_quorum)
+        note_minority(notes, played->minority ? played->minority : last);
+    g_autofree char *since = format_local_time(player_now_ms(player) / 1000);
+    if (played->minority)
+        add_source_note(notes,
+                        "All states are those of %s, before quorum was lost; nothing is known "
+                        "since. The last file alone shows its writer's view: %s",
+                        since, played->minority->name);
     else if (last->kind != FOUND_CIB)
         add_source_note(notes, "The results of the last transition are unknown: add the output of "
                                "`cibadmin --query`.");
@@ -135,7 +213,7 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
         const struct input_node *n = &g_array_index(nodes, struct input_node, k);
         if (has_written_input(in, n->id))
             json_array_append_new(writers, json_string(n->name));
-        else if (!has_folder_of_each_node(in, last))
+        else if (!g_hash_table_contains(in->owners, n->name) && !has_folder_of_each_node(in, last))
             json_array_append_new(others, json_string(n->name));
     }
     const int64_t began_ms = played->began_ms;
@@ -144,11 +222,12 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
                                    ? replay_name_collection(played->first_hole_ms)
                                    : NULL;
     return json_must(json_pack(
-        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o, s:o}", "nodes", writers,
+        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o, s:o, s:o}", "nodes", writers,
         "missing_nodes", others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count,
         "damaged", (int)(in->damaged_count + played->malformed_count), "began",
         format_source_time(began_ms), "ended", format_source_time(player_now_ms(player)), "quorate",
         last->has_quorum && !played->minority, "collect", command, "not_online",
-        format_unsettled(player_list_unsettled(player)), "notes",
+        format_unsettled(player_list_unsettled(player)), "unfenced",
+        list_fencing_waits(sequence, player_snapshot(player)->state), "notes",
         list_source_notes(in, sequence, played, player)));
 }

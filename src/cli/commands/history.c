@@ -41,9 +41,11 @@ static void print_history_totals(const json_t *incidents)
     print_sentence(text, 0, 2);
     free(text);
     free(downtime);
+    _cleanup_free_ char *legend = formatted_text(
+        "A time with a '?' has a gap in its record: `clusport why ID%s` shows where.",
+        same_files());
     if (has_gap)
-        printf("A time with a '?' has a gap in its record: `clusport why ID%s` shows where.\n",
-               same_files());
+        print_sentence(legend, 0, 2);
 }
 
 static void print_outages(struct cli *cli, const json_t *outages)
@@ -59,8 +61,10 @@ static void print_outages(struct cli *cli, const json_t *outages)
                                  {"WHY", "why"},
                                  {NULL, NULL}});
     const size_t count = json_array_size(outages);
-    printf("%zu node %s; `clusport why --outage ID%s` explains one\n", count,
-           count == 1 ? "outage" : "outages", same_files());
+    _cleanup_free_ char *text =
+        formatted_text("%zu node %s; `clusport why --outage ID%s` explains one", count,
+                       count == 1 ? "outage" : "outages", same_files());
+    print_sentence(text, 0, 2);
 }
 
 static void print_period(const CLUSPORT_INCIDENT_FILTER *filter)

@@ -98,6 +98,36 @@ static void print_incident_steps(struct cli *cli, const json_t *incident)
         puts("A part of this time has no record, so the downtime is uncertain.");
 }
 
+/* The advice of an open incident is mostly "RESOURCE: its state". It is not wrapped, because people paste its command. */
+static void print_incident_advice(const json_t *incident)
+{
+    _cleanup_free_ char *local = with_local_times(json_text_field(incident, "advice")),
+                        *advice = escape_controls(local, "");
+    const char *blank = strchr(advice, ' ');
+    if (*json_text_field(incident, "ended"))
+        printf("\nAdvice at that time: %s\n", advice);
+    else if (!reconstruction())
+        printf("\nWhat to do: %s\n", advice);
+    else if (blank && blank > advice && blank[-1] == ':')
+        printf("\nLast known state of %s\n", advice);
+    else
+        printf("\nWhen the files end: %s\n", advice);
+}
+
+static void print_fencing_waits(const json_t *incident)
+{
+    const json_t *wait;
+    size_t i, count = 0;
+    json_array_foreach(json_object_get(reconstruction(), "unfenced"), i, wait)
+    {
+        char *text = describe_fencing_wait(wait, incident);
+        if (text && count++ == 0)
+            putchar('\n');
+        if (text)
+            print_labeled(count == 1 ? "Fence:" : "", text);
+    }
+}
+
 static void print_explanation(struct cli *cli, const struct explanation *e)
 {
     json_auto_t *shown = or_exit(json_pack("[O]", e->incident));
@@ -117,18 +147,8 @@ static void print_explanation(struct cli *cli, const struct explanation *e)
     }
     if (e->is_about_node && !json_object_get(e->incident, "affected"))
         puts("\nThe service is too old to name the affected groups: see `clusport history NODE`.");
-    if (*json_text_field(e->incident, "advice")) {
-        /* The advice is not wrapped, because people paste its command. */
-        char *local = with_local_times(json_text_field(e->incident, "advice"));
-        char *advice = escape_controls(local, "");
-        printf("\n%s: %s\n",
-               *json_text_field(e->incident, "ended") ? "Advice at that time"
-               : reconstruction()                     ? "When the files end"
-                                                      : "What to do",
-               advice);
-        free(advice);
-        free(local);
-    }
+    if (*json_text_field(e->incident, "advice"))
+        print_incident_advice(e->incident);
 }
 
 static void print_down_groups(const struct explanation *e)
@@ -211,6 +231,7 @@ static void print_why(struct cli *cli, const struct explanation *e, const char *
         print_explanation(cli, e);
     else
         print_lack_of_incidents(cli, e, subject);
+    print_fencing_waits(e->incident);
     print_down_groups(e);
     if (!e->incident)
         mention_own_inputs(cli);

@@ -142,6 +142,17 @@ static void deliver_file(struct search *s, const struct candidate *c, enum found
                 s->context);
 }
 
+/* An empty one tells that its node has not been the DC. */
+static void deliver_if_input_folder(struct search *s, const char *path)
+{
+    g_autofree char *name = g_path_get_basename(path);
+    g_autofree char *plain = g_strdup(path);
+    if (strcmp(name, "pengine") != 0)
+        return;
+    g_strrstr(plain, name)[strlen(name)] = '\0'; /* without final slashes */
+    deliver_file(s, &(struct candidate){.path = plain}, FOUND_FOLDER, NULL, 0);
+}
+
 static size_t count_xml_attributes(const char *at, const char *end)
 {
     size_t count = 0;
@@ -214,9 +225,11 @@ static void search_members(struct search *s, const char *archive_path, struct fi
 {
     for (struct archive_entry *entry; !s->error && (entry = file_stream_next_member(in));) {
         const char *name = archive_entry_pathname(entry);
+        g_autofree char *path = g_strconcat(archive_path, "/", name, NULL);
+        if (archive_entry_filetype(entry) == AE_IFDIR)
+            deliver_if_input_folder(s, path);
         if (archive_entry_filetype(entry) != AE_IFREG || archive_entry_hardlink(entry))
             continue;
-        g_autofree char *path = g_strconcat(archive_path, "/", name, NULL);
         struct candidate c = classify_path(path);
         c.modified = archive_entry_mtime(entry);
         if (c.role != ROLE_NONE)
@@ -293,6 +306,7 @@ static void search_directory(struct search *s, const char *path, int fd, unsigne
         close(fd);
         return;
     }
+    deliver_if_input_folder(s, path);
     if (depth > MAX_DIRECTORY_DEPTH)
         fail_search(s, path, "is past the limit of %d nested directories; name a deeper one",
                     MAX_DIRECTORY_DEPTH);

@@ -14,6 +14,7 @@ enum found_kind {
     FOUND_WARNING,  /* pe-warn-N */
     FOUND_ERROR,    /* pe-error-N */
     FOUND_COROSYNC, /* corosync.conf */
+    FOUND_FOLDER,   /* a directory called pengine, which may be empty; it has no text */
 };
 
 /* Its strings are valid only during the callback. */

@@ -86,6 +86,11 @@ class Options(FromTest):
         os.chdir("report")
         self.assertIn("'node2' counts as a name; to read it, write './node2'", run("history", "--from", "node1", "node2").stderr)
 
+    def test_a_forgotten_from(self):
+        for code, *line in (1, "history", REPORT), (2, "why", "db", "report/"), (1, "check", "report"), (1, "status", "report"):
+            self.assertIn(f"write --from {line[-1]}\n", self.refused(code, *line, "--socket", "none"))
+        self.assertNotIn("write --from", self.refused(1, "history", "db", "--socket", "none"))
+
     def test_why_mentions_it_on_a_node(self):
         if reason := why_no_namespaces("--mount"):
             self.skipTest(f"the folder of a node needs a namespace: {reason}")
@@ -114,6 +119,47 @@ class Files(FromTest):
             self.assertIn("There are no inputs of node1, node3.", text)
             self.assertIn("\n    crm_report ", text)
             self.assertRegex(text, "web has no .*incidents, as far as these files show; there may be some in the files of node1, node3\n")
+
+    def test_an_empty_folder_is_not_missing(self):
+        shell("mkdir -p some/node1/pengine some/node3/var/lib/pacemaker/pengine some/other/pengine; cp -r report/node2/pengine .; "
+              f"{sys.executable} -m tarfile --create some.tar some")
+        for path, missing in ("some", []), ("some.tar", []), ("some/node1/pengine/", ["node3"]), ("some/other", ["node1", "node3"]):
+            origin = self.json("history", "--from", "pengine", "--from", path)["reconstructed"]
+            self.assertEqual((origin["missing_nodes"], bool(origin["collect"])), (missing, bool(missing)), path)
+
+    def copy_loss(self, *changes):
+        """Leaves the inputs until the first one without node1, and one more for each change of that, a minute apart."""
+        def date(text):
+            return int(re.search(r'execution-date="(\d+)"', text)[1])
+        texts = {path: bz2.decompress(Path(path).read_bytes()).decode() for path in self.inputs()}
+        path = min((path for path in texts if re.search(r'uname="node1"[^>]* in_ccm="(false|0)"', texts[path])), key=lambda path: date(texts[path]))
+        lost = texts[path]
+        for other in texts:
+            if other != path and date(texts[other]) >= date(lost):
+                os.unlink(other)
+        shell("rm report/*/cib.xml.live")
+        for count, (old, new) in enumerate(changes, 1):
+            write(re.sub(r"(\d+)\.bz2", lambda number: str(int(number[1]) + count), path),
+                  re.sub(old, new, lost).replace(f'execution-date="{date(lost)}"', f'execution-date="{date(lost) + 60 * count}"'))
+
+    def test_a_fencing_that_does_not_succeed(self):
+        self.assertNotIn("Fence:", self.done("why", "node1", "--from", "report"))
+        self.copy_loss(("^", ""))
+        for name in "web", "node1":
+            self.assertRegex(self.done("why", name, "--from", "report"),
+                             r"\nFence: Pacemaker waited for the fencing of node1 from .*\n +Pacemaker waits for the fencing of node1, and no file shows")
+        self.assertRegex(self.done("why", "web", "--from", "report"), r"\nLast known state of \w+: its node is lost\n")
+        self.assertNotIn("waited for the fencing", self.done("why", "1", "--from", "report"))
+        self.replace_everywhere("<cluster_property_set [^>]*>", r'\g<0><nvpair id="f" name="fencing-enabled" value="false"/>')
+        self.assertFalse([wait for wait in self.json("why", "--from", "report")["reconstructed"]["unfenced"] if wait["began"]])
+
+    def test_files_that_end_without_quorum(self):
+        self.copy_loss((r'have-quorum="1"', 'have-quorum="0"'))
+        for command in "history", "why", "status":
+            self.assertRegex(self.done(command, "--from", "report"),
+                             r"has NO QUORUM: its writer saw node., node., and not node1\. Without quorum Pacemaker stops the resources there"
+                             r"\.\nnote: All states are those of .*; nothing is known since")
+        self.assertEqual(run("check", "--from", "report").returncode, 1)
 
     def test_an_open_incident_ends_with_the_files(self):
         """The last file has the failure of the web server, and not its restart."""

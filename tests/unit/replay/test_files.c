@@ -115,7 +115,7 @@ static GBytes *pack_report(int format, int filter)
 
 static void on_test_file_found(const struct found_file *file, void *lines)
 {
-    static const char *const kinds[] = {"cib", "input", "warning", "error", "corosync"};
+    static const char *const kinds[] = {"cib", "input", "warning", "error", "corosync", "folder"};
     g_autofree char *folder = g_path_get_dirname(file->name);
     assert_true(g_utf8_validate(file->name, -1, NULL));
     assert_string_equal(file->folder, folder);
@@ -125,8 +125,9 @@ static void on_test_file_found(const struct found_file *file, void *lines)
     }
     if (g_str_has_prefix(file->name, "report/"))
         assert_int_equal(file->modified, MODIFIED);
-    g_ptr_array_add(lines, g_strdup_printf("%s %s %d%s\n", file->name, kinds[file->kind],
-                                           (int)file->number, file->text ? "" : " damaged"));
+    g_ptr_array_add(
+        lines, g_strdup_printf("%s %s %d%s\n", file->name, kinds[file->kind], (int)file->number,
+                               file->text || file->kind == FOUND_FOLDER ? "" : " damaged"));
 }
 
 static int compare_found_lines(const void *a, const void *b)
@@ -176,7 +177,8 @@ static void test_directory(void **state)
     assert_int_equal(symlink("../outside", "d/link") + symlink("../outside/cib.xml", "d/cib.xml") +
                          symlink(".", "d/loop") + mkfifo("d/corosync.conf", 0600),
                      0);
-    assert_found("d", "d/a/pengine/pe-error-3.bz2 error 3 damaged\n"
+    assert_found("d", "d/a/pengine folder 0\n"
+                      "d/a/pengine/pe-error-3.bz2 error 3 damaged\n"
                       "d/a/pengine/pe-input-12.bz2 input 12\n"
                       "d/a/pengine/pe-input-13.bz2 input 13 damaged\n"
                       "d/a/pengine/pe-warn-0 warning 0\n"
