@@ -127,6 +127,15 @@ class Files(FromTest):
             origin = self.json("history", "--from", "pengine", "--from", path)["reconstructed"]
             self.assertEqual((origin["missing_nodes"], bool(origin["collect"])), (missing, bool(missing)), path)
 
+    def test_the_layout_of_sos(self):
+        """It has an unpacked crm_report of one node."""
+        for node in "node1", "node2", "node3":
+            shell(f"mkdir -p sos-{node}/sos_commands/pacemaker/crm_report sos-{node}/etc/corosync; "
+                  f"cp -a report/{node} sos-{node}/sos_commands/pacemaker/crm_report; cp report/{node}/corosync.conf sos-{node}/etc/corosync; "
+                  f"{sys.executable} -m tarfile --create sos-{node}.tar.xz sos-{node}")
+        self.assertEqual(self.incidents("--from", *glob.glob("./sos-*.tar.xz")), self.incidents("--from", "report"))
+        self.assertEqual(self.json("status", "--from", "sos-node1.tar.xz")["reconstructed"]["missing_nodes"], ["node2", "node3"])
+
     def copy_loss(self, *changes):
         """Leaves the inputs until the first one without node1, and one more for each change of that, a minute apart."""
         def date(text):
