@@ -198,9 +198,13 @@ static const char *find_lasting_side(GArray *links, guint first, const char *one
         if (!i || !i->has_quorum)
             continue;
         const struct input_node *rival = input_find_node(i, i->dc == one ? other : one);
-        if ((i->dc != one && i->dc != other) || !rival || rival->is_member)
+        if ((i->dc != one && i->dc != other) || !rival)
             break;
-        lasting = has_fenced ? lasting : i->dc;
+        /* A fenced node can be back in the winner's next file, but without its history. */
+        if (!has_fenced && (!rival->is_member || (!rival->has_history && input_has_history(i))))
+            lasting = i->dc;
+        if (rival->is_member)
+            break;
         has_fenced = has_fenced || rival->is_dismissed;
     }
     *ret_end = k;

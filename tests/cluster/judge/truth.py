@@ -191,8 +191,8 @@ class Truth:
                 add(began, undone, WORK[name], True, {self.group_of(group)} if group else everything)
             elif name in ("crash", "hang"):
                 add(began, undone, {"resource-failed"}, False, {self.group_of(step["what"])})
-            elif name in ("power", "pause") or (name == "cut" and step["nodes"] != self.nodes):
-                # Each of two nodes loses the other in a cut.
+            elif name in ("power", "pause") or (name == "cut" and (step["nodes"] != self.nodes or self.record["site"] == "two")):
+                # Each of two nodes loses the other in a cut. Without a quorum device, cutting off both is the same as cutting off one.
                 add(began, undone, {"node-lost"}, False, nodes=self.nodes if name == "cut" and len(self.nodes) == 2 else step["nodes"])
             elif step in self.kills(False):
                 # Operations that were under way fail, and the node loses its attributes, with the promotion score.
