@@ -109,6 +109,6 @@ const char *process_end_format(int end, char ret[PROCESS_END_TEXT_SIZE])
         snprintf(ret, PROCESS_END_TEXT_SIZE, "killed by signal %d", WTERMSIG(end));
     else
         snprintf(ret, PROCESS_END_TEXT_SIZE, "killed by SIG%s%s", signal,
-                 end & PROCESS_END_NO_MEMORY ? ", probably for lack of memory" : "");
+                 end & PROCESS_END_NO_MEMORY ? PROCESS_END_NO_MEMORY_TEXT : "");
     return ret;
 }

@@ -9,6 +9,7 @@
 
 #define PROCESS_END_UNKNOWN (-1)
 #define PROCESS_END_NO_MEMORY 0x10000 /* at that moment the kernel has killed for lack of memory */
+#define PROCESS_END_NO_MEMORY_TEXT ", probably for lack of memory"
 #define PROCESS_END_TEXT_SIZE 64
 
 /* Reads the kernel's counter of kills for lack of memory. No end has PROCESS_END_NO_MEMORY unless this is called every second. */

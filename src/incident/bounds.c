@@ -25,7 +25,7 @@ void bounds_take_beginning(const struct incidents *t, struct incident *i,
     const int64_t shown_at_ms = shown_ms - i->began_ms, gap_at_ms = shown_at_ms - i->gap_ms;
     if (is_doubtful || (i->lost_node_id && !i->began_down))
         spans_add(&i->spans, SPAN_DOUBT, 0, shown_at_ms);
-    if (i->is_unnoticed)
+    if (i->is_unnoticed || i->is_outage)
         spans_add(&i->spans, SPAN_DOUBT, -unnoticed_ms, 0);
     /* A cause late in a gap may not be the first trouble in it. */
     const bool is_late_in_gap = gap_at_ms < -ELECTION_MS;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
+#include "base/process_end.h"
 #include "base/text.h"
 #include "incident/account.h"
 #include "incident/archive.h"
@@ -86,6 +87,16 @@ static char *describe_causing_failure(const struct incident *i, const struct res
     return text ? strdup(text) : steps_describe_failure(r);
 }
 
+/* The agent finds only that the process is gone. A crash loop is described by its latest loss. */
+static bool has_lacked_memory(const struct incident *i, const struct resource *r)
+{
+    const char *loss = NULL;
+    for (size_t k = 0; r && k < i->step_count && (i->is_repeated || !loss); k++)
+        if (i->steps[k].kind == STEP_NOTICE && is_same_text(i->steps[k].resource, r->o.name))
+            loss = i->steps[k].text;
+    return loss && strstr(loss, PROCESS_END_NO_MEMORY_TEXT);
+}
+
 static void set_summary(struct incidents *t, struct incident *i, const struct cause_fact *f,
                         const struct known_request *q)
 {
@@ -93,12 +104,15 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
     /* A fencing erases the failure with the node's history. */
     const bool is_failure_known = i->resource_id && ((r && r->failure) || find_failure_step(i, r));
     _cleanup_free_ char *failure = is_failure_known ? describe_causing_failure(i, r) : NULL;
-    _cleanup_free_ char *summary = text_format("%s%s",
-                                               failure                ? failure
-                                               : q                    ? q->summary
-                                               : has_text(f->summary) ? f->summary
-                                                                      : "the cause is unknown",
-                                               f->addition ? f->addition : "");
+    const bool adds_memory =
+        failure && has_lacked_memory(i, r) && !strstr(failure, PROCESS_END_NO_MEMORY_TEXT);
+    _cleanup_free_ char *summary =
+        text_format("%s%s%s",
+                    failure                ? failure
+                    : q                    ? q->summary
+                    : has_text(f->summary) ? f->summary
+                                           : "the cause is unknown",
+                    adds_memory ? PROCESS_END_NO_MEMORY_TEXT : "", f->addition ? f->addition : "");
     tracker_check(t, summary && (failure || !is_failure_known) ? 0 : -ENOMEM);
     tracker_set_string(t, &i->summary, summary);
     tracker_set_string(t, &i->advice, f->advice);

@@ -89,7 +89,7 @@ def count_own_accounts(cases):
         step = faults[0]
         told = [each.get("account") == own_account(step) for each in outages_of(case) if each["host"] in step["nodes"] and own_account(step)]
         if (fault_of(step), step["name"]) == ("starve", "crash"):
-            told = [any(map(tells_lack_of_memory, case.incidents))]
+            told = [any("lack of memory" in each["summary"] for each in case.incidents)]
         if told:
             count = counts[" ".join(filter(None, [fault_of(step), step["what"]]))]
             count[0] += told[0]

@@ -285,11 +285,13 @@ static void play_loss(char *rest)
     const char *id = strsep(&rest, " ");
     _cleanup_(property_table_fini) struct property_table losses = {0};
     _cleanup_(buffer_fini) struct buffer list = {0};
-    assert_int_equal(property_set_text(&losses, id, "its process is gone"), 0);
+    const bool is_late = rest && strcmp(rest, "late") == 0;
+    assert_int_equal(
+        property_set_text(&losses, id, rest && !is_late ? rest : "its process is gone"), 0);
     assert_int_equal(property_list_encode(&losses, &list), 0);
     const struct model_command in = {.kind = COMMAND_NOTE_LOSSES,
                                      .object_id = reported_text(object_of(id), "node"),
-                                     .number = rest != NULL,
+                                     .number = is_late,
                                      .data = list.data,
                                      .size = list.size};
     assert_int_equal(the.engine->methods->request(the.engine, 0, &in), 0);
