@@ -43,10 +43,12 @@ static void continue_incident(struct incidents *t, struct incident *i)
     free(TAKE_PTR(i->to));
 }
 
-/* Another tool restarts a group by taking it offline, which has ended the incident, and then bringing it online. */
+/* Another tool restarts a group by taking it offline, which has ended the incident, and then bringing it online. In files, which
+ * have no requests, ClusPort's own retry of a failed group looks the same. */
 void begin_after_restart(struct incidents *t, struct incident *i)
 {
-    if (!i->may_restart || i->outcome != OUTCOME_OFFLINE ||
+    const bool may_be_retried = t->latest_ms && i->cause == CAUSE_RESOURCE_FAILED;
+    if (!(i->may_restart || may_be_retried) || i->outcome != OUTCOME_OFFLINE ||
         tracker_offset(t, i) - i->duration_ms >= QUIET_MS)
         return;
     i->may_restart = i->has_ended = false;
