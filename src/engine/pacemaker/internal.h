@@ -18,7 +18,7 @@
 enum start_order_state { ORDER_WRITTEN, ORDER_UNDER_WAY, ORDER_OUTDATED };
 
 /* Says when the adapter gets the requests that were interrupted. New ones wait until then. */
-enum handover { HANDOVER_AT_REPORT, HANDOVER_AT_TICK, HANDOVER_DONE };
+enum handover { HANDOVER_AT_REPORT, HANDOVER_AT_JOIN, HANDOVER_AT_TICK, HANDOVER_DONE };
 
 struct pacemaker {
     struct engine e;
@@ -73,8 +73,8 @@ void on_adapter_answer(struct pacemaker *p, const json_t *line);
 void hold_groups(struct pacemaker *p, const json_t *report);
 /* Returns the client that waits for the adapter, or NULL if there is none or several. A report does not name its request. */
 const struct change_actor *sole_requester(const struct pacemaker *p);
-void pending_inherit(struct pacemaker *p);       /* the node begins to lead */
-void pending_hand_over(struct pacemaker *p);     /* the model has a whole report */
+void pending_inherit(struct pacemaker *p); /* the node begins to lead */
+void pending_take_report(struct pacemaker *p, bool is_whole, bool is_joining);
 void pending_await_report(struct pacemaker *p);  /* Pacemaker does not answer */
 void pending_interrupt_all(struct pacemaker *p); /* the adapter has ended */
 void pending_forget_all(struct pacemaker *p);    /* the node stops leading; the notes stay */

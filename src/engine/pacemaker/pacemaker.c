@@ -82,11 +82,11 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
 {
     const json_t *by = json_object_get(line, "actor");
     bool is_whole = json_is_true(json_object_get(line, "whole"));
+    const bool is_joining = json_is_true(json_object_get(line, "joining"));
     handle_quorum_report(p, line);
     p->is_pacemaker_down = false;
     /* After a quick reboot the CIB is empty for some seconds, while the other nodes know better. */
-    if (!p->is_available &&
-        !(json_is_true(json_object_get(line, "joining")) && model_cluster(p->options->model)))
+    if (!p->is_available && !(is_joining && model_cluster(p->options->model)))
         announce_availability(p, true);
     if (!p->leads || (p->awaits_whole_report && !is_whole))
         return;
@@ -118,8 +118,8 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     if (p->recorder.tracker)
         causes_apply_state(p->recorder.tracker, line);
     pacemaker_end(p, &out);
-    if (is_whole && !p->model_is_broken)
-        pending_hand_over(p);
+    if (!p->model_is_broken)
+        pending_take_report(p, is_whole, is_joining);
     if (!p->model_is_broken)
         hold_groups(p, line);
     announce_readiness(p);

@@ -419,7 +419,7 @@ static int send_interrupted_requests(struct pacemaker *p)
                                 json_pack("{s:s, s:O}", "command", "take-over", "requests", open));
 }
 
-void pending_hand_over(struct pacemaker *p)
+static void pending_hand_over(struct pacemaker *p)
 {
     bool needs_order = model_has_start_order(p->options->model);
     struct pending_request *q;
@@ -437,6 +437,27 @@ void pending_hand_over(struct pacemaker *p)
     if (needs_order)
         send_start_order(p);
     execute_queued_requests(p);
+}
+
+static bool has_interrupted_request(const struct pacemaker *p)
+{
+    const struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        if (q->state == PENDING_INTERRUPTED)
+            return true;
+    }
+    return false;
+}
+
+/* After a power failure, this node's CIB may lack a step that another node's has. */
+void pending_take_report(struct pacemaker *p, bool is_whole, bool is_joining)
+{
+    if (!is_whole && p->handover != HANDOVER_AT_JOIN)
+        return;
+    if (is_joining && has_interrupted_request(p))
+        p->handover = HANDOVER_AT_JOIN;
+    else
+        pending_hand_over(p);
 }
 
 /* Lets a caller go that has waited too long. A request that has begun stays open. */

@@ -315,12 +315,12 @@ static void report_touched_objects(struct report_builder *b)
     b->all->until = MIN(b->all->until, b->until);
 }
 
-static bool is_joining(const struct cluster_state *s, const xmlNode *cib)
+static bool is_joining(const struct cluster_state *s)
 {
     for (size_t n = 0; n < s->node_count; n++)
         if (s->nodes[n].online)
             return false;
-    return !cib_attribute(cib, "dc-uuid");
+    return true;
 }
 
 json_t *report_state(struct reported_objects *all, const struct cluster_state *s,
@@ -356,7 +356,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     put_reason(&b);
     if (all->is_whole)
         json_set_value(b.report, "whole", json_true());
-    if (is_joining(s, cib))
+    if (is_joining(s))
         json_set_value(b.report, "joining", json_true());
     all->is_whole = false;
     if (b.constraints)

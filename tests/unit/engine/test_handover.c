@@ -54,6 +54,20 @@ static void the_next_leader_continues_a_request(void **state)
     assert_false(has_note(f));
 }
 
+static void a_request_waits_for_the_cib_of_the_cluster(void **state)
+{
+    struct engine_fixture *f = *state;
+    begin_deletion(f);
+    elect_again(f);
+    report_and_wait(f,
+                    "{'report':'unavailable'}\n{'report':'state','whole':true,'joining':true}\n");
+    expect_no_command(f);
+    assert_false(is_available); /* another node may lead */
+    report_and_wait(f, PART);
+    expect_command(TAKE_OVER(7));
+    assert_true(is_available);
+}
+
 static void the_next_adapter_continues_a_request(void **state)
 {
     struct engine_fixture *f = *state;
@@ -132,6 +146,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(the_next_leader_continues_a_request),
+        TEST(a_request_waits_for_the_cib_of_the_cluster),
         TEST(the_next_adapter_continues_a_request),
         TEST(a_lost_write_is_handed_back_after_a_second),
         TEST(a_request_is_finished_after_its_caller_has_gone),
