@@ -53,6 +53,15 @@ static bool have_others_left_cleanly(const struct input *i)
     return true;
 }
 
+/* The report holds the last state of what has no history, but the node may have been restarted in the gap. */
+static bool have_members_history(const struct input *i)
+{
+    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++)
+        if (n->is_member && !n->is_dismissed && !n->has_history)
+            return false;
+    return input_has_history(i);
+}
+
 static bool has_stopping_node(const struct input *i)
 {
     for (size_t k = 0; k < i->node_count; k++)
@@ -165,7 +174,7 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
     struct replayed_gap gap = causes[r->gap == FILES_MISSING ? r->gap : r->stop_reason];
     gap.began_ms = r->gap_began_ms;
     gap.text = texts[r->gap];
-    gap.keeps_objects = r->gap == FILES_MISSING && input_has_history(i);
+    gap.keeps_objects = r->gap == FILES_MISSING && have_members_history(i);
     if (r->gap == FILES_MISSING && !r->result.first_hole_ms)
         r->result.first_hole_ms = r->gap_began_ms;
     play_opening(r, i, cib, &gap);

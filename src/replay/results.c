@@ -263,14 +263,26 @@ static bool is_reload(const struct fresh_record *f)
            !have_same_value(f->before, f->record, "op-digest");
 }
 
-/* Puts an operation without a record before all others. It has ended by `latest_ms`. */
+/* Begins an operation without a record before all others. It ends at `at_ms`, or at once for 0, and by `latest_ms` in any case. */
 static void prepend_inferred(struct search_for_results *s, struct result r)
 {
-    r.at_ms = s->since_ms;
+    r.at_ms = MAX(r.at_ms, s->since_ms);
     r.kind = RESULT_RECORD;
     g_array_prepend_val(s->results.all, r);
+    r.at_ms = s->since_ms;
     r.kind = RESULT_PENDING;
     g_array_prepend_val(s->results.all, r);
+}
+
+/* A restart begins its first start on a node when its stops there have ended. */
+static int64_t find_end_of_stops(const struct search_for_results *s, const struct fresh_record *f,
+                                 int64_t began_ms)
+{
+    bool is_clone;
+    g_autofree char *node = g_strconcat("stops on ", cib_attribute(f->node, "id"), NULL);
+    int64_t *end = find_end_of(s, find_outermost(s, f->record->parent, &is_clone), node);
+    *end = *end ? *end : MIN(began_ms, s->until_ms);
+    return *end;
 }
 
 /* A history keeps only its last operation, so a start hides the stop before it, and a promotion a start or demotion. Resources
@@ -281,10 +293,12 @@ static void infer_hidden_operation(struct search_for_results *s, const struct fr
     const enum cib_role role = role_after_record(f->before);
     const bool has_restarted = f->phase == START && role != CIB_STOPPED;
     if (has_restarted || (f->phase == PROMOTE && role == CIB_PROMOTED))
-        prepend_inferred(s, (struct result){.latest_ms = began_ms + SECOND_MS,
-                                            .node = f->node,
-                                            .record = f->record,
-                                            .inferred = has_restarted ? "stop" : "demote"});
+        prepend_inferred(
+            s, (struct result){.at_ms = has_restarted ? find_end_of_stops(s, f, began_ms) : 0,
+                               .latest_ms = began_ms + SECOND_MS,
+                               .node = f->node,
+                               .record = f->record,
+                               .inferred = has_restarted ? "stop" : "demote"});
     else if (f->phase == PROMOTE && role == CIB_STOPPED)
         add_result(s, f, (struct result){RESULT_RECORD, began_ms, .inferred = "start"});
 }
