@@ -20,7 +20,7 @@ struct player {
     struct cause_watch *causes;
     json_t *answer;     /* to the present question, when it has come */
     int64_t silence_ms; /* that of the last change */
-    int64_t now_ms;
+    int64_t now_ms, first_ms;
     int64_t due_ms;    /* the state must be reported again then */
     bool is_whole;     /* more than the CIB has changed */
     json_t *gap_cause; /* explains what is found stopped after the last gap, or is NULL */
@@ -78,6 +78,10 @@ static void complete_answer(struct player *p, const json_t *question, json_t *an
         abort();
     if (p->doubts_beginnings || json_object_get(p->unsettled, group))
         json_set_value(answer, "has_gap", json_true());
+    if (json_object_get(p->unsettled, group))
+        json_set_value(answer, "unnoticed_ms",
+                       json_integer(MAX(p->now_ms - p->first_ms, json_integer_value(json_object_get(
+                                                                     answer, "unnoticed_ms")))));
     if (cause_answer_is(answer, CAUSE_REBALANCE) &&
         json_object_get(p->departed, json_field_text(answer, "node")))
         json_set_value(answer, "planned", json_true());
@@ -137,6 +141,7 @@ static void note_unsettled_groups(struct player *p, const json_t *report)
     const bool is_first = !p->unsettled;
     const json_t *group;
     size_t i;
+    p->first_ms = is_first ? p->now_ms : p->first_ms;
     p->unsettled = is_first ? json_must(json_object()) : p->unsettled;
     json_array_foreach(json_object_get(report, "groups"), i, group)
     {

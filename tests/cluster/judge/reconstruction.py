@@ -30,6 +30,12 @@ def unknown_times(case):
     return [(0, max([began, *online])), (ended, case.record["ended"] + 1)]
 
 
+def disclaimed_time(case, group):
+    """Returns the time before the files, if the history says that the group was not online when they begin. Nothing bounds that."""
+    source = case.history.get("reconstructed")
+    return [(0, case.span_of(source)[0])] if source and group in source["not_online"] else []
+
+
 def pauses(case):
     """Returns when a node was paused. That leaves no trace in the files, unless Pacemaker notices it."""
     return [(step["began"], step["undone"]) for step in case.truth.named("pause")]

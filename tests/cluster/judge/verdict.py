@@ -6,7 +6,7 @@ import re
 
 from judge.accounts import accounts_fit
 from judge.alerts import outages_are_heard, planned_work_is_silent
-from judge.reconstruction import as_record, pauses, unknown_times
+from judge.reconstruction import as_record, disclaimed_time, pauses, unknown_times
 from judge.spans import length, touches, unite, widen, within, without
 from judge.truth import NOTICE, Truth
 
@@ -163,6 +163,7 @@ def downtime_is_within_bounds(case):
         for episode in unite([widen(each, 0.5) for each in outages + [each["span"] for each in incidents]]):
             told = [each for each in incidents if touches(each["span"], [episode])]
             surely, maybe = (within(spans, [episode]) for spans in (truth.surely_down(group), truth.maybe_down(group)))
+            surely = without(surely, disclaimed_time(case, group))
             least, most = (sum(each[bound] for each in told) for bound in ("least", "most"))
             slack = truth.slack(episode) + max(len(maybe), len(surely), 1) - 1  # a second for each outage
             names = " and ".join(f"#{each['id']}" for each in told)
