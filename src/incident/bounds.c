@@ -82,11 +82,21 @@ static bool is_way_up(const struct incident_step *s)
     return s->kind == STEP_START || s->kind == STEP_PROMOTE;
 }
 
+/* Returns whether Pacemaker had made up a failure on the step's node before. Its executor may be out of reach then, while the resource
+ * serves on. */
+static bool follows_unanswered(const struct incident *i, const struct incident_step *s)
+{
+    for (const struct incident_step *e = i->steps; e < s; e++)
+        if (e->kind == STEP_FAIL && e->is_estimated && is_same_text(e->node, s->node))
+            return true;
+    return false;
+}
+
 /* Returns whether the step says anything about that time. Only its role counts for a promotable clone. */
 static bool is_evidence(const struct downtime *d, const struct incident_step *s)
 {
     if (s->is_estimated || s->kind == STEP_WAIT || s->kind == STEP_REQUEST || s->kind == STEP_GAP ||
-        s->kind == STEP_RECORD ||
+        s->kind == STEP_RECORD || (s->kind == STEP_FAIL && follows_unanswered(d->incident, s)) ||
         (d->incident->promoted_from && (s->kind == STEP_START || s->kind == STEP_STOP)))
         return false;
     return s->offset_ms <= d->until_ms &&
@@ -110,7 +120,7 @@ static bool may_end_service(const struct downtime *d, const struct incident_step
     const struct incident *i = d->incident;
     if (s->kind == STEP_STOP || s->kind == STEP_DEMOTE || s->kind == STEP_FENCE)
         return s->kind != STEP_FENCE;
-    if (d->is_of_clone && !i->promoted_from && !is_way_up(s))
+    if (follows_unanswered(i, s) || (d->is_of_clone && !i->promoted_from && !is_way_up(s)))
         return true;
     return i->cause == CAUSE_NODE_LOST && !i->has_gap && steps_last_end(i, STEP_NOTICE) < 0 &&
            is_same_text(s->node, i->promoted_from ? i->promoted_from : i->from);

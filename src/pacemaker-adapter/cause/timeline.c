@@ -16,7 +16,13 @@
 #define MAX_REWRITE_MS 5000
 #define MAX_DELAY_S 60 /* a result that seems to be later comes from a node with a wrong clock */
 
-enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_CANCELLED = 1, STATUS_TIMEOUT = 2 };
+enum {
+    STATUS_PENDING = -1,
+    STATUS_DONE = 0,
+    STATUS_CANCELLED = 1,
+    STATUS_TIMEOUT = 2,
+    STATUS_NOT_CONNECTED = 8
+};
 
 struct timeline {
     struct timeline_entry ring[MAX_ENTRIES];
@@ -151,7 +157,9 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
         .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
         .has_failed = has_failed,
         .is_migration = !has_failed && cib_has(record, "operation", "migrate_from"),
-        .is_unanswered = has_failed && cib_has(record, "call-id", "-1")};
+        .is_unanswered = has_failed && (cib_has(record, "call-id", "-1") ||
+                                        cib_number(cib_attribute(record, "op-status"), 0) ==
+                                            STATUS_NOT_CONNECTED)};
     if (has_failed && o.interval_ms > 0) {
         o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, record, &o));
         o.is_first_run = !has_monitor_succeeded(cib, record, resource, node);

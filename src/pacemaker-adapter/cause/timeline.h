@@ -28,7 +28,7 @@ struct timeline_operation {
     uint32_t id; /* the same on all nodes */
     bool is_pending, has_failed, is_migration;
     bool is_first_run;  /* it is a monitor that has failed before it has ever succeeded */
-    bool is_unanswered; /* the DC has made up the failure, because no result has come */
+    bool is_unanswered; /* a controller has made up the failure, because no result has come */
 };
 
 struct timeline_entry {
