@@ -161,8 +161,9 @@ class Site:
                 for when, asker, node, result in re.findall(r"^(\S+) (node\d): off (node\d): (.*)", read(f"{FOLDER}/log"), re.M)]
 
     def lost_results(self):
-        """Returns the operations that the DC has counted as failed because their node did not answer. The agent cannot know that."""
-        pattern = r'<lrm_rsc_op id="([a-z]+)_last_0".*did not return result in time.*last-rc-change="(\d+)"'
+        """Returns the operations that Pacemaker has counted as failed because no result came. The agent cannot know that."""
+        pattern = (r'<lrm_rsc_op id="([a-z]+)_last(?:_failure)?_0".*(?:did not return result in time|executor connection was dropped)'
+                   r'.*last-rc-change="(\d+)"')
         found = {each for node in self.nodes for each in re.findall(pattern, read(f"{FOLDER}/{node}/log/pacemaker/pacemaker.log"))}
         return [{"resource": name, "time": int(when)} for name, when in sorted(found) if name != "fencing"]
 

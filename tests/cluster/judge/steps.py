@@ -210,6 +210,14 @@ class Run:
         for job in jobs:
             job.result()
 
+    def note_lost_undoings(self):
+        """A group that the CIB still has disabled has been offline on request until now."""
+        for step in self.log:
+            role = step["name"] == "disable" and self.site.lab("node1", "crm_resource", "--resource", step["what"], "--meta",
+                                                                "--get-parameter", "target-role")
+            if role and role.strip() == "Stopped":
+                step["undoing"] = step["undone"] = time.time()
+
     def repair(self):
         """Does what an administrator would, and no more: each of these commands could excuse an incident."""
         site = self.site
@@ -226,6 +234,7 @@ class Run:
                 entry["undone"] = time.time()
             entry = self.note("repair", None, [node for node in site.nodes if not site.is_on(node)])
             site.lab("start", *site.nodes, limit=120)
+            self.note_lost_undoings()
             for command in self.undoings:  # a node may have taken the first attempt with it
                 self.administer(command)
             site.lab("node1", "crm_resource", "--cleanup")
@@ -243,8 +252,9 @@ def play(site):
         run.repair()
     except TimeoutError as timeout:
         error = str(timeout)
-    histories = site.histories()
+    site.histories()
     site.await_silence(SILENCE)
+    histories = site.histories()  # an incident is listed only when it has its cause
     clients = site.client_log()
     return {"plan": site.plan.text, "site": site.plan.site, "nodes": site.nodes, "groups": GROUPS, "load": os.getloadavg()[0],
             "monitor_timeout": MONITOR_TIMEOUT, "timeout": TIMEOUT, "began": began, "ended": time.time(), "error": error,
