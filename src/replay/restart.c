@@ -24,7 +24,7 @@ static unsigned count_witnesses(const struct cluster_snapshot *snapshot, const s
     return count;
 }
 
-static enum probing read_history(const xmlNode *history)
+static enum probing find_probe_result(const xmlNode *history)
 {
     enum probing found = NOT_PROBED;
     CIB_FOREACH (record, history, "lrm_rsc_op") {
@@ -45,7 +45,7 @@ static enum probing read_probes(const struct neighbours *pair, const xmlNode *ci
         if (n && !cib_has(node, "id", n->id))
             continue;
         CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
-            const enum probing found = read_history(history);
+            const enum probing found = find_probe_result(history);
             if (found == FOUND_RUNNING)
                 return found;
             stopped += n && found ? count_witnesses(pair->snapshot, n, history) : 0;
