@@ -213,7 +213,7 @@ class Run:
     def note_lost_undoings(self):
         """A group that the CIB still has disabled has been offline on request until now."""
         for step in self.log:
-            role = step["name"] == "disable" and self.site.lab("node1", "crm_resource", "--resource", step["what"], "--meta",
+            role = step["name"] == "disable" and self.site.lab(self.reachable(), "crm_resource", "--resource", step["what"], "--meta",
                                                                 "--get-parameter", "target-role")
             if role and role.strip() == "Stopped":
                 step["undoing"] = step["undone"] = time.time()
@@ -233,8 +233,8 @@ class Run:
                 switch_on()
                 entry["undone"] = time.time()
             entry = self.note("repair", None, [node for node in site.nodes if not site.is_on(node)])
-            site.lab("start", *site.nodes, limit=120)
             self.note_lost_undoings()
+            site.lab("start", *site.nodes, limit=120)
             for command in self.undoings:  # a node may have taken the first attempt with it
                 self.administer(command)
             site.lab("node1", "crm_resource", "--cleanup")
