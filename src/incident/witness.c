@@ -64,11 +64,16 @@ static void load_untold_note(struct incidents *t, const struct node *n)
     _cleanup_free_ char *key = text_format("untold %s", n->o.name);
     const char *json = key ? map_get(model_notes(t->model), key) : NULL;
     struct incident *i = NULL;
-    if (!json || map_get(t->earlier_outages, n->o.id) || incident_decode_note(json, &i) < 0)
+    if (key && (!json || map_get(t->earlier_outages, n->o.id)))
         return;
-    i->is_replaced = i->has_ended = true;
-    if (map_put(t->earlier_outages, i->object_id, i) < 0)
+    int r = key ? incident_decode_note(json, &i) : -ENOMEM;
+    if (r == 0) {
+        i->is_replaced = i->has_ended = true;
+        r = map_put(t->earlier_outages, i->object_id, i);
+    }
+    if (r < 0)
         incident_free(i);
+    tracker_check(t, r == -ENOMEM ? r : 0);
 }
 
 bool incidents_want_record(const struct model *m, const char *node, int64_t run)
