@@ -375,7 +375,7 @@ json_t *incident_timeline(const json_t *incident)
     {
         const int64_t offset_ms = json_number_field(step, "offset_ms");
         const int64_t duration_ms = json_number_field(step, "duration_ms");
-        /* What a node has recorded ends no wait, and follows the row of that wait. */
+        /* A step that a node has recorded ends no wait, and follows the row of that wait. */
         const json_t *next = step;
         for (size_t k = i; offset_ms >= covered_ms && is_recorded_by_node(next);)
             next = json_array_get(json_object_get(incident, "steps"), ++k);

@@ -265,7 +265,7 @@ int forecast_add_health(const struct model *m, bool knows_states, json_t *answer
             .is_stopped = has_group_id(json_object_get(stored, "stopped_by_design"), g),
             .is_unpromoted = has_group_id(json_object_get(stored, "unpromoted_by_design"), g),
             .is_complete = has_group_id(json_object_get(stored, "complete_clones"), g)};
-        /* What maintenance keeps stopped fails the check, but is no reason for an alarm. */
+        /* A group that maintenance keeps stopped fails the check, but raises no alarm. */
         facts.is_stuck = has_group_id(stuck, g) && !facts.is_stopped && !facts.is_unpromoted;
         const enum group_health health =
             knows_states ? health_if_certain(m, g, facts, is_current) : HEALTH_UNKNOWN;
