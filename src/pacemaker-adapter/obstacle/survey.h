@@ -35,7 +35,7 @@ void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GA
 GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
                           const struct obstacle_need *need, const struct cib_node *n);
 
-/* What the administrator has done to keep a resource from its role. A later one excuses more. */
+/* The administrator can keep a resource from its role in these ways. A later one excuses more. */
 enum obstacle_design {
     DESIGN_NONE,
     DESIGN_SUSPENDED, /* it should run, but maintenance, is-managed or stop-all-resources holds Pacemaker back */

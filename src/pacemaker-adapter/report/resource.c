@@ -49,11 +49,13 @@ static bool is_reloaded_primary(const struct report_builder *b, const struct rep
         r->role != CIB_UNPROMOTED || r->condition != CIB_ONLINE || r->failed || !r->owner ||
         strcmp(json_field_text(e->last, "state"), "Online") != 0)
         return false;
+    bool has_start = false;
     CIB_FOREACH (op, find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
         if (cib_has(op, "operation", "demote"))
             return false;
+        has_start = has_start || cib_has(op, "operation", "start");
     }
-    return true;
+    return has_start;
 }
 
 static const struct cib_node *find_node_by_id(const struct report_builder *b, const char *id)

@@ -207,11 +207,10 @@ static void a_primary_keeps_its_role_in_a_reload(void **state)
     static const struct {
         const char *history;
         bool is_promoted;
-    } course[] = {{"probe=7 promote=0", true},
-                  {"probe=7 promote=0", true},
-                  {"probe=7 start=0", true},
-                  {"probe=7 demote=0", false},
-                  {"probe=7 start=0", false}};
+    } course[] = {{"probe=7 promote=0", true}, {"probe=7 promote=0", true},
+                  {"probe=7 start=0", true},   {"probe=7 demote=0", false},
+                  {"probe=7 start=0", false},  {"probe=7 promote=0", true},
+                  {"probe=0", false}};
     f->cib.resources = "<clone id='c'><meta_attributes id='m'><nvpair id='n' name='promotable' "
                        "value='true'/></meta_attributes>" RESOURCE_R "</clone>";
     for (size_t i = 0; i < ARRAY_SIZE(course); i++) {
