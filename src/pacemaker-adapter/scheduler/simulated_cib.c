@@ -282,6 +282,8 @@ static void record_simulated_operation(xmlNode *state, const struct transition_a
     xmlNode *op = add_simulated_element(history, "lrm_rsc_op", entry);
     set_simulated_attribute(op, "operation_key", key);
     set_simulated_attribute(op, "operation", operation);
+    /* Without it Pacemaker 3 orders the history by time, and not by the numbers of the calls. */
+    set_simulated_attribute(op, "on_node", a->node);
     set_simulated_attribute(op, "transition-key", TRANSITION_KEY);
     set_simulated_attribute(op, "transition-magic", "0:0;" TRANSITION_KEY);
     set_simulated_attribute(op, "op-digest", a->digest);

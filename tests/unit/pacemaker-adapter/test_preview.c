@@ -161,6 +161,8 @@ static void a_failed_resource_moves(void **state)
         LIKES("db", "node1"));
     cluster_edit(c, "//op", "interval", "20s");
     cluster_edit(c, "//lrm_rsc_op[@interval='10000']", "rc-code", "1");
+    /* The simulated stop follows the failure, whatever the node's clock says. */
+    cluster_edit(c, "//lrm_rsc_op[@interval='10000']", "last-rc-change", "4000000000");
     expect_preview(c, "'command':'move','group':'group:db','node':'node2'",
                    "move db/db node1>node2");
 }
