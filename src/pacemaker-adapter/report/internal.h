@@ -16,6 +16,8 @@
 #define FAILOVER_MS 10000
 /* Between two operations of a start or move nothing is pending; Pacemaker's scheduler may take this long. */
 #define NEXT_OPERATION_MS 3000
+/* The DC usually writes the status of a replaced CIB anew within a tenth of a second. */
+#define REBUILD_MS 5000
 
 /* A clean shutdown of Pacemaker on a node: NONE -> LEAVING -> LEFT -> NONE when the node is online again. */
 enum departure {
@@ -57,6 +59,8 @@ struct reported_objects {
     int64_t until;          /* end of the earliest hold */
     bool has_failover;      /* a hold is due to a lost node */
     int64_t failover_until; /* until then, whole reports have the reason "failover" */
+    bool has_dc;            /* the last reported CIB has named a DC */
+    int64_t rebuilt_by;     /* reports wait for a replaced CIB until then; 0 if they do not */
 };
 
 /* How far a resource is with its start. */
@@ -79,7 +83,7 @@ struct report_builder {
     json_t *failures;           /* config_failures() */
     json_t *failed;          /* XML id of a group → nodes where its resources failed too often */
     bool *has_held;          /* for each group: one of its resources is held */
-    bool *is_failing_over;   /* for each group: one is held because its node was lost */
+    bool *is_failing_over;   /* for each group: one has just lost its node, or its primary */
     bool *has_unknown;       /* for each group: one is held until it is probed */
     bool *has_waiting;       /* for each group: one is not yet in its wanted state */
     bool *has_given_up;      /* for each group: one has failed */
@@ -114,6 +118,8 @@ void report_show(struct report_builder *b, const char *list, struct cib_object o
 bool report_is_known(const struct report_builder *b, const struct reported_object *e,
                      const json_t *state);
 void report_removed_objects(struct report_builder *b);
+/* Lets the objects point into the present state, and keeps what was reported of them. */
+void report_keep_objects(const struct report_builder *b);
 void report_choose_ids(const struct report_builder *b);
 void report_put_settings(struct report_builder *b, json_t *o, const xmlNode *xml, const char *id);
 void report_put_other(json_t *o, const char *setting, const char *value, const char *known);

@@ -80,6 +80,7 @@ void objects_forget(struct reported_objects *all)
 {
     g_hash_table_remove_all(all->by_id);
     all->is_whole = true;
+    all->has_dc = false;
 }
 
 void objects_repeat(struct reported_objects *all)
@@ -154,6 +155,36 @@ void report_removed_objects(struct report_builder *b)
         json_set_value(b->report, "gone", gone);
     else
         json_decref(gone);
+}
+
+static void keep_reported_object(const struct report_builder *b, const char *id,
+                                 struct cib_object o)
+{
+    struct reported_object *e = *id ? g_hash_table_lookup(b->all->by_id, id) : NULL;
+    if (!e)
+        return;
+    o.id = e->id;
+    e->o = o;
+    e->is_there = true;
+}
+
+void report_keep_objects(const struct report_builder *b)
+{
+    const struct cluster_state *s = b->state;
+    GHashTableIter i;
+    void *entry;
+    g_hash_table_iter_init(&i, b->all->by_id);
+    while (g_hash_table_iter_next(&i, NULL, &entry))
+        ((struct reported_object *)entry)->is_there = false;
+    report_choose_ids(b);
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        keep_reported_object(b, report_node_id(n), (struct cib_object){OBJECT_NODE, .node = n});
+    for (size_t k = 0; k < s->group_count; k++)
+        keep_reported_object(b, b->all->group_ids[k],
+                             (struct cib_object){OBJECT_GROUP, .group = &s->groups[k]});
+    for (size_t k = 0; k < s->resource_count; k++)
+        keep_reported_object(b, b->all->resource_ids[k],
+                             (struct cib_object){OBJECT_RESOURCE, .resource = &s->resources[k]});
 }
 
 /* ---- what was configured ---- */

@@ -323,14 +323,32 @@ static bool is_joining(const struct cluster_state *s)
     return true;
 }
 
+/* A node that boots with a newer configuration replaces the whole CIB by its own, which knows nothing of what runs. The DC then writes
+ * the status anew, and its own name last. */
+static bool awaits_rebuilt_status(struct reported_objects *all, const xmlNode *cib,
+                                  const struct external_state *external, int64_t now_ms)
+{
+    if (!all->has_dc || !external->local || cib_attribute(cib, "dc-uuid"))
+        return false;
+    all->rebuilt_by = all->rebuilt_by ? all->rebuilt_by : now_ms + REBUILD_MS;
+    return now_ms < all->rebuilt_by;
+}
+
 json_t *report_state(struct reported_objects *all, const struct cluster_state *s,
                      const xmlNode *cib, const struct external_state *external, int64_t now_ms,
                      int64_t *ret_until)
 {
+    const char *cluster = external->cluster ? external->cluster : config_cluster_name(cib);
+    if (awaits_rebuilt_status(all, cib, external, now_ms)) {
+        report_keep_objects(&(struct report_builder){.all = all, .state = s, .cluster = cluster});
+        *ret_until = all->rebuilt_by;
+        return NULL;
+    }
     struct report_builder b = {.all = all,
                                .state = s,
                                .cib = cib,
                                .external = external,
+                               .cluster = cluster,
                                .report = json_must(json_object()),
                                .failures = config_failures(cib),
                                .failed = json_must(json_object()),
@@ -342,12 +360,13 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
                                .has_unknown = g_new0(bool, s->group_count + 1),
                                .has_waiting = g_new0(bool, s->group_count + 1),
                                .has_given_up = g_new0(bool, s->group_count + 1)};
-    b.cluster = external->cluster ? external->cluster : config_cluster_name(cib);
     compare_configuration(&b);
-    if (s->is_update && !all->is_whole && !all->has_failover)
+    if (s->is_update && !all->is_whole && !all->has_failover && !all->rebuilt_by)
         report_touched_objects(&b);
     else
         report_all_objects(&b);
+    all->has_dc = cib_attribute(cib, "dc-uuid") != NULL;
+    all->rebuilt_by = 0;
     all->has_failover = b.has_failover;
     if (b.has_failover)
         all->failover_until = now_ms + FAILOVER_MS;

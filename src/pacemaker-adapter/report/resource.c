@@ -502,6 +502,8 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     } else {
         _cleanup_free_ char *reason =
             obstacle_explain_instance(b->state, b->cib, &b->state->groups[group], id, node);
+        /* Other instances may be held, but not the group's state if its primary is gone. */
+        b->is_failing_over[group] |= json_is_true(json_object_get(j, "promoted"));
         json_set_text(j, "state", "Offline");
         json_set_text(j, "node", "");
         json_set_text(j, "detail", reason);

@@ -55,6 +55,8 @@ def make_patch(old, new):
             changed = ET.SubElement(change, "change-list")
             for name in (name for name, value in element.attrib.items() if parent.get(name) != value):
                 ET.SubElement(changed, "change-attr", name=name, operation="set", value=element.get(name))
+            for name in (name for name in parent.attrib if name not in element.attrib):
+                ET.SubElement(changed, "change-attr", name=name, operation="unset")
             ET.SubElement(ET.SubElement(change, "change-result"), element.tag, element.attrib)
     return patch
 

@@ -195,7 +195,7 @@ def apply_part(root, part):
                 parent = child(node_state(root, node), "transient_attributes", node)
                 set_pairs(child(parent, "instance_attributes", f"status-{node}"), part.pairs)
         case "top", []:
-            root.attrib.update(part.pairs)
+            root.attrib = {name: value for name, value in {**root.attrib, **part.pairs}.items() if value}
         case "set", [path]:
             root.find(".//" + path).attrib.update(part.pairs)
         case "append", [path, *_]:
