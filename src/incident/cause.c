@@ -25,6 +25,7 @@ static struct incident_question ask_about(const struct incidents *t, const struc
     const struct setback *s = i->id > 0 && i->setback.is_pending ? &i->setback : NULL;
     const char *node_id = i->is_outage ? i->object_id : s ? s->node_id : i->lost_node_id;
     const bool is_open_ended = !node_id && i->id == 0 && !i->report && i->has_room;
+    const bool is_inherited = !node_id && i->id == 0 && i->transaction < t->resumed_in;
     return (struct incident_question){
         .number = i->question,
         .type = node_id ? OBJECT_NODE : OBJECT_GROUP,
@@ -33,6 +34,7 @@ static struct incident_question ask_about(const struct incidents *t, const struc
                   : s     ? s->report
                           : i->report,
         .sound_ago_ms = is_open_ended ? tracker_offset(t, i) + i->room_ms : 0,
+        .began_ago_ms = is_inherited ? tracker_offset(t, i) : 0,
         .is_setback = !node_id && (s || i->is_repeated),
         .is_failure = s ? s->resource_id != NULL : i->began_by_failure && i->id == 0};
 }

@@ -118,6 +118,7 @@ struct incident_question {
     const char *id;
     int64_t report;       /* the report that has shown what is asked about; 0 if that is unknown */
     int64_t sound_ago_ms; /* without a report: what is older than this is recorded; or 0 */
+    int64_t began_ago_ms; /* an earlier leader has seen it begin then; or 0 */
     bool is_setback;      /* it is about a turn for the worse, and not about the beginning */
     bool is_failure;      /* it is about the operation that has failed */
 };

@@ -265,27 +265,41 @@ static bool try_to_answer(struct cause_watch *w, const struct question *q)
     return true;
 }
 
+/* Returns what the command `why` asks about, or NULL if this node has not seen that. */
+static struct disturbance *find_asked_disturbance(const struct cause_watch *w,
+                                                  const json_t *command)
+{
+    const struct disturbances *all = w->past.disturbances;
+    const char *group = json_field_text(command, "group");
+    const json_int_t report = json_integer_value(json_object_get(command, "state"));
+    const json_int_t sound_ago_ms = json_integer_value(json_object_get(command, "sound_ago_ms"));
+    const json_int_t began_ago_ms = json_integer_value(json_object_get(command, "began_ago_ms"));
+    const bool is_about_failure = json_is_true(json_object_get(command, "failure"));
+    const bool is_about_setback = json_is_true(json_object_get(command, "setback"));
+    struct disturbance *d =
+        began_ago_ms > 0 ? disturbances_find_at(all, group, adapter_now_ms() - began_ago_ms) : NULL;
+    if (d && (d->has_failure || !is_about_failure))
+        return d;
+    d = disturbances_find_in_report(all, group, report);
+    /* A new leader sees in one report what this node has followed before. */
+    if (!d || (report == 0 && !is_about_setback))
+        d = is_about_setback ? disturbances_find_in_report(all, group, 0)
+                             : disturbances_find(all, group);
+    if (sound_ago_ms > 0)
+        d = disturbances_find_since(all, group, adapter_now_ms() - sound_ago_ms);
+    if (report == 0 && is_about_failure)
+        d = disturbances_find_failure(all, group);
+    /* The service cannot mean a disturbance that was over before this node saw the cluster again. */
+    return d && d->ended_ms && d->ended_ms < w->seeing_ms ? NULL : d;
+}
+
 void cause_watch_ask(struct cause_watch *w, const json_t *command)
 {
     const json_int_t number = json_integer_value(json_object_get(command, "question"));
     const struct outage *o = outages_find(w->past.outages, json_field_text(command, "node"));
     const char *group = json_field_text(command, "group");
-    const json_int_t report = json_integer_value(json_object_get(command, "state"));
-    const json_int_t sound_ago_ms = json_integer_value(json_object_get(command, "sound_ago_ms"));
     const bool is_about_failure = json_is_true(json_object_get(command, "failure"));
-    const bool is_about_setback = json_is_true(json_object_get(command, "setback"));
-    struct disturbance *d = disturbances_find_in_report(w->past.disturbances, group, report);
-    /* A new leader sees in one report what this node has followed before. */
-    if (!d || (report == 0 && !is_about_setback))
-        d = is_about_setback ? disturbances_find_in_report(w->past.disturbances, group, 0)
-                             : disturbances_find(w->past.disturbances, group);
-    if (sound_ago_ms > 0)
-        d = disturbances_find_since(w->past.disturbances, group, adapter_now_ms() - sound_ago_ms);
-    if (report == 0 && is_about_failure)
-        d = disturbances_find_failure(w->past.disturbances, group);
-    /* The service cannot mean a disturbance that was over before this node saw the cluster again. */
-    if (d && d->ended_ms && d->ended_ms < w->seeing_ms)
-        d = NULL;
+    struct disturbance *d = find_asked_disturbance(w, command);
     if (!d) {
         report_cause(w, number, o ? describe_outage_now(w, o, 0) : describe_unseen(w, group));
         return;

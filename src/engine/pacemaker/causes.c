@@ -12,10 +12,11 @@ static int64_t reported_number(const json_t *o, const char *name)
 
 json_t *causes_encode_question(const struct incident_question *q)
 {
-    return json_pack("{s:s, s:I, s:s, s:o*, s:o*, s:o*, s:o*}", "command", "why", "question",
+    return json_pack("{s:s, s:I, s:s, s:o*, s:o*, s:o*, s:o*, s:o*}", "command", "why", "question",
                      (json_int_t)q->number, q->type == OBJECT_NODE ? "node" : "group", q->id,
                      "state", q->report ? json_integer(q->report) : NULL, "sound_ago_ms",
-                     q->sound_ago_ms > 0 ? json_integer(q->sound_ago_ms) : NULL, "setback",
+                     q->sound_ago_ms > 0 ? json_integer(q->sound_ago_ms) : NULL, "began_ago_ms",
+                     q->began_ago_ms > 0 ? json_integer(q->began_ago_ms) : NULL, "setback",
                      q->is_setback ? json_true() : NULL, "failure",
                      q->is_failure ? json_true() : NULL);
 }

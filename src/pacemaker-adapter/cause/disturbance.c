@@ -261,6 +261,19 @@ struct disturbance *disturbances_find_since(const struct disturbances *all, cons
     return found;
 }
 
+struct disturbance *disturbances_find_at(const struct disturbances *all, const char *id,
+                                         int64_t began_ms)
+{
+    const struct followed_object *f = g_hash_table_lookup(all->objects, id);
+    struct disturbance *found = NULL;
+    for (const GList *each = f ? f->recent.head : NULL; each; each = each->next) {
+        struct disturbance *d = each->data;
+        if (llabs(d->began_ms - began_ms) <= (found ? llabs(found->began_ms - began_ms) : SKEW_MS))
+            found = d;
+    }
+    return found;
+}
+
 struct disturbance *disturbances_find_failure(const struct disturbances *all, const char *id)
 {
     const struct followed_object *f = g_hash_table_lookup(all->objects, id);

@@ -40,6 +40,9 @@ struct disturbance *disturbances_find_in_report(const struct disturbances *all, 
 /* Returns the latest disturbance, or if that is older than this time, the first one within it that is not; or NULL. */
 struct disturbance *disturbances_find_since(const struct disturbances *all, const char *id,
                                             int64_t since_ms);
+/* Returns the one that began at about this time, or NULL. */
+struct disturbance *disturbances_find_at(const struct disturbances *all, const char *id,
+                                         int64_t began_ms);
 /* Returns the last one in which an operation has failed, or NULL. */
 struct disturbance *disturbances_find_failure(const struct disturbances *all, const char *id);
 /* Returns the set of the XML ids of the groups that are disturbed now. The caller frees it; the ids belong to `all`. */

@@ -181,9 +181,10 @@ static void add_disabling(struct comparison *c, const xmlNode *old, const xmlNod
     cause_answer_set_author(answer, c->author);
     cause_answer_set(answer, "summary", "%s (target-role=%s)", json_field_text(answer, "summary"),
                      role);
-    /* This is how "crm_resource --restart" begins. Other tools and people write "Stopped". */
+    /* This is how these programs begin a restart; others write "Stopped". The files of Pacemaker 3 name no program. */
+    static const char *const restarters[] = {"crm_resource", ADAPTER_NAME, "", NULL};
     if (strcmp(role, "stopped") == 0 &&
-        strcmp(json_field_text(c->author, "program"), "crm_resource") == 0)
+        g_strv_contains(restarters, json_field_text(c->author, "program")))
         json_set_value(answer, "may_restart", json_true());
     add_edit(c, answer, old, new);
 }

@@ -160,6 +160,11 @@ static const struct comparison *find_first_operation(const struct recollection *
                 continue;
             if (o->kind != TIMELINE_FAILURE) {
                 goal->kind = o->kind;
+                /* The instances of a clone can stop for different reasons at the same time. */
+                if (d->is_of_clone && o->kind == TIMELINE_STOP) {
+                    goal->instance = o->resource;
+                    goal->node = outages_find_name(past->outages, o->node);
+                }
                 goal->end = find_transition_start(past->timeline, n, o->transition);
                 *ret_is_found = true;
                 return NULL;
@@ -295,7 +300,7 @@ static json_t *explain_by_rival(const struct comparison *c, const struct replay 
 
 /* Returns the answer if the cause has hit another group, which has dragged this one along. Otherwise returns NULL. */
 static json_t *explain_by_dependency(const struct comparison *c, const struct replay *v,
-                                     const struct disturbance *d)
+                                     const struct disturbance *d, bool has_stop)
 {
     const struct finding *first = find_direct_finding(c, NULL);
     /* Clones start on a node that comes back, but that moves no other group. */
@@ -317,7 +322,8 @@ static json_t *explain_by_dependency(const struct comparison *c, const struct re
             g_hash_table_add(roots, g->data);
     }
     json_t *answer = explain_by_tie(c, d->group, affected, roots);
-    return answer || !first || is_return ? answer : explain_by_rival(c, v, d->group, roots);
+    return answer || !first || is_return || !has_stop ? answer
+                                                      : explain_by_rival(c, v, d->group, roots);
 }
 
 /* ---- deaths that a cleanup reveals ---- */
@@ -414,8 +420,12 @@ static const struct comparison *find_change_behind_cleanup(const struct recollec
 static struct inquiry_result explain_turning_point(const struct recollection *past,
                                                    struct inquiry_cache *cache,
                                                    const struct disturbance *d,
-                                                   struct search_result found, struct moment end)
+                                                   struct search_result found,
+                                                   const struct search_goal *goal)
 {
+    const struct moment end = goal->end;
+    /* What concerns other groups can make the scheduler stop this one. It cannot have ended it without a stop. */
+    const bool has_stop = goal->kind == TIMELINE_STOP;
     const uint64_t turn = found.after.position;
     const bool is_cleanup =
         timeline_get(past->timeline, turn)->is_erasure && found.before.position < turn;
@@ -429,13 +439,13 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
         return give_up_inquiry("the deciding change was not seen");
     if (find_direct_finding(c, d->group))
         return conclude_directly(c, d->group);
-    answer = explain_by_dependency(c, replay_find(cache->replays, found.after), d);
+    answer = explain_by_dependency(c, replay_find(cache->replays, found.after), d, has_stop);
     if (answer)
         return (struct inquiry_result){.answer = answer};
     /* If operations went on while time passed, a finding may be a coincidence. */
     const bool is_sole_difference =
         found.before.position == found.after.position || found.before.time == found.after.time;
-    if (is_sole_difference && find_direct_finding(c, NULL))
+    if (is_sole_difference && has_stop && find_direct_finding(c, NULL))
         return conclude_directly(c, NULL);
     return give_up_inquiry("no change explains it");
 }
@@ -488,7 +498,7 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
     if (found.outcome == SEARCH_FOUND &&
         !(goal.kind == TIMELINE_START &&
           was_started_since(past->timeline, d, found.after.position)))
-        return explain_turning_point(past, cache, d, found, goal.end);
+        return explain_turning_point(past, cache, d, found, &goal);
     return give_up_inquiry(found.outcome == SEARCH_UNANSWERED ? "the scheduler gave no answer"
                                                               : "no change explains it");
 }

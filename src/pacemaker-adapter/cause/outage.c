@@ -299,6 +299,12 @@ struct outage *outages_find(const struct outages *all, const char *id)
     return is_void ? NULL : o;
 }
 
+const char *outages_find_name(const struct outages *all, const char *id)
+{
+    const struct followed_node *f = g_hash_table_lookup(all->nodes, id);
+    return f ? f->name : NULL;
+}
+
 int64_t outages_find_return(const struct outages *all, const char *id)
 {
     const struct followed_node *f = g_hash_table_lookup(all->nodes, id);

@@ -43,6 +43,8 @@ bool fencing_client_is_controller(const char *client);
 
 /* Returns the latest outage of the node with this id, or NULL. */
 struct outage *outages_find(const struct outages *all, const char *id);
+/* Returns the name of the node with this id, or NULL if it was never reported. */
+const char *outages_find_name(const struct outages *all, const char *id);
 /* Returns when the node with this id last came back, or 0. */
 int64_t outages_find_return(const struct outages *all, const char *id);
 struct outage *outage_ref(struct outage *o);

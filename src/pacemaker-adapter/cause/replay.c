@@ -37,3 +37,9 @@ bool replay_has_action(const struct replay *v, GHashTable *resources,
             return true;
     return false;
 }
+
+bool replay_has_stop_on(const struct replay *v, const char *resource, const char *node)
+{
+    g_autofree char *place = g_strconcat(resource, "@", node, NULL);
+    return g_hash_table_contains(v->transition->stopping_on, place);
+}

@@ -26,5 +26,6 @@ const struct replay *replay_find(const GPtrArray *replays, struct moment moment)
 /* Returns whether the scheduler would do this to one of the resources, which are the keys of the table. */
 bool replay_has_action(const struct replay *v, GHashTable *resources,
                        enum timeline_operation_kind kind);
+bool replay_has_stop_on(const struct replay *v, const char *resource, const char *node);
 
 #endif

@@ -75,6 +75,8 @@ static void list_candidates(struct search *s, const struct timeline *t)
 static bool is_wanted_then(struct search *s, struct moment moment)
 {
     const struct replay *v = replay_find(s->replays, moment);
+    if (v && v->transition && s->goal->node)
+        return replay_has_stop_on(v, s->goal->instance, s->goal->node);
     if (v && v->transition)
         return replay_has_action(v, s->goal->resources, s->goal->kind);
     if (!s->is_interrupted)

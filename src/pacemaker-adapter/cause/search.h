@@ -10,6 +10,8 @@ struct search_goal {
     GHashTable *resources; /* the keys are XML ids */
     enum timeline_operation_kind kind;
     struct moment end; /* the scheduler is believed to want it at this moment */
+    /* Unless they are NULL, only the stop of this resource on the node of this name counts. */
+    const char *instance, *node;
 };
 
 enum search_outcome {

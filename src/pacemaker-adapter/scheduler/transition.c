@@ -88,10 +88,16 @@ static void read_decision(struct transition *t, const xmlNode *n)
     const char *node = keep_attribute(t, n, "node", " ");
     if (task && node && g_str_has_prefix(task, "Fence") && strcmp(task, "Fence (on)") != 0)
         g_hash_table_insert(t->fenced, (void *)node, (void *)keep_attribute(t, n, "reason", ""));
-    for (size_t i = 0; resource && i < ARRAY_SIZE(words); i++)
-        if (cib_has(n, "action", words[i].word))
-            g_hash_table_add(words[i].kind < ACTION_START ? t->stopping : t->starting,
-                             (void *)resource);
+    for (size_t i = 0; resource && i < ARRAY_SIZE(words); i++) {
+        if (!cib_has(n, "action", words[i].word))
+            continue;
+        const bool is_stop = words[i].kind < ACTION_START;
+        g_hash_table_add(is_stop ? t->stopping : t->starting, (void *)resource);
+        if (is_stop)
+            g_hash_table_add(
+                t->stopping_on,
+                g_strconcat(resource, "@", node ? node : cib_attribute(n, "source"), NULL));
+    }
 }
 
 static gint compare_action_kinds(gconstpointer a, gconstpointer b)
@@ -106,6 +112,7 @@ struct transition *transition_parse(xmlDoc *graph, xmlDoc *summary)
     if (t) {
         t->actions = g_array_new(FALSE, FALSE, sizeof(struct transition_action));
         t->stopping = g_hash_table_new(g_str_hash, g_str_equal);
+        t->stopping_on = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
         t->starting = g_hash_table_new(g_str_hash, g_str_equal);
         t->fenced = g_hash_table_new(g_str_hash, g_str_equal);
         t->strings = g_string_chunk_new(4096);
@@ -128,6 +135,7 @@ void transition_destroy(struct transition *t)
         return;
     g_array_unref(t->actions);
     g_hash_table_unref(t->stopping);
+    g_hash_table_unref(t->stopping_on);
     g_hash_table_unref(t->starting);
     g_hash_table_unref(t->fenced);
     g_string_chunk_free(t->strings);

@@ -37,7 +37,8 @@ struct transition {
     /* The decisions are what the scheduler wants, even if it is blocked, or if a fencing implies it. The sets hold the ids of
      * resources without the number of an instance. A demotion counts as a stop, and a promotion as a start. */
     GHashTable *stopping, *starting;
-    GHashTable *fenced; /* name of a node → reason, which may be NULL */
+    GHashTable *stopping_on; /* has "ID@NODE" for each of `stopping`, with the node's name */
+    GHashTable *fenced;      /* name of a node → reason, which may be NULL */
     GStringChunk *strings;
 };
 
