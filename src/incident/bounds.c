@@ -148,7 +148,7 @@ static bool is_proof_of_outage(const struct downtime *d, const struct incident_s
     return !d->is_of_clone || s->kind == STEP_FAIL;
 }
 
-/* A group that is back has served since its last start, or one after it whose result was lost. Without any proof it may never have
+/* A group that is back has served since its last start, or since one whose result was lost. Without any proof it may never have
  * been away. */
 static int64_t find_proven_end(const struct downtime *d)
 {
@@ -163,8 +163,7 @@ static int64_t find_proven_end(const struct downtime *d)
     if (!last)
         return i->outcome == OUTCOME_MOVED || i->outcome == OUTCOME_PROMOTED ? d->until_ms
                                                                              : d->from_ms;
-    return is_way_up(last) && end_of_step(last) < d->until_ms - REPORT_MS ? end_of_step(last)
-                                                                          : d->until_ms;
+    return end_of_step(last) < d->until_ms - REPORT_MS ? end_of_step(last) : d->until_ms;
 }
 
 /* Pacemaker also shows as down what it has only lost track of, and it can miss the time for which a primary was promoted. */

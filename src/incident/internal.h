@@ -21,6 +21,7 @@ struct resource_past {
     int64_t online_ns;    /* an earlier leader has seen it come online then; or 0 */
     /* These are the last transactions in which an operation failed, stopped or demoted it, and undid that. */
     uint64_t failed_in, stopped_in, restarted_in;
+    bool is_primary;   /* it was promoted after its last change */
     bool is_abandoned; /* it was online when Pacemaker ended on its node */
     char *loss;        /* what it has lost while it is still online, or NULL */
     int64_t loss_ms;

@@ -130,9 +130,9 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
     past->transaction = t->transaction;
 }
 
-static void observe_demotion(struct incidents *t, const struct change *c, const struct resource *r)
+static void observe_demotion(struct incidents *t, const struct change *c, const struct group *g)
 {
-    struct incident *i = begin_group_incident(t, r->group, c->node_id);
+    struct incident *i = begin_group_incident(t, g, c->node_id);
     /* If one report has the whole switch, the model already shows the next promoted instance. */
     if (i && (!i->promoted_from || (i->transaction == t->transaction && i->id == 0)))
         tracker_set_string(t, &i->promoted_from, name_of_node(model_node(t->model, c->node_id)));
@@ -161,17 +161,30 @@ static void observe_resource_detail(struct incidents *t, const struct change *c,
     tracker_set_string(t, &past->loss, r->loss);
 }
 
+/* An engine that has started anew does not know the instances that have stopped, so they are deleted. */
+static void observe_deletion(struct incidents *t, const struct change *c)
+{
+    const struct resource_past *past = map_get(t->resources, c->object_id);
+    const struct group *g = past && past->is_primary ? model_group(t->model, c->parent_id) : NULL;
+    if (g && c->kind == CHANGE_RESOURCE_STATE)
+        observe_demotion(t, c, g);
+    past_forget(t, c->object_id);
+}
+
 static void observe_resource(struct incidents *t, const struct change *c)
 {
     const struct resource *r =
         (const struct resource *)model_object(t->model, OBJECT_RESOURCE, c->object_id);
     struct resource_past *past = past_is_followed(r) ? past_of_resource(t, r->o.id) : NULL;
-    if (!past)
-        past_forget(t, c->object_id);
-    else if (c->kind == CHANGE_RESOURCE_STATE)
+    if (!past) {
+        observe_deletion(t, c);
+        return;
+    }
+    past->is_primary = r->is_promoted;
+    if (c->kind == CHANGE_RESOURCE_STATE)
         observe_resource_state(t, c, r, past);
     else if (c->kind == CHANGE_RESOURCE_ROLE && !r->is_promoted)
-        observe_demotion(t, c, r);
+        observe_demotion(t, c, r->group);
     else if (c->kind == CHANGE_RESOURCE_COMMON_PROPERTY)
         observe_resource_detail(t, c, r, past);
 }

@@ -61,6 +61,7 @@ void past_inherit(struct incidents *t)
         if (!past)
             continue;
         past->online_ns = is_online ? r->o.state_ns : 0;
+        past->is_primary = r->is_promoted;
         remember_failure(t, r, past);
         if (is_troubled)
             tracker_set_string(t, &past->node, name_of_node(r->node));
