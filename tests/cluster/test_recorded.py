@@ -17,7 +17,7 @@ from files import read, shell, write
 from harness import CLUSPORT, SOURCE, main, need
 from judge import reconstruction, report, verdict
 
-INCOMPLETE = ("by_hand", "return_in_hole")
+INCOMPLETE = ("by_hand", "return_in_hole", "crash_with_controller")
 
 
 class Recorded(unittest.TestCase):
@@ -73,6 +73,10 @@ class Recorded(unittest.TestCase):
             os.remove(path)
         incident, = self.judged("failure_in_shutdown", "some")["reconstructions"]["some"]["incidents"]
         self.assertEqual((incident["group"], incident["cause"], incident["has_gap"]), ("web", "resource-failed", True))
+
+    def test_a_start_without_a_stop_is_not_due_to_another_group(self):
+        """The controller is back before the scheduler runs, so no file shows its crash."""
+        self.assertEqual(self.told("crash_with_controller"), [("web", "unknown", "restarted")])
 
     def test_a_clock_that_differs(self):
         run = "node_is_lost_after_shutdown"

@@ -82,6 +82,13 @@ class Verdict(unittest.TestCase):
         self.record["messages"] = [began, ended, message(103, "incident of web began")]
         self.assert_fails("silent")
 
+    def test_an_alarm_after_clean_stops_needs_a_loss_of_quorum(self):
+        self.record["nodes"] = [*NODES, "node3"]
+        self.record["messages"] = [{"time": 152, "node": "node3", "text": "Cluster c: the cluster lost quorum\nweb (incident 3): began"}]
+        for node, is_explained in ("node1", False), ("node2", True):
+            self.record["steps"].append(step("leave", None, node, 150))
+            self.assertEqual("silent" not in dict(judge(self.record)), is_explained)
+
     def test_an_outage_is_missing(self):
         self.history["incidents"].remove(self.hang)
         self.assert_fails("told", "unplanned")

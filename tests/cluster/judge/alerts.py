@@ -90,11 +90,12 @@ def outages_are_heard(case):
 
 def planned_work_is_silent(case):
     """Each alarm follows a fault, and the groups of its incidents are those that a fault can have touched. The failback to a node that
-    was lost is no planned work."""
+    was lost is no planned work, and neither is a loss of quorum that clean stops of some nodes have caused."""
     truth = case.truth
     # Pacemaker can take a while to give up, and the message can wait for the receiver.
     delay = PROMISED_WITHOUT_MAJORITY + sum(step["undone"] - step["began"] for step in truth.named("mute"))
-    faults = [(each.span, each.groups) for each in truth.events() if each.is_planned is False or each.causes == {"rebalance"}]
+    faults = [(each.span, each.groups) for each in truth.events()
+              if each.is_planned is False or each.causes in ({"rebalance"}, {"quorum-lost"})]
     faults += [((step["began"], step["undone"] + NOTICE), set(truth.groups)) for step in truth.kills(True)]
     for message in filter(is_alarm, case.record.get("messages", [])):
         touched = {group for span, groups in faults if span[0] <= message["time"] <= span[1] + delay for group in groups}
