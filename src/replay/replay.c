@@ -180,6 +180,13 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
     play_opening(r, i, cib, &gap);
 }
 
+/* A CIB without histories shows all as stopped. That is true only if probes follow, and they wait for each member's Pacemaker. */
+static bool stays_unprobed(const struct sequence *s, guint index)
+{
+    return index + 1 < s->links->len && !input_has_history(sequence_at(s, index)->input) &&
+           !input_has_history(sequence_at(s, index + 1)->input);
+}
+
 static void play_link(struct replay_run *r, guint index, const xmlNode *cib)
 {
     const struct input *i = sequence_at(r->sequence, index)->input, *before = r->result.last;
@@ -194,7 +201,7 @@ static void play_link(struct replay_run *r, guint index, const xmlNode *cib)
     if (!r->gap)
         play_step(r, i, cib);
     r->result.minority = i->has_quorum ? NULL : i;
-    if (r->result.minority)
+    if (r->result.minority || (r->gap && stays_unprobed(r->sequence, index)))
         return;
     if (r->gap)
         end_gap(r, i, cib);
