@@ -136,6 +136,12 @@ static bool has_left_resources_behind(const struct cluster_snapshot *snapshot,
     return false;
 }
 
+/* An adapter that starts at the end of a shutdown sees only this of it. A fencing would have erased the history. */
+static bool has_just_departed(const struct cib_node *n)
+{
+    return n->is_dismissed && n->pending && cib_first(n->state, "lrm");
+}
+
 static json_t *explain_outage(const struct followed_node *f,
                               const struct cluster_snapshot *snapshot, const struct cib_node *n,
                               bool is_after_gap, int64_t now_ms)
@@ -148,7 +154,8 @@ static json_t *explain_outage(const struct followed_node *f,
     if (cib_true(cib_node_attribute(n, "terminate"), false))
         return cause_answer_create(
             CAUSE_FENCED, "%s was fenced because its attribute terminate was set", n->name);
-    if ((n->stopping || f->is_stopping) && !n->unclean && !has_left_resources_behind(snapshot, n))
+    if ((n->stopping || f->is_stopping || has_just_departed(n)) && !n->unclean &&
+        !has_left_resources_behind(snapshot, n))
         return cause_answer_create(CAUSE_STANDBY, "%s was shut down", n->name);
     /* A Pacemaker that has just started takes all nodes for unclean that it has not seen yet. */
     if (is_after_gap && !(n->unclean && cib_has(n->state, "expected", "member")))

@@ -323,12 +323,29 @@ static bool is_joining(const struct cluster_state *s)
     return true;
 }
 
-/* A node that boots with a newer configuration replaces the whole CIB by its own, which knows nothing of what runs. The DC then writes
- * the status anew, and its own name last. */
-static bool awaits_rebuilt_status(struct reported_objects *all, const xmlNode *cib,
-                                  const struct external_state *external, int64_t now_ms)
+/* Returns whether the CIB has lost this node, which was up, just after another one has joined. */
+static bool has_view_of_newcomer(const struct reported_objects *all, const struct cluster_state *s,
+                                 const struct external_state *external, int64_t now_ms)
 {
-    if (!all->has_dc || !external->local || cib_attribute(cib, "dc-uuid"))
+    const struct reported_object *e = g_hash_table_lookup(all->by_id, external->local);
+    const char *last = json_field_text(e ? e->last : NULL, "state");
+    if (now_ms - external->joined_ms >= REBUILD_MS || !e || e->is_stopping ||
+        (strcmp(last, "Up") != 0 && strcmp(last, "Paused") != 0))
+        return false;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (n->kind == CIB_NODE_MEMBER && strcmp(n->id, external->local) == 0)
+            return !n->online && !n->failed_resource;
+    return false;
+}
+
+/* A node that joins can replace the whole CIB by its own. After a boot that has no DC and no histories, and after a partition it
+ * shows the others as lost. The DC then writes the status anew, and its own name last. */
+static bool awaits_rebuilt_status(struct reported_objects *all, const struct cluster_state *s,
+                                  const xmlNode *cib, const struct external_state *external,
+                                  int64_t now_ms)
+{
+    if (!all->has_dc || !external->local ||
+        (cib_attribute(cib, "dc-uuid") && !has_view_of_newcomer(all, s, external, now_ms)))
         return false;
     all->rebuilt_by = all->rebuilt_by ? all->rebuilt_by : now_ms + REBUILD_MS;
     return now_ms < all->rebuilt_by;
@@ -339,7 +356,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
                      int64_t *ret_until)
 {
     const char *cluster = external->cluster ? external->cluster : config_cluster_name(cib);
-    if (awaits_rebuilt_status(all, cib, external, now_ms)) {
+    if (awaits_rebuilt_status(all, s, cib, external, now_ms)) {
         report_keep_objects(&(struct report_builder){.all = all, .state = s, .cluster = cluster});
         *ret_until = all->rebuilt_by;
         return NULL;
