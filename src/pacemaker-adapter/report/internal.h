@@ -34,6 +34,7 @@ struct reported_object {
     int64_t held_until; /* end of the hold that overrides the CIB's state; 0 if none */
     /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
     int64_t given_up_at;
+    json_t *monitor_failure; /* the report of it, until the history has something as new; or NULL */
     char *last_node; /* id of the node whose parameters a resource shows; NULL if there is none */
     char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */
@@ -87,6 +88,7 @@ struct report_builder {
     bool *has_unknown;       /* for each group: one is held until it is probed */
     bool *has_waiting;       /* for each group: one is not yet in its wanted state */
     bool *has_given_up;      /* for each group: one has failed */
+    bool *has_lost_failure;  /* for each group: one has failed, and Pacemaker does not know */
     enum progress *progress; /* for each resource, computed on first use */
     bool has_start;          /* Pacemaker is starting or promoting a resource */
     json_t *report;

@@ -23,6 +23,7 @@ static void reported_object_free(void *entry)
 {
     struct reported_object *e = entry;
     json_decref(e->last);
+    json_decref(e->monitor_failure);
     g_free(e->failure);
     g_free(e->last_node);
     g_free(e->id);

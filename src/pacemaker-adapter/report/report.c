@@ -129,6 +129,8 @@ static const char *reported_group_state(struct report_builder *b, const struct c
     e->held_until = 0;
     if (g->condition == CIB_OFFLINE && g->wanted && b->has_given_up[g - b->state->groups])
         return "Failed";
+    if (g->condition == CIB_ONLINE && b->has_lost_failure[g - b->state->groups])
+        return strcmp(group_kind(g), "clone") == 0 ? "PartialOnline" : "Failed";
     return names[g->condition];
 }
 
@@ -376,6 +378,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
                                .progress = g_new0(enum progress, s->resource_count + 1),
                                .has_unknown = g_new0(bool, s->group_count + 1),
                                .has_waiting = g_new0(bool, s->group_count + 1),
+                               .has_lost_failure = g_new0(bool, s->group_count + 1),
                                .has_given_up = g_new0(bool, s->group_count + 1)};
     compare_configuration(&b);
     if (s->is_update && !all->is_whole && !all->has_failover && !all->rebuilt_by)
@@ -406,6 +409,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     g_free(b.progress);
     g_free(b.has_unknown);
     g_free(b.has_waiting);
+    g_free(b.has_lost_failure);
     g_free(b.has_given_up);
     *ret_until = all->until;
     if (has_changed)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <string.h>
 
+#include "base/quote.h"
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
@@ -56,6 +57,37 @@ static bool is_reloaded_primary(const struct report_builder *b, const struct rep
         has_start = has_start || cib_has(op, "operation", "start");
     }
     return has_start;
+}
+
+/* When a DC is elected, each node's history is written anew from a copy. A monitor that fails in that moment is missing from it,
+ * and Pacemaker never hears of it again, because the executor reports only a change of the result. */
+static bool has_lost_failure(const struct report_builder *b, struct reported_object *e,
+                             const struct cib_resource *r)
+{
+    if (!e->monitor_failure || r->condition != CIB_ONLINE || !r->owner)
+        return false;
+    const int64_t time = json_integer_value(json_object_get(e->monitor_failure, "failure_time"));
+    bool is_lost =
+        strcmp(json_field_text(e->monitor_failure, "node"), report_node_id(r->owner)) == 0 &&
+        has_history(b->cib, r->owner, r->id);
+    CIB_FOREACH (op, find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
+        is_lost = is_lost && cib_number(cib_attribute(op, "last-rc-change"), INT64_MAX) < time;
+    }
+    if (!is_lost)
+        json_decref(TAKE_PTR(e->monitor_failure));
+    return is_lost;
+}
+
+static json_t *show_lost_failure(const struct reported_object *e, const struct cib_resource *r)
+{
+    json_t *j = json_must(json_copy(e->monitor_failure));
+    g_autofree char *detail = g_strdup_printf(
+        "%s; Pacemaker has lost this result, and 'crm_resource --refresh --resource %s' makes it "
+        "look again",
+        json_field_text(j, "failure"), shell_escaped(r->id));
+    json_set_text(j, "detail", detail);
+    json_set_value(j, "restarts", json_false());
+    return j;
 }
 
 static const struct cib_node *find_node_by_id(const struct report_builder *b, const char *id)
@@ -393,6 +425,10 @@ static void show_reported_resource(struct report_builder *b, struct reported_obj
     e->failure_timeout_ms = r->blocked ? 0 : r->failure_timeout_ms;
     report_show(b, "resources", (struct cib_object){.kind = OBJECT_RESOURCE, .resource = r},
                 report_with_fail_counts(b, shown, r->id, e->failure_timeout_ms));
+    if (r->condition == CIB_FAILED && r->failed_interval_ms > 0 && r->failed_node == r->owner) {
+        json_decref(e->monitor_failure);
+        e->monitor_failure = json_incref(e->last);
+    }
 }
 
 void report_resource(struct report_builder *b, const struct cib_resource *r)
@@ -431,6 +467,11 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     if (held == HELD_RUNNING) {
         show_reported_resource(
             b, e, r, left_running(e, find_node_by_id(b, json_field_text(e->last, "node"))));
+        return;
+    }
+    if (g && has_lost_failure(b, e, r)) {
+        b->has_lost_failure[g - b->state->groups] = true;
+        show_reported_resource(b, e, r, show_lost_failure(e, r));
         return;
     }
     if (held == HELD_LAST) {
