@@ -137,9 +137,10 @@ class Truth:
         return bool(stop) and -0.1 < stop["began"] - ended < NOTICE
 
     def absences(self, node):
-        """Returns when a node may have been unable to report to the others."""
+        """Returns when a node may have been unable to report to the others. Of two nodes, either can be the one that a cut leaves out."""
         return [(step["began"], step["undone"] + NOTICE) for step in self.named("power", "cut", "pause") + self.kills(False)
-                if node in step["nodes"]]
+                if node in step["nodes"] or (step["name"] == "cut" and len(self.nodes) == 2 and
+                                             any(each["node"] == node and each["is_done"] for each in self.fencings_during(step)))]
 
     def has_done(self, action, group, node, span):
         return [each for each in self.operations if (each["action"], each["group"], each["code"]) == (action, group, 0) and
