@@ -174,6 +174,8 @@ bool past_has_new_failure(const struct resource *r, const struct resource_past *
 /* Adds the resource's failure to its group's incident, or begins one. The step's offset is a time of the tracker's clock. */
 void past_add_failure(struct incidents *t, const struct resource *r, struct resource_past *past,
                       struct incident_step step);
+/* Begins the incidents of the groups that have failed and recovered in the gap before this transaction. */
+void past_add_failures_in_gap(struct incidents *t);
 void past_forget(struct incidents *t, const char *id);
 void past_forget_all(struct incidents *t);
 

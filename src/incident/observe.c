@@ -339,6 +339,7 @@ void incidents_observe(struct incidents *t, const struct buffer *changes)
             change_decode(changes->data + at, changes->size - at, &c) == 0)
             observe_change(t, &c);
     operation_add_steps(t);
+    past_add_failures_in_gap(t);
     /* The list grows meanwhile. */
     for (size_t k = 0; k < t->changed.count; k++) {
         const struct incident *i = t->changed.items[k];

@@ -119,3 +119,23 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
         i->count++;
     }
 }
+
+/* No state has changed for them, but Pacemaker keeps the last failure with its time, in whole seconds. */
+void past_add_failures_in_gap(struct incidents *t)
+{
+    const struct map *resources = model_objects(t->model, OBJECT_RESOURCE);
+    const int64_t since_ns = model_time(t->model) - t->gap_ms * NS_PER_MS - NS_PER_S;
+    if (t->transaction != t->resumed_in || t->gap_ms == 0 || !tracker_is_mirror(t))
+        return;
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        const bool is_due = past_is_followed(r) && r->o.state == RESOURCE_ONLINE &&
+                            r->failure_time_ns > since_ns &&
+                            !incident_is_open(map_get(t->latest, r->group->o.id));
+        struct resource_past *past = is_due ? past_of_resource(t, r->o.id) : NULL;
+        if (past && past_has_new_failure(r, past))
+            past_add_failure(
+                t, r, past,
+                (struct incident_step){.offset_ms = t->clock.now_ms, .resource = r->o.name});
+    }
+}
