@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+
 #include "incident/internal.h"
 
 /* Collects what casts doubt on the states, and derives both bounds of the downtime from the spans and the steps. */
@@ -12,6 +14,14 @@ static bool is_loss_of_replica(const struct incidents *t, const struct incident 
     const struct node *lost =
         f->cause == CAUSE_NODE_LOST && f->node_id ? model_node(t->model, f->node_id) : NULL;
     return lost && i->promoted_from && !is_same_text(i->promoted_from, lost->o.name);
+}
+
+/* Returns the earliest offset of what the engine has not seen. Its first states after a gap may have been old ones. */
+static int64_t find_unseen_beginning(const struct incidents *t, const struct incident *i)
+{
+    const bool follows_gap =
+        t->unrecorded_ms < t->recorded_ms && llabs(i->began_ms - t->recorded_ms) < ELECTION_MS;
+    return MIN(follows_gap ? t->unrecorded_ms - i->began_ms : 0, -ELECTION_MS);
 }
 
 void bounds_take_beginning(const struct incidents *t, struct incident *i,
@@ -32,7 +42,7 @@ void bounds_take_beginning(const struct incidents *t, struct incident *i,
     if (i->gap_ms > 0 && (f->has_gap || f->began_ago_ms == 0 || f->cause == CAUSE_UNKNOWN))
         spans_add(&i->spans, SPAN_DOUBT, gap_at_ms - unnoticed_ms, shown_at_ms);
     else if (f->has_gap)
-        spans_add(&i->spans, SPAN_DOUBT, -ELECTION_MS - unnoticed_ms, 0);
+        spans_add(&i->spans, SPAN_DOUBT, find_unseen_beginning(t, i) - unnoticed_ms, 0);
     else if (is_late_in_gap)
         spans_add(&i->spans, SPAN_DOUBT, gap_at_ms, 0);
 }

@@ -60,10 +60,11 @@ struct departures {
 struct incidents {
     struct model *model;
     struct incident_clock clock;
-    uint64_t transaction;  /* counts the transactions */
-    uint64_t resumed_in;   /* the transaction of incidents_resume(); 0 before */
-    int64_t resumed_ns;    /* its time */
-    int64_t gap_ms;        /* length of the gap before that, or 0 */
+    uint64_t transaction;               /* counts the transactions */
+    uint64_t resumed_in;                /* the transaction of incidents_resume(); 0 before */
+    int64_t resumed_ns;                 /* its time */
+    int64_t gap_ms;                     /* length of the gap before that, or 0 */
+    int64_t unrecorded_ms, recorded_ms; /* the last gap, which may precede an earlier resumption */
     int64_t leaderless_ms; /* the time without a majority before it, even if that is no gap */
     bool has_seen_gap;     /* the engine has followed the cluster in it */
     int64_t paused_ms, unpaused_ms; /* the last pause of this node */

@@ -240,6 +240,10 @@ static void resume_all_incidents(struct incidents *t, int64_t gap_began_ns, int6
     departures_resume(t);
     t->resumed_in = t->transaction;
     t->gap_ms = gap_began_ns > 0 ? MAX(limit_time(gap_ns / NS_PER_MS), 1) : 0;
+    if (t->gap_ms > 0) {
+        t->unrecorded_ms = t->clock.now_ms - t->gap_ms;
+        t->recorded_ms = t->clock.now_ms;
+    }
     t->has_seen_gap = seen_ms >= (model_time(t->model) - gap_began_ns) / NS_PER_MS;
     for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
         resume_incident(t, e->value);
