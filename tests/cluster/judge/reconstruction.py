@@ -31,9 +31,14 @@ def unknown_times(case):
 
 
 def disclaimed_time(case, group):
-    """Returns the time before the files, if the history says that the group was not online when they begin. Nothing bounds that."""
+    """Returns the time before the files, if the history says that the group was not online when they begin. Nothing bounds that, nor
+    the pause of a node that Pacemaker has not tried to fence for it."""
     source = case.history.get("reconstructed")
-    return [(0, case.span_of(source)[0])] if source and group in source["not_online"] else []
+    if not source:
+        return []
+    unnoticed = [(step["began"], step["undone"]) for step in case.truth.named("pause")
+                 if not any(each["node"] in step["nodes"] for each in case.truth.fencings_during(step))]
+    return unnoticed + [(0, case.span_of(source)[0])] * (group in source["not_online"])
 
 
 def pauses(case):
