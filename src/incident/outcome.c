@@ -152,8 +152,9 @@ static void date_return(const struct incidents *t, struct incident *i)
 {
     const struct incident_step *start = steps_last_start(i);
     const int64_t started_ms = start ? start->offset_ms + start->duration_ms : -1;
-    const bool is_return_seen = start && i->started_in >= t->resumed_in &&
-                                started_ms >= i->unseen_at_ms &&
+    /* The embedded engine starts nothing without a record. */
+    const bool is_start_new = !tracker_is_mirror(t) || i->started_in >= t->resumed_in;
+    const bool is_return_seen = start && is_start_new && started_ms >= i->unseen_at_ms &&
                                 (!i->promoted_from || start->kind == STEP_PROMOTE);
     blur_note_return(t, i);
     if (i->was_unseen && !is_return_seen)
