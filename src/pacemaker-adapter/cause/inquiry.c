@@ -424,7 +424,7 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
                                                    const struct search_goal *goal)
 {
     const struct moment end = goal->end;
-    /* What concerns other groups can make the scheduler stop this one. It cannot have ended it without a stop. */
+    /* A change to other groups can make the scheduler stop this one, but cannot end it without a stop. */
     const bool has_stop = goal->kind == TIMELINE_STOP;
     const uint64_t turn = found.after.position;
     const bool is_cleanup =
