@@ -5,70 +5,15 @@
 #include <errno.h>
 #include <string.h>
 
-#define FORMAT_VERSION 1
-
-enum { FLAG_LAST = 1, FLAG_INITIAL = 2, FLAGS_KNOWN = 3 };
-
-enum text_index {
-    TEXT_OBJECT_ID,
-    TEXT_PARENT_ID,
-    TEXT_NODE_ID,
-    TEXT_NAME,
-    TEXT_TYPE_NAME,
-    TEXT_ACTOR_NODE,
-    TEXT_ACTOR_PROGRAM,
-    TEXT_COUNT
-};
-
-/* The head of an encoded change. Every number is little-endian. The texts follow, each with its NUL, then the bytes of
- * the old value and of the new one, then zeroes. */
-struct record_head {
-    uint32_t size; /* size of the whole record, zeroes included */
-    uint16_t format_version;
-    uint8_t flags;
-    uint8_t kind;
-    uint64_t revision;
-    uint64_t transaction;
-    int64_t time_ns;
-    uint32_t uid;
-    uint32_t pid;
-    uint8_t reason;
-    uint8_t old_kind;
-    uint8_t new_kind;
-    uint8_t detailed_kind; /* 0 if there is no detail; see value_with_detail() */
-    uint32_t old_number;
-    uint32_t new_number;
-    uint32_t old_size;
-    uint32_t new_size;
-    uint32_t text_length[TEXT_COUNT]; /* lengths of the texts, without the NUL */
-    uint8_t newer_kind;               /* 0 if `kind` is the kind; see kind_of_head() */
-    uint8_t reserved[39];
-};
-static_assert(sizeof(struct record_head) == CHANGE_HEAD_SIZE, "the head has no holes");
-static_assert(CHANGE_KIND_COUNT <= UINT8_MAX, "a kind fits its byte");
-
-/* Libraries of d2f6a1e stop at a change whose kind they do not know. They read a newer kind as
- * resource-type.specific, which they know and the service never makes. */
-#define LAST_KIND_OF_D2F6A1E CHANGE_QUORUM_STATE
-#define KIND_FOR_D2F6A1E CHANGE_RESOURCE_TYPE_SPECIFIC
-
-/* Returns the kind of a change from both bytes of its head. For a kind that is newer than this program it returns
- * the stand-in, so that a port for all kinds still gets every revision. */
-static enum change_kind kind_of_head(uint8_t kind, uint8_t newer_kind)
+static void collect_texts(const struct change *c, const char *texts[RECORD_TEXT_COUNT])
 {
-    const bool is_newer = kind == KIND_FOR_D2F6A1E && newer_kind > LAST_KIND_OF_D2F6A1E;
-    return is_newer && newer_kind < CHANGE_KIND_COUNT ? newer_kind : kind;
-}
-
-static void collect_texts(const struct change *c, const char *texts[TEXT_COUNT])
-{
-    texts[TEXT_OBJECT_ID] = c->object_id;
-    texts[TEXT_PARENT_ID] = c->parent_id;
-    texts[TEXT_NODE_ID] = c->node_id;
-    texts[TEXT_NAME] = c->name;
-    texts[TEXT_TYPE_NAME] = c->type_name;
-    texts[TEXT_ACTOR_NODE] = c->actor.node;
-    texts[TEXT_ACTOR_PROGRAM] = c->actor.program;
+    texts[RECORD_TEXT_OBJECT_ID] = c->object_id;
+    texts[RECORD_TEXT_PARENT_ID] = c->parent_id;
+    texts[RECORD_TEXT_NODE_ID] = c->node_id;
+    texts[RECORD_TEXT_NAME] = c->name;
+    texts[RECORD_TEXT_TYPE_NAME] = c->type_name;
+    texts[RECORD_TEXT_ACTOR_NODE] = c->actor.node;
+    texts[RECORD_TEXT_ACTOR_PROGRAM] = c->actor.program;
 }
 
 /* Returns whether a value fits its kind, for encoding and decoding. */
@@ -115,8 +60,8 @@ int change_encode(const struct change *c, struct buffer *out)
     PRE(value_fits_kind(&c->old_value) && value_fits_kind(&c->new_value));
 
     struct record_head h = {
-        .format_version = htole16(FORMAT_VERSION),
-        .flags = (uint8_t)((c->last ? FLAG_LAST : 0) | (c->initial ? FLAG_INITIAL : 0)),
+        .format_version = htole16(RECORD_FORMAT),
+        .flags = (uint8_t)((c->last ? RECORD_LAST : 0) | (c->initial ? RECORD_INITIAL : 0)),
         .kind = (uint8_t)(is_newer ? KIND_FOR_D2F6A1E : c->kind),
         .newer_kind = (uint8_t)(is_newer ? c->kind : 0),
         .revision = htole64(c->revision),
@@ -131,12 +76,12 @@ int change_encode(const struct change *c, struct buffer *out)
         .old_number = htole32(old_value.number),
         .new_number = htole32(c->new_value.number),
     };
-    const char *texts[TEXT_COUNT];
-    size_t lengths[TEXT_COUNT];
+    const char *texts[RECORD_TEXT_COUNT];
+    size_t lengths[RECORD_TEXT_COUNT];
     size_t size = sizeof(h);
 
     collect_texts(c, texts);
-    for (size_t i = 0; i < TEXT_COUNT; i++) {
+    for (size_t i = 0; i < RECORD_TEXT_COUNT; i++) {
         lengths[i] = texts[i] ? strlen(texts[i]) : 0;
         if (lengths[i] >= CHANGE_MAX_SIZE)
             return -EMSGSIZE;
@@ -157,39 +102,18 @@ int change_encode(const struct change *c, struct buffer *out)
     if (r < 0)
         return r;
     buffer_append(out, &h, sizeof(h));
-    for (size_t i = 0; i < TEXT_COUNT; i++)
+    for (size_t i = 0; i < RECORD_TEXT_COUNT; i++)
         buffer_append(out, texts[i] ? texts[i] : "", lengths[i] + 1);
     buffer_append(out, old_value.data, old_value.size);
     buffer_append(out, c->new_value.data, c->new_value.size);
     return buffer_append_zero(out, padding);
 }
 
-size_t change_size(const void *data)
-{
-    struct {
-        uint32_t size;
-        uint16_t format_version;
-        uint8_t flags;
-        uint8_t kind;
-    } start;
-    static_assert(sizeof(start) == 8, "what a reader may look at first");
-    memcpy(&start, data, sizeof(start));
-
-    const uint32_t size = le32toh(start.size);
-    if (size < CHANGE_HEAD_SIZE || size > CHANGE_MAX_SIZE || size % CHANGE_ALIGNMENT != 0)
-        return 0;
-    if (le16toh(start.format_version) != FORMAT_VERSION || (start.flags & ~FLAGS_KNOWN) != 0)
-        return 0;
-    if (start.kind == CHANGE_NONE || start.kind >= CHANGE_KIND_COUNT)
-        return 0;
-    return size;
-}
-
 /* Reads the texts between *at and end, and moves *at past them. */
 static int read_record_texts(const char **at, const char *end, const struct record_head *h,
-                             const char *texts[TEXT_COUNT])
+                             const char *texts[RECORD_TEXT_COUNT])
 {
-    for (size_t i = 0; i < TEXT_COUNT; i++) {
+    for (size_t i = 0; i < RECORD_TEXT_COUNT; i++) {
         const size_t length = le32toh(h->text_length[i]);
         if (length >= (size_t)(end - *at) || (*at)[length] != '\0' || strlen(*at) != length)
             return -EBADMSG;
@@ -213,7 +137,7 @@ static int read_record_value(const char **at, const char *end, uint8_t kind, uin
 int change_decode(const void *data, size_t size, struct change *ret)
 {
     struct record_head h;
-    const char *texts[TEXT_COUNT];
+    const char *texts[RECORD_TEXT_COUNT];
     struct change_value old_value, new_value;
 
     if (size < sizeof(h))
@@ -241,54 +165,24 @@ int change_decode(const void *data, size_t size, struct change *ret)
         .transaction = le64toh(h.transaction),
         .time_ns = (int64_t)le64toh((uint64_t)h.time_ns),
         .kind = kind_of_head(h.kind, h.newer_kind),
-        .last = h.flags & FLAG_LAST,
-        .initial = h.flags & FLAG_INITIAL,
-        .object_id = texts[TEXT_OBJECT_ID],
-        .parent_id = texts[TEXT_PARENT_ID],
-        .node_id = texts[TEXT_NODE_ID],
-        .name = texts[TEXT_NAME],
-        .type_name = texts[TEXT_TYPE_NAME],
+        .last = h.flags & RECORD_LAST,
+        .initial = h.flags & RECORD_INITIAL,
+        .object_id = texts[RECORD_TEXT_OBJECT_ID],
+        .parent_id = texts[RECORD_TEXT_PARENT_ID],
+        .node_id = texts[RECORD_TEXT_NODE_ID],
+        .name = texts[RECORD_TEXT_NAME],
+        .type_name = texts[RECORD_TEXT_TYPE_NAME],
         .old_value = old_value,
         .new_value = new_value,
         .detail = detail.size ? detail.data : "",
         .detail_size = detail.size,
-        .actor = {.node = texts[TEXT_ACTOR_NODE],
-                  .program = texts[TEXT_ACTOR_PROGRAM],
+        .actor = {.node = texts[RECORD_TEXT_ACTOR_NODE],
+                  .program = texts[RECORD_TEXT_ACTOR_PROGRAM],
                   .uid = le32toh(h.uid),
                   .pid = le32toh(h.pid),
                   .reason = h.reason},
     };
     return 0;
-}
-
-uint64_t change_peek_revision(const void *data)
-{
-    uint64_t revision;
-    memcpy(&revision, (const uint8_t *)data + offsetof(struct record_head, revision),
-           sizeof(revision));
-    return le64toh(revision);
-}
-
-int64_t change_peek_time(const void *data)
-{
-    uint64_t time_ns;
-    memcpy(&time_ns, (const uint8_t *)data + offsetof(struct record_head, time_ns),
-           sizeof(time_ns));
-    return (int64_t)le64toh(time_ns);
-}
-
-bool change_peek_bytes(const void *data)
-{
-    struct record_head h;
-    memcpy(&h, data, sizeof(h));
-    return h.old_size > 0 || h.new_size > 0;
-}
-
-enum change_kind change_peek_kind(const void *data)
-{
-    const uint8_t *head = data;
-    return kind_of_head(head[offsetof(struct record_head, kind)],
-                        head[offsetof(struct record_head, newer_kind)]);
 }
 
 void change_put_revision(void *data, uint64_t revision, uint64_t transaction, bool last)
@@ -301,5 +195,5 @@ void change_put_revision(void *data, uint64_t revision, uint64_t transaction, bo
 
     memcpy(p + offsetof(struct record_head, revision), le, sizeof(le));
     uint8_t *flags = p + offsetof(struct record_head, flags);
-    *flags = (uint8_t)((*flags & ~FLAG_LAST) | (last ? FLAG_LAST : 0));
+    *flags = (uint8_t)((*flags & ~RECORD_LAST) | (last ? RECORD_LAST : 0));
 }

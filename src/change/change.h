@@ -95,18 +95,12 @@ struct change {
 #define CHANGE_HEAD_SIZE 128
 #define CHANGE_MAX_SIZE (4u << 20) /* largest encoded change; the model refuses larger values */
 
+#include "change/record_head.h"
+
 /* Appends the record, zero-padded to CHANGE_ALIGNMENT. Returns 0, -EMSGSIZE or -ENOMEM. */
 int change_encode(const struct change *c, struct buffer *out);
 /* Decodes a record, and checks every length, number and NUL. *ret borrows from data. Returns 0 or -EBADMSG. */
 int change_decode(const void *data, size_t size, struct change *ret);
-/* Returns the size of the record at data (a multiple of CHANGE_ALIGNMENT) from its first 8 bytes, or 0 if they
- * belong to no record. */
-size_t change_size(const void *data);
-/* These read single fields, so that a reader can skip a record without decoding it. */
-uint64_t change_peek_revision(const void *data);
-int64_t change_peek_time(const void *data);
-bool change_peek_bytes(const void *data); /* whether a value or the detail has any bytes */
-enum change_kind change_peek_kind(const void *data);
 void change_put_revision(void *data, uint64_t revision, uint64_t transaction, bool last);
 
 /* The columns of the table in kinds.def. */
@@ -124,8 +118,14 @@ struct change_kind_info {
     enum change_field id, parent, name, type;
 };
 
-const struct change_kind_info *
-change_kind_info(enum change_kind kind); /* kind is not CHANGE_NONE */
+extern const struct change_kind_info change_kinds[CHANGE_KIND_COUNT];
+
+static inline const struct change_kind_info *change_kind_info(enum change_kind kind)
+{
+    PRE(kind > CHANGE_NONE && kind < CHANGE_KIND_COUNT);
+    return &change_kinds[kind];
+}
+
 const char *change_field_text(const struct change *c,
                               enum change_field field); /* never returns NULL */
 /* Appends the buffer of a version 2 notification: numbers as DWORD, texts as UTF-16LE with NUL. */

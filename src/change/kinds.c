@@ -26,16 +26,10 @@
         .type = FIELD_##type_,                                                                     \
     },
 
-static const struct change_kind_info kinds[CHANGE_KIND_COUNT] = {
+const struct change_kind_info change_kinds[CHANGE_KIND_COUNT] = {
 #include "change/kinds.def"
 };
 #undef KIND
-
-const struct change_kind_info *change_kind_info(enum change_kind kind)
-{
-    PRE(kind > CHANGE_NONE && kind < CHANGE_KIND_COUNT);
-    return &kinds[kind];
-}
 
 const char *change_field_text(const struct change *c, enum change_field field)
 {
