@@ -15,7 +15,6 @@ struct journal_copy {
     bool has_row; /* the current row of the statement did not fit into the last part */
     uint64_t after, revision;
     uint64_t first_change, next_change; /* revisions; both 0 if the journal has no change */
-    struct buffer before;               /* last change of the part */
 };
 
 /* Makes the next part the first one of a copy with the rows after entry `after`, and the changes from `first_change` on. */
@@ -30,8 +29,7 @@ static int export_start_over(struct journal_copy *c, uint64_t after, uint64_t fi
     c->after = after;
     c->revision = after > 0 ? first_change - 1 : 0;
     c->first_change = c->next_change = first_change;
-    int r = journal_bind_number(j, STATEMENT_ROWS_SINCE, 1, after > 0 ? after : (uint64_t)-1);
-    return r < 0 ? r : journal_bind_number(j, STATEMENT_READ_CHANGES, 1, first_change);
+    return journal_bind_number(j, STATEMENT_ROWS_SINCE, 1, after > 0 ? after : (uint64_t)-1);
 }
 
 /* Begins the snapshot. The copy has only the newer rows and changes if this journal still has all of them. */
@@ -59,7 +57,6 @@ static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revisio
 static int export_skip_damage(struct journal_copy *c)
 {
     uint64_t first = 0;
-    sqlite3_reset(c->j->statements[STATEMENT_READ_CHANGES]);
     int r = journal_find_sound_changes(c->j, &first);
     if (r == 0 && first <= c->first_change) /* the next attempt would fail in the same way */
         r = -EUCLEAN;
@@ -89,17 +86,15 @@ void journal_copy_close(struct journal_copy *c)
     if (!c)
         return;
     journal_close(c->j);
-    buffer_fini(&c->before);
     free(c);
 }
 
-static int copy_append_row(struct journal_copy *c, sqlite3_stmt *s, struct buffer *part)
+static int copy_append_row(sqlite3_stmt *s, struct buffer *part)
 {
     const void *key = sqlite3_column_text(s, 2), *json = sqlite3_column_text(s, 3);
     const size_t key_size = (size_t)sqlite3_column_bytes(s, 2);
     const size_t json_size = (size_t)sqlite3_column_bytes(s, 3);
 
-    (void)c;
     if (!key || (!json && sqlite3_column_type(s, 3) != SQLITE_NULL))
         return -ENOMEM;
     buffer_append_u64(part, (uint64_t)sqlite3_column_int64(s, 0));
@@ -112,29 +107,12 @@ static int copy_append_row(struct journal_copy *c, sqlite3_stmt *s, struct buffe
     return buffer_failed(part) ? -ENOMEM : 0;
 }
 
-static int copy_append_change(struct journal_copy *c, sqlite3_stmt *s, struct buffer *part)
+/* Appends rows until the part is full. Returns 1 after the last row, else 0 or -errno. */
+static int copy_append_rows(struct journal_copy *c, size_t max_size, struct buffer *part)
 {
-    const void *record;
-    size_t size;
-
-    int r = journal_row_record(s, &record, &size);
-    if (r == 0 && !c->has_row && change_peek_revision(record) != c->next_change++)
-        r = -EUCLEAN;
-    if (r == 0)
-        r = journal_pack_change(part, record, size, &c->before);
-    buffer_clear(&c->before);
-    return r < 0 ? r : buffer_append(&c->before, record, size);
-}
-
-/* Appends rows until the part is full. Returns 1 after the last row of the statement, else 0 or -errno. */
-static int copy_append_rows(struct journal_copy *c, enum statement statement,
-                            int (*append)(struct journal_copy *, sqlite3_stmt *, struct buffer *),
-                            size_t max_size, struct buffer *part)
-{
-    sqlite3_stmt *s = c->j->statements[statement];
+    sqlite3_stmt *s = c->j->statements[STATEMENT_ROWS_SINCE];
     const size_t start = part->size;
 
-    buffer_clear(&c->before);
     for (;; c->has_row = false) {
         const int result = c->has_row ? SQLITE_ROW : sqlite3_step(s);
         if (result != SQLITE_ROW) {
@@ -142,7 +120,7 @@ static int copy_append_rows(struct journal_copy *c, enum statement statement,
             return result == SQLITE_DONE ? 1 : journal_errno(c->j->db, result);
         }
         const size_t end = part->size;
-        int r = append(c, s, part);
+        int r = copy_append_row(s, part);
         if (r < 0)
             return r;
         if (part->size > max_size && end > start) {
@@ -153,10 +131,47 @@ static int copy_append_rows(struct journal_copy *c, enum statement statement,
     }
 }
 
+struct changes_part {
+    struct journal_change_scan scan;
+    uint64_t next; /* revision of the next change */
+    struct buffer *part;
+    size_t max_size;
+    struct buffer before; /* last change of the part */
+};
+
+static int copy_append_change(struct journal_change_scan *scan, const void *record, size_t size)
+{
+    struct changes_part *p = container_of(scan, struct changes_part, scan);
+    const size_t end = p->part->size;
+
+    if (!record || change_peek_revision(record) != p->next)
+        return -EUCLEAN;
+    int r = journal_pack_change(p->part, record, size, &p->before);
+    if (r < 0)
+        return r;
+    if (p->part->size > p->max_size && p->before.size > 0) {
+        p->part->size = end;
+        return 1;
+    }
+    p->next++;
+    buffer_clear(&p->before);
+    return buffer_append(&p->before, record, size);
+}
+
+/* Appends changes until the part is full. Returns 1 after the last change, else 0 or -errno. */
 static int copy_append_changes(struct journal_copy *c, size_t max_size, struct buffer *part)
 {
-    int r = copy_append_rows(c, STATEMENT_READ_CHANGES, copy_append_change, max_size, part);
-    return r > 0 && c->j->span.last > 0 && c->next_change <= c->j->span.last ? -EUCLEAN : r;
+    struct changes_part p = {.scan.each = copy_append_change,
+                             .next = c->next_change,
+                             .part = part,
+                             .max_size = max_size};
+    const int r = journal_scan_changes(c->j, p.next, &p.scan);
+
+    buffer_fini(&p.before);
+    c->next_change = p.next;
+    if (r != 0)
+        return MIN(r, 0);
+    return c->j->span.last > 0 && p.next <= c->j->span.last ? -EUCLEAN : 1;
 }
 
 static int copy_append_end(struct journal_copy *c, struct buffer *part)
@@ -183,7 +198,7 @@ static int copy_append_part(struct journal_copy *c, size_t max_size, struct buff
         buffer_append_u64(part, c->revision);
         return buffer_failed(part) ? -ENOMEM : 1;
     case COPY_ROWS:
-        return copy_append_rows(c, STATEMENT_ROWS_SINCE, copy_append_row, max_size, part);
+        return copy_append_rows(c, max_size, part);
     case COPY_CHANGES:
         return copy_append_changes(c, max_size, part);
     default:

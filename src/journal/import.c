@@ -13,12 +13,12 @@
  * tables. */
 
 /* Number of changes that one statement inserts. A statement for each change would cost more than the change
- * itself. */
+ * itself. Only the first names its revision: SQLite gives the others the next ones without searching for them. */
 #define INSERTED_ROWS 64
-#define FOUR "(?, ?, ?, ?), (?, ?, ?, ?), (?, ?, ?, ?), (?, ?, ?, ?)"
-#define SIXTEEN FOUR ", " FOUR ", " FOUR ", " FOUR
-static const char add_changes_sql[] =
-    "INSERT INTO copy_change VALUES" SIXTEEN ", " SIXTEEN ", " SIXTEEN ", " SIXTEEN;
+#define NEXT ", (NULL, ?, ?, ?)"
+#define SEVEN NEXT NEXT NEXT NEXT NEXT NEXT NEXT
+static const char add_changes_sql[] = "INSERT INTO copy_change VALUES(?, ?, ?, ?)" SEVEN SEVEN SEVEN
+    SEVEN SEVEN SEVEN SEVEN SEVEN SEVEN;
 
 struct journal_import {
     uint64_t id;
@@ -63,6 +63,7 @@ void journal_free_import(struct journal *j)
     if (!i)
         return;
     sqlite3_wal_autocheckpoint(j->db, JOURNAL_LOG_PAGES);
+    journal_execute(j, JOURNAL_LIMIT_LOG);
     sqlite3_finalize(i->add_change);
     sqlite3_finalize(i->add_changes);
     sqlite3_finalize(i->add_row);
@@ -133,6 +134,7 @@ static int import_begin(struct journal *j, uint64_t id, struct reader *in)
     if (!j->import)
         return -ENOMEM;
     sqlite3_wal_autocheckpoint(j->db, LOG_PAGES_IMPORTING);
+    journal_execute(j, "PRAGMA journal_size_limit = 48000000"); /* the log need not grow again */
     struct journal_import *i = j->import;
     i->log_fd = import_open_log(j);
     i->id = id;
@@ -207,13 +209,18 @@ static int unpack_change(struct journal_import *i, struct reader *in, const stru
     return 0;
 }
 
-static void bind_change(sqlite3_stmt *s, int at, const struct buffer *record)
+/* Binds `count` changes with consecutive revisions, and inserts them. */
+static int insert_records(struct journal *j, sqlite3_stmt *s, const struct buffer *records,
+                          int count)
 {
-    sqlite3_bind_int64(s, at + 1, (sqlite3_int64)change_peek_revision(record->data));
-    sqlite3_bind_int64(s, at + 2, (sqlite3_int64)record->size);
-    sqlite3_bind_blob64(s, at + 3, record->data, record->size, SQLITE_STATIC);
-    sqlite3_bind_int64(s, at + 4,
-                       (sqlite3_int64)journal_checksum_bytes(record->data, record->size));
+    sqlite3_bind_int64(s, 1, (sqlite3_int64)change_peek_revision(records->data));
+    for (int k = 0; k < count; k++) {
+        const struct buffer *b = &records[k];
+        sqlite3_bind_int64(s, 3 * k + 2, (sqlite3_int64)b->size);
+        sqlite3_bind_blob64(s, 3 * k + 3, b->data, b->size, SQLITE_STATIC);
+        sqlite3_bind_int64(s, 3 * k + 4, (sqlite3_int64)journal_checksum_bytes(b->data, b->size));
+    }
+    return run_insert(j, s);
 }
 
 static int insert_changes(struct journal *j, int count)
@@ -221,15 +228,10 @@ static int insert_changes(struct journal *j, int count)
     const struct journal_import *i = j->import;
     int r = 0;
 
-    if (count == INSERTED_ROWS) {
-        for (int k = 0; k < INSERTED_ROWS; k++)
-            bind_change(i->add_changes, 4 * k, &i->records[k]);
-        return run_insert(j, i->add_changes);
-    }
-    for (int k = 0; r == 0 && k < count; k++) {
-        bind_change(i->add_change, 0, &i->records[k]);
-        r = run_insert(j, i->add_change);
-    }
+    if (count == INSERTED_ROWS)
+        return insert_records(j, i->add_changes, i->records, count);
+    for (int k = 0; r == 0 && k < count; k++)
+        r = insert_records(j, i->add_change, &i->records[k], 1);
     return r;
 }
 

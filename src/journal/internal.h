@@ -9,14 +9,15 @@
 
 /* With this number of pages in its log SQLite copies them to the database. */
 #define JOURNAL_LOG_PAGES 500
+/* With this SQLite cuts a larger log when it uses it again. */
+#define JOURNAL_LIMIT_LOG "PRAGMA journal_size_limit = 16000000;"
 
 /* STATEMENT(name, SQL): prepared when the journal is opened. A read-only journal has only those of the first list. */
 #define READ_STATEMENTS                                                                            \
     STATEMENT(BEGIN_READ, "BEGIN")                                                                 \
     STATEMENT(ROLLBACK, "ROLLBACK")                                                                \
-    STATEMENT(READ_CHANGES,                                                                        \
-              "SELECT record, coalesce(checksum, revision) FROM change WHERE revision >= ?1 "      \
-              "ORDER BY revision")                                                                 \
+    STATEMENT(SCAN_CHANGES, "SELECT 1 FROM change WHERE revision >= ?1 AND "                       \
+                            "ends_scan(record, coalesce(checksum, revision)) ORDER BY revision")   \
     STATEMENT(LOAD_OBJECTS, "SELECT type, key, json FROM object WHERE type BETWEEN ?1 AND ?2 "     \
                             "ORDER BY type, key")                                                  \
     STATEMENT(SCAN_ARCHIVE, "SELECT type, key, json, entry, checksum FROM object "                 \
@@ -100,6 +101,13 @@ struct journal_seal {
     uint64_t id, history; /* as in struct journal_place */
 };
 
+/* A scan is embedded in the caller's struct. */
+struct journal_change_scan {
+    /* Gets NULL for a damaged record, and must not use the journal. Returns 0 to continue, 1 or -errno. */
+    int (*each)(struct journal_change_scan *scan, const void *record, size_t size);
+    int result;
+};
+
 struct journal_import;
 
 struct journal {
@@ -114,10 +122,11 @@ struct journal {
     /* These are values of the file. The writer keeps them, so that a commit need not query them. */
     struct journal_span span;
     struct journal_seal seal;
-    struct journal_seal next_seal; /* the seal as the open transaction has changed it */
-    uint64_t skipped;              /* see journal_damaged_change() */
-    char damage[400];              /* see journal_damage() */
-    struct journal_import *import; /* NULL without a running import */
+    struct journal_seal next_seal;    /* the seal as the open transaction has changed it */
+    uint64_t skipped;                 /* see journal_damaged_change() */
+    char damage[400];                 /* see journal_damage() */
+    struct journal_import *import;    /* NULL without a running import */
+    struct journal_change_scan *scan; /* NULL outside journal_scan_changes() */
     enum journal_room room;
     uint64_t full_bytes; /* limit of span.bytes while the disk is full */
 };
@@ -148,8 +157,11 @@ void journal_end_snapshot(struct journal *j, int began);
 int journal_sync_folder(const char *path);
 /* Runs a query that is not prepared, and returns its one number. Returns -ENODATA if it has no row. */
 int journal_query_number(struct journal *j, const char *sql, uint64_t *ret);
-/* Reads the record of the current row of READ_CHANGES. Returns 0, -ENOMEM, or -EUCLEAN if it is damaged. */
-int journal_row_record(sqlite3_stmt *s, const void **ret, size_t *ret_size);
+/* Lets the statements of a new connection use ends_scan(). */
+int journal_define_change_scan(struct journal *j);
+/* Calls scan->each() for the changes from a revision on, until its result is not 0. Returns that result, 0 after the last change, or
+ * -errno: -EUCLEAN at a page that SQLite cannot read. */
+int journal_scan_changes(struct journal *j, uint64_t from, struct journal_change_scan *scan);
 /* Finds the revision from which on all changes are sound. It is 0 without changes. Returns -EUCLEAN if the last change is
  * damaged. Reads all changes. */
 int journal_find_sound_changes(struct journal *j, uint64_t *ret_first);

@@ -234,6 +234,8 @@ static int journal_read_schema(struct journal *j, int *ret)
 static int journal_prepare_statements(struct journal *j)
 {
     int r = journal_define_archive_filter(j);
+    if (r == 0)
+        r = journal_define_change_scan(j);
     if (r < 0)
         return r;
     for (size_t i = 0; i < (j->options.read_only ? READ_STATEMENT_COUNT : STATEMENT_COUNT); i++) {
@@ -400,8 +402,7 @@ static int journal_open_database(struct journal *j, const char *path, struct jou
     return journal_execute(
         j, "PRAGMA page_size = 8192;" /* for a new file; imports are faster than with 4096 */
            "PRAGMA journal_mode = WAL;"
-           "PRAGMA synchronous = FULL;"
-           "PRAGMA journal_size_limit = 16000000;"
+           "PRAGMA synchronous = FULL;" JOURNAL_LIMIT_LOG
            "PRAGMA secure_delete = FAST;"); /* does not write pages only to erase them */
 }
 
@@ -516,6 +517,9 @@ static int journal_open_once(const char *path, const struct journal_options *opt
         r = journal_adopt_schema(j, &schema);
     if (r == -EMEDIUMTYPE && mark.commits > 0)
         r = journal_note_damage(j, "its tables are missing");
+    /* A reader uses most pages once. Few buffers for them stay in the processor's cache. */
+    if (r == 0 && options->read_only)
+        r = journal_execute(j, "PRAGMA cache_size = 32");
     if (r == 0)
         r = options->is_unchecked ? journal_guess_span(j) : journal_refresh(j);
     if (r == 0 && !options->is_unchecked)

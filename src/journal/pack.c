@@ -43,7 +43,7 @@ int journal_pack_change(struct buffer *out, const uint8_t *record, size_t size,
 static int unpack_line(struct reader *in, const struct buffer *before, struct buffer *record)
 {
     const size_t at = record->size;
-    const unsigned mask = reader_u8(in);
+    unsigned mask = reader_u8(in);
     const uint8_t *words = in->data + in->at;
     size_t left = reader_left(in) / WORD_SIZE;
 
@@ -51,12 +51,10 @@ static int unpack_line(struct reader *in, const struct buffer *before, struct bu
         return -EBADMSG;
     if (buffer_append(record, line_before(before, at), LINE_SIZE) < 0)
         return -ENOMEM;
-    for (unsigned i = 0; i < 8; i++) {
-        if (!(mask & 1u << i))
-            continue;
+    for (; mask != 0; mask &= mask - 1) {
         if (left-- == 0)
             return -EBADMSG;
-        memcpy(record->data + at + i * WORD_SIZE, words, WORD_SIZE);
+        memcpy(record->data + at + (unsigned)__builtin_ctz(mask) * WORD_SIZE, words, WORD_SIZE);
         words += WORD_SIZE;
     }
     in->at = (size_t)(words - in->data);

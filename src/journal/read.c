@@ -39,63 +39,78 @@ static bool has_form_of_change(const void *record, size_t size)
     return true;
 }
 
-int journal_row_record(sqlite3_stmt *s, const void **ret, size_t *ret_size)
+/* Returns 0, -ENOMEM, or -EUCLEAN if the record is damaged. */
+static int check_record(const void *record, size_t size, uint64_t proof)
 {
-    const void *record = sqlite3_column_blob(s, 0);
-    const size_t size = (size_t)sqlite3_column_bytes(s, 0);
-
     if (!record && size > 0)
         return -ENOMEM;
     if (size < CHANGE_HEAD_SIZE || change_size(record) != size)
         return -EUCLEAN;
     /* A change from before the checksums has only its revision and its form to show. */
-    const uint64_t proof = (uint64_t)sqlite3_column_int64(s, 1);
-    if (proof != journal_checksum_bytes(record, size) &&
-        (proof != change_peek_revision(record) || !has_form_of_change(record, size)))
-        return -EUCLEAN;
-    *ret = record;
-    *ret_size = size;
-    return 0;
+    return proof == journal_checksum_bytes(record, size) ||
+                   (proof == change_peek_revision(record) && has_form_of_change(record, size))
+               ? 0
+               : -EUCLEAN;
 }
 
-/* Appends the first sound change from revision `from` on, and those that follow it without a gap. Returns -EUCLEAN if it meets a
- * page that SQLite cannot read. */
-static int read_sound_run(struct journal *j, uint64_t from, size_t max_bytes, struct buffer *out,
-                          size_t *count)
+/* SQLite calls this for each row of a scan. That takes less time than returning each row to the caller. */
+static void sql_ends_scan(sqlite3_context *call, _unused_ int count, sqlite3_value **arguments)
 {
-    sqlite3_stmt *s = j->statements[STATEMENT_READ_CHANGES];
-    const size_t start = out->size;
-    int result = SQLITE_DONE;
+    struct journal_change_scan *scan = ((struct journal *)sqlite3_user_data(call))->scan;
+    const void *record = sqlite3_value_blob(arguments[0]);
+    const size_t size = (size_t)sqlite3_value_bytes(arguments[0]);
+    const int r = check_record(record, size, (uint64_t)sqlite3_value_int64(arguments[1]));
 
-    int r = journal_bind_number(j, STATEMENT_READ_CHANGES, 1, MIN(from, (uint64_t)INT64_MAX));
-    while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
-        const void *record = NULL;
-        size_t size = 0;
-        const int found = journal_row_record(s, &record, &size);
-        const uint64_t revision = found == 0 ? change_peek_revision(record) : 0;
-        const size_t used = out->size - start;
-        if (found == -ENOMEM) {
-            r = found;
-        } else if (*count > 0 &&
-                   (revision != from || used >= max_bytes || size > max_bytes - used)) {
-            break;
-        } else if (found == 0 && revision >= from) {
-            from = revision + 1;
-            r = buffer_append(out, record, size);
-            ++*count;
-        }
-    }
+    scan->result = r == -ENOMEM ? r : scan->each(scan, r == 0 ? record : NULL, size);
+    sqlite3_result_int(call, scan->result != 0);
+}
+
+int journal_define_change_scan(struct journal *j)
+{
+    return journal_errno(j->db, sqlite3_create_function(j->db, "ends_scan", 2,
+                                                        SQLITE_UTF8 | SQLITE_DIRECTONLY, j,
+                                                        sql_ends_scan, NULL, NULL));
+}
+
+int journal_scan_changes(struct journal *j, uint64_t from, struct journal_change_scan *scan)
+{
+    scan->result = 0;
+    j->scan = scan;
+    int r = journal_bind_number(j, STATEMENT_SCAN_CHANGES, 1, MIN(from, (uint64_t)INT64_MAX));
     if (r == 0)
-        r = journal_errno(j->db, result);
-    sqlite3_reset(s);
-    return r;
+        r = journal_run(j, STATEMENT_SCAN_CHANGES);
+    j->scan = NULL;
+    return r < 0 ? r : scan->result;
+}
+
+/* The first sound change from a revision on, and those that follow it without a gap. */
+struct sound_run {
+    struct journal_change_scan scan;
+    uint64_t next;
+    size_t count, room;
+    struct buffer *out;
+};
+
+static int extend_sound_run(struct journal_change_scan *scan, const void *record, size_t size)
+{
+    struct sound_run *run = container_of(scan, struct sound_run, scan);
+    const uint64_t revision = record ? change_peek_revision(record) : 0;
+
+    if (run->count > 0 && (revision != run->next || size > run->room))
+        return 1;
+    if (!record || revision < run->next)
+        return 0;
+    run->next = revision + 1;
+    run->count++;
+    run->room -= MIN(size, run->room);
+    return buffer_append(run->out, record, size);
 }
 
 int journal_read(struct journal *j, uint64_t from, size_t max_bytes, struct buffer *out,
                  size_t *ret_count)
 {
     const size_t start = out->size;
-    size_t count = 0;
+    struct sound_run run = {.scan.each = extend_sound_run, .room = max_bytes, .out = out};
 
     const int began = journal_begin_snapshot(j);
     int r = began < 0 ? began : 0;
@@ -103,8 +118,9 @@ int journal_read(struct journal *j, uint64_t from, size_t max_bytes, struct buff
         r = journal_refresh(j);
     from = MAX(from, j->span.first);
     /* A later revision may be on a page that is sound. */
-    for (uint64_t at = from; r == 0 && count == 0 && at <= j->span.last; at++) {
-        r = read_sound_run(j, at, max_bytes, out, &count);
+    for (uint64_t at = from; r == 0 && run.count == 0 && at <= j->span.last; at++) {
+        run.next = at;
+        r = journal_scan_changes(j, at, &run.scan);
         if (r != -EUCLEAN)
             break;
         r = 0;
@@ -114,9 +130,10 @@ int journal_read(struct journal *j, uint64_t from, size_t max_bytes, struct buff
         out->size = start;
         return r;
     }
-    const uint64_t found = count > 0 ? change_peek_revision(out->data + start) : j->span.last + 1;
+    const uint64_t found =
+        run.count > 0 ? change_peek_revision(out->data + start) : j->span.last + 1;
     j->skipped = j->span.last > 0 && found > from ? found - 1 : 0;
-    *ret_count = count;
+    *ret_count = run.count;
     return 0;
 }
 

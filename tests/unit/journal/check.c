@@ -22,33 +22,33 @@ static int check_integrity(struct journal *j)
     return r;
 }
 
+struct change_check {
+    struct journal_change_scan scan;
+    uint64_t expected, bytes;
+};
+
+static int check_next_change(struct journal_change_scan *scan, const void *record, size_t size)
+{
+    struct change_check *seen = container_of(scan, struct change_check, scan);
+    struct change c = {0};
+    if (!record || change_decode(record, size, &c) < 0 ||
+        (seen->expected > 0 && c.revision != seen->expected))
+        return -EBADMSG;
+    seen->expected = c.revision + 1;
+    seen->bytes += size;
+    return 0;
+}
+
 /* Every record can be decoded, none is missing, and the stored total size is right. */
 static int check_changes(struct journal *j)
 {
-    sqlite3_stmt *s = j->statements[STATEMENT_READ_CHANGES];
-    uint64_t expected = 0, bytes = 0;
-    int result;
-    int r = journal_bind_number(j, STATEMENT_READ_CHANGES, 1, 0);
+    struct change_check seen = {.scan.each = check_next_change};
+    int r = journal_scan_changes(j, 0, &seen.scan);
 
-    if (r < 0)
-        return r;
-    while (r == 0 && (result = sqlite3_step(s)) == SQLITE_ROW) {
-        const void *record = sqlite3_column_blob(s, 0);
-        const size_t size = (size_t)sqlite3_column_bytes(s, 0);
-        struct change c = {0};
-        r = change_decode(record, size, &c);
-        if (r == 0 && (journal_row_record(s, &record, &(size_t){0}) < 0 ||
-                       (expected > 0 && c.revision != expected)))
-            r = -EBADMSG;
-        expected = c.revision + 1;
-        bytes += size;
-    }
-    if (r == 0)
-        r = journal_errno(j->db, result);
-    sqlite3_reset(s);
     if (r == 0)
         r = journal_check_objects(j);
-    if (r == 0 && (j->span.bytes != bytes || (expected > 0 && j->span.last + 1 != expected)))
+    if (r == 0 &&
+        (j->span.bytes != seen.bytes || (seen.expected > 0 && j->span.last + 1 != seen.expected)))
         r = -EBADMSG;
     return r;
 }
