@@ -12,22 +12,28 @@
 /* Reads a chunk. It never reconnects, so it does not wait for an unavailable service. */
 static uint32_t read_journal_chunk(struct session *s, struct session_read *r)
 {
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    _cleanup_(buffer_fini) struct buffer answer = {0};
     _cleanup_(session_client_unrefp) struct rpc_client *client = session_present_client(s);
     /* Read the history after the client, because the client may belong to a new history. */
     if (!client || session_history(s) != r->history)
         return ERR_RPC_S_SERVER_UNAVAILABLE;
     struct private_ReadJournal a = {.from = (int64_t)r->from, .max_bytes = r->max_bytes};
-    uint32_t error = rpc_client_call(client, &rpc_private, &private_op_ReadJournal, &a, &arena);
+    uint32_t error =
+        rpc_client_call_in_place(client, &rpc_private, &private_op_ReadJournal, &a, &answer);
     if (error == 0)
         error = a.result;
     if (error == ERR_RPC_S_CALL_FAILED)
         error = ERR_RPC_S_SERVER_UNAVAILABLE;
-    if (error == 0 && buffer_append(&r->records, a.changes.data, a.changes.size) < 0)
-        error = ERR_NOT_ENOUGH_MEMORY;
-    if (error == 0)
-        r->first = (uint64_t)a.first_kept;
-    return error;
+    if (error != 0)
+        return error;
+    r->first = (uint64_t)a.first_kept;
+    if (a.changes.size > 0) {
+        buffer_drop(&answer, (size_t)((uint8_t *)a.changes.data - answer.data));
+        answer.size = a.changes.size;
+        r->records = answer;
+        answer = (struct buffer){0};
+    }
+    return 0;
 }
 
 static void add_read_locked(struct session *s, struct session_read *r)

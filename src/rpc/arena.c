@@ -26,6 +26,27 @@ void rpc_arena_fini(struct rpc_arena *a)
     a->used = 0;
 }
 
+static bool arena_exceeds_limit(const struct rpc_arena *a, size_t size)
+{
+    return a->limit > 0 && (size > a->limit || a->used > a->limit - size);
+}
+
+/* Adds a block that counts as `size` bytes, and has `room` bytes of memory. */
+static struct rpc_arena_block *arena_add_block(struct rpc_arena *a, size_t size, size_t room)
+{
+    if (!quota_take(a->quota, size))
+        return NULL;
+    struct rpc_arena_block *b = calloc(1, sizeof(*b) + room);
+    if (!b) {
+        quota_give(a->quota, size);
+        return NULL;
+    }
+    b->size = size;
+    b->next = a->blocks;
+    a->blocks = b;
+    return b;
+}
+
 void *rpc_arena_alloc(struct rpc_arena *a, size_t size)
 {
     struct rpc_arena_block *b = a->blocks;
@@ -34,26 +55,30 @@ void *rpc_arena_alloc(struct rpc_arena *a, size_t size)
     if (size > SIZE_MAX / 2)
         return NULL;
     size = ALIGN_UP(MAX(size, (size_t)1), (size_t)ALIGNMENT);
-    if (a->limit > 0 && (size > a->limit || a->used > a->limit - size))
+    if (arena_exceeds_limit(a, size))
         return NULL;
     if (!b || b->size - b->used < size) {
-        size_t capacity = MAX(size, (size_t)BLOCK_SIZE);
+        const size_t capacity = MAX(size, (size_t)BLOCK_SIZE);
 
-        if (!quota_take(a->quota, capacity))
+        b = arena_add_block(a, capacity, capacity);
+        if (!b)
             return NULL;
-        b = calloc(1, sizeof(*b) + capacity);
-        if (!b) {
-            quota_give(a->quota, capacity);
-            return NULL;
-        }
-        b->size = capacity;
-        b->next = a->blocks;
-        a->blocks = b;
     }
     p = b->data + b->used;
     b->used += size;
     a->used += size;
     return p;
+}
+
+bool rpc_arena_charge(struct rpc_arena *a, size_t size)
+{
+    struct rpc_arena_block *b = arena_exceeds_limit(a, size) ? NULL : arena_add_block(a, size, 0);
+
+    if (!b)
+        return false;
+    b->used = size;
+    a->used += size;
+    return true;
 }
 
 char *rpc_arena_text(struct rpc_arena *a, const char *text)

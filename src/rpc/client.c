@@ -396,7 +396,6 @@ static uint32_t call_and_decode(struct rpc_client *c, const struct rpc_interface
         if (arena)
             arena->reason = ndr_read_reason(answer->stub.data, answer->stub.size, arena);
     }
-    buffer_fini(&answer->stub);
     return error;
 }
 
@@ -412,6 +411,21 @@ uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
     else if (error == 0 && ret_fd)
         *ret_fd = TAKE_FD(answer.fd);
     cleanup_close(&answer.fd);
+    buffer_fini(&answer.stub);
+    return error;
+}
+
+uint32_t rpc_client_call_in_place(struct rpc_client *c, const struct rpc_interface *i,
+                                  const struct rpc_op *op, void *args, struct buffer *ret_answer)
+{
+    struct client_answer answer = {.fd = -1};
+    const uint32_t error = call_and_decode(c, i, op, args, NULL, &answer);
+
+    cleanup_close(&answer.fd);
+    if (error == 0)
+        *ret_answer = answer.stub;
+    else
+        buffer_fini(&answer.stub);
     return error;
 }
 
@@ -450,6 +464,7 @@ uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
     const uint32_t error = call_and_decode(c, i, op, args, &arena, &call.answer);
 
     cleanup_close(&call.answer.fd);
+    buffer_fini(&call.answer.stub);
     return error != 0 ? error : c->is_remote ? call.result : take_answer(args);
 }
 

@@ -27,6 +27,8 @@ void rpc_arena_fini(struct rpc_arena *a);
 void *rpc_arena_alloc(
     struct rpc_arena *a,
     size_t size); /* returns zeroed memory, or NULL if out of memory or over the limit */
+/* Counts memory that is held elsewhere as the arena's own. Returns false if out of memory or over the limit. */
+bool rpc_arena_charge(struct rpc_arena *a, size_t size);
 char *rpc_arena_text(struct rpc_arena *a, const char *text); /* copies a text; NULL stays NULL */
 
 /* Parameters consist of these types, whose wire form is in ndr.c. Text is UTF-8 here, and UTF-16LE on the wire. */
@@ -247,6 +249,9 @@ uint32_t rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
 uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
                             const struct rpc_op *op, void *args, struct rpc_arena *arena,
                             int *ret_fd);
+/* Calls an operation whose results are numbers and bytes. The bytes are not copied: they stay in *ret_answer, which the caller frees. */
+uint32_t rpc_client_call_in_place(struct rpc_client *c, const struct rpc_interface *i,
+                                  const struct rpc_op *op, void *args, struct buffer *ret_answer);
 /* Calls an operation that clusport-remote may answer several times, and whose results are numbers and bytes. Each answer
  * renews the time limit. take_answer() gets each answer in `args`, whose memory lasts until it returns. It runs in any thread
  * that uses the client, and must not use the client itself. Its Win32 code for the last answer is the call's result; an

@@ -27,6 +27,7 @@ struct journal_reader_job {
     int (*query)(struct journal_reader_job *job, struct journal *j);
     struct worker_job job;
     struct journal_reader *reader;
+    uint64_t next; /* revision after the records, or 0 without any */
 };
 
 /* Creates a reader. The pipeline's model decides which values of the changes are secret. */

@@ -23,8 +23,8 @@ static uint32_t journal_call_start(struct request *r, uint64_t from, uint32_t ma
                                    void (*done)(struct journal_reader_job *job))
 {
     struct journal_call *c = request_alloc(r, sizeof(*c));
-    /* The unused room makes the changes count against the client's quota while they are being read. */
-    if (!c || !request_alloc(r, max_bytes))
+    /* The changes count against the client's quota while they are being read. */
+    if (!c || !rpc_arena_charge(rpc_call_arena(r->call), max_bytes))
         return ERR_NOT_ENOUGH_MEMORY;
     *c = (struct journal_call){.job = {.from = from, .max_bytes = max_bytes, .done = done},
                                .request = r};
