@@ -28,7 +28,7 @@ enum process_state {
 
 struct process_watcher {
     const struct watch_options *options;
-    struct watched_process *first;
+    struct watched_process *first;   /* those in PROCESS_WATCHED */
     struct worker *searches, *looks; /* a search can take long, and a look must not wait for it */
 };
 
@@ -117,6 +117,22 @@ static void report_process_end(struct watched_process *p, enum watched_change ch
 
 static void start_pid_file_read(struct watched_process *p);
 
+static void enter_watched_list(struct watched_process *p)
+{
+    p->next = p->watcher->first;
+    p->at = &p->watcher->first;
+    if (p->next)
+        p->next->at = &p->next;
+    p->watcher->first = p;
+}
+
+static void leave_watched_list(const struct watched_process *p)
+{
+    *p->at = p->next;
+    if (p->next)
+        p->next->at = p->at;
+}
+
 static int on_process_end(sd_event_source *source, int fd, uint32_t events, void *userdata)
 {
     struct watched_process *p = userdata;
@@ -126,6 +142,7 @@ static int on_process_end(sd_event_source *source, int fd, uint32_t events, void
     p->last_end = process_end_read(fd, p->pid);
     p->end = sd_event_source_disable_unref(p->end);
     p->state = PROCESS_ENDED;
+    leave_watched_list(p);
     p->had_moment = false;
     if (p->pid_file)
         start_pid_file_read(p);
@@ -146,6 +163,7 @@ static void begin_to_watch(struct watched_process *p, pid_t pid, int *pidfd)
     p->pid = pid;
     p->last_end = PROCESS_END_UNKNOWN;
     p->state = PROCESS_WATCHED;
+    enter_watched_list(p);
     p->renewals = 0;
 }
 
@@ -258,7 +276,7 @@ static void take_defaults(struct watched_process *p, struct process_search *s)
 static bool is_watched_for_another(const struct watched_process *p, pid_t pid)
 {
     for (const struct watched_process *other = p->watcher->first; other; other = other->next)
-        if (other != p && other->state == PROCESS_WATCHED && other->pid == pid)
+        if (other->pid == pid)
             return true;
     return false;
 }
@@ -324,8 +342,7 @@ static pid_t *list_taken_pids(const struct watched_process *p)
     count = 0;
     for (const struct watched_process *other = taken ? p->watcher->first : NULL; other;
          other = other->next)
-        if (other != p && other->state == PROCESS_WATCHED)
-            taken[count++] = other->pid;
+        taken[count++] = other->pid;
     return taken;
 }
 
@@ -408,11 +425,7 @@ watched_process_create(struct process_watcher *w, const char *resource_id,
 
     if (!p)
         return NULL;
-    *p = (struct watched_process){
-        .watcher = w, .next = w->first, .at = &w->first, .changed = changed, .context = context};
-    if (p->next)
-        p->next->at = &p->next;
-    w->first = p;
+    *p = (struct watched_process){.watcher = w, .changed = changed, .context = context};
     p->resource_id = strdup(resource_id);
     if (p->resource_id &&
         sd_event_add_time(w->options->loop, &p->moment, CLOCK_MONOTONIC, 0, 0, on_moment_passed,
@@ -428,9 +441,8 @@ void watched_process_destroy(struct watched_process *p)
     if (!p)
         return;
     process_job_forget(p);
-    *p->at = p->next;
-    if (p->next)
-        p->next->at = p->at;
+    if (p->state == PROCESS_WATCHED)
+        leave_watched_list(p);
     sd_event_source_disable_unref(p->end);
     sd_event_source_disable_unref(p->moment);
     process_job_free(p->dead_start_search);

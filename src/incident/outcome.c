@@ -28,9 +28,10 @@ struct group_condition outcome_read_condition(const struct group *g)
 static bool is_group_down(const struct incidents *t, const struct incident *i,
                           const struct group *g, const struct group_condition *c)
 {
+    if (!c->has_instances)
+        return true;
     const enum group_health health = health_of_group(t->model, g, (struct health_facts){0});
-    return !c->has_instances || health == HEALTH_DOWN || health == HEALTH_OFFLINE ||
-           (i->promoted_from && !c->promoted);
+    return health == HEALTH_DOWN || health == HEALTH_OFFLINE || (i->promoted_from && !c->promoted);
 }
 
 bool outcome_is_interrupted(const struct incidents *t, const struct incident *i,

@@ -9,6 +9,12 @@ static void group_note_move(const struct model *m, struct group *g)
     g->last_owner = owner;
 }
 
+static bool is_resource_pending(const struct resource *r)
+{
+    return r->o.state != RESOURCE_ONLINE && r->o.state != RESOURCE_OFFLINE &&
+           r->o.state != RESOURCE_FAILED;
+}
+
 /* Derives the state of a group by [MS-CMRP] 3.1.4.2.46. Only resources without dependents count for Online and
  * Offline. */
 static enum group_state group_derive_state(const struct group *g)
@@ -19,8 +25,7 @@ static enum group_state group_derive_state(const struct group *g)
         const struct resource *r = g->resources.items[i];
         if (r->o.state == RESOURCE_FAILED)
             return GROUP_FAILED;
-        if (r->o.state != RESOURCE_ONLINE && r->o.state != RESOURCE_OFFLINE)
-            pending = true;
+        pending |= is_resource_pending(r);
         if (r->dependents.count > 0)
             continue;
         top++;
@@ -38,6 +43,17 @@ void group_refresh(struct model *m, struct group *g, enum change_reason reason)
 {
     if (!m->group_states_are_reported)
         object_set_state(m, &g->o, group_derive_state(g), NULL, reason);
+}
+
+/* A pending group has no failed resource. So one that is still pending settles its state, and the last tend to finish last. */
+void group_follow_resource(struct model *m, const struct resource *r, enum change_reason reason)
+{
+    struct group *g = r->group;
+    if (g->o.state == GROUP_PENDING && r->o.state != RESOURCE_FAILED)
+        for (size_t i = g->resources.count; i > 0; i--)
+            if (is_resource_pending(g->resources.items[i - 1]))
+                return;
+    group_refresh(m, g, reason);
 }
 
 struct group *group_add(struct model *m, const char *id, const char *name, uint32_t type,

@@ -108,6 +108,8 @@ char *loss_add_to_detail(struct model *m, struct resource *r, const char *detail
 
 /* group.c */
 void group_refresh(struct model *m, struct group *g, enum change_reason reason);
+/* Does the same after a change of one resource's state, and seldom looks at all the others. */
+void group_follow_resource(struct model *m, const struct resource *r, enum change_reason reason);
 struct group *group_add(struct model *m, const char *id, const char *name, uint32_t type,
                         struct node *owner);
 void group_set_owner(struct model *m, struct group *g, struct node *n);

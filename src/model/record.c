@@ -53,7 +53,7 @@ void model_record_state(struct model *m, const struct resource *r, enum resource
     const struct change_actor *of_transaction = m->actor;
     m->actor = choose_state_actor(m, (struct resource *)r, state, reason);
     if (object_set_state(m, o, state, with_loss ? with_loss : detail, reason)) {
-        group_refresh(m, r->group, reason);
+        group_follow_resource(m, r, reason);
         if (text_equal(m->cluster->quorum_resource_id, o->id))
             emit_quorum(m, value_number(old_state), value_number(state), reason);
     }

@@ -48,25 +48,23 @@ char *status_counts(const json_t *status)
     return text;
 }
 
-/* Returns the first row that has this string in a field, and this state unless that is NULL. Returns NULL if there is none. */
-static const json_t *find_status_row(const json_t *rows, const char *key, const char *value,
-                                     const char *state)
+/* Returns an object that has the rows by the string in one of their fields; only those with this state, unless that is NULL. */
+static json_t *index_status_rows(const json_t *rows, const char *key, const char *state)
 {
+    json_t *index = or_exit(json_object()), *row;
     size_t i;
-    const json_t *row;
     json_array_foreach(rows, i, row)
     {
-        if (strcmp(json_text_field(row, key), value) == 0 && (!state || row_has_state(row, state)))
-            return row;
+        if (!state || row_has_state(row, state))
+            or_exit(json_object_set(index, json_text_field(row, key), row) == 0 ? row : NULL);
     }
-    return NULL;
+    return index;
 }
 
 /* A group that is whole or offline misses none of its stopped resources. */
-static bool is_offline_by_design(const json_t *status, const json_t *resource)
+static bool is_offline_by_design(const json_t *groups, const json_t *resource)
 {
-    const json_t *group = find_status_row(json_object_get(status, "groups"), "name",
-                                          json_text_field(resource, "group"), NULL);
+    const json_t *group = json_object_get(groups, json_text_field(resource, "group"));
     return group_has_health(group, "whole") || group_has_health(group, "offline");
 }
 
@@ -77,7 +75,7 @@ static bool is_wanted_online(HCLUSTER cluster, enum cli_object_type type, const 
 }
 
 /* Returns whether a resource with a note is online with a problem, or offline against the last request. */
-static bool is_note_a_problem(HCLUSTER cluster, const json_t *status, const json_t *row)
+static bool is_note_a_problem(HCLUSTER cluster, const json_t *groups, const json_t *row)
 {
     const char *note = json_text_field(row, "detail");
     if (!cluster || !*note)
@@ -88,7 +86,7 @@ static bool is_note_a_problem(HCLUSTER cluster, const json_t *status, const json
         return bits > 0 &&
                bits & (json_int_t)(CLUSPORT_STATUS_DEGRADED | CLUSPORT_STATUS_NEEDS_RESTART);
     }
-    return row_has_state(row, "Offline") && !is_offline_by_design(status, row) &&
+    return row_has_state(row, "Offline") && !is_offline_by_design(groups, row) &&
            is_wanted_online(cluster, CLI_RESOURCE, json_text_field(row, "name")) &&
            is_wanted_online(cluster, CLI_GROUP, json_text_field(row, "group"));
 }
@@ -105,11 +103,11 @@ static void add_problem(json_t *problems, const json_t *status, const char *type
 
 /* A failed resource implies that its group is down, unless that is called degraded.
  * A group that is on its way up is no problem, unless the forecast says that it is stuck. */
-static void add_group_problem(json_t *problems, const json_t *status, const json_t *group)
+static void add_group_problem(json_t *problems, const json_t *status, const json_t *group,
+                              const json_t *failures)
 {
     const char *name = json_text_field(group, "name");
-    const bool has_failure =
-        find_status_row(json_object_get(status, "resources"), "group", name, "Failed");
+    const bool has_failure = json_object_get(failures, name);
     if (row_has_state(group, "Failed")) {
         if (!has_failure)
             add_problem(problems, status, "group", group);
@@ -143,6 +141,8 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
 {
     json_t *problems = or_exit(json_array()), *row;
     const json_t *resources = json_object_get(status, "resources");
+    json_auto_t *groups = index_status_rows(json_object_get(status, "groups"), "name", NULL);
+    json_auto_t *failures = index_status_rows(resources, "group", "Failed");
     size_t i;
     json_array_foreach(json_object_get(status, "nodes"), i, row)
     {
@@ -156,7 +156,7 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
     }
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
-        add_group_problem(problems, status, row);
+        add_group_problem(problems, status, row, failures);
     }
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
@@ -165,7 +165,7 @@ static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
     }
     json_array_foreach(resources, i, row)
     {
-        if (is_note_a_problem(cluster, status, row))
+        if (is_note_a_problem(cluster, groups, row))
             add_problem(problems, status, "resource", row);
     }
     return problems;
