@@ -2,6 +2,7 @@
 #include "etcd.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,63 +48,84 @@ struct writer {
 /* ---- the server ---- */
 
 struct member {
-    char name[16], data[256], client[64], peer[64];
-    unsigned short port;
+    char name[16], data[256], client[64], peer[64], metrics[64];
+    unsigned short port, metrics_port;
 };
 
-static pid_t start_member(const struct member *m, const char *cluster, const char *log)
+static struct member choose_member(const struct etcd *e, unsigned number)
 {
-    const char *argv[] = {"etcd",       "--name",
-                          m->name,      "--data-dir",
-                          m->data,      "--log-level",
-                          "error",      "--listen-client-urls",
-                          m->client,    "--advertise-client-urls",
-                          m->client,    "--listen-peer-urls",
-                          m->peer,      "--initial-advertise-peer-urls",
-                          m->peer,      "--initial-cluster",
-                          cluster,      "--quota-backend-bytes",
-                          "8589934592", NULL};
+    struct member m = {.port = free_port(), .metrics_port = free_port()};
+    snprintf(m.name, sizeof(m.name), "m%u", number);
+    snprintf(m.data, sizeof(m.data), "%s/m%u", e->folder, number);
+    snprintf(m.client, sizeof(m.client), "http://127.0.0.1:%u", m.port);
+    snprintf(m.peer, sizeof(m.peer), "http://127.0.0.1:%u", free_port());
+    snprintf(m.metrics, sizeof(m.metrics), "http://127.0.0.1:%u", m.metrics_port);
+    return m;
+}
+
+static pid_t start_member(const struct etcd *e, const struct member *m, const char *cluster,
+                          const char *state)
+{
+    char log[256];
+    snprintf(log, sizeof(log), "%s/log", e->folder);
+    const char *const options[][2] = {
+        {"--name", m->name},
+        {"--data-dir", m->data},
+        {"--log-level", "error"},
+        {"--listen-client-urls", m->client},
+        {"--advertise-client-urls", m->client},
+        {"--listen-peer-urls", m->peer},
+        {"--initial-advertise-peer-urls", m->peer},
+        {"--listen-metrics-urls", m->metrics},
+        {"--initial-cluster", cluster},
+        {"--initial-cluster-state", state},
+        {"--quota-backend-bytes", "8589934592"},
+        {"--snapshot-count", e->snapshot_count ? e->snapshot_count : "100000"},
+    };
+    const char *argv[2 * ARRAY_SIZE(options) + 2] = {"etcd"};
+    memcpy(argv + 1, options, sizeof(options));
     return start_program(argv, log);
 }
 
-/* A member says so among its metrics. */
-static bool is_leader(unsigned short port)
+/* Returns the number after `label` in a member's answer, or 0. A request without a body is a GET. */
+static uint64_t ask_member(unsigned short port, const char *path, const char *body,
+                           const char *label)
 {
-    static const char request[] = "GET /metrics HTTP/1.0\r\n\r\n";
     _cleanup_(buffer_fini) struct buffer text = {0};
     _cleanup_close_ int fd = connect_tcp(port);
     char some[4096];
-    ssize_t n = write(fd, request, sizeof(request) - 1);
+    ssize_t n = dprintf(fd, "%s %s HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%s",
+                        *body ? "POST" : "GET", path, strlen(body), body);
     while (n > 0 && (n = read(fd, some, sizeof(some))) > 0)
         buffer_append(&text, some, (size_t)n);
     buffer_append(&text, "", 1);
     if (buffer_failed(&text))
         fail("no memory");
-    return strstr((const char *)text.data, "\netcd_server_is_leader 1");
+    const char *found = strstr((const char *)text.data, label);
+    return found ? strtoull(found + strlen(label), NULL, 10) : 0;
+}
+
+static bool is_leader(unsigned short port)
+{
+    return ask_member(port, "/metrics", "", "\netcd_server_is_leader ") == 1;
 }
 
 void etcd_start(struct etcd *e, const char *folder, unsigned members)
 {
     struct member all[ETCD_MAX_MEMBERS] = {0};
     _cleanup_(buffer_fini) struct buffer cluster = {0};
-    char log[256];
     e->folder = make_folder(folder);
     e->members = members;
-    snprintf(log, sizeof(log), "%s/log", e->folder);
     for (unsigned i = 0; i < members; i++) {
-        struct member *m = &all[i];
-        m->port = free_port();
-        snprintf(m->name, sizeof(m->name), "m%u", i);
-        snprintf(m->data, sizeof(m->data), "%s/m%u", e->folder, i);
-        snprintf(m->client, sizeof(m->client), "http://127.0.0.1:%u", m->port);
-        snprintf(m->peer, sizeof(m->peer), "http://127.0.0.1:%u", free_port());
-        buffer_printf(&cluster, "%sm%u=%s", i > 0 ? "," : "", i, m->peer);
+        all[i] = choose_member(e, i);
+        buffer_printf(&cluster, "%sm%u=%s", i > 0 ? "," : "", i, all[i].peer);
     }
     buffer_append(&cluster, "", 1);
     if (buffer_failed(&cluster))
         fail("no memory");
     for (unsigned i = 0; i < members; i++)
-        e->pids[i] = start_member(&all[i], (const char *)cluster.data, log);
+        e->pids[i] = start_member(e, &all[i], (const char *)cluster.data, "new");
+    snprintf(e->first_peer, sizeof(e->first_peer), "%s", all[0].peer);
     for (e->port = 0; e->port == 0; pause_ns(100000000))
         for (unsigned i = 0; i < members; i++)
             if (is_leader(all[i].port))
@@ -395,3 +417,45 @@ static void stop_etcd_backlog(void)
 
 const struct backlog_peer backlog_etcd = {"etcd watch", "etcd", start_etcd_backlog,
                                           replay_etcd_backlog, stop_etcd_backlog};
+
+/* ---- a new member ---- */
+
+/* With frequent snapshots a new member gets the database in one piece, which is etcd's best case. Otherwise it would replay the log. */
+void etcd_start_with_history(unsigned events)
+{
+    backlog_server.snapshot_count = "100";
+    start_etcd_backlog(events);
+}
+
+/* The metrics have it first: a new member serves clients only after a timeout of 7 seconds. */
+static uint64_t revision_of_member(unsigned short port)
+{
+    return ask_member(port, "/metrics", "", "\netcd_debugging_mvcc_current_revision ");
+}
+
+int64_t etcd_time_new_member(void)
+{
+    const struct etcd *e = &backlog_server;
+    const struct member m = choose_member(e, 1);
+    const uint64_t revision = revision_of_member(e->port);
+    char text[256];
+    snprintf(text, sizeof(text), "{\"peerURLs\":[\"%s\"],\"isLearner\":true}", m.peer);
+    const uint64_t id =
+        ask_member(e->port, "/v3/cluster/member/add", text, "\"member\":{\"ID\":\"");
+    if (id == 0 || revision == 0)
+        fail("etcd: no new member");
+    snprintf(text, sizeof(text), "m0=%s,m1=%s", e->first_peer, m.peer);
+    const pid_t pid = start_member(e, &m, text, "existing");
+    close(connect_tcp(
+        m.metrics_port)); /* as with our node, the start of the process does not count */
+    const int64_t start = now_ns();
+    while (revision_of_member(m.metrics_port) < revision)
+        pause_ns(50000000);
+    const int64_t took = now_ns() - start;
+    end_program(pid);
+    snprintf(text, sizeof(text), "{\"ID\":\"%" PRIu64 "\"}", id);
+    if (ask_member(e->port, "/v3/cluster/member/remove", text, "\"raft_term\":\"") == 0)
+        fail("etcd: the member was not removed");
+    remove_folder(strdup(m.data));
+    return took;
+}

@@ -13,6 +13,8 @@
 #define ETCD_MAX_MEMBERS 3
 
 struct etcd {
+    const char *snapshot_count; /* the caller sets this option of etcd, or NULL */
+    char first_peer[64];
     pid_t pids[ETCD_MAX_MEMBERS];
     unsigned members;
     char *folder;
@@ -24,5 +26,10 @@ void etcd_stop(struct etcd *e);
 /* Puts from `writers` connections at a time while *open is not 0; counts those acknowledged. */
 _Noreturn void etcd_write(const struct etcd *e, unsigned writers, const _Atomic uint32_t *open,
                           _Atomic uint64_t *done);
+
+/* Starts one member that has as many events. backlog_etcd.stop() ends it. */
+void etcd_start_with_history(unsigned events);
+/* Adds an empty member to that one, and removes it. Returns the nanoseconds until it has had all events. */
+int64_t etcd_time_new_member(void);
 
 #endif

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backlog.h"
 #include "bench.h"
 #include "cluster.h"
 #include "etcd.h"
@@ -230,7 +231,7 @@ static void many_writers(const struct lab *l)
 {
     struct samples ours = {0}, theirs = {0};
     struct gate *gate = gate_create(), *etcd_gate = gate_create();
-    struct etcd etcd;
+    struct etcd etcd = {0};
     pid_t etcd_writers = 0;
     use_node(l, l->leader);
     pid_t writers = start_writers(gate, WRITERS);
@@ -254,7 +255,7 @@ static void many_writers(const struct lab *l)
             line_of("replication", 0, "etcd, 64 writers", "per second", &theirs, NULL, NULL);
         report(&peer);
         line = line_of("replication", 0, "64 writers", "per second", &ours, &theirs, "etcd");
-        line = line_with_target(line, line.ratio > 1, "ahead of etcd");
+        line = line_with_target(line, line.ratio >= 1.3, "1.3 x or more");
     }
     report(&line);
     samples_fini(&ours);
@@ -290,7 +291,10 @@ static int64_t wait_for_log(FILE *log, const char *what, const char *other)
 static void catch_up(const struct lab *l)
 {
     char path[256];
-    struct samples rate = {0};
+    struct samples rate = {0}, theirs = {0};
+    const bool has_etcd = is_installed("etcd");
+    if (has_etcd)
+        etcd_start_with_history(MISSING_CHANGES);
     for (unsigned node = 1; node <= NODES; node++)
         stop_service(l, node);
     for (unsigned node = 1; node < NODES; node++) {
@@ -316,12 +320,21 @@ static void catch_up(const struct lab *l)
             wait_for_log(log, "caught_up", "starts_again"); /* with the history of the others */
         samples_add(&rate, MISSING_CHANGES * 1e9 / (double)(end - start));
         end_program(starter);
+        if (has_etcd)
+            samples_add(&theirs, MISSING_CHANGES * 1e9 / (double)etcd_time_new_member());
     }
     fclose(log);
     struct line line = line_of("replication", 0, "catching up", "changes/s", &rate, NULL, NULL);
-    line = line_with_target(line, line.median >= 500000, "500,000 or more");
+    if (has_etcd) {
+        backlog_etcd.stop();
+        line = line_of("replication", 0, "etcd, a new member", "changes/s", &theirs, NULL, NULL);
+        report(&line);
+        line = line_of("replication", 0, "catching up", "changes/s", &rate, &theirs, "etcd");
+        line = line_with_target(line, line.ratio > 1, "ahead of etcd");
+    }
     report(&line);
     samples_fini(&rate);
+    samples_fini(&theirs);
 }
 
 void measure_replication(void)
