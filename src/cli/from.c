@@ -228,7 +228,7 @@ void mention_own_inputs(const struct cli *cli)
     fflush(stdout);
     if (has_inputs)
         cli_note(cli,
-                 "Pacemaker's own files may tell more, and need no service: %sclusport why --from "
+                 "Pacemaker's own files may show more, and need no service: %sclusport why --from "
                  "%s",
                  is_closed ? "sudo " : "", OWN_INPUTS);
 }

@@ -260,7 +260,7 @@ static bool try_to_answer(struct cause_watch *w, const struct question *q)
         return false;
     }
     if (!result.answer)
-        result.answer = cause_answer_create(CAUSE_UNKNOWN, "the scheduler took too long to tell");
+        result.answer = cause_answer_create(CAUSE_UNKNOWN, "the scheduler took too long to answer");
     report_cause(w, q->number, date_answer(w, result, q->disturbance));
     return true;
 }

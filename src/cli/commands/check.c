@@ -268,8 +268,8 @@ static void print_recovery_hint(const json_t *names)
         append_piece(&some, ", ", json_string_value(json_array_get(names, i)));
     char *more = count > MAX_NAMED ? formatted_text(" and %zu more", count - MAX_NAMED) : NULL;
     char *text =
-        formatted_text("Deaths of %s%s are only reported, if at all: Pacemaker acts at the "
-                       "next monitor. To switch on immediate recovery (read "
+        formatted_text("Crashes of %s%s are only reported, if at all: Pacemaker acts at the "
+                       "next monitor. To enable immediate recovery (read "
                        "clusport-cluster(1) first):",
                        some, more ? more : "");
     print_sentence(text, 0, 0);
@@ -396,10 +396,10 @@ const struct command command_check = {
     .arguments = "[GROUP] [--strict] [--timeout DURATION] " FROM_USAGE,
     .summary = "check whether each group would survive the loss of its node",
     .help = "Shows where each running group would run after the loss of a node. If it could\n"
-            "run nowhere or is down already, lists each obstacle, with a remedy if one is\n"
-            "safe. This predicts placement, not whether a start would succeed. The exit code\n"
-            "is 3 if a group is at risk or down, and 1 if the forecast is outdated or\n"
-            "unknown. To exempt a group that is meant for one node:\n"
+            "run nowhere or is down already, lists the obstacles, some with a command that\n"
+            "removes them. This predicts placement, not whether a start would succeed. The\n"
+            "exit code is 3 if a group is at risk or down, and 1 if the forecast is outdated\n"
+            "or unknown. To exempt a group that is meant for one node:\n"
             "`clusport group set GROUP SingleNode=1`.\n"
             "\n"
             "--strict   also exit with 3 for a warning, or if the answer is \"cannot tell\"\n"

@@ -69,7 +69,7 @@ static void print_incident_head(const struct explanation *e)
     if (lack)
         print_labeled("", lack);
     if (json_number_field(incident, "caused_by") > 0)
-        print_labeled("", formatted_text("`clusport why %lld%s` tells about that group",
+        print_labeled("", formatted_text("`clusport why %lld%s` explains that group's incident",
                                          (long long)json_number_field(incident, "caused_by"),
                                          same_files()));
     print_labeled("When:", formatted_text("%s, %s", when, length));

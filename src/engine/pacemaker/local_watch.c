@@ -178,7 +178,7 @@ char *local_watch_describe(const struct local_watch *w, const char *resource_id)
         return NULL;
     if (!r->obstacle && is_recovery_wanted(w, r))
         return text_format("%s (recovered at once)", watched);
-    return text_format("%s (a death is only reported: %s)", watched,
+    return text_format("%s (a crash is only reported: %s)", watched,
                        r->obstacle ? r->obstacle
                                    : "the cluster's " WATCH_RESOURCES " does not select it");
 }

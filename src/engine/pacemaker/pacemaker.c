@@ -258,10 +258,9 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
     if (is_unused_embedded_state(options->model))
         return ENGINE_UNUSED_STATE;
     if (cluster && !cluster->is_mirror) {
-        log_error(
-            "wrong_state_folder state_dir=%s reason=%s", log_quote(options->state_dir),
-            log_quote(
-                "it holds a cluster of the embedded engine; choose another folder with --state"));
+        log_error("wrong_state_folder state_dir=%s reason=%s", log_quote(options->state_dir),
+                  log_quote("it holds a cluster of the embedded engine; choose another directory "
+                            "with --state"));
         return -EEXIST;
     }
     model_report_group_states(options->model);

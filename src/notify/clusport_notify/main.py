@@ -77,7 +77,7 @@ def run(program: str, options: argparse.Namespace) -> int:
 
 def main(program: str) -> int:
     parser = argparse.ArgumentParser(prog="clusport-notify",
-                                     description="Tells the person on call what is wrong with the cluster. See clusport-notify(8).")
+                                     description="Alerts the person on call to problems in the cluster. See clusport-notify(8).")
     parser.add_argument("channel", choices=["webhook", "mail", "apprise"])
     parser.add_argument("--config", default=CONFIGURATION, metavar="FILE",
                         help=f"has WEBHOOK=URL, MAIL=ADDRESS or APPRISE=URL ({CONFIGURATION})")

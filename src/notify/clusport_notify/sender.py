@@ -148,4 +148,4 @@ class Sender:
                 self.saved_position = self.position
             complain_once("store", "")
         except CallFailed as error:
-            complain_once("store", f"cannot keep what was told in the cluster, so another node may repeat it: {error}")
+            complain_once("store", f"cannot record the sent messages in the cluster, so another node may repeat them: {error}")

@@ -48,7 +48,7 @@ web    node1  STAYS DOWN: app can run nowhere else
 warning: fencing is off    pcs stonith
 if node2 fails, groups on other nodes STOP too: web
 1 of 2 groups would not survive the loss of its node""")
-        for hint in "predicts placement", "Deaths of pg are only reported":
+        for hint in "predicts placement", "Crashes of pg are only reported":
             self.assertIn(hint, text)
         self.assertNotIn("SingleNode", text)
         self.assertEqual([(g["name"], g["would_run_on"]) for g in self.json("check", "DB")["groups"]], [("db", "node3")])

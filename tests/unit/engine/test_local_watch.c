@@ -12,7 +12,7 @@
     "'state':'Online','node':'1'" more "}]}\n"
 #define LOSS "{'report':'loss','instance':'r','what':'it is gone'}\n"
 #define NOTE "it is gone, and Pacemaker has not checked it yet"
-#define NOT_SELECTED "a death is only reported: the cluster's WatchResources does not select it"
+#define NOT_SELECTED "a crash is only reported: the cluster's WatchResources does not select it"
 
 static pid_t program;
 static unsigned commands_to_lose;
@@ -136,7 +136,7 @@ static void only_selected_resources_are_recovered(void **state)
         bring_program_back(f);
     }
     report_and_wait(f, "{'report':'recovery','instance':'r','obstacle':'it is odd'}\n");
-    expect_outcome(f, "a death is only reported: it is odd");
+    expect_outcome(f, "a crash is only reported: it is odd");
     assert_int_equal(unlink(pid_file_of(f)), 0); /* an orderly end */
     kill_watched_program();
     expect_lost(f, false);
