@@ -457,7 +457,7 @@ typedef struct CLUSPORT_RELEASE {
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRelease(HCLUSTER hCluster, CLUSPORT_RELEASE *pRelease);
 
 /* Returns what the service watches for a running resource, in order to detect its failure immediately: "process 4711", "unit
- * nginx.service", "address 10.0.0.5" or "mount /srv". On Pacemaker a remark in parentheses follows, which says whether the
+ * nginx.service", "address 10.0.0.5" or "mount /srv". On Pacemaker a note in parentheses follows, which says whether the
  * resource is then recovered immediately, or why not. The string is "" if the resource is only checked at its intervals, or does
  * not run. The function asks the service of the resource's node.
  *   lpszWatched  UTF-8 with a NUL; may be NULL

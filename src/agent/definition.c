@@ -77,7 +77,7 @@ int parameters_add(struct parameters *p, const char *name, const char *value)
     return 0;
 }
 
-/* Joins a list of texts. Most agents split at blanks, so only texts that need it are quoted. */
+/* Joins a list of texts. Most agents split at spaces, so only texts that need it are quoted. */
 static char *multi_as_text(const struct property *p)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};

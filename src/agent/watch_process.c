@@ -285,7 +285,7 @@ static void finish_process_search(struct worker_job *work)
         p->job = NULL;
     }
     if (p && s->is_guess && has_observer(p))
-        p = NULL; /* the end of an unrelated process must not be reported as a death */
+        p = NULL; /* the end of an unrelated process must not be reported as a crash */
     if (p && s->is_guess && is_watched_for_another(p, s->pid)) {
         start_process_search(p, s->agent, &s->parameters);
     } else if (p && s->pidfd >= 0) {

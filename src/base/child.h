@@ -8,7 +8,7 @@
 
 /* Child processes, and the orphans that they leave.
  *
- * A daemon outlives the agent that started it. If the first process of a container does not reap it after its death, the
+ * A daemon outlives the agent that started it. If the first process of a container does not reap it after its exit, the
  * daemon stays a zombie, and agents that test it by `kill -0` report it as alive. So the service can reap all its descendants.
  * Thread-safe. */
 

@@ -6,7 +6,7 @@
 
 /* Only programs log, and the library never does. Each message is one line on stderr of the form
  * `event key=value key=value`, with the prefix "<N>" if systemd's journal reads stderr. The caller
- * quotes values that may contain blanks with log_quote(). */
+ * quotes values that may contain spaces with log_quote(). */
 
 enum log_level {
     LOG_LEVEL_ERROR = 3,

@@ -13,7 +13,7 @@
 #include "cli/enums.h"
 #include "cli/text.h"
 
-/* Two names can differ for the cluster and look the same to people: by a blank at the end, by the encoding of a letter, or
+/* Two names can differ for the cluster and look the same to people: by a space at the end, by the encoding of a letter, or
  * by its alphabet. */
 
 /* Each of these Cyrillic and Greek letters looks like the Latin one at the same index. */

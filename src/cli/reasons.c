@@ -26,7 +26,7 @@ static char *resource_reason(struct cli *cli, const char *resource, bool has_fai
     const CLUSTER_RESOURCE_STATE state = GetClusterResourceState(r, NULL, NULL, NULL, NULL);
     json_t *p = ask_properties(r, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
     const char *note = json_text_field(p, "ResourceSpecificStatus");
-    /* An Offline resource has a note too, if it waits or its stop left a remark. An earlier failure is no reason. */
+    /* An Offline resource has a note too, if it waits or its stop left a message. An earlier failure is no reason. */
     const bool fits =
         has_failed ? state == ClusterResourceFailed
                    : state > ClusterResourcePending ||

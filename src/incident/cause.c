@@ -170,7 +170,7 @@ static void link_to_cause(struct incidents *t, struct incident *i, const struct 
     tracker_touch(t, i);
 }
 
-/* One cause can hit all groups, so the search begins with the incident that was explained last. */
+/* One cause can affect all groups, so the search begins with the incident that was explained last. */
 static void link_by_key(struct incidents *t, struct incident *i)
 {
     const struct incident *last = t->last_explained ? map_get(t->latest, t->last_explained) : NULL;

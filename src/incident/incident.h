@@ -81,7 +81,7 @@ struct cause_fact {
     bool may_restart; /* the tool that has stopped the group may be restarting it */
     bool has_gap;     /* the engine has not seen the beginning */
     const char *summary, *addition, *advice, *by;
-    const char *key; /* is equal for the groups that the same cause has hit */
+    const char *key; /* is equal for the groups that the same cause has affected */
     /* These name the resource that has failed, the group on which it depends, and the node that was lost, drained or resumed. */
     const char *resource_id, *group_id, *node_id;
     int64_t began_ago_ms, ended_ago_ms; /* 0 unless the engine knows an earlier time */

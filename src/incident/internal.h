@@ -229,7 +229,7 @@ struct group_condition outcome_read_condition(const struct group *g);
 /* Returns whether the group is down, or has changed its primary since the incident's last update. */
 bool outcome_is_interrupted(const struct incidents *t, const struct incident *i,
                             const struct group *g);
-/* Names the outcome of a recovery anew, after the incident's origin has changed. */
+/* Names the outcome of a recovery again, after the incident's origin has changed. */
 void outcome_rename(struct incidents *t, struct incident *i);
 /* Brings the incident up to date with the model, and ends it if the group or node is back. */
 void outcome_update(struct incidents *t, struct incident *i);

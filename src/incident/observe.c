@@ -161,7 +161,7 @@ static void observe_resource_detail(struct incidents *t, const struct change *c,
     tracker_set_string(t, &past->loss, r->loss);
 }
 
-/* An engine that has started anew does not know the instances that have stopped, so they are deleted. */
+/* An engine that has restarted does not know the instances that have stopped, so they are deleted. */
 static void observe_deletion(struct incidents *t, const struct change *c)
 {
     const struct resource_past *past = map_get(t->resources, c->object_id);

@@ -10,7 +10,7 @@
 #include "model/model.h"
 
 /* The internal functions of the model. A handler first checks everything and returns a code if it refuses, then
- * calls CHECKED, then changes the model. After that it cannot refuse any more. When memory runs out then, the
+ * calls CHECKED, then changes the model. After that it can no longer refuse. When memory runs out then, the
  * model notes it and model_end() reports it, so the functions here need not return it. */
 
 struct model {

@@ -33,7 +33,7 @@ static bool json_parser_skip_comment(struct json_parser *p)
     return true;
 }
 
-/* Skips blanks and comments. Returns the next character, or 0 at the end. */
+/* Skips whitespace and comments. Returns the next character, or 0 at the end. */
 static char json_parser_peek(struct json_parser *p)
 {
     do

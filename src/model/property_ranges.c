@@ -71,7 +71,7 @@ static bool parse_dotted_mask(const char *text, uint32_t *ret)
     return true;
 }
 
-/* Returns whether the text is an IPv4 mask, or a number of bits. Agents ignore blanks after the number. */
+/* Returns whether the text is an IPv4 mask, or a number of bits. Agents ignore spaces after the number. */
 static bool is_netmask(const char *text)
 {
     uint32_t mask;

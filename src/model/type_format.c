@@ -75,7 +75,7 @@ static bool is_true_word(const json_t *value)
     return is_one_of_words(value, words);
 }
 
-/* Returns whether a key is "secret" or "secrets", perhaps with a typo. Authors also have keys of their own: remarks such as
+/* Returns whether a key is "secret" or "secrets", perhaps with a typo. Authors also have keys of their own: comments such as
  * "_secret", and words with another meaning. */
 static bool is_secret_key(const char *key)
 {
@@ -110,7 +110,7 @@ static int find_secrets(json_t *value, bool is_marked, struct property_table *na
     {
         if (!is_secret_key(key))
             continue;
-        /* Beside the list of properties a text names one of them, or is a remark. */
+        /* Beside the list of properties a text names one of them, or is a comment. */
         const bool is_name =
             json_object_get(value, "properties") && json_is_string(item) && !is_true_word(item);
         is_marked |= !json_is_array(item) && !is_name && !is_false_value(item);
@@ -224,7 +224,7 @@ static void check_word(const struct type_check *c, unsigned line, const char *na
     report_mistake(c, line, text_format("\"%s\" must be one of %s", name, all));
 }
 
-/* Returns the known word that equals the written one, ignoring letter case and blanks around it, or NULL. */
+/* Returns the known word that equals the written one, ignoring letter case and spaces around it, or NULL. */
 static const struct type_word *known_word(const struct type_word *words, const json_t *value)
 {
     const char *written = text_or_empty(json_string_value(value));

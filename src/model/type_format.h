@@ -30,7 +30,7 @@ typedef void type_format_report(void *context, unsigned line, const char *text);
 void type_format_check(const json_t *definition, const struct json_text_lines *lines,
                        type_format_report *report, void *context);
 
-/* Corrects mistakes with a clear meaning: letter case, blanks around a word, a number in quotes, a default of the wrong kind. Returns 0 or
+/* Corrects mistakes with a clear meaning: letter case, spaces around a word, a number in quotes, a default of the wrong kind. Returns 0 or
  * -ENOMEM. */
 int type_format_correct(json_t *definition);
 

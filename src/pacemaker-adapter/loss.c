@@ -14,7 +14,7 @@
  *     └──────────┴────────────┴─────────────┴────────────┴──► REPORTED ──► REFUTED
  *
  * A recovery has one attempt. When anything speaks against it, the loss is left to the regular monitor for good. So nothing
- * happens long after the death, when an administrator may be at work on the resource. */
+ * happens long after the crash, when an administrator may be at work on the resource. */
 enum loss_phase {
     LOSS_HELD,      /* Pacemaker itself may have stopped the resource */
     LOSS_SUSPECTED, /* the check waits for its turn */

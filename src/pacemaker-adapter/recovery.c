@@ -73,7 +73,7 @@ static void on_recovery_step_exit(GPid pid, gint status, gpointer context)
     g_free(s);
 }
 
-/* The next adapter decides anew, so a late report of this one would be a second failure. */
+/* The next adapter decides again, so a late report of this one would be a second failure. */
 static void end_with_adapter(gpointer unused)
 {
     (void)unused;

@@ -56,7 +56,7 @@ void admission_refuse(struct remote_connection *c, uint32_t status, const char *
         remote_connection_enter(c, REMOTE_REFUSED);
 }
 
-/* Frees a name that GSSAPI has made, and returns a copy. Returns NULL if it is no text, or memory is short. */
+/* Frees a name that GSSAPI has made, and returns a copy. Returns NULL for an invalid string or if out of memory. */
 static char *take_gss_text(gss_buffer_t text)
 {
     const bool is_text = text->length > 0 && !memchr(text->value, 0, text->length) &&

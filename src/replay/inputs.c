@@ -149,7 +149,7 @@ static bool read_input_facts(struct input *i, const char *text, size_t size)
 
 /* ---- keeping the text ---- */
 
-/* Returns the text without comments, and without the blanks between tags. Pacemaker's patches count neither. */
+/* Returns the text without comments, and without the whitespace between tags. Pacemaker's patches count neither. */
 static GString *strip_markup(const char *text, size_t size)
 {
     GString *out = g_string_sized_new(size);

@@ -152,7 +152,7 @@ static const xmlNode *find_next_twin(const xmlNode *parent, const xmlNode **last
     return twin;
 }
 
-/* A child that has moved is deleted, and created anew. */
+/* A child that has moved is deleted, and recreated. */
 void patch_add_differences(xmlNode *patch, const xmlNode *old, const xmlNode *new)
 {
     const xmlNode *next = cib_first(old, NULL);

@@ -71,7 +71,7 @@ static enum probing await_probes(const struct neighbours *pair, const struct cib
     return found;
 }
 
-/* Where the probes cannot tell, the count of updates does, which begins anew with Pacemaker. */
+/* Where the probes cannot tell, the count of updates does, which starts over with Pacemaker. */
 bool restart_of_all_nodes(const struct neighbours *pair)
 {
     const struct input *before = pair->earlier,

@@ -76,7 +76,7 @@ static bool is_same_result(const xmlNode *a, const xmlNode *b)
            have_same_value(a, b, "rc-code") && have_same_value(a, b, "operation");
 }
 
-/* An election writes the histories anew, and may give a result another id. */
+/* An election rewrites the histories, and may give a result another id. */
 static bool has_result(const xmlNode *history, const xmlNode *record)
 {
     CIB_FOREACH (old, history, "lrm_rsc_op") {
@@ -138,7 +138,7 @@ static char *name_transition(const xmlNode *record)
                : NULL;
 }
 
-/* A probe needs an empty history, and a node numbers its operations anew only after one. That would have made a file. */
+/* A probe needs an empty history, and a node renumbers its operations only after one. That would have made a file. */
 static bool has_replaced_history(const struct fresh_record *f)
 {
     return f->before && f->phase != OTHER && !is_record_pending(f->record) && f->call >= 0 &&

@@ -9,7 +9,7 @@
 
 #define SLACK_MS 2000
 #define RELATED_MS                                                                                 \
-    600000 /* `why` lists what one cause has hit, and groups leave long before their node shuts down */
+    600000 /* `why` lists what one cause has affected, and groups leave long before their node shuts down */
 
 /* A question whose answer needed the scheduler, and has not got it. */
 struct spared {

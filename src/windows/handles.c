@@ -22,7 +22,7 @@ static void forget_handles(void)
 }
 FORGET_AFTER_FORK(forget_handles)
 
-/* Returns the table, which the first call creates, or NULL if memory is short. */
+/* Returns the table, which the first call creates, or NULL if out of memory. */
 static struct handle_table *get_handle_table(void)
 {
     struct handle_table *t = atomic_load_explicit(&lib_table, memory_order_acquire);

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Deaths are reported at once, and selected resources are recovered at once: test_watch.py BUILD [TEST...].
+"""Crashes are reported at once, and selected resources are recovered at once: test_watch.py BUILD [TEST...].
 
 Most monitors have an interval of an hour, so ClusPort has found whatever failure is seen. test_harmless.py compares
 Pacemaker's actions with and without ClusPort."""
@@ -233,7 +233,7 @@ class Watch(Nodes):
         self.assertEqual((self.failures("unmonitored"), self.failures("unmanaged")), (0, 0))
 
     def test_planned_work(self):
-        """Reloads, log rotations, a new binary and restarts by systemd are no deaths. An upgrade in maintenance is no failure."""
+        """Reloads, log rotations, a new binary and restarts by systemd are not crashes. An upgrade in maintenance is no failure."""
         self.select()
         self.create('<group id="planned">' + primitive("job", "systemd:job") + self.nginx() + "</group>", "group")
         node, _ = self.watched("web")

@@ -112,7 +112,7 @@ static void put_cell(struct picture *p, const char *color, const char *text, int
         fputc(' ', p->out);
 }
 
-/* Adds the text in as many lines as it needs, broken at blanks where possible. */
+/* Adds the text in as many lines as it needs, broken at spaces where possible. */
 static void add_wrapped(struct picture *p, int indent, const char *text)
 {
     char *safe = escape_controls(text, "");

@@ -15,13 +15,13 @@
 #include "cli/quantity.h"
 #include "cli/utf8.h"
 
-/* The position file has one line of fixed size: a revision and the name of its history, padded with blanks. It is written in
+/* The position file has one line of fixed size: a revision and the name of its history, padded with spaces. It is written in
  * place. After a power cut it may hold an older revision; then events are repeated, but none is skipped. Files of 0.2.0 have
  * no history, nor have those that people write. */
 
 #define LINE_SIZE 53
 #define HISTORY_DIGITS 16
-#define MAX_READ 4096 /* remarks may come before the position */
+#define MAX_READ 4096 /* comments may come before the position */
 
 /* Reads the port's position, and returns whether it differs from the saved one. */
 static bool position_has_moved(const struct position *p, HCHANGE port, CLUSPORT_POSITION *ret)
@@ -124,8 +124,8 @@ static char *decode_position_text(char *text, size_t size)
     return text;
 }
 
-/* Reads the first line that is neither empty nor a remark after '#'. Its first word is the revision. The second one is the
- * history if it has the form of one; all else is a remark. */
+/* Reads the first line that is neither empty nor a comment after '#'. Its first word is the revision. The second one is the
+ * history if it has the form of one; all else is a comment. */
 static bool parse_position(char *text, CLUSPORT_POSITION *ret)
 {
     for (char *line; (line = strsep(&text, "\r\n"));) {

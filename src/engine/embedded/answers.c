@@ -36,7 +36,7 @@ static void record_failed_stop(struct failover *f, const struct managed_resource
     record_agent_failure(f, m, both ? both : what, exit_code, detail);
 }
 
-/* Records that the resource runs. The agent may add a remark, such as that a job is done. */
+/* Records that the resource runs. The agent may add a note, such as that a job is done. */
 static void record_running(struct failover *f, const struct managed_resource *m, int exit_code,
                            const char *detail)
 {

@@ -44,7 +44,7 @@ struct daemons {
     struct worker *worker;
     struct daemon_search *search; /* the one that runs, or NULL */
     bool do_run;
-    unsigned ticks; /* since a daemon was last expected anew */
+    unsigned ticks; /* since a daemon was last expected again */
     int64_t exited_ms;
     int64_t corosync_cpu_ns, corosync_ran_ms;
 };

@@ -298,7 +298,7 @@ static json_t *explain_by_rival(const struct comparison *c, const struct replay 
     return complete_dependency(c, answer, (struct tie){.group = rival, .root = rival});
 }
 
-/* Returns the answer if the cause has hit another group, which has dragged this one along. Otherwise returns NULL. */
+/* Returns the answer if the cause has affected another group, which has dragged this one along. Otherwise returns NULL. */
 static json_t *explain_by_dependency(const struct comparison *c, const struct replay *v,
                                      const struct disturbance *d, bool has_stop)
 {

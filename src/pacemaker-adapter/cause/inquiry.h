@@ -7,7 +7,7 @@
 /* Finds the cause of a disturbance. A failure of the group's own resource and the outage of its node are plain. Otherwise the
  * scheduler decides: the cause is the change, or the passage of time, since which it has wanted to do what it then did. */
 
-/* Inquiries share their results, because one cause often hits many groups. */
+/* Inquiries share their results, because one cause often affects many groups. */
 struct inquiry_cache {
     GPtrArray *replays;
     struct comparison *comparison; /* the last one, or NULL */

@@ -225,7 +225,7 @@ static void forget_old_results(const struct timeline_entry *e)
         all[i].result = NULL;
 }
 
-/* A node's whole history is written anew after an election. It has only old results, so it is skipped. */
+/* A node's whole history is rewritten after an election. It has only old results, so it is skipped. */
 static void note_history_change(struct timeline_entry *e, const xmlNode *cib, const xmlNode *change,
                                 const char *path)
 {
@@ -360,7 +360,7 @@ void timeline_add_cib(struct timeline *t, const xmlNode *cib, int64_t time)
     keep_whole_cib(t, cib);
 }
 
-/* After an election the DC deletes the history of each node, and writes it anew. The scheduler never runs in between. */
+/* After an election the DC deletes the history of each node, and rewrites it. The scheduler never runs in between. */
 static void note_rewritten_history(struct timeline *t, const char *path)
 {
     g_autofree char *node = find_id_in_path(path, "/node_state[@id='");

@@ -4,7 +4,7 @@
 #include "pacemaker-adapter/cib/internal.h"
 #include "pacemaker-adapter/cib/option.h"
 
-/* A more frequent monitor would often find the same death, and Pacemaker would count and recover it twice. */
+/* A more frequent monitor would often find the same crash, and Pacemaker would count and recover it twice. */
 #define MIN_INTERVAL_MS 5000
 
 typedef bool element_test(const xmlNode *element);

@@ -4,7 +4,7 @@
 
 #include "pacemaker-adapter/cib/state.h"
 
-/* Immediate recovery lets `crm_resource --force-check` confirm a death, and reports it by `crm_resource --fail`. For some
+/* Immediate recovery lets `crm_resource --force-check` confirm a crash, and reports it by `crm_resource --fail`. For some
  * configurations these two do not have the effect of a failed monitor. */
 
 /* Returns why the resource is left to its regular monitor, for people, or NULL if it is not. `interval_ms` is that of its most

@@ -13,7 +13,7 @@ struct placed_resource {
     const char *shown_name, *shown_group; /* the names that users see */
     const char *clone_id;                 /* equal for the instances of one resource */
     const char *node;
-    const char *activation; /* changes when the resource is started anew on its node */
+    const char *activation; /* changes when the resource is restarted on its node */
     bool is_instance, is_promoted, is_fence_device;
 };
 

@@ -16,7 +16,7 @@
 #define FAILOVER_MS 10000
 /* Between two operations of a start or move nothing is pending; Pacemaker's scheduler may take this long. */
 #define NEXT_OPERATION_MS 3000
-/* The DC usually writes the status of a replaced CIB anew within a tenth of a second. */
+/* The DC usually rewrites the status of a replaced CIB within a tenth of a second. */
 #define REBUILD_MS 5000
 
 /* A clean shutdown of Pacemaker on a node: NONE -> LEAVING -> LEFT -> NONE when the node is online again. */

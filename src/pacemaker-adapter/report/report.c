@@ -341,7 +341,7 @@ static bool has_view_of_newcomer(const struct reported_objects *all, const struc
 }
 
 /* A node that joins can replace the whole CIB by its own. After a boot that has no DC and no histories, and after a partition it
- * shows the others as lost. The DC then writes the status anew, and its own name last. */
+ * shows the others as lost. The DC then rewrites the status, and writes its own name last. */
 static bool awaits_rebuilt_status(struct reported_objects *all, const struct cluster_state *s,
                                   const xmlNode *cib, const struct external_state *external,
                                   int64_t now_ms)

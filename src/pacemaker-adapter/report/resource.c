@@ -59,7 +59,7 @@ static bool is_reloaded_primary(const struct report_builder *b, const struct rep
     return has_start;
 }
 
-/* When a DC is elected, each node's history is written anew from a copy. A monitor that fails in that moment is missing from it,
+/* When a DC is elected, each node's history is rewritten from a copy. A monitor that fails in that moment is missing from it,
  * and Pacemaker never hears of it again, because the executor reports only a change of the result. */
 static bool has_lost_failure(const struct report_builder *b, struct reported_object *e,
                              const struct cib_resource *r)

@@ -9,7 +9,7 @@
 #define SLACK_MS 1000
 #define SHUTDOWN_MS 600000 /* groups may leave this long before their node shuts down */
 
-/* An incident that an outage has hit, or that another incident of that time has caused. */
+/* An incident that an outage, or another incident of that time, has caused. */
 struct effect_candidate {
     int64_t id, caused_by;
     bool is_affected;

@@ -5,7 +5,7 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-/* The Pacemaker engine watches a real process for an adapter that the test plays, and its death becomes a note. */
+/* The Pacemaker engine watches a real process for an adapter that the test plays, and its crash becomes a note. */
 
 #define ONLINE(more)                                                                               \
     "{'report':'state','resources':[{'id':'site','name':'site','group':'web','agent':'a:b:c',"     \
@@ -192,7 +192,7 @@ static void the_note_goes_with_the_watch(void **state)
     report("exit\n");
     run_until(f, has_site_detail, "");
     set_watched_resources(f, "all");
-    report_as_running(f, false); /* the next watch finds the pid file, but has not seen the death */
+    report_as_running(f, false); /* the next watch finds the pid file, but has not seen the crash */
     expect_lost_as(f, "", false);
     bring_program_back(f);
     report_and_wait(f, "{'report':'ended','instance':'r'}\n");
