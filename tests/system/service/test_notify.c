@@ -450,6 +450,38 @@ static void feed_journal_and_snapshot_agree(void **state)
     assert_string_equal(info.node_name, "node1");
 }
 
+/* Reads one change from the journal, and returns its revision. */
+static int64_t read_one_change(struct client *client, int64_t from)
+{
+    const struct private_ReadJournal read =
+        PRIVATE_REPLY_OF(client, ReadJournal, .from = from, .max_bytes = 1);
+    assert_int_equal(read.result, 0);
+    assert_int_equal(read.changes.size, change_size(read.changes.data));
+    assert_int_equal(change_peek_revision(read.changes.data), MAX(from, read.first_kept));
+    return (int64_t)change_peek_revision(read.changes.data);
+}
+
+static void create_many_groups(struct client *client, const char *prefix, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        char name[32];
+        snprintf(name, sizeof(name), "%s%u", prefix, i);
+        create_group(client, name);
+    }
+}
+
+/* The service reads the next chunk before it is asked for. The journal keeps 50 changes. */
+static void a_chunk_that_was_read_ahead_changes_no_answer(void **state)
+{
+    create_many_groups(*state, "early", 20);
+    const int64_t first = PRIVATE_REPLY_OF(*state, ServiceInfo).last_revision - 15;
+    static const int64_t steps[] = {0, 1, 2, 2, 8, 3, 9, 10};
+    for (size_t i = 0; i < ARRAY_SIZE(steps); i++)
+        assert_int_equal(read_one_change(*state, first + steps[i]), first + steps[i]);
+    create_many_groups(*state, "late", 50);
+    assert_true(read_one_change(*state, first + 11) > first + 15);
+}
+
 static void ports_are_listed_with_their_owners(void **state)
 {
     unsigned before = list_ports(*state).count;
@@ -504,6 +536,7 @@ int main(void)
         cmocka_unit_test(ports_end_in_any_order),
     };
     const struct CMUnitTest forgetful[] = {
+        cmocka_unit_test(a_chunk_that_was_read_ahead_changes_no_answer),
         cmocka_unit_test(told_to_one_is_told_to_both),
         cmocka_unit_test(a_port_for_one_object_learns_of_a_loss),
     };
