@@ -35,10 +35,11 @@ if builds['clusport-replay']
   fuzz_targets += {'replay_files': [replay_files_dep, []]}
 endif
 fuzzing = get_option('c_args').contains('-fsanitize=fuzzer-no-link')
+seed_runner = fuzzing ? [] : static_library('run_seeds', 'run_seeds.c', include_directories: include_dir)
 
 foreach name, needs : fuzz_targets
   target = executable('fuzz_' + name,
-    ['fuzz_' + name + '.c', needs[1], fuzzing ? [] : files('run_seeds.c')],
+    ['fuzz_' + name + '.c', needs[1]], link_whole: seed_runner,
     include_directories: include_dir, dependencies: needs[0],
     link_args: fuzzing ? ['-fsanitize=fuzzer'] : [])
   if not fuzzing

@@ -1,3 +1,4 @@
+agent_fixture = static_library('agent_fixture', 'fixture.c', dependencies: [agent_dep, model_dep, support_dep, cmocka_dep])
 foreach name, more : {
   'child': [no_memory_dep],
   'dead_start': [frozen_clock_dep, log_record_dep],
@@ -14,14 +15,14 @@ foreach name, more : {
     declare_dependency(link_args: '-Wl,--wrap=worker_submit,--wrap=process_search_run')],
 }
   test('agent-' + name,
-    executable('test_agent_' + name, 'test_' + name + '.c', 'fixture.c',
+    executable('test_agent_' + name, 'test_' + name + '.c', link_whole: agent_fixture,
       dependencies: [agent_dep, model_dep, support_dep, cmocka_dep, more]),
     suite: 'unit', timeout: 120)
 endforeach
 # These test shell scripts.
 foreach name : ['application', 'shipped']
   test('agent-' + name,
-    executable('test_agent_' + name, 'test_' + name + '.c', 'fixture.c', 'shipped.c',
+    executable('test_agent_' + name, 'test_' + name + '.c', 'shipped.c', link_whole: agent_fixture,
       dependencies: [agent_dep, model_dep, support_dep, cmocka_dep]),
     depends: shipped_agents, suite: 'plain', timeout: 120)
 endforeach

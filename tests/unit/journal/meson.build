@@ -4,9 +4,10 @@ journal_test_needs = {
     + '--wrap=sqlite3_prepare_v3,--wrap=fsync,--wrap=fdatasync,--wrap=syncfs,--wrap=rename')],
   'files': [checked_locks_dep, declare_dependency(link_args: '-Wl,--wrap=nanosleep')],
 }
+journal_helpers = static_library('journal_helpers', 'fixture.c', 'check.c', 'dump.c', dependencies: [journal_dep, cmocka_dep])
 foreach name : ['batch', 'copy', 'damage', 'entries', 'faults', 'files', 'free_space', 'journal', 'parts', 'refused', 'trouble']
   test('journal-' + name,
-    executable('test_journal_' + name, 'test_' + name + '.c', 'fixture.c', 'check.c', 'dump.c',
+    executable('test_journal_' + name, 'test_' + name + '.c', link_whole: journal_helpers,
       dependencies: [journal_dep, cmocka_dep, journal_test_needs.get(name, checked_locks_dep)]),
     suite: name == 'damage' ? ['unit', 'long'] : 'unit', timeout: 120)
 endforeach

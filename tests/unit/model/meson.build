@@ -1,5 +1,6 @@
-model_fixture = declare_dependency(sources: ['fixture.c', 'follower.c'], include_directories: tests_include,
-  dependencies: [model_dep, support_dep, cmocka_dep])
+model_fixture_needs = [model_dep, support_dep, cmocka_dep]
+model_fixture = declare_dependency(dependencies: model_fixture_needs,
+  link_with: static_library('model_fixture', 'fixture.c', 'follower.c', dependencies: model_fixture_needs))
 
 foreach name : ['command', 'damaged_rows', 'follow', 'json_text', 'large_keys', 'limits', 'no_memory', 'objects', 'properties',
   'readers', 'registry', 'reports', 'requests', 'secrets', 'type_format', 'types']
