@@ -9,9 +9,9 @@ DESTDIR ?=
 # Python must leave no files of root's in the source folder.
 export PYTHONDONTWRITEBYTECODE := 1
 # Tests and benchmarks that run without meson find their helpers by this.
-check-cluster check-release check-page check-wine bench-agents bench-crowd bench-deaths promises: \
+check-cluster check-release check-page check-wine bench-agents bench-crowd bench-recovery promises: \
 	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
-.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-deaths lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
+.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-recovery lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
 
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
@@ -132,10 +132,10 @@ bench-cluster: setup build-tests ## how soon a program knows what Pacemaker says
 	@bench/pacemaker.py $(BUILD)
 	@bench/forecast.py $(BUILD)
 
-bench-agents: setup build-tests ## how soon the death of the common applications is noticed that are installed here (root)
+bench-agents: setup build-tests ## how soon a crash of the installed common applications is noticed (root)
 	@bench/stock_agents.py $(BUILD)
 
-bench-deaths: build-tests ## how soon their deaths are reported and repaired on Pacemaker, on three nodes of this machine (root)
+bench-recovery: build-tests ## how soon their crashes are reported and repaired on Pacemaker, on three nodes of this machine (root)
 	@tools/setup bench
 	@bench/pacemaker_agents.py $(BUILD)
 

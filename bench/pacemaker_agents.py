@@ -35,7 +35,7 @@ class Resource(NamedTuple):
     agent: str  # of the provider heartbeat; "" for the systemd unit with the resource's id
     group: str = ""  # a <group> of Pacemaker
     is_promotable: bool = False
-    is_recovered: bool = True  # otherwise its death is only reported
+    is_recovered: bool = True  # otherwise its crash is only reported
 
 
 RESOURCES = {

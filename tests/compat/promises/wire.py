@@ -151,7 +151,7 @@ def properties(data):
 
 # ---- changes ----
 
-HEAD = struct.Struct("<IHBBQQqIIBBBBIIII7I40x")  # src/change/change.c has the same
+HEAD = struct.Struct("<IHBBQQqIIBBBBIIII7I40x")  # src/change/record_head.h has the same
 TEXTS = "object_id", "parent_id", "node_id", "name", "type_name", "actor_node", "actor_program"
 
 

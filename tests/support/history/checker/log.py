@@ -2,7 +2,7 @@
 """The records that a service made durable, with their times: the one sequence with which all readers are compared.
 
 It is put together from the commits of all the service's incarnations and from the journal that it left. Only this
-module decodes records from their bytes (src/change/change.c has the format)."""
+module decodes records from their bytes (src/change/record_head.h has the format)."""
 
 import os
 import sqlite3
