@@ -63,7 +63,6 @@ void journal_free_import(struct journal *j)
     if (!i)
         return;
     sqlite3_wal_autocheckpoint(j->db, JOURNAL_LOG_PAGES);
-    journal_execute(j, JOURNAL_LIMIT_LOG);
     sqlite3_finalize(i->add_change);
     sqlite3_finalize(i->add_changes);
     sqlite3_finalize(i->add_row);
@@ -134,7 +133,6 @@ static int import_begin(struct journal *j, uint64_t id, struct reader *in)
     if (!j->import)
         return -ENOMEM;
     sqlite3_wal_autocheckpoint(j->db, LOG_PAGES_IMPORTING);
-    journal_execute(j, "PRAGMA journal_size_limit = 48000000"); /* the log need not grow again */
     struct journal_import *i = j->import;
     i->log_fd = import_open_log(j);
     i->id = id;

@@ -9,8 +9,6 @@
 
 /* With this number of pages in its log SQLite copies them to the database. */
 #define JOURNAL_LOG_PAGES 500
-/* With this SQLite cuts a larger log when it uses it again. */
-#define JOURNAL_LIMIT_LOG "PRAGMA journal_size_limit = 16000000;"
 
 /* STATEMENT(name, SQL): prepared when the journal is opened. A read-only journal has only those of the first list. */
 #define READ_STATEMENTS                                                                            \

@@ -402,7 +402,8 @@ static int journal_open_database(struct journal *j, const char *path, struct jou
     return journal_execute(
         j, "PRAGMA page_size = 8192;" /* for a new file; imports are faster than with 4096 */
            "PRAGMA journal_mode = WAL;"
-           "PRAGMA synchronous = FULL;" JOURNAL_LIMIT_LOG
+           "PRAGMA synchronous = FULL;"
+           "PRAGMA journal_size_limit = 16000000;"
            "PRAGMA secure_delete = FAST;"); /* does not write pages only to erase them */
 }
 
