@@ -264,6 +264,24 @@ uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
     return rpc_client_call(c, i, op, args, arena);
 }
 
+uint32_t rpc_client_call_in_place(struct rpc_client *c, const struct rpc_interface *i,
+                                  const struct rpc_op *op, void *args, struct buffer *ret_answer)
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct private_ReadJournal *a = args;
+    const uint32_t error = rpc_client_call(c, i, op, a, &arena);
+
+    if (error != 0)
+        return error;
+    /* As on the wire, other results stand before and after the bytes. */
+    buffer_append_u64(ret_answer, 0);
+    buffer_append(ret_answer, a->changes.data, a->changes.size);
+    if (buffer_append_u32(ret_answer, 0) < 0)
+        abort();
+    a->changes.data = ret_answer->data + sizeof(uint64_t);
+    return 0;
+}
+
 uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
                            const struct rpc_op *op, void *args, rpc_answer_fn take_answer)
 {
