@@ -16,7 +16,8 @@
  * - The database file has blocks for every page that a commit adds, before that commit. So a checkpoint
  *   always succeeds, and the log can be used again from its beginning.
  * - The log file has blocks for all commits between two checkpoints.
- * - A row of RESERVE_SIZE bytes in the database. Without it there are free pages for new changes.
+ * - A row of RESERVE_SIZE bytes in the database. Without it there are free pages for new changes. Its key is the last
+ *   one of the table `meta`, because SQLite copies the whole row whenever a search compares with it.
  *
  * journal/cow_reserve.h has the additional reserve for copy-on-write file systems. */
 
@@ -115,6 +116,8 @@ static bool truncate_log(struct journal *j)
 static int store_reserve(struct journal *j)
 {
     int r = journal_run(j, STATEMENT_BEGIN);
+    if (r == 0) /* release 1.0.0 has this key */
+        r = journal_execute(j, "DELETE FROM meta WHERE key = 'reserve'");
     if (r == 0)
         r = journal_bind_number(j, STATEMENT_PUT_RESERVE, 1, RESERVE_SIZE);
     if (r == 0)

@@ -72,8 +72,8 @@
     STATEMENT(COUNT_PAGES, "PRAGMA page_count")                                                    \
     STATEMENT(PAGE_SIZE, "PRAGMA page_size")                                                       \
     STATEMENT(PUT_RESERVE,                                                                         \
-              "INSERT OR IGNORE INTO meta(key, value) VALUES('reserve', zeroblob(?1))")            \
-    STATEMENT(DROP_RESERVE, "DELETE FROM meta WHERE key = 'reserve'")
+              "INSERT OR IGNORE INTO meta(key, value) VALUES('~reserve', zeroblob(?1))")           \
+    STATEMENT(DROP_RESERVE, "DELETE FROM meta WHERE key IN ('~reserve', 'reserve')")
 
 enum statement {
 #define STATEMENT(name, sql) STATEMENT_##name,

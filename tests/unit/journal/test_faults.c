@@ -458,7 +458,7 @@ static void test_the_other_files_of_a_journal_are_removed(void **state)
 
 static uint64_t reserve(void)
 {
-    return query_number(j, "SELECT length(value) FROM meta WHERE key = 'reserve'");
+    return query_number(j, "SELECT sum(length(value)) FROM meta WHERE key GLOB '*reserve'");
 }
 
 static uint64_t size_of(const char *ending)
@@ -469,6 +469,8 @@ static uint64_t size_of(const char *ending)
 
 static void test_the_reserve_is_used_and_restored(void **state)
 {
+    /* It replaces that of release 1.0.0. */
+    assert_int_equal(journal_execute(j, "INSERT INTO meta VALUES('reserve', zeroblob(1000))"), 0);
     journal_close(j);
     j = open_journal(scratch->path, &(struct journal_options){.reserve = true});
     (void)state;
