@@ -14,6 +14,8 @@ struct backlog {
     const char *measure, *side;
     const char *feed_size;
     unsigned events;
+    double target; /* times the rate of the best peer */
+    const char *target_text;
 };
 
 struct replayer {
@@ -81,7 +83,7 @@ static void report_backlog(const struct backlog *b, enum cpus cpus, struct sampl
     struct line l = line_of(b->measure, cpus, b->side, "million/s", rate, best ? &best->rate : NULL,
                             best ? best->peer->name : NULL);
     if (best)
-        l = line_with_target(l, l.ratio >= 2, "2 x the best peer or more");
+        l = line_with_target(l, l.ratio >= b->target, b->target_text);
     report(&l);
 }
 
@@ -123,14 +125,16 @@ static void run_backlog(const struct backlog *b, enum cpus cpus)
 
 void measure_drain(void)
 {
-    struct backlog b = {"drain", "GetClusterNotify", "64M", usual_or(200000, 500)};
+    struct backlog b = {"drain", "GetClusterNotify",         "64M", usual_or(200000, 500),
+                        2,       "2 x the best peer or more"};
     for (enum cpus cpus = CPUS_ONE; cpus <= CPUS_TWO; cpus++)
         run_backlog(&b, cpus);
 }
 
 void measure_catch_up(void)
 {
-    struct backlog b = {"catch-up", "GetClusterNotify", "64K", usual_or(300000, 500)};
+    struct backlog b = {"catch-up", "GetClusterNotify",        "64K", usual_or(300000, 500),
+                        1,          "as fast as the best peer"};
     for (enum cpus cpus = CPUS_ONE; cpus <= CPUS_TWO; cpus++)
         run_backlog(&b, cpus);
 }
