@@ -45,7 +45,8 @@ void group_refresh(struct model *m, struct group *g, enum change_reason reason)
         object_set_state(m, &g->o, group_derive_state(g), NULL, reason);
 }
 
-/* A pending group has no failed resource. So one that is still pending settles its state, and the last tend to finish last. */
+/* A pending group has no failed resource. So it stays pending while any resource is. The search begins at the end,
+ * because those tend to finish last. */
 void group_follow_resource(struct model *m, const struct resource *r, enum change_reason reason)
 {
     struct group *g = r->group;
