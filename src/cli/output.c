@@ -26,9 +26,10 @@ static void print_json(const json_t *j, size_t flags)
     free(text);
 }
 
-static int flush_output(void)
+/* printf() may have written already, and failed: musl does so with the first line. */
+int flush_output(void)
 {
-    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+    return fflush(stdout) == 0 && !ferror(stdout) ? EXIT_DONE : EXIT_ERROR;
 }
 
 /* Returns a value as a malloc'ed text for a table cell or a `key: value` line. */

@@ -16,6 +16,8 @@ int print_list(struct cli *cli, const char *key, json_t *array, const struct col
 int print_object(struct cli *cli, json_t *object);
 /* Prints an object as one line of JSON, flushes it, and releases the object. Returns an exit code. */
 int print_line(struct cli *cli, json_t *object);
+/* Flushes the standard output. Returns an exit code, which says whether all of it has been written. */
+int flush_output(void);
 int text_width(const char *text); /* columns of a printable text; many Asian letters take two */
 int terminal_width(void);         /* INT_MAX if the output is not a terminal */
 /* Prints the text from `column` on, and breaks it between words at the terminal's edge. Further lines begin at `indent`.

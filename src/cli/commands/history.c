@@ -156,7 +156,8 @@ static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, 
     fputs("{\"version\":1,", stdout);
     print_limit_field("since", filter.llSince);
     print_limit_field("until", filter.llUntil);
-    return puts(safe) < 0 || fflush(stdout) != 0 ? EXIT_ERROR : EXIT_DONE;
+    puts(safe);
+    return flush_output();
 }
 
 /* `since` and `until` may be NULL. Returns 0 or an exit code. */

@@ -195,7 +195,7 @@ static int print_summary(struct cli *cli, json_t *summary, const char *only)
         (struct column[]){
             {"INTERFACE", "name"}, {"STATE", "state"}, {"NETWORK", "network"}, {NULL, NULL}});
     json_decref(summary);
-    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+    return flush_output();
 }
 
 /* Returns whether the default state folder applies. It belongs to the default socket: another socket or a name may lead to another

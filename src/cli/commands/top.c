@@ -720,7 +720,7 @@ static int print_once(struct top *t)
     for (size_t i = 0; i < p.count; i++)
         puts(p.lines[i]);
     picture_clear(&p);
-    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+    return flush_output();
 }
 
 static int show_live(struct top *t, const sigset_t *before)

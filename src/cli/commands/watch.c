@@ -69,7 +69,7 @@ static int list_kinds(struct cli *cli)
     if (cli->json)
         return print_list(cli, "kinds", kinds, NULL);
     json_decref(kinds);
-    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+    return flush_output();
 }
 
 /* Reads a revision or a time. The revision for a time is looked up when the cluster is open. */
@@ -199,7 +199,7 @@ static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const js
     free(clock);
     free(values);
     free(name);
-    return fflush(stdout) == 0 ? EXIT_DONE : EXIT_ERROR;
+    return flush_output();
 }
 
 /* Makes one attempt to handle the event, and blocks termination signals until that is done and the position is saved. */
