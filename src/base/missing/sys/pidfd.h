@@ -21,7 +21,7 @@ static inline int pidfd_open(pid_t pid, unsigned flags)
 
 static inline int pidfd_getfd(int pidfd, int fd, unsigned flags)
 {
-    return (int)syscall(SYS_pidfd_getfd, pidfd, fd, flags);
+    return (int)syscall(__NR_pidfd_getfd, pidfd, fd, flags);
 }
 
 static inline int pidfd_send_signal(int pidfd, int number, siginfo_t *info, unsigned flags)
