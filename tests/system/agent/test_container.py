@@ -124,7 +124,9 @@ class Lifecycle(CliTest):
         self.assertEqual(self.said(), ["job", "started", "stopped"])
 
     def test_restart_of_the_service_alone_is_no_boot(self):
-        self.service.prefix = [*ContainerService.prefix, "sh", "-c", 'trap \'kill $!; wait $!\' TERM; for run in 1 2; do "$@" & wait $!; done', "sh"]
+        # unshare 2.36 leaves SIGTERM ignored, and a shell cannot trap such a signal.
+        self.service.prefix = [*ContainerService.prefix, "env", "--default-signal=TERM",
+                               "sh", "-c", 'trap \'kill $!; wait $!\' TERM; for run in 1 2; do "$@" & wait $!; done', "sh"]
         self.start_site()
         os.kill(self.service.init(), signal.SIGTERM)
         until(lambda: self.service.read_log().count("ready socket=") == 2)
