@@ -44,6 +44,11 @@ class Interrupted(unittest.TestCase):
                                             commit(*rewritten, cut=True)), [])
         self.assertEqual(complaints(commit(1, 2, 3), commit(applied=2), commit(4, cut=True)), self.GAP)
 
+    def test_what_it_applied_is_not_cut_by_a_commit_without_entries(self):
+        for applied, expected in (3, []), (2, self.GAP):
+            self.assertEqual(complaints(commit(1, 2, 3), commit(applied=2), commit(applied=applied, result=None), commit(cut=True),
+                                        commit(4)), expected)
+
 
 class Replaced(unittest.TestCase):
     def test_first_entries_of_new_journal_can_be_cut(self):

@@ -110,6 +110,8 @@ class Log:
                 self._take(uncertain, uncertain.begin)
             elif uncertain and c.cut and c.records and c.applied < uncertain.applied < c.records[0].revision:
                 self._settle(uncertain)  # the cut has spared what it applied, and has removed what it added
+            elif uncertain and c.cut and not c.records and not uncertain.records and c.applied < uncertain.applied:
+                self._settle(uncertain)  # a cut would write committed entries again, unless they were applied
             elif uncertain and uncertain.records and c.result == DONE and not (c.records or c.cut or c.copied is not None):
                 self._take(c, c.end)  # it applies only older entries, so the next commit decides
                 continue
