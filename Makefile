@@ -39,7 +39,7 @@ demo-cluster:    ## a failover, live: three Pacemaker nodes on this machine, one
 		src/replication/clusport-corosync.so
 	@tools/demo-cluster $(BUILD)
 
-check:           ## the quick tests: three minutes, no servers, no root
+check:           ## the quick tests: a few minutes, no servers, no root
 	@$(CHECK_COMMAND) quick
 
 check-all:       ## all tests, with real servers and nodes, then under the sanitizers (root)

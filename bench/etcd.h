@@ -27,9 +27,9 @@ void etcd_stop(struct etcd *e);
 _Noreturn void etcd_write(const struct etcd *e, unsigned writers, const _Atomic uint32_t *open,
                           _Atomic uint64_t *done);
 
-/* Starts one member that has as many events. backlog_etcd.stop() ends it. */
+/* Starts an etcd of one member, and stores this number of events in it. backlog_etcd.stop() ends it. */
 void etcd_start_with_history(unsigned events);
-/* Adds an empty member to that one, and removes it. Returns the nanoseconds until it has had all events. */
+/* Returns the nanoseconds that a new member of that etcd takes to get all events. Removes the member afterwards. */
 int64_t etcd_time_new_member(void);
 
 #endif

@@ -44,7 +44,7 @@ static void run_read_ahead(struct worker_job *w)
     struct journal_reader *r = container_of(w, struct journal_reader, ahead.job);
     struct read_ahead *a = &r->ahead;
     buffer_clear(&a->records);
-    /* The caller that asks for the chunk learns of an error or a damage by a read of its own. */
+    /* The caller that asks for the chunk learns of errors and damage by its own read. */
     if (buffer_reserve(&a->records, a->max_bytes) < 0 ||
         journal_read(r->journal, a->from, a->max_bytes, &a->records, &a->count) < 0 ||
         a->records.size > MAX_AHEAD ||
