@@ -23,8 +23,8 @@
 
 #define MOVE_PATIENCE_SECONDS 300
 #define KEPT_ANSWERS 256
-#define CLEANUP_MS 10000 /* longest wait for the effect of a cleanup */
-#ifndef MOVE_IDLE_MS     /* the tests are less patient */
+#define EFFECT_MS 10000 /* longest wait for the effect of crm_resource */
+#ifndef MOVE_IDLE_MS    /* the tests are less patient */
 #define MOVE_IDLE_MS 10000
 #endif
 
@@ -310,15 +310,22 @@ static void run_next_tool(struct adapter_request *r)
 
 /* ---- the outcome ---- */
 
-static gboolean on_cleanup_overdue(gpointer context)
+static gboolean on_effect_overdue(gpointer context)
 {
     struct adapter_request *r = context;
     r->timer = 0;
     r->wait = WAIT_NONE;
-    r->is_cleanup_overdue = true;
+    r->is_effect_overdue = true;
     cib_connection_update(r->runner->connection);
     advance_request(r);
     return G_SOURCE_REMOVE;
+}
+
+static void await_effect(struct adapter_request *r, enum request_wait wait)
+{
+    r->wait = wait;
+    if (!r->timer)
+        r->timer = g_timeout_add(EFFECT_MS, on_effect_overdue, r);
 }
 
 /* Takes the next step when the failures have left the CIB. A resource that is wanted before that is reported as failed, and
@@ -326,10 +333,8 @@ static gboolean on_cleanup_overdue(gpointer context)
 static void check_cleanup(struct adapter_request *r)
 {
     const char *pending = cleanup_pending(r->runner->snapshot, r->cleaned);
-    if (pending && !r->is_cleanup_overdue) {
-        r->wait = WAIT_CLEANUP;
-        if (!r->timer)
-            r->timer = g_timeout_add(CLEANUP_MS, on_cleanup_overdue, r);
+    if (pending && !r->is_effect_overdue) {
+        await_effect(r, WAIT_CLEANUP);
         return;
     }
     if (pending && r->plan.must_clean_up) {
@@ -340,10 +345,25 @@ static void check_cleanup(struct adapter_request *r)
     }
     if (pending)
         log_warning("failure_not_erased resource=%s seconds=%d", log_quote(pending),
-                    CLEANUP_MS / 1000);
+                    EFFECT_MS / 1000);
     g_clear_handle_id(&r->timer, g_source_remove);
     g_clear_pointer(&r->cleaned, json_decref);
     advance_request(r);
+}
+
+/* A new DC replaces each node's history with a copy that is a moment older, which can erase the failure. One that it has counted is
+ * safe. It counts none during an election, so such a failure must be in the history still when the wait ends. */
+static void check_failure(struct adapter_request *r)
+{
+    const struct failure_mark now = failure_mark_read(r->runner->snapshot, r->plan.fails);
+    const bool is_counted = now.count > r->plan.failures.count;
+    if (!is_counted && !r->is_effect_overdue)
+        await_effect(r, WAIT_FAILURE);
+    else if (is_counted || now.last_time > r->plan.failures.last_time)
+        answer_request(r, ERR_SUCCESS, NULL);
+    else
+        answer_request(r, ERR_RPC_S_CALL_FAILED,
+                       "Pacemaker does not show the failure; it can lose one while it elects a DC");
 }
 
 /* Returns whether all objects of the request are in the wanted state. */
@@ -560,6 +580,8 @@ static void advance_request(struct adapter_request *r)
         run_next_tool(r);
     else if (r->cleaned)
         check_cleanup(r);
+    else if (r->plan.fails)
+        check_failure(r);
     else if (r->plan.evicts)
         check_eviction(r);
     else if (r->plan.move && !r->plan.has_forecast && json_object_get(r->in, "group"))

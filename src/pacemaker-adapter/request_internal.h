@@ -16,6 +16,7 @@ enum request_wait {
     WAIT_STORED,   /* the service is storing the intent */
     WAIT_RECOVERY, /* Pacemaker is about to respond to a failure */
     WAIT_CLEANUP,  /* the CIB still has failures that were cleaned up */
+    WAIT_FAILURE,  /* Pacemaker has not counted a simulated failure yet */
     WAIT_STOP,     /* resources must stop first */
     WAIT_ARRIVAL,  /* groups are moving */
     WAIT_EVICTION, /* the node is still in the cluster */
@@ -41,9 +42,9 @@ struct adapter_request {
     json_t *inherited; /* a step of another adapter that may still happen, or NULL */
     enum request_wait wait;
     guint timer;
-    json_t *cleaned; /* cleanups whose effect is awaited, or NULL */
-    bool is_cleanup_overdue;
-    char *warnings; /* parts that pcs could not reach or clean up, or NULL */
+    json_t *cleaned;        /* cleanups whose effect is awaited, or NULL */
+    bool is_effect_overdue; /* the wait for the effect of a program has ended */
+    char *warnings;         /* parts that pcs could not reach or clean up, or NULL */
     struct adapter_request *next;
 };
 

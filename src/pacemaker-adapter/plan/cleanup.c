@@ -64,32 +64,26 @@ bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct c
     return true;
 }
 
-static bool has_fail_count(const struct cluster_snapshot *snapshot, const char *resource)
+struct failure_mark failure_mark_read(const struct cluster_snapshot *snapshot, const char *resource)
 {
+    struct failure_mark mark = {0, NO_FAILURE};
     for (size_t i = 0; i < snapshot->state->node_count; i++)
-        if (snapshot->state->nodes[i].online &&
-            counts_failures(&snapshot->state->nodes[i], resource))
-            return true;
-    return false;
-}
-
-/* Returns the time of the last failure in the history, or NO_FAILURE. A cleanup reaches only the nodes that are online. */
-static int64_t last_failure_of(const struct cluster_snapshot *snapshot, const char *resource)
-{
-    int64_t last = NO_FAILURE;
+        if (snapshot->state->nodes[i].online)
+            mark.count += cib_read_failures(snapshot->state->nodes[i].state, resource).count;
     RESOURCES_FOREACH(one, snapshot)
     {
         if (one->failed_operation && one->failed_node->online && strcmp(one->id, resource) == 0)
-            last = MAX(last, one->failed_time);
+            mark.last_time = MAX(mark.last_time, one->failed_time);
     }
-    return last;
+    return mark;
 }
 
 void cleanup_note(const struct cluster_snapshot *snapshot, const char *resource, json_t **cleaned)
 {
     if (!*cleaned)
         *cleaned = json_must(json_object());
-    json_set_value(*cleaned, resource, json_integer(last_failure_of(snapshot, resource)));
+    json_set_value(*cleaned, resource,
+                   json_integer(failure_mark_read(snapshot, resource).last_time));
 }
 
 const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cleaned)
@@ -99,9 +93,9 @@ const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cle
     json_object_foreach(cleaned, resource, before)
     {
         /* After a newer failure the count is a new one too. */
-        const int64_t last = last_failure_of(snapshot, resource);
-        if (last == NO_FAILURE ? has_fail_count(snapshot, resource)
-                               : last <= json_integer_value(before))
+        const struct failure_mark now = failure_mark_read(snapshot, resource);
+        if (now.last_time == NO_FAILURE ? now.count > 0
+                                        : now.last_time <= json_integer_value(before))
             return resource;
     }
     return NULL;

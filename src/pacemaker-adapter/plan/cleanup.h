@@ -8,6 +8,14 @@
  * controller in the history of the resource, and the attribute manager in a fail count. Each changes the CIB in its own time,
  * also after crm_resource has ended. `resource` is an XML id. */
 
+/* What the two places say about a resource. A cleanup reaches only the nodes that are online, so only these count. */
+struct failure_mark {
+    int64_t count;
+    int64_t last_time; /* of the last failure in the history; negative if there is none */
+};
+struct failure_mark failure_mark_read(const struct cluster_snapshot *snapshot,
+                                      const char *resource);
+
 /* An erased failure makes the executor forget the resource. If Pacemaker starts it just then, the controller loses the
  * executor, and with it all resources of the node. */
 enum recovery { RECOVERY_NONE, RECOVERY_EXPECTED, RECOVERY_UNDER_WAY };

@@ -195,6 +195,7 @@ void plan_fini(struct plan *p)
 {
     cib_edit_fini(&p->edit);
     json_decref(p->tools);
+    g_free(p->fails);
     free(p->move);
     free(p->moves_from);
     free(p->moves_to);

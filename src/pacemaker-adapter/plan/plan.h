@@ -5,6 +5,7 @@
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/cib/edit.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/properties.h"
 #include "pacemaker-adapter/snapshot.h"
 
@@ -14,15 +15,17 @@ struct plan {
     const struct cluster_snapshot *snapshot;
     const json_t *in; /* the request */
     struct cib_edit edit;
-    json_t *tools;          /* array of runs, each a program and its arguments; may be NULL */
-    bool evicts;            /* the request is done when the node is gone */
-    bool ends_standby;      /* the cleanups in `tools` end the standby of a node */
-    bool must_clean_up;     /* the cleanups in `tools` are the request's purpose */
-    char *move;             /* id of the constraint that moves groups; NULL if none moves */
-    char *moves_from;       /* name of the node that the group leaves */
-    char *moves_to;         /* name of the node where the forecast puts it */
-    bool has_forecast;      /* Pacemaker's scheduler was asked what becomes of the move */
-    size_t was_active;      /* number of resources that ran before the move */
+    json_t *tools;                /* array of runs, each a program and its arguments; may be NULL */
+    bool evicts;                  /* the request is done when the node is gone */
+    bool ends_standby;            /* the cleanups in `tools` end the standby of a node */
+    bool must_clean_up;           /* the cleanups in `tools` are the request's purpose */
+    char *fails;                  /* id of the resource that `tools` make fail, or NULL */
+    struct failure_mark failures; /* its failures before that */
+    char *move;                   /* id of the constraint that moves groups; NULL if none moves */
+    char *moves_from;             /* name of the node that the group leaves */
+    char *moves_to;               /* name of the node where the forecast puts it */
+    bool has_forecast;            /* Pacemaker's scheduler was asked what becomes of the move */
+    size_t was_active;            /* number of resources that ran before the move */
     unsigned stage;         /* 0, or 1 in the second half of a request that stops resources first */
     bool awaits_stop;       /* stage 1 follows when these resources have stopped */
     bool is_part;           /* the request is planned again after this change */

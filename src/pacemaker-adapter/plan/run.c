@@ -574,10 +574,15 @@ void plan_allow(struct plan *p)
 void plan_fail(struct plan *p)
 {
     const struct cib_object *o = plan_object(p, "object", OBJECT_RESOURCE);
-    if (o && o->resource->node_count == 0)
+    if (!o)
+        return;
+    if (o->resource->node_count == 0) {
         cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_ONLINE, "%s is not online", o->resource->name);
-    else if (o)
-        add_tool(p, "--fail", o->resource->id, o->resource->nodes[0]->name);
+        return;
+    }
+    p->fails = g_strdup(o->resource->id);
+    p->failures = failure_mark_read(p->snapshot, p->fails);
+    add_tool(p, "--fail", o->resource->id, o->resource->nodes[0]->name);
 }
 
 static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
