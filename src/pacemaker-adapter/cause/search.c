@@ -3,6 +3,9 @@
 
 /* The cause is nearly always among the latest moments. Only after these do the steps grow. */
 #define SINGLE_STEPS 8
+/* After these steps the latest edit is tried, because an election can put a dozen moments between it and its effect. */
+#define STEPS_BEFORE_EDIT 2
+#define MAX_MOMENTS_AFTER_EDIT 32
 /* A change can be undone between the scheduler's run and its first operation. */
 #define MAX_UNDONE_MOMENTS 4
 #define MAX_UNDONE_SECONDS 2
@@ -115,6 +118,20 @@ static guint step_back(const struct search *s, guint from, guint distance)
     return to;
 }
 
+/* Returns the candidate just after the latest edit, or 0 if there is none since the last barrier. */
+static guint find_latest_edit(const struct search *s, const struct timeline *t)
+{
+    for (guint i = 0; i < MAX_MOMENTS_AFTER_EDIT && i + 1 < s->candidates->len; i++) {
+        const struct candidate *c = candidate_at(s, i);
+        const struct timeline_entry *e = timeline_get(t, c->moment.position);
+        if (e->is_edit && e->time == c->moment.time)
+            return i;
+        if (c->is_barrier)
+            break;
+    }
+    return 0;
+}
+
 struct search_result search_turning_point(const struct timeline *t, const GPtrArray *replays,
                                           const struct search_goal *goal)
 {
@@ -127,10 +144,16 @@ struct search_result search_turning_point(const struct timeline *t, const GPtrAr
     list_candidates(&s, t);
     if (!find_latest_wanted(&s, &wanted))
         return s.result;
+    const guint edit = find_latest_edit(&s, t);
     for (;; wanted = unwanted) {
         if (wanted + 1 == candidates->len)
             return s.result;
-        unwanted = step_back(&s, wanted, wanted < SINGLE_STEPS ? 1 : wanted);
+        if (wanted == STEPS_BEFORE_EDIT && wanted < edit && is_wanted_at(&s, edit) &&
+            !is_wanted_at(&s, edit + 1))
+            wanted = edit;
+        unwanted = step_back(&s, wanted, wanted < SINGLE_STEPS || wanted == edit ? 1 : wanted);
+        if (wanted < edit) /* it may have undone an earlier one */
+            unwanted = MIN(unwanted, edit);
         if (!is_wanted_at(&s, unwanted))
             break;
     }

@@ -400,6 +400,8 @@ void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *p
             e->is_input = e->is_input || !changes_only_bookkeeping(change);
         if (cib_first(change, "lrm"))
             note_rewritten_history(t, path);
+        e->is_edit = e->is_edit || g_str_has_prefix(path, "/cib/configuration/resources") ||
+                     g_str_has_prefix(path, "/cib/configuration/constraints");
         if (g_str_has_prefix(path, "/cib/configuration") && !e->author)
             e->author = json_incref(author);
     }

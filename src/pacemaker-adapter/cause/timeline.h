@@ -40,6 +40,7 @@ struct timeline_entry {
     bool is_gap;        /* the changes before this entry are unknown */
     bool is_input;      /* it changes more than the progress of operations */
     bool is_erasure;    /* it erases the history of a resource, as a cleanup does */
+    bool is_edit;       /* it changes resources or constraints */
     char *wiped_node;   /* id of a member whose whole history it deletes, or NULL */
     bool is_incomplete; /* the CIB lacks a history that was rewritten a moment later */
     json_t *author;     /* as in author.h; NULL unless it changes the configuration */

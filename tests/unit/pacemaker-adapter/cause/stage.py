@@ -6,6 +6,7 @@ import datetime
 import importlib
 import json
 import os
+import pathlib
 import shutil
 import subprocess
 import sys
@@ -67,6 +68,14 @@ class CauseStage(base.Stage):
     def replace_status(cib, status):
         cib.remove(cib.find("status"))
         cib.append(status)
+
+    def do_count_runs(self, step):
+        os.unlink("crm_simulate")
+        pathlib.Path("crm_simulate").write_text(f'#!/bin/sh\necho >>simulations\nexec {SCHEDULER} "$@"\n')
+        os.chmod("crm_simulate", 0o755)
+        pathlib.Path("simulations").write_text("")
+        self.play(step)
+        self.note(f"the scheduler has run {pathlib.Path('simulations').stat().st_size} times")
 
     def do_cluster(self, *parts):
         self.do_start("--protocol=2")
