@@ -32,6 +32,13 @@ class Causes(Nodes):
 
     has_newest_schema = True
 
+    @classmethod
+    def setUpClass(cls):
+        """A throttled Pacemaker begins one action at a time, and the noise then cancels restarts that the tests wait for."""
+        super().setUpClass()
+        for name, value in ("load-threshold", "10000%"), ("node-action-limit", "10"):
+            lab("node1", "crm_attribute", "--name", name, "--update", value, check=True)
+
     def setUp(self):
         super().setUp()
         self.known = {}  # group → id of its last incident that a test has checked
@@ -244,8 +251,8 @@ class Long(Causes):
         self.assertIn("stonith_admin", self.clusport("node3", "why", "node3"))
 
     def test_failed_stop(self):
-        self.place("stuck", "node2", primitive("stuck", DUMMY, op_sleep=0).replace(
-            "</operations>", '<op id="stuck-stop" name="stop" interval="0" timeout="1ms"/></operations>'))
+        self.place("stuck", "node2", primitive("stuck", DUMMY, op_sleep=2).replace(
+            "</operations>", '<op id="stuck-stop" name="stop" interval="0" timeout="1s"/></operations>'))
         self.place("bystander", "node2", meta={"resource-stickiness": 1000})
         self.tool("crm_resource -r stuck --meta -p target-role -v Stopped")
         self.expect("stuck", "configuration", "target-role")
@@ -260,10 +267,10 @@ class Long(Causes):
         until(lambda: "NOT running" in lab("node1", "crm_resource", "-r", "alone", "--locate", stdout=subprocess.PIPE,
                                            stderr=subprocess.STDOUT).stdout, "the stop of alone")
         self.make_whole()
-        # The other two were off, so only node1 knows the cause. Any of the three may lead now.
+        # The other two were off, so only node1 has seen the stop. If one of them leads first, it knows of the shutdowns.
         incident = until(lambda: self.history("alone"), "an incident of alone")[0]
-        if incident["cause"] == "unknown" and self.status("node1")["journals"]["leader"] != "node1":
-            self.assertTrue(incident["has_gap"], incident)
+        if incident["cause"] == "standby":
+            self.assertTrue(self.expect("alone", "standby", "the majority of the nodes was shut down")["has_gap"], incident)
         else:
             self.expect("alone", "quorum-lost", "quorum")
 
@@ -280,8 +287,15 @@ class Long(Causes):
         self.inside(survivor, "cibadmin", "--delete", "--xml-text", '<rsc_location id="nowhere"/>')
         ended = self.ended("homeless", survivor)
         self.assertEqual((ended["began"], ended["summary"]), (began["began"], began["summary"]))
+        self.wait([survivor], "state=online", "group", "homeless")
         self.make_whole()
-        until(lambda: self.history("homeless", leader) == [ended], f"the same history on {leader}")
+
+        def past(node):
+            """If the noise has gone on in the minority, its configuration wins, and bans the group again."""
+            return [each for each in self.history("homeless", node) if each["ended"]]
+        until(lambda: past(leader) == past(survivor), f"the same history on {leader}")
+        self.assertEqual(past(leader)[0], ended)
+        self.assertEqual((ended["outcome"], past(leader)[1]["supersedes"]), ("superseded", ended["id"]))
 
 
 if __name__ == "__main__":
