@@ -277,6 +277,19 @@ static void note_work_on_node(struct incidents *t, const struct object *node)
     }
 }
 
+/* A new leader sees the loss of a group's node together with planned work that may have begun just before it. */
+static void note_loss_before_leading(struct incidents *t, struct incident *i)
+{
+    const struct node *n = i->from ? model_node(t->model, i->from) : NULL;
+    const struct incident *outage = n ? map_get(t->latest, n->o.id) : NULL;
+    if (t->transaction != t->resumed_in || i->transaction != t->transaction || !outage ||
+        outage->transaction != t->transaction)
+        return;
+    outcome_update(t, i);
+    if (i->is_down)
+        setback_note_node(t, i, &n->o);
+}
+
 /* On a single machine the node is down whenever the service is, which is no outage. */
 static void observe_node_state(struct incidents *t, const struct change *c)
 {
@@ -348,8 +361,10 @@ void incidents_observe(struct incidents *t, const struct buffer *changes)
     }
     for (size_t k = 0; k < t->changed.count; k++) {
         struct incident *i = t->changed.items[k];
-        if (!i->is_outage && incident_is_open(i))
+        if (!i->is_outage && incident_is_open(i)) {
             setback_review(t, i);
+            note_loss_before_leading(t, i);
+        }
         if (i->id > 0)
             steps_trim(i);
     }
