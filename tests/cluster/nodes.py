@@ -49,12 +49,16 @@ class Nodes(unittest.TestCase):
     lab_options = ()  # with "--untidy", name_of() and node_of() translate between the lab's names and the cluster's
     # The lab begins with an old schema. Pacemaker 3 converts that in each run of the scheduler, which takes five times as long.
     has_newest_schema = False
+    may_throttle = True  # on a busy machine Pacemaker then begins one action at a time
 
     @classmethod
     def setUpClass(cls):
         lab("up", str(len(cls.nodes)), *cls.lab_options, build=cls.lab_build, check=True)
         if cls.has_newest_schema:
             lab("node1", "cibadmin", "--upgrade", "--force", check=True)
+        if not cls.may_throttle:
+            for name, value in ("load-threshold", "10000%"), ("node-action-limit", "10"):
+                lab("node1", "crm_attribute", "--name", name, "--update", value, check=True)
 
     @classmethod
     def tearDownClass(cls):

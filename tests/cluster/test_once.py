@@ -205,6 +205,7 @@ class Upgrade(UnderLoad):
     right ones. New programs with new objects must then get the right ones from each mixture of versions."""
 
     lab_build = os.environ.get("CLUSPORT_RELEASED")
+    may_throttle = False  # 1.0.0 gives a move up if Pacemaker has not begun it within ten seconds
 
     def test_rolling_upgrade(self):
         for node in self.nodes:

@@ -31,13 +31,7 @@ class Causes(Nodes):
     """node1 configures and answers, unless a test names another node."""
 
     has_newest_schema = True
-
-    @classmethod
-    def setUpClass(cls):
-        """A throttled Pacemaker begins one action at a time, and the noise then cancels restarts that the tests wait for."""
-        super().setUpClass()
-        for name, value in ("load-threshold", "10000%"), ("node-action-limit", "10"):
-            lab("node1", "crm_attribute", "--name", name, "--update", value, check=True)
+    may_throttle = False  # the noise would cancel restarts that the tests wait for
 
     def setUp(self):
         super().setUp()
