@@ -215,12 +215,21 @@ static int64_t read_priority(const struct obstacle_search *s, const struct cib_r
     return cib_number(obstacle_meta(s, obstacle_outermost(r->xml), "priority"), 0);
 }
 
+/* Unlike with attributes, the scheduler takes a transient value only if none is configured. */
+static int64_t read_capacity(const struct obstacle_search *s, const char *name)
+{
+    const xmlNode *const from[] = {s->node->xml, cib_first(s->node->state, "transient_attributes")};
+    const char *value = NULL;
+    for (size_t i = 0; i < ARRAY_SIZE(from) && !value; i++)
+        value = obstacle_option(s, from[i], "utilization", name);
+    return CLAMP(cib_number(value, 0), 0, INT32_MAX);
+}
+
 /* Resources with a lower priority make room, and so do those that leave the node. */
 static struct obstacle check_capacity(const struct obstacle_search *s, const char *name)
 {
     const int64_t need = read_use(s, s->r, name);
-    int64_t left = cib_number(obstacle_option(s, s->node->xml, "utilization", name), 0), freed = 0;
-    left = CLAMP(left, 0, INT32_MAX);
+    int64_t left = read_capacity(s, name), freed = 0;
     for (size_t i = 0; need > 0 && i < s->state->resource_count; i++) {
         const struct cib_resource *other = &s->state->resources[i];
         const int64_t use =
