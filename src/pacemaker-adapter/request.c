@@ -351,8 +351,8 @@ static void check_cleanup(struct adapter_request *r)
     advance_request(r);
 }
 
-/* A new DC replaces each node's history with a copy that is a moment older, which can erase the failure. One that it has counted is
- * safe. It counts none during an election, so such a failure must be in the history still when the wait ends. */
+/* A new DC replaces each node's history with a copy that is a moment older, which can erase the failure. A counted failure is past
+ * that danger. Pacemaker counts no failures during an election, so without a count the history decides when the wait ends. */
 static void check_failure(struct adapter_request *r)
 {
     const struct failure_mark now = failure_mark_read(r->runner->snapshot, r->plan.fails);

@@ -49,7 +49,7 @@ class Nodes(unittest.TestCase):
     lab_options = ()  # with "--untidy", name_of() and node_of() translate between the lab's names and the cluster's
     # The lab begins with an old schema. Pacemaker 3 converts that in each run of the scheduler, which takes five times as long.
     has_newest_schema = False
-    may_throttle = True  # on a busy machine Pacemaker then begins one action at a time
+    may_throttle = True  # a throttled Pacemaker begins one action at a time on a busy machine
 
     @classmethod
     def setUpClass(cls):

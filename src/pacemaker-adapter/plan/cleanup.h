@@ -8,7 +8,7 @@
  * controller in the history of the resource, and the attribute manager in a fail count. Each changes the CIB in its own time,
  * also after crm_resource has ended. `resource` is an XML id. */
 
-/* What the two places say about a resource. A cleanup reaches only the nodes that are online, so only these count. */
+/* A mark has a resource's fail count and its last failure. It covers only the nodes that are online, as a cleanup does. */
 struct failure_mark {
     int64_t count;
     int64_t last_time; /* of the last failure in the history; negative if there is none */
