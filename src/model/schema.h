@@ -35,4 +35,12 @@ extern const struct list_schema schema_lists[];
 const struct property_schema *schema_common(enum object_type type);
 const struct property_schema *schema_find(enum object_type type, const char *name);
 
+/* properties.c: the values that hold for an object, whether they are set or not. The properties borrow their data. */
+bool schema_is_number(const struct property_schema *s);
+struct property property_default_common(const struct object *o, const struct property_schema *s);
+struct property property_effective_common(const struct object *o, const struct property_schema *s);
+const struct property_table *object_private_schema(const struct object *o); /* or NULL */
+/* Returns a private property or its default, or NULL if it is neither set nor in the schema. */
+const struct property *property_effective_private(const struct object *o, const char *name);
+
 #endif
