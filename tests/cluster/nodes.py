@@ -22,6 +22,7 @@ JOURNAL_DUMP = os.path.join(BUILD, "tests/unit/journal/journal_dump")
 NAME = f"test-{os.getpid()}"
 FOLDER = f"/tmp/clusport-lab-{NAME}"
 LAB = [f"{SOURCE}/tools/lab", "--name", NAME]
+UNTHROTTLED = {"load-threshold": "10000%", "node-action-limit": "10"}  # the load of this machine is not that of one node
 
 
 def lab(*arguments, name=NAME, build=BUILD, **options):
@@ -57,7 +58,7 @@ class Nodes(unittest.TestCase):
         if cls.has_newest_schema:
             lab("node1", "cibadmin", "--upgrade", "--force", check=True)
         if not cls.may_throttle:
-            for name, value in ("load-threshold", "10000%"), ("node-action-limit", "10"):
+            for name, value in UNTHROTTLED.items():
                 lab("node1", "crm_attribute", "--name", name, "--update", value, check=True)
 
     @classmethod

@@ -12,7 +12,7 @@ import time
 
 from files import read, write, write_script
 from harness import BUILD, CLUSPORT, LIMIT, until
-from nodes import FOLDER, LAB, Nodes, lab
+from nodes import FOLDER, LAB, UNTHROTTLED, Nodes, lab
 from webhook import NOTIFY
 
 HERE = os.path.dirname(os.path.realpath(__file__))
@@ -46,8 +46,7 @@ def configuration(options):
     """ClusPort can watch the processes of app and db, which name their pid files. Only its monitor notices the end of cache."""
     often = ['interval="2s"']
     by_role = ['interval="3s" role="Promoted"', 'interval="4s" role="Unpromoted"']
-    unthrottled = {"load-threshold": "10000%", "node-action-limit": 10}  # the load of this machine is not that of one node
-    return f"""<configuration><crm_config>{pairs("cluster_property_set", "site", unthrottled)}</crm_config><resources>
+    return f"""<configuration><crm_config>{pairs("cluster_property_set", "site", UNTHROTTLED)}</crm_config><resources>
         <group id="web">{pairs("meta_attributes", "web", {"resource-stickiness": 0 if options["failback"] == "yes" else 1000})}
             {resource("address", often, ip=ADDRESS)}{resource("app", often, port=8000, pidfile="/run/app.pid")}</group>
         <clone id="db-clone">{pairs("meta_attributes", "db-clone", {"promotable": "true"})}
