@@ -24,6 +24,9 @@ ALERT = """#!/bin/sh
 echo "$CRM_alert_kind $CRM_alert_node $CRM_alert_rsc $CRM_alert_task $CRM_alert_rc" >>/var/log/alerts
 """
 END = "pid=$(pgrep -x $0) || exit 0; kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done"
+AWAIT_END_OF_MONITOR = """runs() { pgrep -P "$(pgrep -x pacemaker-execd)" -f ' monitor$' >/dev/null; }
+until runs; do sleep 0.01; done; while runs; do sleep 0.01; done
+"""
 NGINX = "nginx", "-c", "/run/apps/nginx/nginx.conf"
 APPLICATION = "ocf:clusport:generic-application"
 
@@ -108,10 +111,11 @@ class Side:
             self.until(lambda: text in (json.loads(self.ask("clusport", "resource", "show", name, "--format", "json", check=False)
                                                    or "{}").get(field) or ""), f"'{text}' in {field} of {name}")
 
-    def kill(self, name, pid_file):
+    def kill(self, name, pid_file, between_monitors=False):
+        """A database's monitor that is under way ends with the code 1, and the next one with 7."""
         self.await_field(name, "watched", "process")
         since = self.title != "without" and json.loads(self.ask("clusport", "status", "--format", "json"))["revision"]
-        self.lab(self.home, "sh", "-c", f"read pid _ <{pid_file}; kill -KILL $pid")
+        self.lab(self.home, "sh", "-c", AWAIT_END_OF_MONITOR * between_monitors + f"read pid _ <{pid_file}; kill -KILL $pid")
         if since:
             self.until(lambda: "is gone" in self.ask("clusport", "watch", "--since", str(since), "--timeout", "0", "--object",
                                                      "resource/" + name, "--format", "json", check=False), "the report")
@@ -330,7 +334,7 @@ class Long(Comparison):
     def test_promoted_redis_dies(self):
         def situation(side):
             self.redis(side, "demote")
-            side.kill(f"redis@{side.home}", "/run/apps/replicated/redis-server.pid")
+            side.kill(f"redis@{side.home}", "/run/apps/replicated/redis-server.pid", between_monitors=True)
             side.until(lambda: side.promoted("db-clone") == side.away, "the other promotion")
         self.need("/usr/bin/redis-server")
         self.compare(situation)
@@ -358,7 +362,7 @@ class Long(Comparison):
             self.promotable(side, "ocf:fixed:pgsql", "restart", rep_mode="async", node_list="node1 node2", restore_command="false",
                             master_ip="10.0.0." + side.home[-1], tmpdir="/run/apps/PostgreSQL/tmp", **parameters)
             self.await_replica(side, "pgsql")
-            side.kill(f"pgsql@{side.home}", "/run/apps/PostgreSQL/data/postmaster.pid")
+            side.kill(f"pgsql@{side.home}", "/run/apps/PostgreSQL/data/postmaster.pid", between_monitors=True)
             side.until(lambda: side.promoted("db-clone") == side.away, "the other promotion")
         self.need("/usr/lib/postgresql/*/bin/initdb")
         self.compare(situation)
