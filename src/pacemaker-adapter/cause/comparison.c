@@ -42,6 +42,17 @@ static void compare_node(struct comparison *c, const struct cib_node *old, const
         finding_add_return(c, n, "came back");
 }
 
+static bool differs_at_top(const struct comparison *c, const char *name)
+{
+    return g_strcmp0(cib_attribute(c->before->cib, name), cib_attribute(c->after->cib, name)) != 0;
+}
+
+/* A node that joins with a newer configuration replaces the whole CIB, and so brings its own last quorum and DC. */
+static bool is_cib_replaced(const struct comparison *c)
+{
+    return differs_at_top(c, "epoch") && differs_at_top(c, "dc-uuid");
+}
+
 static void compare_membership(struct comparison *c)
 {
     const struct cluster_state *s = c->after->state;
@@ -50,7 +61,7 @@ static void compare_membership(struct comparison *c)
         if (old)
             compare_node(c, old, n);
     }
-    if (!c->before->state->has_quorum || s->has_quorum)
+    if (!c->before->state->has_quorum || s->has_quorum || is_cib_replaced(c))
         return;
     struct finding *f =
         finding_add(c, cause_answer_create(CAUSE_QUORUM_LOST, "the cluster lost quorum"));
