@@ -195,15 +195,17 @@ static int64_t measure_proven(const struct downtime *d)
 
 /* ---- the bounds ---- */
 
-/* The engine reports the time of a pause afterwards, with wrong times, or not at all. A loss in that time is
- * noticed only some seconds after it. */
+/* The engine reports the time of a pause afterwards, with wrong times, or not at all. A loss in that time, or in the seconds before
+ * it, is noticed only some seconds after it. */
 static void take_pause(const struct incidents *t, struct incident *i)
 {
     const int64_t from_ms = t->paused_ms - i->began_ms, until_ms = t->unpaused_ms - i->began_ms;
-    const int64_t reach_ms = i->id > 0 && !i->is_planned ? ELECTION_MS : REPORT_MS;
+    const bool is_trouble = i->id > 0 && !i->is_planned;
+    const int64_t reach_ms = is_trouble ? ELECTION_MS : REPORT_MS;
     if (from_ms >= MIN(until_ms, i->duration_ms) || until_ms < -reach_ms || i->is_outage)
         return;
-    spans_add(&i->spans, SPAN_DOUBT, from_ms, MAX(until_ms, 0));
+    spans_add(&i->spans, SPAN_DOUBT, from_ms - (is_trouble && from_ms < 0 ? ELECTION_MS : 0),
+              MAX(until_ms, 0));
     spans_add(&i->spans, SPAN_UNSEEN, from_ms, until_ms);
     i->has_gap = true;
 }

@@ -77,9 +77,10 @@ struct step_fact {
 struct cause_fact {
     enum incident_cause cause;
     bool is_planned;
-    bool is_own;      /* a request to ClusPort has caused it, which then gives the summary */
-    bool may_restart; /* the tool that has stopped the group may be restarting it */
-    bool has_gap;     /* the engine has not seen the beginning */
+    bool is_own;       /* a request to ClusPort has caused it, which then gives the summary */
+    bool may_restart;  /* the tool that has stopped the group may be restarting it */
+    bool has_gap;      /* the engine has not seen the beginning */
+    bool has_rejoined; /* the lost node was back in Corosync before Pacemaker had missed it */
     const char *summary, *addition, *advice, *by;
     const char *key; /* is equal for the groups that the same cause has affected */
     /* These name the resource that has failed, the group on which it depends, and the node that was lost, drained or resumed. */

@@ -53,6 +53,7 @@ SCENARIOS = {
     "node_is_lost_after_shutdown": (None, "three: shutdown node1 for 65; +15 power dc for 50"),
     "fencing_fails_on_two_nodes": ("node-lost", "two: fail-fencing for 45; power primary for 50"),
     "last_node_is_paused": ("node-lost", "qdevice db=node1: power primary for 7; +2 pause replica for 8"),
+    "paused_node_returns_unfenced": (None, "qdevice db=node2: fail-fencing for 16; pause primary for 12"),
     "only_one_node_reaches_receiver": ("resource-failed", "two: mute node1 for 40; crash app web"),
     "only_other_node_reaches_receiver": ("resource-failed", "two: mute node2 for 40; crash app web"),
 }

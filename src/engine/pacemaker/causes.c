@@ -54,27 +54,28 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
                                .duration_ms = reported_number(step, "duration_ms"),
                                .is_estimated = json_is_true(json_object_get(step, "estimated"))};
     }
-    const struct cause_fact fact = {.cause = incident_cause_of_name(reported_text(report, "cause")),
-                                    .is_planned = json_is_true(json_object_get(report, "planned")),
-                                    .is_own = json_is_true(json_object_get(report, "own")),
-                                    .may_restart =
-                                        json_is_true(json_object_get(report, "may_restart")),
-                                    .has_gap = json_is_true(json_object_get(report, "has_gap")),
-                                    .summary = reported_text(report, "summary"),
-                                    .addition = reported_text(report, "addition"),
-                                    .advice = reported_text(report, "advice"),
-                                    .by = reported_text(report, "by"),
-                                    .key = reported_text(report, "key"),
-                                    .resource_id = reported_text(report, "resource"),
-                                    .group_id = reported_text(report, "group"),
-                                    .node_id = reported_text(report, "node"),
-                                    .began_ago_ms = reported_number(report, "began_ago_ms"),
-                                    .ended_ago_ms = reported_number(report, "ended_ago_ms"),
-                                    .unnoticed_ms = reported_number(report, "unnoticed_ms"),
-                                    .decided_ago_ms = reported_number(report, "decided_ago_ms"),
-                                    .steps = steps,
-                                    .step_count = step_count,
-                                    .dependents = json_object_get(report, "dependents")};
+    const struct cause_fact fact = {
+        .cause = incident_cause_of_name(reported_text(report, "cause")),
+        .is_planned = json_is_true(json_object_get(report, "planned")),
+        .is_own = json_is_true(json_object_get(report, "own")),
+        .may_restart = json_is_true(json_object_get(report, "may_restart")),
+        .has_gap = json_is_true(json_object_get(report, "has_gap")),
+        .has_rejoined = json_is_true(json_object_get(report, "has_rejoined")),
+        .summary = reported_text(report, "summary"),
+        .addition = reported_text(report, "addition"),
+        .advice = reported_text(report, "advice"),
+        .by = reported_text(report, "by"),
+        .key = reported_text(report, "key"),
+        .resource_id = reported_text(report, "resource"),
+        .group_id = reported_text(report, "group"),
+        .node_id = reported_text(report, "node"),
+        .began_ago_ms = reported_number(report, "began_ago_ms"),
+        .ended_ago_ms = reported_number(report, "ended_ago_ms"),
+        .unnoticed_ms = reported_number(report, "unnoticed_ms"),
+        .decided_ago_ms = reported_number(report, "decided_ago_ms"),
+        .steps = steps,
+        .step_count = step_count,
+        .dependents = json_object_get(report, "dependents")};
     incidents_explain(t, (uint64_t)reported_number(report, "question"), &fact);
 }
 

@@ -329,6 +329,8 @@ json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t show
         json_set_value(answer, "unnoticed_ms", json_integer(silence_ms));
         return answer;
     }
+    if (o->has_rejoined && is_lost)
+        json_set_value(answer, "has_rejoined", json_true());
     if (o->has_left_corosync && (is_lost || o->not_before_ms))
         died_ms = MAX(o->began_ms - silence_ms, o->not_before_ms);
     json_set_value(answer, "began_ago_ms", json_integer(now_ms - died_ms));
