@@ -128,8 +128,10 @@ static const struct incident_step *find_evidence(const struct downtime *d,
 static bool may_end_service(const struct downtime *d, const struct incident_step *s)
 {
     const struct incident *i = d->incident;
-    if (s->kind == STEP_STOP || s->kind == STEP_DEMOTE || s->kind == STEP_FENCE)
-        return s->kind != STEP_FENCE;
+    if (s->kind == STEP_STOP || s->kind == STEP_DEMOTE)
+        return true;
+    if (s->kind == STEP_FENCE)
+        return i->cause != CAUSE_NODE_LOST && follows_unanswered(i, s);
     if (follows_unanswered(i, s) || (d->is_of_clone && !i->promoted_from && !is_way_up(s)))
         return true;
     return i->cause == CAUSE_NODE_LOST && !i->has_gap && steps_last_end(i, STEP_NOTICE) < 0 &&
