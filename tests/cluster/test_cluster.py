@@ -24,6 +24,8 @@ from service import Service
 class Site(Nodes):
     """The nodes share a disk."""
 
+    has_newest_schema = True
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -374,7 +376,6 @@ class LongCluster(Site):
         logs = {who: write(f"{folder}/{who}") for who in ("pacemaker", "clusport")}
         for log in logs.values():
             os.chmod(log, 0o666)
-        self.inside("node1", "cibadmin", "--upgrade", "--force")
         self.configure("configuration",
                        f'<alerts><alert id="compare" path="{agent}"><recipient id="compare-log" value="{logs["pacemaker"]}"/></alert></alerts>')
         self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text", "<alerts/>")

@@ -20,6 +20,7 @@ from webhook import NOTIFY, Webhook, notify_environment
 
 
 class Short(Nodes):
+    has_newest_schema = True
     outage_s = 0  # the receiver stays down this long after the loss of power, and at least until the groups are back
 
     def notify(self, node):

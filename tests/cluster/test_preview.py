@@ -17,6 +17,8 @@ def location(resource, node, score="-INFINITY"):
 
 
 class PreviewNodes(Nodes):
+    has_newest_schema = True
+
     def arrange(self, resources, *constraints):
         """Creates resources and their constraints in one change, and waits until they run."""
         self.inside("node1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-text",

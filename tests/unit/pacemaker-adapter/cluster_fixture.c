@@ -310,11 +310,15 @@ void cluster_start(struct cluster *c, const char *sections)
     create_folder(c);
     FILE *f = fopen(c->cib, "we");
     assert_non_null(f);
-    fprintf(f, "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with='pacemaker-3.5' "
-               "have-quorum='1' dc-uuid='1' crm_feature_set='3.11.0'><configuration><crm_config>"
-               "<cluster_property_set id='options'>"
-               "<nvpair id='fencing' name='stonith-enabled' value='false'/></cluster_property_set>"
-               "</crm_config><nodes>");
+    /* Pacemaker 3 converts an older schema in each run of its tools, which takes four times as long. */
+    const bool has_schema_4 = access("/usr/share/pacemaker/pacemaker-4.0.rng", F_OK) == 0;
+    fprintf(f,
+            "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with='pacemaker-%s' "
+            "have-quorum='1' dc-uuid='1' crm_feature_set='3.11.0'><configuration><crm_config>"
+            "<cluster_property_set id='options'>"
+            "<nvpair id='fencing' name='stonith-enabled' value='false'/></cluster_property_set>"
+            "</crm_config><nodes>",
+            has_schema_4 ? "4.0" : "3.5");
     for (int i = 1; i <= 3; i++)
         fprintf(f, "<node id='%d' uname='node%d'/>", i, i);
     fprintf(f, "</nodes>%s</configuration><status>", sections);

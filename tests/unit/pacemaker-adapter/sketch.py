@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: MIT
 """Builds and changes the CIB of a cluster of three nodes, from the notation that scenarios/README.md describes."""
 
+import os
 import re
 import xml.etree.ElementTree as ET
 
 from notation import Call, parse_step
 
 NOW = 1700000000  # the adapter's clock starts here: Tuesday, 2023-11-14 22:13:20 UTC
+# Pacemaker 3 converts an older schema in each run, which takes five times as long.
+SCHEMA = "pacemaker-4.0" if os.path.exists("/usr/share/pacemaker/pacemaker-4.0.rng") else "pacemaker-3.7"
 NODE_STATES = {
     "up": {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"},
     "off": {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"},

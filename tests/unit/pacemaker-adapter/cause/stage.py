@@ -16,8 +16,6 @@ sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 base, sketch = importlib.import_module("stage"), importlib.import_module("sketch")
 
 SCHEDULER = shutil.which("crm_simulate")
-# Pacemaker 3 converts an older schema in each run, which takes five times as long.
-SCHEMA = "pacemaker-4.0" if os.path.exists("/usr/share/pacemaker/pacemaker-4.0.rng") else "pacemaker-3.7"
 STICKINESS = base.parse_step("cib rsc_defaults(meta_attributes(defaults resource-stickiness=1))").calls
 DISTURBING = ("stop", "demote", "migrate_to", "start", "promote")
 
@@ -81,7 +79,7 @@ class CauseStage(base.Stage):
         self.do_start("--protocol=2")
         self.do_lose("cib")
         self.cib = sketch.make_cib([*STICKINESS, *parts])
-        self.cib.attrib.update({"validate-with": SCHEMA, "crm_feature_set": "3.16.1"})
+        self.cib.attrib.update({"validate-with": sketch.SCHEMA, "crm_feature_set": "3.16.1"})
         self.replace_status(self.cib, self.simulate(self.cib)[1])
         self.do_wait(250)
 

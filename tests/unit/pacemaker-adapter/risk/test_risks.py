@@ -17,7 +17,7 @@ import harness
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from notation import parse_step  # noqa: E402
-from sketch import expand_abbreviations, make_cib  # noqa: E402
+from sketch import SCHEMA, expand_abbreviations, make_cib  # noqa: E402
 
 PROGRAM = os.path.join(harness.BUILD, "tests/unit/pacemaker-adapter/risk/print_forecast")
 CIBADMIN, PCS, CRM = "012"
@@ -51,7 +51,7 @@ def levels(*each):
 
 
 def assess(sketch, members=(1, 2, 3), editor=PCS):
-    cib = make_cib(parse_step("cib top(validate-with=pacemaker-3.7 crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
+    cib = make_cib(parse_step(f"cib top(validate-with={SCHEMA} crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
     votes = "\nExpected votes: 3\nQuorum: 2\nMembership information\n" + "".join(f"{node} 1 address\n" for node in members)
     if TWO in sketch:
         votes = "Expected votes: 2\nQuorum: 1\nFlags: 2Node\n1 1\n2 1\n"
