@@ -375,29 +375,6 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
     i->question = i->needs_cause ? 0 : i->question;
 }
 
-/* A node that wakes from a pause sees the others leave and return, just as if they had rebooted. Only their records can tell which
- * it was, so the pause counts as a gap for them to explain. Returns the malloc'ed summary, if `f` gets a new one. */
-static char *doubt_cause_after_pause(struct incidents *t, struct incident *i, struct cause_fact *f)
-{
-    const bool follows_pause = t->paused_ms < t->unpaused_ms && t->paused_ms < i->began_ms &&
-                               i->began_ms - t->unpaused_ms <= ELECTION_MS;
-    const struct node *n = f->has_rejoined && f->node_id ? model_node(t->model, f->node_id) : NULL;
-    if (i->id > 0 || !follows_pause || (!n && f->cause != CAUSE_UNKNOWN))
-        return NULL;
-    i->gap_ms = MAX(i->gap_ms, i->began_ms - t->paused_ms);
-    f->has_gap = true;
-    f->unnoticed_ms =
-        MAX(f->unnoticed_ms, ELECTION_MS); /* it may have gone just before the pause */
-    if (!n)
-        return NULL;
-    char *summary =
-        text_format("Pacemaker lost track of %s while another node was paused", n->o.name);
-    tracker_check(t, summary ? 0 : -ENOMEM);
-    f->cause = CAUSE_UNKNOWN;
-    f->summary = summary;
-    return summary;
-}
-
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact)
 {
     /* An engine that knows the cause at once answers for the incident that was asked last. */
@@ -410,7 +387,7 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
         return;
     struct cause_fact completed = *fact;
     _cleanup_free_ _unused_ char *summary = departures_complete_cause(t, i, &completed);
-    _cleanup_free_ _unused_ char *doubt = doubt_cause_after_pause(t, i, &completed);
+    _cleanup_free_ _unused_ char *doubt = pause_doubt_cause(t, i, &completed);
     cause_take(t, i, &completed);
     witness_explain_gap_incident(t, i);
 }

@@ -5,7 +5,7 @@
 #include "incident/record.h"
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
- * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c and
+ * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, pause.c and
  * fencing.c take the engine's facts, and witness.c the nodes' own records; bounds.c dates them, and derives their downtime; setback.c splits incidents; outcome.c ends them; request.c remembers
  * requests; blur.c widens bounds; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
@@ -162,6 +162,13 @@ static inline bool is_without_pacemaker(const struct node *n)
 void operation_look_ahead(struct incidents *t);
 void operation_add_steps(struct incidents *t);
 void operation_forget_all(struct incidents *t);
+
+/* pause.c */
+/* Returns whether the incident follows a pause of this node, and a reboot in that pause can appear as `cause`. */
+bool pause_may_hide_reboot(const struct incidents *t, const struct incident *i,
+                           enum incident_cause cause);
+/* Marks such a first cause as unsure. Returns the malloc'ed summary if `f` gets a new one, or NULL. */
+char *pause_doubt_cause(struct incidents *t, struct incident *i, struct cause_fact *f);
 
 /* past.c */
 /* Returns whether the resource can have a part in incidents. Accepts NULL. */

@@ -222,6 +222,11 @@ static bool names_reason(const struct incident *i)
            !is_same_text(i->account, ACCOUNT_MISSING);
 }
 
+static bool lacks_sure_cause(const struct incidents *t, const struct incident *i)
+{
+    return i->cause == CAUSE_UNKNOWN || pause_may_hide_reboot(t, i, i->cause);
+}
+
 /* A node that is still there can tell more after its fencing. The first reason stays. */
 static void add_account(struct incidents *t, struct incident *i, const struct node_record *r,
                         const struct seen_outage *o)
@@ -236,11 +241,12 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     if (names_reason(i))
         return;
     /* The other causes have their reason. */
-    const bool is_reason = a.fact && (i->cause == CAUSE_NODE_LOST || i->cause == CAUSE_UNKNOWN);
+    const bool is_unexplained = lacks_sure_cause(t, i) && o->gap_ms > 0;
+    const bool is_reason =
+        a.fact && (i->cause == CAUSE_NODE_LOST || i->cause == CAUSE_UNKNOWN || is_unexplained);
     tracker_set_string(t, &i->account, is_reason || !a.fact ? a.name : ACCOUNT_NONE);
     if (!is_reason)
         return;
-    const bool is_unexplained = i->cause == CAUSE_UNKNOWN && o->gap_ms > 0;
     _cleanup_free_ char *summary = is_unexplained || !i->summary
                                        ? text_format("%s was lost: %s", i->name, a.text)
                                        : text_format("%s: %s", i->summary, a.text);
@@ -322,7 +328,7 @@ static void join_same_loss(const struct incidents *t, struct incident *i)
 void witness_explain_gap_incident(struct incidents *t, struct incident *i)
 {
     const char *host = i->promoted_from ? i->promoted_from : i->from;
-    if (i->id == 0 || i->is_outage || i->cause != CAUSE_UNKNOWN)
+    if (i->id == 0 || i->is_outage || !lacks_sure_cause(t, i))
         return;
     struct map_entry *e = map_first(t->witnesses);
     while (e && ((host && strcmp(host, e->key) != 0) ||
@@ -337,6 +343,8 @@ void witness_explain_gap_incident(struct incidents *t, struct incident *i)
     i->is_row_outdated = true;
     tracker_set_string(t, &i->summary, summary);
     tracker_set_string(t, &i->key, key);
+    free(TAKE_PTR(i->resource_id));
+    free(TAKE_PTR(i->advice));
     join_same_loss(t, i);
     tracker_touch(t, i);
 }
