@@ -201,8 +201,10 @@ static void link_related(struct incidents *t, struct incident *i)
             link_to_cause(t, e->value, i);
 }
 
-static void take_first_cause(struct incidents *t, struct incident *i, const struct cause_fact *f)
+static void take_first_cause(struct incidents *t, struct incident *i, const struct cause_fact *fact)
 {
+    struct cause_fact doubted = *fact, *f = &doubted;
+    _cleanup_free_ _unused_ char *summary = pause_doubt_cause(t, i, f);
     const struct known_request *q = find_causing_request(t, i, f);
     i->id = i->cause_id = ledger_next_id(t->ledger, i->is_outage);
     archive_make_room(t->model, i->is_outage, i->id);
@@ -387,7 +389,6 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
         return;
     struct cause_fact completed = *fact;
     _cleanup_free_ _unused_ char *summary = departures_complete_cause(t, i, &completed);
-    _cleanup_free_ _unused_ char *doubt = pause_doubt_cause(t, i, &completed);
     cause_take(t, i, &completed);
     witness_explain_gap_incident(t, i);
 }

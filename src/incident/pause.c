@@ -24,7 +24,7 @@ bool pause_may_hide_reboot(const struct incidents *t, const struct incident *i,
 char *pause_doubt_cause(struct incidents *t, struct incident *i, struct cause_fact *f)
 {
     const struct node *n = f->has_rejoined && f->node_id ? model_node(t->model, f->node_id) : NULL;
-    if (i->id > 0 || !pause_may_hide_reboot(t, i, n ? CAUSE_UNKNOWN : f->cause))
+    if (!pause_may_hide_reboot(t, i, n ? CAUSE_UNKNOWN : f->cause))
         return NULL;
     i->gap_ms = MAX(i->gap_ms, i->began_ms - t->paused_ms);
     f->has_gap = true;

@@ -328,7 +328,7 @@ static void join_same_loss(const struct incidents *t, struct incident *i)
 void witness_explain_gap_incident(struct incidents *t, struct incident *i)
 {
     const char *host = i->promoted_from ? i->promoted_from : i->from;
-    if (i->id == 0 || i->is_outage || !lacks_sure_cause(t, i))
+    if (i->id == 0 || i->is_outage || !(host ? lacks_sure_cause(t, i) : i->cause == CAUSE_UNKNOWN))
         return;
     struct map_entry *e = map_first(t->witnesses);
     while (e && ((host && strcmp(host, e->key) != 0) ||
