@@ -15,6 +15,7 @@
 
 #include "base/log.h"
 #include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/corosync_text.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/report/report.h"
 
@@ -38,19 +39,6 @@ static const struct {
 } state_names[] = {{"Down", "Unreachable"}, {"Up", "Up"}};
 
 /* ---- networks: each link of knet is one ---- */
-
-static char *read_cmap_text(cmap_handle_t map, const char *format, ...) _printf_(2, 3);
-
-/* Returns the malloc'ed text of a key, or NULL if there is none. */
-static char *read_cmap_text(cmap_handle_t map, const char *format, ...)
-{
-    char key[CMAP_KEYNAME_MAXLEN + 1], *text = NULL;
-    va_list args;
-    va_start(args, format);
-    vsnprintf(key, sizeof(key), format, args);
-    va_end(args);
-    return cmap_get_string(map, key, &text) == CS_OK ? text : NULL;
-}
 
 static bool is_link_connected(const struct corosync_monitor *c, uint32_t node, unsigned link)
 {
@@ -147,8 +135,8 @@ static void read_corosync_links(struct corosync_monitor *c)
             snprintf(text, sizeof(text), "%u", node);
             if (json_object_set_new(configured, text, json_true()) < 0)
                 abort();
-            char *address = read_cmap_text(c->config, "nodelist.node.%u.ring%u_addr", i, link);
-            char *name = read_cmap_text(c->config, "nodelist.node.%u.name", i);
+            char *address = corosync_read_text(c->config, "nodelist.node.%u.ring%u_addr", i, link);
+            char *name = corosync_read_text(c->config, "nodelist.node.%u.name", i);
             if (address) {
                 bool up = node == local || is_link_connected(c, node, link);
                 snprintf(text, sizeof(text), "%u/%u", node, link);
@@ -422,7 +410,7 @@ static bool connect_maps(struct corosync_monitor *c)
     snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", position);
     if (cmap_get_uint32(c->config, key, &id) != CS_OK)
         return false;
-    char *name = read_cmap_text(c->config, "totem.cluster_name");
+    char *name = corosync_read_text(c->config, "totem.cluster_name");
     external->cluster = g_strdup(name ? name : "");
     external->local = g_strdup_printf("%u", id);
     free(name);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/corosync_votes.h"
 
-#include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 
 #include "base/macro.h"
+#include "pacemaker-adapter/corosync_text.h"
 #include "pacemaker-adapter/json_fields.h"
 
 #define LOCAL_NODE 0
@@ -34,16 +34,14 @@ static bool read_voters(votequorum_handle_t handle, const struct external_state 
 /* Only the configuration names the tie breaker, and a quorum device whose daemon does not run. */
 static bool read_quorum_settings(unsigned flags, struct votes *votes)
 {
-    _cleanup_free_ char *model = NULL;
-    _cleanup_free_ char *choice = NULL;
     cmap_handle_t map;
     if (cmap_initialize(&map) != CS_OK)
         return false;
-    votes->has_device = flags & VOTEQUORUM_INFO_QDEVICE_REGISTERED ||
-                        cmap_get_string(map, "quorum.device.model", &model) == CS_OK;
-    const bool has_choice = cmap_get_string(map, "quorum.auto_tie_breaker_node", &choice) == CS_OK;
+    _cleanup_free_ char *model = corosync_read_text(map, "quorum.device.model");
+    _cleanup_free_ char *choice = corosync_read_text(map, "quorum.auto_tie_breaker_node");
+    votes->has_device = flags & VOTEQUORUM_INFO_QDEVICE_REGISTERED || model;
     if (flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER)
-        votes->tie_breaker = votes_find_tie_breaker(votes, has_choice ? choice : "lowest");
+        votes->tie_breaker = votes_find_tie_breaker(votes, choice ? choice : "lowest");
     cmap_finalize(map);
     return true;
 }

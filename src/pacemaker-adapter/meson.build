@@ -79,6 +79,7 @@ if has_adapter
   pacemaker_adapter = executable('clusport-pacemaker',
     'cib_connection.c',
     'corosync.c',
+    'corosync_text.c',
     'executor.c',
     'fencer.c',
     'fencing_proof.c',

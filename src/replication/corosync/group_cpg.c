@@ -213,17 +213,26 @@ static uint32_t group_cpg_self(const struct group *g)
     return g->self;
 }
 
-/* Returns false if there is no such key. */
-static bool read_cmap_node_name(cmap_handle_t map, const char *format, unsigned position,
-                                struct group_node *node)
+static cs_error_t read_cmap_node_key(cmap_handle_t map, unsigned position, const char *field,
+                                     struct group_node *node)
 {
-    char key[CMAP_KEYNAME_MAXLEN + 1];
-    _cleanup_free_ char *name = NULL;
-    snprintf(key, sizeof(key), format, position);
-    if (cmap_get_string(map, key, &name) != CS_OK)
-        return false;
-    snprintf(node->name, sizeof(node->name), "%s", name);
-    return true;
+    char key[CMAP_KEYNAME_MAXLEN + 1], *text = NULL;
+    snprintf(key, sizeof(key), "nodelist.node.%u.%s", position, field);
+    cs_error_t error = cmap_get_string(map, key, &text);
+    if (error != CS_OK) /* libcmap may leave a pointer that it has freed */
+        return error;
+    snprintf(node->name, sizeof(node->name), "%s", text);
+    free(text);
+    return CS_OK;
+}
+
+/* Only a missing key leads to the next one. After an error the service would restart under a wrong name. */
+static int read_cmap_node_name(cmap_handle_t map, unsigned position, struct group_node *node)
+{
+    cs_error_t error = read_cmap_node_key(map, position, "name", node);
+    if (error == CS_ERR_NOT_EXIST)
+        error = read_cmap_node_key(map, position, "ring0_addr", node);
+    return error == CS_ERR_NOT_EXIST ? 0 : errno_of_cs_error(error);
 }
 
 static int group_cpg_configured(struct group *g, struct group_node *nodes, size_t max)
@@ -246,8 +255,9 @@ static int group_cpg_configured(struct group *g, struct group_node *nodes, size_
         if (count >= max)
             continue;
         nodes[count] = (struct group_node){.id = id};
-        if (!read_cmap_node_name(map, "nodelist.node.%u.name", count, &nodes[count]))
-            read_cmap_node_name(map, "nodelist.node.%u.ring0_addr", count, &nodes[count]);
+        r = read_cmap_node_name(map, count, &nodes[count]);
+        if (r < 0)
+            break;
     }
     cmap_finalize(map);
     return r;

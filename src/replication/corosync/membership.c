@@ -88,7 +88,8 @@ void membership_read_configuration(struct corosync_replication *c)
 {
     struct membership *m = &c->membership;
     uint32_t ids[GROUP_MAX_NODES];
-    int count = channel_configured(c->channel, m->configured, GROUP_MAX_NODES);
+    struct group_node nodes[GROUP_MAX_NODES]; /* an error must leave the known ones whole */
+    int count = channel_configured(c->channel, nodes, GROUP_MAX_NODES);
     if (count < 0) {
         if (m->configured_count == 0) /* no history can begin without the configured nodes */
             leave_group(c, count);
@@ -96,6 +97,7 @@ void membership_read_configuration(struct corosync_replication *c)
     }
     m->configured_count = MIN((size_t)count, (size_t)GROUP_MAX_NODES);
     for (size_t i = 0; i < m->configured_count; i++) {
+        m->configured[i] = nodes[i];
         ids[i] = m->configured[i].id;
         if (c->options.named && ids[i] == channel_self(c->channel))
             c->options.named(c->options.context, m->configured[i].name);

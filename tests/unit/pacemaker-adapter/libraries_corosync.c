@@ -76,8 +76,11 @@ cs_error_t cmap_fd_get(cmap_handle_t map, int *ret)
     return CS_OK;
 }
 
+/* After an error the real one may leave a pointer that it has freed. This one always leaves one that must not be freed. */
 cs_error_t cmap_get_string(cmap_handle_t map, const char *key, char **ret)
 {
+    static char not_allocated[] = "freed";
+    *ret = not_allocated;
     const char *text = json_string_value(call_stage("[s, i, s]", "corosync_get", (int)map, key));
     return text && (*ret = strdup(text)) ? CS_OK : CS_ERR_NOT_EXIST;
 }

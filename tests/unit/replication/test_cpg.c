@@ -135,14 +135,17 @@ cs_error_t cmap_get_uint32(cmap_handle_t handle, const char *key, uint32_t *ret)
     return position < the.nodes ? result_of(__func__) : CS_ERR_NOT_EXIST;
 }
 
-/* Only the first node has a name, and the third has no address either. */
+/* Only the first node has a name, and the third has no address either. Like the real one, it frees the text after a late error. */
 cs_error_t cmap_get_string(cmap_handle_t handle, const char *key, char **ret)
 {
     (void)handle;
     if (strcmp(key, "nodelist.node.1.name") == 0 || strncmp(key, "nodelist.node.2.", 16) == 0)
         return CS_ERR_NOT_EXIST;
     *ret = strdup(key + strlen("nodelist.node."));
-    return CS_OK;
+    const cs_error_t error = result_of(__func__);
+    if (error != CS_OK)
+        free(*ret);
+    return error;
 }
 
 /* ---- the service ---- */
@@ -280,9 +283,11 @@ static void test_configured_nodes(void **state)
     the.error = CS_ERR_LIBRARY;
     the.failing = "cmap_get_uint32";
     assert_int_equal(methods->configured(NULL, nodes, 3), -ENOTCONN);
+    the.failing = "cmap_get_string";
+    assert_int_equal(methods->configured(NULL, nodes, 3), -ENOTCONN);
     the.failing = "cmap_initialize";
     assert_int_equal(methods->configured(NULL, nodes, 3), -ENOTCONN);
-    assert_calls("close map;close map;");
+    assert_calls("close map;close map;close map;");
 }
 
 static int set_up(void **state)
