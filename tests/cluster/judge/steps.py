@@ -235,6 +235,8 @@ class Run:
             entry = self.note("repair", None, [node for node in site.nodes if not site.is_on(node)])
             self.note_lost_undoings()
             site.lab("start", *site.nodes, limit=120)
+            if self.undoings:  # a node may have brought planned work back, and Pacemaker acts on that before an administrator does
+                site.lab("node1", "crm_resource", "--wait", "--timeout", "10")
             for command in self.undoings:  # a node may have taken the first attempt with it
                 self.administer(command)
             site.lab("node1", "crm_resource", "--cleanup")
