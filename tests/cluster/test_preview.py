@@ -149,8 +149,10 @@ class EachKind(PreviewNodes):
     def test_no_room_elsewhere(self):
         self.set_option("node1", "placement-strategy", "utilization")
         self.inside("node1", "crm_attribute", "--node", "node2", "--utilization", "--name", "memory", "--update", "8000")
+        # Beside `big` the fence device would have a move pending that the idle DC never plans, and `crm_resource --wait` would hang.
         self.arrange(primitive("big", DUMMY).replace(
-            "<operations>", '<utilization id="needs"><nvpair id="memory" name="memory" value="4000"/></utilization><operations>'))
+            "<operations>", '<utilization id="needs"><nvpair id="memory" name="memory" value="4000"/></utilization><operations>'),
+            location("fencing", "node2"))
         self.drain("node2", "big")
 
     def test_clones(self):
