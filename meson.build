@@ -17,6 +17,14 @@ else
   add_project_arguments('-D_GNU_SOURCE', language: 'cpp')
 endif
 
+# Tracking variables through optimized code takes a third of the compiler's time, so the default build has only what a backtrace
+# needs. The public libraries keep their types, which the test `abi` reads. Packages bring their own flags.
+public_debug_args = []
+if get_option('debug') and get_option('optimization') == '2' and not meson.is_subproject()
+  add_project_arguments('-g1', language: 'c')
+  public_debug_args = ['-g2']
+endif
+
 include_dir = include_directories('src', 'include/clusapi')
 prefix = get_option('prefix')
 pkglibexecdir = prefix / get_option('libexecdir') / 'clusport'

@@ -43,7 +43,7 @@ lib_args = '-DVERSION="@0@"'.format(meson.project_version())
 clusapi_include = include_directories('../../include/clusapi')
 pkgconfig = import('pkgconfig')
 
-clusapi_lib = shared_library('clusapi', lib_sources, release_source, c_args: lib_args,
+clusapi_lib = shared_library('clusapi', lib_sources, release_source, c_args: [lib_args, public_debug_args],
   include_directories: include_dir, dependencies: lib_modules,
   link_args: lib_link_args, link_depends: lib_symbols, version: meson.project_version(), soversion: '0', install: true)
 clusapi_dep = declare_dependency(link_with: clusapi_lib, include_directories: clusapi_include)

@@ -9,7 +9,7 @@ endif
 resutils_symbols = files('libresutils.sym')
 resutils_link_args = '-Wl,--version-script=' + meson.current_source_dir() / 'libresutils.sym'
 
-resutils_lib = shared_library('resutils', resutils_sources, include_directories: include_dir,
+resutils_lib = shared_library('resutils', resutils_sources, c_args: public_debug_args, include_directories: include_dir,
   link_with: clusapi_lib, link_args: resutils_link_args, link_depends: resutils_symbols,
   version: meson.project_version(), soversion: '0', install: true, install_rpath: own_rpath)
 resutils_dep = declare_dependency(link_with: resutils_lib)
