@@ -7,7 +7,7 @@ test('install-pip', files('test_pip.py'), args: meson.project_build_root(), env:
   depends: clusapi_lib, suite: 'plain', timeout: 120)
 
 test('demo', files('test_demo.py'), args: meson.project_build_root(),
-  depends: [clusport, clusportd, watch_example], suite: 'plain', timeout: 120)
+  depends: [clusport, clusportd, watch_example], suite: 'plain', timeout: 120, priority: 1)
 
 test('readme', files('test_readme.py'),
   args: meson.project_build_root(), env: {'CC': ' '.join(example_cc)},

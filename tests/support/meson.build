@@ -21,21 +21,25 @@ net_group = shared_module('net-group', 'net_group.c', name_prefix: '', include_d
 # The test programs of the library, by name. tests/system/remote runs them again through TCP.
 library_tests = {}
 
+# A test takes from this archive only what its wrapped calls need.
+wrappers_lib = static_library('wrappers', 'checked_locks.c', 'frozen_clock.c', 'frozen_timers.c', 'log_record.c', 'no_memory.c',
+  include_directories: include_dir, dependencies: [cmocka_dep, systemd_dep])
+
 no_memory_args = []
 foreach function : ['malloc', 'calloc', 'realloc', 'reallocarray', 'strdup', 'strndup', 'vasprintf']
   no_memory_args += '-Wl,--wrap=' + function
 endforeach
-no_memory_dep = declare_dependency(sources: files('no_memory.c'), link_args: no_memory_args)
+no_memory_dep = declare_dependency(link_with: wrappers_lib, link_args: no_memory_args)
 
-checked_locks_dep = declare_dependency(sources: files('checked_locks.c'),
+checked_locks_dep = declare_dependency(link_with: wrappers_lib,
   link_args: ['-Wl,--wrap=pthread_mutex_lock', '-Wl,--wrap=pthread_mutex_unlock'])
 
-frozen_system_clock_dep = declare_dependency(sources: files('frozen_clock.c'), link_args: '-Wl,--wrap=clock_gettime')
-frozen_clock_dep = declare_dependency(sources: files('frozen_timers.c'),
+frozen_system_clock_dep = declare_dependency(link_with: wrappers_lib, link_args: '-Wl,--wrap=clock_gettime')
+frozen_clock_dep = declare_dependency(link_with: wrappers_lib,
   dependencies: [frozen_system_clock_dep, systemd_dep, cmocka_dep],
   link_args: '-Wl,--wrap=sd_event_now,--wrap=sd_event_add_time,'
     + '--wrap=sd_event_add_time_relative,--wrap=sd_event_source_set_time,--wrap=sd_event_source_set_time_relative')
-log_record_dep = declare_dependency(sources: files('log_record.c'), link_args: '-Wl,--wrap=log_write')
+log_record_dep = declare_dependency(link_with: wrappers_lib, link_args: '-Wl,--wrap=log_write')
 
 service_client_lib = static_library('service-client', 'service_client.c', 'wire_peer.c', 'wire_stub.c',
   dependencies: [rpc_dep, change_dep, support_dep, cmocka_dep])

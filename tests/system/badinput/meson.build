@@ -5,7 +5,8 @@ foreach suffix, api : api_test_deps
     program = executable('test_badinput_' + name + suffix, 'test_' + name + '.c', 'fixture.c', dependencies: api)
     library_tests += {'badinput-' + name + suffix: program}
     test('badinput-' + name + suffix, program,
-      depends: badinput_observer, suite: [suffix == '' ? 'system' : 'w16'] + (name == 'lists' ? ['long'] : []), timeout: 240)
+      depends: badinput_observer, suite: [suffix == '' ? 'system' : 'w16'] + (name == 'lists' ? ['long'] : []), timeout: 240,
+      priority: name == 'table' ? 1 : 0)
   endforeach
 endforeach
 

@@ -35,7 +35,8 @@ test('cli-pacemaker', files('test_pacemaker.py'), args: meson.project_build_root
 
 foreach name : ['check', 'history', 'metrics', 'site']
   test('cli-' + name, files('test_@0@.py'.format(name)), args: meson.project_build_root(),
-    depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 180)
+    depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 180,
+    priority: name == 'check' ? 1 : 0)
 endforeach
 
 # Python cannot load a library that was built with a sanitizer.

@@ -6,7 +6,7 @@ wire_library = shared_library('stress-wire-library', 'wire_library.c',
 stress_wire = executable('stress-wire', 'wire.c', 'program.c', 'objects.c', 'pause.c', link_with: wire_library,
   include_directories: clusapi_include, dependencies: [base_dep, support_dep, threads_dep])
 
-test('stress', stress, suite: ['system', 'threads', 'long'], timeout: 180, depends: [clusport, stress_wire])
+test('stress', stress, suite: ['system', 'threads', 'long'], timeout: 180, depends: [clusport, stress_wire], priority: 1)
 
 stress_slow = executable('stress-slow', 'slow.c', 'program.c',
   dependencies: [clusapi_dep, support_dep, threads_dep])
