@@ -109,6 +109,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@CLUSPORT_SEED=1 CLUSPORT_ROUNDS=12 tests/cluster/test_incidents.py $(abspath $(BUILD))
 	@tests/cluster/test_on_call.py $(abspath $(BUILD)) Minute
 	@tests/cluster/test_shown.py $(abspath $(BUILD))
+	@tests/cluster/test_site.py $(abspath $(BUILD))
 	@tests/cluster/test_remote.py $(abspath $(BUILD))
 	@tests/cluster/test_lab
 	@tools/demo-cluster $(BUILD)
