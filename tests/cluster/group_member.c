@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A member of a group, for test_group.py: group_member MODULE. Prints each event as a line; reads what to do:
+/* A member of a group, for test_corosync_group.py: group_member MODULE. Prints each event as a line; reads what to do:
  * "send TEXT", "many COUNT" (numbered messages), "big SIZE", "configured", "leave". */
 #include <errno.h>
 #include <poll.h>

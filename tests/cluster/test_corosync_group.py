@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The group of services on real Corosync nodes, without Pacemaker: test_group.py MODULE MEMBER.
+"""The group of services on real Corosync nodes, without Pacemaker: test_corosync_group.py MODULE MEMBER.
 
 Each node is a process in namespaces of its own, with a link to a switch. All that a test starts ends with it."""
 
@@ -17,6 +17,8 @@ from namespaces import enter_namespaces
 LIMIT = 30
 COUNT = 3
 
+# A link that comes back carries nothing until knet has probed its MTU. A probe that is interrupted waits for the
+# next interval, which is 30 s by default.
 CONFIGURATION = """totem {
     version: 2
     cluster_name: test
@@ -24,6 +26,7 @@ CONFIGURATION = """totem {
     crypto_cipher: none
     crypto_hash: none
     token: 1000
+    knet_pmtud_interval: 2
 }
 system {
     move_to_root_cgroup: no
@@ -59,8 +62,9 @@ class Member:
         threading.Thread(target=self.read, daemon=True).start()
 
     def read(self):
-        for line in self.process.stdout:
-            self.lines.put(line.rstrip("\n"))
+        with self.process.stdout as output:
+            for line in output:
+                self.lines.put(line.rstrip("\n"))
 
     def tell(self, line):
         self.process.stdin.write(line + "\n")
@@ -87,7 +91,6 @@ class Member:
         self.process.kill()
         self.process.wait()
         self.process.stdin.close()
-        self.process.stdout.close()
 
 
 class Node:
