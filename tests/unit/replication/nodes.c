@@ -157,8 +157,11 @@ static uint32_t group_self(const struct group *handle)
 static int group_configured(struct group *g, struct group_node *all, size_t max)
 {
     const int error = ((struct test_group *)g)->node->configuration_error;
-    if (error)
+    if (error) {
+        all[0] =
+            (struct group_node){.id = 1}; /* Corosync may stop between a node's id and its name */
         return error;
+    }
     for (uint32_t i = 0; i < MIN(configured_count, max); i++) {
         all[i].id = i + 1;
         snprintf(all[i].name, sizeof(all[i].name), "node%u", i + 1);
