@@ -318,8 +318,11 @@ class Long(Comparison):
                    "the replica's score")
         side.ask("cibadmin", "--delete", "--xml-text", '<rsc_location id="first"/>')
         side.begin()
+        assert side.promoted("db-clone") == side.home, f"{side.title}: the role has moved before the situation"
 
     def redis(self, side, on_fail="restart", **more):
+        # The agent would prefer the node that an earlier test has promoted.
+        side.ask("crm_attribute", "--name", "redis_REPL_INFO", "--set-name", "redis_replication", "--delete")
         for node in NODES:
             parameters = json.loads(side.lab(node, "sh", "-c", "umount -q /etc/hosts /etc/resolv.conf; rm -rf /run/apps/replicated; "
                                              f"python3 {SOURCE}/bench/on_node.py prepare replicated"))
@@ -337,7 +340,7 @@ class Long(Comparison):
             side.kill(f"redis@{side.home}", "/run/apps/replicated/redis-server.pid", between_monitors=True)
             side.until(lambda: side.promoted("db-clone") == side.away, "the other promotion")
         self.need("/usr/bin/redis-server")
-        self.compare(situation)
+        self.assertIn(("redis_promote_0", "away"), self.compare(situation)["actions"])
 
     def test_false_alarm_then_change_of_role(self):
         def situation(side):
@@ -365,7 +368,7 @@ class Long(Comparison):
             side.kill(f"pgsql@{side.home}", "/run/apps/PostgreSQL/data/postmaster.pid", between_monitors=True)
             side.until(lambda: side.promoted("db-clone") == side.away, "the other promotion")
         self.need("/usr/lib/postgresql/*/bin/initdb")
-        self.compare(situation)
+        self.assertIn(("pgsql_promote_0", "away"), self.compare(situation)["actions"])
 
 
 if __name__ == "__main__":
