@@ -158,8 +158,8 @@ static int group_configured(struct group *g, struct group_node *all, size_t max)
 {
     const int error = ((struct test_group *)g)->node->configuration_error;
     if (error) {
-        all[0] =
-            (struct group_node){.id = 1}; /* Corosync may stop between a node's id and its name */
+        /* Corosync may stop after a node's id is read, and before its name is. */
+        all[0] = (struct group_node){.id = 1};
         return error;
     }
     for (uint32_t i = 0; i < MIN(configured_count, max); i++) {
