@@ -12,6 +12,7 @@ import machine
 from files import read, shell
 from harness import BUILD, LIMIT, SOURCE, main, until
 
+AGENTS = "/usr/lib/ocf/resource.d/clusport"
 FAILURES = "/var/log/cluster-failures"
 
 
@@ -30,6 +31,8 @@ class ForReal(unittest.TestCase):
         section = read(f"{SOURCE}/docs/FIRST-STEPS.md").split("## A web server")[1].split("## ")[0]
         setup, hook = re.findall(r"```sh\n(.*?)```", section, re.S)
         machine.keep_changes(BUILD)  # it may have another prefix
+        # An installation in another prefix leaves this link if its folder is deleted without `make uninstall`.
+        shell(f"rm -rf {AGENTS}; ln -s /opt/deleted/lib/ocf/resource.d/clusport {AGENTS}")
         shell(f"make -C {SOURCE} install PREFIX=/usr BUILD={BUILD}", 5 * LIMIT)  # it may compile
         for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service", "nginx.service":
             machine.write_unit(unit, read(f"/usr/lib/systemd/system/{unit}"))
