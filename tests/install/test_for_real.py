@@ -13,6 +13,7 @@ from files import read, shell
 from harness import BUILD, LIMIT, SOURCE, main, until
 
 AGENTS = "/usr/lib/ocf/resource.d/clusport"
+UNIT = "/etc/systemd/system/clusportd.service"
 FAILURES = "/var/log/cluster-failures"
 
 
@@ -31,9 +32,11 @@ class ForReal(unittest.TestCase):
         section = read(f"{SOURCE}/docs/FIRST-STEPS.md").split("## A web server")[1].split("## ")[0]
         setup, hook = re.findall(r"```sh\n(.*?)```", section, re.S)
         machine.keep_changes(BUILD)  # it may have another prefix
-        # An installation in another prefix leaves this link if its folder is deleted without `make uninstall`.
+        # An installation in another prefix leaves these links if its folder is deleted without `make uninstall`.
         shell(f"rm -rf {AGENTS}; ln -s /opt/deleted/lib/ocf/resource.d/clusport {AGENTS}")
+        shell(f"ln -sf /opt/deleted/lib/systemd/system/clusportd.service {UNIT}")
         shell(f"make -C {SOURCE} install PREFIX=/usr BUILD={BUILD}", 5 * LIMIT)  # it may compile
+        self.assertFalse(os.path.lexists(UNIT), "the dead link hides the installed unit")
         for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service", "nginx.service":
             machine.write_unit(unit, read(f"/usr/lib/systemd/system/{unit}"))
         shell("ip link set lo up; ip link add net0 type veth peer name far0; ip link set net0 up; ip link set far0 up; "
