@@ -13,7 +13,7 @@ from files import read, shell
 from harness import BUILD, LIMIT, SOURCE, main, until
 
 AGENTS = "/usr/lib/ocf/resource.d/clusport"
-UNIT = "/etc/systemd/system/clusportd.service"
+UNITS = "/etc/systemd/system"
 FAILURES = "/var/log/cluster-failures"
 
 
@@ -28,15 +28,24 @@ class ForReal(unittest.TestCase):
         shell(f"e2label {device} {label}")
         return label
 
+    def install_after_a_deleted_prefix(self):
+        """Installs where a prefix was deleted without `make uninstall`. Only the links that are in the way may go."""
+        deleted_unit = "/opt/deleted/lib/systemd/system/clusportd.service"
+        in_the_way = {AGENTS: "/opt/deleted/lib/ocf/resource.d/clusport", f"{UNITS}/clusportd.service": deleted_unit}
+        to_keep = {f"{UNITS}/multi-user.target.wants/clusportd.service": deleted_unit, f"{UNITS}/clusport-serve.service": "/dev/null",
+                   f"{UNITS}/clusport-web.service": "/lib/systemd/system/nginx.service", f"{UNITS}/other.service": "/opt/deleted/other.service"}
+        for link, target in {**in_the_way, **to_keep}.items():
+            shell(f"rm -rf {link}; mkdir -p {os.path.dirname(link)}; ln -s {target} {link}")
+        said = shell(f"make -C {SOURCE} install PREFIX=/usr BUILD={BUILD}", 5 * LIMIT)  # it may compile
+        self.assertEqual(dict(re.findall(r"^Removing (\S+), which points to the missing (\S+)$", said, re.M)), in_the_way)
+        self.assertEqual({link: os.readlink(link) for link in {**in_the_way, **to_keep} if os.path.islink(link)}, to_keep)
+        self.assertNotIn("Another installation", said)
+
     def test_it(self):
         section = read(f"{SOURCE}/docs/FIRST-STEPS.md").split("## A web server")[1].split("## ")[0]
         setup, hook = re.findall(r"```sh\n(.*?)```", section, re.S)
         machine.keep_changes(BUILD)  # it may have another prefix
-        # An installation in another prefix leaves these links if its folder is deleted without `make uninstall`.
-        shell(f"rm -rf {AGENTS}; ln -s /opt/deleted/lib/ocf/resource.d/clusport {AGENTS}")
-        shell(f"ln -sf /opt/deleted/lib/systemd/system/clusportd.service {UNIT}")
-        shell(f"make -C {SOURCE} install PREFIX=/usr BUILD={BUILD}", 5 * LIMIT)  # it may compile
-        self.assertFalse(os.path.lexists(UNIT), "the dead link hides the installed unit")
+        self.install_after_a_deleted_prefix()
         for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service", "nginx.service":
             machine.write_unit(unit, read(f"/usr/lib/systemd/system/{unit}"))
         shell("ip link set lo up; ip link add net0 type veth peer name far0; ip link set net0 up; ip link set far0 up; "

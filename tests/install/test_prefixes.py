@@ -12,6 +12,7 @@ import machine
 from files import code_blocks, write
 from harness import BUILD, LIMIT, SOURCE, main
 
+AGENTS = "/usr/lib/ocf/resource.d/clusport"
 PLACES = ["/usr/local", "/opt", "/usr/lib/ocf", "/run/.config/systemd"]
 FOUND = r"""
 cc /run/program.c -o /run/program $(pkg-config --cflags --libs clusapi)
@@ -55,6 +56,7 @@ class Prefixes(unittest.TestCase):
         machine.keep_changes(BUILD)  # The test changes the options of the build.
         os.environ.pop("LD_PRELOAD", None)  # A build without tests has no recorder.
         shell(f"meson configure {BUILD} -Dtests=false")
+        shell(f"rm -rf {AGENTS}")  # This machine may have an installation.
         write("/run/program.c", code_blocks("README.md", "c")[0])
         machine.use_system_names()
         # The systemd of a real machine searches the first folder automatically, and keeps its links in /etc.
@@ -71,9 +73,18 @@ class Prefixes(unittest.TestCase):
         """Installs, and returns the advice that `make install` prints at its end."""
         return make(f"install PREFIX={prefix}").split(f"\nClusPort is installed in {prefix}\n")[1]
 
+    def check_beside_another(self, prefix):
+        """A restart might start the other installation's service, so the advice must be to remove that one."""
+        shell(f"mv {AGENTS} /run/link; mkdir {AGENTS}")
+        advice = self.install(prefix)
+        shell(f"rmdir {AGENTS}; mv /run/link {AGENTS}")
+        self.assertRegex(advice, rf"(?s)Another installation is in /usr\. .*'make uninstall PREFIX=/usr' .*'make install PREFIX={prefix}'")
+        self.assertNotIn("restart", advice)
+
     def check_and_uninstall(self, prefix, before, variables=""):
         shell(variables + FOUND, PREFIX=prefix)
         self.assertIn("systemctl restart clusportd", self.install(prefix))
+        self.check_beside_another(prefix)
         self.assertIn("\n/var/lib/clusport\n", make("uninstall"))
         self.assertEqual(set(installed()) ^ set(before), set())
         self.assertEqual(subprocess.run(["pgrep", "-x", "clusportd"]).returncode, 1)
