@@ -73,18 +73,27 @@ class Prefixes(unittest.TestCase):
         """Installs, and returns the advice that `make install` prints at its end."""
         return make(f"install PREFIX={prefix}").split(f"\nClusPort is installed in {prefix}\n")[1]
 
-    def check_beside_another(self, prefix):
+    def check_beside_other_agents(self, prefix):
         """A restart might start the other installation's service, so the advice must be to remove that one."""
         shell(f"mv {AGENTS} /run/link; mkdir {AGENTS}")
         advice = self.install(prefix)
         shell(f"rmdir {AGENTS}; mv /run/link {AGENTS}")
         self.assertRegex(advice, rf"(?s)Another installation is in /usr\. .*'make uninstall PREFIX=/usr' .*'make install PREFIX={prefix}'")
+        self.assertIn("systemctl enable --now clusportd", advice)
+        self.assertNotIn("restart", advice)
+
+    def check_beside_another_service(self, prefix):
+        """A restart would not start this installation if the unit is another one's, as after installing in a home folder."""
+        shell(f"cp {prefix}/lib/systemd/system/clusportd.service {machine.UNITS}")
+        advice = self.install(prefix)
+        shell(f"systemctl is-active clusportd; rm {machine.UNITS}/clusportd.service; systemctl daemon-reload")
         self.assertNotIn("restart", advice)
 
     def check_and_uninstall(self, prefix, before, variables=""):
         shell(variables + FOUND, PREFIX=prefix)
         self.assertIn("systemctl restart clusportd", self.install(prefix))
-        self.check_beside_another(prefix)
+        self.check_beside_other_agents(prefix)
+        self.check_beside_another_service(prefix)
         self.assertIn("\n/var/lib/clusport\n", make("uninstall"))
         self.assertEqual(set(installed()) ^ set(before), set())
         self.assertEqual(subprocess.run(["pgrep", "-x", "clusportd"]).returncode, 1)
