@@ -97,6 +97,16 @@ class Life(CliTest):
     def service(self, what):
         return machine.systemctl("show", "--value", "--property", what, "clusportd").stdout.strip()
 
+    def test_stop_where_nothing_has_started_the_bus(self):
+        """The service asks on the bus whether the machine shuts down, and systemd starts no bus before that stop has ended."""
+        m = boot("dbus.socket")
+        self.assertEqual(machine.systemctl("stop", "dbus.service").returncode, 0)
+        m.start("clusportd")
+        machine.systemctl("stop", "clusportd")
+        result = self.service("Result")
+        m.shut_down()
+        self.assertEqual(result, "success")
+
     def test_unit(self):
         """The first program starts the service, and only an administrator ends it."""
         m = boot("clusportd.socket")
