@@ -82,7 +82,7 @@ class Remote(CommandTest):
         process group."""
         folder = os.path.join(self.service.folder, "ssh")
         os.mkdir(folder)
-        self.addCleanup(shutil.rmtree, folder)
+        self.addCleanup(shutil.rmtree, folder, ignore_errors=True)  # The shell around ssh may be removing its own folder in there.
         # Each connection removes its own folder after the command's end.
         self.addCleanup(until, lambda: not any(name.startswith("clusport-") for name in os.listdir(folder)))
         if os.geteuid() == 0:
