@@ -7,7 +7,7 @@ import shutil
 import subprocess
 import threading
 import time
-from typing import Any, List, Optional
+from typing import List, Optional
 
 from .log import complain_once
 from .pacemaker import View, parse_view
@@ -42,31 +42,16 @@ def read_output(command: List[str], limit_s: float = LIMIT_S, success: int = 0) 
     return None if error else result.stdout
 
 
-def parse_json(text: Optional[bytes], **options: Any) -> Optional[Json]:
+def parse_json(text: Optional[bytes]) -> Optional[Json]:
     try:
-        return dict(json.loads((text or b"").decode(errors="replace"), **options))
+        return dict(json.loads((text or b"").decode(errors="replace")))
     except ValueError:
         return None
-
-
-def summarize_steps(record: Json) -> Json:
-    """Replaces the steps while the history is parsed, because they would take most of the memory."""
-    if "steps" in record:
-        steps = record.pop("steps")
-        record["failed"] = sorted({step["resource"] for step in steps if step["kind"] == "fail" and step["resource"]})
-        record["was_fenced"] = any(step["kind"] == "fence" for step in steps)
-        record["began_unseen"] = any(step["kind"] == "gap" and step["offset_ms"] == 0 for step in steps)
-    return record
 
 
 def read_status(clusport: str) -> Optional[Json]:
     """Without the service the command would open its database, which may be in the middle of an upgrade or a recovery."""
     return parse_json(read_output([clusport, "status", "--format", "json", "--state", os.devnull]))
-
-
-def read_history(clusport: str, since: float) -> Optional[Json]:
-    start = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
-    return parse_json(read_output([clusport, "history", "--format", "json", "--since", start]), object_hook=summarize_steps)
 
 
 def read_incident_events(clusport: str, since: int) -> Optional[List[Json]]:

@@ -9,8 +9,9 @@ Each group, node and risk with a problem has an entry, and the entries of one to
 from typing import Dict, List, NamedTuple, Optional, Tuple
 
 from . import wording
+from .cursor import Cursor, advance_cursor
 from .flapping import Message, Series, limit_flapping
-from .problems import GATHER_S, Check, Cursor, Problem, Survey, advance_cursor, find_pauses
+from .problems import GATHER_S, Check, Json, Problem, Survey, find_pauses, length_of
 
 LONGEST_GATHER_S = 3  # further problems delay an alarm by at most this time
 
@@ -41,6 +42,12 @@ class Told(NamedTuple):
         """Returns whether no message is about to become due."""
         return not (any(each.has_news() and each.problem.wait_s is not None for each in self.entries.values()) or
                     any(select_ended(topic) for topic in group_by_topic(self.entries)))
+
+    def shift(self, by_s: float) -> "Told":
+        """Converts the times after the clock was set."""
+        return Told(self.cursor._replace(recent={name: at + by_s for name, at in self.cursor.recent.items()}),
+                    {key: each._replace(changed_at=each.changed_at + by_s) for key, each in self.entries.items()},
+                    {key: each._replace(changed_at=each.changed_at + by_s) for key, each in self.series.items()})
 
 
 def group_by_topic(entries: Entries) -> List[Entries]:
@@ -93,6 +100,19 @@ def list_problems(entries: Entries) -> List[Problem]:
     return [each.problem for each in entries.values()]
 
 
+def list_facts(entries: Entries, check: Check) -> List[str]:
+    """A clone can have an incident without being down."""
+    down = {f"group {group['id']}" for group in check.status["groups"] if group["health"] == "down"}
+    return [f"{key} {fact}" for key, each in entries.items()
+            for fact in ["", *each.problem.marks] + ["down"] * (key in down or any(each.problem.downtime[:1]))]
+
+
+def tell_pause(gap: Json, check: Check) -> Message:
+    """A pause is worse than earlier ones if it reaches the next power of two."""
+    facts = [f"{2 ** power} s" for power in range(length_of(gap).bit_length())]
+    return Message("pause", wording.describe_pause(check.status["cluster"], gap), True, facts)
+
+
 def decide_topic(topic: Entries, check: Check) -> Tuple[Entries, Optional[Message]]:
     cluster, told = check.status["cluster"], {key: each for key, each in topic.items() if each.told is not None}
     series = min([each.series for each in told.values()] or [f"{key} {each.problem.cause}" for key, each in topic.items()])
@@ -104,16 +124,16 @@ def decide_topic(topic: Entries, check: Check) -> Tuple[Entries, Optional[Messag
         if any(each.problem.kind == "incident" for each in told.values()) and all(each.problem.kind == "node" for each in alarm.values()):
             return {**topic, **marked}, None
         lines = wording.describe_alarm(cluster, list_problems(alarm), all(key in told for key in alarm), check.quiet_s)
-        return {**topic, **marked}, Message(series, lines, True)
+        return {**topic, **marked}, Message(series, lines, True, list_facts(alarm, check), True)
     if not told or any(each.has_news() and each.problem.wait_s is not None for each in topic.values()):
         return topic, None
     unchanged_s, ended = check.now - max(each.changed_at for each in told.values()), select_ended(topic)
     rest = {key: each for key, each in topic.items() if key not in told or not each.problem.ending}
     if ended and unchanged_s >= GATHER_S:
         lasting = [each.problem for key, each in told.items() if key not in ended]
-        return rest, Message(series, wording.describe_end(cluster, list_problems(ended), lasting), False)
+        return rest, Message(series, wording.describe_end(cluster, list_problems(ended), lasting), False, lasts=bool(lasting))
     if not ended and len(rest) < len(topic) and unchanged_s >= check.quiet_s:
-        return rest, Message(series, wording.describe_rest(cluster, list_problems(told)), True)
+        return rest, Message(series, wording.describe_rest(cluster, list_problems(told)), True, lasts=True)
     return topic, None
 
 
@@ -123,10 +143,10 @@ def decide(before: Told, check: Check) -> Tuple[Told, List[Message]]:
     problems = survey.find_problems(frozenset(key for key, each in before.entries.items() if each.told is not None))
     updated = {key: update_entry(key, before.entries.get(key), problem, check) for key, problem in problems.items()}
     entries: Entries = {}
-    due = [Message("pause", wording.describe_pause(check.status["cluster"], each), True) for each in find_pauses(before.cursor, check)]
+    due = [tell_pause(each, check) for each in find_pauses(before.cursor, check)]
     for topic in group_by_topic({key: entry for key, entry in updated.items() if entry}):
         rest, message = decide_topic(topic, check)
         entries.update(rest)
         due += [message] if message else []
     series, messages = limit_flapping(before.series, due, check.now, check.quiet_s)
-    return Told(advance_cursor(before.cursor, check), entries, series), messages
+    return Told(advance_cursor(before.cursor, check.history, check.now), entries, series), messages

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""Calls libclusapi for what the command line does not offer: holding a named reader, and a binary value in the registry."""
+"""Calls libclusapi for what the command line does not offer: holding a named reader, a binary value in the registry, and
+incidents by their ids."""
 
 import ctypes
 import glob
@@ -20,6 +21,12 @@ class CallFailed(Exception):
     def __init__(self, text: str, code: int = 0) -> None:
         super().__init__(text)
         self.code = code
+
+
+class IncidentFilter(ctypes.Structure):
+    """This is CLUSPORT_INCIDENT_FILTER."""
+    _fields_ = [("size", ctypes.c_uint32), ("flags", ctypes.c_uint32), ("name", ctypes.c_void_p), ("id", ctypes.c_uint64),
+                ("since", ctypes.c_int64), ("until", ctypes.c_int64), ("newest", ctypes.c_uint32)]
 
 
 def load_library(clusport: str) -> ctypes.CDLL:
@@ -85,6 +92,15 @@ class Library:
 
     def release(self, reader: str) -> None:
         self.call(lambda: self.api.ClusportEndReader(self.cluster, reader, 0))
+
+    def read_incidents(self, wanted: IncidentFilter) -> bytes:
+        def run() -> bytes:
+            text, wanted.size = ctypes.c_char_p(), ctypes.sizeof(wanted)
+            check("ClusportGetIncidents", self.api.ClusportGetIncidents(self.cluster, ctypes.byref(wanted), ctypes.byref(text)))
+            answer = text.value or b""
+            self.api.LocalFree(text)
+            return answer
+        return bytes(self.call(run))
 
     def open_key(self, creates: bool) -> Tuple[int, ctypes.c_void_p]:
         access, key = KEY_ALL_ACCESS if creates else KEY_READ, ctypes.c_void_p()

@@ -8,12 +8,13 @@ from typing import Dict, List, NamedTuple, Optional, Set
 from .flapping import Message, Series, limit_flapping
 from .pacemaker import View
 from .problems import Json, describe_trouble, is_shutting_down, is_up
-from .text import duration, plain, seconds_of
+from .text import duration, plain
 
 GRACE_S = 20  # an election, or a fencing on two nodes, is usually over by then
 STEADY_S = 4  # a change counts when it has lasted this long
 STOPPED_S = 8  # a Pacemaker that has not answered for this long is not merely slow
 STOP_S = 60  # an orderly stop explains what happens within this time
+CRASHED_S = 45  # after a crash the other nodes get this time to join, from Pacemaker's start
 LISTED = 20
 
 
@@ -29,12 +30,6 @@ class Sight(NamedTuple):
         return self.status is not None and not self.status["stale"] and self.status["quorate"] is not False
 
 
-def has_recent_stop(history: Optional[Json], now: float) -> bool:
-    """`now` is the time of day."""
-    outages = [each for each in (history or {}).get("outages", []) if not each["ended"] and now - seconds_of(each["began"]) < STOP_S]
-    return bool(outages) and all(each["planned"] for each in outages)
-
-
 class Blindness:
     """A time without a current status."""
 
@@ -43,6 +38,8 @@ class Blindness:
         self.is_start = is_start  # the cluster is starting, so missing nodes are expected
         self.is_excused = is_start
         self.view_seen_at = began
+        self.follows_crash = False  # the node has not seen the cluster since it crashed
+        self.running_since: Optional[float] = None  # when Pacemaker first answered
         self.losses_since: Optional[float] = None
         self.worse_since: Optional[float] = None
         self.clear_since: Optional[float] = None
@@ -55,6 +52,7 @@ class Lookout:
         self.is_starting = has_booted  # until the first current status after a boot or an orderly stop
         self.started_at = self.stop_seen_at = -math.inf
         self.up: Set[str] = set()
+        self.up_at: Dict[str, float] = {}  # when each node was last seen up; empty before the first current status
         self.stopped: Set[str] = set()
         self.awaited: Set[str] = set()
         self.blindness: Optional[Blindness] = None
@@ -67,6 +65,11 @@ class Lookout:
             self.is_starting, self.started_at, self.awaited = False, sight.now, down
         self.stopped = (self.stopped | (self.up if sight.now - self.stop_seen_at < STOP_S else set())) & down
         self.awaited, self.up = self.awaited & down, up
+        self.up_at.update(dict.fromkeys(up, sight.now))
+
+    def has_recent_stop(self, open_outages: List[Json], now: float) -> bool:
+        recent = [each for each in open_outages if now - self.up_at.get(each["node"], now - each["duration_ms"] / 1000) < STOP_S]
+        return bool(recent) and all(each["planned"] for each in recent)
 
     def subject(self, text: str) -> str:
         return f"Cluster {self.cluster}: {text}" if self.cluster else f"Cluster of {self.host}: {text}"
@@ -79,8 +82,11 @@ class Lookout:
         facts = view.losses + view.troubles
         lines = [self.subject(f"{self.host} cannot see the cluster: {'; '.join(facts[:3]) or lack}"),
                  f"For {duration(int(sight.now - blindness.began) * 1000)}, {lack}. {self.host} speaks only for itself."]
-        if sight.view:
-            shown = (facts or ["no resource is down"]) + view.notes
+        lines += [f"{self.host} has booted after a crash, a loss of power or a fencing."] * blindness.follows_crash
+        if sight.view and not facts:
+            lines.append("Resources may be down: its Pacemaker may not have noticed a loss yet.")
+        elif sight.view:
+            shown = facts + view.notes
             lines.append("Its Pacemaker shows: " + "; ".join(shown[:LISTED]) + (f"; and {len(shown) - LISTED} more" * (len(shown) > LISTED)))
         lines += [plain(journals["away"])] if journals.get("away") else []
         return lines + [f"Details, on {self.host}: clusport status" + "; crm_mon -1" * self.has_pacemaker]
@@ -93,6 +99,11 @@ class Lookout:
         has_losses = sight.is_orderly is False or bool(sight.view and sight.view.losses and not b.is_start)
         b.losses_since = None if not has_losses else sight.began if b.losses_since is None else b.losses_since
         self.is_starting = b.is_excused and not has_losses
+        b.follows_crash |= not self.up_at and bool(((sight.status or {}).get("journals") or {}).get("follows_crash"))
+        if sight.view and b.running_since is None:
+            b.running_since = sight.began
+        if b.follows_crash and b.running_since is not None and sight.now - b.running_since >= CRASHED_S:
+            return True
         return (sight.now - b.began >= (max(quiet_s, GRACE_S) if b.is_excused else GRACE_S) or
                 (b.losses_since is not None and sight.now - b.losses_since >= GRACE_S))
 
@@ -108,7 +119,7 @@ class Lookout:
             if b.worse_since is None or sight.now - b.worse_since < STEADY_S:
                 return None
         b.told, b.worse_since = facts | (b.told or set()), None
-        return Message("sight", self.describe(sight, b), True)
+        return Message("sight", self.describe(sight, b), True, sorted(facts), True)
 
     def decide_clear(self, sight: Sight, status: Json) -> Optional[Message]:
         self.follow_nodes(sight, status["nodes"])

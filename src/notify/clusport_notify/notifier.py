@@ -1,17 +1,19 @@
 # SPDX-License-Identifier: MIT
 """The loop: it checks the cluster, lets the lookout and the sender decide, and delivers their messages."""
 
+import contextlib
 import os
 import threading
 import time
 import traceback
 from typing import Optional
 
-from . import commands, machine
+from . import commands, history, machine
 from .courier import Attempt, Courier
 from .flapping import Message
+from .library import CallFailed
 from .log import complain, complain_once
-from .lookout import STOP_S, Lookout, Sight, has_recent_stop
+from .lookout import Lookout, Sight
 from .outbox import Outbox
 from .problems import Check, is_up
 from .sender import Sender, make_letters
@@ -23,6 +25,7 @@ AFTER_EVENT_S = 5  # states that have no event, such as a free reader, often fol
 SHORTEST_PAUSE_S = 0.1
 HEARTBEAT_S = 60
 HOOK_S = 30
+SMALLEST_STEP_S = 1
 
 
 class Notifier:
@@ -38,6 +41,19 @@ class Notifier:
         self.is_clear = False
         self.failed_at: Optional[float] = None
         self.check_began = self.check_ended = self.heartbeat_at = 0.0
+        self.clock_offset = time.time() - time.monotonic()
+
+    def now(self) -> float:
+        """Returns the time of day, which jumps only in follow_clock()."""
+        return time.monotonic() + self.clock_offset
+
+    def follow_clock(self) -> None:
+        """Moves all remembered times with a clock that was set, so that no wait gets longer or shorter."""
+        step_s = time.time() - self.now()
+        if abs(step_s) >= SMALLEST_STEP_S:
+            self.clock_offset += step_s
+            self.sender.told = self.sender.told.shift(step_s)
+            self.outbox.shift(step_s)
 
     def reread_settings(self) -> None:
         try:
@@ -53,17 +69,20 @@ class Notifier:
             return sight
         view = None if sight.is_clear() else commands.read_view()
         is_orderly = machine.has_stopped_orderly(status is not None, self.lookout.has_pacemaker)
-        history = commands.read_history(self.clusport, time.time() - STOP_S) if status and not self.lookout.blindness else None
-        return Sight(began, time.monotonic(), status, view, is_orderly, has_recent_stop(history, time.time()))
+        outages = []
+        if status and not self.lookout.blindness:
+            with contextlib.suppress(CallFailed):
+                outages = history.read_open(self.sender.library, "outages")
+        return Sight(began, time.monotonic(), status, view, is_orderly, self.lookout.has_recent_stop(outages, began))
 
     def check(self) -> None:
         self.check_began, last_event = time.monotonic(), self.events.last_incident
         self.reread_settings()
         sight, lookout, settings = self.look(), self.lookout, self.settings
         self.is_clear = sight.is_clear()
-        self.outbox.letters += make_letters(lookout.decide(sight, settings.quiet_s), False)
+        self.outbox.letters += make_letters(lookout.decide(sight, settings.quiet_s), False, self.now())
         if sight.status and self.is_clear:
-            check = Check(time.time(), sight.status, None, settings.quiet_s, settings.reports_risks, frozenset(lookout.stopped),
+            check = Check(self.now(), sight.status, None, settings.quiet_s, settings.reports_risks, frozenset(lookout.stopped),
                           frozenset(lookout.awaited), sight.now - lookout.started_at)
             try:
                 self.sender.check(check, last_event)
@@ -78,7 +97,7 @@ class Notifier:
         complain_once("failure", traceback.format_exc())
         if self.failed_at is None:
             subject = self.lookout.subject(f"clusport-notify fails on {self.lookout.host}, so messages may be missing")
-            self.outbox.letters += make_letters([Message("failure", [subject, "Its log has the details."], True)], False)
+            self.outbox.letters += make_letters([Message("failure", [subject, "Its log has the details."], True)], False, self.now())
         self.failed_at = time.monotonic()
 
     def next_check(self) -> float:
@@ -97,13 +116,13 @@ class Notifier:
             complain_once(attempt.recipient, result.error)
             if letter_id:
                 self.outbox.note_result(letter_id, attempt.recipient, result, time.monotonic())
-        for letter in self.outbox.prune(self.settings.recipients, time.time()):
+        for letter in self.outbox.prune(self.settings.recipients, self.now()):
             complain(f"gave up on a message: {letter.message.lines[0]}")
         if results and self.is_clear:
             self.sender.store()
 
     def start_attempts(self) -> None:
-        recipients, now, clock = self.settings.recipients, time.time(), time.monotonic()
+        recipients, now, clock = self.settings.recipients, self.now(), time.monotonic()
         proxies = {**select_proxies(dict(os.environ)), **self.settings.proxies}
         held_since = self.sender.held_since if self.is_clear and self.sender.hook_position is None else None
         if held_since is not None and not self.courier.running and self.outbox.should_hand_over(clock - held_since, now, clock):
@@ -121,6 +140,7 @@ class Notifier:
 
     def step(self) -> None:
         self.wake.clear()
+        self.follow_clock()
         if time.monotonic() >= self.next_check():
             self.check()
         self.collect_results()

@@ -2,6 +2,7 @@
 """Keeps messages until each recipient has them, and decides which attempt comes next. It does no I/O."""
 
 import hashlib
+import heapq
 from typing import Dict, List, NamedTuple, Optional, Tuple
 
 from .flapping import Message
@@ -57,13 +58,19 @@ class Outbox:
 
     def replace_shared(self, letters: List[Letter]) -> None:
         merged = [each._replace(done=sorted({*each.done, *(tag for number, tag in self.delivered if number == each.id)})) for each in letters]
-        self.letters = sorted(merged + [each for each in self.letters if not each.is_shared], key=lambda each: each.created_at)
+        # Each list keeps its order, whichever clocks have dated it.
+        self.letters = list(heapq.merge(merged, [each for each in self.letters if not each.is_shared], key=lambda each: each.created_at))
+
+    def shift(self, by_s: float) -> None:
+        """Converts the times after the clock was set."""
+        self.letters = [each._replace(created_at=each.created_at + by_s) for each in self.letters]
 
     def prune(self, recipients: List[str], now: float) -> List[Letter]:
         """Removes what is delivered. Returns the letters that are given up, preferably those that somebody has got."""
         tags = set(map(tag_of, recipients))
         waiting = [letter for letter in self.letters if not tags <= set(letter.done)]
-        dropped = [letter for letter in waiting if now - letter.created_at > KEPT_S]
+        refused = {letter_id for letter_id, _ in self.refusals}  # a letter from a node with another clock gets an attempt at least
+        dropped = [letter for letter in waiting if now - letter.created_at > KEPT_S and (self.outages or letter.id in refused)]
         dropped = dropped or sorted(waiting, key=lambda letter: not letter.done)[:max(len(waiting) - MOST_LETTERS, 0)]
         self.letters = [letter for letter in waiting if letter not in dropped]
         ids = {letter.id for letter in self.letters}

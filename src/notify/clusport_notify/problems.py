@@ -4,6 +4,7 @@ no I/O."""
 
 from typing import Any, Dict, FrozenSet, List, NamedTuple, Optional
 
+from .cursor import Cursor, is_loss
 from .text import duration, name_some, plain, seconds_of
 
 Json = Dict[str, Any]
@@ -32,14 +33,6 @@ class Problem(NamedTuple):
     downtime: List[int] = []  # in ms: what is known, and the upper bound if that is much more
     is_awaited: bool = False  # the node was missing when the cluster started
     earlier_ms: List[int] = [0, 0]  # the bounds of the downtime of the incidents that it supersedes
-
-
-class Cursor(NamedTuple):
-    """The unplanned records that earlier checks have seen."""
-    incident: int = 0
-    outage: int = 0
-    counts: Dict[str, int] = {}  # of the recent incidents, because a crash loop continues one that has ended
-    pause: float = 0  # the end of the last pause
 
 
 class Check(NamedTuple):
@@ -92,25 +85,13 @@ def end_with_record(problem: Problem, record: Json) -> Problem:
     return problem._replace(ending=ending, downtime=bounds)
 
 
-def is_loss(outage: Json) -> bool:
-    """An outage with an unknown cause proves nothing: the record may only have missed a shutdown."""
-    return bool(outage["was_fenced"] or not (outage["planned"] or outage["cause"] == "unknown"))
+def length_of(gap: Json) -> int:
+    return int(seconds_of(gap["ended"]) - seconds_of(gap["began"]))
 
 
 def find_pauses(cursor: Cursor, check: Check) -> List[Json]:
     """Returns the new gaps in which the leading node was paused. Its notifier was too, so nobody has said that it cannot see."""
-    return [each for each in check.records("gaps") if "was paused" in each["text"] and seconds_of(each["ended"]) > cursor.pause and
-            seconds_of(each["ended"]) - seconds_of(each["began"]) >= PAUSE_S]
-
-
-def advance_cursor(cursor: Cursor, check: Check) -> Cursor:
-    if check.history is None:
-        return cursor
-    incidents = [each for each in check.records("incidents") if not each["planned"]]
-    return Cursor(max([cursor.incident] + [each["id"] for each in incidents]),
-                  max([cursor.outage] + [each["id"] for each in check.records("outages") if is_loss(each)]),
-                  {str(each["id"]): each["count"] for each in incidents},
-                  max([cursor.pause] + [seconds_of(each["ended"]) for each in find_pauses(cursor, check)]))
+    return [each for each in cursor.new_gaps(check.records("gaps")) if "was paused" in each["text"] and length_of(each) >= PAUSE_S]
 
 
 class Survey:
@@ -226,7 +207,7 @@ class Survey:
                           plain(incident["summary"] or "the cause is unknown"), describe_beginning(incident), GATHER_S, incident["id"],
                           True, is_repeat, sorted(marks), earlier_ms=self.sum_superseded(incident, known))
         may_continue = (incident["ended"] and is_repeat and incident["outcome"] not in ("offline", "deleted") and
-                        0 <= self.check.now - seconds_of(incident["ended"]) < CRASH_LOOP_S)
+                        self.cursor.unchanged_s("incidents", incident, self.check.now) < CRASH_LOOP_S)
         is_replaced = incident["outcome"] == "superseded" and group["health"] not in ("whole", "offline")
         if incident["ended"] and not (is_down or may_continue or is_replaced):
             ended = end_with_record(problem, incident)
@@ -248,7 +229,7 @@ class Survey:
         is_urgent = has_failed or (self.is_stuck(group) and not self.is_work_under_way())
         details = "; ".join(notes) or (f"its state is {group['state']}" + (f": {plain(group['detail'])}" if group["detail"] else ""))
         summary = notes[0] if notes else "the cluster cannot tell whether it runs" if group["health"] == "unknown" else details
-        losses = [each for each in self.outages if is_loss(each) and self.check.now - seconds_of(each["began"]) < 60]
+        losses = [each for each in self.outages if is_loss(each) and self.cursor.unchanged_s("outages", each, self.check.now) < 60]
         topic = self.planned_topic if not is_urgent else self.outage_topics[losses[-1]["id"]] if losses else "down"
         return Problem("down", group["name"], "state", topic, summary, details, SETTLE_S if is_urgent else None,
                        marks=marks if is_urgent else [])

@@ -7,23 +7,22 @@ import time
 import uuid
 from typing import FrozenSet, List, Optional
 
-from . import commands
+from . import commands, history
+from .cursor import Cursor
 from .decide import Told, decide
 from .flapping import Message
 from .library import CallFailed, Library
 from .log import complain_once
-from .outbox import KEPT_S, Letter, Outbox
-from .problems import Check, Cursor, Json, is_loss
+from .outbox import Letter, Outbox
+from .problems import Check, Json
 from .stored import Stored, decode, encode
-from .text import seconds_of
 
-OVERLAP_S = 300  # the history can date a record back, and the nodes' clocks can differ
 UNCLAIMED_S = 15  # if no node can claim the reader for this long, each sends
 PAUSE_S = 4  # the other nodes get this time to take over
 
 
-def make_letters(messages: List[Message], is_shared: bool) -> List[Letter]:
-    return [Letter(uuid.uuid4().hex[:12], message, time.time(), is_shared) for message in messages]
+def make_letters(messages: List[Message], is_shared: bool, now: float) -> List[Letter]:
+    return [Letter(uuid.uuid4().hex[:12], message, now, is_shared) for message in messages]
 
 
 class Sender:
@@ -34,14 +33,22 @@ class Sender:
         self.readers = [f"clusport-notify-{channel}-{when}" for when in ("now", "late")]
         self.held_since: Optional[float] = None
         self.failing_since: Optional[float] = None
-        self.started_at, self.paused_until = time.time(), 0.0
+        self.paused_until = 0.0
         self.told, self.checked_at, self.position = Told(), time.time(), 0
         self.saved_position = 0
         self.written: Optional[Stored] = None
         self.own_data: List[bytes] = []  # what the registry holds, unless another node or a restore has changed it
 
-    def read_history(self, now: float) -> Optional[Json]:
-        return commands.read_history(self.clusport, max(min(self.checked_at, now), now - KEPT_S) - OVERLAP_S)
+    def read_history(self) -> Optional[Json]:
+        try:
+            if not self.told.cursor.newest:
+                self.told = self.told._replace(cursor=history.complete_cursor(self.library, self.told.cursor, self.checked_at))
+            records = history.read_history(self.library, self.told)
+        except CallFailed as error:
+            complain_once("history", f"cannot read the history: {error}")
+            return None
+        complain_once("history", "")
+        return records
 
     # ---- taking over ----
 
@@ -58,34 +65,29 @@ class Sender:
             self.resign()
 
     def start_from_position(self, position: int, check: Check) -> FrozenSet[int]:
-        """Continues after the last event that a notifier of release 1.0 has handled, or else at this program's start. Returns
+        """Continues after the last event that a notifier of release 1.0 has handled, or else at the present. Returns
         the incidents of which only the end is left to report."""
-        events = commands.read_incident_events(self.clusport, position) if position else []
-        self.checked_at = min([check.now] + [seconds_of(event["time"]) for event in events or []])
-        check = check._replace(history=self.read_history(check.now))
-        events = commands.read_incident_events(self.clusport, position) if position else None  # these include those of the history
-        incidents = check.records("incidents")
+        last, outage = history.read_last_id(self.library, "incidents"), history.read_last_id(self.library, "outages")
+        unfinished = history.read_open(self.library, "incidents")
+        events = commands.read_incident_events(self.clusport, position) if position else None
         begun = [event["new"]["id"] for event in events or [] if event["kind"] == "incident.began" and event["new"]["count"] == 1]
-
-        def is_past(record: Json) -> bool:
-            return bool(record["ended"]) and (events is not None or seconds_of(record["ended"]) < self.started_at)
-        last = min(begun) - 1 if begun else max([0] + [each["id"] for each in incidents if events is not None or is_past(each)])
-        outage = max([0] + [each["id"] for each in check.records("outages") if is_loss(each) and is_past(each)])
-        self.told = Told(Cursor(last, outage), {key: each for key, each in self.told.entries.items() if each.problem.kind != "incident"})
+        unfinished += [event["new"] for event in events or [] if event["kind"] == "incident.ended"]
+        last = min(begun) - 1 if begun else last
+        # A crash loop can continue one of the last incidents.
+        followed = history.search(self.library, "incidents", newest=len(check.status["groups"]) + 1)["incidents"]
+        cursor = Cursor(counts={str(each["id"]): each["count"] for each in unfinished + followed})
+        self.told = Told(history.place_cursor(cursor, last, outage, history.read_gap_ends(self.library)[-1]),
+                         {key: each for key, each in self.told.entries.items() if each.problem.kind != "incident"})
         self.position = position or check.status["revision"]
-        if events is None:
-            return frozenset()
-        ended = {event["new"]["id"] for event in events if event["kind"] == "incident.ended"}
-        return frozenset(each["id"] for each in incidents if each["id"] <= last and (not each["ended"] or each["id"] in ended))
+        return frozenset(each["id"] for each in unfinished if each["id"] <= last and events is not None)
 
     def load(self, position: int, check: Check) -> FrozenSet[int]:
         data = self.library.read(self.channel)
-        is_first = False
         if data not in self.own_data:
             self.own_data, self.written, self.saved_position = [data], decode(data), position
             self.told, letters, self.checked_at, self.position = self.written or Stored(Told(), [], check.now, 0)
-            self.outbox.replace_shared(letters)
-            is_first = not self.written
+            self.outbox.replace_shared([each._replace(created_at=min(each.created_at, check.now)) for each in letters])
+        is_first = not self.written and not self.told.cursor.newest
         has_moved = position > self.position and self.hook_position is None
         return self.start_from_position(position, check) if is_first or has_moved else frozenset()
 
@@ -121,10 +123,10 @@ class Sender:
         inherited = self.claim(check)
         if inherited is None:
             return
-        history = self.read_history(check.now)
-        self.told, messages = decide(self.told, check._replace(history=history, inherited=inherited))
-        self.outbox.letters += make_letters(messages, True)
-        if history is not None:
+        records = self.read_history()
+        self.told, messages = decide(self.told, check._replace(history=records, inherited=inherited))
+        self.outbox.letters += make_letters(messages, True, check.now)
+        if records is not None:
             self.checked_at = check.now
             if self.told.is_settled() and last_event <= check.status["revision"]:
                 self.position = max(self.position, last_event)

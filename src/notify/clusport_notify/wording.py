@@ -3,8 +3,8 @@
 
 from typing import List
 
-from .problems import Json, Problem
-from .text import duration, name_some, plain, seconds_of
+from .problems import Json, Problem, length_of
+from .text import duration, name_some, plain
 
 LISTED = 20
 
@@ -77,7 +77,7 @@ def describe_rest(cluster: str, problems: List[Problem]) -> List[str]:
 
 
 def describe_pause(cluster: str, gap: Json) -> List[str]:
-    length = duration(int(seconds_of(gap["ended"]) - seconds_of(gap["began"])) * 1000)
+    length = duration(length_of(gap) * 1000)
     return [f"Cluster {plain(cluster)}: nobody could see the cluster for {length}: {plain(gap['text'])}",
             f"That began {gap['began'][:19].replace('T', ' ')} UTC, and is over. Groups may have been down meanwhile.",
             "Details: clusport history"]

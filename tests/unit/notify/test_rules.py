@@ -8,6 +8,7 @@ import glob
 import sys
 import tempfile
 import unittest
+import zlib
 
 from files import read
 from harness import SOURCE, main
@@ -16,7 +17,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, f"{SOURCE}/src/notify")
 from clusport_notify import channels, settings, stored, text
 from clusport_notify.decide import Told, decide
-from clusport_notify.flapping import Message
+from clusport_notify.flapping import Message, Series
 from clusport_notify.lookout import Lookout, Sight
 from clusport_notify.outbox import Letter, Outbox, Result
 from clusport_notify.pacemaker import parse_view
@@ -228,6 +229,53 @@ class Failures(Cluster):
             disturb()
             self.assertRegex("|".join(self.wait(3 * QUIET)), "^(incident of web began|node2 is down): [^|]*$")
 
+    def flap(self, disturb):
+        for _ in range(4):
+            records = disturb()
+            self.wait(10)
+            self.end(*records)
+            self.wait(10)
+        self.assertIn("This is flapping", self.texts[-1])
+
+    def test_flapping_holds_back_nothing_worse(self):
+        def fail_replica():
+            incident = self.begin("db", downtime_ms=0)
+            self.set("db", "degraded")
+            return [incident]
+
+        def lose(*groups):
+            outage, incidents = self.lose("node2", *groups)
+            return [outage, *incidents]
+        for disturb, worsen in ((lambda: [self.begin("web", failed=["app"])], lambda: [self.begin("web", failed=["disk"])]),
+                                (fail_replica, lambda: [self.begin("db")]), (lambda: lose("db"), lambda: lose("db", "web"))):
+            self.setUp()
+            self.flap(disturb)
+            records = worsen()
+            self.assertRegex("|".join(self.wait(9)), "^incident.* began")
+            self.assertNotIn("flapping", self.texts[-1])
+            self.end(*records)
+            self.assertRegex("|".join(self.wait(9)), "^incident.* ended")
+
+    def test_a_flapping_group_stays_down(self):
+        self.flap(lambda: [self.begin("web")])
+        self.begin("web")
+        self.assertEqual(self.wait(50) + self.wait(1), ["incident of web began: app failed"])
+        self.assert_silent()
+
+    def test_a_pause_after_the_clock_was_set_back(self):
+        for ended in START, START - 3600:
+            self.history.setdefault("gaps", []).append({"began": timestamp(ended - 9), "ended": timestamp(ended), "text": "node2 was paused"})
+            self.assertEqual(len(self.wait(QUIET)), 1)
+
+    def test_a_crash_loop_on_a_leader_with_another_clock(self):
+        for skew in -3600, 3600:
+            self.setUp()
+            incident = self.begin("web")
+            for incident["count"] in range(1, 9):
+                self.end(incident, ended=timestamp(self.now + skew))
+                self.wait(10)
+            self.assertEqual((len(self.texts), len(self.wait(70))), (3, 1))
+
     def test_a_crash_loop_ends_after_a_quiet_minute(self):
         incident = self.begin("web")
         for incident["count"] in range(1, 20):
@@ -338,12 +386,13 @@ class OwnView(unittest.TestCase):
         self.now, self.lookout = 0, Lookout("node2", False)
         self.wait(5)
 
-    def wait(self, seconds, is_stale=False, detail="", answers=True, **more):
+    def wait(self, seconds, is_stale=False, detail="", answers=True, follows_crash=False, **more):
         status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "groups": [],
-                  "nodes": [{"name": "node1", "state": "Up", "detail": detail}]}
+                  "nodes": [{"name": "node1", "state": "Up", "detail": detail}], "journals": {"follows_crash": follows_crash}}
         sent = []
         for self.now in range(self.now + 1, self.now + 1 + seconds):
             sent += self.lookout.decide(Sight(self.now, self.now, status if answers else None, **more), QUIET)
+        self.text = "\n".join(line for each in sent for line in each.lines)
         return [each.lines[0].removeprefix("Cluster prod: node2 ") for each in sent]
 
     def test_fencing_fails(self):
@@ -391,6 +440,25 @@ class OwnView(unittest.TestCase):
         self.wait(1, detail="shutting down")
         self.assertEqual(self.wait(60, True) + self.wait(20, True, view=view(dc="false")) + self.wait(60, True, view=view()) + self.wait(60), [])
 
+    def test_blips_do_not_silence_an_outage(self):
+        outdated = view('online="true"')
+        for _ in range(3):
+            self.wait(60)
+            self.assertEqual(len(self.wait(25, True, view=outdated)), 1)
+            self.assertIn("Resources may be down", self.text)
+        self.assertIn("This is flapping", self.text)
+        self.assertEqual(self.wait(9, True, view=view()), ["cannot see the cluster: node1 is lost and its fencing fails; db has no primary"])
+        self.assertEqual(len(self.wait(9)), 1)
+
+    def test_after_a_crash_the_wait_begins_with_pacemaker(self):
+        self.lookout = Lookout("node2", True)
+        self.assertEqual(self.wait(300, True, follows_crash=True, is_orderly=True), [])
+        alone = {"follows_crash": True, "view": view(quorum="false")}
+        self.assertEqual((len(self.wait(45, True, **alone)), len(self.wait(1, True, **alone))), (0, 1))
+        self.assertIn("node2 has booted after a crash", self.text)
+        self.assertEqual(len(self.wait(9, detail="shutting down")), 1)
+        self.assertEqual(self.wait(QUIET - 1, True, follows_crash=True, view=view('online="false"', quorum="false")), [])
+
     def test_flapping(self):
         self.assertEqual(len([each for _ in range(10) for each in self.wait(30, True) + self.wait(30)]), 5)
         self.assertRegex(*self.wait(QUIET), "^sees")
@@ -434,6 +502,11 @@ class Delivery(unittest.TestCase):
         self.assertEqual((self.outbox.can_deliver(["a", "b"], self.clock), self.outbox.should_hand_over(100, self.clock, self.clock)), (False, True))
         self.assertEqual(self.wait(8), "a1 a2 b1 b2")
 
+    def test_letters_that_other_clocks_have_dated(self):
+        self.outbox.replace_shared([Letter(name, Message("web", [name], True), at, True) for name, at in (("1", 0), ("2", -1e6))])
+        self.outbox.prune(["a", "b"], self.clock)
+        self.assertEqual(self.wait(1), "a1 a2 b1 b2")
+
     def test_retry_after(self):
         self.add("1")
         self.wait(1, lambda *_: Result("busy", False, 120))
@@ -472,6 +545,13 @@ class Forms(unittest.TestCase):
     def test_damaged_data_is_a_first_start(self):
         for data in b"", b"x", stored.encode(stored.Stored(Told(), [], 0, 0))[:-3]:
             self.assertIsNone(stored.decode(data))
+
+    def test_release_1_1_finds_its_form(self):
+        message = Message("s", ["text"], True, ["fact"], True)
+        state = stored.Stored(Told(series={"s": Series(5, 1, True, message, ["fact"], 9)}), [Letter("id", message, 2, True)], 3, 4)
+        self.assertEqual(stored.decode(stored.encode(state)), state)
+        self.assertEqual(zlib.decompress(stored.encode(state)),
+                         b'[1,[[0,0,{},0],{},{"s":[5,1,true,["s",["text"],true]]}],[["id",["s",["text"],true],2,true,[]]],3,4]')
 
     def test_the_syntax_is_that_of_python_3_6(self):
         for path in glob.glob(f"{SOURCE}/src/notify/*/*.py"):
