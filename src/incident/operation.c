@@ -107,6 +107,9 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
                                  .is_estimated = o->fact.is_unanswered,
                                  .resource = r->o.name,
                                  .node = (char *)name_of_node(node)};
+    /* A new operation has an older date after its node's clock was set back. */
+    if (step.kind == STEP_FAIL && !o->fact.is_repeated && r->failure_time_ns < past->failure_ns)
+        past->failure_ns = 0;
     if (step.kind == STEP_FAIL && past_has_new_failure(r, past))
         past_add_failure(t, r, past, step);
     struct incident *i = map_get(t->latest, r->group->o.id);
