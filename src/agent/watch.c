@@ -155,8 +155,11 @@ static int on_observation(sd_event_source *source, uint64_t usec, void *userdata
         o->observe(o->context, s->resource_id, NULL);
         return 0;
     }
+    const bool is_orderly = s->parts[part].is_orderly;
+    const bool may_be_kill = part == PART_PROCESS && !is_orderly &&
+                             process_end_may_be_kill(watched_process_last_end(s->process));
     o->observe(o->context, s->resource_id,
-               &(struct watch_loss){describe_part_loss(s, part, what), s->parts[part].is_orderly});
+               &(struct watch_loss){describe_part_loss(s, part, what), is_orderly, may_be_kill});
     return 0;
 }
 

@@ -33,6 +33,7 @@ enum watched_change {
 struct watch_loss {
     const char *what; /* for people: "process 4711 is gone (killed by SIGSEGV)" */
     bool is_orderly;  /* WATCHED_STOPPED */
+    bool may_be_kill; /* a process has died, by SIGKILL or in an unknown way */
 };
 
 struct watch_options {

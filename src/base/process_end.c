@@ -62,6 +62,14 @@ void process_end_count_kills(void)
     memory_kills.read_ms = now_ms;
 }
 
+bool process_end_lacks_memory(void)
+{
+    if (memory_kills.read_ms > 0)
+        process_end_count_kills();
+    return memory_kills.rose_ms > 0 &&
+           clock_now_ms(CLOCK_BOOTTIME) - memory_kills.rose_ms < SAME_MOMENT_MS;
+}
+
 static int read_end_of_reaped(int pidfd)
 {
     struct exit_query query = {.mask = MASK_EXIT};
@@ -90,12 +98,12 @@ int process_end_read(int pidfd, pid_t pid)
         const int reaped = read_end_of_reaped(pidfd);
         end = reaped == PROCESS_END_UNKNOWN ? end : reaped;
     }
-    if (end != SIGKILL || memory_kills.read_ms == 0)
-        return end;
-    process_end_count_kills();
-    const bool has_risen = memory_kills.rose_ms > 0 &&
-                           clock_now_ms(CLOCK_BOOTTIME) - memory_kills.rose_ms < SAME_MOMENT_MS;
-    return has_risen ? end | PROCESS_END_NO_MEMORY : end;
+    return end == SIGKILL && process_end_lacks_memory() ? end | PROCESS_END_NO_MEMORY : end;
+}
+
+bool process_end_may_be_kill(int end)
+{
+    return end == PROCESS_END_UNKNOWN || (end & ~PROCESS_END_NO_MEMORY) == SIGKILL;
 }
 
 const char *process_end_format(int end, char ret[PROCESS_END_TEXT_SIZE])

@@ -2,6 +2,7 @@
 #ifndef BASE_PROCESS_END_H
 #define BASE_PROCESS_END_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 /* Tells how a process has ended that is no child. An *end* is PROCESS_END_UNKNOWN, or a status as waitpid() gives it, perhaps with
@@ -14,6 +15,10 @@
 
 /* Reads the kernel's counter of kills for lack of memory. No end has PROCESS_END_NO_MEMORY unless this is called every second. */
 void process_end_count_kills(void);
+/* Returns whether the kernel has just killed any process for lack of memory. */
+bool process_end_lacks_memory(void);
+/* Returns whether the end is SIGKILL, or unknown. */
+bool process_end_may_be_kill(int end);
 /* Returns the end of a process whose pidfd has just become readable. Before Linux 6.15 it is unknown if the parent was faster. */
 int process_end_read(int pidfd, pid_t pid);
 /* Writes "exited", "exited with status 21" or "killed by SIGSEGV", and returns `ret`. */

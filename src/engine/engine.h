@@ -126,6 +126,8 @@ struct engine_methods {
     /* Watches for the fencing of a node (Corosync's id) whose service has joined. Earlier fencing of it no longer
      * counts. */
     void (*watch_node)(struct engine *e, uint32_t node);
+    /* Returns whether this node's previous boot ended without a shutdown. */
+    bool (*follows_crash)(const struct engine *e);
 };
 
 struct engine {

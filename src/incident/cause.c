@@ -239,7 +239,8 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
 static bool is_trouble(const struct incident *i, const struct cause_fact *f)
 {
     return i->setback.resource_id || f->cause == CAUSE_RESOURCE_FAILED ||
-           f->cause == CAUSE_NODE_LOST || f->cause == CAUSE_FENCED || f->cause == CAUSE_QUORUM_LOST;
+           f->cause == CAUSE_NODE_LOST || f->cause == CAUSE_FENCED ||
+           f->cause == CAUSE_QUORUM_LOST || (f->cause == CAUSE_STANDBY && !f->is_planned);
 }
 
 /* Returns whether the setback can be a new incident even if the present one is unplanned. */
@@ -389,6 +390,7 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
         return;
     struct cause_fact completed = *fact;
     _cleanup_free_ _unused_ char *summary = departures_complete_cause(t, i, &completed);
+    _cleanup_free_ _unused_ char *corrected = kills_correct_cause(t, &completed);
     cause_take(t, i, &completed);
     witness_explain_gap_incident(t, i);
 }

@@ -8,15 +8,12 @@
 /* Completes causes with what the record knows about clean shutdowns. When all nodes shut down, the record can end before the
  * engine has named a cause, and the engines that start after the boot have seen nothing. */
 
-#define NOTE_DEPARTURES "departures"    /* the names, until they have explained the gap */
-#define STOPPING_DETAIL "shutting down" /* the detail of such a node begins with this */
+#define NOTE_DEPARTURES "departures" /* the names, until they have explained the gap */
 
 static bool is_departing(const struct incidents *t, const struct node *n)
 {
     const struct incident *outage = map_get(t->latest, n->o.id);
-    return incident_is_open(outage)
-               ? outage->is_planned
-               : n->o.detail && strncmp(n->o.detail, STOPPING_DETAIL, strlen(STOPPING_DETAIL)) == 0;
+    return incident_is_open(outage) ? outage->is_planned : is_shutting_down(n);
 }
 
 static const char *find_departure(const struct departures *d, const char *name)
@@ -145,9 +142,11 @@ char *departures_complete_cause(struct incidents *t, const struct incident *i, s
         return NULL;
     char *summary = text_format("%s was shut down", node ? node : "the majority of the nodes");
     tracker_check(t, summary ? 0 : -ENOMEM);
+    const struct node *n = node ? model_node(t->model, node) : NULL;
     *f = (struct cause_fact){.cause = CAUSE_STANDBY,
                              .is_planned = true,
                              .has_gap = i->transaction == t->resumed_in,
+                             .node_id = n ? n->o.id : NULL,
                              .summary = summary,
                              .key = i->key};
     return summary;

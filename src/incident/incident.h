@@ -156,6 +156,9 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *fact);
 /* Takes the record that a node has just sent. It explains that node's outage, its timeouts, and gaps. */
 void incidents_take_record(struct incidents *t, const char *node, const struct node_record *record);
+/* Notes that a process has just been killed on the node, which may make systemd stop Pacemaker. `what` says which, or is NULL. */
+void incidents_note_kill(struct incidents *t, const char *node, const char *what,
+                         bool lacks_memory);
 /* Makes the events and rows. A question that has had no answer for half a minute gets the cause `unknown`. */
 void incidents_commit(struct incidents *t);
 /* Returns the time at which the tracker needs a transaction, or INT64_MAX. */

@@ -5,7 +5,7 @@
 #include "incident/record.h"
 
 /* The files of the tracker, each of which calls only those after it: tracker.c commits and resumes; observe.c reads changes, and
- * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, pause.c and
+ * operation.c Pacemaker's operations; past.c follows resources; begin.c begins incidents; cause.c, departure.c, kill.c, pause.c and
  * fencing.c take the engine's facts, and witness.c the nodes' own records; bounds.c dates them, and derives their downtime; setback.c splits incidents; outcome.c ends them; request.c remembers
  * requests; blur.c widens bounds; steps.c adds steps; ledger.c keeps the counters and the times without a record. */
 
@@ -83,6 +83,7 @@ struct incidents {
     struct departures departures;
     struct map *witnesses;       /* name of a node → the last record that it has sent */
     struct map *earlier_outages; /* id of a node → its replaced outage that lacks its account */
+    struct map *kills;           /* id of a node → the process that was just killed there */
     bool has_new_record;
 };
 
@@ -155,6 +156,12 @@ static inline const char *name_of_node(const struct node *n)
 static inline bool is_without_pacemaker(const struct node *n)
 {
     return n && n->o.detail && strstr(n->o.detail, "Pacemaker does not run there");
+}
+
+static inline bool is_shutting_down(const struct node *n)
+{
+    static const char note[] = "shutting down";
+    return n->o.detail && strncmp(n->o.detail, note, strlen(note)) == 0;
 }
 
 /* operation.c */
@@ -253,6 +260,16 @@ int64_t departures_limit_gap(const struct incidents *t);
 /* Changes the fact if a shutdown explains it. Returns its new summary, which the caller frees, or NULL. */
 char *departures_complete_cause(struct incidents *t, const struct incident *i,
                                 struct cause_fact *f);
+
+/* kill.c */
+void kills_resume(struct incidents *t);
+/* Ties recent kills to the shutdowns that the model shows, and forgets the others. */
+void kills_review(struct incidents *t);
+int64_t kills_deadline(const struct incidents *t); /* the time of the next review, or INT64_MAX */
+void kills_forget_all(struct incidents *t);
+bool kills_have_stopped(const struct incidents *t, const struct node *n); /* accepts NULL */
+/* Changes the fact if it is a shutdown after a kill. Returns its new summary, which the caller frees, or NULL. */
+char *kills_correct_cause(struct incidents *t, struct cause_fact *f);
 
 /* witness.c */
 /* Asks the node for its record. Returns false if it has never sent one. Accepts NULL. */

@@ -92,7 +92,8 @@ void node_record_continue(struct node_record *r, const struct node_record *store
     if (!stored) {
         node_record_add(&all, FACT_NO_RECORD, NULL, r->alive_ms);
     } else if (strcmp(all.boot, r->boot) != 0) {
-        if (all.next_ms > 0) {
+        all.follows_crash = all.next_ms > 0;
+        if (all.follows_crash) {
             struct node_fact *f = node_record_add(&all, FACT_STOPPED, NULL, all.alive_ms);
             f->until_ms = MAX(r->alive_ms, f->from_ms);
             f->value = (int)all.next_ms;
@@ -107,6 +108,7 @@ void node_record_continue(struct node_record *r, const struct node_record *store
     r->count = all.count;
     r->earlier_count = all.earlier_count;
     r->serial = all.serial;
+    r->follows_crash = all.follows_crash;
 }
 
 /* ---- JSON ---- */
@@ -128,6 +130,10 @@ int node_record_encode(const struct node_record *r, struct buffer *out)
     put_record_number(out, "alive_ms", r->alive_ms);
     put_record_number(out, "next_ms", r->next_ms);
     put_record_number(out, "earlier", (int64_t)r->earlier_count);
+    if (r->follows_crash) {
+        json_key(out, "crashed");
+        json_put_flag(out, true);
+    }
     json_key(out, "facts");
     json_begin(out, '[');
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
@@ -181,7 +187,7 @@ int node_record_decode(const char *text, size_t size, struct node_record *ret)
         return result;
     const json_t *facts = json_object_get(json, "facts");
     bool is_valid = json_is_array(facts) && json_array_size(facts) <= NODE_RECORD_FACTS;
-    struct node_record r = {0};
+    struct node_record r = {.follows_crash = json_is_true(json_object_get(json, "crashed"))};
     copy_plain_name(r.boot, sizeof(r.boot), json_string_value(json_object_get(json, "boot")));
     r.boot_ms = read_limited(json_object_get(json, "boot_ms"), -LATEST_MS, LATEST_MS, &is_valid);
     r.serial = read_limited(json_object_get(json, "serial"), 0, LATEST_MS, &is_valid);

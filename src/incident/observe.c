@@ -110,7 +110,8 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
         /* An instance keeps its role until it is demoted, or its node is fenced. */
         if (i && r->is_promoted && !i->promoted_from)
             tracker_set_string(t, &i->promoted_from, name_of_node(node));
-        if (i && (c->new_value.number == RESOURCE_FAILED || c->actor.reason == REASON_FAILURE))
+        if (i && (c->new_value.number == RESOURCE_FAILED || c->actor.reason == REASON_FAILURE ||
+                  kills_have_stopped(t, node)))
             add_loss_step(t, i, c, past);
     }
     if (i && c->old_value.number == RESOURCE_OFFLINE && r->want_online)
@@ -344,6 +345,7 @@ static void observe_change(struct incidents *t, const struct change *c)
 void incidents_observe(struct incidents *t, const struct buffer *changes)
 {
     struct change c;
+    kills_review(t);
     if (!t->resumed_in)
         return;
     operation_look_ahead(t);

@@ -161,7 +161,8 @@ void incidents_commit(struct incidents *t)
 
 int64_t incidents_deadline(const struct incidents *t)
 {
-    return t->resumed_in && t->changed.count > 0 ? t->clock.now_ms : t->deadline_ms;
+    return t->resumed_in && t->changed.count > 0 ? t->clock.now_ms
+                                                 : MIN(t->deadline_ms, kills_deadline(t));
 }
 
 void incidents_set_time(struct incidents *t, int64_t now_ms)
@@ -238,6 +239,7 @@ static void resume_all_incidents(struct incidents *t, int64_t gap_began_ns, int6
     if (!t->resumed_in)
         past_inherit(t);
     departures_resume(t);
+    kills_resume(t);
     t->resumed_in = t->transaction;
     t->gap_ms = gap_began_ns > 0 ? MAX(limit_time(gap_ns / NS_PER_MS), 1) : 0;
     if (t->gap_ms > 0) {
@@ -320,11 +322,13 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
                             .resources = map_create(),
                             .requests = map_create(),
                             .witnesses = map_create(),
+                            .kills = map_create(),
                             .earlier_outages = map_create(),
                             .deadline_ms = INT64_MAX};
-    int r = t->latest && t->resources && t->requests && t->witnesses && t->earlier_outages
-                ? ledger_create(m, &t->ledger)
-                : -ENOMEM;
+    int r =
+        t->latest && t->resources && t->requests && t->witnesses && t->kills && t->earlier_outages
+            ? ledger_create(m, &t->ledger)
+            : -ENOMEM;
     for (struct map_entry *e = map_first(notes); e && r == 0; e = map_next(notes, e))
         if (strncmp(e->key, NOTE_INCIDENT, strlen(NOTE_INCIDENT)) == 0)
             r = load_incident(t, e->key, e->value);
@@ -349,6 +353,7 @@ void incidents_destroy(struct incidents *t)
     past_forget_all(t);
     request_forget_all(t);
     departures_forget(t);
+    kills_forget_all(t);
     witness_forget_all(t);
     ledger_destroy(t->ledger);
     free(t->last_explained);

@@ -100,6 +100,8 @@ bool pipeline_may_lag(const struct pipeline *p);
 uint32_t pipeline_leader(const struct pipeline *p);
 /* Returns whether the services have no leader although Corosync has not reported a loss of quorum. */
 bool pipeline_lacks_only_leader(const struct pipeline *p);
+/* Returns whether this node has no majority, and its previous boot ended without a shutdown. */
+bool pipeline_waits_after_crash(const struct pipeline *p);
 /* Appends the state of the nodes' journals, as the JSON of ClusportGetJournalStatus(). Returns 0 or -ENOMEM. */
 int pipeline_journal_status(const struct pipeline *p, struct buffer *json);
 /* Recovers as the flags CLUSPORT_RECOVER_* say. `text` tells the user what is lost, or why it is refused. Returns a Win32

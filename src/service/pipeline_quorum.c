@@ -86,6 +86,12 @@ bool pipeline_lacks_only_leader(const struct pipeline *p)
     return p->has_quorum && p->no_leader_reason;
 }
 
+bool pipeline_waits_after_crash(const struct pipeline *p)
+{
+    return !pipeline_knows_states(p) && p->engine && p->engine->methods->follows_crash &&
+           p->engine->methods->follows_crash(p->engine);
+}
+
 bool pipeline_knows_states(const struct pipeline *p)
 {
     return feed_has_quorum(p->feed);

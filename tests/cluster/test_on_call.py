@@ -13,8 +13,8 @@ import subprocess
 import time
 
 from commands import open_url
-from files import write
-from harness import CLUSPORT, until
+from files import read, write, write_script
+from harness import CLUSPORT, LIMIT, until
 from nodes import FOLDER, Nodes, lab, main, primitive
 from webhook import NOTIFY, Webhook, notify_environment
 
@@ -73,6 +73,42 @@ class Short(Nodes):
 
 class Minute(Short):
     outage_s = 60
+
+
+class TwoNodes(Nodes):
+    nodes = ["node1", "node2"]
+
+    def notify(self, node):
+        """Runs the notifier inside the node, where it sees the boot and Pacemaker. Returns the file with its mails."""
+        mails = write(f"{FOLDER}/mails")
+        write_script(f"{FOLDER}/sendmail", f"cat >>{mails}")
+        self.inside(node, "sh", "-c", f"PATH={FOLDER}:$PATH setsid {NOTIFY} mail --config {write(f'{FOLDER}/notify', 'MAIL=root')} "
+                    ">/var/log/notify 2>&1 &")
+        return mails
+
+    def test_both_crash_and_one_boots(self):
+        lab("kill", *self.nodes, check=True)
+        lab("on", "node1", check=True)
+        mails = self.notify("node1")
+        until(lambda: "node1 has booted after a crash" in read(mails), lambda: read(mails), limit=45 + LIMIT)
+
+    def test_systemd_stops_pacemaker_after_a_kill(self):
+        """Two signals stand in for the kernel and systemd. Each node has its turn, so that one of them leads."""
+        self.create(primitive("app", "ocf:clusport:generic-application", command_line="sleep 100000"), "primitive")
+        for _ in self.nodes:
+            node = self.ends_up("app")
+            other, = self.others(node)
+            mails = self.notify(other)
+            pid = until(lambda: re.match(r"process (\d+)", self.show("app")["watched"] or ""))[1]
+            until(lambda: "incident.began" in self.clusport(other, "ports"))
+            self.inside(node, "sh", "-c", f"kill -KILL {pid}; kill $(pgrep -x pacemakerd)")
+            self.leaves("app", node, [other])
+            summary = f"app: process {pid} is gone.*Pacemaker on {node} was stopped, probably by systemd"
+            until(lambda: re.search("incident of app began: " + summary, read(mails)), lambda: read(mails))
+            until(lambda: any(re.match(summary, each["summary"]) and not each["planned"]
+                              for each in json.loads(self.clusport(other, "history", "--format", "json"))["outages"]))
+            until(lambda: not self.inside(node, "pgrep", "-x", "pacemakerd", check=False))
+            self.make_whole()
 
 
 if __name__ == "__main__":

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "engine/pacemaker/causes.h"
 
+#include "base/process_end.h"
+#include "base/text.h"
 #include "engine/pacemaker/adapter.h"
+#include "engine/transaction.h"
 
 #define MAX_REPORTED_STEPS 16
 
@@ -19,6 +22,22 @@ json_t *causes_encode_question(const struct incident_question *q)
                      q->began_ago_ms > 0 ? json_integer(q->began_ago_ms) : NULL, "setback",
                      q->is_setback ? json_true() : NULL, "failure",
                      q->is_failure ? json_true() : NULL);
+}
+
+void causes_tell_kill(const struct engine_options *o, const char *owner, const char *what)
+{
+    static const uint8_t no_properties[8];
+    _cleanup_free_ char *text = owner ? text_format("%s: %s", owner, what) : NULL;
+    const struct model_command in = {.kind = COMMAND_DESCRIBE_NODE,
+                                     .actor = engine_actor(o, REASON_ENGINE),
+                                     .object_id = o->node_name,
+                                     .name = text,
+                                     .number = process_end_lacks_memory() ? TOLD_KILL_NO_MEMORY
+                                                                          : TOLD_KILL_PLAIN,
+                                     .data = no_properties,
+                                     .size = sizeof(no_properties)};
+    if (o->host.tell_leader)
+        o->host.tell_leader(o->host.context, &in);
 }
 
 void causes_apply_state(struct incidents *t, const json_t *report)

@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "engine/engine.h"
 #include "incident/incident.h"
 
 /* Translates between the tracker of incidents and the adapter's lines. */
@@ -14,5 +15,10 @@ json_t *causes_encode_question(const struct incident_question *q);
 void causes_apply_state(struct incidents *t, const json_t *report);
 void causes_apply_cause(struct incidents *t, const json_t *report);
 void causes_apply_fencing(struct incidents *t, const json_t *report);
+
+/* A kill travels as the `number` and `name` of COMMAND_DESCRIBE_NODE, which releases up to 1.1.0 ignore. */
+enum told_kill { TOLD_KILL_NONE, TOLD_KILL_PLAIN, TOLD_KILL_NO_MEMORY };
+/* Tells the leader that a process of this resource or daemon was killed here. Both strings are NULL if the process is unknown. */
+void causes_tell_kill(const struct engine_options *o, const char *owner, const char *what);
 
 #endif

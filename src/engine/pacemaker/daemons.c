@@ -13,6 +13,7 @@
 #include "base/proc.h"
 #include "base/process_end.h"
 #include "base/worker.h"
+#include "engine/pacemaker/causes.h"
 
 #define KERNEL_NAME_LENGTH 15
 #define HUNG_MS 1900       /* an idle Corosync has a timer of 1.5 s */
@@ -34,7 +35,7 @@ struct daemon_search {
 };
 
 struct daemons {
-    sd_event *loop;
+    const struct engine_options *options;
     struct node_recorder *recorder;
     struct watched_daemon {
         struct daemons *all;
@@ -101,8 +102,13 @@ static int on_daemon_end(_unused_ sd_event_source *source, int fd, _unused_ uint
     const int end = process_end_read(fd, w->pid);
     const int64_t now_ms = clock_now_ms(CLOCK_BOOTTIME);
     const bool is_corosync = w == &d->each[COROSYNC];
+    char how[PROCESS_END_TEXT_SIZE];
     w->end = sd_event_source_disable_unref(w->end);
     d->ticks = 0;
+    /* On older kernels a clean exit is often unknown too. */
+    if (!is_corosync && process_end_may_be_kill(end) &&
+        (end != PROCESS_END_UNKNOWN || process_end_lacks_memory()))
+        causes_tell_kill(d->options, daemon_names[w - d->each], process_end_format(end, how));
     if (is_corosync)
         node_recorder_set(d->recorder, FACT_COROSYNC_HUNG, NULL, false, 0);
     else if (end == 0 || (d->exited_ms > 0 && now_ms - d->exited_ms < AFTERMATH_MS))
@@ -120,7 +126,8 @@ static void on_daemons_found(struct worker_job *work)
         struct watched_daemon *w = d ? &d->each[k] : NULL;
         /* A daemon that has ended during the search has its fact. */
         if (w && !w->end && s->pidfds[k] >= 0 && s->pids[k] != w->pid &&
-            sd_event_add_io(d->loop, &w->end, s->pidfds[k], EPOLLIN, on_daemon_end, w) >= 0) {
+            sd_event_add_io(d->options->loop, &w->end, s->pidfds[k], EPOLLIN, on_daemon_end, w) >=
+                0) {
             sd_event_source_set_io_fd_own(w->end, true);
             sd_event_source_set_priority(w->end, SD_EVENT_PRIORITY_IMPORTANT);
             w->all = d;
@@ -184,15 +191,16 @@ bool daemons_have_corosync(const struct daemons *d)
     return d->each[COROSYNC].end != NULL;
 }
 
-int daemons_create(sd_event *loop, struct node_recorder *recorder, struct daemons **ret)
+int daemons_create(const struct engine_options *options, struct node_recorder *recorder,
+                   struct daemons **ret)
 {
     struct daemons *d = calloc(1, sizeof(*d));
-    const int r = d ? worker_create(loop, "find-daemons", 1, &d->worker) : -ENOMEM;
+    const int r = d ? worker_create(options->loop, "find-daemons", 1, &d->worker) : -ENOMEM;
     if (r < 0) {
         free(d);
         return r;
     }
-    d->loop = loop;
+    d->options = options;
     d->recorder = recorder;
     *ret = d;
     return 0;

@@ -10,8 +10,10 @@
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/map.h"
+#include "base/process_end.h"
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
+#include "engine/pacemaker/causes.h"
 #include "engine/transaction.h"
 #include "engine/watching.h"
 
@@ -22,11 +24,12 @@
 
 struct local_resource {
     char *id;
-    json_int_t stay; /* the adapter's number for this run of the resource */
-    bool is_own;     /* its group was made through ClusPort */
-    char *obstacle;  /* reason why the adapter would not recover it, or NULL */
-    bool is_lost;    /* the watch has a loss */
-    char *loss;      /* that loss as the adapter has passed it on, or NULL */
+    json_int_t stay;  /* the adapter's number for this run of the resource */
+    bool is_own;      /* its group was made through ClusPort */
+    char *obstacle;   /* reason why the adapter would not recover it, or NULL */
+    bool is_lost;     /* the watch has a loss */
+    bool may_be_kill; /* see struct watch_loss; false once the leader was told */
+    char *loss;       /* that loss as the adapter has passed it on, or NULL */
     int64_t added_ms;
 };
 
@@ -143,6 +146,10 @@ static void on_watched_loss(void *local_watch, const char *instance, const struc
         return;
     if (loss) {
         r->is_lost = true;
+        r->may_be_kill = loss->may_be_kill;
+        /* The adapter holds the loss back if Pacemaker is already stopping the resource. */
+        if (r->may_be_kill && process_end_lacks_memory())
+            causes_tell_kill(w->options, instance, loss->what);
         w->has_old_loss |= clock_now_ms(CLOCK_MONOTONIC) - r->added_ms < FIRST_LOOK_MS;
         w->send(w->context, json_pack("{s:s, s:s, s:I, s:s, s:b}", "command", "lost", "instance",
                                       instance, "stay", r->stay, "what", loss->what, "recover",
@@ -250,6 +257,10 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
         return;
     free(r->loss);
     r->loss = strdup(reported_text(report, "what"));
+    if (r->may_be_kill)
+        causes_tell_kill(w->options, reported_text(report, "instance"),
+                         reported_text(report, "what"));
+    r->may_be_kill = false;
     if (are_losses_shown(w, r))
         tell_losses_now(w);
     else

@@ -10,7 +10,9 @@
 
 #include "base/guid.h"
 #include "base/macro.h"
+#include "base/process_end.h"
 #include "engine/pacemaker/adapter.h"
+#include "engine/pacemaker/causes.h"
 #include "engine/pacemaker/daemons.h"
 #include "engine/transaction.h"
 #include "incident/incident.h"
@@ -126,6 +128,10 @@ void own_record_read_report(struct own_record *o, const json_t *report)
     if (json_is_boolean(quorate))
         node_recorder_set(o->recorder, FACT_NO_QUORUM, NULL,
                           json_is_false(quorate) && daemons_have_corosync(o->daemons), 0);
+    /* The change may be this node's shutdown, after the kill of a process that is not watched. */
+    if (is_state && json_array_size(json_object_get(report, "nodes")) > 0 &&
+        process_end_lacks_memory())
+        causes_tell_kill(o->options, NULL, NULL);
     /* When this node sees others go, they may see it go. */
     if (is_state && !json_is_true(json_object_get(report, "whole")) &&
         (json_array_size(json_object_get(report, "nodes")) > 0 ||
@@ -133,6 +139,12 @@ void own_record_read_report(struct own_record *o, const json_t *report)
         node_recorder_alert(o->recorder);
         own_record_offer(o);
     }
+}
+
+bool own_record_follows_crash(struct own_record *o)
+{
+    const struct node_record *record = o ? node_recorder_read(o->recorder) : NULL;
+    return record && record->follows_crash;
 }
 
 /* ---- telling the leader ---- */
@@ -198,7 +210,7 @@ int own_record_create(const struct engine_options *options,
                                                                  .context = o},
                                  &o->recorder);
     if (r == 0)
-        r = daemons_create(options->loop, o->recorder, &o->daemons);
+        r = daemons_create(options, o->recorder, &o->daemons);
     if (r < 0)
         own_record_destroy(o);
     else

@@ -19,6 +19,7 @@ int own_record_create(const struct engine_options *options,
                       struct own_record **ret);
 void own_record_destroy(struct own_record *o);
 void own_record_read_report(struct own_record *o, const json_t *report);
+bool own_record_follows_crash(struct own_record *o);
 /* Notes that another node may lead now, which may take a record that the last leader has ignored. */
 void own_record_offer(struct own_record *o);
 

@@ -293,6 +293,11 @@ static char *pacemaker_describe_watch(const struct engine *e, const char *resour
     return local_watch_describe(p->local, resource_id);
 }
 
+static bool pacemaker_follows_crash(const struct engine *e)
+{
+    return own_record_follows_crash(container_of(e, const struct pacemaker, e)->record);
+}
+
 static void pacemaker_lead(struct engine *e, bool leads)
 {
     struct pacemaker *p = pacemaker_of(e);
@@ -377,6 +382,7 @@ static const struct engine_methods methods = {
     .reload = pacemaker_reload,
     .lead = pacemaker_lead,
     .watch_node = pacemaker_watch_node,
+    .follows_crash = pacemaker_follows_crash,
 };
 
 int engine_pacemaker_create(struct engine **ret)

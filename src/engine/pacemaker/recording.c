@@ -97,6 +97,10 @@ uint32_t apply_in_transaction(struct pacemaker *p, const struct change_actor *ac
     uint32_t code = model_apply(p->options->model, in);
     if (!code && in->kind == COMMAND_DESCRIBE_NODE && in->detail && p->recorder.tracker)
         take_node_record(p, in);
+    if (!code && in->kind == COMMAND_DESCRIBE_NODE && in->number != TOLD_KILL_NONE &&
+        p->recorder.tracker)
+        incidents_note_kill(p->recorder.tracker, in->object_id, in->name,
+                            in->number == TOLD_KILL_NO_MEMORY);
     pacemaker_end(p, &out);
     return p->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : code;
 }

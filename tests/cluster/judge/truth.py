@@ -200,6 +200,9 @@ class Truth:
                 add(began, undone, {"node-lost", "resource-failed", "attribute"}, False, nodes=step["nodes"])
             elif name == "repair":  # it clears failures, and repeats the undoing of planned work
                 add(began, undone, {"rebalance", "configuration", "attribute"}.union(*(WORK[each["name"]] for each in self.named(*WORK))), None)
+            # A shutdown right after a kill on its node passes for systemd's answer to a lack of memory.
+            if name in CLEAN_STOPS and any(abs(began - each["began"]) < NOTICE for each in self.named("crash") + self.kills(False)):
+                add(began, undone, WORK[name], False, nodes=step["nodes"])
             if name in ("power", "cut", "pause") or step in self.kills(False):
                 add(step["undoing"], undone, {"rebalance"}, None)
         for each in self.failed:

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
+#include "engine/pacemaker/causes.h"
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/own_record.h"
 #include "engine/transaction.h"
@@ -345,6 +346,18 @@ static void play_node_record(char *rest)
     assert_int_equal(the.engine->methods->request(the.engine, ++the.last_request, &in), 0);
 }
 
+static void play_kill(char *rest, enum told_kill kind)
+{
+    const char *node = strsep(&rest, " ");
+    const struct model_command in = {.kind = COMMAND_DESCRIBE_NODE,
+                                     .object_id = node,
+                                     .name = rest,
+                                     .number = kind,
+                                     .data = "\0\0\0\0\0\0\0",
+                                     .size = 8};
+    assert_int_equal(the.engine->methods->request(the.engine, ++the.last_request, &in), 0);
+}
+
 static void play_step(const char *word, char *rest)
 {
     const int64_t now_ns = clock_now_ns(CLOCK_REALTIME);
@@ -385,6 +398,10 @@ static void play_step(const char *word, char *rest)
         the.adapter.ended(the.adapter.context);
     } else if (strcmp(word, "record") == 0) {
         play_node_record(rest);
+    } else if (strcmp(word, "kill") == 0) {
+        play_kill(rest, TOLD_KILL_PLAIN);
+    } else if (strcmp(word, "oom-kill") == 0) {
+        play_kill(rest, TOLD_KILL_NO_MEMORY);
     } else if (strcmp(word, "wanted") == 0) {
         report("%s", incidents_want_record(the.options.model, rest, 1) ? "yes" : "no");
     } else if (strcmp(word, "counters") == 0) {

@@ -165,6 +165,19 @@ static void a_set_clock_moves_only_the_facts_of_this_boot(_unused_ void **state)
     assert_true(r.facts[2].from_ms == 59000 && r.facts[2].until_ms == 60000);
 }
 
+static void a_crash_is_remembered_for_one_boot(_unused_ void **state)
+{
+    struct node_record stored = {.boot = "a", .next_ms = 3000};
+    for (const char *boot = "bbc"; *boot; boot++) {
+        _cleanup_(buffer_fini) struct buffer json = {0};
+        struct node_record r = {.boot = {*boot}};
+        node_record_continue(&r, &stored);
+        assert_int_equal(r.follows_crash, *boot == 'b');
+        assert_int_equal(node_record_encode(&r, &json), 0);
+        assert_int_equal(node_record_decode((char *)json.data, json.size - 1, &stored), 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -172,6 +185,7 @@ int main(void)
         cmocka_unit_test(a_torn_write_leaves_the_one_before),
         cmocka_unit_test(a_full_record_keeps_what_lasts_and_fits),
         cmocka_unit_test(a_set_clock_moves_only_the_facts_of_this_boot),
+        cmocka_unit_test(a_crash_is_remembered_for_one_boot),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
