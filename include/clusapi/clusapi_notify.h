@@ -309,7 +309,11 @@ CLUSAPI_FUNCTION DWORD WINAPI GetClusterNotify(HCHANGE hChange, DWORD_PTR *lpdwN
                                                LPDWORD lpcchName, DWORD dwMilliseconds);
 
 /* Closes a port of either version, and drops its unread events. When it returns, all threads that waited on the port
- * have returned ERROR_INVALID_HANDLE. It always returns TRUE, also for NULL or another value that is not a port. */
+ * have returned ERROR_INVALID_HANDLE. It always returns TRUE, also for NULL or another value that is not a port.
+ *
+ * Differs: it hangs in a signal handler, because it waits for the thread that the signal has interrupted. On Windows the
+ * handler of signal(SIGINT) has a thread of its own. Close the port in a handler of SetConsoleCtrlHandler instead; or let
+ * the signal handler set a flag, and wait with a timeout. */
 CLUSAPI_FUNCTION BOOL WINAPI CloseClusterNotifyPort(HCHANGE hChange);
 
 /* Works like CreateClusterNotifyPort, for version 2.

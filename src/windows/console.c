@@ -28,15 +28,27 @@ static struct {
     pthread_mutex_t lock;
     PHANDLER_ROUTINE *handlers; /* in the order in which they were added */
     size_t count;
-    int pipe[2]; /* 0: the library does not handle the signals yet */
+    int pipe[2];           /* 0: the library does not handle the signals yet */
+    pid_t pid;             /* the process that has the thread */
+    sigset_t program_mask; /* signal mask of the first caller */
     bool without_ctrl_c;
 } console = {.lock = PTHREAD_MUTEX_INITIALIZER};
+
+static void raise_with_default_action(int signal)
+{
+    sigaction(signal, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+    raise(signal);
+}
 
 static void on_console_signal(int signal)
 {
     int before = errno;
     char i = 0;
 
+    if (getpid() != console.pid) { /* a new child has not run forget_console() yet */
+        raise_with_default_action(signal);
+        return;
+    }
     while (signals[(int)i].signal != signal)
         i++;
     if (write(console.pipe[1], &i, 1) < 0) {
@@ -63,39 +75,67 @@ static bool call_console_handlers(DWORD event)
     return handled;
 }
 
+/* Sets the thread's mask, but leaves the console's signals open: all other threads may block them. */
+static void set_console_mask(sigset_t mask)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
+        sigdelset(&mask, signals[i].signal);
+    pthread_sigmask(SIG_SETMASK, &mask, NULL);
+}
+
 static void *run_console_events(void *unused)
 {
+    sigset_t all;
     char i;
 
-    while (read(console.pipe[0], &i, 1) == 1) {
-        int signal = signals[(int)i].signal;
-        DWORD event = signals[(int)i].event;
-
+    /* A signal may be pending already, and must wait until the first call has added its handler. */
+    pthread_mutex_lock(&console.lock);
+    pthread_mutex_unlock(&console.lock);
+    sigfillset(&all);
+    for (;;) {
+        set_console_mask(all); /* the program's own threads handle its other signals */
+        const ssize_t n = read(console.pipe[0], &i, 1);
+        if (n < 0 && errno == EINTR)
+            continue;
+        if (n != 1)
+            return unused;
+        const DWORD event = signals[(int)i].event;
         if (event == CTRL_C_EVENT && __atomic_load_n(&console.without_ctrl_c, __ATOMIC_SEQ_CST))
             continue;
-        if (call_console_handlers(event) && event < CTRL_CLOSE_EVENT)
-            continue;
-        sigaction(signal, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
-        raise(signal);
+        set_console_mask(console.program_mask); /* a program that a handler starts inherits it */
+        if (!call_console_handlers(event) || event >= CTRL_CLOSE_EVENT)
+            raise_with_default_action(signals[(int)i].signal);
     }
-    return unused;
+}
+
+static bool is_console_signal_ignored(int signal)
+{
+    struct sigaction now;
+
+    return sigaction(signal, NULL, &now) == 0 && now.sa_handler == SIG_IGN;
+}
+
+static void take_console_signal(int signal)
+{
+    sigaction(signal, &(struct sigaction){.sa_handler = on_console_signal, .sa_flags = SA_RESTART},
+              NULL);
 }
 
 static DWORD install_console_signals(void)
 {
     pthread_t thread;
-    sigset_t all, before;
+    sigset_t all;
     int r;
 
     if (console.pipe[1] > 0)
         return ERROR_SUCCESS;
     if (pipe2(console.pipe, O_CLOEXEC) < 0)
         return ERROR_NOT_ENOUGH_MEMORY;
-    /* The thread blocks no signal, so it receives them even if all other threads block them. */
-    sigemptyset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
+    console.pid = getpid();
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &console.program_mask);
     r = pthread_create(&thread, NULL, run_console_events, NULL);
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    pthread_sigmask(SIG_SETMASK, &console.program_mask, NULL);
     if (r != 0) {
         close(console.pipe[0]);
         close(console.pipe[1]);
@@ -103,15 +143,9 @@ static DWORD install_console_signals(void)
         return ERROR_NOT_ENOUGH_MEMORY;
     }
     pthread_detach(thread);
-    for (size_t i = 0; i < ARRAY_SIZE(signals); i++) {
-        struct sigaction now;
-
-        if (sigaction(signals[i].signal, NULL, &now) == 0 &&
-            now.sa_handler != SIG_IGN) /* nohup sets SIG_IGN */
-            sigaction(signals[i].signal,
-                      &(struct sigaction){.sa_handler = on_console_signal, .sa_flags = SA_RESTART},
-                      NULL);
-    }
+    for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
+        if (!is_console_signal_ignored(signals[i].signal)) /* nohup sets SIG_IGN */
+            take_console_signal(signals[i].signal);
     return ERROR_SUCCESS;
 }
 
@@ -160,6 +194,13 @@ static DWORD console_remove_handler(PHANDLER_ROUTINE handler)
     return ERROR_SUCCESS;
 }
 
+static void console_ignore_ctrl_c(bool ignore)
+{
+    __atomic_store_n(&console.without_ctrl_c, ignore, __ATOMIC_SEQ_CST);
+    if (!ignore && is_console_signal_ignored(SIGINT)) /* a script starts its background jobs so */
+        take_console_signal(SIGINT);
+}
+
 BOOL WINAPI SetConsoleCtrlHandler(PHANDLER_ROUTINE HandlerRoutine, BOOL Add)
 {
     API_CALL;
@@ -168,7 +209,7 @@ BOOL WINAPI SetConsoleCtrlHandler(PHANDLER_ROUTINE HandlerRoutine, BOOL Add)
     pthread_mutex_lock(&console.lock);
     error = install_console_signals();
     if (error == ERROR_SUCCESS && !HandlerRoutine)
-        __atomic_store_n(&console.without_ctrl_c, Add != 0, __ATOMIC_SEQ_CST);
+        console_ignore_ctrl_c(Add != 0);
     else if (error == ERROR_SUCCESS)
         error = Add ? console_add_handler(HandlerRoutine) : console_remove_handler(HandlerRoutine);
     pthread_mutex_unlock(&console.lock);

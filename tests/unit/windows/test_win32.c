@@ -405,6 +405,44 @@ static int run_as_under_nohup(void)
     await_end_by(SIGTERM);
 }
 
+/* SIGUSR1 is the program's own matter, and stays pending. */
+static int start_with_blocked_and_pending_signals(void)
+{
+    sigset_t blocked;
+    sigfillset(&blocked);
+    sigdelset(&blocked, SIGALRM);
+    sigprocmask(SIG_SETMASK, &blocked, NULL);
+    kill(getpid(), SIGUSR1);
+    kill(getpid(), SIGTERM);
+    SetConsoleCtrlHandler(accept_event, TRUE);
+    await_end_by(SIGUSR1);
+}
+
+static int run_as_a_background_job(void)
+{
+    signal(SIGINT, SIG_IGN);
+    SetConsoleCtrlHandler(accept_event, TRUE);
+    raise(SIGINT);
+    SetConsoleCtrlHandler(NULL, FALSE);
+    raise(SIGINT);
+    await_end_by(SIGTERM);
+}
+
+/* The signal usually arrives before the child has returned from fork(). */
+static int terminate_new_children(void)
+{
+    SetConsoleCtrlHandler(accept_event, TRUE);
+    for (int i = 0, status; i < 20; i++) {
+        const pid_t child = fork();
+        if (child == 0)
+            _exit((int)sleep(20));
+        if (child < 0 || kill(child, SIGTERM) < 0 || waitpid(child, &status, 0) < 0 ||
+            status != SIGTERM)
+            return 1;
+    }
+    await_end_by(SIGHUP);
+}
+
 static void test_handlers_decide_whether_the_program_ends(void **state)
 {
     static const struct {
@@ -414,6 +452,9 @@ static void test_handlers_decide_whether_the_program_ends(void **state)
     } cases[] = {{refuse_an_interrupt, SIGINT, "r0"},
                  {accept_all_but_an_interrupt, SIGHUP, "a1a2"},
                  {start_a_child_with_a_handler, SIGHUP, "r6a2"},
+                 {start_with_blocked_and_pending_signals, SIGTERM, "a6"},
+                 {run_as_a_background_job, SIGTERM, "a0a6"},
+                 {terminate_new_children, SIGHUP, "a2"},
                  {run_as_under_nohup, SIGTERM, "a6"}};
     signal(SIGINT, SIG_DFL); /* a shell ignores some signals for its jobs in the background */
     signal(SIGQUIT, SIG_DFL);
