@@ -22,8 +22,10 @@
  *                that another one is using, that call ends cleanly. pthread_cancel() takes effect when a thread begins
  *                a call, not within it: to end a wait in GetClusterNotify, close the port. Sleep can be cancelled.
  *   fork()       The child has no handles: its parent's give ERROR_INVALID_HANDLE. It opens the cluster again, and so
- *                does a program after daemon(). The parent's connections stay open as long as the child has their
- *                descriptors: until it exits, or calls exec or closefrom(3).
+ *                does a program after daemon(). The child keeps none of the parent's connections: fork() closes their
+ *                descriptors in it, and those of ClusportGetFd too.
+ *   Signals      No function may be called in a signal handler: closing a port there hangs. Use SetConsoleCtrlHandler of
+ *                windows.h, whose handlers run in a thread. A signal does not end a wait.
  *   closefrom()  A program may close all descriptors: its handles and ports continue to work. It must then call
  *                ClusportGetFd or GetNotifyEventHandle again. It is safer to close them before the first port exists.
  *                A port's thread checks each descriptor and then uses it. If the program closes and reuses the number
@@ -79,8 +81,9 @@ CLUSAPI_FUNCTION DWORD WINAPI GetNodeClusterState(LPCWSTR lpszNodeName, LPDWORD 
  *
  * Returns NULL on failure, and ClusportGetReason() of clusport.h says why. RPC_S_SERVER_UNAVAILABLE: the name is
  * unknown, or the service or a KDC does not answer. ERROR_ACCESS_DENIED: this user may not use the cluster or has no
- * ticket for it; or the local service runs as neither root nor the program's user, and is not trusted. Differs: a
- * local handle also survives a restart of the service. 3.1.4.2.1. */
+ * ticket for it; or the local service runs as neither root nor the program's user, and is not trusted (a rootless
+ * container needs CLUSPORT_SOCKET: see clusapi(7)). Differs: a local handle also survives a restart of the service.
+ * 3.1.4.2.1. */
 CLUSAPI_FUNCTION HCLUSTER WINAPI OpenCluster(LPCWSTR lpszClusterName);
 
 /* Closes a cluster handle, and always returns TRUE. Ports that have registered it for HANDLE_CLOSE get that event. */

@@ -14,6 +14,7 @@ struct own_fd {
     int number; /* -1 if there is none */
     dev_t device;
     ino_t inode;
+    struct own_fd *next, **link; /* list of those that a child closes; `link` is NULL for others */
 };
 
 #define OWN_FD_NONE ((struct own_fd){.number = -1})
@@ -23,5 +24,14 @@ struct own_fd own_fd(int number); /* accepts -1 */
 int own_fd_get(const struct own_fd *o);
 /* Closes the descriptor if it still belongs to the library. */
 void own_fd_close(struct own_fd *o);
+
+/* These create descriptors that no child process keeps, and close the structs' previous ones. A struct must then stay at
+ * its address until own_fd_close(). They return 0 or -errno. */
+int own_fd_open_socket(struct own_fd *o, int family, int type);
+int own_fd_open_socket_pair(struct own_fd *a, struct own_fd *b, int type);
+int own_fd_open_pipe(struct own_fd *reader, struct own_fd *writer, int flags);
+int own_fd_duplicate(struct own_fd *o, int number);
+/* Makes each later fork() close those descriptors in the child. A process calls it once. */
+void own_fd_close_in_children(void);
 
 #endif

@@ -27,6 +27,8 @@ static int map_file(int fd, size_t min, const void **ret, size_t *ret_size)
     void *map = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_SHARED, fd, 0);
     if (map == MAP_FAILED)
         return -errno;
+    /* A child process would keep the memory of a service that has long exited. */
+    madvise(map, (size_t)st.st_size, MADV_DONTFORK);
     *ret = map;
     *ret_size = (size_t)st.st_size;
     return 0;
@@ -67,7 +69,8 @@ int feed_open(int fd, int wake_fd, struct feed **ret)
     }
     f->wake = wake;
     feed_use_memory(f, map, ring_size);
-    f->fd = own_fd(fcntl(fd, F_DUPFD_CLOEXEC, 0)); /* without it reading is only slower */
+    f->fd = OWN_FD_NONE;
+    own_fd_duplicate(&f->fd, fd); /* without it reading is only slower */
     atomic_init(&f->references, 1);
     *ret = TAKE_PTR(f);
     return 0;

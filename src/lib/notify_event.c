@@ -31,14 +31,10 @@ static int notify_event_fd(struct lib_event *e)
 
 static uint32_t event_open_sockets(struct notify_event *e)
 {
-    int ends[2];
+    const int r = own_fd_open_socket_pair(&e->fd, &e->writer, SOCK_STREAM | SOCK_NONBLOCK);
 
-    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) < 0)
-        return error_from_errno(errno);
-    own_fd_close(&e->fd);
-    own_fd_close(&e->writer);
-    e->fd = own_fd(ends[0]);
-    e->writer = own_fd(ends[1]);
+    if (r < 0)
+        return error_from_errno(r);
     e->set = false;
     return 0;
 }

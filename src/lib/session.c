@@ -66,6 +66,12 @@ static void forget_sessions(void)
 }
 FORGET_AFTER_FORK(forget_sessions)
 
+/* A child with its parent's descriptors would keep the parent's connections and ports alive in the service. */
+__attribute__((constructor)) static void keep_descriptors_from_children(void)
+{
+    own_fd_close_in_children();
+}
+
 static void close_client(struct rpc_client *c)
 {
     if (!c)
@@ -167,7 +173,7 @@ static struct session *session_create(char *target)
     s->reads_end = &s->reads;
     s->timeout_ms = call_timeout_ms();
     s->references = 1;
-    s->stopped = s->stop = OWN_FD_NONE;
+    s->stopped = s->stop = s->hang_up = OWN_FD_NONE;
     return s;
 }
 

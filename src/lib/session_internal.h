@@ -67,6 +67,7 @@ struct session {
     pthread_t watcher;
     /* The ends of a pipe. Closing `stop` ends the watch. */
     struct own_fd stopped, stop;
+    struct own_fd hang_up; /* the watch thread's copy of the connection's descriptor */
     pthread_t reader;
     bool reader_runs;
     struct session_read *reads, **reads_end;

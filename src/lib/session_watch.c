@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdint.h>
@@ -24,19 +23,6 @@
 #define FIRST_LOOK_MS 4
 #define LAST_LOOK_MS 1024
 
-/* Creates the pipe. The caller holds the session's lock. Returns 0 or -errno. */
-static int open_stop_pipe(struct session *s)
-{
-    int ends[2];
-    if (pipe2(ends, O_CLOEXEC) < 0)
-        return -errno;
-    own_fd_close(&s->stopped);
-    own_fd_close(&s->stop);
-    s->stopped = own_fd(ends[0]);
-    s->stop = own_fd(ends[1]);
-    return 0;
-}
-
 /* Returns whether the watch must end. If not, *ret_fd hangs up when it must, or is -1 if the process has too
  * many open files. */
 static bool watch_is_stopped(struct session *s, int *ret_fd)
@@ -44,7 +30,7 @@ static bool watch_is_stopped(struct session *s, int *ret_fd)
     pthread_mutex_lock(&s->lock);
     bool stopped = s->ending;
     if (!stopped && (own_fd_get(&s->stopped) < 0 || own_fd_get(&s->stop) < 0))
-        open_stop_pipe(s);
+        own_fd_open_pipe(&s->stopped, &s->stop, 0);
     *ret_fd = own_fd_get(&s->stopped);
     pthread_mutex_unlock(&s->lock);
     return stopped;
@@ -62,7 +48,7 @@ static bool copy_hang_up_fd(struct session *s, uint64_t generation, struct own_f
     if (watched < 0)
         own_fd_close(copy);
     else if (own_fd_get(copy) < 0)
-        *copy = own_fd(fcntl(watched, F_DUPFD_CLOEXEC, 0));
+        own_fd_duplicate(copy, watched);
     pthread_mutex_unlock(&s->lock);
     return is_present && watched < 0;
 }
@@ -82,20 +68,19 @@ static bool wait_for_stop(struct session *s, int ms)
 /* Waits until the connection of this generation is lost. Returns true if the watch must end. */
 static bool wait_for_hang_up(struct session *s, uint64_t generation)
 {
-    _cleanup_(own_fd_close) struct own_fd copy = OWN_FD_NONE;
     for (int look_ms = FIRST_LOOK_MS; session_generation(s) == generation;
          look_ms = MIN(look_ms * 2, LAST_LOOK_MS)) {
         session_follow_copy(s, generation);
-        if (copy_hang_up_fd(s, generation, &copy)) {
+        if (copy_hang_up_fd(s, generation, &s->hang_up)) {
             session_detach(s, generation);
             continue;
         }
-        if (copy.number < 0) { /* too many open files, or a new connection */
+        if (own_fd_get(&s->hang_up) < 0) { /* too many open files, or a new connection */
             if (wait_for_stop(s, SESSION_RETRY_STEP_MS))
                 return true;
             continue;
         }
-        struct pollfd fds[] = {{.events = POLLIN}, {.fd = copy.number, .events = POLLRDHUP}};
+        struct pollfd fds[] = {{.events = POLLIN}, {.fd = s->hang_up.number, .events = POLLRDHUP}};
         if (watch_is_stopped(s, &fds[0].fd))
             return true;
         if (fds[0].fd < 0 || poll(fds, ARRAY_SIZE(fds), look_ms) < 0) {
@@ -163,7 +148,9 @@ static void *watch_thread(void *argument)
     pthread_mutex_unlock(&s->lock);
     for (;;) {
         session_majority_start(s);
-        if (wait_for_hang_up(s, generation))
+        const bool must_end = wait_for_hang_up(s, generation);
+        own_fd_close(&s->hang_up);
+        if (must_end)
             return NULL;
         if (connect_again(s, &generation) || report_connection(s, generation))
             return NULL;
@@ -173,7 +160,7 @@ static void *watch_thread(void *argument)
 /* Starts the thread. The caller holds the session's lock. */
 static uint32_t start_watch_locked(struct session *s, const struct session_watch *watch)
 {
-    int r = open_stop_pipe(s);
+    int r = own_fd_open_pipe(&s->stopped, &s->stop, 0);
     if (r < 0)
         return error_from_errno(r);
     s->watch = watch;

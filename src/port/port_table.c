@@ -94,6 +94,7 @@ int port_table_move(struct port_table *t, int fd)
     void *map = mmap(NULL, TABLE_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
     if (map == MAP_FAILED)
         return -errno;
+    madvise(map, TABLE_SIZE, MADV_DONTFORK); /* a child process has none of these ports */
 
     pthread_mutex_lock(&t->lock);
     copy_atomically(map, t->head, sizeof(*t->head) + t->head->used * sizeof(t->slots[0]));

@@ -38,14 +38,11 @@ struct multiplexed_call {
 
 void multiplexer_init(struct multiplexer *m, struct client_connection *c)
 {
-    int ends[2];
-
-    if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) < 0)
-        ends[0] = ends[1] = -1; /* then no thread attends */
     *m = (struct multiplexer){.connection = c,
                               .follower_look_ms = FIRST_FOLLOWER_LOOK_MS,
-                              .interrupted = own_fd(ends[0]),
-                              .interrupt = own_fd(ends[1])};
+                              .interrupted = OWN_FD_NONE,
+                              .interrupt = OWN_FD_NONE};
+    own_fd_open_pipe(&m->interrupted, &m->interrupt, O_NONBLOCK); /* without it no thread attends */
     pthread_mutex_init(&m->send_lock, NULL);
     pthread_mutex_init(&m->lock, NULL);
     client_cond_init(&m->changed);

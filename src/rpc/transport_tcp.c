@@ -152,19 +152,23 @@ static int wait_until_connected(int fd, int64_t deadline_ms, int cancel_fd)
     return -error;
 }
 
-/* Returns a connected socket or -errno. */
-static int connect_tcp_socket(const struct addrinfo *a, unsigned timeout_ms, int cancel_fd)
+/* Returns 0 or -errno. The caller closes the socket in both cases. */
+static int connect_tcp_socket(struct own_fd *own, const struct addrinfo *a, unsigned timeout_ms,
+                              int cancel_fd)
 {
-    _cleanup_close_ int fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int r = own_fd_open_socket(own, a->ai_family, SOCK_STREAM | SOCK_NONBLOCK);
+    const int fd = own->number;
 
-    if (fd < 0 || (connect(fd, a->ai_addr, a->ai_addrlen) < 0 && errno != EINPROGRESS))
+    if (r < 0)
+        return r;
+    if (connect(fd, a->ai_addr, a->ai_addrlen) < 0 && errno != EINPROGRESS)
         return -errno;
-    int r = wait_until_connected(fd, client_deadline(timeout_ms), cancel_fd);
+    r = wait_until_connected(fd, client_deadline(timeout_ms), cancel_fd);
     if (r == 0)
         r = set_tcp_options(fd);
     if (r == 0)
         r = rpc_socket_set_timeout(fd, timeout_ms);
-    return r < 0 ? r : TAKE_FD(fd);
+    return r;
 }
 
 int rpc_transport_tcp_connect(const char *address, unsigned timeout_ms, int cancel_fd,
@@ -180,19 +184,23 @@ int rpc_transport_tcp_connect(const char *address, unsigned timeout_ms, int canc
     if (!colon || colon - address <= 2)
         return -EINVAL;
     snprintf(host, sizeof(host), "%.*s", (int)(colon - address) - 2 * brackets, address + brackets);
-    const int r = getaddrinfo(host, colon + 1, &hints, &found);
+    int r = getaddrinfo(host, colon + 1, &hints, &found);
     if (r != 0)
         return r == EAI_MEMORY ? -ENOMEM : -EINVAL;
-    _cleanup_close_ int fd = connect_tcp_socket(found, timeout_ms, cancel_fd);
-    freeaddrinfo(found);
-    if (fd < 0)
-        return fd;
     struct tcp_transport *tcp = calloc(1, sizeof(*tcp));
-    if (!tcp)
+    if (!tcp) {
+        freeaddrinfo(found);
         return -ENOMEM;
+    }
     tcp->base.methods = &tcp_methods;
-    tcp->fd = own_fd(TAKE_FD(fd));
+    tcp->fd = OWN_FD_NONE;
     pthread_mutex_init(&tcp->login_lock, NULL);
+    r = connect_tcp_socket(&tcp->fd, found, timeout_ms, cancel_fd);
+    freeaddrinfo(found);
+    if (r < 0) {
+        tcp_destroy(&tcp->base);
+        return r;
+    }
     *ret = &tcp->base;
     return 0;
 }

@@ -213,7 +213,7 @@ struct rpc_transport *rpc_transport_unix(int fd, rpc_dispose_fn dispose)
         if (dispose)
             dispose(NULL, fd);
         else
-            close(fd);
+            cleanup_close(&fd);
         return NULL;
     }
     *u = (struct unix_transport){
@@ -246,26 +246,27 @@ int rpc_transport_unix_connect(const char *path, unsigned timeout_ms, int cancel
                                struct rpc_transport **ret)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    _cleanup_close_ int fd = -1;
     struct rpc_transport *t;
     int r;
 
     if (strlen(path) >= sizeof(address.sun_path))
         return -ENAMETOOLONG;
     memcpy(address.sun_path, path, strlen(path));
-    fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd < 0)
-        return -errno;
-    r = rpc_socket_set_timeout(fd, CONNECT_AGAIN_MS);
-    if (r == 0)
-        r = connect_within(fd, &address, timeout_ms, cancel_fd);
-    if (r == 0)
-        r = rpc_socket_set_timeout(fd, timeout_ms);
-    if (r < 0)
-        return r;
-    t = rpc_transport_unix(TAKE_FD(fd), NULL);
+    t = rpc_transport_unix(-1, NULL);
     if (!t)
         return -ENOMEM;
+    struct own_fd *fd = &unix_transport_of(t)->fd;
+    r = own_fd_open_socket(fd, AF_UNIX, SOCK_STREAM);
+    if (r == 0)
+        r = rpc_socket_set_timeout(fd->number, CONNECT_AGAIN_MS);
+    if (r == 0)
+        r = connect_within(fd->number, &address, timeout_ms, cancel_fd);
+    if (r == 0)
+        r = rpc_socket_set_timeout(fd->number, timeout_ms);
+    if (r < 0) {
+        unix_destroy(t);
+        return r;
+    }
     *ret = t;
     return 0;
 }

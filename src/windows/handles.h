@@ -46,7 +46,7 @@ enum lib_handle_kind {
 
 /* After fork() the child has none of its parent's handles. Threads that the child does not have may hold their
  * locks, and the connections belong to the parent. So each file that keeps such data in static variables resets
- * these in the child. No lock is taken before the fork. */
+ * these in the child. base/own_fd.h closes their descriptors. */
 #define FORGET_AFTER_FORK(function)                                                                \
     __attribute__((constructor)) static void function##_after_fork(void)                           \
     {                                                                                              \

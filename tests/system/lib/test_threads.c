@@ -2,6 +2,7 @@
 #include "support/events.h"
 
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
@@ -14,6 +15,7 @@
 
 /* Programs call fork(), closefrom() and pthread_cancel() without the library's knowledge. */
 
+#define LAST_FD 500u /* those of tests/support/history lie higher */
 #define CHILD_CHECK(what)                                                                          \
     if (!(what))                                                                                   \
     _exit(__LINE__ % 250 + 1)
@@ -95,6 +97,52 @@ static void a_child_has_none_of_the_handles(void **state)
     remove_group(group);
 }
 
+static bool maps_memory_of_the_service(void)
+{
+    char line[512];
+    bool found = false;
+    FILE *maps = fopen("/proc/self/maps", "re");
+    CHILD_CHECK(maps);
+    while (fgets(line, sizeof(line), maps))
+        found |= strstr(line, "memfd:clusport-") != NULL;
+    fclose(maps);
+    return found;
+}
+
+static int count_open_descriptors(void)
+{
+    int count = 0;
+    for (int fd = 0; fd <= (int)LAST_FD; fd++)
+        count += fcntl(fd, F_GETFD) >= 0;
+    return count;
+}
+
+/* Forks while the port's threads are starting. The program has put a file of its own in place of one descriptor. */
+static _Noreturn void fork_with_a_new_port(void)
+{
+    int fd, status;
+    alarm(EVENT_WAIT_MS / 1000);
+    const int before = count_open_descriptors();
+    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, OpenCluster(NULL),
+                                           CLUSTER_CHANGE_GROUP_ADDED, 1);
+    CHILD_CHECK(ClusportGetFd(port, &fd) == ERROR_SUCCESS);
+    CHILD_CHECK(dup2(STDERR_FILENO, fd) == fd);
+    const pid_t child = fork();
+    if (child == 0) {
+        CHILD_CHECK(fcntl(fd, F_GETFD) >= 0);
+        CHILD_CHECK(count_open_descriptors() == before + 1);
+        CHILD_CHECK(!maps_memory_of_the_service());
+        _exit(0);
+    }
+    CHILD_CHECK(waitpid(child, &status, 0) == child && WIFEXITED(status));
+    _exit(WEXITSTATUS(status));
+}
+
+static void test_a_child_keeps_nothing_of_its_parent_alive(void **state)
+{
+    in_children(fork_with_a_new_port, test_rounds(10, 2000));
+}
+
 /* ---- a thread is preempted while it closes a port ---- */
 
 static _Thread_local void (*on_last_unlock)(void);
@@ -164,7 +212,6 @@ static void test_a_port_delivers_nothing_once_its_handle_is_invalid(void **state
 /* ---- closefrom() ---- */
 
 #define SOCKETS 40
-#define LAST_FD 500u /* those of tests/support/history lie higher */
 
 /* The library's thread connects again while the sockets are made, so their numbers have gaps and no order. */
 static bool is_among(int fd, const int sockets[SOCKETS])
@@ -290,6 +337,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_child_has_none_of_the_handles),
+        cmocka_unit_test(test_a_child_keeps_nothing_of_its_parent_alive),
         cmocka_unit_test(test_a_port_delivers_nothing_once_its_handle_is_invalid),
         cmocka_unit_test(a_program_may_close_all_descriptors),
         cmocka_unit_test(a_cancelled_thread_hangs_nobody),
