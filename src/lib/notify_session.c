@@ -33,7 +33,7 @@ static struct notify_session *find_notify_session_locked(const struct session *s
 }
 
 /* Moves the table to memory that the service reads, once for each connection. If this fails, the service cannot
- * list these ports, but they work. */
+ * list these ports, but they work, and the next new port tries again. */
 static void share_port_table(struct session *s)
 {
     uint64_t generation = session_generation(s);
@@ -51,14 +51,17 @@ static void share_port_table(struct session *s)
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     _cleanup_close_ int fd = -1;
     struct private_OpenPortTable a = {0};
-    if (client)
-        rpc_client_call_fd(client, &rpc_private, &private_op_OpenPortTable, &a, &arena, &fd);
+    const bool is_answered =
+        client &&
+        rpc_client_call_fd(client, &rpc_private, &private_op_OpenPortTable, &a, &arena, &fd) == 0 &&
+        a.result == 0;
 
     pthread_mutex_lock(&sessions_lock);
     /* The last port may have been closed during the call to the service. */
     ns = find_notify_session_locked(s);
-    if (fd >= 0 && ns && ns->table && ns->shared == generation)
-        port_table_move(ns->table, fd);
+    if (ns && ns->table && ns->shared == generation &&
+        (!is_answered || (fd >= 0 && port_table_move(ns->table, fd) < 0)))
+        ns->shared = 0;
     pthread_mutex_unlock(&sessions_lock);
 }
 

@@ -161,7 +161,7 @@ uint32_t session_read_journal(struct session *s, struct session_read *r);
 /* Callbacks for the state of the connection. The session's watch thread calls them one after the other, and
  * holds no lock. They may call all functions here except session_unref(). */
 struct session_watch {
-    /* There has been no connection for SESSION_RETRY_MS. Called once for each loss. The thread continues to
+    /* There has been no usable connection for SESSION_RETRY_MS. Called once for each loss. The thread continues to
      * reconnect. */
     void (*given_up)(struct session *s);
     /* There is a connection again, with a new generation. If the function returns false, it could not use the

@@ -280,7 +280,7 @@ static uint32_t ask_for_fd(struct session *s, bool once, const struct rpc_op *op
                                                   .ret_generation = ret_generation});
 }
 
-static uint32_t map_session_feed(struct session *s, bool once, struct feed **ret,
+static uint32_t map_session_feed(struct session *s, bool once, bool *is_refused, struct feed **ret,
                                  uint64_t *ret_generation)
 {
     uint64_t generation = session_generation(s);
@@ -304,6 +304,7 @@ static uint32_t map_session_feed(struct session *s, bool once, struct feed **ret
         if (error == 0)
             error =
                 ask_for_fd(s, once, &private_op_OpenWakeWord, &word, &wake_fd, &word_generation);
+        *is_refused = feed.result == ERR_NOT_ENOUGH_MEMORY || word.result == ERR_NOT_ENOUGH_MEMORY;
         if (error != 0)
             return error;
         if (word_generation != generation) { /* the answers come from two connections */
@@ -320,13 +321,32 @@ static uint32_t map_session_feed(struct session *s, bool once, struct feed **ret
     return 0;
 }
 
+/* Notes a failure to get the feed. A service up to version 1.1.0 sends 16 descriptors on a connection, and counts those that
+ * the process could not take. So a refusal after such failures closes the connection. Returns whether it has. */
+static bool leave_used_up_connection(struct session *s, bool is_refused)
+{
+    pthread_mutex_lock(&s->lock);
+    const uint64_t generation = s->generation;
+    const bool is_used_up =
+        is_refused && s->failed_feed_generation == generation && s->feed_generation != generation;
+    if (!is_refused)
+        s->failed_feed_generation = generation;
+    pthread_mutex_unlock(&s->lock);
+    if (is_used_up)
+        session_detach(s, generation);
+    return is_used_up;
+}
+
 static uint32_t open_session_feed(struct session *s, bool once, struct feed **ret,
                                   uint64_t *ret_generation)
 {
     for (unsigned unanswered = 1;; unanswered++) {
         _cleanup_(feed_unrefp) struct feed *feed = NULL;
         uint64_t generation = 0;
-        uint32_t error = map_session_feed(s, once, &feed, &generation);
+        bool is_refused = false;
+        uint32_t error = map_session_feed(s, once, &is_refused, &feed, &generation);
+        if (error != 0 && leave_used_up_connection(s, is_refused) && !once && unanswered == 1)
+            continue;
         if (error != 0)
             return error;
         error = session_catch_up(s, generation);

@@ -106,21 +106,31 @@ static void wait_for_turn_to_log_in(struct session *s)
     pthread_mutex_unlock(&s->lock);
 }
 
-/* Tries to connect until it succeeds. Returns true if the watch must end. */
-static bool connect_again(struct session *s, uint64_t *ret_generation)
+/* A loss lasts until the ports can use a new connection. */
+struct connection_loss {
+    enum { LOSS_NONE, LOSS_RECENT, LOSS_REPORTED } state;
+    int64_t since_ms;
+};
+
+static void report_long_loss(struct session *s, struct connection_loss *loss)
 {
-    int64_t since = clock_now_ms(CLOCK_MONOTONIC);
-    bool given_up = false;
+    if (loss->state == LOSS_RECENT &&
+        clock_now_ms(CLOCK_MONOTONIC) - loss->since_ms >= SESSION_RETRY_MS) {
+        loss->state = LOSS_REPORTED;
+        s->watch->given_up(s);
+    }
+}
+
+/* Tries to connect until it succeeds. Returns true if the watch must end. */
+static bool connect_again(struct session *s, struct connection_loss *loss, uint64_t *ret_generation)
+{
     for (int step = SESSION_RETRY_FIRST_MS;; step = MIN(step * 2, SESSION_RETRY_STEP_MS)) {
         _cleanup_(session_client_unrefp) struct rpc_client *client = NULL;
         if (s->remote)
             wait_for_turn_to_log_in(s);
         if (session_attach(s, &client, ret_generation) == 0)
             return false;
-        if (!given_up && clock_now_ms(CLOCK_MONOTONIC) - since >= SESSION_RETRY_MS) {
-            given_up = true;
-            s->watch->given_up(s);
-        }
+        report_long_loss(s, loss);
         if (wait_for_stop(s, step))
             return true;
     }
@@ -128,12 +138,15 @@ static bool connect_again(struct session *s, uint64_t *ret_generation)
 
 /* Reports the new connection until the callback succeeds or the connection is lost too. Returns true if the
  * watch must end. */
-static bool report_connection(struct session *s, uint64_t generation)
+static bool report_connection(struct session *s, struct connection_loss *loss, uint64_t generation)
 {
     for (int step = SESSION_RETRY_FIRST_MS; session_generation(s) == generation;
          step = MIN(step * 2, SESSION_RETRY_STEP_MS)) {
-        if (s->watch->back(s))
+        if (s->watch->back(s)) {
+            loss->state = LOSS_NONE;
             return false;
+        }
+        report_long_loss(s, loss);
         if (wait_for_stop(s, step))
             return true;
     }
@@ -146,13 +159,15 @@ static void *watch_thread(void *argument)
     pthread_mutex_lock(&s->lock);
     uint64_t generation = s->watched_from;
     pthread_mutex_unlock(&s->lock);
-    for (;;) {
+    for (struct connection_loss loss = {0};;) {
         session_majority_start(s);
         const bool must_end = wait_for_hang_up(s, generation);
         own_fd_close(&s->hang_up);
         if (must_end)
             return NULL;
-        if (connect_again(s, &generation) || report_connection(s, generation))
+        if (loss.state == LOSS_NONE)
+            loss = (struct connection_loss){LOSS_RECENT, clock_now_ms(CLOCK_MONOTONIC)};
+        if (connect_again(s, &loss, &generation) || report_connection(s, &loss, generation))
             return NULL;
     }
 }

@@ -156,6 +156,8 @@ void rpc_fault(struct rpc_call *c, uint32_t nca_status); /* frees the call */
 uint32_t rpc_try_reply(struct rpc_call *c);
 /* Sends a descriptor with the reply. The caller still owns the descriptor. A client on another machine gets none. */
 void rpc_reply_fd(struct rpc_call *c, int fd);
+/* Returns false if all descriptors for the call's client have left the service and the kernel, on all its connections. */
+bool rpc_call_may_have_unread_fds(const struct rpc_call *c);
 /* Sends a sentence for people with the reply: why the call is refused, and what to do. */
 void rpc_call_explain(struct rpc_call *c, const char *reason);
 /* Notes that the call has changed something. If its reply turns out to be impossible, the client does not get the

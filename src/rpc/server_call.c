@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <fcntl.h>
+#include <sys/ioctl.h>
 
 #include "base/error.h"
 #include "base/macro.h"
@@ -247,6 +248,27 @@ struct rpc_arena *rpc_call_arena(struct rpc_call *call)
 struct rpc_association *rpc_call_association(struct rpc_call *call)
 {
     return call->association;
+}
+
+static bool connection_may_have_unread_fds(const struct connection *c)
+{
+    int unread = 0;
+
+    for (const struct rpc_call *call = c->calls; call; call = call->next)
+        if (call->reply_fd >= 0)
+            return true;
+    return c->output || ioctl(c->transport->methods->fd(c->transport), TIOCOUTQ, &unread) < 0 ||
+           unread > 0;
+}
+
+bool rpc_call_may_have_unread_fds(const struct rpc_call *call)
+{
+    if (!call->connection || connection_may_have_unread_fds(call->connection))
+        return true;
+    for (const struct connection *c = call->connection->server->connections; c; c = c->next)
+        if (c->association == call->association && connection_may_have_unread_fds(c))
+            return true;
+    return false;
 }
 
 void rpc_reply_fd(struct rpc_call *call, int fd)

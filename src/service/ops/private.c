@@ -21,7 +21,7 @@
 #include "service/ops/rpc_port.h"
 #include "service/request.h"
 
-#define MAX_FEEDS 16 /* feeds and wake words sent to one client, which needs one of each */
+#define MAX_FEEDS 16 /* feeds and wake words that one client may leave unread */
 /* These limit the bytes of the list of ports. Each user has a share, and users who may change the cluster come first. */
 #define MAX_LISTED (2u << 20)
 #define MAX_LISTED_OF_ONE (MAX_LISTED / 8)
@@ -29,16 +29,20 @@
 #define MAX_SHARES 32
 #define MAX_AGENT_NAME 512 /* in bytes; such a name contains two file names */
 
-/* Counts a descriptor for the client. The kernel holds those that a client does not read, and has a limit for all of them. */
-static bool may_send_feed(struct client *c)
+/* Counts a descriptor for the client. The kernel holds those that a client does not read, and has a limit for all of them.
+ * Those that it has read do not count: a program without a free descriptor loses them, and asks again. */
+static bool may_send_feed(const struct request *r)
 {
+    struct client *c = r->client;
+    if (c->sent_feed_count == MAX_FEEDS && !rpc_call_may_have_unread_fds(r->call))
+        c->sent_feed_count = 0;
     return c->sent_feed_count < MAX_FEEDS && ++c->sent_feed_count;
 }
 
 PRIVATE_OPERATION(OpenFeed)
 {
     struct pipeline *p = r->service->pipeline;
-    if (!may_send_feed(r->client))
+    if (!may_send_feed(r))
         return ERR_NOT_ENOUGH_MEMORY;
     a->head_revision = (int64_t)feed_head_revision(pipeline_feed(p));
     rpc_reply_fd(r->call, feed_writer_fd(pipeline_feed_writer(p)));
@@ -50,7 +54,7 @@ PRIVATE_OPERATION(OpenWakeWord)
     struct feed_writer *w = pipeline_feed_writer(r->service->pipeline);
     if (!rpc_call_principal(r->call)->local) /* no descriptor reaches another machine */
         return ERR_SUCCESS;
-    if (!may_send_feed(r->client))
+    if (!may_send_feed(r))
         return ERR_NOT_ENOUGH_MEMORY;
     int e = r->client->wake
                 ? 0

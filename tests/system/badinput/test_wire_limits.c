@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -164,18 +165,35 @@ static void no_process_has_all_the_registrations(void **state)
     beside_the_observer(*state, register_and_register);
 }
 
+static int count_unread_bytes(const struct peer *p)
+{
+    int count = 0;
+    assert_return_code(ioctl(p->t->methods->fd(p->t), FIONREAD, &count), errno);
+    return count;
+}
+
+/* Only unread descriptors count, so the second round gets as many as the first. */
 static void take_the_feed(struct fixture *w)
 {
+    enum { GIVEN = 16, ASKED = 20 };
+    struct private_OpenFeed a = {0};
     struct peer p;
-    unsigned given = 0;
     peer_connect(&p, socket_of(w));
-    for (uint32_t code = 0; code == 0; given++) {
-        struct private_OpenFeed a = {0};
-        peer_call(&p, &rpc_private, &private_op_OpenFeed, &a);
-        code = a.result;
-        assert_true(given < 100);
+    for (unsigned round = 0; round < 2; round++) {
+        for (unsigned i = 0; i < ASKED; i++) {
+            const int before = count_unread_bytes(&p);
+            peer_begin(&p, &rpc_private, &private_op_OpenFeed, &a);
+            WAIT_WHILE(count_unread_bytes(&p) == before);
+        }
+        for (unsigned i = 0; i < ASKED; i++) {
+            struct answer heard = peer_hear(&p);
+            assert_int_equal(ndr_decode(&private_op_OpenFeed, RPC_OUT, heard.stub.data,
+                                        heard.stub.size, &p.arena, &a),
+                             0);
+            assert_int_equal(a.result, i < GIVEN ? 0 : ERR_NOT_ENOUGH_MEMORY);
+            buffer_fini(&heard.stub);
+        }
     }
-    assert_int_equal(given - 1, 16);
 }
 
 static void nobody_gets_the_feed_without_end(void **state)

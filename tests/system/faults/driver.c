@@ -186,6 +186,14 @@ void faults_repeat(void)
     atomic_store(&page->armed, false);
 }
 
+void faults_repeat_many(unsigned count)
+{
+    const uint32_t first_hit = faults_hit();
+    while (count-- > 0 && faults_hit() > 0)
+        faults_repeat();
+    atomic_store(&page->failed, first_hit);
+}
+
 static void run_once(uint64_t nth)
 {
     alarm(RUN_LIMIT_S);

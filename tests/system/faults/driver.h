@@ -40,6 +40,8 @@ struct fault_page *faults_shared_page(const char *ret_environment[3]);
 void faults_run(struct fault_page *page, const struct fault_task *task);
 uint32_t faults_hit(void); /* calls that failed, in the run under way */
 void faults_repeat(void);  /* from after(): the body once more, with the same call failing */
+/* Repeats the body this often, unless no call fails any more. faults_hit() stays that of the first run. */
+void faults_repeat_many(unsigned count);
 
 /* Ends the program, with all that is known of the case. */
 #define EXPECT(condition, ...)                                                                     \

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
+#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "support/service.h"
 #include "truth.h"
@@ -532,6 +534,61 @@ static void after_restart(void)
     close_all();
 }
 
+/* ---- many failures in a row ---- */
+
+#define STREAK 40 /* more than any allowance of a connection */
+
+static void body_new_port(void)
+{
+    HCHANGE made = CreateClusterNotifyPort(NO_PORT, cluster, GROUPS, 7);
+    expect_read(error_of(made), "CreateClusterNotifyPort");
+    CloseClusterNotifyPort(made);
+}
+
+static void after_streak(void)
+{
+    faults_repeat_many(STREAK);
+    port = CreateClusterNotifyPort(NO_PORT, cluster, GROUPS, 7);
+    EXPECT(port, "error %u", GetLastError());
+    make_group(L"event");
+    expect_told(CLUSTER_CHANGE_GROUP_ADDED, L"event");
+    close_all();
+    drop_group(steady, L"event");
+}
+
+/* Lets the process open only this many further descriptors. */
+static void leave_free_descriptors(unsigned count, struct rlimit limit)
+{
+    for (limit.rlim_cur = 0; fcntl((int)limit.rlim_cur, F_GETFD) >= 0 || count-- > 0;)
+        limit.rlim_cur++;
+    EXPECT(setrlimit(RLIMIT_NOFILE, &limit) == 0, "%m");
+}
+
+/* The injector cannot make the kernel drop a descriptor that the service sends, so this shortage is real. It begins at each
+ * step of the reconnection, which cannot succeed earlier because the port's socket is a link that is missing. */
+static void run_restarts_without_descriptors(void)
+{
+    char path[256];
+    struct rlimit usual;
+    EXPECT(getrlimit(RLIMIT_NOFILE, &usual) == 0, "%m");
+    snprintf(path, sizeof(path), "%s/link", service_folder(service));
+    EXPECT(symlink(service_socket(service), path) == 0, "%m");
+    setenv("CLUSPORT_SOCKET", path, 1);
+    for (unsigned left = 0; left < 6; left++) {
+        before_restart();
+        EXPECT(unlink(path) == 0, "%m");
+        body_restart();
+        leave_free_descriptors(left, usual);
+        EXPECT(symlink(service_socket(service), path) == 0, "%m");
+        for (unsigned i = 0; i < STREAK; i++)
+            CloseClusterNotifyPort(CreateClusterNotifyPort(NO_PORT, cluster, GROUPS, 8));
+        EXPECT(setrlimit(RLIMIT_NOFILE, &usual) == 0, "%m");
+        after_restart();
+    }
+    setenv("CLUSPORT_SOCKET", service_socket(service), 1);
+    unlink(path);
+}
+
 /* ---- answers are whole or missing ---- */
 
 static _Alignas(8) BYTE answer[8192], whole_answer[sizeof(answer)];
@@ -675,6 +732,7 @@ static const struct fault_task tasks[] = {
     {"port-own", open_all, body_own, after_own, FAULTS_CLIENT, 0, 0, true},
     {"port-fd", open_all, body_own, after_descriptor, FAULTS_CLIENT, 15, 0, true},
     {"port-event", before_event, body_event, after_event, FAULTS_CLIENT, 0, 0, true},
+    {"port-streak", open_all, body_new_port, after_streak, FAULTS_CLIENT, 0, 1u << FAULT_IO, true},
     {"restart", before_restart, body_restart, after_restart, FAULTS_CLIENT, 6, 0, true},
 };
 
@@ -693,6 +751,7 @@ int main(int argc, char *argv[])
     for (size_t i = 0; i < ARRAY_SIZE(tasks); i++)
         faults_run(faults_own_page(), &tasks[i]);
     run_answers();
+    run_restarts_without_descriptors();
     CloseCluster(steady);
     /* A leaked reference keeps a shared connection only once, so no repeated case shows it. */
     expect_no_connection(service);

@@ -492,6 +492,22 @@ static void test_the_feed_after_a_loss_at_each_step(_unused_ void **state)
     expect_transcript(steps, "");
 }
 
+/* An older service counts the descriptors that a program had no room for, and then refuses for ever. */
+static void test_a_used_up_connection_is_replaced(_unused_ void **state)
+{
+    const struct failure refusal = {&private_op_OpenFeed, FAILURE_OF_OPERATION,
+                                    ERR_NOT_ENOUGH_MEMORY, 1};
+    struct session *s = open_session(NULL, "a");
+    struct feed *feed = NULL;
+    script.failure = refusal;
+    assert_int_equal(session_feed(s, &feed, NULL), ERR_NOT_ENOUGH_MEMORY);
+    script.failure =
+        (struct failure){&private_op_OpenFeed, FAILURE_OF_CALL, ERR_TOO_MANY_OPEN_FILES, 1};
+    assert_int_equal(session_feed(s, &feed, NULL), ERR_TOO_MANY_OPEN_FILES);
+    script.failure = refusal;
+    expect_feed(2, "OpenFeed*3 a OpenFeed FeedHead ");
+}
+
 static void test_the_follower_keeps_the_connection_only_after_a_passing_error(_unused_ void **state)
 {
     static const uint32_t errors[] = {ERR_IO_DEVICE, ERR_NOT_ENOUGH_MEMORY, ERR_ACCESS_DENIED};
@@ -570,7 +586,7 @@ static void test_reading_the_journal(_unused_ void **state)
     }
 }
 
-static unsigned refused_connections;
+static unsigned refused_connections, back_ms;
 
 static void on_given_up(struct session *s)
 {
@@ -582,6 +598,7 @@ static bool on_back(struct session *s)
 {
     (void)s;
     transcript_add(&script.pauses, "back");
+    clock_skip_to_us(frozen_clock_us() + 1000ull * back_ms);
     return refused_connections++ >= 2;
 }
 
@@ -593,14 +610,17 @@ static void test_the_watch_reports_a_long_loss_once(_unused_ void **state)
         unsigned quiet_looks;
         uint64_t down_ms;
         const char *pauses;
+        unsigned back_ms;
     } cases[] = {
         {NULL, 10, 0, "4 8 16 32 64 128 256 512 1024*2 back 5 back 10 back "},
         {NULL, 0, 6000, "5 10 20 40 80 160 200*24 given_up 200*5 back 5 back 10 back "},
+        {NULL, 0, 0, "back 5 back given_up 10 back ", 3000},
         {"far", 0, 6000, "2499 5 2499 given_up 10 2499 back 5 back 10 back "},
     };
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct session *s = open_session(cases[i].name, "d");
         refused_connections = 0;
+        back_ms = cases[i].back_ms;
         script.quiet_looks = cases[i].quiet_looks;
         script.hangs_up = true;
         script.down_until_us = frozen_clock_us() + 1000 * cases[i].down_ms;
@@ -649,6 +669,7 @@ int main(void)
         TEST(test_a_pause_lasts_until_its_monotonic_time),
         TEST(test_a_copy_catches_up),
         TEST(test_the_feed_after_a_loss_at_each_step),
+        TEST(test_a_used_up_connection_is_replaced),
         TEST(test_the_follower_keeps_the_connection_only_after_a_passing_error),
         TEST(test_the_head_of_a_remote_cluster_needs_no_copy),
         TEST(test_reading_the_journal),
