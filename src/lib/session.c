@@ -413,6 +413,7 @@ static uint32_t open_by_socket(const char *name, struct session **ret)
         session_create(strdup(paths && *paths ? paths : DEFAULT_SOCKET));
     if (!own || address_list_add_sockets(&own->addresses, own->target) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
+    own->is_named_by_user = paths && *paths;
     return connect_or_share(&own, name, ret);
 }
 

@@ -43,6 +43,7 @@ static uint32_t try_address(const struct session *s, size_t index, unsigned bind
 {
     const struct service_address *address = &s->addresses.items[index];
     const struct rpc_client_options options = {.path = address->path,
+                                               .is_named_by_user = s->is_named_by_user,
                                                .timeout_ms = s->timeout_ms,
                                                .bind_timeout_ms = bind_timeout_ms,
                                                .cancel_fd = cancel_fd,

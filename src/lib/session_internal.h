@@ -35,6 +35,7 @@ struct session {
     /* Sessions with the same target are equal. It is the value of CLUSPORT_SOCKET, or the name of a remote cluster with
      * the Kerberos user. */
     char *target;
+    bool is_named_by_user; /* the target comes from CLUSPORT_SOCKET */
     struct remote_cluster
         *remote; /* NULL if the addresses are sockets; set once, by session_open() */
     /* Only the connecting thread uses the addresses, and the index of the one that it tries first. */

@@ -3,7 +3,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/error.h"
@@ -21,6 +20,7 @@
 struct rpc_client {
     atomic_uint references;
     char *path;
+    bool is_named_by_user;
     const struct rpc_transport_type *transports;
     unsigned timeout_ms;
     struct client_connection *watched;
@@ -71,21 +71,6 @@ static int connect_transport(const struct rpc_client_options *o, struct rpc_tran
     return -EAFNOSUPPORT;
 }
 
-/* Trusts only root and this user: anyone can listen at a free path, read requests and answer them. */
-static uint32_t check_service(const struct rpc_transport *t, const struct rpc_client_options *o)
-{
-    struct principal *service = t->methods->principal(t);
-    uint32_t error = !service ? ERR_NOT_ENOUGH_MEMORY : service->privileged ? 0 : ERR_ACCESS_DENIED;
-
-    if (error == ERR_ACCESS_DENIED && o->refusal)
-        snprintf(o->refusal, RPC_REFUSAL_SIZE,
-                 "the service at %s is run by %s; only a service run by root or by your own user "
-                 "is trusted",
-                 o->path, service->name);
-    principal_unref(service);
-    return error;
-}
-
 static uint32_t connect_and_bind(struct client_connection *c, const struct rpc_client_options *o,
                                  uint32_t group)
 {
@@ -93,7 +78,7 @@ static uint32_t connect_and_bind(struct client_connection *c, const struct rpc_c
 
     if (r < 0)
         return error_of_connecting(r);
-    const uint32_t error = check_service(c->transport, o);
+    const uint32_t error = client_check_service(c->transport, o);
     if (error != 0)
         return error;
     return client_bind(c, group,
@@ -132,6 +117,7 @@ uint32_t rpc_client_connect(const struct rpc_client_options *options, struct rpc
         o.transports = rpc_transports;
     c->transports = o.transports;
     c->timeout_ms = o.timeout_ms;
+    c->is_named_by_user = o.is_named_by_user;
     c->path = strdup(o.path);
     if (c->path)
         error = client_connection_open(&o, 0, &c->watched);
@@ -240,11 +226,13 @@ static uint32_t take_connection(struct rpc_client *c, struct client_connection *
         return 0;
     }
 
-    error = client_connection_open(&(struct rpc_client_options){.path = c->path,
-                                                                .timeout_ms = c->timeout_ms,
-                                                                .cancel_fd = rpc_client_watch_fd(c),
-                                                                .transports = c->transports},
-                                   c->watched->group, &taken);
+    error =
+        client_connection_open(&(struct rpc_client_options){.path = c->path,
+                                                            .is_named_by_user = c->is_named_by_user,
+                                                            .timeout_ms = c->timeout_ms,
+                                                            .cancel_fd = rpc_client_watch_fd(c),
+                                                            .transports = c->transports},
+                               c->watched->group, &taken);
     pthread_mutex_lock(&c->lock);
     if (error == 0 && atomic_load(&c->is_broken)) { /* rpc_client_close() did not see it */
         client_connection_destroy(taken);

@@ -82,6 +82,11 @@ int client_add_fragment(struct client_connection *c, const struct pdu_header *h,
 /* Copies a text of the other end without control characters, because it may end up on a terminal. */
 void client_copy_foreign_text(const char *text, size_t size, char *out, size_t out_size);
 
+/* ---- client_trust.c ---- */
+
+/* Checks who runs a local service. Returns a Win32 code, and sets o->refusal with ERROR_ACCESS_DENIED. */
+uint32_t client_check_service(const struct rpc_transport *t, const struct rpc_client_options *o);
+
 /* ---- client_login.c ---- */
 
 /* Connects to clusport-remote, logs in and binds the interfaces. Returns a Win32 code. It may have set c->transport

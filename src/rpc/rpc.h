@@ -227,6 +227,7 @@ struct rpc_client_options {
     char *refusal;
     const struct rpc_transport_type *transports; /* NULL for the usual ones */
     struct rpc_login *login;                     /* NULL for a service on this machine */
+    bool is_named_by_user; /* the path is not the default: see client_trust.c */
 };
 
 /* Connects and binds both interfaces. Returns 0 or a Win32 code, such as RPC_S_SERVER_UNAVAILABLE, ERROR_ACCESS_DENIED

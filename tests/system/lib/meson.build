@@ -24,3 +24,5 @@ foreach suffix, api : api_test_deps
 endforeach
 test('lib-archive', files('test_archive.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 120)
+test('lib-container', files('test_container.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd], suite: 'plain', timeout: 120)

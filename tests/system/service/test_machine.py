@@ -122,6 +122,8 @@ class Life(CliTest):
         self.assertEqual(os.readlink(f"/proc/{pid}/ns/mnt"), os.readlink("/proc/self/ns/mnt"),
                          "nobody else would see a disk that the cluster mounts")
 
+        directory = os.open("/run/clusport", os.O_PATH)  # as a container's mount holds it
+
         # It hangs, and systemd starts another one.
         os.kill(pid, signal.SIGSTOP)
         self.done("wait", "--for", "service", "--timeout", "30s")
@@ -137,7 +139,9 @@ class Life(CliTest):
         self.assertNotEqual(run("group", "list").returncode, 0)
         self.assertEqual(self.service("ActiveState"), "inactive")
         m.start("clusportd")
-        self.done("group", "delete", "u", "--recursive")
+        self.done("--socket", f"/proc/{os.getpid()}/fd/{directory}/clusport.sock", "group", "delete", "u", "--recursive")
+        self.assertEqual(os.fstat(directory).st_mode & 0o777, 0o755)
+        os.close(directory)
         m.shut_down()
 
     def test_quick_failures(self):
