@@ -6,10 +6,22 @@
 #include "remote/contexts.h"
 #include "rpc/rpc_interface.h"
 
+#define OPNUM_EPT_LOOKUP 2
 #define OPNUM_EPT_MAP 3
+#define OPNUM_EPT_LOOKUP_HANDLE_FREE 4
 #define EPT_NOT_REGISTERED 0x16c9a0d6u
 #define UUID_SIZE 16
 #define REFERENT 3 /* any pointer but NULL and those of the request, which usually are 1 and 2 */
+
+/* The arguments of ept_lookup ([MS-RPCE] 2.2.1.2.4). An inquiry with neither bit asks for all entries. */
+enum { INQUIRY_BY_INTERFACE = 1, INQUIRY_BY_OBJECT = 2 };
+enum version_option {
+    VERSIONS_ALL = 1,
+    VERSIONS_COMPATIBLE,
+    VERSIONS_EXACT,
+    VERSIONS_MAJOR_ONLY,
+    VERSIONS_UP_TO
+};
 
 /* A tower describes an endpoint in floors. Each floor has a left side, which begins with one of these, and a right side. */
 enum floor_protocol {
@@ -116,6 +128,19 @@ static void append_tower(struct buffer *out, const struct mapped_endpoint *endpo
     buffer_align(out, 4);
 }
 
+/* An answer without a handle is the last one. The mapper keeps no state, so its only handle means "after the entry". */
+static const uint8_t no_handle[RPC_CONTEXT_SIZE], end_handle[RPC_CONTEXT_SIZE] = {[4] = 1};
+
+static void append_list_head(struct buffer *out, const uint8_t *handle, uint32_t count,
+                             uint32_t capacity)
+{
+    buffer_append(out, handle, RPC_CONTEXT_SIZE);
+    buffer_append_u32(out, count);
+    buffer_append_u32(out, capacity);
+    buffer_append_u32(out, 0);
+    buffer_append_u32(out, count);
+}
+
 /* Appends the results of ept_map for its arguments. Returns 0 or -EBADMSG. */
 static int map_endpoint(const struct mapped_endpoint *endpoint, struct reader arguments,
                         struct buffer *out)
@@ -136,11 +161,7 @@ static int map_endpoint(const struct mapped_endpoint *endpoint, struct reader ar
     if (arguments.failed)
         return -EBADMSG;
 
-    buffer_append_zero(out, RPC_CONTEXT_SIZE); /* no handle: there are no more towers to ask for */
-    buffer_append_u32(out, count);
-    buffer_append_u32(out, max_towers);
-    buffer_append_u32(out, 0);
-    buffer_append_u32(out, count);
+    append_list_head(out, no_handle, count, max_towers);
     if (count > 0) {
         buffer_append_u32(out, REFERENT);
         append_tower(out, endpoint);
@@ -149,7 +170,93 @@ static int map_endpoint(const struct mapped_endpoint *endpoint, struct reader ar
     return 0;
 }
 
-/* A request of ept_map is much shorter than the shortest fragment. */
+static bool cmrp_has_version(uint32_t option, uint16_t major, uint16_t minor)
+{
+    switch (option) {
+    case VERSIONS_ALL:
+        return true;
+    case VERSIONS_COMPATIBLE:
+    case VERSIONS_EXACT:
+        return major == rpc_cmrp.major && minor == 0;
+    case VERSIONS_MAJOR_ONLY:
+        return major == rpc_cmrp.major;
+    case VERSIONS_UP_TO:
+        return major >= rpc_cmrp.major;
+    default:
+        return false;
+    }
+}
+
+/* Reads the criteria of ept_lookup, and returns whether the only entry meets them. Its object is the nil UUID. */
+static bool inquiry_matches_cmrp(struct reader *arguments)
+{
+    static const uint8_t nil[UUID_SIZE];
+    const uint32_t inquiry = reader_u32(arguments);
+    const uint8_t *object = reader_u32(arguments) ? reader_bytes(arguments, UUID_SIZE) : NULL;
+    const uint8_t *uuid = reader_u32(arguments) ? reader_bytes(arguments, UUID_SIZE) : NULL;
+    const uint16_t major = uuid ? reader_u16(arguments) : 0;
+    const uint16_t minor = uuid ? reader_u16(arguments) : 0;
+    const uint32_t option = reader_u32(arguments);
+
+    if (inquiry > (INQUIRY_BY_INTERFACE | INQUIRY_BY_OBJECT))
+        return false;
+    if (inquiry & INQUIRY_BY_OBJECT && object && memcmp(object, nil, UUID_SIZE) != 0)
+        return false;
+    return !(inquiry & INQUIRY_BY_INTERFACE) ||
+           (uuid && memcmp(uuid, rpc_cmrp.uuid, UUID_SIZE) == 0 &&
+            cmrp_has_version(option, major, minor));
+}
+
+/* Appends the results of ept_lookup for its arguments. Returns 0 or -EBADMSG. */
+static int look_up_endpoint(const struct mapped_endpoint *endpoint, struct reader arguments,
+                            struct buffer *out)
+{
+    static const char annotation[] = "ClusPort";
+    const bool is_known = inquiry_matches_cmrp(&arguments);
+    const uint8_t *handle = reader_bytes(&arguments, RPC_CONTEXT_SIZE);
+    const bool is_first = handle && memcmp(handle, no_handle, RPC_CONTEXT_SIZE) == 0;
+    const uint32_t max_entries = reader_u32(&arguments),
+                   count = is_known && is_first && max_entries > 0;
+
+    if (arguments.failed)
+        return -EBADMSG;
+
+    /* A client whose list is full may ask again until it gets an error, and would start over without a handle. */
+    append_list_head(out, count > 0 && count == max_entries ? end_handle : no_handle, count,
+                     max_entries);
+    if (count > 0) {
+        buffer_append_zero(out, UUID_SIZE);
+        buffer_append_u32(out, REFERENT);
+        buffer_append_u32(out, 0);
+        buffer_append_u32(out, sizeof(annotation));
+        buffer_append(out, annotation, sizeof(annotation));
+        buffer_align(out, 4);
+        append_tower(out, endpoint);
+    }
+    buffer_append_u32(out, count > 0 ? 0 : EPT_NOT_REGISTERED);
+    return 0;
+}
+
+/* Appends the results of a call. Returns 0 or the status of a fault. */
+static uint32_t mapper_run_call(const struct mapped_endpoint *endpoint, const struct pdu_stub *stub,
+                                struct buffer *out)
+{
+    const struct reader arguments = reader_over(stub->data, stub->size);
+
+    switch (stub->opnum) {
+    case OPNUM_EPT_LOOKUP:
+        return look_up_endpoint(endpoint, arguments, out) < 0 ? NCA_BAD_STUB_DATA : 0;
+    case OPNUM_EPT_MAP:
+        return map_endpoint(endpoint, arguments, out) < 0 ? NCA_BAD_STUB_DATA : 0;
+    case OPNUM_EPT_LOOKUP_HANDLE_FREE:
+        buffer_append_zero(out, RPC_CONTEXT_SIZE + sizeof(uint32_t)); /* no handle, and success */
+        return 0;
+    default:
+        return NCA_OP_RANGE_ERROR;
+    }
+}
+
+/* A request is much shorter than the shortest fragment. */
 static int mapper_answer_request(const struct mapped_endpoint *endpoint, const uint8_t *fragment,
                                  const struct pdu_header *h, struct buffer *out)
 {
@@ -159,10 +266,9 @@ static int mapper_answer_request(const struct mapped_endpoint *endpoint, const u
     if (!(h->flags & PDU_FIRST) || !(h->flags & PDU_LAST) ||
         pdu_stub_decode(fragment, h, &stub) < 0)
         return -EBADMSG;
-    if (stub.opnum != OPNUM_EPT_MAP)
-        pdu_fault_encode(out, h->call_id, stub.context_id, NCA_OP_RANGE_ERROR);
-    else if (map_endpoint(endpoint, reader_over(stub.data, stub.size), &results) < 0)
-        pdu_fault_encode(out, h->call_id, stub.context_id, NCA_BAD_STUB_DATA);
+    const uint32_t fault = mapper_run_call(endpoint, &stub, &results);
+    if (fault != 0)
+        pdu_fault_encode(out, h->call_id, stub.context_id, fault);
     else if (buffer_failed(&results))
         return -ENOMEM;
     else

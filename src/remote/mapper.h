@@ -6,8 +6,8 @@
 
 #include "rpc/pdu.h"
 
-/* The endpoint mapper (C706 appendices L and O) tells clients at which port MS-CMRP is served. It has one operation,
- * ept_map, and needs no login: a false port leads to a server that cannot prove its name. */
+/* The endpoint mapper (C706 appendices L and O) tells clients at which port MS-CMRP is served. It has ept_map and
+ * ept_lookup, and needs no login: a false port leads to a server that cannot prove its name. */
 
 #define MAPPER_PORT 135
 

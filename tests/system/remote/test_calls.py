@@ -172,7 +172,7 @@ class Calls(RemoteTest):
         for wanted, most in ((tower(), 0), (None, 4), (tower(PRIVATE), 4), (tower(CMRP[:16] + b"\2\0\0\0"), 4), (tower(CMRP[:15] + b"\0\3\0\0\0"), 4),
                              (tower(protocols=(0x0A, 0x07)), 4), (tower(protocols=(0x0B, 0x0F)), 4), (tower().replace(b"\5\0", b"\3\0", 1), 4)):
             self.assertEqual(ask(wanted, most), bytes(20) + struct.pack("<5I", 0, most, 0, 0, 0x16C9A0D6))
-        self.assertEqual(self.refusal(lambda: ask(tower(), opnum=2)).code, UNKNOWN_OPERATION)
+        self.assertEqual(self.refusal(lambda: ask(tower(), opnum=0)).code, UNKNOWN_OPERATION)
         self.assertEqual(self.refusal(lambda: ask(tower(), cut=-1)).code, 0x6F7)
         c.send(c.leg(BIND, b"token"))
         self.assertEqual(self.refusal(c.receive).code, 8)
@@ -183,6 +183,30 @@ class Calls(RemoteTest):
             c = self.connect(port=135)
             c.send(fragment)
             self.assert_closed(c)
+
+    def test_lookup_in_the_endpoint_mapper(self):
+        def call(opnum, stub):
+            c.send(pdu(REQUEST, struct.pack("<IHH", 0, 0, opnum) + stub))
+            return c.answer()
+
+        def ask(inquiry, interface=None, option=1, target=None, handle=bytes(20), most=500, cut=None):
+            pointers = b"".join(b"\1\0\0\0" + value if value else bytes(4) for value in (target, interface))
+            return call(2, (struct.pack("<I", inquiry) + pointers + struct.pack("<I", option) + handle + struct.pack("<I", most))[:cut])
+
+        c = self.connect(port=135)
+        c.send(pdu(BIND, bind_body({0: MAPPER})))
+        c.receive()
+        found = struct.pack("<20x4I16x3I12s", 1, 500, 0, 1, 3, 0, 9, b"ClusPort") + tower(port=realm.PORT, address=self.node.address) + bytes(4)
+        missing = struct.pack("<20x5I", 0, 500, 0, 0, 0x16C9A0D6)
+        for answer in ask(0), ask(0, PRIVATE, 0, b"o" * 16), ask(2), ask(3, CMRP, target=bytes(16)):
+            self.assertEqual(answer, found)
+        for answer in ask(1), ask(1, PRIVATE), ask(2, target=b"o" * 16), ask(4), ask(0, handle=ask(0, most=1)[:20]):
+            self.assertEqual(answer, missing)
+        for version, options in ((3, 0), [1, 2, 3, 4, 5]), ((3, 1), [1, 4, 5]), ((2, 0), [1]), ((4, 0), [1, 5]):
+            self.assertEqual([option for option in range(7) if ask(1, CMRP[:16] + struct.pack("<HH", *version), option) == found], options)
+        self.assertEqual(ask(0, most=0), bytes(36) + missing[-4:])
+        self.assertEqual(call(4, ask(0, most=1)[:20]), bytes(24))
+        self.assertEqual(self.refusal(lambda: ask(0, cut=-1)).code, 0x6F7)
 
     def test_what_the_service_gets(self):
         node, service = self.add_scripted_service()

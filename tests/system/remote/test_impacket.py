@@ -162,6 +162,8 @@ class Impacket(unittest.TestCase):
         self.assertEqual(epm.hept_map(self.node.address, CMRP, protocol="ncacn_ip_tcp"), f"ncacn_ip_tcp:{self.node.address}[{realm.PORT}]")
         with self.assertRaisesRegex(rpcrt.DCERPCException, "not_registered"):
             epm.hept_map(self.node.address, epm.MSRPC_UUID_PORTMAP, protocol="ncacn_ip_tcp")
+        self.assertEqual([epm.PrintStringBinding(entry["tower"]["Floors"]) for entry in epm.hept_lookup(self.node.address)],
+                         [f"ncacn_ip_tcp:{self.node.address}[{realm.PORT}]"])
 
 
 if __name__ == "__main__":
