@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <string.h>
-#include <time.h>
 
 #include "base/error.h"
 #include "base/log.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/commands.h"
@@ -21,7 +21,6 @@
 /* A request runs in steps, each of which begins when the one before has succeeded: it runs programs, writes the changed parts
  * of the CIB, removes elements from it, and waits for a group that moves. */
 
-#define MOVE_PATIENCE_SECONDS 300
 #define KEPT_ANSWERS 256
 #define EFFECT_MS 10000 /* longest wait for the effect of crm_resource */
 #ifndef MOVE_IDLE_MS    /* the tests are less patient */
@@ -59,6 +58,7 @@ void adapter_request_free(struct adapter_request *r)
             other->timer = g_idle_add(on_turn, other);
     if (r->timer)
         g_source_remove(r->timer);
+    scheduler_cancel(r->inquiry);
     plan_fini(&r->plan);
     json_decref(r->in);
     json_decref(r->intent);
@@ -488,51 +488,68 @@ static void check_move(struct adapter_request *r, bool is_last)
     cib_edit_fini(&now.edit);
 }
 
-/* Operations of all resources count, because Pacemaker ends one transition before it plans the next. */
-static bool is_pacemaker_at_work(const struct cluster_snapshot *snapshot)
+/* Returns whether the scheduler's answer would prove nothing: it does not plan a pending operation again, and it plans nothing for
+ * a node that is joining, as all do after an election. */
+static bool is_pacemaker_unsettled(const struct cluster_snapshot *snapshot)
 {
+    const struct cluster_state *s = snapshot->state;
+    bool found = !s->has_quorum;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        found = found || (n->pending && !n->is_idle) || cib_has(n->state, "join", "pending");
     RESOURCES_FOREACH(one, snapshot)
     {
-        if (one->pending_operation)
-            return true;
+        found = found || one->pending_operation;
     }
-    return false;
+    return found;
 }
 
-/* Gives a move up when no operation is pending. */
-static gboolean on_move_idle(gpointer context)
+/* Ends a move when the scheduler has nothing left to do. The actions of all resources count, because their agents may set the
+ * attributes that let the group start. Without an answer the move stays. */
+static void on_remaining_work(struct scheduler_result *result, void *context)
 {
     struct adapter_request *r = context;
     struct request_runner *runner = r->runner;
-    if (!cib_connection_is_current(runner->connection)) /* the next report derives it again */
-        return G_SOURCE_CONTINUE;
-    if (is_pacemaker_at_work(runner->snapshot))
-        return G_SOURCE_CONTINUE;
-    r->timer = 0;
+    const bool had_work = r->has_work;
+    r->inquiry = NULL;
+    if (!result->transition || !cib_connection_is_current(runner->connection))
+        return;
+    r->has_work = result->transition->actions->len > 0;
+    /* The last action may have ended just now, and its attributes come later. */
+    if (r->has_work || had_work || cib_changes_since(runner->snapshot->tree, r->planned_on) != 0)
+        return;
     check_move(r, true); /* the answer frees r */
     upkeep_constraints(runner->upkeep);
-    return G_SOURCE_REMOVE;
 }
 
-/* A busy cluster has no pending operation between two transitions either, and each change of the configuration aborts one.
- * The limit is for one that never comes to rest. */
-static void prolong_move(struct adapter_request *r)
+/* Asks the scheduler, because silence proves nothing. The CIB shows no notification, fencing or transition-delay as pending, and
+ * with record-pending=false no operation at all. */
+static gboolean on_move_idle(gpointer context)
 {
+    struct adapter_request *r = context;
     const struct cluster_snapshot *snapshot = r->runner->snapshot;
-    const bool is_busy =
-        is_pacemaker_at_work(snapshot) || cib_changes_since(snapshot->tree, r->planned_on) != 0;
+    if (r->inquiry || !cib_connection_is_current(r->runner->connection) ||
+        is_pacemaker_unsettled(snapshot))
+        return G_SOURCE_CONTINUE;
+    xmlDoc *copy = cib_copy_document(snapshot->tree);
     r->planned_on = cib_version_of(snapshot->tree);
-    if (!is_busy || time(NULL) - r->progress.begun > MOVE_PATIENCE_SECONDS)
-        return;
-    g_source_remove(r->timer);
+    if (copy)
+        r->inquiry = scheduler_run(copy, (struct scheduler_options){0}, on_remaining_work, r);
+    xmlFreeDoc(copy);
+    return G_SOURCE_CONTINUE;
+}
+
+static void postpone_move_inquiry(struct adapter_request *r)
+{
+    scheduler_cancel(TAKE_PTR(r->inquiry));
+    g_clear_handle_id(&r->timer, g_source_remove);
+    r->has_work = false;
     r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
 }
 
 static void await_arrival(struct adapter_request *r)
 {
     r->wait = WAIT_ARRIVAL;
-    r->planned_on = cib_version_of(r->runner->snapshot->tree);
-    r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
+    postpone_move_inquiry(r);
     const struct cib_object *to =
         cluster_snapshot_find(r->runner->snapshot, json_field_text(r->in, "node"));
     g_autofree char *reason = g_strdup_printf("overtaken by a later request to move it to %s",
@@ -687,7 +704,8 @@ void adapter_request_state_changed(struct adapter_request *r)
     if (!r->runner->snapshot->tree) {
         interrupt_request(r);
     } else if (r->wait == WAIT_ARRIVAL) {
-        prolong_move(r);
+        if (is_pacemaker_unsettled(r->runner->snapshot))
+            postpone_move_inquiry(r);
         check_move(r, false);
     } else if (r->wait != WAIT_STORED) {
         r->wait = WAIT_NONE;

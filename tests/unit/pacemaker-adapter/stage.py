@@ -39,7 +39,7 @@ fi
 while [ "$1" != --xml-file ]; do shift; done
 exec <"$2"
 while [ "$1" != --save-output ]; do shift; done
-echo '<transition_graph/>' >"$4"
+cat graph >"$4"
 echo '<pacemaker-result/>'
 set -- "$2" forecast.*
 [ -e "$2" ] || exit 1
@@ -110,6 +110,7 @@ class Stage:
             tool.write_text(TOOL)
             tool.chmod(0o755)
         self.do_tools_exit(0)
+        self.do_scheduled()
         self.do_check_exits(7)
         pathlib.Path("runs").touch()
 
@@ -343,6 +344,12 @@ class Stage:
         """Prepares the next result of crm_simulate."""
         self.forecast_number += 1
         pathlib.Path(f"forecast.{self.forecast_number:03}").write_text(text or text_of(sketch.make_cib(parts).find("status")))
+
+    def do_scheduled(self, *resources):
+        """Sets the resources that each transition of crm_simulate starts."""
+        starts = "".join(f'<synapse><action_set><rsc_op operation="start" on_node="node3" on_node_uuid="3"><primitive id="{each}"/>'
+                         "</rsc_op></action_set></synapse>" for each in resources)
+        pathlib.Path("graph").write_text(f"<transition_graph>{starts}</transition_graph>")
 
     def do_uninstall(self, tool):
         os.unlink(tool)
