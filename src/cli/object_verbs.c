@@ -203,6 +203,8 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
         warn_of_disk_users(cli, &o);
 
     const DWORD r = send_after_earlier_request(&o, request, node.node, waits ? timeout : 0);
+    if (r == ERROR_TIMEOUT && waits)
+        return report_unfinished_request(cli, name);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         return cli_fail(cli, r, "cannot %s %s '%s'", argv[0], object_type_word(type), name);
     if (waits && request == REQUEST_OFFLINE)
@@ -262,6 +264,8 @@ int verb_resource_restart(struct cli *cli, int argc, char **argv)
     /* A restart does not start a resource that is offline, or that an earlier request takes offline. */
     if (r == ERROR_SUCCESS || (r == ERROR_IO_PENDING && was_taken_offline))
         r = send_after_earlier_request(&o, REQUEST_ONLINE, NULL, timeout);
+    if (r == ERROR_TIMEOUT)
+        return report_unfinished_request(cli, name);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         return cli_fail(cli, r, "cannot restart resource '%s'", name);
     return wait_for_state(cli, &o, "Online", timeout);

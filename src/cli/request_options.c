@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/macro.h"
 #include "cli/answer.h"
 #include "cli/diagnostics.h"
 #include "cli/options.h"
@@ -13,6 +14,9 @@
 #include "cli/utf8.h"
 
 #define MAX_NAMED 10 /* --dry-run lists the others */
+/* These are the default and the maximum of CLUSPORT_CALL_TIMEOUT. */
+#define USUAL_CALL_S 60u
+#define LONGEST_CALL_S 86400u
 
 const char *request_options_usage(const struct verb *verb)
 {
@@ -23,6 +27,29 @@ const char *request_options_usage(const struct verb *verb)
     return usages[verb->effect];
 }
 
+/* The service answers a move when the group has arrived, and a restart when the resource has stopped. So the library's limit for a
+ * call must not end a longer wait that the user has asked for. The verb parses these options again. */
+static int extend_call_limit(const struct cli *cli, int argc, char **argv)
+{
+    const char *node = NULL;
+    bool waits = false;
+    DWORD timeout_ms = INFINITE;
+    const struct option options[] = {{.name = "--wait", .is_given = &waits},
+                                     {.name = "--timeout", .duration_ms = &timeout_ms},
+                                     {.name = "--node", .text = &node},
+                                     {.name = "--to", .text = &node},
+                                     {0}};
+    _cleanup_free_ char **copy = or_exit(calloc((size_t)argc + 1, sizeof(*copy)));
+    memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+    const int exit_code = cli_take_known_options(cli, &argc, copy, options);
+    const bool moves = node || strcmp(cli->verb->name, "move") == 0;
+    _cleanup_free_ char *seconds = formatted_text("%u", MIN(timeout_ms / 1000, LONGEST_CALL_S));
+    if (timeout_ms / 1000 > USUAL_CALL_S &&
+        ((moves && waits) || strcmp(cli->verb->name, "restart") == 0))
+        setenv("CLUSPORT_CALL_TIMEOUT", seconds, false);
+    return exit_code;
+}
+
 int take_request_options(struct cli *cli, int *argc, char **argv)
 {
     const bool has_preview = cli->verb->effect == EFFECT_PREVIEWED;
@@ -31,7 +58,15 @@ int take_request_options(struct cli *cli, int *argc, char **argv)
         {.name = has_preview ? "--dry-run" : NULL, .is_given = &cli->request.is_dry_run},
         {.name = "--safe", .is_given = &cli->request.is_safe},
         {0}};
-    return cli->verb->effect == EFFECT_NONE ? 0 : cli_take_known_options(cli, argc, argv, options);
+    const int exit_code =
+        cli->verb->effect == EFFECT_NONE ? 0 : cli_take_known_options(cli, argc, argv, options);
+    return exit_code == 0 && has_preview ? extend_call_limit(cli, *argc, argv) : exit_code;
+}
+
+int report_unfinished_request(const struct cli *cli, const char *name)
+{
+    cli_fail(cli, ERROR_TIMEOUT, "the request for '%s' has not finished in time", name);
+    return EXIT_TIMED_OUT;
 }
 
 int send_request_reason(struct cli *cli)

@@ -15,6 +15,8 @@ const char *request_options_usage(const struct verb *verb);
 int take_request_options(struct cli *cli, int *argc, char **argv);
 /* Gives --reason to the open cluster. Returns 0 or an exit code. */
 int send_request_reason(struct cli *cli);
+/* Reports ERROR_TIMEOUT of a request for which the user waits. Returns the exit code. */
+int report_unfinished_request(const struct cli *cli, const char *name);
 
 #define REQUEST_GOES_ON (-1)
 /* Asks what the request would do. It prints that for --dry-run, and otherwise warns of what would stop unasked. `node` may be

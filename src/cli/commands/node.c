@@ -68,7 +68,9 @@ static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE targe
         return EXIT_ERROR;
     const DWORD r = PauseClusterNodeEx(node, TRUE, 0, target);
     int exit_code = EXIT_FALSE;
-    if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
+    if (r == ERROR_TIMEOUT && waits)
+        exit_code = report_unfinished_request(cli, name);
+    else if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         exit_code = cli_fail(cli, r, "cannot pause '%s'", name);
     else if (!waits)
         exit_code = print_paused_node(cli, name);
