@@ -42,7 +42,7 @@ json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD
 {
     char *answer = NULL;
     const DWORD r = ClusportPreviewRequest(object, request, node, &answer);
-    return take_field(parse_answer(r, answer, ret_error), "actions");
+    return parse_answer(r, answer, ret_error);
 }
 
 static DWORD ask_for_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,

@@ -9,7 +9,7 @@
  * result is NULL, and *ret_error is set. */
 
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error);
-/* Returns the array of actions. `node` may be NULL. */
+/* `node` may be NULL. */
 json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error);
 /* Returns the object with "incidents" and "gaps", and with "outages" unless the filter has an id or asks for those alone.
  * `name` may be NULL; it takes the place of filter.pszName. */

@@ -203,6 +203,7 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
         warn_of_disk_users(cli, &o);
 
     const DWORD r = send_after_earlier_request(&o, request, node.node, waits ? timeout : 0);
+    print_request_warning(cli, r);
     if (r == ERROR_TIMEOUT && waits)
         return report_unfinished_request(cli, name);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
@@ -264,6 +265,7 @@ int verb_resource_restart(struct cli *cli, int argc, char **argv)
     /* A restart does not start a resource that is offline, or that an earlier request takes offline. */
     if (r == ERROR_SUCCESS || (r == ERROR_IO_PENDING && was_taken_offline))
         r = send_after_earlier_request(&o, REQUEST_ONLINE, NULL, timeout);
+    print_request_warning(cli, r);
     if (r == ERROR_TIMEOUT)
         return report_unfinished_request(cli, name);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)

@@ -63,6 +63,12 @@ int take_request_options(struct cli *cli, int *argc, char **argv)
     return exit_code == 0 && has_preview ? extend_call_limit(cli, *argc, argv) : exit_code;
 }
 
+void print_request_warning(const struct cli *cli, DWORD result)
+{
+    if ((result == ERROR_SUCCESS || result == ERROR_IO_PENDING) && *ClusportGetReason())
+        cli_note(cli, "warning: %s", ClusportGetReason());
+}
+
 int report_unfinished_request(const struct cli *cli, const char *name)
 {
     cli_fail(cli, ERROR_TIMEOUT, "the request for '%s' has not finished in time", name);
@@ -120,15 +126,14 @@ static int print_actions(struct cli *cli, json_t *actions)
 {
     json_t *action;
     size_t i;
-    if (!cli->json && json_array_size(actions) == 0) {
+    if (json_array_size(actions) == 0) {
         puts("nothing would start, stop or move");
         return EXIT_DONE;
     }
     json_array_foreach(actions, i, action)
     {
-        if (!cli->json)
-            json_object_set_new(action, "note",
-                                json_string(is_action_unasked(action) ? "NOT ASKED FOR" : ""));
+        json_object_set_new(action, "note",
+                            json_string(is_action_unasked(action) ? "NOT ASKED FOR" : ""));
     }
     return print_list(cli, "actions", json_incref(actions),
                       (struct column[]){{"WOULD", "action"},
@@ -138,6 +143,29 @@ static int print_actions(struct cli *cli, json_t *actions)
                                         {"TO", "to"},
                                         {"NOTE", "note"},
                                         {NULL, NULL}});
+}
+
+static int print_preview(struct cli *cli, json_t *preview)
+{
+    const json_t *each;
+    size_t i;
+    if (*json_text_field(preview, "warning"))
+        cli_note(cli, "warning: %s", json_text_field(preview, "warning"));
+    if (cli->json) {
+        json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
+        json_object_update(whole, preview);
+        return print_object(cli, whole);
+    }
+    const int exit_code = print_actions(cli, json_object_get(preview, "actions"));
+    json_array_foreach(json_object_get(preview, "cleanups"), i, each)
+    {
+        _cleanup_free_ char *line =
+            formatted_text("would clear the failures of '%s' on %s",
+                           json_text_field(each, "resource"), json_text_field(each, "node"));
+        _cleanup_free_ char *safe = escape_controls(line, "");
+        puts(safe);
+    }
+    return exit_code == EXIT_DONE ? flush_output() : exit_code;
 }
 
 static int report_missing_preview(struct cli *cli, const struct cli_object *o, DWORD error)
@@ -157,11 +185,12 @@ int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUES
 {
     const struct request_options *given = &cli->request;
     DWORD error = ERROR_SUCCESS;
-    json_t *actions = fetch_preview(o->handle, request, node, &error);
+    json_auto_t *preview = fetch_preview(o->handle, request, node, &error);
+    const json_t *actions = json_object_get(preview, "actions");
     if (!actions)
         return given->is_dry_run || given->is_safe ? report_missing_preview(cli, o, error)
                                                    : REQUEST_GOES_ON;
-    int exit_code = given->is_dry_run ? print_actions(cli, actions) : REQUEST_GOES_ON;
+    int exit_code = given->is_dry_run ? print_preview(cli, preview) : REQUEST_GOES_ON;
     char *unasked = describe_unasked_actions(actions);
     if (*unasked && given->is_safe)
         exit_code = cli_fail(cli, ERROR_SUCCESS,
@@ -170,6 +199,5 @@ int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUES
     else if (*unasked && !given->is_dry_run)
         cli_note(cli, "warning: this will also %s; --safe refuses such a request", unasked);
     free(unasked);
-    json_decref(actions);
     return exit_code;
 }

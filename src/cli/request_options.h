@@ -15,6 +15,8 @@ const char *request_options_usage(const struct verb *verb);
 int take_request_options(struct cli *cli, int *argc, char **argv);
 /* Gives --reason to the open cluster. Returns 0 or an exit code. */
 int send_request_reason(struct cli *cli);
+/* Prints what an accepted request has left undone. It must be this thread's last call. */
+void print_request_warning(const struct cli *cli, DWORD result);
 /* Reports ERROR_TIMEOUT of a request for which the user waits. Returns the exit code. */
 int report_unfinished_request(const struct cli *cli, const char *name);
 

@@ -54,6 +54,7 @@ if has_adapter
     'plan/pause.c',
     'plan/plan.c',
     'plan/policy.c',
+    'plan/replicas.c',
     'plan/run.c',
     'plan/value.c',
     'preview/actions.c',

@@ -43,6 +43,7 @@ struct preview {
     xmlDoc *copy;                      /* the CIB with what the request has done so far */
     struct cluster_snapshot rehearsed; /* the copy, if a part was planned on it */
     struct placement *before, *after;
+    json_t *cleanups; /* the failures that the request has cleared so far */
     struct scheduler_job *job;
     guint idle;
     int64_t token; /* plan_move_token(), or 0 for other requests */
@@ -70,6 +71,7 @@ static void preview_free(struct preview *v)
     xmlFreeDoc(v->copy);
     json_decref(v->in);
     json_decref(v->then);
+    json_decref(v->cleanups);
     g_free(v);
 }
 
@@ -81,23 +83,27 @@ static void schedule_preview(struct preview *v)
 
 /* ---- the answer ---- */
 
-/* Takes the reference to `actions`, which is NULL for a refusal. */
+/* Takes the reference to `result`, which is NULL for a refusal. */
 static void report_preview(const struct preview_runner *runner, int64_t number, uint32_t code,
-                           const char *reason, json_t *actions, int64_t token)
+                           const char *reason, json_t *result, int64_t token)
 {
-    json_t *result = actions ? json_must(json_pack("{s:o}", "actions", actions)) : NULL;
     report_output_line(runner->output,
                        json_pack("{s:s, s:I, s:I, s:s, s:o*, s:o*}", "report", "answer", "request",
                                  (json_int_t)number, "code", (json_int_t)code, "reason",
                                  reason ? reason : "", "result", result, "token",
-                                 actions && token ? json_integer(token) : NULL));
+                                 result && token ? json_integer(token) : NULL));
 }
 
 static void answer_preview(struct preview *v, uint32_t code, const char *reason, json_t *actions)
 {
     GQueue *previews = &v->runner->previews;
     struct preview *next = g_queue_peek_nth(previews, MAX_RUNNING_PREVIEWS);
-    report_preview(v->runner, v->number, code, reason, actions, v->token);
+    json_t *result =
+        actions
+            ? json_must(json_pack("{s:o, s:O, s:s*}", "actions", actions, "cleanups", v->cleanups,
+                                  "warning", v->plan.warning ? v->plan.warning->str : NULL))
+            : NULL;
+    report_preview(v->runner, v->number, code, reason, result, v->token);
     g_queue_remove(previews, v);
     preview_free(v);
     if (next)
@@ -155,7 +161,7 @@ static enum preview_phase phase_after_change(const struct preview *v)
 
 static void carry_out_on_copy(struct preview *v)
 {
-    if (!v->copy || rehearsal_apply(&v->plan, v->copy) < 0)
+    if (!v->copy || rehearsal_apply(&v->plan, v->copy, v->cleanups) < 0)
         give_up_preview(v);
     else if (v->plan.is_part)
         schedule_preview(v);
@@ -343,6 +349,7 @@ void preview_runner_handle(struct preview_runner *runner, const json_t *in)
     *v = (struct preview){.runner = runner,
                           .number = number,
                           .in = json_must(json_deep_copy(of)),
+                          .cleanups = json_must(json_array()),
                           .then = json_incref(then)};
     g_queue_push_tail(&runner->previews, v);
     if (runner->previews.length <= MAX_RUNNING_PREVIEWS)

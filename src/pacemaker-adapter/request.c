@@ -11,6 +11,7 @@
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/node.h"
+#include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/report/text.h"
 #include "pacemaker-adapter/request_internal.h"
@@ -151,9 +152,13 @@ static void plan_and_advance(struct adapter_request *r)
 /* Plans a write on the current configuration. The programs and the forecast that came before it are not repeated. */
 static void plan_write_again(struct adapter_request *r)
 {
+    GString *warning = TAKE_PTR(r->plan.warning);
     clear_plan(r);
     plan_request(&r->plan);
     json_array_clear(r->plan.tools);
+    if (r->plan.warning)
+        g_string_free(r->plan.warning, TRUE);
+    r->plan.warning = warning;
     r->plan.has_forecast = true;
     advance_request(r);
 }
@@ -223,6 +228,12 @@ static void on_step_done(enum step_outcome outcome, const char *warnings, void *
 void adapter_request_proceed(struct adapter_request *r)
 {
     r->wait = WAIT_NONE;
+    /* The loss of the primary's node may be just what has delayed the intent. */
+    if (r->runner->snapshot->tree && plan_keep_failures_of_replicas(&r->plan)) {
+        g_clear_pointer(&r->cleaned, json_decref);
+        advance_request(r);
+        return;
+    }
     step_take(r->runner->connection, &r->plan, r->planned_on, on_step_done, r);
 }
 
@@ -410,7 +421,8 @@ static void finish_request(struct adapter_request *r)
     bool is_start = strcmp(command, "online") == 0 || strcmp(command, "restart") == 0;
     bool is_pending = (is_start && !is_switched(r, CIB_ONLINE)) ||
                       (strcmp(command, "offline") == 0 && !is_switched(r, CIB_OFFLINE));
-    answer_request(r, is_pending ? ERR_IO_PENDING : ERR_SUCCESS, NULL);
+    answer_request(r, is_pending ? ERR_IO_PENDING : ERR_SUCCESS,
+                   r->plan.warning ? r->plan.warning->str : NULL);
 }
 
 /* Begins the next stage when none of the request's resources runs. */

@@ -35,6 +35,7 @@ void cluster_snapshot_forget(struct cluster_snapshot *snapshot)
     forget_cib_state(snapshot);
     free_xml(snapshot->tree);
     snapshot->tree = NULL;
+    g_clear_pointer(&snapshot->last_primaries, json_decref);
     json_decref(snapshot->external.author);
     snapshot->external.author = NULL;
 }
@@ -72,12 +73,51 @@ int cluster_snapshot_patch(struct cluster_snapshot *snapshot, xmlNode *patch)
     return r;
 }
 
+/* The CIB shows the role already while the promotion runs, and still after it has failed. */
+static bool has_completed_promotion(const struct cib_resource *r)
+{
+    return r->role == CIB_PROMOTED && r->owner && !r->pending_operation &&
+           (r->condition == CIB_ONLINE || g_strcmp0(r->failed_operation, "promote") != 0);
+}
+
+/* Only an unbroken watch proves anything. Without quorum, other nodes may promote an instance unseen. */
+static void note_last_primaries(struct cluster_snapshot *snapshot)
+{
+    const struct cluster_state *s = snapshot->state;
+    json_auto_t *before = TAKE_PTR(snapshot->last_primaries);
+    bool has_joined = before != NULL;
+    for (size_t i = 0; i < s->node_count; i++)
+        has_joined = has_joined || s->nodes[i].online;
+    if (!s->has_quorum || !has_joined)
+        return;
+    json_t *all = snapshot->last_primaries = json_must(json_object());
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (!has_completed_promotion(r))
+            continue;
+        if (!json_object_get(all, r->group))
+            json_set_value(all, r->group, json_must(json_object()));
+        json_set_value(json_object_get(all, r->group), r->owner->name, json_true());
+        for (size_t i = 0; i < r->node_count; i++) /* a bundle has nodes of its own */
+            json_set_value(json_object_get(all, r->group), r->nodes[i]->name, json_true());
+    }
+    for (const struct cib_group *g = s->groups; g < s->groups + s->group_count; g++) {
+        if (cib_is(g->xml, "primitive") || cib_is(g->xml, "group") || json_object_get(all, g->id))
+            continue;
+        json_t *known = before ? json_object_get(before, g->id) : json_null();
+        json_set_value(all, g->id, known ? json_incref(known) : json_must(json_object()));
+    }
+}
+
 int cluster_snapshot_derive(struct cluster_snapshot *snapshot)
 {
     const int64_t now = adapter_wall_seconds();
-    const int r = snapshot->state ? cib_state_update(snapshot->state, now) : -ESTALE;
-    if (r != -ESTALE)
-        return r;
-    forget_cib_state(snapshot);
-    return cib_state_create(snapshot->tree, now, &snapshot->state);
+    int r = snapshot->state ? cib_state_update(snapshot->state, now) : -ESTALE;
+    if (r == -ESTALE) {
+        forget_cib_state(snapshot);
+        r = cib_state_create(snapshot->tree, now, &snapshot->state);
+    }
+    if (r == 0)
+        note_last_primaries(snapshot);
+    return r;
 }

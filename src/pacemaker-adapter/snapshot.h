@@ -14,6 +14,9 @@ struct cluster_snapshot {
     struct cluster_state *state;      /* derived from the tree; NULL if the tree is */
     struct reported_objects *objects; /* objects as they were last reported */
     struct external_state external;
+    /* Maps the id of a clone to the names of the nodes where it was last promoted, as keys. It has none if it never was, and null
+     * if that is unknown. The CIB cannot tell: a stop replaces the record of a promotion, and a fencing erases it. */
+    json_t *last_primaries;
 };
 
 #define RESOURCES_FOREACH(r, snapshot)                                                             \

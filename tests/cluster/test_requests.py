@@ -7,8 +7,8 @@ import subprocess
 from pathlib import Path
 
 from files import write_script
-from harness import CLUSPORT, LIMIT
-from nodes import FOLDER, Nodes, main, primitive
+from harness import CLUSPORT, LIMIT, until
+from nodes import FOLDER, Nodes, lab, main, primitive
 
 DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"'
 TEXTS = ["two\nlines\r", "a\tb", "value++", "value+=2", 'Müller & "Söhne" <x>', "bell\a", "#default", " \\n %41 '&<\" ü "]
@@ -116,6 +116,82 @@ class Requests(Nodes):
         self.assertEqual(self.state("node1", "node", node), "Up")
         self.settle()
         self.assertNotIn("standby", self.inside("node1", "crm_mon", "--one-shot"))
+
+
+class Replicas(Nodes):
+    """The agent first runs the commands in the lab's file NAME.OPERATION."""
+
+    nodes = ["node1", "node2"]
+    has_newest_schema = True
+    may_throttle = False
+
+    def setUp(self):
+        super().setUp()
+        os.makedirs(f"{FOLDER}/agents/hooked", exist_ok=True)
+        for agent in "Dummy", "Stateful":
+            write_script(f"{FOLDER}/agents/hooked/{agent}", 'hook=/run/lab/${OCF_RESOURCE_INSTANCE%:*}.$1\n[ ! -e "$hook" ] || . "$hook"\n'
+                         f'[ "$1" = notify ] || exec /usr/lib/ocf/resource.d/pacemaker/{agent} "$@"')
+
+    def hook(self, name, commands):
+        path = Path(FOLDER, name)
+        path.write_text(commands)
+        self.addCleanup(path.unlink, missing_ok=True)
+        return path
+
+    def primary(self, name):
+        self.settle()
+        lines = self.inside("node1", "crm_resource", "--resource", name + "-clone", "--locate").splitlines()
+        return next((line.split()[-2] for line in lines if line.endswith(("Promoted", "Master"))), None)
+
+    def database(self, name):
+        """Returns the nodes of the primary and of the replica."""
+        options = "".join(f'<nvpair id="{name}-{each}" name="{each}" value="true"/>' for each in ("promotable", "notify"))
+        self.create(f'<clone id="{name}-clone"><meta_attributes id="{name}-options">{options}</meta_attributes>' +
+                    primitive(name, "ocf:hooked:Stateful", ('interval="1s" role="Promoted"', 'interval="2s"')) + "</clone>", "clone")
+        primary = until(lambda: self.primary(name))
+        return primary, self.others(primary)[0]
+
+    def test_slow_move_arrives(self):
+        _, target = self.database("disk")
+        self.create(primitive("web", "ocf:hooked:Dummy", meta={"resource-stickiness": 1000, "target-role": "Stopped"}), "primitive")
+        for tag, rest in (("rsc_colocation", 'rsc="web" with-rsc="disk-clone" with-rsc-role="Promoted" score="INFINITY"'),
+                          ("rsc_order", 'first="disk-clone" first-action="promote" then="web" then-action="start"')):
+            self.configure("constraints", f'<{tag} id="{tag}" {rest}/>')
+            self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text", f'<{tag} id="{tag}"/>')
+        self.wait(self.nodes, "exists", "group", "web")
+        self.clusport("node1", "group", "online", "web", "--wait")
+        for name, value in ("timeout", "5min"), ("record-pending", "false"):
+            self.inside("node1", "crm_attribute", "--type", "op_defaults", "--name", name, "--update", value)
+        self.settle()
+        # Each delay is longer than the adapter's interval, and their sum than the library's limit for a call.
+        self.set_option("node1", "transition-delay", "12s")
+        self.hook("disk.notify", '[ "$OCF_RESKEY_CRM_meta_notify_type-$OCF_RESKEY_CRM_meta_notify_operation" != post-demote ] || sleep 25')
+        self.hook("web.start", "sleep 25")
+        self.clusport("node1", "group", "move", "web", "--node", target, "--wait", limit=300)
+        self.assertEqual((self.owner("node1", "web"), self.primary("disk")), (target, target))
+
+    def test_online_promotes_only_the_last_primary(self):
+        primary, replica = self.database("db")
+        broken = self.hook("db.start", "exit 1")
+        for node in replica, primary:
+            self.inside(node, "sh", "-c", "rm /run/Stateful-db*.state")
+            until(lambda: f"{node}=INFINITY" in self.clusport("node1", "resource", "show", f"db@{node}"))
+            self.settle()
+        broken.unlink()
+        kept = f"warning: the failure of db on {replica} is not cleared"
+        preview = self.clusport(replica, "group", "online", "db-clone", "--dry-run")
+        self.assertEqual([line for line in preview.splitlines() if "clear" in line], [f"would clear the failures of 'db' on {primary}"])
+        self.assertIn(kept, self.attempt(replica, "group", "online", "db-clone").stderr)
+        self.assertEqual(until(lambda: self.primary("db")), primary)
+
+        lab("kill", primary, check=True)
+        self.addCleanup(self.make_whole)
+        until(lambda: "DOWN ALREADY" in self.attempt(replica, "check").stdout)
+        for request in ("resource", "online", f"db@{replica}"), ("group", "online", "db-clone", "--safe"):
+            self.assertIn(kept, self.attempt(replica, *request).stderr)
+        self.assertIn("INFINITY", self.inside(replica, "crm_failcount", "--query", "--resource", "db", "--node", replica))
+        self.clusport(replica, "resource", "cleanup", f"db@{replica}")
+        self.wait([replica], "state=online", "resource", f"db@{replica}")
 
 
 if __name__ == "__main__":

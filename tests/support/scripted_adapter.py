@@ -41,6 +41,7 @@ class PacemakerTest(CliTest):
         self.service.use_adapter("socket_adapter", "lone-group.so")
         self.requests, self.effects, self.pipes = [], {}, []
         self.previews, self.actions, self.causes, self.awaiting = [], [], {}, []
+        self.reason, self.rest_of_preview = "", {}  # the answers to requests and previews include these
         self.last_forecast = {"report": "forecast", "state": "current", "detail": "", "groups": [], "warnings": []}
         for name in "TEST_REPORTS", "TEST_COMMANDS":
             os.environ[name] = os.path.join(self.service.folder, name)
@@ -80,7 +81,8 @@ class PacemakerTest(CliTest):
 
     def answer_preview(self, request):
         self.previews.append(request["of"])
-        answer = {"code": ERROR_CAN_NOT_COMPLETE} if self.actions is None else {"code": 0, "result": {"actions": self.actions}}
+        result = {"actions": self.actions, **self.rest_of_preview}
+        answer = {"code": ERROR_CAN_NOT_COMPLETE} if self.actions is None else {"code": 0, "result": result}
         self.send(report="answer", request=request["request"], reason="", **answer)
 
     def answer_why(self, question):
@@ -103,6 +105,6 @@ class PacemakerTest(CliTest):
                 elif "request" in request:
                     self.requests.append(request)
                     code = self.effects.get(request["command"], lambda _: 0)(request)
-                    self.send(report="answer", request=request["request"], code=code or 0, reason="")
+                    self.send(report="answer", request=request["request"], code=code or 0, reason=self.reason)
                 while self.awaiting and self.last_forecast["state"] != "outdated":
                     self.send(report="answer", request=self.awaiting.pop(), code=0, reason="")

@@ -126,6 +126,7 @@ static int verb_node_resume(struct cli *cli, int argc, char **argv)
     if (!o.handle)
         return EXIT_ERROR;
     const DWORD r = ResumeClusterNode(o.node);
+    print_request_warning(cli, r);
     return r == ERROR_SUCCESS ? print_done(cli, "resumed", o.name)
                               : cli_fail(cli, r, "cannot resume '%s'", o.name);
 }

@@ -209,6 +209,10 @@ bool obstacle_is_replica(const struct cluster_state *state, const xmlNode *cib,
 {
     const struct obstacle_search s = obstacle_search_for(state, cib, r);
     const xmlNode *top = r->xml ? obstacle_outermost(r->xml) : NULL;
+    /* The container of a bundle stands for the instance in it. */
+    for (size_t i = 0; r->in && cib_is(r->in->xml, "bundle") && i < state->resource_count; i++)
+        if (state->resources[i].in == r->in && state->resources[i].awaits_promotion)
+            return true;
     return r->awaits_promotion ||
            (top && obstacle_has_instances(top) &&
             (cib_is(top, "master") || cib_true(obstacle_meta(&s, top, "promotable"), false)));

@@ -54,6 +54,17 @@ bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n)
                          counts_failures(n, r->id) || has_failed_probe(n, r->id));
 }
 
+bool cleanup_finds_failure(const struct cluster_snapshot *snapshot, const char *resource,
+                           const struct cib_node *n)
+{
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (r->failed_node == n && strcmp(r->id, resource) == 0)
+            return cleanup_is_needed(r, n);
+    }
+    return cleanup_is_needed(&(struct cib_resource){.id = resource}, n);
+}
+
 bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct cib_resource *r)
 {
     for (size_t i = 0; i < snapshot->state->node_count; i++) {

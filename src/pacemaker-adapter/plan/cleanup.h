@@ -23,6 +23,9 @@ enum recovery cleanup_recovery_of(const struct cluster_snapshot *snapshot, const
 
 /* Returns whether the node is online and has a failure of the resource in one of the two places. */
 bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n);
+/* Does the same for any instance of a resource, also a stopped one that the state does not list. */
+bool cleanup_finds_failure(const struct cluster_snapshot *snapshot, const char *resource,
+                           const struct cib_node *n);
 /* Returns whether one run without a node's name cleans up the resource. Such a run asks exactly the nodes that have a history of
  * the resource. If Pacemaker is stopped on one of them, the run waits a minute and fails. */
 bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct cib_resource *r);

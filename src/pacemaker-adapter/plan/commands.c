@@ -11,6 +11,7 @@
 #include "pacemaker-adapter/plan/order.h"
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/policy.h"
+#include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
 
 void plan_request(struct plan *p)
@@ -53,6 +54,7 @@ void plan_request(struct plan *p)
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (strcmp(commands[i].name, name) == 0) {
             commands[i].plan(p);
+            plan_keep_failures_of_replicas(p);
             return;
         }
     }

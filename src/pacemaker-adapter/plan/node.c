@@ -5,7 +5,6 @@
 
 #include "base/error.h"
 #include "base/quote.h"
-#include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/pause.h"
@@ -134,41 +133,17 @@ static bool has_standby_on_failure(const xmlNode *n)
 static void clean_up_standby(struct plan *p, const struct cib_node *node)
 {
     const bool is_default = has_standby_on_failure(cib_first(p->edit.configuration, "op_defaults"));
-    const char *last = "";
     RESOURCES_FOREACH(r, p->snapshot)
     {
-        if (strcmp(r->id, last) == 0 || !cleanup_is_needed(r, node) ||
+        if (!cleanup_is_needed(r, node) ||
             !(is_default || has_standby_on_failure(r->xml) || has_standby_on_failure(r->template_)))
             continue;
-        last = r->id; /* the instances of a clone follow each other */
-        p->ends_standby = true;
-        p->tools = p->tools ? p->tools : json_array();
-        if (json_array_append_new(p->tools,
-                                  json_pack("[s, s, s, s, s, s]", "crm_resource", "--cleanup",
-                                            "--resource", r->id, "--node", node->name)) < 0)
-            cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
+        plan_add_tool(p, "--cleanup", r->id, node->name);
     }
-}
-
-/* The command names the resource, because a cleanup of the whole node would include its replicas. */
-static void refuse_lasting_standby(struct plan *p, const struct cib_node *node)
-{
-    if (!node->failed_resource) {
-        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED, "%s stays in standby; 'crm_mon' shows why",
-                        node->name);
-        return;
-    }
-    g_autofree char *id = g_strndup(node->failed_resource, strcspn(node->failed_resource, ":"));
-    const struct cib_resource failed = {.id = id, .xml = cib_resource_xml(&p->edit, id)};
-    if (obstacle_is_replica(p->snapshot->state, p->snapshot->tree, &failed))
-        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s is in standby, because %s failed; repair it; " OBSTACLE_REPLICA_CAUTION,
-                        node->name, id);
-    else
-        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s is in standby, because %s failed; 'crm_resource --cleanup --resource "
-                        "%s --node %s' ends that",
-                        node->name, id, shell_escaped(id), shell_escaped(node->name));
+    /* The state does not list the stopped instances of a clone. */
+    if (node->online && node->on_fail == ON_FAIL_STANDBY)
+        plan_add_tool(p, "--cleanup", node->failed_resource, node->name);
+    p->ends_standby = json_array_size(p->tools) > 0;
 }
 
 /* The attribute with the lifetime "reboot" overrides the one in the configuration. */
@@ -220,7 +195,8 @@ void plan_resume(struct plan *p)
     if (o->node->standby)
         clean_up_standby(p, o->node);
     if (o->node->standby && !is_given && !p->ends_standby && p->edit.remove.size == 0)
-        refuse_lasting_standby(p, o->node);
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED, "%s stays in standby; 'crm_mon' shows why",
+                        o->node->name);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_DRAIN_TARGET, NULL);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_CLOSED, NULL);
     plan_open_node(p, o->node);

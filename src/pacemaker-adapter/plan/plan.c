@@ -160,6 +160,25 @@ void plan_end_new(struct plan *p, const char *resource)
     }
 }
 
+void plan_add_tool(struct plan *p, const char *action, const char *resource, const char *node)
+{
+    if (!p->tools)
+        p->tools = json_array();
+    json_t *run = json_pack("[s, s, s, s, s*, s*]", "crm_resource", action, "--resource", resource,
+                            node ? "--node" : NULL, node);
+    size_t i;
+    const json_t *other;
+    json_array_foreach(p->tools, i, other)
+    {
+        if (json_equal(other, run)) { /* another instance of the same clone */
+            json_decref(run);
+            return;
+        }
+    }
+    if (json_array_append_new(p->tools, run) < 0)
+        cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
+}
+
 const char *plan_next_cleanup(const struct plan *p)
 {
     const json_t *run = json_array_get(p->tools, 0);
@@ -195,6 +214,8 @@ void plan_fini(struct plan *p)
 {
     cib_edit_fini(&p->edit);
     json_decref(p->tools);
+    if (p->warning)
+        g_string_free(p->warning, TRUE);
     g_free(p->fails);
     free(p->move);
     free(p->moves_from);

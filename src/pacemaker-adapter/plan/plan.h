@@ -19,6 +19,7 @@ struct plan {
     bool evicts;                  /* the request is done when the node is gone */
     bool ends_standby;            /* the cleanups in `tools` end the standby of a node */
     bool must_clean_up;           /* the cleanups in `tools` are the request's purpose */
+    GString *warning;             /* names the failures that are left alone, or NULL */
     char *fails;                  /* id of the resource that `tools` make fail, or NULL */
     struct failure_mark failures; /* its failures before that */
     char *move;                   /* id of the constraint that moves groups; NULL if none moves */
@@ -34,6 +35,8 @@ struct plan {
 };
 
 void plan_fini(struct plan *p);
+/* Adds a run of crm_resource, unless the plan has it. `node` may be NULL. */
+void plan_add_tool(struct plan *p, const char *action, const char *resource, const char *node);
 /* Returns the id of the resource that the next program cleans up, or NULL if it does something else. PRE: there is one. */
 const char *plan_next_cleanup(const struct plan *p);
 /* Returns whether the next program is a cleanup that is not the purpose of the request. PRE: there is one. */

@@ -105,25 +105,6 @@ static void divide_group(struct plan *p, const xmlNode *group)
     set_role(p, group, "Started");
 }
 
-static void add_tool(struct plan *p, const char *action, const char *resource, const char *node)
-{
-    if (!p->tools)
-        p->tools = json_array();
-    json_t *run = json_pack("[s, s, s, s, s*, s*]", "crm_resource", action, "--resource", resource,
-                            node ? "--node" : NULL, node);
-    size_t i;
-    const json_t *other;
-    json_array_foreach(p->tools, i, other)
-    {
-        if (json_equal(other, run)) { /* another instance of the same clone */
-            json_decref(run);
-            return;
-        }
-    }
-    if (json_array_append_new(p->tools, run) < 0)
-        cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
-}
-
 bool plan_is_managed(struct plan *p, const struct cib_resource *r)
 {
     if (!r->managed && !r->blocked) {
@@ -146,8 +127,8 @@ static void prepare_start(struct plan *p, const struct cib_resource *r)
         return;
     for (size_t i = 0; i < s->node_count; i++)
         if (cleanup_is_needed(r, &s->nodes[i]))
-            add_tool(p, "--cleanup", r->id,
-                     cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
+            plan_add_tool(p, "--cleanup", r->id,
+                          cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
 }
 
 /* Cleans up the failures of a clone's stopped instances, which the state does not list. With on-fail=stop, one failure keeps
@@ -169,7 +150,7 @@ static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
             is_listed = is_listed || (r->xml == parent && (!r->owner || r->owner == &s->nodes[i]));
         }
         if (!is_listed && cleanup_is_needed(&stopped, &s->nodes[i]))
-            add_tool(p, "--cleanup", stopped.id, s->nodes[i].name);
+            plan_add_tool(p, "--cleanup", stopped.id, s->nodes[i].name);
     }
 }
 
@@ -582,7 +563,7 @@ void plan_fail(struct plan *p)
     }
     p->fails = g_strdup(o->resource->id);
     p->failures = failure_mark_read(p->snapshot, p->fails);
-    add_tool(p, "--fail", o->resource->id, o->resource->nodes[0]->name);
+    plan_add_tool(p, "--fail", o->resource->id, o->resource->nodes[0]->name);
 }
 
 static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
@@ -594,12 +575,12 @@ static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
                         "'stonith_admin --confirm %s'",
                         obstacle_resource_name(r), r->owner->name, shell_escaped(r->owner->name));
     if (cleanup_reaches_all(p->snapshot, r)) {
-        add_tool(p, "--cleanup", r->id, NULL);
+        plan_add_tool(p, "--cleanup", r->id, NULL);
         return;
     }
     for (size_t i = 0; i < s->node_count; i++)
         if (cleanup_is_needed(r, &s->nodes[i]))
-            add_tool(p, "--cleanup", r->id, s->nodes[i].name);
+            plan_add_tool(p, "--cleanup", r->id, s->nodes[i].name);
 }
 
 void plan_cleanup(struct plan *p)

@@ -5,6 +5,7 @@
 
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/cib/failures.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
@@ -17,6 +18,7 @@ int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
         return r;
     s->external.cluster = g_strdup(real->external.cluster);
     s->external.is_quorate = real->external.is_quorate;
+    s->last_primaries = json_incref(real->last_primaries);
     s->objects = objects_create();
     /* Only a report gives the objects their ids. */
     json_decref(report_state(s->objects, s->state, s->tree, &s->external, 0, &until));
@@ -27,6 +29,7 @@ void rehearsal_snapshot_fini(struct cluster_snapshot *s)
 {
     objects_destroy(s->objects);
     cib_state_destroy(s->state);
+    json_decref(s->last_primaries);
     g_free(s->external.cluster);
     *s = (struct cluster_snapshot){0};
 }
@@ -56,29 +59,50 @@ static bool runs_well_on(const struct plan *p, const char *resource, const struc
     return false;
 }
 
-/* A simulated probe never finds a resource, so one that runs keeps its history. */
-static void erase_failures(const struct plan *p, xmlNode *state, const struct cib_node *n,
-                           const char *resource)
+/* One cleanup on one node. */
+struct rehearsed_cleanup {
+    const struct plan *plan;
+    const struct cib_node *node;
+    xmlNode *state; /* the node's <node_state> in the copy */
+    json_t *cleared;
+};
+
+static void note_cleared_failure(const struct rehearsed_cleanup *c, const char *resource)
 {
-    erase_fail_counts(state, resource);
-    if (!runs_well_on(p, resource, n))
-        cib_drop_element(simulated_cib_find_history(state, resource));
+    const xmlNode *xml = cib_resource_xml(&c->plan->edit, resource);
+    json_auto_t *entry =
+        json_must(json_pack("{s:s, s:s}", "resource", xml ? obstacle_element_name(xml) : resource,
+                            "node", c->node->name));
+    for (size_t i = 0; i < json_array_size(c->cleared); i++)
+        if (json_equal(json_array_get(c->cleared, i), entry))
+            return;
+    if (json_array_append(c->cleared, entry) < 0)
+        abort();
 }
 
-static void erase_failures_within(const struct plan *p, xmlNode *state, const struct cib_node *n,
-                                  const xmlNode *element)
+/* A simulated probe never finds a resource, so one that runs keeps its history. */
+static void erase_failures(const struct rehearsed_cleanup *c, const char *resource)
+{
+    if (cleanup_finds_failure(c->plan->snapshot, resource, c->node))
+        note_cleared_failure(c, resource);
+    erase_fail_counts(c->state, resource);
+    if (!runs_well_on(c->plan, resource, c->node))
+        cib_drop_element(simulated_cib_find_history(c->state, resource));
+}
+
+static void erase_failures_within(const struct rehearsed_cleanup *c, const xmlNode *element)
 {
     if (cib_is(element, "primitive") && cib_attribute(element, "id"))
-        erase_failures(p, state, n, cib_attribute(element, "id"));
+        erase_failures(c, cib_attribute(element, "id"));
     CIB_FOREACH (inner, element, NULL) {
         if (plan_is_resource(inner))
-            erase_failures_within(p, state, n, inner);
+            erase_failures_within(c, inner);
     }
 }
 
 /* crm_resource cleans up the whole <group> or clone of a resource. `node` is a name, or NULL for all nodes. */
 static void rehearse_cleanup(const struct plan *p, xmlNode *cib, const char *resource,
-                             const char *node)
+                             const char *node, json_t *cleared)
 {
     const struct cluster_state *s = p->snapshot->state;
     const xmlNode *whole = plan_outermost(cib_resource_xml(&p->edit, resource));
@@ -88,15 +112,16 @@ static void rehearse_cleanup(const struct plan *p, xmlNode *cib, const char *res
         CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
             if (!cib_has(state, "id", n->id))
                 continue;
-            erase_failures(p, state, n, resource); /* a unique instance has no element */
-            erase_failures_within(p, state, n, whole);
+            const struct rehearsed_cleanup c = {p, n, state, cleared};
+            erase_failures(&c, resource); /* a unique instance has no element */
+            erase_failures_within(&c, whole);
         }
     }
 }
 
 /* ---- plans ---- */
 
-int rehearsal_apply(const struct plan *p, xmlDoc *copy)
+int rehearsal_apply(const struct plan *p, xmlDoc *copy, json_t *cleared)
 {
     xmlNode *cib = xmlDocGetRootElement(copy);
     const json_t *run; /* crm_resource --cleanup --resource ID [--node NAME] */
@@ -104,7 +129,7 @@ int rehearsal_apply(const struct plan *p, xmlDoc *copy)
     json_array_foreach(p->tools, i, run)
     {
         rehearse_cleanup(p, cib, json_string_value(json_array_get(run, 3)),
-                         json_string_value(json_array_get(run, 5)));
+                         json_string_value(json_array_get(run, 5)), cleared);
     }
     return cib_apply_edit(cib, &p->edit);
 }

@@ -237,6 +237,20 @@ if node2 fails, groups on other nodes STOP too: web
             self.assertEqual((result.returncode, len(self.requests), bool(result.stderr)), (code, 1 - code, bool(message)), result.stderr)
             self.assertIn(message, result.stderr)
 
+    def test_cleared_and_kept_failures(self):
+        self.reason = "a failure stays"
+        self.rest_of_preview = {"cleanups": [{"resource": "off", "node": "node2"}], "warning": self.reason}
+        self.assertEqual(outcome("resource", "online", "off", "--dry-run"),
+                         (0, "nothing would start, stop or move\nwould clear the failures of 'off' on node2\n",
+                          "clusport: resource: warning: a failure stays\n"))
+        self.assertEqual(json.loads(run("group", "online", "idle", "--dry-run", "--format", "json").stdout),
+                         {"version": 1, "actions": [], **self.rest_of_preview})
+        self.report(nodes=[{"id": "2", "name": "node2", "state": "Paused"}])
+        self.done("wait", "--for", "state=paused", "node", "node2")
+        for line in "resource online off", "group online idle --safe", "resource restart app", "node resume node2":
+            code, _, errors = outcome(*line.split())
+            self.assertEqual((code, errors), (0, f"clusport: {line.split()[0]}: warning: a failure stays\n"))
+
     def test_remedies(self):
         self.assertIn("\nfail_counts: node2=2, node3=INFINITY\n", self.do("resource show app"))
         self.assertEqual(self.do("resource cleanup app", "cluster maintenance on", "cluster maintenance off --reason done"),

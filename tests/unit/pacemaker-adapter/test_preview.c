@@ -148,6 +148,11 @@ static void a_start_follows_its_cleanups(void **state)
     cluster_work(c);
     assert_string_equal(cluster_node_of(c, "app"), "");
     expect_preview(c, "'command':'online','objects':['app']", "start app/app >node2");
+    _cleanup_free_ char *cleanups =
+        json_dumps(json_object_get(c->result, "cleanups"), JSON_COMPACT);
+    assert_string_equal(
+        cleanups,
+        "[{\"resource\":\"app\",\"node\":\"node2\"},{\"resource\":\"app\",\"node\":\"node3\"}]");
 }
 
 /* crm_simulate --simulate would take the cancelled monitor for a sign that the resource still runs on its old node. */

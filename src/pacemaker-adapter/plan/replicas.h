@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PLAN_REPLICAS_H
+#define PACEMAKER_ADAPTER_PLAN_REPLICAS_H
+
+#include "pacemaker-adapter/plan/plan.h"
+
+/* A failure may be all that keeps a replica with old data from being promoted. So a request with another purpose cleans it up only
+ * while a healthy primary runs, or if the instance was the last primary, or if there never was one. */
+
+/* Takes all other cleanups of replicas out of the plan, and sets its warning. Returns whether the plan has changed. */
+bool plan_keep_failures_of_replicas(struct plan *p);
+
+#endif
