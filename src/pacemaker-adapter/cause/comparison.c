@@ -15,9 +15,16 @@ static void add_node_departure(struct comparison *c, const struct cib_node *n, b
                                          is_shutdown ? "shut down" : "put in standby");
     json_set_text(answer, "node", n->id);
     cause_answer_set_author(answer, c->author);
+    bool has_replica = false;
+    SCOPE_FOREACH_RESOURCE(r, c->before)
+    {
+        has_replica =
+            has_replica || (r->awaits_promotion && r->owner && strcmp(r->owner->id, n->id) == 0);
+    }
     if (!is_shutdown)
-        cause_answer_set(answer, "advice", "%s takes no groups until 'clusport node resume %s'.",
-                         n->name, shell_escaped_name(n->name));
+        cause_answer_set(answer, "advice", "%s takes no groups until 'clusport node resume %s'.%s",
+                         n->name, shell_escaped_name(n->name),
+                         has_replica ? OBSTACLE_RETURN_CAUTION : "");
     scope_add_hosted(c->before, n->id, finding_add(c, answer)->groups);
 }
 

@@ -73,14 +73,20 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
     if (is_forced)
         cause_answer_set(answer, "summary", "%s (constraint %s)",
                          json_field_text(answer, "summary"), id);
+    bool is_replica = false;
+    SCOPE_FOREACH_RESOURCE(r, c->before)
+    {
+        is_replica = is_replica || (r->awaits_promotion && (g_strcmp0(r->group, resource) == 0 ||
+                                                            g_strcmp0(r->id, resource) == 0));
+    }
     /* crm_resource leaves these behind, and administrators forget them. "pcs resource move" writes with
      * cibadmin, and removes its own. */
     if (is_forced && resource && g_str_has_prefix(id, "cli-") &&
         strcmp(json_field_text(c->author, "program"), "crm_resource") == 0)
         cause_answer_set(
             answer, "advice",
-            "Constraint %s stays until 'crm_resource --clear --resource %s' removes it.", id,
-            shell_escaped(resource));
+            "Constraint %s stays until 'crm_resource --clear --resource %s' removes it.%s", id,
+            shell_escaped(resource), is_replica ? OBSTACLE_RETURN_CAUTION : "");
     add_edit(c, answer, old, new);
 }
 

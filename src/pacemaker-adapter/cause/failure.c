@@ -30,9 +30,10 @@ static const struct cib_resource *find_failed_instance(const struct scope *s, co
     return found;
 }
 
-static void advise_cleanup(json_t *answer, const struct cib_resource *r, const struct cib_node *n)
+static void advise_cleanup(json_t *answer, const struct scope *s, const struct cib_resource *r,
+                           const struct cib_node *n)
 {
-    if (r->awaits_promotion)
+    if (obstacle_is_replica(r->state, s->cib, r))
         cause_answer_set(answer, "advice",
                          "The failure keeps %s away from %s. Repair it; " OBSTACLE_REPLICA_CAUTION
                          ".",
@@ -60,13 +61,13 @@ static json_t *describe_resource_failure(const struct comparison *c, const struc
     } else if (has_hit_node) {
         cause_answer_set(answer, "addition", ", which put %s in standby (on-fail=standby)",
                          n->name);
-        advise_cleanup(answer, r, n);
+        advise_cleanup(answer, c->after, r, n);
     } else if (count >= r->max_failures) {
         if (r->max_failures < CIB_INFINITY)
             cause_answer_set(answer, "addition", ", which is its limit of %" PRId64 " %s on %s",
                              r->max_failures, r->max_failures == 1 ? "failure" : "failures",
                              n->name);
-        advise_cleanup(answer, r, n);
+        advise_cleanup(answer, c->after, r, n);
     }
     return answer;
 }

@@ -85,6 +85,10 @@ bool obstacle_is_replica(const struct cluster_state *s, const xmlNode *cib,
 #define OBSTACLE_REPLICA_CAUTION                                                                   \
     "its data may be old, and a cleanup lets it be promoted: first make sure that a primary "      \
     "really runs, or that this instance has all data"
+/* These follow a command that lets a replica return, and one that may take the primary away. */
+#define OBSTACLE_RETURN_CAUTION                                                                    \
+    " First make sure that a primary runs: otherwise a replica could be promoted with old data."
+#define OBSTACLE_SWITCH_CAUTION "; first make sure that the replica that takes over has all data"
 
 /* Returns a blocked resource that must stop before this one can, or NULL. */
 const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,

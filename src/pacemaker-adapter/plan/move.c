@@ -199,7 +199,7 @@ void plan_move(struct plan *p)
             &p->edit, ERR_NOT_SUPPORTED,
             has_promoted
                 ? "%s runs on several nodes; 'pcs resource move %s --promoted' moves the promoted "
-                  "instance"
+                  "instance" OBSTACLE_SWITCH_CAUTION
                 : "%s runs on several nodes; 'pcs resource ban %s NODE' keeps it away from one",
             g->id, shell_escaped(g->id));
         return;

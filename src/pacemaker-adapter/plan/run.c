@@ -156,7 +156,7 @@ static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
 
 /* Refuses to switch one instance of a clone or bundle, and names the command that comes closest. `node` may be NULL. */
 static void refuse_instance(struct plan *p, uint32_t code, const char *name, const xmlNode *clone,
-                            const char *node)
+                            const char *node, bool is_primary)
 {
     const char *command = plan_text(p, "command"), *id = cib_attribute(clone, "id"),
                *whole = obstacle_element_name(clone);
@@ -171,8 +171,8 @@ static void refuse_instance(struct plan *p, uint32_t code, const char *name, con
                   shell_escaped(id), shell_escaped(node))
             : g_strdup_printf("'pcs resource ban %s %s' keeps it away from one node",
                               shell_escaped(id), shell_escaped(node));
-    cib_edit_refuse(&p->edit, code, "%s is part of %s, which starts and stops as a whole. %s", name,
-                    whole, advice);
+    cib_edit_refuse(&p->edit, code, "%s is part of %s, which starts and stops as a whole. %s%s",
+                    name, whole, advice, is_primary && !is_start ? OBSTACLE_SWITCH_CAUTION : "");
 }
 
 static bool has_stopped_part(const xmlNode *n)
@@ -194,7 +194,7 @@ static void switch_stopped_instance(struct plan *p, const json_t *id, const char
     if (!g || !g->xml || !at) {
         cib_edit_refuse(&p->edit, ERR_RESOURCE_NOT_FOUND, "Pacemaker has no such resource now");
     } else if (strcmp(role, "Started") != 0 || has_stopped_part(g->xml)) {
-        refuse_instance(p, ERR_RESOURCE_NOT_FOUND, name, g->xml, at + 1);
+        refuse_instance(p, ERR_RESOURCE_NOT_FOUND, name, g->xml, at + 1, false);
     } else {
         prepare_stopped_instances(p, g->xml);
         RESOURCES_FOREACH(r, p->snapshot)
@@ -249,7 +249,8 @@ static void write_resource_role(struct plan *p, const struct cib_resource *r, co
     } else if (plan_is_multiple(top)) {
         /* A failed instance of a wanted clone needs only the cleanup. */
         if (strcmp(role, "Started") != 0 || !r->wanted)
-            refuse_instance(p, ERR_NOT_SUPPORTED, r->name, top, r->owner ? r->owner->name : NULL);
+            refuse_instance(p, ERR_NOT_SUPPORTED, r->name, top, r->owner ? r->owner->name : NULL,
+                            r->role == CIB_PROMOTED);
     } else {
         if (cib_is(top, "group") && strcmp(role, "Started") == 0 && has_role_stopped(top))
             divide_group(p, top);
