@@ -56,6 +56,22 @@ static void test_network_name(void **state)
     assert_int_equal(run(f, OPERATION_LOOKS_ALIVE, type), AGENT_NOT_RUNNING);
 }
 
+/* Pacemaker calls an agent whatever its type requires. */
+static void test_missing_properties(void **state)
+{
+    struct agent_fixture *f = *state;
+
+    EXPECT_RUN(f, OPERATION_START, shipped("network-name"), AGENT_NOT_CONFIGURED,
+               "Name is not set");
+    EXPECT_RUN(f, OPERATION_START, shipped("file-share"), AGENT_NOT_CONFIGURED, "Path is not set");
+    EXPECT_RUN(f, OPERATION_START, shipped("physical-disk"), AGENT_NOT_CONFIGURED,
+               "Device is not set");
+    set(f, "Device", "LABEL=none");
+    EXPECT_RUN(f, OPERATION_START, shipped("physical-disk"), AGENT_NOT_CONFIGURED,
+               "Directory is not set");
+    assert_int_equal(run(f, OPERATION_STOP, shipped("physical-disk")), AGENT_OK);
+}
+
 /* Another test on this machine may have a disk, too. */
 static const char *disk_label(const struct agent_fixture *f)
 {
@@ -576,6 +592,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_script),
         CASE(test_network_name),
+        CASE(test_missing_properties),
         CASE(test_anchor_of_a_group),
         DISK_CASE(test_physical_disk),
         DISK_CASE(test_disk_that_has_just_left),
