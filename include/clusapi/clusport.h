@@ -225,6 +225,18 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeType(HCLUSTER hCluster, LPCWSTR lpszTypeName,
                                                    LPSTR lpszDefinition, LPDWORD lpcbDefinition);
 
+/* Creates an offline resource with its properties in one transaction, so that a program that receives RESOURCE_ADDED finds them.
+ * OpenClusterResource opens it.
+ *   lpCommon, lpPrivate  property lists as for CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES and _SET_PRIVATE_PROPERTIES, or NULL
+ *   cbCommon, cbPrivate  their sizes in bytes, or 0
+ * If the service or the cluster's leader has release 1.1.0 or older, the function creates the resource first, and deletes it again if
+ * a list is refused. ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE,
+ * ERROR_OBJECT_ALREADY_EXISTS, ERROR_GROUP_NOT_FOUND, ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, or an error of the two control codes. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpszResourceName,
+                                                     LPCWSTR lpszResourceType, const void *lpCommon,
+                                                     DWORD cbCommon, const void *lpPrivate,
+                                                     DWORD cbPrivate);
+
 /* Deletes a resource even if it may still run because its stop has failed, which DeleteClusterResource refuses with
  * ERROR_INVALID_STATE. The caller must clean up what remains of it. The handle stays open. The errors are those of
  * DeleteClusterResource. */

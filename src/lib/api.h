@@ -56,6 +56,8 @@ DWORD api_copy_two_texts(const char *first, LPWSTR first_buffer, LPDWORD first_c
 DWORD api_control(const void *handle, enum lib_handle_kind kind, LPCWSTR type_name,
                   const void *host_node, DWORD code, const void *in, DWORD in_size, void *out,
                   DWORD out_size, DWORD *ret_size);
+/* Appends the caller's property list, which may have no bytes, in the form of the wire. */
+DWORD api_property_list(const void *list, DWORD size, struct buffer *out);
 
 /* ---- enumerations of all families ---- */
 

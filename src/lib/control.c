@@ -95,6 +95,22 @@ static uint32_t error_of_control_input(enum shape shape, int r)
     }
 }
 
+static bool is_control_input_valid(const void *in, DWORD in_size)
+{
+    if (in_size <= MAX_CONTROL_INPUT)
+        return in || in_size == 0;
+    reason_printf("the input of a control code has at most %u MiB", MAX_CONTROL_INPUT >> 20);
+    return false;
+}
+
+DWORD api_property_list(const void *list, DWORD size, struct buffer *out)
+{
+    if (!is_control_input_valid(list, size))
+        return ERROR_INVALID_PARAMETER;
+    const int r = size > 0 ? translate_to_wire(SHAPE_PROPERTIES, list, size, out) : 0;
+    return r < 0 ? error_of_control_input(SHAPE_PROPERTIES, r) : ERROR_SUCCESS;
+}
+
 static uint32_t copy_to_caller(const void *data, size_t size, void *out, uint32_t out_size,
                                uint32_t *ret_size)
 {
@@ -170,12 +186,8 @@ DWORD api_control(const void *handle, enum lib_handle_kind kind, LPCWSTR type_na
         if (!node || node->session != o->session)
             return ERROR_INVALID_HANDLE;
     }
-    if ((!in && in_size > 0) || (!out && out_size > 0))
+    if ((!out && out_size > 0) || !is_control_input_valid(in, in_size))
         return ERROR_INVALID_PARAMETER;
-    if (in_size > MAX_CONTROL_INPUT) {
-        reason_printf("the input of a control code has at most %u MiB", MAX_CONTROL_INPUT >> 20);
-        return ERROR_INVALID_PARAMETER;
-    }
     int r = wide_to_utf8(type_name, &type);
     if (r < 0)
         return error_from_errno(r);

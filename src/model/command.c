@@ -16,6 +16,13 @@
             &(c).name, &(c).type_name, &(c).detail                                                 \
     }
 
+/* Up to release 1.1.0 a leader would ignore the properties of a new resource. With another name it refuses the command. */
+static const char *encoded_command_name(enum command_kind kind, size_t data_size)
+{
+    return kind == COMMAND_CREATE_RESOURCE && data_size > 0 ? "create_resource_with_properties"
+                                                            : command_name(kind);
+}
+
 /* Appends a text with its NUL. The size 0 means NULL. */
 static void command_put_text(struct buffer *out, const char *text)
 {
@@ -30,7 +37,7 @@ int model_command_encode(const struct model_command *in, struct buffer *out)
     struct model_command c = *in;
     const char **const texts[] = TEXTS_OF(c);
     const size_t start = out->size;
-    command_put_text(out, command_name(c.kind));
+    command_put_text(out, encoded_command_name(c.kind, c.size));
     buffer_append_u32(out, c.object_type);
     buffer_append_u32(out, c.number);
     buffer_append_u64(out, c.revision);
@@ -59,10 +66,10 @@ static const char *command_read_text(struct reader *r)
     return NULL;
 }
 
-static enum command_kind command_kind_of_name(const char *name)
+static enum command_kind command_kind_of_name(const char *name, size_t data_size)
 {
     for (enum command_kind kind = COMMAND_NONE + 1; name && kind < COMMAND_KIND_COUNT; kind++)
-        if (strcmp(command_name(kind), name) == 0)
+        if (strcmp(encoded_command_name(kind, data_size), name) == 0)
             return kind;
     return COMMAND_NONE;
 }
@@ -70,7 +77,8 @@ static enum command_kind command_kind_of_name(const char *name)
 int model_command_decode(const void *data, size_t size, struct model_command *ret)
 {
     struct reader r = reader_over(data, size);
-    struct model_command c = {.kind = command_kind_of_name(command_read_text(&r))};
+    const char *name = command_read_text(&r);
+    struct model_command c = {0};
     const char **const texts[] = TEXTS_OF(c);
     c.object_type = reader_u32(&r);
     c.number = reader_u32(&r);
@@ -82,6 +90,7 @@ int model_command_decode(const void *data, size_t size, struct model_command *re
         *texts[i] = command_read_text(&r);
     c.size = reader_u32(&r);
     c.data = c.size > 0 ? reader_bytes(&r, c.size) : NULL;
+    c.kind = command_kind_of_name(name, c.size);
     if (r.failed || reader_left(&r) > 0 || c.kind == COMMAND_NONE ||
         c.object_type > OBJECT_QUORUM || c.actor.reason >= REASON_COUNT)
         return -EBADMSG;

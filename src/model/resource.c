@@ -3,12 +3,54 @@
 
 #include <errno.h>
 
+#include "model/creation.h"
 #include "model/disk.h"
 
 /* CLUSTER_RESOURCE_SEPARATE_MONITOR, which has no effect, because agents are separate processes anyway */
 #define FLAG_SEPARATE_MONITOR 1u
 
-static uint32_t check_create_resource(struct model *m, const struct model_command *in)
+uint32_t creation_read(const struct model *m, const struct model_command *in, struct creation *ret)
+{
+    struct creation c = {
+        .draft = {.o = {.type = OBJECT_RESOURCE,
+                        .id = (char *)in->new_id,
+                        .name = (char *)in->name,
+                        .state = RESOURCE_OFFLINE},
+                  .group = object_find(m, OBJECT_GROUP, in->parent_id),
+                  .resource_type = object_find(m, OBJECT_RESOURCE_TYPE, in->type_name)},
+        .common = {.kind = COMMAND_SET_COMMON_PROPERTIES,
+                   .object_type = OBJECT_RESOURCE,
+                   .object_id = in->new_id},
+        .private_ = {.kind = COMMAND_SET_PRIVATE_PROPERTIES,
+                     .object_type = OBJECT_RESOURCE,
+                     .object_id = in->new_id}};
+    if (!c.draft.group)
+        return ERR_GROUP_NOT_FOUND;
+    if (!c.draft.resource_type)
+        return ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
+    if (in->size > 0) {
+        struct reader r = reader_over(in->data, in->size);
+        c.common.size = reader_u32(&r);
+        c.common.data = reader_bytes(&r, c.common.size);
+        c.private_.size = reader_left(&r);
+        c.private_.data = reader_bytes(&r, c.private_.size);
+        if (r.failed)
+            return ERR_INVALID_DATA;
+    }
+    *ret = c;
+    return ERR_SUCCESS;
+}
+
+uint32_t creation_check_list(const struct model *m, const struct creation *c,
+                             const struct model_command *set)
+{
+    const enum property_scope scope = set == &c->common ? PROPERTIES_COMMON : PROPERTIES_PRIVATE;
+    return set->size > 0 ? model_validate_properties(m, &c->draft.o, scope, set->data, set->size)
+                         : ERR_SUCCESS;
+}
+
+static uint32_t check_create_resource(struct model *m, const struct model_command *in,
+                                      struct creation *c)
 {
     if (!object_find(m, OBJECT_GROUP, in->parent_id))
         return ERR_GROUP_NOT_FOUND;
@@ -19,9 +61,30 @@ static uint32_t check_create_resource(struct model *m, const struct model_comman
         return code;
     if (object_find(m, OBJECT_RESOURCE, in->new_id))
         return ERR_OBJECT_ALREADY_EXISTS;
-    if (!object_find(m, OBJECT_RESOURCE_TYPE, in->type_name))
-        return ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
-    return ERR_SUCCESS;
+    code = creation_read(m, in, c);
+    if (code == ERR_SUCCESS)
+        code = creation_check_list(m, c, &c->private_);
+    return code ? code : creation_check_list(m, c, &c->common);
+}
+
+/* The event of a new resource names its type, which for a disk depends on the properties that follow. */
+static bool is_created_on_block_device(struct model *m, const struct model_command *in,
+                                       const struct creation *c)
+{
+    if (c->private_.size == 0)
+        return text_equal(in->detail, CREATED_ON_BLOCK_DEVICE);
+    struct resource r = c->draft;
+    check_result(m, property_list_decode(c->private_.data, c->private_.size, &r.o.private_));
+    const bool is_disk = selects_physical_disk(&r.o);
+    property_table_fini(&r.o.private_);
+    return is_disk;
+}
+
+/* The list has been checked, so only an allocation can fail. */
+static void set_first_properties(struct model *m, const struct model_command *set)
+{
+    if (set->size > 0 && model_apply(m, set) != ERR_SUCCESS)
+        model_fail(m);
 }
 
 static void emit_resource_gained(struct model *m, struct group *g, const struct resource *r)
@@ -36,7 +99,8 @@ static void emit_resource_lost(struct model *m, struct group *g, const struct re
 
 uint32_t handle_create_resource(struct model *m, const struct model_command *in)
 {
-    uint32_t code = check_create_resource(m, in);
+    struct creation c;
+    uint32_t code = check_create_resource(m, in, &c);
     if (code != ERR_SUCCESS)
         return code;
     CHECKED(m);
@@ -44,10 +108,10 @@ uint32_t handle_create_resource(struct model *m, const struct model_command *in)
     if (!r)
         return ERR_NOT_ENOUGH_MEMORY;
     r->o.state = RESOURCE_OFFLINE;
-    r->group = object_find(m, OBJECT_GROUP, in->parent_id);
-    r->resource_type = object_find(m, OBJECT_RESOURCE_TYPE, in->type_name);
+    r->group = c.draft.group;
+    r->resource_type = c.draft.resource_type;
     r->flags = in->number;
-    r->awaits_block_device = text_equal(in->detail, CREATED_ON_BLOCK_DEVICE);
+    r->awaits_block_device = is_created_on_block_device(m, in, &c);
     r->verified = true;
     if (object_register(m, &r->o) < 0) {
         m->failed = true;
@@ -59,6 +123,8 @@ uint32_t handle_create_resource(struct model *m, const struct model_command *in)
     emit(m, CHANGE_RESOURCE_ADDED, &r->o, value_none(), value_number(r->o.state), REASON_NONE);
     emit_resource_gained(m, r->group, r);
     group_refresh(m, r->group, REASON_NONE);
+    set_first_properties(m, &c.common);
+    set_first_properties(m, &c.private_);
     return ERR_SUCCESS;
 }
 

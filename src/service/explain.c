@@ -10,6 +10,7 @@
 #include "base/proc.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "model/creation.h"
 #include "model/schema.h"
 #include "service/state_folder.h"
 
@@ -247,14 +248,31 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
     }
 }
 
+/* Returns the part of *c for which the model refuses a new resource with this code, or NULL. */
+static const struct model_command *find_refused_list(const struct model *m,
+                                                     const struct model_command *in, uint32_t code,
+                                                     struct creation *c)
+{
+    if (in->kind != COMMAND_CREATE_RESOURCE || !code || creation_read(m, in, c))
+        return NULL;
+    if (creation_check_list(m, c, &c->private_) == code)
+        return &c->private_;
+    return creation_check_list(m, c, &c->common) == code ? &c->common : NULL;
+}
+
 char *explain_refusal(const struct model *m, const struct model_command *in, uint32_t code)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     if (!model_cluster(m))
         return NULL;
-    explain_code(&b, m, in, code);
+    struct creation c;
+    const struct model_command *list = find_refused_list(m, in, code, &c);
+    if (!list)
+        explain_code(&b, m, in, code);
+    else if (code != ERR_NOT_ENOUGH_QUOTA)
+        explain_property(&b, m, &c.draft.o, list, code);
     if (b.size == 0)
-        return explain_limit(in, code);
+        return explain_limit(list ? list : in, code);
     if (buffer_append(&b, "", 1) < 0)
         return NULL;
     return (char *)buffer_take(&b, &(size_t){0});

@@ -14,6 +14,7 @@
 #include "base/map.h"
 #include "base/shell_words.h"
 #include "base/text.h"
+#include "model/creation.h"
 #include "model/json_text.h"
 #include "model/schema.h"
 
@@ -400,7 +401,7 @@ static int put_after(json_t *request, const struct resource_type *t,
 
 /* ---- a new resource ---- */
 
-uint32_t properties_of_new(const struct resource_type *t, json_t *request)
+static uint32_t put_type_defaults(const struct resource_type *t, json_t *request)
 {
     static const struct property_table none = {0};
     static const struct parameters nothing = {0};
@@ -416,6 +417,33 @@ uint32_t properties_of_new(const struct resource_type *t, json_t *request)
     for (const struct property_schema *s = schema_common(OBJECT_RESOURCE); s->name && r == 0; s++)
         r = put_after(request, t, s, NULL);
     return r < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+}
+
+/* "configured" tells the adapter that the agent has parameters other than its defaults, so that Pacemaker may probe it. */
+static uint32_t put_first_private(const struct model *m, const struct creation *c, json_t *request)
+{
+    json_auto_t *defaults = json_deep_copy(request);
+    const uint32_t code = defaults ? properties_to_set(m, &c->draft.o, PROPERTIES_PRIVATE,
+                                                       c->private_.data, c->private_.size, request)
+                                   : ERR_NOT_ENOUGH_MEMORY;
+    json_t *parameters = json_object_get(request, "parameters");
+    if (code || !parameters || json_equal(parameters, json_object_get(defaults, "parameters")))
+        return code;
+    return json_object_set_new(request, "configured", json_true()) < 0 ? ERR_NOT_ENOUGH_MEMORY
+                                                                       : ERR_SUCCESS;
+}
+
+uint32_t properties_of_new(const struct model *m, const struct model_command *in, json_t *request)
+{
+    struct creation c;
+    uint32_t code = creation_read(m, in, &c);
+    if (!code)
+        code = put_type_defaults(c.draft.resource_type, request);
+    if (!code && c.common.size > 0)
+        code = properties_to_set(m, &c.draft.o, PROPERTIES_COMMON, c.common.data, c.common.size,
+                                 request);
+    json_object_del(request, "before"); /* Pacemaker does not have the defaults yet */
+    return !code && c.private_.size > 0 ? put_first_private(m, &c, request) : code;
 }
 
 /* ---- private properties ---- */

@@ -27,8 +27,9 @@ void properties_show(struct model *m, const struct object *o, const json_t *repo
 /* Sets PersistentState so that it causes an event. */
 void properties_show_wanted(struct model *m, const struct object *o, bool online);
 
-/* Adds "agent", "type", "parameters" and "after" for a new resource of this type. Returns a Win32 code. */
-uint32_t properties_of_new(const struct resource_type *t, json_t *request);
+/* Adds the type and the properties of a new resource to the adapter's command "create-resource". Returns a Win32 code. PRE:
+ * model_check() accepted the command. */
+uint32_t properties_of_new(const struct model *m, const struct model_command *in, json_t *request);
 /* Adds the fields of the adapter's command "set" for a property list. Returns a Win32 code. PRE: model_check() accepted the
  * list. */
 uint32_t properties_to_set(const struct model *m, const struct object *o, enum property_scope scope,

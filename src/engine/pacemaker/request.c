@@ -229,8 +229,7 @@ static uint32_t encode_create_resource(const struct model *m, uint64_t number,
     const struct group *g = model_group(m, in->parent_id);
     json_t *o = json_pack("{s:s, s:s, s:s, s:s}", "command", "create-resource", "id", in->new_id,
                           "name", in->name, "group", g->o.id);
-    uint32_t code =
-        o ? properties_of_new(model_resource_type(m, in->type_name), o) : ERR_NOT_ENOUGH_MEMORY;
+    uint32_t code = o ? properties_of_new(m, in, o) : ERR_NOT_ENOUGH_MEMORY;
     if (!code)
         return put_line(line, number, o);
     json_decref(o);

@@ -166,6 +166,18 @@ static void join_group(struct plan *p, xmlNode *member, const char *anchor)
     set_order(p, n, anchor, id);
 }
 
+/* Only a group with an anchor can stay in place. Pacemaker moves other resources that fail too often, even if they are not
+ * critical. */
+static void check_restart_action(struct plan *p, const xmlNode *n)
+{
+    const json_t *action = json_object_get(json_object_get(p->in, "meta"), "clusapi-RestartAction");
+    if (json_is_string(action) && strcmp(json_string_value(action), "2") != 0 && !plan_anchor_of(n))
+        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
+                        "the group of %s was not created through ClusPort; on-fail=stop in its "
+                        "monitor keeps it stopped after a failure. Add that with pcs or crmsh",
+                        cib_attribute(n, "id"));
+}
+
 void plan_create_resource(struct plan *p)
 {
     const struct cib_object *g = plan_object(p, "group", OBJECT_GROUP);
@@ -188,7 +200,10 @@ void plan_create_resource(struct plan *p)
     plan_put_operations(p, n);
     if (plan_is_anchor(group)) {
         join_group(p, n, g->group->id);
-        postpone_probes(p, cib_attribute(n, "id"));
+        if (!json_is_true(json_object_get(p->in, "configured")))
+            postpone_probes(p, cib_attribute(n, "id"));
+    } else if (!p->edit.code) {
+        check_restart_action(p, n);
     }
 }
 
@@ -458,18 +473,6 @@ void plan_rename(struct plan *p)
     if (!p->edit.code)
         cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "clusapi-name",
                         plan_text(p, "name"));
-}
-
-/* Only a group with an anchor can stay in place. Pacemaker moves other resources that fail too often, even if they are not
- * critical. */
-static void check_restart_action(struct plan *p, const xmlNode *n)
-{
-    const json_t *action = json_object_get(json_object_get(p->in, "meta"), "clusapi-RestartAction");
-    if (json_is_string(action) && strcmp(json_string_value(action), "2") != 0 && !plan_anchor_of(n))
-        cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "the group of %s was not created through ClusPort; on-fail=stop in its "
-                        "monitor keeps it stopped after a failure. Add that with pcs or crmsh",
-                        cib_attribute(n, "id"));
 }
 
 static bool has_something_to_set(const json_t *request)

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "model/creation.h"
 #include "model/disk.h"
 #include "service/node/disk.h"
 #include "service/ops/codes.h"
@@ -581,7 +582,7 @@ static uint32_t serve_control(struct control *c, enum control_object on,
     if (!functions[f].answer) {
         uint32_t code = fill_control_command(c, functions[f].command_kind, command);
         return !code && command->kind == COMMAND_SET_PRIVATE_PROPERTIES && on == ON_RESOURCE
-                   ? set_disk_by_signature(c)
+                   ? set_disk_by_signature(c, command)
                    : code;
     }
     uint32_t result = functions[f].answer(c);
@@ -589,6 +590,27 @@ static uint32_t serve_control(struct control *c, enum control_object on,
         result = control_return(c->request, c->out.data, c->out.size, c->output, c->required);
     buffer_fini(&c->out);
     return result;
+}
+
+uint32_t control_prepare_creation(struct request *r, const struct model_command *command)
+{
+    struct creation first;
+    /* The leader refuses an unknown group or type, or makes a type of an agent, which demands nothing of its values. */
+    if (creation_read(request_model(r), command, &first))
+        return ERR_SUCCESS;
+    struct rpc_bytes list = {.data = (void *)first.common.data,
+                             .size = (uint32_t)first.common.size};
+    struct control c = {.request = r,
+                        .model = request_model(r),
+                        .object = &first.draft.o,
+                        .code = (uint32_t)ON_RESOURCE << 24 | CONTROL_SET_PRIVATE_PROPERTIES,
+                        .input = &list};
+    uint32_t code = check_documented(&c, PROPERTIES_COMMON);
+    list = (struct rpc_bytes){.data = (void *)first.private_.data,
+                              .size = (uint32_t)first.private_.size};
+    if (!code)
+        code = check_documented(&c, PROPERTIES_PRIVATE);
+    return code ? code : set_disk_by_signature(&c, command);
 }
 
 /* ---- the operations ---- */

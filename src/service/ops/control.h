@@ -36,6 +36,8 @@ uint32_t control_return(const struct request *r, const void *data, size_t size,
 const struct resource_type *control_type(const struct control *c);
 bool control_is_storage(const struct control *c);
 uint32_t control_flags(const struct object *o); /* returns CLUS_FLAGS */
+/* Treats the properties of a new resource as the codes that set them do. Returns REQUEST_PENDING or a Win32 code. */
+uint32_t control_prepare_creation(struct request *r, const struct model_command *command);
 
 /* These choose a node and send it a question. They return REQUEST_PENDING or a Win32 code. */
 uint32_t ask_disk_info(struct control *c);
@@ -44,8 +46,8 @@ uint32_t ask_disk_for_path(struct control *c);
 uint32_t ask_for_disks(struct control *c);
 uint32_t ask_for_path(struct control *c);
 /* Sets private properties that name a disk by its signature alone, and adds those that mount it. Returns ERROR_SUCCESS
- * without doing anything if the properties are not of that kind, and else as above. */
-uint32_t set_disk_by_signature(struct control *c);
+ * without doing anything if the properties are not of that kind, and else as above. The command's data ends with c->input. */
+uint32_t set_disk_by_signature(struct control *c, const struct model_command *command);
 uint32_t ask_for_account(struct control *c);
 uint32_t ask_for_move_time(struct control *c);
 uint32_t pass_to_agent(struct control *c); /* for codes that agents define */

@@ -262,8 +262,8 @@ uint32_t ask_agent(const struct node_question *q, struct buffer *answer)
 struct signature_call {
     struct replication_call call;
     struct request *request;
-    const char *resource_id;
-    struct property_table asked; /* the program's properties; freed with the answer */
+    struct model_command command; /* its data still lacks the private properties */
+    struct property_table asked;  /* the program's properties; freed with the answer */
 };
 
 static uint32_t merge_disk_properties(struct request *r, const struct property_table *asked,
@@ -273,6 +273,8 @@ static uint32_t merge_disk_properties(struct request *r, const struct property_t
     int e = 0;
     for (size_t i = 0; i < asked->count && e == 0; i++) /* the program's values take precedence */
         e = property_set(found, &asked->items[i]);
+    if (e == 0)
+        e = buffer_append(&list, command->data, command->size);
     if (e == 0)
         e = property_list_encode(found, &list);
     void *copy = e == 0 ? request_alloc(r, list.size) : NULL;
@@ -289,9 +291,6 @@ static void on_signature_answered(struct replication_call *call, uint32_t code, 
 {
     struct signature_call *s = container_of(call, struct signature_call, call);
     _cleanup_(property_table_fini) struct property_table found = {0};
-    struct model_command command = {.kind = COMMAND_SET_PRIVATE_PROPERTIES,
-                                    .object_type = OBJECT_RESOURCE,
-                                    .object_id = s->resource_id};
     if (!code && property_list_decode(answer, size, &found) < 0)
         code = ERR_INVALID_DATA;
     const struct property *there = property_find(&found, DISKS_THERE);
@@ -301,9 +300,9 @@ static void on_signature_answered(struct replication_call *call, uint32_t code, 
         code = ERR_FILE_NOT_FOUND;
     }
     if (!code)
-        code = merge_disk_properties(s->request, &s->asked, &found, &command);
+        code = merge_disk_properties(s->request, &s->asked, &found, &s->command);
     property_table_fini(&s->asked);
-    request_end(s->request, &command, code);
+    request_end(s->request, &s->command, code);
 }
 
 static bool has_property_value(const struct property_table *t, const char *name)
@@ -312,7 +311,7 @@ static bool has_property_value(const struct property_table *t, const char *name)
     return p && (p->format == PROPERTY_DWORD ? p->number != 0 : p->size > 1);
 }
 
-uint32_t set_disk_by_signature(struct control *c)
+uint32_t set_disk_by_signature(struct control *c, const struct model_command *command)
 {
     const struct resource *r = container_of(c->object, struct resource, o);
     _cleanup_(property_table_fini) struct property_table asked = {0};
@@ -336,8 +335,10 @@ uint32_t set_disk_by_signature(struct control *c)
         return ERR_HOST_NODE_NOT_AVAILABLE;
     *call = (struct signature_call){.call.answered = on_signature_answered,
                                     .request = c->request,
-                                    .resource_id = id,
+                                    .command = *command,
                                     .asked = asked};
+    call->command.object_id = id;
+    call->command.size -= c->input->size;
     const struct node_question q = {.code = c->code, .properties = asked};
     uint32_t code = node_ask(c->request, n, &q, &call->call);
     if (code)

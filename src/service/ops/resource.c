@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "model/disk.h"
 #include "service/ops/codes.h"
+#include "service/ops/control.h"
 #include "service/request.h"
 
 OPEN_AND_CLOSE(Resource, resource, RESOURCE, ERR_RESOURCE_NOT_FOUND)
@@ -17,6 +18,28 @@ OPERATION(CreateResource)
     command->type_name = a->type_name;
     command->number = a->flags;
     return request_create(r, command, COMMAND_CREATE_RESOURCE, RPC_CONTEXT_RESOURCE, &a->resource);
+}
+
+PRIVATE_OPERATION(CreateResourceWithProperties)
+{
+    _cleanup_(buffer_fini) struct buffer lists = {0};
+    struct rpc_bytes copy = {0};
+    if (a->common.size > 0 || a->private_.size > 0)
+        buffer_append_u32(&lists, a->common.size);
+    buffer_append(&lists, a->common.data, a->common.size);
+    buffer_append(&lists, a->private_.data, a->private_.size);
+    if (buffer_failed(&lists) || request_set_bytes(r, lists.data, lists.size, &copy))
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (guid_make(r->new_id) < 0)
+        return ERR_GEN_FAILURE;
+    *command = (struct model_command){.kind = COMMAND_CREATE_RESOURCE,
+                                      .new_id = r->new_id,
+                                      .parent_id = a->group_id,
+                                      .name = a->name,
+                                      .type_name = a->type_name,
+                                      .data = copy.data,
+                                      .size = copy.size};
+    return control_prepare_creation(r, command);
 }
 
 OPERATION(GetResourceState)

@@ -294,6 +294,19 @@ static void properties_and_new_resources_become_lines(void **state)
     assert_int_equal(json_object_del(request, "after"), 0);
     assert_true(json_equal(request, expected));
     buffer_fini(&lines[0]);
+    _cleanup_(buffer_fini) struct buffer lists = {0};
+    buffer_append_u32(&lists, 0);
+    assert_int_equal(property_list_encode_one("Pacemaker.priority", PROPERTY_SZ, u"5", 4, &lists),
+                     0);
+    in.data = lists.data;
+    in.size = lists.size;
+    assert_int_equal(encode_whatever_fails(f, &in, lines), 0);
+    assert_non_null(memmem(lines[0].data, lines[0].size, "priority", strlen("priority")));
+    assert_null(memmem(lines[0].data, lines[0].size, "configured", strlen("configured")));
+    buffer_fini(&lines[0]);
+    in.size = 3;
+    assert_int_equal(encode_both(f, &in, NULL, NULL), ERR_INVALID_DATA);
+    in.size = 0;
     in.type_name = "Agentless";
     assert_int_equal(encode_both(f, &in, NULL, NULL), ERR_CLUSTER_RESTYPE_NOT_SUPPORTED);
 }

@@ -57,6 +57,18 @@ static void a_command_comes_back_as_it_was(void **state)
     }
 }
 
+/* Older leaders know only the second name, and ignore the data of that command. */
+static void a_resource_with_properties_has_its_own_command(_unused_ void **state)
+{
+    _cleanup_(buffer_fini) struct buffer b = {0};
+    struct model_command in = {.kind = COMMAND_CREATE_RESOURCE, .data = "list", .size = 4};
+    assert_int_equal(model_command_encode(&in, &b), 0);
+    assert_string_equal((char *)b.data + 4, "create_resource_with_properties");
+    b.size = in.size = 0;
+    assert_int_equal(model_command_encode(&in, &b), 0);
+    assert_string_equal((char *)b.data + 4, "create_resource");
+}
+
 /* The texts of a command, one after the other, with another byte in one of them. */
 static void expect_refused(const struct buffer *b, const char *text, size_t at, char byte)
 {
@@ -117,6 +129,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_command_comes_back_as_it_was),
+        cmocka_unit_test(a_resource_with_properties_has_its_own_command),
         cmocka_unit_test(what_is_no_command_is_refused),
         cmocka_unit_test(a_command_has_a_largest_size),
         cmocka_unit_test(test_a_command_has_a_known_type_and_reason),
