@@ -534,12 +534,31 @@ static void warn_of_short_times(const struct cli *cli, char **pairs, int count)
     }
 }
 
-/* Sends the list and frees it. Returns an exit code. */
+int property_arguments_encode(struct cli *cli, struct property_arguments *a)
+{
+    char *complaint = NULL;
+    a->list = properties_from_arguments(a->items, a->count, a->are_common, a->formats,
+                                        a->formats_size, &a->list_size, &complaint);
+    const int exit_code = a->list ? 0 : cli_usage(cli, "%s", complaint);
+    free(complaint);
+    return exit_code;
+}
+
+void property_arguments_finish(const struct cli *cli, struct property_arguments *a, int exit_code)
+{
+    if (exit_code == EXIT_ERROR)
+        hint_at_properties(cli, a->items, a->count, a->formats, a->formats_size);
+    if (exit_code == EXIT_DONE && a->are_common)
+        warn_of_short_times(cli, a->items, a->count);
+    free(a->formats);
+    free(a->list);
+}
+
+/* Sends the list. Returns an exit code. */
 static int store_property_list(struct cli *cli, const struct property_change *change, BYTE *list,
                                DWORD size, const char *failure)
 {
     const DWORD r = control_by_code(change->handle, change->set_code, list, size, NULL, 0, NULL);
-    free(list);
     return r == ERROR_SUCCESS || r == ERROR_RESOURCE_PROPERTIES_STORED
                ? EXIT_DONE
                : cli_fail(cli, r, "%s", failure);
@@ -547,19 +566,14 @@ static int store_property_list(struct cli *cli, const struct property_change *ch
 
 int properties_set(struct cli *cli, const struct property_change *change, const char *failure)
 {
-    DWORD formats_size = 0, error, size;
-    char *complaint = NULL;
-    void *formats = ask_object(change->handle, change->formats_code, &formats_size, &error);
-    BYTE *list = properties_from_arguments(change->items, change->count, change->are_common,
-                                           formats, formats_size, &size, &complaint);
-    const int exit_code = list ? store_property_list(cli, change, list, size, failure)
-                               : cli_usage(cli, "%s", complaint);
-    if (exit_code == EXIT_ERROR)
-        hint_at_properties(cli, change->items, change->count, formats, formats_size);
-    if (exit_code == EXIT_DONE && change->are_common)
-        warn_of_short_times(cli, change->items, change->count);
-    free(complaint);
-    free(formats);
+    DWORD error;
+    struct property_arguments a = {
+        .items = change->items, .count = change->count, .are_common = change->are_common};
+    a.formats = ask_object(change->handle, change->formats_code, &a.formats_size, &error);
+    int exit_code = property_arguments_encode(cli, &a);
+    if (exit_code == 0)
+        exit_code = store_property_list(cli, change, a.list, a.list_size, failure);
+    property_arguments_finish(cli, &a, exit_code);
     return exit_code;
 }
 
@@ -569,6 +583,7 @@ int properties_unset(struct cli *cli, const struct property_change *change, cons
     void *formats = ask_object(change->handle, change->formats_code, &formats_size, &error);
     BYTE *list = default_properties(change->items, change->count, &size);
     const int exit_code = store_property_list(cli, change, list, size, failure);
+    free(list);
     hint_at_properties(cli, change->items, change->count, formats, formats_size);
     free(formats);
     return exit_code;

@@ -31,6 +31,18 @@ json_t *formats_to_json(const void *list, DWORD size);
 json_t *ask_formats(void *object, DWORD code);
 /* Returns whether the object has a key that is the NAME of `item`, ignoring case. `item` is NAME or NAME=VALUE. */
 bool has_property_of(const json_t *properties, const char *item);
+/* NAME=VALUE arguments on their way to the service. */
+struct property_arguments {
+    char **items;
+    int count;
+    bool are_common;
+    void *formats, *list; /* both are malloc'ed; `formats` is the answer to a *_FMTS code */
+    DWORD formats_size, list_size;
+};
+/* Makes a->list. Returns 0, or an exit code after a message. */
+int property_arguments_encode(struct cli *cli, struct property_arguments *a);
+/* Prints the hints that suit the outcome of the request, and frees both lists. */
+void property_arguments_finish(const struct cli *cli, struct property_arguments *a, int exit_code);
 /* A property change applies to a group, a resource or the cluster. */
 struct property_change {
     void *handle;

@@ -83,8 +83,8 @@ static bool is_property_given(const char *name, char **pairs, int count)
     return false;
 }
 
-json_t *ask_type(struct cli *cli, const char *type, DWORD code,
-                 json_t *(*convert)(const void *list, DWORD size))
+/* Returns the malloc'ed answer, which has no bytes on failure. */
+static void *ask_type_for_list(struct cli *cli, const char *type, DWORD code, DWORD *ret_size)
 {
     WCHAR *name = wide_from_text(type);
     void *list = NULL;
@@ -94,25 +94,42 @@ json_t *ask_type(struct cli *cli, const char *type, DWORD code,
         list = or_exit(malloc(size));
         r = ClusterResourceTypeControl(cli->cluster, name, NULL, code, NULL, 0, list, size, &size);
     } while (r == ERROR_MORE_DATA);
-    json_t *properties = convert(list, r == ERROR_SUCCESS ? size : 0);
-    free(list);
     free(name);
+    *ret_size = r == ERROR_SUCCESS ? size : 0;
+    return list;
+}
+
+json_t *ask_type(struct cli *cli, const char *type, DWORD code,
+                 json_t *(*convert)(const void *list, DWORD size))
+{
+    DWORD size;
+    void *list = ask_type_for_list(cli, type, code, &size);
+    json_t *properties = convert(list, size);
+    free(list);
     return properties;
+}
+
+void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size)
+{
+    const DWORD code = are_common ? CLUSCTL_RESOURCE_TYPE_GET_COMMON_RESOURCE_PROPERTY_FMTS
+                                  : CLUSCTL_RESOURCE_TYPE_GET_PRIVATE_RESOURCE_PROPERTY_FMTS;
+    void *formats = ask_type_for_list(cli, type, code, ret_size);
+    if (*ret_size > 0 || !are_common)
+        return formats;
+    free(formats);
+    /* An agent becomes a type with its first resource, so until then another type answers for it. */
+    json_auto_t *types = cluster_names(cli, CLUSTER_ENUM_RESTYPE);
+    const char *other = json_string_value(json_array_get(types, 0));
+    return ask_type_for_list(cli, other ? other : type, code, ret_size);
 }
 
 /* Returns an object whose keys are the properties that resources of all types have. */
 static json_t *common_properties(struct cli *cli, const char *type)
 {
-    /* An agent becomes a type with its first resource, so until then another type answers for it. */
-    const DWORD code = CLUSCTL_RESOURCE_TYPE_GET_COMMON_RESOURCE_PROPERTY_FMTS;
-    json_t *common = ask_type(cli, type, code, formats_to_json);
-    if (json_object_size(common) > 0)
-        return common;
-    json_decref(common);
-    json_t *types = cluster_names(cli, CLUSTER_ENUM_RESTYPE);
-    const char *other = json_string_value(json_array_get(types, 0));
-    common = ask_type(cli, other ? other : type, code, formats_to_json);
-    json_decref(types);
+    DWORD size;
+    void *formats = ask_resource_formats(cli, type, true, &size);
+    json_t *common = formats_to_json(formats, size);
+    free(formats);
     return common;
 }
 

@@ -18,6 +18,8 @@ const json_t *find_type_property(const json_t *definition, const char *item);
 /* Returns the properties in a type's answer to a control code, as `convert` reads them. The object is empty on failure. */
 json_t *ask_type(struct cli *cli, const char *type, DWORD code,
                  json_t *(*convert)(const void *list, DWORD size));
+/* Returns the malloc'ed list of formats for the properties of a new resource. It has no bytes on failure. */
+void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size);
 /* Returns an object whose keys are the common properties that cannot be mistaken for private ones of a resource: neither
  * its type nor `own`, which may be NULL, has such a name. It is empty if the type accepts any name. */
 json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own);

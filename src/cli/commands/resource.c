@@ -187,24 +187,42 @@ static int verb_resource_unset(struct cli *cli, int argc, char **argv)
     return exit_code == EXIT_DONE ? print_stored(cli, &o, &s, "unset") : exit_code;
 }
 
-/* Creates the resource, and deletes it again if its properties are refused. */
+static int encode_first_properties(struct cli *cli, const char *type, struct property_arguments *a)
+{
+    if (a->count == 0)
+        return 0;
+    a->formats = ask_resource_formats(cli, type, a->are_common, &a->formats_size);
+    return property_arguments_encode(cli, a);
+}
+
+static int send_new_resource(struct cli *cli, HGROUP group, const char *name, const char *type,
+                             const struct property_arguments *common,
+                             const struct property_arguments *own)
+{
+    WCHAR *wide_name = wide_from_text(name), *wide_type = wide_from_text(type);
+    const DWORD r = ClusportCreateResource(group, wide_name, wide_type, common->list,
+                                           common->list_size, own->list, own->list_size);
+    free(wide_name);
+    free(wide_type);
+    SetLastError(r);
+    if (r == ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND)
+        return cli_last_error(cli, "cannot use type", type);
+    return r == ERROR_SUCCESS ? EXIT_DONE : cli_last_error(cli, "cannot create resource", name);
+}
+
 static int create_resource_in(struct cli *cli, HGROUP group, const char *name, const char *type,
                               const struct setting *s)
 {
-    WCHAR *wide_name = wide_from_text(name), *wide_type = wide_from_text(type);
-    _cleanup_object_ struct cli_object o = {
-        .type = CLI_RESOURCE,
-        .name = name,
-        .resource = CreateClusterResource(group, wide_name, wide_type, 0)};
-    free(wide_name);
-    free(wide_type);
-    if (!o.handle && GetLastError() == ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND)
-        return cli_last_error(cli, "cannot use type", type);
-    if (!o.handle)
-        return cli_last_error(cli, "cannot create resource", name);
-    int exit_code = s->given.count ? change_resource_properties(cli, &o, s, false) : EXIT_DONE;
-    if (exit_code != EXIT_DONE)
-        DeleteClusterResource(o.resource);
+    struct property_arguments own = {.items = s->given.items, .count = s->given.private_count};
+    struct property_arguments common = {
+        .items = own.items + own.count, .count = s->given.count - own.count, .are_common = true};
+    int exit_code = encode_first_properties(cli, type, &own);
+    if (exit_code == 0)
+        exit_code = encode_first_properties(cli, type, &common);
+    if (exit_code == 0)
+        exit_code = send_new_resource(cli, group, name, type, &common, &own);
+    property_arguments_finish(cli, &own, exit_code);
+    property_arguments_finish(cli, &common, exit_code);
     return exit_code == EXIT_DONE ? print_done(cli, "created", name) : exit_code;
 }
 

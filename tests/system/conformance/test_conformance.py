@@ -189,6 +189,22 @@ class Conformance(CommandTest):
         self.assertEqual(len(self.events("resource/" + name, "resource.private-property")), 1)
         self.assertTrue(self.events("resource/" + name, "resource.common-property"))
 
+    def test_resource_is_added_with_its_properties(self):
+        private, common = {"Device": "LABEL=none", "Directory": "/run/none"}, {"RestartThreshold": 7, "PendingTimeout": 40000}
+        name = self.resource("complete", "Physical Disk", *(f"{p}={value}" for p, value in {**private, **common}.items()))
+        added, *others = self.events("resource/" + name, "resource.added", "resource.common-property", "resource.private-property")
+        together = [event for event in others if event["transaction"] == added["transaction"]]
+        self.assertEqual([event["kind"] for event in together], ["resource.common-property", "resource.private-property"])
+        self.assertLessEqual(common.items(), together[0]["new"].items())
+        self.assertLessEqual(private.items(), together[1]["new"].items())
+
+    def test_refused_property_adds_no_resource(self):
+        create = ["resource", "create", "refused", "--group", self.group, "--type", "IP Address"]
+        self.assertIn("'none' is not an IP address", self.refused(1, *create, "Address=none"))
+        self.assertIn("'RestartAction' does not take this value", self.refused(1, *create, "Address=192.0.2.1", "RestartAction=9"))
+        self.assertIn("there is no property 'Nothing'", self.refused(1, *create, "--common", "--unchecked", "Nothing=1"))
+        self.assertEqual(self.events("resource", "resource.added"), [])
+
     def test_registry(self):
         self.done("registry", "create", "Key")
         self.done("registry", "set", "Key", "value", "text")
