@@ -6,12 +6,22 @@ import contextlib
 import os
 import re
 import signal
+import subprocess
 
-from commands import CommandTest
+from commands import CliTest, CommandTest
 from files import compile_example, read
 from harness import BUILD, LIMIT, SOURCE, main
 
 FILESYSTEM = "ocf:heartbeat:Filesystem"
+NO_DISK = "Device=LABEL=none", "Directory=/nowhere"
+CREATE_DISKS = """#include <clusapi.h>
+int main(void)
+{
+    HGROUP group = OpenClusterGroup(OpenCluster(NULL), L"disks");
+    for (WCHAR name[] = L"w0"; name[1] < L'3'; name[1]++)
+        if (!CreateClusterResource(group, name, L"Physical Disk", 0))
+            return 1;
+}"""
 
 
 def example():
@@ -19,6 +29,31 @@ def example():
     body = read(f"{SOURCE}/docs/man/clusapi.7").split('.\\" example-begin\n')[1].split('.\\" example-end\n')[0]
     text = "".join(line for line in body.splitlines(True) if not line.startswith("."))
     return re.sub(r"\\(e|-|&)", lambda m: {"e": "\\", "-": "-", "&": ""}[m[1]], text)
+
+
+def start_disk_example(test):
+    """A test that runs in the background inherits an ignored SIGINT."""
+    program = test.spawn_program(f"{BUILD}/examples/physical_disk", stderr=None,
+                                 preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+    test.assertEqual(program.stdout.readline(), "waiting for new resources\n")
+    return program
+
+
+class Mounts(CliTest):
+    def test_no_start_fails(self):
+        if subprocess.run(["unshare", "--mount", "mount", "-t", "tmpfs", "none", "/tmp"], capture_output=True).returncode:
+            self.skipTest("it needs the right to mount")
+        service = self.new_service()
+        service.prefix = ["unshare", "--mount"]
+        service.start()
+        start_disk_example(self)
+        self.done("group", "create", "disks")
+        subprocess.run([compile_example(CREATE_DISKS, f"{service.folder}/create")], check=True)
+        for n in range(3):
+            self.do(f"resource create c{n} --group disks --type 'Physical Disk' Device=c{n} FSType=tmpfs Directory={service.folder}/c{n}",
+                    f"resource set w{n} Device=w{n} FSType=tmpfs Directory={service.folder}/w{n}")
+        self.await_state("online", "disks", "group")
+        self.assertCountEqual([event["new"] for event in self.history("--filter", "resource.state")], 6 * ["OnlinePending", "Online"])
 
 
 class Examples(CommandTest):
@@ -41,26 +76,32 @@ class Examples(CommandTest):
         self.assertIn(rest, ([], ["event 0x100, key 7: r\n"]))
         self.assertEqual(program.wait(LIMIT), 0)
 
-    def test_physical_disk(self):
-        program = self.spawn_program(f"{BUILD}/examples/physical_disk", stderr=None)
-        self.assertEqual(program.stdout.readline(), "waiting for new resources\n")
+    def test_disk_that_is_configured_later(self):
+        program = start_disk_example(self)
         self.dummy("no disk")
-        self.resource("d", "Physical Disk", "--unchecked")
+        for name in "late", "gone":
+            self.resource(name, "Physical Disk", "--unchecked", "Device=LABEL=none")
+        self.resource("d", "Physical Disk", *NO_DISK)
         self.assertEqual(program.stdout.readline(), "d is a disk, and is brought online\n")
-        self.await_state("failed", "d")  # it has no device
+        self.assertEqual(self.show("late")["state"], "Offline")
+        self.do("resource delete gone", "resource set d Options=ro", "resource set late Directory=/nowhere")
+        self.assertEqual(program.stdout.readline(), "late is a disk, and is brought online\n")
+        self.resource("never", "Physical Disk", "--unchecked")
+        program.send_signal(signal.SIGINT)
+        self.assertEqual((program.stdout.read(), program.wait(LIMIT)), ("", 0))
 
     def test_filesystem_that_is_added_before_a_crash(self):
         self.done("cluster", "set", "ShowPhysicalDisks=true")
-        program = self.spawn_program(f"{BUILD}/examples/physical_disk", stderr=None)
-        self.assertEqual(program.stdout.readline(), "waiting for new resources\n")
+        program = start_disk_example(self)
         for name in "first", "second":
-            program.send_signal(signal.SIGSTOP)  # here the device is set after the creation
+            program.send_signal(signal.SIGSTOP)
             self.resource(name + " share", FILESYSTEM, "--unchecked", "device=server.invalid:/data", "fstype=nfs")
-            self.resource(name, FILESYSTEM, "--unchecked", "device=/dev/none")
+            self.resource(name, FILESYSTEM, "--unchecked", "device=/dev/none", "directory=/nowhere")
             self.service.restart()
             program.send_signal(signal.SIGCONT)
             self.assertEqual(program.stdout.readline(), f"{name} is a disk, and is brought online\n")
         self.assertEqual(self.show("first")["type"], "Physical Disk")
+        self.assertEqual(self.history("--object", "resource/first", "--filter", "resource.added")[0]["type"], "Physical Disk")
         self.done("resource", "set", "first", "run_fsck=no")
         self.assertNotIn("Physical Disk", self.done("export", self.group))
         self.refused(2, "cluster", "set", "ShowPhysicalDisks=maybe")
