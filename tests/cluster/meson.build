@@ -9,7 +9,7 @@ if has_adapter and has_corosync
   foreach name, tests : first + last
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],
-      depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, disk_example], suite: 'plain',
+      depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, disk_example, watch_example], suite: 'plain',
       timeout: 300, priority: name in first ? 2 : -1)
   endforeach
   # `make check-cluster` has the other scenarios. These start when the shortest of the first set have ended, because more nodes

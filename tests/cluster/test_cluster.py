@@ -15,7 +15,7 @@ import tempfile
 import threading
 import time
 
-from files import code_blocks, compile_example, read, write, write_script
+from files import read, write, write_script
 from harness import BUILD, CLUSPORT, LIMIT, SOURCE, until
 from nodes import FOLDER, NODES, Adapter, Nodes, lab, main
 from service import Service
@@ -59,11 +59,10 @@ class Site(Nodes):
         return self.inside(node, "sh", "-c", "mountpoint -q /run/data && echo data; pgrep -fx 'sleep 100000' >/dev/null && "
                            "echo app; ip -brief address | grep -o 10.0.0.100; true").split()
 
-    def readme_program(self, node):
-        """Starts the README's program. It waits when this returns."""
-        program = compile_example(code_blocks("README.md", "c")[0], f"{FOLDER}/readme-{node}-{self._testMethodName}")
-        process = self.spawn([node], "stdbuf", "-oL", program)
-        until(lambda: "resource.state" in self.clusport(node, "ports"))
+    def watch_example(self, node):
+        """Starts examples/watch.c. It waits when this returns."""
+        process = self.spawn([node], f"{BUILD}/examples/watch", stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.assertEqual(process.stdout.readline(), "watching\n")
         return process
 
     def lose_owner(self, how):
@@ -72,11 +71,11 @@ class Site(Nodes):
         lost = self.owner("node1", "site")
         survivors = self.others(lost)
         before = self.revision(survivors[0])
-        programs = [self.readme_program(node) for node in survivors]
+        programs = [self.watch_example(node) for node in survivors]
         lab(how, lost, check=True)
         for program in programs:
             for resource in "data", "address", "app":
-                self.assertIn(f"{resource} changed its state (key 7)\n", program.stdout)
+                self.assertIn(f'RESOURCE_STATE key=1 name="{resource}"\n', program.stdout)
         text = self.clusport(survivors[0], "watch", "--since", str(before), "--object", "group/site", "--filter",
                              "group.state", "--count", "2", "--timeout", f"{LIMIT}s", "--format", "json")
         self.assertEqual([json.loads(line)["new"] for line in text.splitlines()], ["Pending", "Online"])

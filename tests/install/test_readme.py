@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from files import code_blocks, compile_example, shell
+from files import code_blocks, compile_example, read, shell
 from harness import BUILD, LIMIT, SOURCE, main
 
 
@@ -44,12 +44,14 @@ class Readme(unittest.TestCase):
 
     def test_program(self):
         """The program also prints names outside ASCII when no locale is set."""
-        commands = self.block("README.md", "sh", "./program &").split("./program &\n")[1]
-        said = self.run_without_root("LC_ALL=C ./program >printed &\nuntil [ -s printed ]; do :; done\n"
-                                     f"{commands}clusport resource create Büro --group test --type ocf:heartbeat:Dummy\n"
-                                     "clusport resource online Büro\nuntil grep -q 'Büro changed its state (key 7)' printed; do :; done\n"
-                                     "clusport group offline test --wait\ncat printed\n")
-        self.assertIn("\nWatching cluster demo\njob changed its state (key 7)\n", said)
+        prepare = self.block("README.md", "sh", "cc program.c").splitlines()[-1]
+        start, create, *output = (line.removeprefix("$ ") for line in self.block("README.md", "console", "./program &").splitlines())
+        said = self.run_without_root(f"{prepare} >/dev/null\nLC_ALL=C >>printed {start}\n"
+                                     "until clusport ports | grep program >/dev/null; do :; done\n"
+                                     "clusport resource create other --group storage --type ocf:heartbeat:Dummy\n"
+                                     f"{create} >>printed\n{create.replace('data', 'Büro')}\n"
+                                     "until grep -q 'Disk: B' printed; do :; done\n")
+        self.assertCountEqual(read(f"{self.folder}/printed").splitlines(), [*output, "new Physical Disk: Büro"], said)
 
 
 if __name__ == "__main__":

@@ -83,8 +83,10 @@ class Packages(CliTest):
         shell("clusport resource create after --group g --type ocf:heartbeat:Dummy; clusport resource online after --wait")
         last = json.loads(shell("clusport status --format json"))["revision"]
         self.assertEqual(self.read_revisions(watch, last), list(range(1, last + 1)))
-        self.assertRegex(example.stdout.readline(), "^Watching cluster ")
-        self.assertEqual(example.stdout.readline(), "after changed its state (key 7)\n")
+        shell("clusport group create storage; "
+              "clusport resource create data --group storage --type 'Physical Disk' Device=LABEL=data Directory=/srv/data")
+        self.assertEqual(example.stdout.readline(), "new Physical Disk: data\n")
+        shell("clusport group delete storage --recursive")
 
         self.assertFalse(notifier and os.path.exists(f"/proc/{notifier.strip()}"), "the notifier was not restarted")
         shell(f"systemctl {'is-active' if notifier else 'start'} clusport-notify@webhook")
