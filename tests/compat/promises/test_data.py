@@ -122,6 +122,20 @@ class Data(unittest.TestCase):
                 self.assertEqual(other.say("resource", "show", "server")["id"], said["resource"]["server"]["id"])
                 self.expect_nothing(name, missing(said, describe(other)))
 
+    def test_record_of_a_node(self):
+        """A record that the service cannot read would begin anew, with the time of this start."""
+        service = StoredService(unpack(os.path.join(HERE, "1.1.0-node.tar.xz")))
+        self.addCleanup(service.remove)
+
+        def newest():
+            slots = filter(None, read(os.path.join(service.folder, "state/node-record")).split("\0"))
+            return max((json.loads(slot[16:]) for slot in slots), key=lambda record: record["serial"])
+        stored = newest()
+        service.start_node()
+        service.stop()
+        self.assertNotEqual(newest()["run"], stored["run"])
+        self.assertEqual([abs(fact[1] - stored["facts"][0][1]) < 1000 for fact in newest()["facts"] if fact[0] == "no-record"], [True])
+
     def read_said(self, service):
         with open(os.path.join(service.folder, "said.json")) as file:
             return json.load(file)
